@@ -35,7 +35,10 @@ export function forgive(pattern) {
 }
 
 /** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
-export const BROWSER_ARGS = ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-features=LocalNetworkAccessChecks", "--host-resolver-rules=MAP board.test 127.0.0.1"];
+export const BROWSER_ARGS = [
+  "--no-sandbox", "--disable-gpu", "--disable-background-networking",
+  "--disable-features=LocalNetworkAccessChecks", "--host-resolver-rules=MAP board.test 127.0.0.1",
+];
 
 before(async () => {
   browser = await chromium.launch({

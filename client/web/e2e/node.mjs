@@ -80,7 +80,10 @@ class FakeNode {
   }
 
   attach(socket) {
-    socket.send(new Writer().u8(0x80).varint(1).u64(7, 0).u64(9, 0).varint(this.#tick).varint(1_790_000_000_000).varint(60_000).u8(1).varint(1).varint(0).text("ann").text(this.#settings).done());
+    const hello = new Writer().u8(0x80).varint(1).u64(7, 0).u64(9, 0); // protocol, epoch, incarnation
+    hello.varint(this.#tick).varint(1_790_000_000_000).varint(60_000); // tick, server time, heartbeat interval
+    hello.u8(1).varint(1).varint(0); // turn 1, no cooldown
+    socket.send(hello.text("ann").text(this.#settings).done());
     socket.on("error", () => {}); // a closing page may reset the connection
     socket.on("message", (m) => {
       if (m[0] !== 1) return;

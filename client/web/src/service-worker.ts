@@ -21,7 +21,11 @@ interface Page {
 }
 interface Worker {
   readonly registration: { readonly scope: string };
-  readonly clients: { claim(): Promise<void>; matchAll(of: { type: "window" }): Promise<readonly Page[]>; openWindow(url: string): Promise<unknown> };
+  readonly clients: {
+    claim(): Promise<void>;
+    matchAll(options: { type: "window" }): Promise<readonly Page[]>;
+    openWindow(url: string): Promise<unknown>;
+  };
   skipWaiting(): Promise<void>;
   addEventListener(type: "install" | "activate", fn: (e: WorkerEvent) => void): void;
   addEventListener(type: "fetch", fn: (e: FetchEvent) => void): void;
@@ -90,7 +94,8 @@ worker.addEventListener("fetch", (e) => {
 /** A click on the notification of ready-alert.ts brings up the board. */
 worker.addEventListener("notificationclick", (e) => {
   e.notification.close();
-  e.waitUntil(worker.clients.matchAll({ type: "window" }).then((pages) => (pages.find((p) => p.url.startsWith(scope))?.focus() ?? worker.clients.openWindow(scope))));
+  const focus = (pages: readonly Page[]) => pages.find((p) => p.url.startsWith(scope))?.focus() ?? worker.clients.openWindow(scope);
+  e.waitUntil(worker.clients.matchAll({ type: "window" }).then(focus));
 });
 
 export {};

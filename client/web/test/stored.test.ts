@@ -6,7 +6,11 @@ import { StillBoard } from "../src/engine/past.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
 import { packBoard, storeBoard, storedBoard, unpackBoard } from "../src/page/stored.ts";
 
-const SETTINGS = parseSettings({ version: 9, width: 120, height: 60, palette: [{ name: "grün", rgb: 5 }, { name: "b", rgb: 6, closed: true }], cooldown_ms: 7, frozen: true, protected: [{ x: 1, y: 2, width: 3, height: 4 }], announcement: "a\nb", state: "open" });
+const SETTINGS = parseSettings({
+  version: 9, width: 120, height: 60, cooldown_ms: 7, frozen: true, announcement: "a\nb", state: "open",
+  palette: [{ name: "grün", rgb: 5 }, { name: "b", rgb: 6, closed: true }],
+  protected: [{ x: 1, y: 2, width: 3, height: 4 }],
+});
 
 function board(): StillBoard {
   const still = new StillBoard();
@@ -26,7 +30,8 @@ test("a board survives a round trip", () => {
 test("truncated, damaged or newer data is rejected", () => {
   const bytes = packBoard(board(), SETTINGS, 1);
   const text = (s: string) => new TextEncoder().encode(s);
-  for (const wrong of [bytes.subarray(0, bytes.length - 1), bytes.subarray(1), new Uint8Array(0), text("null\n"), text('{"version":2,"atMs":1,"chunks":[]}\n'), text('{"version":1,"atMs":1,"chunks":[],"settings":{"width":0}}\n')]) {
+  const headers = ["null\n", '{"version":2,"atMs":1,"chunks":[]}\n', '{"version":1,"atMs":1,"chunks":[],"settings":{"width":0}}\n'];
+  for (const wrong of [bytes.subarray(0, bytes.length - 1), bytes.subarray(1), new Uint8Array(0), ...headers.map(text)]) {
     assert.equal(unpackBoard(wrong), null);
   }
 });

@@ -76,7 +76,8 @@ test("the timer shows why the user cannot place yet", () => {
 test("a scheduled opening shows its time and a countdown", () => {
   const s: Standing = { signedIn: true, connected: true, frozen: true, opensInMs: 7_500_000, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
   assert.equal(timerWords(s, 0).text, "Opens in 2 hr 5 min");
-  for (const [ms, words] of [[1, "1 sec"], [59_001, "1 min"], [60_000, "1 min"], [3_600_000, "1 hr"], [90_000_000, "1 day 1 hr"], [86_460_000, "1 day"]] as const) assert.equal(leftWords(ms), words);
+  const cases = [[1, "1 sec"], [59_001, "1 min"], [60_000, "1 min"], [3_600_000, "1 hr"], [90_000_000, "1 day 1 hr"], [86_460_000, "1 day"]] as const;
+  for (const [ms, want] of cases) assert.equal(leftWords(ms), want);
   const noon = new Date(2026, 11, 1, 12).getTime();
   assert.match(momentWords(noon, noon - 3_600_000), /^12:00.PM$/);
   assert.match(momentWords(noon, noon - 86_400_000), /^Dec 1, 2026, 12:00.PM$/);

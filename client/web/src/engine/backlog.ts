@@ -65,7 +65,9 @@ export class Backlog {
  * Divides a frame's budget among backlogs, oldest first. paint receives the remaining budget and returns its cost. Whole chunks outside
  * `within` are ignored. Returns the unused budget, which overdue work can make negative, or -Infinity if work remains.
  */
-export function share<T extends { readonly backlog: Backlog }>(waiting: T[], nowMs: number, left: number, within: ChunkRect, paint: (one: T, most: number) => number): number {
+export function share<T extends { readonly backlog: Backlog }>(
+  waiting: T[], nowMs: number, left: number, within: ChunkRect, paint: (one: T, most: number) => number,
+): number {
   for (const { backlog } of waiting) backlog.seenMs = Math.min(backlog.seenMs, nowMs);
   waiting.sort((a, b) => a.backlog.seenMs - b.backlog.seenMs);
   let done = true;

@@ -51,7 +51,8 @@ export class Engine {
       {
         state: () => {
           happened({ kind: "state" });
-          if (this.#session.state.kind === "live") this.#soon(true); // an empty board reports no changes, but the page needs its scope
+          // An empty board reports no changes, but the page needs its scope.
+          if (this.#session.state.kind === "live") this.#soon(true);
         },
         settings: (settings) => happened({ kind: "settings", settings }),
         me: () => happened({ kind: "me" }),
@@ -84,8 +85,9 @@ export class Engine {
       if (o.kind === "call") this.#call(o.call);
       else this.#painter.take(o);
       if (o.kind !== "scene") continue;
-      if (o.change.sight !== undefined || o.change.overview !== undefined) this.#followView();
-      if ((o.change.selected !== undefined || o.change.cursor !== undefined) && this.#changes.waits) this.#soon(true);
+      const { sight, overview, selected, cursor } = o.change;
+      if (sight !== undefined || overview !== undefined) this.#followView();
+      if ((selected !== undefined || cursor !== undefined) && this.#changes.waits) this.#soon(true);
     }
   }
 
@@ -164,12 +166,13 @@ export class Engine {
     const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, board } = this.#session;
     const { cooldown, pending, armed, heldMs } = this.#session.placements;
     const now = browserClock.now();
+    const incomplete = state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c));
     return {
       state: state.kind === "waiting" ? { kind: "waiting", untilMs: state.untilMs - now } : state,
       settings, epoch, user, bannedUntilMs, hasBoard, divergences,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
       pending: pending.all, armed, heldMs,
-      unknown: [...this.#changes.lacking, ...(state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c)))],
+      unknown: [...this.#changes.lacking, ...incomplete],
     };
   }
 }

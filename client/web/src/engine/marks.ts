@@ -20,7 +20,8 @@ function inView(c: Viewport, s: Size): { x0: number; y0: number; x1: number; y1:
   const from = c.toBoard(0, 0);
   const to = c.toBoard(c.width, c.height);
   return {
-    x0: Math.max(0, Math.floor(from.x)), y0: Math.max(0, Math.floor(from.y)), x1: Math.min(s.width, Math.ceil(to.x)), y1: Math.min(s.height, Math.ceil(to.y)),
+    x0: Math.max(0, Math.floor(from.x)), y0: Math.max(0, Math.floor(from.y)),
+    x1: Math.min(s.width, Math.ceil(to.x)), y1: Math.min(s.height, Math.ceil(to.y)),
   };
 }
 

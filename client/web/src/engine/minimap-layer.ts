@@ -49,7 +49,9 @@ export class MinimapLayer {
     const words = Uint32Array.from(colours.words);
     for (let row = 0; row < height; row++) {
       const y = Math.floor(((row + 0.5) * size.height) / height);
-      let [right, tiles, line] = [0, null as Uint8Array | null, 0]; // of the chunk that the pixels lie in
+      let tiles: Uint8Array | null = null; // of the current chunk
+      let right = 0; // the x at which that chunk ends
+      let line = 0; // tile (x, y) is tiles[line + x]
       for (let col = 0; col < width; col++) {
         const x = Math.floor(((col + 0.5) * size.width) / width);
         if (x >= right) {

@@ -208,7 +208,7 @@ export class Pages {
       cost += CHUNK_COST;
     } while (cost < most);
     if (cost < most) {
-      const paint = p.image === null ? (chunk: number, index: number) => this.#paintTile(p, chunk, index) : (chunk: number, index: number) => this.#reduceTile(p, chunk, index);
+      const paint = (chunk: number, index: number) => (p.image === null ? this.#paintTile(p, chunk, index) : this.#reduceTile(p, chunk, index));
       cost += p.backlog.takeTiles((most - cost) / tileCost, paint) * tileCost;
     }
     return this.#put(p, cost);
@@ -268,8 +268,9 @@ export class Pages {
     const side = CHUNK_SIZE / p.by;
     const blank = rectHas(this.#board.scope, chunk) ? this.#words[0]! : 0;
     for (let y = 0; y < side; y++) {
-      if (colours !== null) for (let x = 0; x < side; x++) this.#reduce(p, chunk, colours, x, y);
-      else p.pixels.fill(blank, (topOf(chunk) / p.by + y) * p.canvas.width + leftOf(chunk) / p.by, (topOf(chunk) / p.by + y) * p.canvas.width + leftOf(chunk) / p.by + side);
+      const start = (topOf(chunk) / p.by + y) * (PAGE_SIZE / p.by) + leftOf(chunk) / p.by;
+      if (colours === null) p.pixels.fill(blank, start, start + side);
+      else for (let x = 0; x < side; x++) this.#reduce(p, chunk, colours, x, y);
     }
   }
 

@@ -36,7 +36,8 @@ class Painting<T extends Picture = Picture> {
 
   /** Catches up with the board's scope. Returns true if it changed. */
   follow(): boolean {
-    const [before, { scope }] = [this.#scope, this.board];
+    const before = this.#scope;
+    const { scope } = this.board;
     if (sameRect(before, scope)) return false;
     this.#scope = scope;
     this.pages.follow(before, scope);

@@ -17,9 +17,12 @@ export class ProtectedLayer {
     ctx.save();
     ctx.beginPath();
     for (const { x, y, width, height } of protectedAreas) {
-      const [left, top] = [sight.deviceX(x), sight.deviceY(y)];
-      const [right, bottom] = [sight.deviceX(Math.min(board.width, x + width)), sight.deviceY(Math.min(board.height, y + height))];
-      if (Math.max(0, left) < Math.min(device.width, right) && Math.max(0, top) < Math.min(device.height, bottom)) ctx.rect(left, top, right - left, bottom - top);
+      const left = sight.deviceX(x);
+      const top = sight.deviceY(y);
+      const right = sight.deviceX(Math.min(board.width, x + width));
+      const bottom = sight.deviceY(Math.min(board.height, y + height));
+      const visible = Math.max(0, left) < Math.min(device.width, right) && Math.max(0, top) < Math.min(device.height, bottom);
+      if (visible) ctx.rect(left, top, right - left, bottom - top);
     }
     if (painting) {
       ctx.fillStyle = this.#stripes ??= stripes(ctx, Math.round(STRIPE_PX * sight.ratio));

@@ -144,7 +144,8 @@ export class Session {
 
   /** Drops a connection that is silent for too long. Messages only update a timestamp, which is cheaper than resetting a timer. */
   #watch(): void {
-    const leftMs = this.#heardMs + (this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX) - this.#deps.clock.now();
+    const timeoutMs = this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX;
+    const leftMs = this.#heardMs + timeoutMs - this.#deps.clock.now();
     if (leftMs <= 0) this.#lost(0);
     else this.#timers.after("watchdog", leftMs, () => this.#watch());
   }

@@ -86,7 +86,9 @@ function tileOf(text: string): Point | null {
   const [x, y] = ["x", "y"].map((name) => new RegExp(`(?:^|[^a-z])${name}\\s*[=:]?\\s*(\\d+)`, "i").exec(text)?.[1]);
   if (x !== undefined && y !== undefined) return { x: Number(x), y: Number(y) };
   if (/=|:\/\//.test(text)) return null; // a link to something else
-  const pairs = [...text.matchAll(RUN)].filter((m) => m[0].match(/\d+/g)!.length === 2 && (m[0] === text || !m[0].includes("."))); // a zoom has a point
+  // Inside a longer text, "0.62" is a zoom and not a pair.
+  const isPair = (run: string) => run.match(/\d+/g)!.length === 2 && (run === text || !run.includes("."));
+  const pairs = [...text.matchAll(RUN)].filter((m) => isPair(m[0]));
   if (pairs.length !== 1 || /[-−]$/.test(text.slice(0, pairs[0]!.index))) return null;
   const [first, second] = pairs[0]![0].match(/\d+/g)!.map(Number);
   return { x: first!, y: second! };

@@ -24,7 +24,8 @@ export async function problem(r: Response): Promise<Refused> {
   } catch {
     // The body is not JSON, so use the status.
   }
-  return new Refused(problemWords(p) || t("error.status", { status: String(r.status) }), typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0));
+  const message = problemWords(p) || t("error.status", { status: String(r.status) });
+  return new Refused(message, typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0));
 }
 
 /** Sends a request to a route below /api/v1. Throws Refused unless it succeeds. */
@@ -112,7 +113,9 @@ export async function fetchUserHistory(user: string, page: string, limit = 50): 
   const cursor = page === "" ? "" : `&page=${encodeURIComponent(page)}`;
   const r = await request(`users/${encodeURIComponent(user)}/history?limit=${limit}${cursor}`);
   const body = (await r.json()) as { items?: Record<string, unknown>[]; next?: unknown };
-  const items = (body.items ?? []).map((t) => ({ x: Number(t["x"]), y: Number(t["y"]), colour: Number(t["colour"] ?? 0), atMs: Number(t["at_ms"] ?? 0) }));
+  const items = (body.items ?? []).map((t) => ({
+    x: Number(t["x"]), y: Number(t["y"]), colour: Number(t["colour"] ?? 0), atMs: Number(t["at_ms"] ?? 0),
+  }));
   return { items, next: typeof body.next === "string" ? body.next : "" };
 }
 

@@ -92,7 +92,8 @@ export class Countdowns {
 
   #schedule(): void {
     const running = [this.#plannedInMs(), this.#ban.untilMs - Date.now()].filter((ms) => ms > 0);
-    const seconds = this.#leftMs > 0 || this.#session.armed !== null || this.#session.state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
+    const { armed, state } = this.#session;
+    const seconds = this.#leftMs > 0 || armed !== null || state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
     const everyMs = seconds ? TICK_MS : running.length > 0 ? SLOW_TICK_MS : 0;
     if (everyMs === this.#intervalMs) return;
     this.#intervalMs = everyMs;

@@ -26,9 +26,11 @@ export class FirstView {
 
   constructor(page: PageParts) {
     this.#page = page;
-    for (const name of ["pointerdown", "keydown", "wheel", "hashchange"]) {
-      window.addEventListener(name, ({ target }) => (this.#steered ||= !(target instanceof Element && target.closest("dialog, #palette"))), { passive: true });
-    }
+    const onInput = ({ target }: Event) => {
+      const inPanel = target instanceof Element && target.closest("dialog, #palette") !== null;
+      if (!inPanel) this.#steered = true;
+    };
+    for (const name of ["pointerdown", "keydown", "wheel", "hashchange"]) window.addEventListener(name, onInput, { passive: true });
   }
 
   /** Call this when the board is live. Only the first call counts. */
@@ -59,7 +61,8 @@ export class FirstView {
     const chunks = [...rectChunks(session.board.scope)];
     const loaded = sentWhole(settings) ? chunks.every((c) => session.knows(c)) : stage.renderer.scene.overview !== null;
     if (!loaded) return void setTimeout(() => void this.#choose(), WATCH_MS);
-    if (sentWhole(settings) && !chunks.some((c) => this.#painted(c))) this.#begin = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
+    const empty = sentWhole(settings) && !chunks.some((c) => this.#painted(c));
+    if (empty) this.#begin = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
     this.frame();
     if (this.#steered || !usesTouch() || stage.closeEnough) return;
     const spot = hottest ?? this.#begin ?? this.#mostDetailed(settings, chunks);

@@ -56,7 +56,8 @@ export async function learn(code: Language): Promise<void> {
 export function t(key: string, values: Readonly<Record<string, string | number>> = {}): string {
   const n = values["n"];
   const form = typeof n === "number" ? `${key}.${plurals.select(n)}` : key;
-  const text = table[form] ?? table[`${key}.other`] ?? table[key] ?? (english as Table)[form] ?? (english as Table)[`${key}.other`] ?? (english as Table)[key] ?? key;
+  const lookUp = (texts: Table) => texts[form] ?? texts[`${key}.other`] ?? texts[key];
+  const text = lookUp(table) ?? lookUp(english) ?? key;
   return text.replace(/\{(\w+)\}/g, (_, name: string) => {
     const v = values[name];
     return v === undefined ? "" : typeof v === "number" ? numberText(v) : v;

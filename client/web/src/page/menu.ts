@@ -22,7 +22,9 @@ export interface MenuEvents {
   chosen(name: keyof Prefs): void;
 }
 
-const SWITCHES = { grid: "show-grid", heat: "show-heat", minimap: "show-minimap", symbols: "show-symbols", sound: "tell-sound", notify: "tell-notify" } as const;
+const SWITCHES = {
+  grid: "show-grid", heat: "show-heat", minimap: "show-minimap", symbols: "show-symbols", sound: "tell-sound", notify: "tell-notify",
+} as const;
 
 export class Menu {
   readonly #dialog = element("menu", HTMLDialogElement);

@@ -68,7 +68,8 @@ export class NextStep {
     const cooldownMs = this.#page.session.settings?.cooldownMs ?? 0;
     this.#zoomedIn = this.#page.stage.closeEnough;
     const [near, far] = usesTouch() ? [t("step.tap"), t("hint.tap")] : [t("step.click"), t("hint.click")];
-    const texts = [t("hint.colour"), this.#zoomedIn ? near : far, cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely")];
+    const last = cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely");
+    const texts = [t("hint.colour"), this.#zoomedIn ? near : far, last];
     this.#hints.querySelectorAll("li").forEach((item, i) => {
       setText(item, texts[i]!);
       item.setAttribute("aria-current", i === step.hint ? "step" : "false");

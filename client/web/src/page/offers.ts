@@ -30,7 +30,8 @@ export class Offers {
   placed(cooldownMs: number): void {
     this.#tiles++;
     if (document.hidden || window.top !== window || !isSecureContext) return;
-    if (cooldownMs >= NOTIFY_COOLDOWN_MS_MIN && window.Notification?.permission === "default" && offerOnce("notify", this.#enableNotifications)) return;
+    const mayNotify = cooldownMs >= NOTIFY_COOLDOWN_MS_MIN && window.Notification?.permission === "default";
+    if (mayNotify && offerOnce("notify", this.#enableNotifications)) return;
     if (this.#tiles < INSTALL_TILES_MIN) return;
     if (this.#install !== null) offerOnce("install", () => void this.#install?.prompt());
     else if ("standalone" in navigator && !navigator.standalone && navigator.maxTouchPoints > 0) offerOnce("homeScreen", null);

@@ -49,7 +49,12 @@ const MINUTE = 60 * S;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 /** Fixed intervals between stops, so that all viewers request the same times and hit caches. */
-const STEPS = [1 * S, 2 * S, 5 * S, 10 * S, 15 * S, 30 * S, MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR, DAY, 2 * DAY, 7 * DAY, 28 * DAY];
+const STEPS = [
+  S, 2 * S, 5 * S, 10 * S, 15 * S, 30 * S,
+  MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE,
+  HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR,
+  DAY, 2 * DAY, 7 * DAY, 28 * DAY,
+];
 
 /** Returns a span's stops in ascending order: round times from before the first placement, then one that includes the last. */
 export function stopsOf({ firstMs, lastMs }: PastSpan, most = STOPS_MAX): number[] {

@@ -105,7 +105,10 @@ export function timerWords(s: Standing, wallMs: number): TimerWords {
   }
   if (s.leftMs > 0) return { state: "waiting", text: t(s.armed ? "timer.armed" : "timer.waiting", { clock }), clock };
   if (s.armed) return { state: "sending", text: t("timer.sent"), clock };
-  if (s.frozen) return { state: "frozen", text: s.opensInMs > 0 ? t("timer.opens", { left: leftWords(s.opensInMs) }) : t(s.paused ? "timer.paused" : "timer.frozen"), clock };
+  if (s.frozen) {
+    const text = s.opensInMs > 0 ? t("timer.opens", { left: leftWords(s.opensInMs) }) : t(s.paused ? "timer.paused" : "timer.frozen");
+    return { state: "frozen", text, clock };
+  }
   return { state: "ready", text: t("timer.ready"), clock };
 }
 

@@ -16,5 +16,6 @@ const EARLY_MS_MAX = 1000;
 
 /** Reports whether a refusal is brief enough to retry a few times before showing it to the player. Unknown codes count as busy. */
 export function isTransient(code: number, waitMs = Infinity): boolean {
-  return (code === Code.cooldown && waitMs <= EARLY_MS_MAX) || code === Code.busy || code === Code.draining || code === Code.rate || code >= CODE_NAMES.length;
+  if (code === Code.cooldown) return waitMs <= EARLY_MS_MAX;
+  return code === Code.busy || code === Code.draining || code === Code.rate || code >= CODE_NAMES.length;
 }

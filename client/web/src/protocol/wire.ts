@@ -50,8 +50,11 @@ export type Tiles = readonly number[] | Uint32Array;
  * section continues from the previous frame. An image is already unpacked to 2,500 colours.
  */
 export type Section =
-  | { readonly kind: "run"; readonly chunk: number; readonly start: number | null; readonly tiles: Tiles } // advances the sequence by the number of tiles
-  | { readonly kind: "patch"; readonly chunk: number; readonly start: number | null; readonly advance: number; readonly tiles: Tiles } // the last colours only
+  /** Every placement in order. It advances the sequence by the number of tiles. */
+  | { readonly kind: "run"; readonly chunk: number; readonly start: number | null; readonly tiles: Tiles }
+  /** Only the last colour of each changed tile. */
+  | { readonly kind: "patch"; readonly chunk: number; readonly start: number | null; readonly advance: number; readonly tiles: Tiles }
+  /** The whole chunk. */
   | { readonly kind: "set"; readonly chunk: number; readonly sequence: number; readonly image: Uint8Array };
 
 /** The answer to a placement. "charged" means that it is recorded and the cooldown runs, but it is not on the board yet. */

@@ -15,7 +15,13 @@ const FIELDS = ["x", "y", "width", "height"] as const;
 export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown, initial?: Rect): void {
   const { width, height } = desk.settings;
   const marks: Marks = { handles: true };
-  const inputs = { x: numberInput("", 0, width - 1), y: numberInput("", 0, height - 1), width: numberInput("", 1, width), height: numberInput("", 1, height) };
+  const inputs = {
+    x: numberInput("", 0, width - 1),
+    y: numberInput("", 0, height - 1),
+    width: numberInput("", 1, width),
+    height: numberInput("", 1, height),
+  };
+  const fields = FIELDS.map((name) => field(name.length === 1 ? name.toUpperCase() : t(`desk.${name}`), inputs[name]));
   const read = () => {
     const [x, y] = [Number(inputs.x.value), Number(inputs.y.value)];
     inputs.width.max = String(width - x);
@@ -38,7 +44,7 @@ export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown
     title: t("desk.choose"),
     body: [
       hint(matchMedia("(pointer: coarse)").matches ? t("desk.dragTouch") : t("desk.dragMouse")),
-      h("div", { class: "desk-row desk-rect", input }, ...FIELDS.map((name) => field(name.length === 1 ? name.toUpperCase() : t(`desk.${name}`), inputs[name]))),
+      h("div", { class: "desk-row desk-rect", input }, ...fields),
     ],
     marks,
     action: { label, run: () => use(marks.area!) },

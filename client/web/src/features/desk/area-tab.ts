@@ -71,7 +71,8 @@ export class AreaTab implements Part {
       return [h("div", { class: "desk-area" }, desk.button(rectText(this.area), pick), this.#period, clear)];
     }
     const whole = () => this.#choose({ x: 0, y: 0, width: desk.settings.width, height: desk.settings.height });
-    return [h("h2", {}, t("desk.whoPainted")), hint(t("desk.areaIntro")), row(desk.button(t("desk.choose"), pick, "main"), desk.button(t("desk.wholeBoard"), whole))];
+    const buttons = row(desk.button(t("desk.choose"), pick, "main"), desk.button(t("desk.wholeBoard"), whole));
+    return [h("h2", {}, t("desk.whoPainted")), hint(t("desk.areaIntro")), buttons];
   }
 
   #results(): Child[] {
@@ -88,7 +89,8 @@ export class AreaTab implements Part {
 
 /** The painters with their tick boxes, and the buttons for those who are ticked. */
 function painterList(desk: Desk, people: readonly Painter[], remembered: Set<string>, rect: Rect, sinceMs: number): Child[] {
-  const boxes = people.map((p) => h("input", { type: "checkbox", value: p.user, checked: p.tiles > 0 && remembered.has(p.user), change: () => actions.update() }));
+  const change = () => actions.update();
+  const boxes = people.map((p) => h("input", { type: "checkbox", value: p.user, checked: p.tiles > 0 && remembered.has(p.user), change }));
   const ticked = () => boxes.filter((box) => box.checked).map((box) => box.value);
   const everywhere = h("input", { type: "checkbox" });
   const actions: Part = keyed(h("div", { class: "desk-sticky" }), ticked, () => {

@@ -29,9 +29,10 @@ export class BanForm {
     this.#users = users;
     const lengths = [[0, t("desk.noBan")], ...LENGTHS_MS.map((ms) => [ms, duration(ms)] as const), [Infinity, t("desk.forGood")]] as const;
     this.#length = select(optional ? lengths : lengths.slice(1));
-    const replaced = desk.load<Ban[]>("bans", (bans) =>
-      bans.filter((b) => users.includes(b.user) && b.until_ms > desk.nowMs).map((b) => hint(t("desk.replaces", { user: userWords(b.user), ban: banText(b.until_ms) }))),
-    );
+    const replaced = desk.load<Ban[]>("bans", (bans) => {
+      const active = bans.filter((b) => users.includes(b.user) && b.until_ms > desk.nowMs);
+      return active.map((b) => hint(t("desk.replaces", { user: userWords(b.user), ban: banText(b.until_ms) })));
+    });
     const details = stack(field(t("desk.reason"), this.#reason), replaced);
     details.hidden = optional;
     this.#length.addEventListener("change", () => {
@@ -91,7 +92,8 @@ export function liftButton(desk: Desk, user: string): HTMLElement {
 
 export function bansSection(desk: Desk): Part {
   const build = (bans: Ban[]) => {
-    const items = bans.filter((b) => b.until_ms > desk.nowMs).map((b) => item(userWords(b.user), [banText(b.until_ms), b.reason ?? ""], liftButton(desk, b.user)));
+    const active = bans.filter((b) => b.until_ms > desk.nowMs);
+    const items = active.map((b) => item(userWords(b.user), [banText(b.until_ms), b.reason ?? ""], liftButton(desk, b.user)));
     return [items.length > 0 ? list(items) : hint(t("desk.noBans"))];
   };
   return section(t("desk.bans"), () => "", () => [desk.load("bans", build)], () => desk.revision);

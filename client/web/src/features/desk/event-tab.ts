@@ -20,6 +20,7 @@ const FILM_PX = 1000;
 export function eventTab(desk: Desk): Part {
   const s = () => desk.settings;
   const healthy = () => desk.server.reachable && desk.server.summary.ready && !desk.server.summary.warnings?.length;
+  const healthLines = () => health(desk).map((line) => h("p", {}, line));
   const areas = section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected);
   if (!desk.isHost) return group(areas);
   return group(
@@ -29,7 +30,7 @@ export function eventTab(desk: Desk): Part {
     section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
     section(t("desk.size"), () => `${s().width} × ${s().height}`, () => size(desk)),
     section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height]),
-    section(t("desk.health"), () => (healthy() ? t("desk.fine") : t("desk.attention")), () => health(desk).map((line) => h("p", {}, line)), () => health(desk)),
+    section(t("desk.health"), () => (healthy() ? t("desk.fine") : t("desk.attention")), healthLines, () => health(desk)),
   );
 }
 
@@ -52,7 +53,8 @@ function timeForm(desk: Desk, closes: boolean): HTMLElement {
   const plan = () => {
     const atMs = new Date(time.value).getTime();
     if (!(atMs > desk.nowMs)) throw new Refused(t("desk.past"), "");
-    if (closes ? desk.settings.frozen && opening && atMs <= opening.at_ms : closing && atMs >= closing.at_ms) throw new Refused(t("desk.order"), "");
+    const wrongOrder = closes ? desk.settings.frozen && opening && atMs <= opening.at_ms : closing && atMs >= closing.at_ms;
+    if (wrongOrder) throw new Refused(t("desk.order"), "");
     const when = { time: moment(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) };
     const change = planAt(desk.settings, closes, atMs);
     time.value = value; // if the host cancels, the new time must not look saved
@@ -80,7 +82,8 @@ function announcement(desk: Desk): Child[] {
     return desk.save({ patch: { announcement: text.value.trim(), announcement_until_ms: endMs } });
   };
   const remove = current && desk.button(t("desk.remove"), () => desk.save({ patch: { announcement: "" } }));
-  return [h("form", { class: "desk-stack" }, field(t("desk.message"), text), banner, field(t("desk.showFor"), length), row(remove, desk.submit(t("desk.publish"), publish)))];
+  const buttons = row(remove, desk.submit(t("desk.publish"), publish));
+  return [h("form", { class: "desk-stack" }, field(t("desk.message"), text), banner, field(t("desk.showFor"), length), buttons)];
 }
 
 function protectedAreas(desk: Desk): Child[] {
@@ -90,7 +93,8 @@ function protectedAreas(desk: Desk): Child[] {
     await desk.save({ patch: { protected: [...desk.settings.protected.filter((r) => rectText(r) !== rectText(area)), area] } });
   };
   const remove = (area: Rect) => {
-    desk.confirm(t("desk.unprotect"), t("desk.unprotectEffect", { area: rectText(area) }), { patch: { protected: areas.filter((r) => r !== area) } }, { area });
+    const patch = { protected: areas.filter((r) => r !== area) };
+    desk.confirm(t("desk.unprotect"), t("desk.unprotectEffect", { area: rectText(area) }), { patch }, { area });
     desk.overlay.frame(area);
   };
   return [
@@ -131,8 +135,10 @@ function downloads(desk: Desk): Child[] {
     setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEEP_MS);
     desk.say("good", t("desk.downloaded", { name }));
   });
+  const picture = button(t("desk.picture"), "GET", `export?format=png&scale=${scale(PICTURE_PX)}`);
+  const film = button(t("desk.film"), "GET", `export?format=gif&scale=${scale(FILM_PX)}`);
   return [
-    row(button(t("desk.picture"), "GET", `export?format=png&scale=${scale(PICTURE_PX)}`), button(t("desk.film"), "GET", `export?format=gif&scale=${scale(FILM_PX)}`)),
+    row(picture, film),
     row(button(t("desk.table"), "GET", "export?format=csv"), button(t("desk.backup"), "POST", "backup")),
     hint(t("desk.filmNote")),
   ];
@@ -141,5 +147,6 @@ function downloads(desk: Desk): Child[] {
 function health(desk: Desk): string[] {
   const { ready, reasons, warnings, people, jobs_running } = desk.server.summary;
   if (!desk.server.reachable) return [t("desk.unreachable")];
-  return [!ready ? t("desk.unhealthy") : warnings?.length ? "" : t("desk.healthy"), ...reasons, ...(warnings ?? []), t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
+  const headline = !ready ? t("desk.unhealthy") : warnings?.length ? "" : t("desk.healthy");
+  return [headline, ...reasons, ...(warnings ?? []), t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
 }

@@ -35,7 +35,8 @@ export class Panel {
     const parts = { area: this.#area, reports: reportsTab(desk), people: peopleTab(desk), event: eventTab(desk), log: logTab(desk) };
     this.#tabs = Object.entries(parts).map(([name, part], i) => ({
       part,
-      button: h("button", { type: "button", role: "tab", id: `desk-${name}`, click: () => this.#select(i) }, t(`desk.tab.${name}`), name === "reports" ? this.#badges[0] : ""),
+      button: h("button", { type: "button", role: "tab", id: `desk-${name}`, click: () => this.#select(i) },
+        t(`desk.tab.${name}`), name === "reports" ? this.#badges[0] : ""),
     }));
     this.#tab = this.#tabs[0]!;
     this.#element = h("aside", { id: "desk", "aria-labelledby": "desk-title", hidden: true, keydown: (e) => this.#key(e as KeyboardEvent) },

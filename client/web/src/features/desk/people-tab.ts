@@ -61,9 +61,10 @@ function moderators(desk: Desk, all: Invite[]): Child[] {
     if (isMe(name.value.trim())) throw new Refused(t("desk.yourself"), "");
     return addModerator(desk, name.value.trim(), role.value);
   };
+  const fields = h("div", { class: "desk-inline" }, field(t("desk.name"), name), field(t("desk.roleLabel"), role));
   return [
     list(items),
-    h("form", { class: "desk-stack" }, h("div", { class: "desk-inline" }, field(t("desk.name"), name), field(t("desk.roleLabel"), role)), desk.submit(t("desk.add"), add)),
+    h("form", { class: "desk-stack" }, fields, desk.submit(t("desk.add"), add)),
     hint(t("desk.roles")),
   ];
 }
@@ -121,10 +122,11 @@ function invites(desk: Desk, all: Invite[]): Child[] {
 }
 
 function roomCode(desk: Desk, { code }: Room): Child[] {
+  const remove = code && askButton(desk, t("desk.remove"), t("desk.roomOff"), "room", { on: false });
   return [
     h("p", { class: "desk-code" }, code),
     hint(code ? t("desk.roomOn") : t("desk.roomOff")),
-    row(code && askButton(desk, t("desk.remove"), t("desk.roomOff"), "room", { on: false }), askButton(desk, t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
+    row(remove, askButton(desk, t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
   ];
 }
 

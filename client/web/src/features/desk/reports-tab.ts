@@ -32,11 +32,14 @@ function reportItem(desk: Desk, r: Report): HTMLElement {
     }
   };
   const at = `(${x}, ${y})`;
+  const reported = `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`;
+  // The tile may have another painter by now, so these buttons act on the reported one.
+  const rollback = desk.button(`${t("desk.rollback")}…`, () => askUserRollback(desk, r.user));
+  const ban = desk.button(`${t("desk.ban")}…`, () => askBan(desk, [r.user]));
   return item(
     r.reason === "other" ? t("desk.report.else") : t(`desk.report.${r.reason}`),
-    [t("desk.paintedBy", { at, user: userWords(r.user) }), `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`, r.text ? `“${r.text}”` : ""],
-    // The tile may have another painter by now, so these buttons act on the reported one.
-    row(desk.button(t("desk.show"), show, "main"), desk.button(`${t("desk.rollback")}…`, () => askUserRollback(desk, r.user)), desk.button(`${t("desk.ban")}…`, () => askBan(desk, [r.user]))),
+    [t("desk.paintedBy", { at, user: userWords(r.user) }), reported, r.text ? `“${r.text}”` : ""],
+    row(desk.button(t("desk.show"), show, "main"), rollback, ban),
     row(desk.button(t("desk.settle"), () => settle("settled")), desk.button(t("desk.nothingWrong"), () => settle("dismissed"))),
   );
 }

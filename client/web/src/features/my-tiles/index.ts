@@ -164,7 +164,8 @@ export class MyTiles {
     const actions = [];
     if (this.#tiles.length > 0 && sentWhole(this.#host.session.settings!)) actions.push(button("mine-replay", t("mine.replay"), () => this.#replay()));
     if (this.#view === "welcome") actions.push(button("mine-list", t("menu.mine"), () => this.#showList()));
-    else if (this.#error !== "" || this.#loader?.hasMore) actions.push(button("mine-more", this.#error === "" ? t("trail.more") : t("status.retry"), () => void this.#load()));
+    else if (this.#error !== "") actions.push(button("mine-more", t("status.retry"), () => void this.#load()));
+    else if (this.#loader?.hasMore) actions.push(button("mine-more", t("trail.more"), () => void this.#load()));
     return actions;
   }
 

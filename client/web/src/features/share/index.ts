@@ -24,8 +24,10 @@ class ShareDialog {
   readonly #image = h("img", { id: "share-image", alt: t("share.preview") });
   readonly #progress = h("progress", { "aria-label": t("share.working") });
   readonly #note = h("p", { id: "share-note", role: "status" });
-  readonly #send = h("button", { type: "button", id: "share-send", class: "primary", hidden: !("share" in navigator), click: () => void this.#share() }, t("share.send"));
-  readonly #save = h("button", { type: "button", id: "share-save", click: () => download(URL.createObjectURL(this.#file!), this.#file!.name, true) }, t("share.save"));
+  readonly #send = h("button", {
+    type: "button", id: "share-send", class: "primary", hidden: !("share" in navigator), click: () => void this.#share(),
+  }, t("share.send"));
+  readonly #save = h("button", { type: "button", id: "share-save", click: () => this.#download() }, t("share.save"));
   #file: File | null = null;
   #work = new AbortController();
 
@@ -36,8 +38,11 @@ class ShareDialog {
 
   open(): void {
     const { session, ui } = this.#page;
-    const choice = (kind: Kind) =>
-      h("label", {}, h("input", { type: "radio", name: "share-kind", id: `share-${kind}`, checked: kind === "picture", change: () => void this.#show(kind) }), t(`share.${kind}`));
+    const choice = (kind: Kind) => {
+      const change = () => void this.#show(kind);
+      const radio = h("input", { type: "radio", name: "share-kind", id: `share-${kind}`, checked: kind === "picture", change });
+      return h("label", {}, radio, t(`share.${kind}`));
+    };
     const copy = async () => {
       dialog.close();
       if (await copyLink(this.#link)) ui.toast(t("menu.copied"));
@@ -87,6 +92,10 @@ class ShareDialog {
     this.#image.hidden = this.#send.disabled = this.#save.disabled = file === null;
     URL.revokeObjectURL(this.#image.src);
     if (file !== null) this.#image.src = URL.createObjectURL(file);
+  }
+
+  #download(): void {
+    download(URL.createObjectURL(this.#file!), this.#file!.name, true);
   }
 
   async #share(): Promise<void> {

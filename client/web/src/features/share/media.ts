@@ -42,7 +42,9 @@ export async function makePicture(tiles: Uint8Array, spot: Spot, palette: readon
 }
 
 /** Returns a GIF from the board's first tile until now, and reports its progress from 0 to 1. Errors carry a message for the player. */
-export async function makeFilm(session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void): Promise<Blob> {
+export async function makeFilm(
+  session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void,
+): Promise<Blob> {
   const span = await retrying(() => fetchPastSpan(session.epoch!), signal);
   let times = span.firstMs === 0 ? [] : stopsOf(span).slice(0, -1); // the live board replaces the last stop
   while (times.length > SNAPSHOTS_MAX) times = times.filter((_, i) => i % 2 === 0);

@@ -19,7 +19,8 @@ export function startStream(page: PageParts): void {
   const clock = h("time", { id: "stream-clock", class: "pill" });
   const leave = h("a", { id: "stream-leave", class: "pill", href: location.pathname, "data-t": "stream.leave" });
   const address = joinAddress();
-  const footer = h("footer", { id: "stream" }, h("p", { class: "pill", hidden: address === "" }, h("span", { "data-t": "stream.join" }), h("strong", {}, address)), leave);
+  const join = h("p", { class: "pill", hidden: address === "" }, h("span", { "data-t": "stream.join" }), h("strong", {}, address));
+  const footer = h("footer", { id: "stream" }, join, leave);
   translate(footer);
   element("menu-open", HTMLElement).after(clock);
   document.body.append(footer);

@@ -27,11 +27,12 @@ export class Bar {
       guide.skip();
       if ((e as MouseEvent).detail > 0) this.focus();
     };
+    const choose = () => this.#chooseColour();
     this.#next = h("button", { type: "button", id: "template-next", class: "primary", "aria-keyshortcuts": "Space", click: () => void guide.press() },
       this.#action, this.#swatch, h("kbd", { "data-t": "template.space", "aria-hidden": "true" }));
     this.#root = h("div", { id: "template-bar", class: "template-bar", hidden: true },
       h("button", { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList }, this.#name, this.#progress),
-      h("button", { type: "button", id: "template-only", class: "template-icon", "data-t-label": "template.colours", click: () => this.#chooseColour() }, this.#only),
+      h("button", { type: "button", id: "template-only", class: "template-icon", "data-t-label": "template.colours", click: choose }, this.#only),
       this.#next,
       h("button", { type: "button", id: "template-skip", class: "template-icon template-arrow", "data-t-label": "template.skip", click: skip }));
     translate(this.#root);
@@ -56,7 +57,8 @@ export class Bar {
     if (entry === null) return;
     const { progress } = entry.template;
     setText(this.#name, nameOf(entry));
-    setText(this.#progress, only === null ? progressWords(progress) : t("template.colourLeft", { colour: palette.name(only), n: progress?.wrongByColour.get(only) ?? 0 }));
+    if (only === null) setText(this.#progress, progressWords(progress));
+    else setText(this.#progress, t("template.colourLeft", { colour: palette.name(only), n: progress?.wrongByColour.get(only) ?? 0 }));
     setText(this.#action, t(ready ? "template.place" : "template.next"));
     // The button keeps the focus, and a press explains why nothing can be placed.
     const blocked = session.settings?.frozen || session.bannedUntilMs > Date.now();

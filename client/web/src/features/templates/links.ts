@@ -42,7 +42,8 @@ export function cutName(name: string): string {
 
 /** Reports whether a link's template is in the list already, as `kept`. */
 export function sameTemplate(kept: Spec, linked: Spec): boolean {
-  return [kept.src, kept.from].includes(linked.src) && kept.x === linked.x && kept.y === linked.y && (kept.width === linked.width || kept.from === linked.src);
+  if (kept.x !== linked.x || kept.y !== linked.y) return false;
+  return kept.from === linked.src || (kept.src === linked.src && kept.width === linked.width);
 }
 
 /** Returns the valid templates in a link's query and fragment. Each further `template` parameter starts another one. */

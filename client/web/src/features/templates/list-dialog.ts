@@ -38,6 +38,7 @@ export class ListDialog {
   /** Opens the dialog with the details of one entry. */
   open(expanded: Entry | null): void {
     const link = h("input", { type: "text", id: "template-link", inputmode: "url", autocomplete: "off", required: true });
+    const add = h("button", { type: "submit", id: "template-link-add" }, t("template.add"));
     const submit = (e: Event) => {
       e.preventDefault();
       this.#actions.addLink(link.value);
@@ -50,7 +51,7 @@ export class ListDialog {
       this.#rows,
       this.#error,
       this.#filePicker("template-file", t("template.file"), null),
-      h("form", { class: "template-fields", submit }, field(t("template.link"), link), h("button", { type: "submit", id: "template-link-add" }, t("template.add"))),
+      h("form", { class: "template-fields", submit }, field(t("template.link"), link), add),
       this.#options());
     this.#dialog.addEventListener("dragover", (e) => e.preventDefault());
     this.#dialog.addEventListener("drop", (e) => this.#receive(e, e.dataTransfer));
@@ -114,7 +115,8 @@ export class ListDialog {
         h("span", { class: "template-summary" }, name, note)),
       h("span", { class: "switches" }, h("label", {}, shown)));
     if (!expanded) return h("li", {}, head);
-    return h("li", {}, head, h("div", { class: "template-details" }, ...(entry.template === null ? this.#askForPicture(entry) : this.#details(entry)), this.#footer(entry, i)));
+    const details = entry.template === null ? this.#askForPicture(entry) : this.#details(entry);
+    return h("li", {}, head, h("div", { class: "template-details" }, ...details, this.#footer(entry, i)));
   }
 
   #details(entry: Entry): Node[] {
@@ -128,8 +130,10 @@ export class ListDialog {
       return e;
     };
     const name = input({ type: "text", id: "template-name", value: entry.name, maxlength: NAME_CHARS_MAX }, (e) => (entry.name = cutName(e.value)));
-    const coordinate = (axis: "x" | "y") =>
-      field(axis, input({ type: "number", id: `template-${axis}`, value: entry[axis], min: 0, max: SIDE_MAX - 1, required: true }, (e) => (entry[axis] = e.valueAsNumber)));
+    const coordinate = (axis: "x" | "y") => {
+      const attributes = { type: "number", id: `template-${axis}`, value: entry[axis], min: 0, max: SIDE_MAX - 1, required: true };
+      return field(axis, input(attributes, (e) => (entry[axis] = e.valueAsNumber)));
+    };
     return [
       h("div", { class: "grid" },
         button("template-show", t("template.paint"), () => this.#actions.paint(entry)),

@@ -2,7 +2,7 @@
 
 import { t } from "../../app.js";
 import type { RemoteSession } from "../../page/remote.ts";
-import { chunkOf, type Point } from "../../protocol/grid.ts";
+import { chunkOf, type Point, clamp } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { mayLoad, readSpec, sameTemplate, type Spec } from "./links.ts";
 import { heightAt, loadImage, scaleImage } from "./picture.ts";
@@ -99,7 +99,9 @@ export class TemplateList {
         entries.push(loaded ? Object.assign(loaded, spec) : await this.#load(spec, entries).catch(() => withoutPicture(spec)));
       }
       this.entries = entries;
-      Object.assign(this.options, { opacity: Math.min(100, Math.max(10, Number(opacity) || this.options.opacity)), dots: dots !== false, pick: pick !== false });
+      this.options.opacity = clamp(Number(opacity) || this.options.opacity, 10, 100);
+      this.options.dots = dots !== false;
+      this.options.pick = pick !== false;
       this.changed();
     });
   }
