@@ -47,14 +47,14 @@ func TestDistIsBuiltFromTheSources(t *testing.T) {
 	}
 }
 
-func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
+func TestHashCoversEverySource(t *testing.T) {
 	names := []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"}
 	dir := fstest.MapFS{}
 	for _, name := range names {
 		dir[name] = &fstest.MapFile{Data: []byte("old")}
 	}
 	seen := map[string]string{}
-	note := func(what string) {
+	checkNewHash := func(what string) {
 		t.Helper()
 		hash, err := source.Hash(dir)
 		if err != nil {
@@ -65,18 +65,18 @@ func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
 		}
 		seen[hash] = what
 	}
-	note("unchanged sources")
+	checkNewHash("unchanged sources")
 	for _, name := range names {
 		dir[name].Data = []byte("new")
-		note(name + " changed")
+		checkNewHash(name + " changed")
 	}
 	dir["src/other.ts"] = dir["src/page/main.ts"]
 	delete(dir, "src/page/main.ts")
-	note("main.ts renamed")
+	checkNewHash("main.ts renamed")
 }
 
 // textKeys matches the uses of a text: t("key") in scripts, and data-t="key" in HTML.
-var keys = regexp.MustCompile(`(?:\bt\(|data-t="|data-t-label=")"?([a-zA-Z]+\.[a-zA-Z.]+)"`)
+var textKeys = regexp.MustCompile(`(?:\bt\(|data-t="|data-t-label=")"?([a-zA-Z]+\.[a-zA-Z.]+)"`)
 
 // TestTextsExist checks that every literal text key has an English text.
 func TestTextsExist(t *testing.T) {
@@ -92,7 +92,7 @@ func TestTextsExist(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for _, m := range keys.FindAllSubmatch(readFile(t, sources, name), -1) {
+		for _, m := range textKeys.FindAllSubmatch(readFile(t, sources, name), -1) {
 			found++
 			key := string(m[1])
 			if english[key]+english[key+".other"]+feature.En[key]+feature.En[key+".other"] == "" {
@@ -105,10 +105,10 @@ func TestTextsExist(t *testing.T) {
 	}
 }
 
-var addresses = regexp.MustCompile(`\b(?:src|href)="([^"]*)"`)
+var links = regexp.MustCompile(`\b(?:src|href)="([^"]*)"`)
 
-func TestIndexNamesFilesThatExist(t *testing.T) {
-	found := addresses.FindAllSubmatch(readFile(t, FS(), "index.html"), -1)
+func TestIndexLinksExist(t *testing.T) {
+	found := links.FindAllSubmatch(readFile(t, FS(), "index.html"), -1)
 	if len(found) < 3 {
 		t.Fatalf("index.html refers to %d files, want at least its script, style and icon", len(found))
 	}
@@ -130,7 +130,7 @@ var (
 	xmlns      = regexp.MustCompile(`http://www\.w3\.org/(?:1999/xhtml|2000/svg)`)
 )
 
-func TestPageKeepsToAStrictPolicy(t *testing.T) {
+func TestPageObeysStrictCSP(t *testing.T) {
 	err := fs.WalkDir(FS(), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -161,8 +161,8 @@ func TestPageKeepsToAStrictPolicy(t *testing.T) {
 	}
 }
 
-func TestPageIsLight(t *testing.T) {
-	for kind, most := range map[string]int{"js": scriptGzipBytesMax, "css": styleGzipBytesMax} {
+func TestPageSize(t *testing.T) {
+	for kind, limit := range map[string]int{"js": scriptGzipBytesMax, "css": styleGzipBytesMax} {
 		names, err := fs.Glob(FS(), "assets/*."+kind)
 		if err != nil || len(names) == 0 {
 			t.Fatalf("no files of kind %s: %v", kind, err)
@@ -172,8 +172,8 @@ func TestPageIsLight(t *testing.T) {
 			sum += gzipSize(t, name)
 		}
 		t.Logf("%v: %d bytes gzip", names, sum)
-		if sum > most {
-			t.Errorf("%v: %d bytes gzip, want at most %d", names, sum, most)
+		if sum > limit {
+			t.Errorf("%v: %d bytes gzip, want at most %d", names, sum, limit)
 		}
 	}
 }

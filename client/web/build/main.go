@@ -45,7 +45,7 @@ func build() error {
 			return err
 		}
 	}
-	if err := copyTables("lang", filepath.Join(assets, "lang")); err != nil {
+	if err := copyTranslations("lang", filepath.Join(assets, "lang")); err != nil {
 		return err
 	}
 	hash, err := source.Hash(os.DirFS("."))
@@ -55,7 +55,7 @@ func build() error {
 	if err := os.WriteFile(filepath.Join(source.Dist, source.HashName), []byte(hash+"\n"), 0o644); err != nil {
 		return err
 	}
-	return report(filepath.Join(assets, "app.js"), filepath.Join(assets, "worker.js"), filepath.Join(assets, "app.css"))
+	return printSizes(filepath.Join(assets, "app.js"), filepath.Join(assets, "worker.js"), filepath.Join(assets, "app.css"))
 }
 
 // bundle compiles the scripts and style sheets into the directory assets.
@@ -84,7 +84,7 @@ func bundle(assets string) error {
 }
 
 // copyTranslations minifies and copies the translations. English is bundled into the script instead.
-func copyTables(from, to string) error {
+func copyTranslations(from, to string) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func esbuild(args []string) error {
 }
 
 // printSizes prints each file's size, plain and gzipped.
-func report(names ...string) error {
+func printSizes(names ...string) error {
 	for _, name := range names {
 		body, err := os.ReadFile(name)
 		if err != nil {

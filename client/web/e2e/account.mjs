@@ -1,9 +1,9 @@
 // What the tests of the account dialog share.
 
-import { accessible, shot, WAIT } from "./harness.mjs";
+import { assertAccessible, shot, WAIT } from "./harness.mjs";
 
 export const signedInAs = (page, prefix) => page.waitForSelector(`#account[data-user^="${prefix}"]`, WAIT);
-export const told = (page, words) => page.locator("#account-dialog[open]").getByText(words).waitFor(WAIT);
+export const waitDialogText = (page, words) => page.locator("#account-dialog[open]").getByText(words).waitFor(WAIT);
 
 export async function submit(page, selector, value) {
   await page.fill(selector, value);
@@ -11,7 +11,7 @@ export async function submit(page, selector, value) {
 }
 
 /** Checks the dialog with axe and keeps a screenshot. */
-export async function inspect(page, name) {
-  await accessible(page, name);
+export async function checkDialog(page, name) {
+  await assertAccessible(page, name);
   await shot(page, name);
 }

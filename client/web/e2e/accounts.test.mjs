@@ -1,9 +1,9 @@
 // Signing in at a provider on loopback. Run by signin_test.go.
 
 import assert from "node:assert/strict";
-import { inspect, signedInAs, told } from "./account.mjs";
+import { checkDialog, signedInAs, waitDialogText } from "./account.mjs";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, ready, forgive } from "./harness.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, waitReady, ignoreFaults } from "./harness.mjs";
 
 async function visit(page, provider, answer) {
   await page.getByRole("link", { name: `Sign in with ${provider}` }).click();
@@ -16,23 +16,23 @@ check("an account keeps its name, and failures at the provider are explained", a
   const room = await adminApi("room", "POST", { on: true });
   const phone = await open(PHONE, "", undefined, new URL(room.link).hash);
   await visit(phone, "oidc", "No");
-  await told(phone, "You can watch");
+  await waitDialogText(phone, "You can watch");
   await visit(phone, "oauth2", "Yes");
-  await told(phone, "did not answer properly");
-  await inspect(phone, "providers");
+  await waitDialogText(phone, "did not answer properly");
+  await checkDialog(phone, "providers");
   await visit(phone, "oidc", "Yes");
   assert.equal(await phone.inputValue("#name"), "Ann Lee");
-  await inspect(phone, "account-name");
+  await checkDialog(phone, "account-name");
   await phone.click("#sign-in-submit");
   await signedInAs(phone, "Ann Lee");
-  await ready(phone);
+  await waitReady(phone);
 
   desktop = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
   await desktop.click("#account");
   await visit(desktop, "oidc", "Yes");
   await signedInAs(desktop, "Ann Lee");
   await phone.context().close();
-  forgive(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`));
+  ignoreFaults(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`));
 });
 
 check("an account can host", () => hostAs(desktop, "Ann Lee", { links: true }));

@@ -1,12 +1,12 @@
 // The page while the server or the network is down. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, control, DESKTOP, goTo, live, open, placeAs, RED, shot, text, WAIT, waitAsync, waitPixel, world } from "./harness.mjs";
+import { check, control, DESKTOP, goTo, waitLive, open, placeAs, RED, shot, text, WAIT, waitAsync, waitPixel, suite } from "./harness.mjs";
 
 check("an offline page shows the board's age, and recovers by itself", async () => {
   const page = await open(DESKTOP, "");
-  world.pages.away = page;
-  world.serverAway = true;
+  suite.pages.away = page;
+  suite.serverDown = true;
   await control("stop"); // the browser's offline mode does not close open sockets
   await page.waitForSelector('#status[data-state="waiting"]', WAIT);
   await page.context().setOffline(true);
@@ -15,35 +15,35 @@ check("an offline page shows the board's age, and recovers by itself", async () 
   await shot(page, "desktop-offline");
   await control("start");
   await page.context().setOffline(false);
-  await live(page, { timeout: 40_000 });
-  world.serverAway = false;
+  await waitLive(page, { timeout: 40_000 });
+  suite.serverDown = false;
   await page.context().close();
 });
 
 check("the status follows the network at once", async () => {
   const page = await open(DESKTOP, "");
-  const says = (words, wait) => page.waitForFunction((w) => document.getElementById("status-text").textContent.startsWith(w), words, wait);
-  world.serverAway = true;
+  const waitStatus = (words, wait) => page.waitForFunction((w) => document.getElementById("status-text").textContent.startsWith(w), words, wait);
+  suite.serverDown = true;
   await page.context().setOffline(true);
-  await says("Offline", { timeout: 5000 }); // well before the 25 s timeout of a silent connection
+  await waitStatus("Offline", { timeout: 5000 }); // well before the 25 s timeout of a silent connection
   await page.context().setOffline(false);
-  await says("Live", WAIT);
-  world.serverAway = false;
+  await waitStatus("Live", WAIT);
+  suite.serverDown = false;
   await page.context().close();
 });
 
 check("a page opened while the server is down shows the saved board, and goes live later", async () => {
   await placeAs("keeper", 600, 600, 5);
   const page = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
-  world.pages.away = page;
+  suite.pages.away = page;
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
   await goTo(page, 600, 600);
   await waitPixel(page, 640, 400, RED);
-  const kept = (name) => waitAsync(page, async (n) => (await caches.has(n)) && (await (await caches.open(n)).keys()).length > 0, name);
+  const waitCached = (name) => waitAsync(page, async (n) => (await caches.has(n)) && (await (await caches.open(n)).keys()).length > 0, name);
   await page.evaluate(() => window.dispatchEvent(new PageTransitionEvent("pagehide", { persisted: false })));
-  await kept("placed-board");
-  await kept("placed-page");
-  world.serverAway = true;
+  await waitCached("placed-board");
+  await waitCached("placed-page");
+  suite.serverDown = true;
   await control("stop");
   await page.reload();
   await page.waitForFunction(() => /board as of \d+:\d\d/.test(document.getElementById("status-text").textContent), null, WAIT);
@@ -55,10 +55,10 @@ check("a page opened while the server is down shows the saved board, and goes li
   assert.deepEqual(await page.evaluate(() => window.pending_.filter((n) => n !== "0")), [], "a saved board takes no placements");
   await control("start");
   await placeAs("later", 600, 600, 13);
-  await live(page, { timeout: 40_000 });
-  world.serverAway = false;
+  await waitLive(page, { timeout: 40_000 });
+  suite.serverDown = false;
   await waitPixel(page, 640, 400, "0,0,234");
   assert.equal(await page.locator("#board.old").count(), 0);
   await page.context().close();
-  delete world.pages.away;
+  delete suite.pages.away;
 });

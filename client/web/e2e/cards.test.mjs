@@ -1,50 +1,50 @@
 // The tile card, queued placements, camera moves and links. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { adminApi, apart, api, check, coords, DESKTOP, goTo, open, PHONE, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel } from "./harness.mjs";
-import { art, fromMenu } from "./panels.mjs";
+import { adminApi, assertNoOverlap, api, check, coords, DESKTOP, goTo, open, PHONE, placeAs, waitReady, RED, settings, shot, waitIdle, tapUntil, text, WAIT, waitPixel } from "./harness.mjs";
+import { pixelArt, fromMenu } from "./panels.mjs";
 
 /** Records all announcements for screen readers from now on. */
-const listen = (page) => page.evaluate(() => {
-  window.heard_ = [];
+const recordAnnouncements = (page) => page.evaluate(() => {
+  window.announced_ = [];
   const spoken = document.getElementById("spoken");
-  new MutationObserver(() => window.heard_.push(spoken.textContent)).observe(spoken, { childList: true, characterData: true, subtree: true });
+  new MutationObserver(() => window.announced_.push(spoken.textContent)).observe(spoken, { childList: true, characterData: true, subtree: true });
 });
 const focused = (page) => page.evaluate(() => document.activeElement.id);
 
 /** Returns the link parameters of a template of two red tiles. */
-const redTemplate = async (page, x, y) => `&template=${encodeURIComponent(await art(page, "rr"))}&tx=${x}&ty=${y}`;
+const redTemplate = async (page, x, y) => `&template=${encodeURIComponent(await pixelArt(page, "rr"))}&tx=${x}&ty=${y}`;
 
 check("the card shows who placed its tile, and reloads only when that tile changes, even in a busy chunk", async () => {
   await settings({ cooldown_ms: 0 });
   await placeAs("alice", 410, 710, 5);
   const page = await open(DESKTOP, "");
-  let asked = 0;
-  page.on("request", (r) => (asked += /\/api\/v1\/tiles\/410\/710$/.test(r.url()) ? 1 : 0));
+  let requests = 0;
+  page.on("request", (r) => (requests += /\/api\/v1\/tiles\/410\/710$/.test(r.url()) ? 1 : 0));
   await goTo(page, 410, 710);
   await page.focus("#board");
-  await listen(page);
+  await recordAnnouncements(page);
   await page.keyboard.press("ArrowRight"); // the cursor shows up in the middle
   await page.keyboard.press("i");
-  const who = (name) => page.waitForFunction((n) => document.getElementById("tile-who").textContent.startsWith(`placed by ${n}`), name, WAIT);
-  await who("alice");
+  const waitPlacer = (name) => page.waitForFunction((n) => document.getElementById("tile-who").textContent.startsWith(`placed by ${n}`), name, WAIT);
+  await waitPlacer("alice");
   await placeAs("carol", 411, 710, 5);
   await waitPixel(page, 640 + 24, 400, RED);
   await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 600))); // longer than the card's reload delay
-  assert.equal(asked, 1, "a change of a neighbouring tile causes no request");
-  let told = false;
+  assert.equal(requests, 1, "a change of a neighbouring tile causes no request");
+  let done = false;
   const busy = ["carol", "dave", "erin", "frank"].map(async (name, n) => {
-    for (let i = 0; !told && i < 300; i++) await placeAs(name, 400 + (i % 50), 701 + n, 1 + (i % 15));
+    for (let i = 0; !done && i < 300; i++) await placeAs(name, 400 + (i % 50), 701 + n, 1 + (i % 15));
   });
   await placeAs("bob", 410, 710, 13);
-  await Promise.race([who("bob"), Promise.all(busy)]);
+  await Promise.race([waitPlacer("bob"), Promise.all(busy)]);
   const tile = await text(page, "#tile");
-  told = true;
+  done = true;
   await Promise.all(busy);
   assert.match(tile, /placed by bob/);
-  assert.equal(asked, 2, "once for each of its placements");
-  const heard = await page.evaluate(() => window.heard_.filter((words) => /placed by/.test(words)));
-  assert.deepEqual(heard.map((words) => /placed by \w+/.exec(words)[0]), ["placed by alice", "placed by bob"]);
+  assert.equal(requests, 2, "once for each of its placements");
+  const announced = await page.evaluate(() => window.announced_.filter((words) => /placed by/.test(words)));
+  assert.deepEqual(announced.map((words) => /placed by \w+/.exec(words)[0]), ["placed by alice", "placed by bob"]);
   await settings({ cooldown_ms: 6000 });
   await page.focus("#tile-close");
   await page.keyboard.press("Enter");
@@ -57,21 +57,21 @@ check("a queued tile can be replaced and cancelled", async () => {
   const page = await open({ ...PHONE, viewport: { width: 360, height: 740 }, locale: "de-DE" }, "later"); // the longest words on the narrowest screen
   await goTo(page, 220, 720);
   await page.locator('label[title="Rot"]').tap();
-  const arms = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent) && !document.getElementById("tile").hidden;
+  const canQueue = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent) && !document.getElementById("tile").hidden;
   const choose = async (x, y) => {
     await tapUntil(page, x, y, () => !document.getElementById("tile").hidden);
-    await page.waitForFunction(arms, null, WAIT);
+    await page.waitForFunction(canQueue, null, WAIT);
     const at = await page.locator("#tile").getAttribute("data-at");
     await page.locator("#place").tap();
     await page.waitForSelector("#tile", { state: "hidden", ...WAIT });
     return at;
   };
-  const waits = async () => {
+  const startCooldown = async () => {
     await settings({ cooldown_ms: 300_000 }); // it lasts until the test ends it
     await placeAs("later", 230, 730, 5);
     await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   };
-  await waits();
+  await startCooldown();
   const [first, second] = [await choose(200, 300), await choose(260, 360)];
   assert.notEqual(first, second);
   const [timer, cancel] = [await page.locator("#timer").boundingBox(), await page.locator("#disarm").boundingBox()];
@@ -79,15 +79,15 @@ check("a queued tile can be replaced and cancelled", async () => {
   await shot(page, "phone-armed");
   await settings({ cooldown_ms: 0 });
   await page.waitForSelector("#disarm", { state: "hidden", ...WAIT });
-  await ready(page);
+  await waitReady(page);
   const user = async (at) => (await api(`/api/v1/tiles/${at.replace(",", "/")}`)).user ?? "";
   assert.deepEqual([await user(first), await user(second)], ["", "later"]);
-  await waits();
+  await startCooldown();
   const third = await choose(150, 260);
   await page.locator("#disarm").tap();
   await page.waitForFunction(() => document.getElementById("timer-text").textContent.startsWith("Nächstes Feld in"), null, WAIT);
   await settings({ cooldown_ms: 0 });
-  await ready(page);
+  await waitReady(page);
   await settings({ cooldown_ms: 6000 });
   assert.equal(await user(third), "");
   await page.context().close();
@@ -95,12 +95,12 @@ check("a queued tile can be replaced and cancelled", async () => {
 
 check("the end of the cooldown is not announced on a frozen board", async () => {
   const page = await open(DESKTOP, "patient");
-  await listen(page);
+  await recordAnnouncements(page);
   await placeAs("patient", 240, 740, 5);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   await settings({ frozen: true });
   await page.waitForSelector('#timer[data-state="frozen"]', WAIT);
-  assert.deepEqual(await page.evaluate(() => window.heard_.filter((words) => /ready/.test(words))), []);
+  assert.deepEqual(await page.evaluate(() => window.announced_.filter((words) => /ready/.test(words))), []);
   await settings({ frozen: false });
   await page.context().close();
 });
@@ -110,30 +110,30 @@ check("a phone says in full why a tile cannot be placed", async () => {
   await goTo(page, 260, 720);
   await page.locator('label[title="rouge"]').tap();
   await tapUntil(page, 200, 300, () => !document.getElementById("tile").hidden);
-  const says = (words) => page.waitForFunction((w) => new RegExp(w).test(document.getElementById("place").textContent) && document.getElementById("place").disabled, words, WAIT);
+  const waitDisabledButton = (words) => page.waitForFunction((w) => new RegExp(w).test(document.getElementById("place").textContent) && document.getElementById("place").disabled, words, WAIT);
   await settings({ frozen: true });
-  await says("^Fermé");
+  await waitDisabledButton("^Fermé");
   await settings({ frozen: false });
   const reason = "Vous avez recouvert le drapeau.";
   await adminApi("bans", "POST", { user: "tôt", until_ms: Date.now() + 40 * 86_400_000, by: "e2e", why: "a note", reason });
   await page.waitForSelector('#timer[data-state="banned"]', WAIT);
-  await says("avant");
+  await waitDisabledButton("avant");
   for (const id of ["#timer", "#place"]) {
     const box = await page.locator(id).boundingBox();
     assert.ok(box.x >= 8 && box.x + box.width <= PHONE.viewport.width - 8, `${id} is cut off: ${JSON.stringify(box)}`);
   }
-  const tells = () => page.waitForFunction((r) => new RegExp(`^Vous ne pouvez pas peindre avant .*20\\d\\d.* Motif : ${r}$`).test(document.getElementById("frozen-text").textContent), reason, WAIT);
-  await tells();
+  const waitBanner = () => page.waitForFunction((r) => new RegExp(`^Vous ne pouvez pas peindre avant .*20\\d\\d.* Motif : ${r}$`).test(document.getElementById("frozen-text").textContent), reason, WAIT);
+  await waitBanner();
   await shot(page, "phone-banned");
   await page.reload(WAIT);
-  await tells();
+  await waitBanner();
   await page.context().close();
 });
 
 check("the camera follows the action until the user moves the view", async () => {
   const page = await open(DESKTOP, "");
   const follows = () => page.evaluate(() => document.getElementById("show-follow").checked);
-  const hands = {
+  const inputs = {
     wheel: () => page.mouse.wheel(0, -300),
     drag: async () => {
       await page.mouse.down();
@@ -144,16 +144,16 @@ check("the camera follows the action until the user moves the view", async () =>
     "zoom key": () => page.keyboard.press("-"),
     "pan key": () => page.keyboard.press("w", { delay: 60 }),
   };
-  for (const [hand, move] of Object.entries(hands)) {
+  for (const [input, move] of Object.entries(inputs)) {
     await page.click("#menu-open");
     await page.locator("#show-follow").check();
     await page.waitForSelector("#menu", { state: "hidden", ...WAIT });
-    await still(page);
+    await waitIdle(page);
     assert.ok(await follows(), "it follows");
     await page.mouse.move(600, 300);
     await move();
     await page.waitForFunction(() => !document.getElementById("show-follow").checked, null, WAIT).catch((err) => {
-      throw new Error(`still following after: ${hand}`, { cause: err });
+      throw new Error(`still following after: ${input}`, { cause: err });
     });
   }
   await page.context().close();
@@ -180,12 +180,12 @@ check("on a huge board, tiles that are not loaded get no colour and keep their t
   await page.reload(WAIT);
   const done = "100 % · all tiles are right";
   await page.waitForFunction((w) => document.getElementById("template-progress")?.textContent === w, done, WAIT);
-  await listen(page);
+  await recordAnnouncements(page);
   await page.click("#menu-open");
   await page.fill("#goto-text", "2500, 2500");
   await page.keyboard.press("Enter");
   await page.waitForFunction(() => location.hash.startsWith("#2500,2500,"), null, WAIT);
-  assert.deepEqual(await page.evaluate(() => window.heard_), ["x 2500, y 2500"]);
+  assert.deepEqual(await page.evaluate(() => window.announced_), ["x 2500, y 2500"]);
   await page.keyboard.press("n");
   await page.waitForFunction((w) => document.getElementById("toasts").textContent.includes(w), done, WAIT);
   assert.equal(await text(page, "#template-progress"), done);
@@ -233,7 +233,7 @@ check("all touch targets are at least 44 px wide and high", async () => {
       return sizes.filter((b) => b.width < 44 || b.height < 44).map((b) => `${b.name}: ${b.width}x${b.height}`);
     });
     assert.deepEqual(small, [], `${width} px`);
-    await apart(page, `a tile's card, ${width} px wide`);
+    await assertNoOverlap(page, `a tile's card, ${width} px wide`);
     await shot(page, `phone-card-${width}`);
   }
   await page.context().close();

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { agree, coloursOf, entry, inspect, leave, press, section, sees, staff, stored, tab, withLink } from "./desk.mjs";
-import { adminApi, check, control, DESKTOP, open, PHONE, placeAs, settings, world, forgive } from "./harness.mjs";
+import { confirmStep, coloursOf, entry, checkDesk, closePages, press, section, waitVisible, openWithRole, fetchSettings, tab, withLink } from "./desk.mjs";
+import { adminApi, check, control, DESKTOP, open, PHONE, placeAs, settings, suite, ignoreFaults } from "./harness.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
 const PHONE_ON_EDGE = { ...PHONE, deviceScaleFactor: 1, url: process.env.PLACED_EDGE_URL };
@@ -12,8 +12,8 @@ let host, ada;
 /** Presses a button that changes the settings, and returns the new ones. */
 async function save(label = "Save") {
   await press(host, label);
-  await sees(host, "Saved.");
-  return stored();
+  await waitVisible(host, "Saved.");
+  return fetchSettings();
 }
 
 async function previewRollback(page, user) {
@@ -21,17 +21,17 @@ async function previewRollback(page, user) {
   if (await page.getByRole("button", { name: "Whole board", exact: true }).isVisible()) await press(page, "Whole board");
   await entry(page, user).getByRole("checkbox").check();
   await press(page, "Roll back (1)…");
-  await sees(page, "1 tile will change");
+  await waitVisible(page, "1 tile will change");
 }
 
 check("the host opens the first link, plans the evening in local time, extends it and closes it", async () => {
   const link = new URL(readFileSync(process.env.PLACED_HOST_LINK_FILE, "utf8").trim());
-  host = world.pages.Hedy = await open({ ...DESKTOP, reducedMotion: "reduce", timezoneId: "Asia/Tokyo" }, "", undefined, link.hash);
+  host = suite.pages.Hedy = await open({ ...DESKTOP, reducedMotion: "reduce", timezoneId: "Asia/Tokyo" }, "", undefined, link.hash);
   await host.fill("#name", "Hedy");
   await host.click("#sign-in-submit");
   await press(host, "Desk");
-  forgive(/422/); // the link's request for a name
-  await inspect(host, "start");
+  ignoreFaults(/422/); // the link's request for a name
+  await checkDesk(host, "start");
   await tab(host, "event");
   await section(host, "Schedule");
   const day = new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10);
@@ -40,33 +40,33 @@ check("the host opens the first link, plans the evening in local time, extends i
     await host.getByLabel(label).press("Enter");
   };
   await plan("Closes", "2017-04-01T12:00");
-  await sees(host, "That time has passed");
+  await waitVisible(host, "That time has passed");
   await plan("Closes", `${day}T23:00`);
-  await agree(host);
+  await confirmStep(host);
   await press(host, "+10 min");
-  await sees(host, "The board now closes at");
+  await waitVisible(host, "The board now closes at");
   assert.equal(await host.getByLabel("Opens").inputValue(), "", "no opening is planned");
   await plan("Opens", `${day}T20:00`);
-  await agree(host);
-  await sees(host, "The board is closed");
-  assert.deepEqual((await stored()).plan.map((p) => [p.at_ms, p.patch.frozen]), [[Date.parse(`${day}T20:00+09:00`), false], [Date.parse(`${day}T23:10+09:00`), true]]);
-  await inspect(host, "schedule");
+  await confirmStep(host);
+  await waitVisible(host, "The board is closed");
+  assert.deepEqual((await fetchSettings()).plan.map((p) => [p.at_ms, p.patch.frozen]), [[Date.parse(`${day}T20:00+09:00`), false], [Date.parse(`${day}T23:10+09:00`), true]]);
+  await checkDesk(host, "schedule");
   await press(host, "Open now");
-  await sees(host, "Open now?");
+  await waitVisible(host, "Open now?");
   assert.equal(await host.getByRole("button", { name: "Open now" }).count(), 1);
-  await inspect(host, "question");
-  await agree(host);
-  assert.equal((await stored()).plan.length, 1, "the closing stays planned");
+  await checkDesk(host, "question");
+  await confirmStep(host);
+  assert.equal((await fetchSettings()).plan.length, 1, "the closing stays planned");
   await press(host, "Pause");
-  await sees(host, "Paused by Hedy");
+  await waitVisible(host, "Paused by Hedy");
   await press(host, "Close board");
-  await agree(host);
-  assert.equal((await stored()).plan, undefined);
-  await sees(host, "The board is closed");
-  await sees(host, "The board is closed", "#frozen"); // what guests read
+  await confirmStep(host);
+  assert.equal((await fetchSettings()).plan, undefined);
+  await waitVisible(host, "The board is closed");
+  await waitVisible(host, "The board is closed", "#frozen"); // what guests read
   await press(host, "Open now");
-  await agree(host);
-  assert.equal((await stored()).frozen, false);
+  await confirmStep(host);
+  assert.equal((await fetchSettings()).frozen, false);
 });
 
 check("the keyboard alone protects an area, and areas are removed one by one", async () => {
@@ -79,11 +79,11 @@ check("the keyboard alone protects an area, and areas are removed one by one", a
   }
   await settings({ protected: [other] });
   await host.keyboard.press("Enter");
-  await sees(host, "30 × 40 at (10, 20)");
+  await waitVisible(host, "30 × 40 at (10, 20)");
   await host.waitForFunction(() => document.activeElement.closest("#desk"));
   await press(host, "Remove…", entry(host, "30 × 40"));
-  await agree(host);
-  assert.deepEqual((await stored()).protected, [other], "somebody else's area stays");
+  await confirmStep(host);
+  assert.deepEqual((await fetchSettings()).protected, [other], "somebody else's area stays");
 });
 
 check("announcement, cooldown, size, downloads and health", async () => {
@@ -91,29 +91,29 @@ check("announcement, cooldown, size, downloads and health", async () => {
   await host.getByLabel("Message to").fill("Pizza is here");
   await host.getByLabel("How long").selectOption({ label: "10 min" });
   assert.ok((await save("Publish")).announcement_until_ms > Date.now());
-  await sees(host, "Pizza is here", "#announcement");
-  await inspect(host, "announcement");
+  await waitVisible(host, "Pizza is here", "#announcement");
+  await checkDesk(host, "announcement");
   assert.equal((await save("Remove")).announcement, "");
 
   await placeAs("Grim", SPOT.x, SPOT.y, 5);
   await section(host, "Cooldown");
   await host.getByLabel("Wait between").selectOption({ label: "30 sec" });
   assert.equal((await save()).cooldown_ms, 30_000);
-  await inspect(host, "cooldown");
+  await checkDesk(host, "cooldown");
 
   await section(host, "Size");
   await host.getByLabel("Width").fill("500");
   await press(host, "Preview");
-  await sees(host, "are hidden until");
-  await inspect(host, "size");
+  await waitVisible(host, "are hidden until");
+  await checkDesk(host, "size");
   await settings({ width: 1100 });
-  await agree(host);
-  await sees(host, "Not saved: e2e has changed");
+  await confirmStep(host);
+  await waitVisible(host, "Not saved: e2e has changed");
   for (const width of [500, 1000]) {
     await host.getByLabel("Width").fill(String(width));
     await press(host, "Preview");
-    await agree(host);
-    assert.equal((await stored()).width, width);
+    await confirmStep(host);
+    assert.equal((await fetchSettings()).width, width);
   }
 
   await section(host, "Downloads"); // the picture is enlarged to 2,000 (0x07d0) pixels
@@ -122,10 +122,10 @@ check("announcement, cooldown, size, downloads and health", async () => {
     assert.match(download.suggestedFilename(), name);
     assert.match(readFileSync(await download.path(), "latin1"), content);
   }
-  await inspect(host, "downloads");
+  await checkDesk(host, "downloads");
   await section(host, "Health");
-  await sees(host, "Rollbacks in progress: 0");
-  await inspect(host, "health");
+  await waitVisible(host, "Rollbacks in progress: 0");
+  await checkDesk(host, "health");
 });
 
 check("the host decides who gets in, and hands out a moderator's link", async () => {
@@ -133,35 +133,35 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await tab(host, "people");
   await section(host, "Room code");
   await press(host, "New code…");
-  await agree(host);
+  await confirmStep(host);
   const { code } = await adminApi("room", "GET");
-  await sees(host, code);
-  await inspect(host, "room");
+  await waitVisible(host, code);
+  await checkDesk(host, "room");
   await section(host, "Link for guests");
   assert.ok((await host.getByLabel("Link", { exact: true }).inputValue()).endsWith(`#room=${code.replace("-", "")}`));
   await host.waitForSelector(".desk-qr");
-  await sees(host, `--listen :${new URL(host.url()).port}.`);
-  await inspect(host, "link");
+  await waitVisible(host, `--listen :${new URL(host.url()).port}.`);
+  await checkDesk(host, "link");
   await section(host, "Newcomers’ wait");
   await host.getByLabel("Wait before").selectOption({ label: "2 min" });
   assert.equal((await save()).newcomer_wait_ms, 120_000);
   await section(host, "Names");
   await host.getByLabel("A name belongs").uncheck();
   assert.ok(!(await save()).keep_names);
-  await inspect(host, "names");
+  await checkDesk(host, "names");
 
   await section(host, "Invitations");
   await host.getByLabel("New invitations").fill("4");
   await press(host, "Create");
   await press(host, "Revoke…");
-  await agree(host);
+  await confirmStep(host);
   await press(host, "Print unused invitations (3)");
   await host.waitForFunction(() => document.querySelectorAll("#desk-cards .desk-qr").length === 3);
-  await inspect(host, "invitations");
+  await checkDesk(host, "invitations");
 
   await section(host, "Moderators");
   await host.locator("#desk").getByLabel("Name", { exact: true }).fill("Ada");
-  await inspect(host, "moderators");
+  await checkDesk(host, "moderators");
   await press(host, "Add");
   ada = await withLink(PHONE_ON_EDGE, "Ada", await host.getByLabel("Link", { exact: true }).inputValue());
   await press(host, "Back");
@@ -169,22 +169,22 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
 
 check("two moderators roll back the same troll, and only one job runs", async () => {
   for (const page of [host, ada]) await previewRollback(page, "Grim");
-  for (const page of [host, ada]) await agree(page);
-  await sees(ada, "Nothing would change");
+  for (const page of [host, ada]) await confirmStep(page);
+  await waitVisible(ada, "Nothing would change");
   assert.equal((await adminApi("jobs", "GET")).length, 1);
   assert.deepEqual(await coloursOf(SPOT), [0]);
 });
 
 check("after a lost answer, trying again starts no second job", async () => {
   await press(host, "Undo");
-  await sees(host, "1 tile will change");
+  await waitVisible(host, "1 tile will change");
   await host.route("**/desk/rollback", (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await press(host, "Undo");
-  await sees(host, "did not confirm");
-  await agree(host);
+  await waitVisible(host, "did not confirm");
+  await confirmStep(host);
   assert.equal((await adminApi("jobs", "GET")).length, 2);
   assert.deepEqual(await coloursOf(SPOT), [5]);
-  forgive(/ERR_FAILED/);
+  ignoreFaults(/ERR_FAILED/);
 });
 
 check("a role is removed in the middle of a job: the desk says so, and the job finishes", async () => {
@@ -193,62 +193,62 @@ check("a role is removed in the middle of a job: the desk says so, and the job f
   await press(host, "Remove…", entry(host, "Ada"));
   await ada.route("**/desk/rollback", async (route) => {
     const response = await route.fetch();
-    if (!route.request().postDataJSON().dry_run) await agree(host);
+    if (!route.request().postDataJSON().dry_run) await confirmStep(host);
     await route.fulfill({ response });
   });
   await press(ada, "Roll back");
-  await sees(ada, "Hedy", "#desk-locked");
+  await waitVisible(ada, "Hedy", "#desk-locked");
   assert.equal(await ada.locator("#desk, #desk-open, [data-desk]").count(), 0);
-  await inspect(ada, "locked");
+  await checkDesk(ada, "locked");
   while (!(await adminApi("jobs", "GET")).every((job) => job.done));
   assert.deepEqual(await coloursOf({ ...SPOT, x: 5, y: 5 }), [0]);
   await ada.unrouteAll({ behavior: "wait" });
-  await leave("Ada");
+  await closePages("Ada");
   await host.locator("#desk").getByLabel("Name", { exact: true }).fill("Ada");
   await press(host, "Add");
-  await sees(host, "already called Ada"); // a name's owner gets no role unless the host says so
-  await inspect(host, "name-taken");
+  await waitVisible(host, "already called Ada"); // a name's owner gets no role unless the host says so
+  await checkDesk(host, "name-taken");
   await press(host, "Back");
   await tab(host, "log");
-  await inspect(host, "host-log");
-  forgive(/403|409/);
+  await checkDesk(host, "host-log");
+  ignoreFaults(/403|409/);
 });
 
 check("a moderator is not offered Open now, and loses the desk without waiting for a poll", async () => {
   await settings({ frozen: true });
   const { link } = await adminApi("moderators", "POST", { name: "Mo", role: "moderator" });
   const stopPolling = (page) => page.addInitScript(() => (window.setInterval = () => 0));
-  const page = (world.pages.Mo = await open(DESKTOP, "", stopPolling, new URL(link).hash));
+  const page = (suite.pages.Mo = await open(DESKTOP, "", stopPolling, new URL(link).hash));
   await press(page, "Desk");
-  await sees(page, "The board is closed");
+  await waitVisible(page, "The board is closed");
   assert.equal(await page.locator(".desk-strip button").count(), 0);
   await adminApi("moderators", "POST", { name: "Mo", role: "" });
-  await sees(page, "You can no longer use the desk", "#desk-locked");
-  await leave("Mo");
+  await waitVisible(page, "You can no longer use the desk", "#desk-locked");
+  await closePages("Mo");
   await settings({ frozen: false });
-  forgive(/403/);
+  ignoreFaults(/403/);
 });
 
 check("the desk speaks German on a small phone", async () => {
-  const page = await staff({ ...PHONE, viewport: { width: 360, height: 640 }, deviceScaleFactor: 1, locale: "de" }, "Emmy", "host");
+  const page = await openWithRole({ ...PHONE, viewport: { width: 360, height: 640 }, deviceScaleFactor: 1, locale: "de" }, "Emmy", "host");
   await tab(page, "event");
   await section(page, "Zeitplan");
-  await inspect(page, "german");
-  await leave("Emmy");
+  await checkDesk(page, "german");
+  await closePages("Emmy");
 });
 
 check("an edge says where to get a backup and, while the store is down, that the board is not paused", async () => {
-  await leave("Hedy");
-  const page = await staff(PHONE_ON_EDGE, "Grace", "host");
+  await closePages("Hedy");
+  const page = await openWithRole(PHONE_ON_EDGE, "Grace", "host");
   await tab(page, "event");
   await section(page, "Downloads");
   await press(page, "Backup");
-  await sees(page, "address of the main server");
-  world.serverAway = true;
+  await waitVisible(page, "address of the main server");
+  suite.serverDown = true;
   await control("kill");
   await press(page, "Pause");
-  await sees(page, "NOT paused");
-  await inspect(page, "store-down");
-  await leave("Grace");
-  forgive(/Failed to load resource/);
+  await waitVisible(page, "NOT paused");
+  await checkDesk(page, "store-down");
+  await closePages("Grace");
+  ignoreFaults(/Failed to load resource/);
 });

@@ -1,10 +1,10 @@
 // Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
-import { accessible, adminApi, api, open, shot, still, world } from "./harness.mjs";
+import { assertAccessible, adminApi, api, open, shot, waitIdle, suite } from "./harness.mjs";
 
 const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
-export const stored = () => adminApi("settings", "GET");
+export const fetchSettings = () => adminApi("settings", "GET");
 
 /** Presses the visible button with exactly this label. */
 export async function press(page, name, within = page) {
@@ -26,21 +26,21 @@ export const isPhone = (page) => page.viewportSize().width < 640;
 export const tab = (page, name) => touch(page, page.locator(`#desk-${name}`));
 export const section = (page, title) => touch(page, page.locator("#desk summary", { has: page.getByText(title, { exact: true }) }));
 export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
-export const sees = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
+export const waitVisible = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
 
 /** Presses the main button of the open step, and waits until the step has gone. */
-export async function agree(page) {
+export async function confirmStep(page) {
   await touch(page, page.locator('.desk-step [type="submit"]'));
   await page.locator(".desk-step form").waitFor({ state: "detached" });
 }
 
 /** Gives somebody a role, opens their link, and opens the desk. */
-export async function staff(device, name, role) {
+export async function openWithRole(device, name, role) {
   return withLink(device, name, (await setRole(name, role)).link);
 }
 
 export async function withLink(device, name, link) {
-  const page = (world.pages[name] = await open({ reducedMotion: "reduce", ...device }, "", undefined, new URL(link).hash));
+  const page = (suite.pages[name] = await open({ reducedMotion: "reduce", ...device }, "", undefined, new URL(link).hash));
   await touch(page, page.locator("#desk-open"));
   return page;
 }
@@ -50,7 +50,7 @@ export async function hostAs(page, name, { links }) {
   await adminApi("moderators", "POST", { name, role: "host", existing: true });
   await touch(page, page.locator("#desk-open"));
   await press(page, "Pause");
-  await sees(page, `Paused by ${name}`);
+  await waitVisible(page, `Paused by ${name}`);
   await tab(page, "people");
   await section(page, "Moderators");
   await page.locator("#desk").getByLabel("Name", { exact: true }).fill("Ada");
@@ -59,35 +59,35 @@ export async function hostAs(page, name, { links }) {
     assert.match(await page.getByLabel("Link", { exact: true }).inputValue(), /#invite=/);
     await press(page, "Back");
   } else {
-    await sees(page, "Ada now has the desk");
+    await waitVisible(page, "Ada now has the desk");
   }
-  await inspect(page, "promoted");
+  await checkDesk(page, "promoted");
   await tab(page, "log");
   for (const step of ["Paused the board", "Moderator: Ada"]) assert.match(await entry(page, step).innerText(), new RegExp(name), step);
 }
 
-export async function leave(...names) {
+export async function closePages(...names) {
   for (const name of names) {
-    await world.pages[name].context().close();
-    delete world.pages[name];
+    await suite.pages[name].context().close();
+    delete suite.pages[name];
   }
 }
 
 /** Checks the page with axe and for content that is wider than the desk, and keeps a screenshot. */
-export async function inspect(page, name) {
+export async function checkDesk(page, name) {
   await page.waitForFunction(() => !document.getElementById("desk")?.innerText.includes("Loading…") && !document.querySelector("[aria-disabled]"));
   await shot(page, `desk-${isPhone(page) ? "phone" : "desktop"}-${name}`);
-  await accessible(page, name);
+  await assertAccessible(page, name);
   assert.doesNotMatch(await page.innerText("body"), /desk\.\w|undefined|NaN/, name);
   assert.deepEqual(await page.$$eval("#desk, .desk-scroll", (all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.className)), [], name);
 }
 
 /** Puts the middle of a tile in the middle of the view, and returns a function from tiles to screen points. */
 export async function lookAt(page, x, y, zoom) {
-  await still(page);
+  await waitIdle(page);
   await page.evaluate((hash) => ((location.hash = ""), (location.hash = hash)), `#${x},${y},${zoom}`);
   await page.waitForFunction((z) => document.getElementById("coords").textContent.endsWith(`${z}×`), zoom);
-  await still(page);
+  await waitIdle(page);
   const { width, height } = await page.locator("#board").boundingBox();
   return (tx, ty) => ({ x: width / 2 + (tx - x) * zoom, y: height / 2 + (ty - y) * zoom });
 }

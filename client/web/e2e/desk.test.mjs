@@ -2,8 +2,8 @@
 // desk_test.go lets a crowd paint everywhere except from (96, 47) to (116, 60).
 
 import assert from "node:assert/strict";
-import { agree, coloursOf, drag, entry, inspect, isPhone, leave, lookAt, press, section, sees, staff, stored, tab, tilesOf, touch } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, placeAs, tapUntil, world } from "./harness.mjs";
+import { confirmStep, coloursOf, drag, entry, checkDesk, isPhone, closePages, lookAt, press, section, waitVisible, openWithRole, fetchSettings, tab, tilesOf, touch } from "./desk.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, placeAs, tapUntil, suite } from "./harness.mjs";
 
 const REASON = "Leave <b>other</b> pictures alone";
 
@@ -33,7 +33,7 @@ const x = 96;
 const logo = { x, y: 47, width: 8, height: 6 }; // across two blocks and four chunks
 const [first, last] = [[x, 47], [x + 7, 52]];
 const clean = tilesOf(logo).map((_, i) => (i % 7 === 0 ? 0 : 9 + (i % 4)));
-let page, guest, spoiled;
+let page, guest, vandalised;
 
 check("a player reports a tile, and a moderator finds it", async () => {
   const tiles = tilesOf(logo);
@@ -42,24 +42,24 @@ check("a player reports a tile, and a moderator finds it", async () => {
   for (let i = 0; i < 12; i++) for (const n of i % 2 ? [0, 1, 2] : [2, 1, 0]) await placeAs(trolls[(i + n) % 3], ...tiles[i * 3], 3 + ((i + n) % 3));
   await placeAs("Vincent", ...tiles[9], (clean[9] = 15));
   await placeAs(trolls[0], x + 20, 60, 3);
-  spoiled = await coloursOf(logo);
+  vandalised = await coloursOf(logo);
 
-  guest = world.pages.guest = await open({ ...device, reducedMotion: "reduce" }, trolls[1], undefined, `#${x},47,24`);
+  guest = suite.pages.guest = await open({ ...device, reducedMotion: "reduce" }, trolls[1], undefined, `#${x},47,24`);
   await openCard(guest, ...first);
   await press(guest, "Report");
   await guest.getByLabel("Offensive picture").check();
   await guest.getByLabel("Details").fill("<i>rude</i>");
-  await inspect(guest, "report");
+  await checkDesk(guest, "report");
   await press(guest, "Send report");
   await guest.locator("#report").waitFor({ state: "detached" });
   assert.equal(await guest.evaluate(() => performance.getEntriesByType("resource").filter((r) => r.name.includes("desk")).length), 0, "players do not load the desk");
 
-  page = await staff({ ...device, url: process.env.PLACED_EDGE_URL }, moderator, "moderator");
+  page = await openWithRole({ ...device, url: process.env.PLACED_EDGE_URL }, moderator, "moderator");
   await tab(page, "reports");
   await press(page, "Show", entry(page, "<i>rude</i>"));
-  await sees(page, trolls[0], "#tile");
-  await inspect(page, "reports");
-  await timed("settle a report", () => press(page, "Settled"), () => sees(page, "No open reports"));
+  await waitVisible(page, trolls[0], "#tile");
+  await checkDesk(page, "reports");
+  await timed("settle a report", () => press(page, "Settled"), () => waitVisible(page, "No open reports"));
 });
 
 check("three trolls are banned and rolled back, tile for tile as previewed", async () => {
@@ -69,29 +69,29 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   await drag(page, [at(x + 3, 49), at(...first)]);
   await drag(page, [at(x + 3.5, 49.5), at(x + 7.5, 52.5)]); // by its corner
   if (isPhone(page)) await drag(page, [at(x, 58), at(x - 2, 58)], [at(x + 6, 58), at(x + 8, 58)]); // a pinch keeps the area
-  await inspect(page, "choose");
-  await timed("who painted", () => agree(page), () => entry(page, "Frida").waitFor());
-  await sees(page, `8 × 6 at (${x}, 47)`);
+  await checkDesk(page, "choose");
+  await timed("who painted", () => confirmStep(page), () => entry(page, "Frida").waitFor());
+  await waitVisible(page, `8 × 6 at (${x}, 47)`);
   for (const troll of trolls) await touch(page, entry(page, troll).getByRole("checkbox"));
-  await inspect(page, "painters");
-  await timed("preview", () => press(page, "Roll back (3)…"), () => sees(page, "11 tiles will change"));
+  await checkDesk(page, "painters");
+  await timed("preview", () => press(page, "Roll back (3)…"), () => waitVisible(page, "11 tiles will change"));
   await page.getByLabel("Also ban").selectOption({ label: "1 hr" });
   await page.getByLabel("Reason").fill(REASON);
-  await inspect(page, "preview");
+  await checkDesk(page, "preview");
   at = await lookAt(page, x + 4, 50, 16);
-  const { palette } = await stored();
+  const { palette } = await fetchSettings();
   assert.deepEqual(await previewed(page, tilesOf(logo).map((tile) => at(...tile))), clean.map((colour) => palette[colour].rgb));
-  assert.deepEqual(await coloursOf(logo), spoiled, "a preview changes nothing");
-  await timed("ban and roll back three", () => agree(page), () => sees(page, "Tiles rolled back: 11. Their tiles outside this area stay."));
+  assert.deepEqual(await coloursOf(logo), vandalised, "a preview changes nothing");
+  await timed("ban and roll back three", () => confirmStep(page), () => waitVisible(page, "Tiles rolled back: 11. Their tiles outside this area stay."));
   assert.deepEqual(await coloursOf(logo), clean);
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [3], "tiles outside the area stay");
-  await sees(guest, REASON, "#frozen");
+  await waitVisible(guest, REASON, "#frozen");
   assert.equal(await guest.isHidden("#coords"), isPhone(guest), "on a phone, the ban needs the whole row");
   for (const troll of trolls) await assert.rejects(placeAs(troll, 0, 0, 3), /403/);
 
-  for (const [label, want] of [["Undo tiles, keep bans", spoiled], ["Undo", clean]]) {
-    await timed("preview an undo", () => press(page, label), () => sees(page, "11 tiles will change"));
-    await timed("undo", () => agree(page), () => sees(page, "Undone. Tiles changed back: 11."));
+  for (const [label, want] of [["Undo tiles, keep bans", vandalised], ["Undo", clean]]) {
+    await timed("preview an undo", () => press(page, label), () => waitVisible(page, "11 tiles will change"));
+    await timed("undo", () => confirmStep(page), () => waitVisible(page, "Undone. Tiles changed back: 11."));
     assert.deepEqual(await coloursOf(logo), want);
   }
 });
@@ -100,20 +100,20 @@ check("a tile's card bans and rolls back, and places nothing", async () => {
   await page.locator("#board").press("6"); // a colour's key
   await openCard(page, x + 20, 60);
   await press(page, "Ban…", page.locator("#tile"));
-  await sees(page, `replaces the current ban of ${trolls[0]}`);
+  await waitVisible(page, `replaces the current ban of ${trolls[0]}`);
   await page.getByLabel("How long").selectOption({ label: "Permanently" });
-  await inspect(page, "ban");
-  await timed("ban", () => agree(page));
+  await checkDesk(page, "ban");
+  await timed("ban", () => confirmStep(page));
   assert.ok((await adminApi("bans", "GET")).find((b) => b.user === trolls[0]).until_ms > Date.UTC(3000, 0));
   await openCard(page, x + 20, 60);
   await press(page, "Roll back…", page.locator("#tile"));
   await press(page, "Preview");
-  await sees(page, "1 tile will change");
-  await timed("roll back one, whole board", () => agree(page));
+  await waitVisible(page, "1 tile will change");
+  await timed("roll back one, whole board", () => confirmStep(page));
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [0]);
   await openCard(page, x + 20, 60);
   await press(page, "Who painted here?", page.locator("#tile"));
-  await sees(page, `1 × 1 at (${x + 20}, 60)`);
+  await waitVisible(page, `1 × 1 at (${x + 20}, 60)`);
   await entry(page, trolls[0]).waitFor();
   await touch(page, page.locator(".desk-area .close"));
   await timed("who painted, whole board", () => press(page, "Whole board"), () => entry(page, "Frida").waitFor());
@@ -122,13 +122,13 @@ check("a tile's card bans and rolls back, and places nothing", async () => {
 check("a lifted ban, a pause and a protected logo reach the players, and the log has every step", async () => {
   await tab(page, "people");
   await press(page, "Lift ban", entry(page, trolls[1]));
-  await timed("lift a ban", () => agree(page));
-  await timed("pause", () => press(page, "Pause"), () => sees(page, `Paused by ${moderator}`), () => sees(guest, "The board is paused", "#frozen"));
-  await inspect(page, "paused");
-  await timed("resume", () => press(page, "Resume"), () => sees(page, "Resumed."), () => guest.waitForSelector('#timer[data-state="ready"]'));
+  await timed("lift a ban", () => confirmStep(page));
+  await timed("pause", () => press(page, "Pause"), () => waitVisible(page, `Paused by ${moderator}`), () => waitVisible(guest, "The board is paused", "#frozen"));
+  await checkDesk(page, "paused");
+  await timed("resume", () => press(page, "Resume"), () => waitVisible(page, "Resumed."), () => guest.waitForSelector('#timer[data-state="ready"]'));
   await openCard(guest, x + 3, 47);
-  await sees(guest, "Report", "#tile"); // of a restored tile
-  await leave("guest");
+  await waitVisible(guest, "Report", "#tile"); // of a restored tile
+  await closePages("guest");
 
   await tab(page, "event");
   assert.doesNotMatch(await page.innerText("#desk"), /Cooldown/, "only hosts have the other sections");
@@ -136,14 +136,14 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await press(page, "Choose an area");
   const at = await lookAt(page, x + 4, 50, 16);
   await drag(page, [at(...first), at(...last)]);
-  await timed("protect", () => agree(page));
-  assert.deepEqual((await stored()).protected.at(-1), logo);
-  await inspect(page, "protected");
+  await timed("protect", () => confirmStep(page));
+  assert.deepEqual((await fetchSettings()).protected.at(-1), logo);
+  await checkDesk(page, "protected");
 
   await timed("log", () => tab(page, "log"), () => entry(page, "Protected areas").waitFor());
   const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Rolled back", "Undid", "Lifted the ban", "Paused the board", "Opened the board", "Protected areas"];
   for (const step of steps) assert.match(await entry(page, step).innerText(), new RegExp(moderator), step);
-  await inspect(page, "log");
+  await checkDesk(page, "log");
   assert.deepEqual(await coloursOf(logo), clean);
-  await leave(moderator);
+  await closePages(moderator);
 });

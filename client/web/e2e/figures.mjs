@@ -2,9 +2,9 @@
 // other load on the machine matters little. The CPU is throttled to a quarter of its speed.
 
 import { chromium } from "playwright-core";
-import { nodeFor } from "./node.mjs";
+import { startFakeNode } from "./node.mjs";
 import { BROWSER_ARGS, DESKTOP, goTo, open, placeAs } from "./harness.mjs";
-import { painted, painterOf } from "./picture.mjs";
+import { waitPainted, workerOf } from "./picture.mjs";
 import { test } from "node:test";
 
 const { PLACED_URL, PLACED_CHROMIUM } = process.env;
@@ -15,7 +15,7 @@ const LOADS = 12;
 const FRAME_US = 1e6 / 60;
 const WARMUP_MS = 2000; // lets the JIT compiler warm up under load
 const PHONE = { viewport: { width: 412, height: 915 }, deviceScaleFactor: 1, isMobile: true, hasTouch: true };
-const say = (...cells) => console.log(`FIGURE | ${cells.join(" | ")} |`);
+const printRow = (...cells) => console.log(`FIGURE | ${cells.join(" | ")} |`);
 const percentile = (list, p) => (list.length === 0 ? 0 : [...list].sort((a, b) => a - b)[Math.min(list.length - 1, Math.floor(list.length * p))]);
 const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); // waits outside the page, which is being measured
 
@@ -23,13 +23,13 @@ const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); // waits
 const JAVASCRIPT = ["FunctionCall", "EvaluateScript", "RunMicrotasks", "MinorGC", "MajorGC"];
 
 /** Traces the browser during action. Returns the JavaScript time of each frame that ran any, and the longest such task, in ms of CPU. */
-async function traced(browser, doing) {
+async function trace(browser, action) {
   const cdp = await browser.newBrowserCDPSession();
   const events = [];
   cdp.on("Tracing.dataCollected", ({ value }) => events.push(...value));
   const complete = new Promise((resolve) => cdp.once("Tracing.tracingComplete", resolve));
   await cdp.send("Tracing.start", { transferMode: "ReportEvents", traceConfig: { includedCategories: ["toplevel", "v8", "devtools.timeline", "disabled-by-default-devtools.timeline"] } });
-  await doing();
+  await action();
   await cdp.send("Tracing.end");
   await complete;
   await cdp.detach();
@@ -53,11 +53,11 @@ function outermost(events) {
 
 /** For addInitScript: window.repainted_() waits until the middle of the board shows another colour. */
 function watch() {
-  const pen = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
+  const ctx = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
   const middle = async () => {
     const board = document.getElementById("board");
-    pen.drawImage(await createImageBitmap(board, board.width >> 1, board.height >> 1, 1, 1), 0, 0);
-    return pen.getImageData(0, 0, 1, 1).data.join();
+    ctx.drawImage(await createImageBitmap(board, board.width >> 1, board.height >> 1, 1, 1), 0, 0);
+    return ctx.getImageData(0, 0, 1, 1).data.join();
   };
   window.repainted_ = async () => {
     const before = await middle();
@@ -73,15 +73,15 @@ function hook() {
     self.bytesMs_ = performance.now();
     return bytes;
   };
-  const ask = self.requestAnimationFrame;
-  const pen = OffscreenCanvasRenderingContext2D.prototype;
-  const { drawImage } = pen;
+  const requestFrame = self.requestAnimationFrame;
+  const ctx = OffscreenCanvasRenderingContext2D.prototype;
+  const { drawImage } = ctx;
   let tiles = false;
-  pen.drawImage = function (...args) {
+  ctx.drawImage = function (...args) {
     tiles = true;
     drawImage.apply(this, args);
   };
-  self.requestAnimationFrame = (fn) => ask((ms) => {
+  self.requestAnimationFrame = (fn) => requestFrame((ms) => {
     fn(ms);
     if (tiles) self.drawnMs_ ??= performance.now();
   });
@@ -92,7 +92,7 @@ async function pageOn(browser, side, hash) {
   const context = await browser.newContext({ ...PHONE, bypassCSP: true }); // the websocket is at another port than the page
   const page = await context.newPage();
   const hooked = new Promise((resolve) => page.on("worker", (w) => resolve(w.evaluate(hook))));
-  const { node, stop } = await nodeFor(page, side, hooked);
+  const { node, stop } = await startFakeNode(page, side, hooked);
   await page.goto(`${PLACED_URL}/${hash}`);
   await page.waitForSelector('#status[data-state="live"]');
   const close = async () => {
@@ -105,13 +105,13 @@ async function pageOn(browser, side, hash) {
 /** Returns the time from downloading a board to drawing it, in ms. */
 async function load(browser) {
   const { page, close } = await pageOn(browser, 1000, "");
-  await painted(page);
-  const ms = await painterOf(page).evaluate(() => self.drawnMs_ - self.bytesMs_);
+  await waitPainted(page);
+  const ms = await workerOf(page).evaluate(() => self.drawnMs_ - self.bytesMs_);
   await close();
   return ms;
 }
 
-async function measured(browser, side, hash, pans) {
+async function measure(browser, side, hash, pans) {
   const { page, node, close } = await pageOn(browser, side, hash);
   const cdp = await page.context().newCDPSession(page);
   await wait(2500);
@@ -121,7 +121,7 @@ async function measured(browser, side, hash, pans) {
   node.rate = RATE;
   const touch = (type, ...points) => cdp.send("Input.dispatchTouchEvent", { type, touchPoints: points.map(([x, y], id) => ({ x, y, id })) });
   await wait(WARMUP_MS);
-  const result = await traced(browser, async () => {
+  const result = await trace(browser, async () => {
     const end = Date.now() + SECONDS * 1000;
     if (!pans) return wait(SECONDS * 1000);
     while (Date.now() < end) {
@@ -144,7 +144,7 @@ async function empty(browser) {
   await page.goto("about:blank");
   const cdp = await context.newCDPSession(page);
   await cdp.send("Emulation.setCPUThrottlingRate", { rate: THROTTLE });
-  const result = await traced(browser, () => page.evaluate((ms) => new Promise((resolve) => {
+  const result = await trace(browser, () => page.evaluate((ms) => new Promise((resolve) => {
     const end = performance.now() + ms;
     const frame = () => (performance.now() < end ? requestAnimationFrame(frame) : resolve());
     requestAnimationFrame(frame);
@@ -158,17 +158,17 @@ test("figures", { timeout: 170_000 }, async () => {
   const ms = (v) => `${v.toFixed(1)} ms`;
   const row = (what, { perFrame, longest }, heap) => {
     const all = [...perFrame, ...Array(Math.max(0, SECONDS * 60 - perFrame.length)).fill(0)];
-    say(what, perFrame.length, ms(percentile(perFrame, 0.5)), ms(percentile(perFrame, 0.95)), ms(percentile(all, 0.95)), ms(longest), heap);
+    printRow(what, perFrame.length, ms(percentile(perFrame, 0.5)), ms(percentile(perFrame, 0.95)), ms(percentile(all, 0.95)), ms(longest), heap);
   };
-  say("page", "frames with JS", "median", "p95", "p95 of all frames", "longest task", "heap");
-  say("---", "---", "---", "---", "---", "---", "---");
+  printRow("page", "frames with JS", "median", "p95", "p95 of all frames", "longest task", "heap");
+  printRow("---", "---", "---", "---", "---", "---", "---");
   row("empty page", await empty(browser), "");
   for (const [what, side, hash, pans] of [
     ["1000x1000, whole", 1000, "", false], ["1000x1000, 8x", 1000, "#500,500,8", false], ["1000x1000, 8x, panning", 1000, "#500,500,8", true],
     ["1000x1000, 1x, panning", 1000, "#500,500,1", true], ["10,000x10,000, 1x", 10_000, "#5000,5000,1", false],
     ["10,000x10,000, 8x, panning", 10_000, "#5000,5000,8", true], ["10,000x10,000, 0.1x", 10_000, "#5000,5000,0.1", false],
   ]) {
-    const r = await measured(browser, side, hash, pans);
+    const r = await measure(browser, side, hash, pans);
     row(what, r, `${r.heapMB.toFixed(1)} MB`);
   }
   const loads = [];
@@ -185,8 +185,8 @@ test("figures", { timeout: 170_000 }, async () => {
     waits.push((await repainted) - acknowledged);
   }
   console.log("FIGURE ");
-  say("from", "times", "median", "p95");
-  say("---", "---", "---", "---");
-  say("the bytes of a board of 1000x1000 to its picture", loads.length, ms(percentile(loads, 0.5)), ms(percentile(loads, 0.95)));
-  say("an acknowledgement to another page's paint", waits.length, ms(percentile(waits, 0.5)), ms(percentile(waits, 0.95)));
+  printRow("from", "times", "median", "p95");
+  printRow("---", "---", "---", "---");
+  printRow("the bytes of a board of 1000x1000 to its picture", loads.length, ms(percentile(loads, 0.5)), ms(percentile(loads, 0.95)));
+  printRow("an acknowledgement to another page's paint", waits.length, ms(percentile(waits, 0.5)), ms(percentile(waits, 0.95)));
 });

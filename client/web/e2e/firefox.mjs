@@ -45,14 +45,14 @@ export async function startFirefox(program) {
 /** Waits until Firefox says where it listens. */
 function addressOf(firefox) {
   return new Promise((resolve, reject) => {
-    let said = "";
+    let stderr = "";
     firefox.stderr.on("data", (more) => {
-      said += more;
-      const address = /WebDriver BiDi listening on (ws:\S+)/.exec(said);
+      stderr += more;
+      const address = /WebDriver BiDi listening on (ws:\S+)/.exec(stderr);
       if (address !== null) resolve(address[1]);
     });
     firefox.on("error", reject);
-    firefox.on("exit", () => reject(new Error(`Firefox exited: ${said}`)));
+    firefox.on("exit", () => reject(new Error(`Firefox exited: ${stderr}`)));
   });
 }
 
@@ -67,28 +67,28 @@ async function openTab(address) {
     if (message.id !== undefined) answers[message.id](message);
     else if (message.params.level === "error") faults.push(message.params.text);
   });
-  const ask = async (method, params) => {
+  const call = async (method, params) => {
     const answer = await new Promise((resolve) => socket.send(JSON.stringify({ id: answers.push(resolve) - 1, method, params })));
     if (answer.type === "error") throw new Error(`${method}: ${answer.message}`);
     return answer.result;
   };
-  await ask("session.new", { capabilities: {} });
-  await ask("session.subscribe", { events: ["log.entryAdded"] });
-  const { context } = (await ask("browsingContext.getTree", {})).contexts[0];
+  await call("session.new", { capabilities: {} });
+  await call("session.subscribe", { events: ["log.entryAdded"] });
+  const { context } = (await call("browsingContext.getTree", {})).contexts[0];
   /** Runs fn(...args) in the page. The result must be serializable as JSON. */
   const run = async (fn, ...args) => {
     const expression = `Promise.resolve((${fn})(...${JSON.stringify(args)})).then((v) => JSON.stringify(v ?? null))`;
-    const { result, exceptionDetails } = await ask("script.evaluate", { expression, target: { context }, awaitPromise: true });
+    const { result, exceptionDetails } = await call("script.evaluate", { expression, target: { context }, awaitPromise: true });
     if (exceptionDetails !== undefined) throw new Error(exceptionDetails.text);
     return JSON.parse(result.value);
   };
   return {
     faults,
     run,
-    resize: (width, height) => ask("browsingContext.setViewport", { context, viewport: { width, height } }),
+    resize: (width, height) => call("browsingContext.setViewport", { context, viewport: { width, height } }),
     /** Runs fn in every page before its own scripts. */
-    prepare: (fn) => ask("script.addPreloadScript", { functionDeclaration: String(fn) }),
-    open: (url) => ask("browsingContext.navigate", { context, url, wait: "complete" }),
+    prepare: (fn) => call("script.addPreloadScript", { functionDeclaration: String(fn) }),
+    open: (url) => call("browsingContext.navigate", { context, url, wait: "complete" }),
     /** Waits until fn(...args) is true in the page. */
     async until(fn, ...args) {
       for (let i = 0; !(await run(fn, ...args)); i++) {
@@ -98,7 +98,7 @@ async function openTab(address) {
     },
     click(x, y) {
       const press = [{ type: "pointerMove", x, y }, { type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 }];
-      return ask("input.performActions", { context, actions: [{ type: "pointer", id: "mouse", actions: press }] });
+      return call("input.performActions", { context, actions: [{ type: "pointer", id: "mouse", actions: press }] });
     },
   };
 }

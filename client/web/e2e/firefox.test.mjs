@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { startFirefox } from "./firefox.mjs";
-import { see } from "./picture.mjs";
+import { installPixelReader } from "./picture.mjs";
 import { api, placeAs } from "./server.mjs";
 
 const { PLACED_URL, PLACED_FIREFOX } = process.env;
@@ -18,15 +18,15 @@ before(async () => {
 });
 after(() => tab?.stop());
 
-const shows = (id, name, value) => tab.until((i, n, v) => document.getElementById(i)?.dataset[n] === v, id, name, value);
+const waitData = (id, name, value) => tab.until((i, n, v) => document.getElementById(i)?.dataset[n] === v, id, name, value);
 /** Waits until a colour is seen at a point, or beside it where the grid's line runs through the point. */
-const seen = (x, y, colour) => tab.until(async (px, py, want) => (await window.colours_([[px, py], [px + 5, py + 5]])).includes(want), x, y, colour);
+const waitColour = (x, y, colour) => tab.until(async (px, py, want) => (await window.colours_([[px, py], [px + 5, py + 5]])).includes(want), x, y, colour);
 
 test("Firefox shows the board live, the right tile after each jump, and places where it is clicked", async () => {
   await placeAs("ann", 300, 300, 5);
   await placeAs("ben", 700, 650, 5);
   await tab.resize(WIDTH, HEIGHT);
-  await tab.prepare(see);
+  await tab.prepare(installPixelReader);
   await tab.prepare(() => {
     // Errors of the page's worker reach its page, but not the browser's log.
     window.Worker = class extends Worker {
@@ -37,23 +37,23 @@ test("Firefox shows the board live, the right tile after each jump, and places w
     };
   });
   await tab.open(`${PLACED_URL}/#300,300,24`);
-  await shows("status", "state", "live");
-  await shows("timer", "state", "ready");
+  await waitData("status", "state", "live");
+  await waitData("timer", "state", "ready");
   const [x, y] = [WIDTH / 2, HEIGHT / 2];
   for (const [at, wanted] of [["#300,300,24", RED], ["#500,500,24", "255,255,255"], ["#700,650,24", RED]]) {
     await tab.run(() => document.getElementById("zoom-fit").click());
     await tab.until((hash) => location.hash !== hash, at);
     await tab.run((hash) => void (location.hash = hash), at);
     await tab.until((hash) => document.getElementById("coords").textContent === `(${hash.slice(1).split(",").slice(0, 2).join(", ")}) 24×`, at);
-    await seen(x, y, wanted);
+    await waitColour(x, y, wanted);
   }
   await tab.run(() => document.querySelector('label[title="blue"]').click());
   await tab.click(x, y); // on the red tile
-  await shows("timer", "state", "waiting");
+  await waitData("timer", "state", "waiting");
   const tile = await api("/api/v1/tiles/700/650");
   assert.equal(tile.colour, 13, "the tile that was seen there is the one that is placed");
   await tab.click(x + 240, y); // moves the colour preview off the tile
-  await seen(x, y, BLUE);
+  await waitColour(x, y, BLUE);
   assert.deepEqual(tab.faults, []);
 });
 

@@ -1,24 +1,24 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, goTo, open, placeAs, ready, settings, shot, tapUntil, WAIT, world } from "./harness.mjs";
-import { MOUSE, onEveryScreen, resize, says, TOUCH } from "./screens.mjs";
+import { api, check, goTo, open, placeAs, waitReady, settings, shot, tapUntil, WAIT, suite } from "./harness.mjs";
+import { MOUSE, onEveryScreen, resize, waitText, TOUCH } from "./screens.mjs";
 
 let phone;
 
 /** Opens the board without a link, and waits until the phone has flown close to a tile. */
 async function startsNear(x, y) {
   await phone.goto(process.env.PLACED_URL, WAIT);
-  await says(phone, "#coords", " 12×");
+  await waitText(phone, "#coords", " 12×");
   const at = (await phone.textContent("#coords")).match(/\d+/g);
   assert.ok(Math.hypot(at[0] - x, at[1] - y) < 12, `started at ${at}`);
 }
 
 check("an empty board shows where to begin, and three hints", async () => {
-  phone = world.pages.phone = await open(TOUCH, "");
+  phone = suite.pages.phone = await open(TOUCH, "");
   await phone.waitForSelector("#loading", { state: "detached", ...WAIT });
-  await says(phone, "#begin", "start here");
-  await says(phone, "#coords", "(500, 500) 12×");
+  await waitText(phone, "#begin", "start here");
+  await waitText(phone, "#coords", "(500, 500) 12×");
   assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below", "Tap a tile", "Place one tile every 5 min"]);
   await onEveryScreen(phone, "first");
 });
@@ -26,7 +26,7 @@ check("an empty board shows where to begin, and three hints", async () => {
 check("on the smallest phone, a newcomer who taps the board first still sees the next step", async () => {
   await resize(phone, 320, 568);
   await tapUntil(phone, 160, 284, () => !document.getElementById("tile").hidden);
-  await says(phone, "#step", "Pick a colour");
+  await waitText(phone, "#step", "Pick a colour");
   await shot(phone, "first-card-320x568");
   await phone.click("#tile-close");
   await resize(phone, 390, 844);
@@ -35,13 +35,13 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
 
 check("three taps on the step button place a tile, and the hints go away for good", async () => {
   for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "Tap"], ["Place red", "every"]]) {
-    await says(phone, "#step", step);
-    await says(phone, '#hints [aria-current="step"]', hint);
+    await waitText(phone, "#step", step);
+    await waitText(phone, '#hints [aria-current="step"]', hint);
     await phone.tap("#step");
   }
-  await says(phone, "#spoken", "Placed red at 500, 500");
+  await waitText(phone, "#spoken", "Placed red at 500, 500");
   await settings({ cooldown_ms: 0 });
-  await ready(phone);
+  await waitReady(phone);
   await phone.waitForSelector("#begin", { state: "hidden", ...WAIT });
   assert.ok(await phone.isHidden("#hints"));
 });
@@ -49,7 +49,7 @@ check("three taps on the step button place a tile, and the hints go away for goo
 check("on a quiet board a phone starts at the most detailed drawing", async () => {
   await Promise.all(Array.from({ length: 16 }, (_, i) => placeAs(`artist${i}`, 810 + (i % 4), 110 + (i >> 2), 2 + (i % 13))));
   await startsNear(812, 112);
-  await ready(phone);
+  await waitReady(phone);
   assert.equal(await phone.locator("#hints:visible, #begin:visible").count(), 0);
 });
 
@@ -68,20 +68,20 @@ check("on a huge board a phone finds the drawing in the overview", async () => {
   await settings({ width: 2100, height: 2100 });
   await startsNear(812, 112);
   await phone.context().close();
-  delete world.pages.phone;
+  delete suite.pages.phone;
 });
 
 check("the step button works by mouse and keyboard, and avoids protected tiles", async () => {
   await settings({ width: 1000, height: 1000, protected: [{ x: 400, y: 400, width: 110, height: 200 }] });
   const page = await open(MOUSE, "");
-  await says(page, "#hints", "Zoom in and click a tile");
+  await waitText(page, "#hints", "Zoom in and click a tile");
   await page.click("#hints-close");
   assert.ok(await page.isHidden("#hints"));
   await page.click("#step");
   for (const step of ["Click a tile", "Place red"]) {
-    await says(page, "#step:focus", step);
+    await waitText(page, "#step:focus", step);
     await page.keyboard.press("Enter");
   }
-  await says(page, "#spoken", "Placed red at 510, 500");
+  await waitText(page, "#spoken", "Placed red at 510, 500");
   assert.equal((await api("/api/v1/tiles/510/500")).colour, 5);
 });

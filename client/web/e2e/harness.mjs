@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
-import { painted, pixel, see } from "./picture.mjs";
+import { waitPainted, pixel, installPixelReader } from "./picture.mjs";
 import { tokens } from "./server.mjs";
 
 export { pixel };
@@ -27,10 +27,10 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 let browser;
 export const faults = [];
 /** Set by tests. While serverDown is true, connection errors are not faults. If a test fails, each of the pages gets a screenshot. */
-export const world = { serverAway: false, pages: {} };
+export const suite = { serverDown: false, pages: {} };
 
 /** Drops the faults that a test has caused on purpose. The browser logs each refused request as an error. */
-export function forgive(pattern) {
+export function ignoreFaults(pattern) {
   faults.splice(0, Infinity, ...faults.filter((fault) => !pattern.test(fault)));
 }
 
@@ -58,7 +58,7 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
   const page = await context.newPage();
   page.on("console", (m) => {
     if (m.type() !== "error" && m.type() !== "warning") return;
-    if (world.serverAway && /WebSocket|ERR_CONNECTION|ERR_INTERNET_DISCONNECTED/.test(m.text())) return;
+    if (suite.serverDown && /WebSocket|ERR_CONNECTION|ERR_INTERNET_DISCONNECTED/.test(m.text())) return;
     if (/willReadFrequently|Service Worker registration blocked/.test(m.text())) return; // caused by the tests
     faults.push(m.text());
   });
@@ -66,13 +66,13 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
   page.on("request", (r) => {
     if (!r.url().startsWith(url) && !/^(data|blob):/.test(r.url())) faults.push(`requested ${r.url()}`);
   });
-  await page.addInitScript(see);
+  await page.addInitScript(installPixelReader);
   await page.addInitScript(() => {
     // Count animation frames, and record each change of the number of pending placements.
-    const ask = window.requestAnimationFrame.bind(window);
+    const requestFrame = window.requestAnimationFrame.bind(window);
     window.frames_ = 0;
-    window.frame_ = () => new Promise(ask); // waits for a frame without counting it
-    window.requestAnimationFrame = (fn) => (window.frames_++, ask(fn));
+    window.frame_ = () => new Promise(requestFrame); // waits for a frame without counting it
+    window.requestAnimationFrame = (fn) => (window.frames_++, requestFrame(fn));
     window.pending_ = [];
     document.addEventListener("DOMContentLoaded", () => {
       const board = document.getElementById("board");
@@ -83,13 +83,13 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
   });
   await prepare?.(page);
   await page.goto(`${url}/${hash}`, WAIT);
-  await live(page);
+  await waitLive(page);
   if (name !== "") await signIn(page, name);
   return page;
 }
 
-export const live = (page, wait = WAIT) => page.waitForSelector('#status[data-state="live"]', wait);
-export const ready = (page) => page.waitForSelector('#timer[data-state="ready"]', WAIT);
+export const waitLive = (page, wait = WAIT) => page.waitForSelector('#status[data-state="live"]', wait);
+export const waitReady = (page) => page.waitForSelector('#timer[data-state="ready"]', WAIT);
 export const text = (page, selector) => page.locator(selector).innerText();
 
 export async function signIn(page, name) {
@@ -98,8 +98,8 @@ export async function signIn(page, name) {
   await page.click("#sign-in-submit");
   await page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
   tokens.set(name, (await page.context().cookies()).find((c) => c.name.startsWith("placed_session_")).value);
-  await live(page);
-  await ready(page);
+  await waitLive(page);
+  await waitReady(page);
 }
 
 /** Waits until an async function returns true in the page. Playwright's waitForFunction would take its promise for true. */
@@ -142,7 +142,7 @@ export async function zoomOf(page) {
 }
 
 /** Waits until the view has stopped moving and is painted. */
-export async function still(page) {
+export async function waitIdle(page) {
   await waitAsync(
     page,
     async () => {
@@ -152,11 +152,11 @@ export async function still(page) {
       return window.frames_ === before;
     },
   );
-  await painted(page);
+  await waitPainted(page);
 }
 
 /** Waits until the canvas has the viewport's size in device pixels. */
-export async function drawn(page) {
+export async function waitCanvasSize(page) {
   const size = () => {
     const { width, height } = document.getElementById("board");
     return { canvas: [width, height], want: [innerWidth * devicePixelRatio, innerHeight * devicePixelRatio] };
@@ -183,18 +183,18 @@ export async function tapUntil(page, x, y, condition) {
 }
 
 /** Clicks or taps a point until the zoom is high enough to hit single tiles. */
-export async function goClose(page, x, y, touch = false) {
+export async function zoomInAt(page, x, y, touch = false) {
   for (let zoom; (zoom = await zoomOf(page)) < 20; await coords(page)) {
     await (touch ? page.touchscreen.tap(x, y) : page.mouse.click(x, y));
     await page.waitForFunction((z) => parseFloat(/([\d.]+)×/.exec(document.getElementById("coords").textContent)[1]) > z, zoom, WAIT);
-    await still(page);
+    await waitIdle(page);
   }
 }
 
 export const shot = (page, name) => page.screenshot({ path: join(PLACED_ARTIFACTS, `${name}.png`) });
 
 /** Fails if panels overlap or leave the viewport, or if a button at the top is covered. */
-export async function apart(page, what) {
+export async function assertNoOverlap(page, what) {
   const wrong = await page.evaluate(() => {
     const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .zoom, .minimap, .dock > *")].filter((e) => e.getClientRects().length > 0);
     const boxes = seen.map((e) => ({ name: e.id || e.className, ...e.getBoundingClientRect().toJSON() })).filter((b) => b.width > 0 && b.height > 0);
@@ -215,7 +215,7 @@ export async function apart(page, what) {
 }
 
 /** Fails on any violation that axe-core finds. */
-export async function accessible(page, what) {
+export async function assertAccessible(page, what) {
   await page.evaluate(`${axe};0`);
   const { violations, passes } = await page.evaluate(() => window.axe.run());
   assert.ok(passes.length > 10, `${what}: axe ran too few checks`);
@@ -232,7 +232,7 @@ export function check(name, fn) {
     try {
       await fn();
     } catch (err) {
-      for (const [what, page] of Object.entries(world.pages)) await page.screenshot({ path: join(PLACED_ARTIFACTS, `failed-${number}-${what}.png`) });
+      for (const [what, page] of Object.entries(suite.pages)) await page.screenshot({ path: join(PLACED_ARTIFACTS, `failed-${number}-${what}.png`) });
       throw err;
     }
     assert.deepEqual(faults, []);
@@ -245,5 +245,5 @@ export async function goTo(page, x, y, zoom = 24) {
   await page.waitForFunction((z) => document.getElementById("coords").textContent.endsWith(` ${z}×`), zoom, WAIT).catch(async (err) => {
     throw new Error(`the view did not arrive: ${JSON.stringify(await page.evaluate(() => [location.hash, document.getElementById("coords").textContent, document.hidden]))}`, { cause: err });
   });
-  await still(page);
+  await waitIdle(page);
 }

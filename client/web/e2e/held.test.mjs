@@ -1,8 +1,8 @@
 // Tiles that wait before they are sent: the time to undo, and the queue for the cooldown. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, control, goTo, live, open, ready, settings, WAIT, world } from "./harness.mjs";
-import { MOUSE, onEveryScreen, says } from "./screens.mjs";
+import { api, check, control, goTo, waitLive, open, waitReady, settings, WAIT, suite } from "./harness.mjs";
+import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;
 const placed = async () => (await page.evaluate(async () => (await fetch("api/v1/me")).json())).turn - firstTurn;
@@ -13,7 +13,7 @@ const nothingWaits = () => page.waitForSelector("#disarm", { state: "hidden", ..
 async function choose(x) {
   await goTo(page, x, 100);
   await page.mouse.click(640, 320);
-  await says(page, "#undo", "Cancel");
+  await waitText(page, "#undo", "Cancel");
 }
 
 async function setHold(seconds) {
@@ -23,8 +23,8 @@ async function setHold(seconds) {
 }
 
 check("mouse, finger and keyboard cancel a held tile, which costs no turn", async () => {
-  page = world.pages.held = await open({ ...MOUSE, hasTouch: true }, "");
-  await ready(page);
+  page = suite.pages.held = await open({ ...MOUSE, hasTouch: true }, "");
+  await waitReady(page);
   firstTurn = await placed();
   await setHold(10);
   await page.click('label[title="red"]');
@@ -33,7 +33,7 @@ check("mouse, finger and keyboard cancel a held tile, which costs no turn", asyn
     const box = await page.locator("#undo button").boundingBox();
     assert.ok(Math.hypot(box.x + box.width / 2 - 640, box.y + box.height - 320) < 40, "Cancel is next to the tile");
     await cancel();
-    await ready(page);
+    await waitReady(page);
   }
   assert.equal(await placed(), 0);
 });
@@ -41,17 +41,17 @@ check("mouse, finger and keyboard cancel a held tile, which costs no turn", asyn
 check("a freeze cancels the held tile and says so", async () => {
   await choose(104);
   await settings({ frozen: true });
-  await says(page, "#toasts", "frozen");
+  await waitText(page, "#toasts", "frozen");
   await settings({ frozen: false });
-  await ready(page);
+  await waitReady(page);
   assert.equal(await placed(), 0);
 });
 
 check("closing the page sends nothing, and the next visit offers the tile again", async () => {
-  await Promise.all([says(page, "#toasts", "Keep this page open"), choose(105)]);
+  await Promise.all([waitText(page, "#toasts", "Keep this page open"), choose(105)]);
   await page.reload(WAIT);
-  await says(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
-  await says(page, '#tile[data-at="105,100"] #place', "Place red");
+  await waitText(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
+  await waitText(page, '#tile[data-at="105,100"] #place', "Place red");
   assert.equal(await page.inputValue("#hold"), "10");
   assert.equal(await placed(), 0);
   await page.click("#tile-close");
@@ -62,7 +62,7 @@ check("a double click places one tile and queues none", async () => {
   await goTo(page, 106, 100);
   await page.evaluate(() => (performance.now = ((now) => () => now)(performance.now()))); // both clicks at once, however busy the machine is
   await page.mouse.click(640, 320);
-  await says(page, "#timer", "Next tile in");
+  await waitText(page, "#timer", "Next tile in");
   await page.mouse.click(640, 320);
   await page.evaluate(() => delete performance.now);
   await goTo(page, 107, 100);
@@ -77,9 +77,9 @@ check("a tile can be queued minutes ahead, cancelled and replaced", async () => 
   await choose(109);
   await goTo(page, 107, 100);
   await page.mouse.click(640, 320, { button: "right" });
-  await says(page, '#tile[data-at="107,100"] #place', "Replace queued tile");
-  await Promise.all([says(page, "#toasts", "replaces your tile at (109, 100)"), page.click("#place")]);
-  await says(page, "#timer", /Places in [45]:/);
+  await waitText(page, '#tile[data-at="107,100"] #place', "Replace queued tile");
+  await Promise.all([waitText(page, "#toasts", "replaces your tile at (109, 100)"), page.click("#place")]);
+  await waitText(page, "#timer", /Places in [45]:/);
   await goTo(page, 107, 101);
   await onEveryScreen(page, "queued", async (what) => {
     const [cancel, banners] = [await page.locator("#undo button").boundingBox(), await page.locator(".banners").boundingBox()];
@@ -88,15 +88,15 @@ check("a tile can be queued minutes ahead, cancelled and replaced", async () => 
 });
 
 check("the queued tile outlasts a crash of the node and is placed once", async () => {
-  world.serverAway = true;
+  suite.serverDown = true;
   await control("kill");
   await page.waitForSelector('#status[data-state="waiting"]', WAIT);
   await control("start");
   await page.evaluate(() => document.getElementById("retry").click());
-  await live(page, { timeout: 40_000 });
+  await waitLive(page, { timeout: 40_000 });
   await settings({ cooldown_ms: 0 });
   await nothingWaits();
-  await says(page, "#spoken", "Placed red at 107, 100");
+  await waitText(page, "#spoken", "Placed red at 107, 100");
   assert.equal((await api("/api/v1/tiles/107/100")).colour, 5);
   assert.equal(await placed(), 2);
 });

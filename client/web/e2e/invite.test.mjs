@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, forgive, live, open, shot, text, WAIT } from "./harness.mjs";
+import { adminApi, check, DESKTOP, ignoreFaults, waitLive, open, shot, text, WAIT } from "./harness.mjs";
 
 const named = (page, name) => page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
 
@@ -18,7 +18,7 @@ check("an invite's link asks for a name once, and greets on every other device",
   await named(first, "Guest3");
   const second = await open(DESKTOP, "", undefined, hash);
   await named(second, "Guest3");
-  await live(second);
+  await waitLive(second);
   assert.match(await text(second, "#toasts"), /Welcome, Guest3!/);
   assert.ok(await second.locator("#account-dialog").isHidden(), "the name is asked for only once");
   await shot(second, "invite-second");
@@ -26,7 +26,7 @@ check("an invite's link asks for a name once, and greets on every other device",
   await third.waitForSelector("#account-error", WAIT);
   assert.match(await text(third, "#account-error"), /^This invite is not good: ask the host for another one\. It was not made by this board/);
   for (const page of [first, second, third]) await page.context().close();
-  forgive(/status of (422|403)/);
+  ignoreFaults(/status of (422|403)/);
 });
 
 check("an invite's link works in a tab that shows the board already", async () => {
@@ -41,9 +41,9 @@ check("an invite's link works in a tab that shows the board already", async () =
   await page.fill("#name", "Guest4");
   await page.click("#sign-in-submit");
   await named(page, "Guest4");
-  await live(page);
+  await waitLive(page);
   assert.ok(!page.url().includes("invite"), "the invite is removed from the URL");
   await hostAs(page, "Guest4", { links: true });
   await page.context().close();
-  forgive(/status of 422/); // the first attempt had no name
+  ignoreFaults(/status of 422/); // the first attempt had no name
 });

@@ -3,7 +3,7 @@
 
 import { once } from "node:events";
 import { createRequire } from "node:module";
-import { everywhere } from "./picture.mjs";
+import { injectScript } from "./picture.mjs";
 import { seeded } from "./seeded.mjs";
 
 const WebSocketServer = createRequire(import.meta.url)("playwright-core/lib/utilsBundle").wsServer;
@@ -70,7 +70,7 @@ class FakeNode {
   #timer = null;
   #socket = null;
   #ticks = Infinity; // frames left to send
-  #over = () => {};
+  #onDone = () => {};
 
   constructor(width, height) {
     const palette = Array.from({ length: 16 }, (_, i) => ({ name: `c${i}`, rgb: (i * 0x111111) & 0xffffff, closed: false }));
@@ -106,14 +106,14 @@ class FakeNode {
   storm(rate, ticks) {
     this.#ticks = ticks;
     this.rate = rate;
-    return new Promise((resolve) => (this.#over = resolve));
+    return new Promise((resolve) => (this.#onDone = resolve));
   }
 
   #send() {
     this.#socket.send(this.#frame());
     if (--this.#ticks > 0) return;
     this.rate = 0;
-    this.#over();
+    this.#onDone();
   }
 
   stop() {
@@ -160,13 +160,13 @@ function rectOf(m) {
 }
 
 /** Connects a page to a new fake node. Call it before opening the page. The board's download waits for the promise `ready`. */
-export async function nodeFor(page, side, ready = null) {
+export async function startFakeNode(page, side, ready = null) {
   const node = new FakeNode(side, side);
   const body = boardBody(1000, 1000);
   const sockets = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   sockets.on("connection", (socket) => node.attach(socket));
   await once(sockets, "listening");
-  await everywhere(page, (url) => {
+  await injectScript(page, (url) => {
     self.WebSocket = class extends WebSocket {
       constructor(_, protocol) {
         super(url, protocol);

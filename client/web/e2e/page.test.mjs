@@ -1,8 +1,8 @@
 // Viewing and placing, on a desktop and on a phone. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { adminApi, apart, api, BLUE, check, control, coords, DESKTOP, drawn, goClose, goTo, live, open, PHONE, pixel, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel, WHITE, world, zoomOf } from "./harness.mjs";
-import { everywhere, painterOf } from "./picture.mjs";
+import { adminApi, assertNoOverlap, api, BLUE, check, control, coords, DESKTOP, waitCanvasSize, zoomInAt, goTo, waitLive, open, PHONE, pixel, placeAs, waitReady, RED, settings, shot, waitIdle, tapUntil, text, WAIT, waitPixel, WHITE, suite, zoomOf } from "./harness.mjs";
+import { injectScript, workerOf } from "./picture.mjs";
 
 let desktop;
 let phone;
@@ -15,20 +15,20 @@ check("the page shows the whole board, the palette and a live connection", async
     for (const [dx, c] of [...row].entries()) if (c === "r") await placeAs(`painter${n++}`, 496 + dx, 480 + dy, 5);
   }
   desktop = await open(DESKTOP, "");
-  world.pages.desktop = desktop;
+  suite.pages.desktop = desktop;
   assert.equal(await text(desktop, "#status-text"), "Live");
   assert.match(await text(desktop, "#account"), /^anon /);
   assert.equal(await desktop.locator("#palette input").count(), 17);
   assert.equal(await pixel(desktop, MIDDLE.x, 300), WHITE);
   assert.notEqual(await pixel(desktop, 100, 300), WHITE);
-  await still(desktop);
+  await waitIdle(desktop);
   await shot(desktop, "desktop-board");
 });
 
 check("a click places a tile: a pending mark, then the tile, and the cooldown counts down", async () => {
   const page = await open(DESKTOP, "ann", (p) =>
     // Let the test delay the node's messages, to inspect the page while a placement is pending.
-    everywhere(p, () => {
+    injectScript(p, () => {
       self.held_ = null;
       self.WebSocket = class extends WebSocket {
         set onmessage(fn) {
@@ -38,20 +38,20 @@ check("a click places a tile: a pending mark, then the tile, and the cooldown co
     }),
   );
   await page.click('label[title="red"]');
-  await goClose(page, 700, 300);
+  await zoomInAt(page, 700, 300);
   await page.mouse.move(600, 330);
   const tile = await coords(page);
-  await painterOf(page).evaluate(() => (self.held_ = []));
+  await workerOf(page).evaluate(() => (self.held_ = []));
   await page.mouse.click(600, 330);
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "1", null, WAIT);
   assert.equal(await text(page, "#timer-text"), "Placing…");
   await page.mouse.move(900, 500);
   await waitPixel(page, 600, 330, RED);
   await shot(page, "desktop-pending");
-  await painterOf(page).evaluate(() => {
+  await workerOf(page).evaluate(() => {
     const held = self.held_;
     self.held_ = null;
-    for (const hear of held) hear();
+    for (const deliver of held) deliver();
   });
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
   await waitPixel(page, 600, 330, RED);
@@ -68,14 +68,14 @@ check("a click places a tile: a pending mark, then the tile, and the cooldown co
   await page.waitForFunction(() => window.pending_.join().endsWith("1,0") && window.pending_.filter((n) => n === "0").length >= 2, null, WAIT);
   const details = await api(`/api/v1/tiles/${tile.x}/${tile.y}`);
   assert.equal(details.user, "ann");
-  await ready(page);
+  await waitReady(page);
   assert.match(await page.title(), /^Ready/);
   await page.context().close();
 });
 
 check("another page sees the tile, and who placed it", async () => {
   await desktop.bringToFront();
-  await goClose(desktop, MIDDLE.x, MIDDLE.y);
+  await zoomInAt(desktop, MIDDLE.x, MIDDLE.y);
   await desktop.mouse.move(500, 300);
   const tile = await coords(desktop);
   assert.notEqual(await pixel(desktop, 500, 300), BLUE);
@@ -102,17 +102,17 @@ check("a refusal takes the pending mark away and says why", async () => {
   await desktop.mouse.move(900, 500);
   await waitPixel(desktop, 700, 300, before);
   await adminApi(`bans/${user}`, "DELETE");
-  await ready(desktop);
+  await waitReady(desktop);
 });
 
 check("the phone: pinch, pan, choose a spot, confirm", async () => {
   phone = await open({ ...PHONE, colorScheme: "dark" }, "bob");
-  world.pages.phone = phone;
+  suite.pages.phone = phone;
   await phone.locator("#zoom-fit").tap(); // phones start close up
-  await still(phone);
+  await waitIdle(phone);
   await shot(phone, "phone-board");
   assert.deepEqual(await phone.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight]), [412, 915]);
-  await drawn(phone);
+  await waitCanvasSize(phone);
 
   const touch = await phone.context().newCDPSession(phone);
   const fingers = (type, ...points) => touch.send("Input.dispatchTouchEvent", { type, touchPoints: points.map(([x, y], id) => ({ x, y, id })) });
@@ -120,16 +120,16 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   await fingers("touchStart", [180, 400], [230, 400]);
   for (let i = 1; i <= 10; i++) await fingers("touchMove", [180 - 15 * i, 400], [230 + 15 * i, 400]);
   await fingers("touchEnd");
-  await still(phone); // the text with the zoom follows the picture
+  await waitIdle(phone); // the text with the zoom follows the picture
   const near = await zoomOf(phone);
   assert.ok(near > far * 4, `pinch went from ${far} to ${near}`);
 
   await phone.locator('label[title="blue"]').tap();
-  await goClose(phone, 200, 400, true);
+  await zoomInAt(phone, 200, 400, true);
   const before = await coords(phone);
   await fingers("touchStart", [200, 400]);
   for (let i = 1; i <= 8; i++) await fingers("touchMove", [200 - 12 * i, 400]);
-  await still(phone); // a finger that rests before it is lifted flings nothing
+  await waitIdle(phone); // a finger that rests before it is lifted flings nothing
   await fingers("touchEnd");
   assert.equal((await coords(phone)).x - before.x, 4, "one finger pans: 96 px of 24 px tiles");
   assert.ok(await phone.locator("#tile").isHidden(), "panning does not select a tile");
@@ -152,9 +152,9 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
 
 check("tiles are crisp at a fractional pixel ratio: only palette and grid colours appear", async () => {
   await phone.locator('label[title="Look at tiles"]').tap();
-  await still(phone);
+  await waitIdle(phone);
   const seen = await phone.evaluate(async () => {
-    const { data } = await window.seen_();
+    const { data } = await window.boardImage_();
     const colours = new Set();
     for (let i = 0; i < data.length; i += 4) colours.add(data.slice(i, i + 3).join());
     return [...colours];
@@ -162,9 +162,9 @@ check("tiles are crisp at a fractional pixel ratio: only palette and grid colour
   const tiles = (await api("/api/v1/config")).settings.palette.map(({ rgb }) => [rgb >> 16, (rgb >> 8) & 255, rgb & 255]);
   const lined = (list) => list.map((t) => t.map((v, i) => v + ([110, 120, 135][i] - v) * 0.22));
   const known = [...tiles, ...lined(tiles), ...lined(lined(tiles))]; // where lines cross, too
-  const strange = seen.filter((c) => !known.some((k) => c.split(",").every((v, i) => Math.abs(Number(v) - k[i]) <= 2)));
+  const unexpected = seen.filter((c) => !known.some((k) => c.split(",").every((v, i) => Math.abs(Number(v) - k[i]) <= 2)));
   assert.ok(seen.length >= 4, "too few colours on screen");
-  assert.deepEqual(strange, []);
+  assert.deepEqual(unexpected, []);
 });
 
 check("keys pan and zoom; nothing runs when nothing moves", async () => {
@@ -181,15 +181,15 @@ check("keys pan and zoom; nothing runs when nothing moves", async () => {
   await desktop.keyboard.up("KeyW");
   const zoom = await zoomOf(desktop);
   await desktop.keyboard.press("-");
-  await still(desktop);
+  await waitIdle(desktop);
   assert.ok((await zoomOf(desktop)) < zoom);
   await desktop.keyboard.press("+");
-  await still(desktop);
+  await waitIdle(desktop);
   await desktop.mouse.wheel(0, -600);
   await desktop.waitForFunction((z) => parseFloat(/([\d.]+)×/.exec(document.getElementById("coords").textContent)[1]) > z, zoom, WAIT);
-  for (let i = 0; i < 3; i++) await still(desktop).then(() => desktop.mouse.wheel(0, -600));
+  for (let i = 0; i < 3; i++) await waitIdle(desktop).then(() => desktop.mouse.wheel(0, -600));
   await desktop.waitForFunction(() => document.getElementById("coords").textContent.endsWith(" 64×"), null, WAIT);
-  await still(desktop);
+  await waitIdle(desktop);
   const frames = await desktop.evaluate(() => window.frames_);
   await desktop.evaluate(() => new Promise((resolve) => setTimeout(resolve, 600)));
   assert.ok((await desktop.evaluate(() => window.frames_)) - frames <= 1, "animation frames while idle");
@@ -212,7 +212,7 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   await desktop.waitForSelector('label[title="navy"]', WAIT);
   assert.equal(await desktop.locator('label[title="red"] input').isChecked(), true, "the selected colour stays");
   await desktop.click("#zoom-fit");
-  await still(desktop);
+  await waitIdle(desktop);
   await waitPixel(desktop, MIDDLE.x, 250, "255,244,214");
   await placeAs("far", 1199, 500, 16);
   await settings({ width: 1000 });
@@ -226,7 +226,7 @@ check("the page survives a graceful restart and a crash of the server without a 
   await settings({ announcement: "Tonight at nine we all paint stars in the upper left corner: come and help!" });
   await phone.waitForSelector("#announcement:not([hidden])", WAIT);
   for (const end of ["stop", "kill"]) {
-    world.serverAway = true;
+    suite.serverDown = true;
     await control(end);
     await desktop.waitForSelector('#status[data-state="waiting"]', WAIT);
     assert.match(await text(desktop, "#status-text"), /^Reconnecting in \d+ s · board as of /);
@@ -237,7 +237,7 @@ check("the page survives a graceful restart and a crash of the server without a 
       for (const width of [360, 412]) {
         await phone.setViewportSize({ width, height: PHONE.viewport.height });
         await phone.waitForFunction((w) => innerWidth === w, width, WAIT);
-        await apart(phone, `reconnecting, ${width} px wide`);
+        await assertNoOverlap(phone, `reconnecting, ${width} px wide`);
         const box = await phone.locator("#retry").boundingBox();
         assert.ok(box.x >= 0 && box.x + box.width <= width, "retry lies outside a phone's width");
       }
@@ -245,11 +245,11 @@ check("the page survives a graceful restart and a crash of the server without a 
     await control("start");
     await placeAs(`missed-${end}`, 500, 500, end === "stop" ? 13 : 5);
     if (end === "kill") await desktop.evaluate(() => document.getElementById("retry").click());
-    await live(desktop, { timeout: 40_000 }); // the backoff grows while a slow machine starts the server
-    await live(phone, { timeout: 40_000 });
-    world.serverAway = false;
+    await waitLive(desktop, { timeout: 40_000 }); // the backoff grows while a slow machine starts the server
+    await waitLive(phone, { timeout: 40_000 });
+    suite.serverDown = false;
     await desktop.click("#zoom-fit");
-    await still(desktop);
+    await waitIdle(desktop);
     await goTo(desktop, 500, 500);
     await waitPixel(desktop, 640, 400, end === "stop" ? BLUE : RED);
   }

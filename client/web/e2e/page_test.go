@@ -41,7 +41,7 @@ func TestPageInFirefox(t *testing.T) {
 	t.Parallel()
 	firefox := os.Getenv("PLACED_FIREFOX")
 	if firefox == "" {
-		firefox = program(t, "Firefox", "firefox-esr", "firefox")
+		firefox = findProgram(t, "Firefox", "firefox-esr", "firefox")
 	}
 	runScript(t, startServer(t, cooldown), "firefox.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+firefox)
 }
@@ -50,10 +50,10 @@ func TestPageInFirefox(t *testing.T) {
 // Screenshots go to the directory artifacts. env is added to the script's environment.
 func runScript(t *testing.T, s *server, script, artifacts string, env ...string) {
 	t.Helper()
-	node := program(t, "Node.js", "node")
+	node := findProgram(t, "Node.js", "node")
 	chromium := os.Getenv("PLACED_CHROMIUM")
 	if chromium == "" {
-		chromium = program(t, "Chromium", "chromium", "chromium-browser", "google-chrome")
+		chromium = findProgram(t, "Chromium", "chromium", "chromium-browser", "google-chrome")
 	}
 	if _, err := os.Stat(filepath.Join("..", "node_modules", "playwright-core", "package.json")); err != nil {
 		t.Fatalf("playwright-core is needed and not installed (%v): run `make deps`, or `npm ci` in client/web", err)
@@ -76,7 +76,7 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 }
 
 // findProgram returns the path of the first of names that is installed.
-func program(t *testing.T, what string, names ...string) string {
+func findProgram(t *testing.T, what string, names ...string) string {
 	t.Helper()
 	for _, name := range names {
 		if path, err := exec.LookPath(name); err == nil {

@@ -1,14 +1,14 @@
 // Helpers of the template and sharing tests: pictures to work with, and a check of a panel on every screen.
 
 import assert from "node:assert/strict";
-import { accessible, drawn, shot, WAIT } from "./harness.mjs";
+import { assertAccessible, waitCanvasSize, shot, WAIT } from "./harness.mjs";
 
 export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true };
 export const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
 const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [390, 844, "dark"], [844, 390, "light"], [320, 568, "light"]];
 
 /** Waits until an element's text matches a string exactly, or a pattern. */
-export const says = (page, selector, want) => page.locator(selector).and(page.getByText(want, { exact: true })).first().waitFor(WAIT);
+export const waitExactText = (page, selector, want) => page.locator(selector).and(page.getByText(want, { exact: true })).first().waitFor(WAIT);
 
 /** Presses a button of the menu. */
 export async function fromMenu(page, selector) {
@@ -16,13 +16,13 @@ export async function fromMenu(page, selector) {
   await page.click(selector);
 }
 
-export async function speak(page, language) {
+export async function setLanguage(page, language) {
   await page.selectOption("#language", language, { force: true });
   await page.waitForSelector(`html[lang=${language}]`, WAIT);
 }
 
 /** Fails if a panel leaves the viewport, or its content is wider than the panel or its button. */
-export async function fits(page, selector) {
+export async function assertFits(page, selector) {
   const faults = await page.locator(selector).evaluate((panel) => {
     const { left, top, right, bottom, width } = panel.getBoundingClientRect();
     const outside = width === 0 || left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
@@ -33,39 +33,39 @@ export async function fits(page, selector) {
 }
 
 /** Checks a panel at five sizes, and with axe in dark and light. It leaves the page at the smallest size. */
-export async function onEveryScreen(page, selector, more = () => {}) {
+export async function checkPanelOnEveryScreen(page, selector, more = () => {}) {
   for (const [width, height, colorScheme] of SCREENS) {
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ colorScheme });
-    await drawn(page);
+    await waitCanvasSize(page);
     await more();
     await shot(page, `${selector.slice(1)}-${width}x${height}`);
-    await fits(page, selector);
-    if (width === 1280 || width === 320) await accessible(page, `${selector}, ${colorScheme}`);
+    await assertFits(page, selector);
+    if (width === 1280 || width === 320) await assertAccessible(page, `${selector}, ${colorScheme}`);
   }
 }
 
 /** Draws rows of letters (red, blue, yellow, black, and a navy that the palette lacks) as a PNG data URL. A dot is transparent. */
-export const art = (page, ...rows) => page.evaluate((lines) => {
-  const pen = Object.assign(document.createElement("canvas"), { width: lines[0].length, height: lines.length }).getContext("2d");
+export const pixelArt = (page, ...rows) => page.evaluate((lines) => {
+  const ctx = Object.assign(document.createElement("canvas"), { width: lines[0].length, height: lines.length }).getContext("2d");
   lines.forEach((line, y) => [...line].forEach((letter, x) => {
-    pen.fillStyle = { r: "#e50000", b: "#0000ea", y: "#e5d900", k: "#222222", n: "#1818c8", ".": "#0000" }[letter];
-    pen.fillRect(x, y, 1, 1);
+    ctx.fillStyle = { r: "#e50000", b: "#0000ea", y: "#e5d900", k: "#222222", n: "#1818c8", ".": "#0000" }[letter];
+    ctx.fillRect(x, y, 1, 1);
   }));
-  return pen.canvas.toDataURL();
+  return ctx.canvas.toDataURL();
 }, rows);
 
 /** Draws a sunset of 800x600 pixels as a JPEG data URL. */
 export const photo = (page) => page.evaluate(() => {
-  const pen = Object.assign(document.createElement("canvas"), { width: 800, height: 600 }).getContext("2d");
-  const sky = (pen.fillStyle = pen.createLinearGradient(0, 0, 0, 450));
+  const ctx = Object.assign(document.createElement("canvas"), { width: 800, height: 600 }).getContext("2d");
+  const sky = (ctx.fillStyle = ctx.createLinearGradient(0, 0, 0, 450));
   ["#1070d0", "#e080e0", "#ff9010"].forEach((colour, i) => sky.addColorStop(i / 2, colour));
-  pen.fillRect(0, 0, 800, 600);
+  ctx.fillRect(0, 0, 800, 600);
   for (const [colour, x, y, radius] of [["#fe2", 500, 340, 130], ["#8d4", 700, 900, 480], ["#1a2", 100, 850, 480]]) {
-    pen.fillStyle = colour;
-    pen.beginPath();
-    pen.arc(x, y, radius, 0, 7);
-    pen.fill();
+    ctx.fillStyle = colour;
+    ctx.beginPath();
+    ctx.arc(x, y, radius, 0, 7);
+    ctx.fill();
   }
-  return pen.canvas.toDataURL("image/jpeg");
+  return ctx.canvas.toDataURL("image/jpeg");
 });

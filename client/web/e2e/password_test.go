@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/internal/testcert"
 )
 
-// TestPasswordInFront runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
-func TestPasswordInFront(t *testing.T) {
+// TestPageBehindBasicAuth runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
+func TestPageBehindBasicAuth(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, cooldown, "--auth=proxy", "--trusted-proxies=127.0.0.1")
 	runScript(t, s, "password.test.mjs", t.ArtifactDir(), "PLACED_PROXY_URL="+startNginx(t, s))
@@ -44,7 +44,7 @@ func startNginx(t *testing.T, s *server) string {
 		}
 	}
 	log := &lockedBuffer{}
-	cmd := exec.Command(program(t, "nginx", "nginx", "/usr/sbin/nginx"), "-p", dir, "-e", "stderr", "-c", filepath.Join(dir, "nginx.conf"))
+	cmd := exec.Command(findProgram(t, "nginx", "nginx", "/usr/sbin/nginx"), "-p", dir, "-e", "stderr", "-c", filepath.Join(dir, "nginx.conf"))
 	cmd.Stdout, cmd.Stderr = io.Discard, log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  accessible, apart, BLUE, check, DESKTOP, goTo, live, open, PHONE, pixel, placeAs, shot, still, text, WAIT, waitPixel, WHITE,
-  world,
+  assertAccessible, assertNoOverlap, BLUE, check, DESKTOP, goTo, waitLive, open, PHONE, pixel, placeAs, shot, waitIdle, text, WAIT, waitPixel, WHITE,
+  suite,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
 
@@ -33,7 +33,7 @@ check("the history seeks and plays while the live board keeps updating", async (
       return route.continue();
     }),
   );
-  world.pages.history = page;
+  suite.pages.history = page;
   await placeAs("first", 300, 300, 5);
   await nextSecond(page);
   await placeAs("second", 300, 300, 13);
@@ -45,13 +45,13 @@ check("the history seeks and plays while the live board keeps updating", async (
   await shown(page, "last");
   await waitPixel(page, MIDDLE.x, MIDDLE.y, BLUE);
   assert.ok(await page.locator("#palette").isHidden(), "there is nothing to place on");
-  await accessible(page, "the past");
+  await assertAccessible(page, "the past");
   await page.keyboard.press("Home"); // the slider has the focus
   await shown(page, 0);
   await waitPixel(page, MIDDLE.x, MIDDLE.y, WHITE);
   await page.keyboard.press("ArrowRight");
   await shown(page, 1);
-  await still(page);
+  await waitIdle(page);
   await shot(page, "desktop-past");
   await page.evaluate(() => (window.pending_.length = 0));
   await page.mouse.click(600, 330);
@@ -74,12 +74,12 @@ check("the history seeks and plays while the live board keeps updating", async (
   assert.ok(await page.locator("#palette").isVisible());
   assert.equal(await text(page, "#status-text"), "Live");
   await page.context().close();
-  delete world.pages.history;
+  delete suite.pages.history;
 });
 
 check("the past on a phone, by touch alone", async () => {
   const page = await open(PHONE, "");
-  world.pages.phone = page;
+  suite.pages.phone = page;
   await page.locator("#menu-open").tap();
   await page.locator("#history-open").tap();
   await shown(page, "last");
@@ -87,17 +87,17 @@ check("the past on a phone, by touch alone", async () => {
   assert.ok(box.width > 300 && box.height >= 44, `the slider is ${box.width}x${box.height}`);
   await page.touchscreen.tap(box.x + 10, box.y + box.height / 2);
   await shown(page, 0);
-  await still(page);
+  await waitIdle(page);
   for (const width of [360, 412]) {
     await page.setViewportSize({ width, height: 915 });
     await page.waitForFunction((w) => innerWidth === w, width, WAIT);
-    await apart(page, `the past, ${width} px wide`);
+    await assertNoOverlap(page, `the past, ${width} px wide`);
     await shot(page, `phone-past-${width}`);
   }
   assert.equal(await pixel(page, 206, 300), WHITE);
   await page.locator("#history-live").tap();
   await page.waitForSelector("#history", { state: "hidden", ...WAIT });
-  await live(page);
+  await waitLive(page);
   await page.context().close();
-  delete world.pages.phone;
+  delete suite.pages.phone;
 });

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { accessible, adminApi, apart, api, check, DESKTOP, goTo, live, open, PHONE, placeAs, ready, settings, shot, still, tapUntil, text, WAIT, waitPixel, WIFI, RED } from "./harness.mjs";
-import { everywhere } from "./picture.mjs";
+import { assertAccessible, adminApi, assertNoOverlap, api, check, DESKTOP, goTo, waitLive, open, PHONE, placeAs, waitReady, settings, shot, waitIdle, tapUntil, text, WAIT, waitPixel, WIFI, RED } from "./harness.mjs";
+import { injectScript } from "./picture.mjs";
 import { fromMenu } from "./panels.mjs";
 
 const spoken = (page, pattern) => page.waitForFunction((p) => new RegExp(p).test(document.getElementById("spoken").textContent), pattern, WAIT);
@@ -15,7 +15,7 @@ check("the keyboard alone moves, places and inspects, with announcements", async
   assert.equal(await page.evaluate(() => document.activeElement.id), "board");
   await page.keyboard.press("ArrowRight");
   await page.waitForFunction(() => / 24×$/.test(document.getElementById("coords").textContent), null, WAIT);
-  await still(page);
+  await waitIdle(page);
   const before = /\((\d+), (\d+)\)/.exec(await text(page, "#coords")).slice(1).map(Number);
   await page.keyboard.press("ArrowRight");
   await page.keyboard.press("Shift+ArrowDown");
@@ -39,10 +39,10 @@ check("the keyboard alone moves, places and inspects, with announcements", async
 check("a guest on a Wi-Fi, without TLS, places without signing in", async () => {
   const page = await open({ ...DESKTOP, ...WIFI }, "");
   assert.equal(await page.evaluate(() => isSecureContext), false);
-  await ready(page);
+  await waitReady(page);
   await page.focus("#board");
   await page.keyboard.press("ArrowRight"); // the first key brings the board close
-  await still(page);
+  await waitIdle(page);
   await page.keyboard.press("ArrowDown");
   await spoken(page, "white$");
   await page.keyboard.press("6");
@@ -54,23 +54,23 @@ check("a guest on a Wi-Fi, without TLS, places without signing in", async () => 
 check("axe finds nothing wrong, on a desktop and on a phone, in the dark too", async () => {
   const page = await open({ ...DESKTOP, colorScheme: "dark" }, "");
   await goTo(page, 300, 300);
-  await accessible(page, "the board");
+  await assertAccessible(page, "the board");
   await page.mouse.click(600, 330);
   await page.waitForFunction(() => /Nobody|placed by/.test(document.getElementById("tile").textContent), null, WAIT);
   await page.click("#past summary");
-  await accessible(page, "a tile's card");
+  await assertAccessible(page, "a tile's card");
   await page.click("#account");
   await page.waitForSelector("#account-dialog[open]", WAIT);
-  await accessible(page, "signing in");
+  await assertAccessible(page, "signing in");
   await page.keyboard.press("Escape");
   await page.click("#menu-open");
-  await accessible(page, "the menu");
+  await assertAccessible(page, "the menu");
   await shot(page, "desktop-menu");
   await page.context().close();
   const phone = await open(PHONE, "");
-  await accessible(phone, "a phone");
+  await assertAccessible(phone, "a phone");
   await phone.locator("#menu-open").tap();
-  await accessible(phone, "the menu on a phone");
+  await assertAccessible(phone, "the menu on a phone");
   await shot(phone, "phone-menu");
   await phone.context().close();
 });
@@ -114,7 +114,7 @@ check("the page reconnects and catches up after suspension and after system slee
   assert.match(await text(page, "#status-text"), /^Paused · board as of /);
   await placeAs("meanwhile", 150, 150, 5);
   await page.evaluate(() => window.dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true })));
-  await live(page);
+  await waitLive(page);
   await waitPixel(page, 640, 400, RED);
   assert.equal(sockets, 2);
   await page.evaluate(() => {
@@ -123,7 +123,7 @@ check("the page reconnects and catches up after suspension and after system slee
   });
   for (let i = 0; sockets < 3 && i < 150; i++) await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 100)));
   assert.equal(sockets, 3, "the page reconnects");
-  await live(page);
+  await waitLive(page);
   await page.context().close();
 });
 
@@ -139,7 +139,7 @@ check("the back-forward cache restores the page, which then catches up", async (
   await page.goto("about:blank");
   await placeAs("elsewhere", 160, 150, 5);
   await page.goBack({ waitUntil: "commit", ...WAIT });
-  await live(page);
+  await waitLive(page);
   await waitPixel(page, 640, 400, RED);
   const { kept, states } = await page.evaluate(() => ({ kept: window.kept_, states: window.states_ }));
   assert.equal(kept, true, "the page came from the cache");
@@ -156,12 +156,12 @@ check("a tab disconnects after being hidden for long, and reconnects when it is 
   }, hidden);
   await hide(true);
   await page.clock.fastForward(290_000);
-  await live(page, { timeout: 40_000 }); // the jump may time the connection out, but the page reconnects
+  await waitLive(page, { timeout: 40_000 }); // the jump may time the connection out, but the page reconnects
   await page.clock.fastForward(11_000);
   await page.waitForSelector('#status[data-state="parked"]', WAIT);
   await placeAs("unseen", 170, 150, 5);
   await hide(false);
-  await live(page);
+  await waitLive(page);
   await waitPixel(page, 640, 400, RED);
   await page.context().close();
 });
@@ -203,7 +203,7 @@ check("a frozen board shows its opening time and a countdown", async () => {
   await settings({}, { plan_add: [{ at_ms: Date.now() + 4000, patch }] });
   await page.waitForFunction(() => /^Öffnet in \d Sek\.$/.test(document.getElementById("timer-text").textContent), null, WAIT);
   await page.waitForSelector("#frozen", { state: "hidden", ...WAIT });
-  await ready(page);
+  await waitReady(page);
   const { plan } = await adminApi("settings", "GET");
   await settings({}, { plan_remove: plan.map(({ id }) => id) });
   await page.context().close();
@@ -214,7 +214,7 @@ check("an open board shows its closing time and a countdown", async () => {
   await settings({}, { plan_add: [{ at_ms: Date.now() + 7_490_000, patch: { frozen: true } }] });
   await page.waitForSelector("#frozen", { state: "visible", ...WAIT });
   assert.match(await text(page, "#frozen"), /^Le tableau ferme à .*\d\d:\d\d\.\s*Dans 2\sh 5\smin$/);
-  await ready(page); // placing is still allowed
+  await waitReady(page); // placing is still allowed
   await shot(page, "desktop-closes");
   const { plan } = await adminApi("settings", "GET");
   await settings({}, { plan_remove: plan.map(({ id }) => id) });
@@ -235,8 +235,8 @@ check("a tile's card leads to the list of its user's tiles", async () => {
   const listed = (n) => page.waitForFunction((want) => document.querySelectorAll("#trail-list li").length === want, n, WAIT);
   await listed(50);
   assert.equal(await text(page, "#trail-title"), "Tiles of wanderer");
-  await accessible(page, "somebody's tiles");
-  await still(page);
+  await assertAccessible(page, "somebody's tiles");
+  await waitIdle(page);
   await shot(page, "desktop-trail");
   await page.click("#trail-more");
   await listed(60);
@@ -245,7 +245,7 @@ check("a tile's card leads to the list of its user's tiles", async () => {
   await page.waitForFunction(() => location.hash.startsWith("#700,100,"), null, WAIT);
   await page.setViewportSize({ width: 360, height: 740 });
   await page.waitForFunction(() => innerWidth === 360, null, WAIT);
-  await apart(page, "somebody's tiles, 360 px wide");
+  await assertNoOverlap(page, "somebody's tiles, 360 px wide");
   await shot(page, "phone-trail");
   await page.click("#trail-close");
   await page.waitForSelector("#trail", { state: "hidden", ...WAIT });
@@ -266,7 +266,7 @@ check("two pages converge under load", async () => {
   }
   const seen = async (page) => {
     await page.bringToFront();
-    await still(page);
+    await waitIdle(page);
     return page.evaluate(() => document.getElementById("board").toDataURL());
   };
   let same = false;
@@ -291,11 +291,11 @@ check("panels do not overlap at any width, even with two banners", async () => {
     for (const zoom of ["far", "close"]) {
       if (zoom === "close") await goTo(page, 300, 300);
       else await page.click("#zoom-fit");
-      await still(page);
+      await waitIdle(page);
       for (const [width, height] of [[360, 640], [412, 915], [1280, 800]]) {
         await page.setViewportSize({ width, height });
         await page.waitForFunction((w) => innerWidth === w, width, WAIT);
-        await apart(page, `${width}x${height}, frozen: ${frozen}, ${zoom}`);
+        await assertNoOverlap(page, `${width}x${height}, frozen: ${frozen}, ${zoom}`);
         await shot(page, `banners-${width}-${frozen ? "frozen" : "open"}-${zoom}`);
       }
     }
@@ -311,7 +311,7 @@ check("panels do not overlap at any width, even with two banners", async () => {
 check("the online count appears before the first heartbeat", async () => {
   const HEARTBEAT = 0x84;
   const page = await open(DESKTOP, "", (p) =>
-    everywhere(p, (heartbeat) => {
+    injectScript(p, (heartbeat) => {
       self.WebSocket = class extends WebSocket {
         set onmessage(fn) {
           super.onmessage = (e) => new Uint8Array(e.data)[0] !== heartbeat && fn(e);

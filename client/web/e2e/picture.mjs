@@ -1,15 +1,15 @@
 // Reads the board's pixels. A worker draws the canvas (start-engine.ts), so tests wait for that worker and read from a copy.
 
-/** For addInitScript: window.seen_() gives the picture of the board as ImageData, window.colours_() the colours at points of the viewport. */
-export function see() {
-  window.seen_ = async () => {
+/** For addInitScript: window.boardImage_() gives the picture of the board as ImageData, window.colours_() the colours at points of the viewport. */
+export function installPixelReader() {
+  window.boardImage_ = async () => {
     const picture = await createImageBitmap(document.getElementById("board"));
     const copy = new OffscreenCanvas(picture.width, picture.height).getContext("2d");
     copy.drawImage(picture, 0, 0);
     return copy.getImageData(0, 0, picture.width, picture.height);
   };
   window.colours_ = async (points) => {
-    const { data, width } = await window.seen_();
+    const { data, width } = await window.boardImage_();
     const ratio = width / document.getElementById("board").clientWidth;
     return points.map(([x, y]) => {
       const at = 4 * (Math.floor(y * ratio) * width + Math.floor(x * ratio));
@@ -19,7 +19,7 @@ export function see() {
 }
 
 /** Runs fn(arg) before app.js, both in the page and in its worker, which addInitScript cannot reach. Call it before opening the page. */
-export async function everywhere(page, fn, arg) {
+export async function injectScript(page, fn, arg) {
   await page.addInitScript(fn, arg);
   await page.route(/\/app\.js$/, async (route) => {
     const response = await route.fetch();
@@ -31,25 +31,25 @@ export async function everywhere(page, fn, arg) {
 }
 
 /** Returns the engine's worker, or undefined if the engine runs on the main thread. */
-export const painterOf = (page) => page.workers().find((w) => w.url().endsWith("/app.js"));
+export const workerOf = (page) => page.workers().find((w) => w.url().endsWith("/app.js"));
 
 /** Waits until the painter is idle. */
-export async function painted(page) {
-  await painterOf(page)?.evaluate(async () => {
+export async function waitPainted(page) {
+  await workerOf(page)?.evaluate(async () => {
     if (self.frames_ === undefined) {
-      self.ask_ = self.requestAnimationFrame.bind(self);
+      self.requestFrame_ = self.requestAnimationFrame.bind(self);
       self.frames_ = 0;
-      self.requestAnimationFrame = (fn) => (self.frames_++, self.ask_(fn));
+      self.requestAnimationFrame = (fn) => (self.frames_++, self.requestFrame_(fn));
     }
     for (let before = -1; before !== self.frames_; ) {
       before = self.frames_;
-      for (let i = 0; i < 2; i++) await new Promise(self.ask_);
+      for (let i = 0; i < 2; i++) await new Promise(self.requestFrame_);
     }
   });
 }
 
 /** The colour that the board shows at a point of the viewport, when all is drawn. */
 export async function pixel(page, x, y) {
-  await painted(page);
+  await waitPainted(page);
   return (await page.evaluate((point) => window.colours_([point]), [x, y]))[0];
 }

@@ -1,8 +1,8 @@
 // Checks one state of the page on every screen size, in both colour schemes and in all languages.
 
 import assert from "node:assert/strict";
-import { accessible, apart, shot, WAIT } from "./harness.mjs";
-import { speak } from "./panels.mjs";
+import { assertAccessible, assertNoOverlap, shot, WAIT } from "./harness.mjs";
+import { setLanguage } from "./panels.mjs";
 
 export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, reducedMotion: "reduce" };
 export const MOUSE = { viewport: { width: 1280, height: 640 }, reducedMotion: "reduce" };
@@ -10,7 +10,7 @@ export const MOUSE = { viewport: { width: 1280, height: 640 }, reducedMotion: "r
 const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [844, 390, "dark"], [568, 320, "light"], [390, 844, "light"], [320, 568, "dark"]];
 
 /** Waits until an element is visible and contains the text. */
-export const says = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor(WAIT);
+export const waitText = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor(WAIT);
 
 export async function resize(page, width, height) {
   await page.setViewportSize({ width, height });
@@ -19,8 +19,8 @@ export async function resize(page, width, height) {
 }
 
 /** Fails if panels overlap, or if a text or a colour is cut off. */
-async function fits(page, what) {
-  await apart(page, what);
+async function assertLayout(page, what) {
+  await assertNoOverlap(page, what);
   const faults = await page.evaluate(() => {
     document.getElementById("online-text").textContent = "10.0k";
     const shown = [...document.querySelectorAll(".top, #status, #online, #timer, .dock > :not(#toasts), .dock button:not(.whose), .callout > *")].filter((e) => e.checkVisibility());
@@ -42,13 +42,13 @@ export async function onEveryScreen(page, name, also = async () => {}) {
     await page.emulateMedia({ colorScheme });
     await resize(page, width, height);
     await shot(page, what);
-    await fits(page, what);
+    await assertLayout(page, what);
     await also(what);
-    if (width < height) await accessible(page, what);
+    if (width < height) await assertAccessible(page, what);
   }
   for (const language of ["de", "es", "fr", "pl", "en"]) {
-    await speak(page, language);
-    await fits(page, `${name} in ${language}`);
+    await setLanguage(page, language);
+    await assertLayout(page, `${name} in ${language}`);
   }
   await resize(page, before.width, before.height);
 }

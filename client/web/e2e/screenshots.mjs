@@ -27,7 +27,7 @@ async function open(options, address = "/") {
 }
 
 /** Waits until nothing moves and no hint is shown. */
-async function still(page) {
+async function waitIdle(page) {
   await page.waitForFunction(() => document.getElementById("toasts").children.length === 0, null, WAIT);
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 400))));
 }
@@ -35,7 +35,7 @@ async function still(page) {
 test("the board on a desktop", async () => {
   const page = await open(DESKTOP, "/#159,105,3");
   await page.mouse.move(843, 361);
-  await still(page);
+  await waitIdle(page);
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "board.png") });
 });
 
@@ -44,6 +44,6 @@ test("close up on a phone, with the details of a tile", async () => {
   const page = await open(PHONE, "/#118,146,20");
   await page.touchscreen.tap(200, 325);
   await page.waitForFunction(() => /placed by ada/.test(document.getElementById("tile").textContent), null, WAIT);
-  await still(page);
+  await waitIdle(page);
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "phone.png") });
 });

@@ -14,7 +14,7 @@ import (
 // The imported history of the board in the screenshots.
 const (
 	painters    = 60
-	paintedOver = time.Hour // the time that the history spans
+	historySpan = time.Hour // the time that the history spans
 )
 
 // TestScreenshots writes the screenshots of README.md to the directory PLACED_SCREENSHOTS (`make screenshots`).
@@ -29,7 +29,7 @@ func TestScreenshots(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	size, history := paint(t)
+	size, history := pictureHistory(t)
 	s := newServer(t, 5*time.Minute)
 	s.importHistory(t, history, fmt.Sprint("--width=", size.X), fmt.Sprint("--height=", size.Y), "--cooldown=5m")
 	s.mustStart(t)
@@ -41,8 +41,8 @@ func TestScreenshots(t *testing.T) {
 	}
 }
 
-// paint returns the size of testdata/board.png, and a CSV history that paints each of its tiles once.
-func paint(t *testing.T) (size image.Point, csv []byte) {
+// pictureHistory returns the size of testdata/board.png, and a CSV history that paints each of its tiles once.
+func pictureHistory(t *testing.T) (size image.Point, csv []byte) {
 	t.Helper()
 	file, err := os.Open(filepath.Join("testdata", "board.png"))
 	if err != nil {
@@ -62,7 +62,7 @@ func paint(t *testing.T) (size image.Point, csv []byte) {
 	now := time.Now()
 	for i := range size.X * size.Y {
 		x, y := i%size.X, i/size.X
-		at := now.Add(-paintedOver * time.Duration(i) / time.Duration(size.X*size.Y))
+		at := now.Add(-historySpan * time.Duration(i) / time.Duration(size.X*size.Y))
 		fmt.Fprintf(history, "%d,painter %d,%d,%d,%d\n", at.UnixMilli(), (x/7+y/5*11)%painters, x, y, picture.ColorIndexAt(x, y))
 	}
 	return size, history.Bytes()

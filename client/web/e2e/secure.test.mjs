@@ -27,8 +27,8 @@ test("the page over TLS", async () => {
     if (!r.url().startsWith(PLACED_URL) && !/^(data|blob):/.test(r.url())) faults.push(`requested ${r.url()}`);
   });
   await page.goto(PLACED_URL + "/", WAIT);
-  const live = () => page.waitForSelector('#status[data-state="live"]', WAIT);
-  await live();
+  const waitLive = () => page.waitForSelector('#status[data-state="live"]', WAIT);
+  await waitLive();
   assert.equal(await page.evaluate(() => window.isSecureContext), true);
   const expected = PLACED_URL.replace("https:", "wss:") + "/api/v1/ws";
   assert.deepEqual([...new Set(sockets)], [expected]);
@@ -39,7 +39,7 @@ test("the page over TLS", async () => {
   await page.fill("#name", "ada");
   await page.click("#account-dialog .primary");
   await page.waitForFunction(() => document.getElementById("account").textContent === "ada", undefined, WAIT);
-  await live();
+  await waitLive();
   const me = await page.evaluate(async () => (await fetch("api/v1/me")).json());
   assert.equal(me.user, "ada");
   const placed = await page.evaluate(async () => {

@@ -55,22 +55,22 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-var programs string // holds the built binary; TestMain removes it
+var binDir string // holds the built binary; TestMain removes it
 
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "placed-e2e-")
 	if err != nil {
 		panic(err)
 	}
-	programs = dir
+	binDir = dir
 	code := m.Run()
 	os.RemoveAll(dir)
 	os.Exit(code)
 }
 
 // buildPlaced builds cmd/placed, once for all tests.
-var built = sync.OnceValues(func() (string, error) {
-	program := filepath.Join(programs, "placed")
+var buildPlaced = sync.OnceValues(func() (string, error) {
+	program := filepath.Join(binDir, "placed")
 	if runtime.GOOS == "windows" {
 		program += ".exe"
 	}
@@ -93,7 +93,7 @@ func startServer(t *testing.T, cooldown time.Duration, flags ...string) *server 
 // newServer returns a server that is not started yet. It is stopped when the test ends.
 func newServer(t *testing.T, cooldown time.Duration) *server {
 	t.Helper()
-	program, err := built()
+	program, err := buildPlaced()
 	if err != nil {
 		t.Fatal(err)
 	}

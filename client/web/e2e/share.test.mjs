@@ -2,22 +2,22 @@
 // share sheet, permission prompt or install prompt, so the tests record the page's calls to them.
 
 import assert from "node:assert/strict";
-import { apart, BLUE, check, live, open, placeAs, ready, RED, settings, WAIT, waitPixel, WHITE, WIFI, world } from "./harness.mjs";
-import { CLIPBOARD, fits, fromMenu, onEveryScreen, says, speak, TOUCH } from "./panels.mjs";
+import { assertNoOverlap, BLUE, check, waitLive, open, placeAs, waitReady, RED, settings, WAIT, waitPixel, WHITE, WIFI, suite } from "./harness.mjs";
+import { CLIPBOARD, assertFits, fromMenu, checkPanelOnEveryScreen, waitExactText, setLanguage, TOUCH } from "./panels.mjs";
 
 const { PLACED_URL } = process.env;
 const HEART = [".rr.rr.", "rrrrrrr", "rrrrrrr", ".rrrrr.", "..rrr..", "...r..."];
 let page;
 
 async function visit(address) {
-  page = world.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "", (p) => p.addInitScript(() => {
+  page = suite.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "", (p) => p.addInitScript(() => {
     navigator.canShare = () => true;
     navigator.share = async (data) => void (window.shared_ = data);
     window.Notification = { permission: "default", requestPermission: async () => "granted" };
   }));
   await page.setViewportSize(TOUCH.viewport);
   await page.goto(`${PLACED_URL}/${address}`, WAIT);
-  await live(page);
+  await waitLive(page);
 }
 
 /** Decodes a picture, by default the shared one. Returns its duration, and the colour near the middle of each frame. */
@@ -25,12 +25,12 @@ const decode = (url) => page.evaluate(async (from) => {
   const blob = from ? await (await fetch(from)).blob() : window.shared_.files[0];
   const decoder = new ImageDecoder({ data: await blob.arrayBuffer(), type: blob.type });
   await decoder.tracks.ready;
-  const pen = new OffscreenCanvas(1, 1).getContext("2d");
+  const ctx = new OffscreenCanvas(1, 1).getContext("2d");
   const result = { ms: 0, colours: [] };
   for (let frameIndex = 0; frameIndex < decoder.tracks.selectedTrack.frameCount; frameIndex++) {
     const { image } = await decoder.decode({ frameIndex });
-    pen.drawImage(image, -(image.displayWidth >> 1), -(image.displayHeight >> 1));
-    result.colours.push(pen.getImageData(0, 0, 1, 1).data.slice(0, 3).join());
+    ctx.drawImage(image, -(image.displayWidth >> 1), -(image.displayHeight >> 1));
+    result.colours.push(ctx.getImageData(0, 0, 1, 1).data.slice(0, 3).join());
     result.ms += image.duration / 1000;
     image.close();
   }
@@ -39,7 +39,7 @@ const decode = (url) => page.evaluate(async (from) => {
 
 async function inEveryLanguage(page, fn) {
   for (const language of ["de", "es", "fr", "pl", "en"]) {
-    await speak(page, language);
+    await setLanguage(page, language);
     await fn();
   }
 }
@@ -47,18 +47,18 @@ async function inEveryLanguage(page, fn) {
 check("the stream view has no controls, shows people and the time, and follows the action", async () => {
   const page = await open({ ...TOUCH, ...WIFI, reducedMotion: "reduce" }, "");
   await page.goto(`${WIFI.url}/?view=stream`, WAIT);
-  await says(page, "#stream-clock", /\d:\d\d/);
-  await says(page, "#online-text", /^\d$/);
+  await waitExactText(page, "#stream-clock", /\d:\d\d/);
+  await waitExactText(page, "#online-text", /^\d$/);
   await page.keyboard.press("m");
   assert.equal(await page.locator(":is(button, input, dialog):visible").count(), 0);
   await placeAs("star", 805, 205, 13);
   await waitPixel(page, 195 + 3, 422 + 3, BLUE);
-  await says(page, "#stream strong", new URL(WIFI.url).host);
-  await onEveryScreen(page, "#stream");
-  await inEveryLanguage(page, () => fits(page, "#stream"));
+  await waitExactText(page, "#stream strong", new URL(WIFI.url).host);
+  await checkPanelOnEveryScreen(page, "#stream");
+  await inEveryLanguage(page, () => assertFits(page, "#stream"));
   assert.equal(page.url(), `${WIFI.url}/?view=stream`, "a reload must keep following the action");
   await page.keyboard.down("Escape");
-  await ready(page);
+  await waitReady(page);
   await page.context().close();
 });
 
@@ -73,7 +73,7 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
   await page.tap("#share-send");
   assert.deepEqual((await decode()).colours, [RED]);
   assert.equal(await page.evaluate(() => window.shared_.text), `${PLACED_URL}/?at=300,400,24`);
-  await onEveryScreen(page, "#share");
+  await checkPanelOnEveryScreen(page, "#share");
 
   await page.press("#share-picture", "ArrowRight");
   await page.tap("#share-send");
@@ -82,7 +82,7 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
   const [download] = await Promise.all([page.waitForEvent("download", WAIT), page.click("#share-save")]);
   assert.equal(download.suggestedFilename(), "placed-300-400.gif");
   await page.click("#share-copy");
-  await says(page, ".toast", /copied/);
+  await waitExactText(page, ".toast", /copied/);
 
   await page.evaluate(() => (location.hash = "#50,50,24"));
   await inEveryLanguage(page, async () => {
@@ -90,10 +90,10 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
     await page.waitForSelector("#share", { state: "detached", ...WAIT });
     await page.dispatchEvent("#share-open", "click");
     await page.waitForFunction(() => document.getElementById("share-image")?.naturalWidth > 0, null, WAIT);
-    await fits(page, "#share");
+    await assertFits(page, "#share");
   });
   await page.check("#share-film");
-  await says(page, "#share-note", /Nothing has changed here/);
+  await waitExactText(page, "#share-note", /Nothing has changed here/);
 });
 
 check("installing is offered after three tiles, and notifications before a long wait", async () => {
@@ -102,12 +102,12 @@ check("installing is offered after three tiles, and notifications before a long 
   await page.keyboard.press("6");
   const place = async (i) => {
     assert.ok(await page.isHidden("#offer"), `an offer before tile ${i + 1}`);
-    await ready(page);
+    await waitReady(page);
     await page.mouse.click(195 + 24 * i, 422);
-    await says(page, "#spoken", `Placed red at ${600 + i}, 600.`);
+    await waitExactText(page, "#spoken", `Placed red at ${600 + i}, 600.`);
   };
   for (const i of [0, 1, 2]) await place(i);
-  await says(page, "#offer span", /Install/);
+  await waitExactText(page, "#offer span", /Install/);
   await page.tap("#offer-accept");
   assert.ok(await page.evaluate(() => window.prompted_));
   await place(3);
@@ -117,10 +117,10 @@ check("installing is offered after three tiles, and notifications before a long 
   await visit("?at=600,600,24");
   await page.keyboard.press("6");
   await place(4);
-  await says(page, "#offer span", /notification/);
+  await waitExactText(page, "#offer span", /notification/);
   await page.focus("#offer-accept");
-  await onEveryScreen(page, "#offer", () => apart(page, "an offer"));
-  await inEveryLanguage(page, () => fits(page, "#offer"));
+  await checkPanelOnEveryScreen(page, "#offer", () => assertNoOverlap(page, "an offer"));
+  await inEveryLanguage(page, () => assertFits(page, "#offer"));
   await page.press("#offer-accept", "Enter");
   await page.click("#menu-open");
   assert.ok(await page.isChecked("#tell-notify"));

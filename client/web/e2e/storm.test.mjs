@@ -2,9 +2,9 @@
 // figures.mjs measures times. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, open, PHONE, still, WAIT } from "./harness.mjs";
-import { nodeFor } from "./node.mjs";
-import { painterOf } from "./picture.mjs";
+import { check, open, PHONE, waitIdle, WAIT } from "./harness.mjs";
+import { startFakeNode } from "./node.mjs";
+import { workerOf } from "./picture.mjs";
 
 const RATE = 5000;
 const TICKS = 20;
@@ -15,18 +15,18 @@ const FRAME_TILES_MAX = 128;
 function count() {
   self.painted_ = [];
   let now = { tiles: 0, puts: 0, ms: 0 };
-  const ask = self.requestAnimationFrame;
-  self.requestAnimationFrame = (fn) => ask((ms) => {
+  const requestFrame = self.requestAnimationFrame;
+  self.requestAnimationFrame = (fn) => requestFrame((ms) => {
     self.painted_.push((now = { tiles: 0, puts: 0, ms }));
     fn(ms);
   });
-  const pen = OffscreenCanvasRenderingContext2D.prototype;
-  const { fillRect, putImageData } = pen;
-  pen.fillRect = function (x, y, width, height) {
+  const ctx = OffscreenCanvasRenderingContext2D.prototype;
+  const { fillRect, putImageData } = ctx;
+  ctx.fillRect = function (x, y, width, height) {
     if (width === 1 && height === 1) now.tiles++;
     fillRect.call(this, x, y, width, height);
   };
-  pen.putImageData = function (...args) {
+  ctx.putImageData = function (...args) {
     now.puts++;
     putImageData.apply(this, args);
   };
@@ -34,29 +34,29 @@ function count() {
 
 /** Runs a storm against a new page, between the callbacks before and after. Returns the counts of its frames. */
 async function storm(hash, before = async () => {}, after = async () => {}) {
-  let own;
+  let fake;
   const options = { ...PHONE, deviceScaleFactor: 1, reducedMotion: "reduce", bypassCSP: true }; // the websocket is at another port than the page
-  const page = await open(options, "", async (p) => (own = await nodeFor(p, 1000)), hash);
-  await still(page);
-  const painter = painterOf(page);
+  const page = await open(options, "", async (p) => (fake = await startFakeNode(p, 1000)), hash);
+  await waitIdle(page);
+  const painter = workerOf(page);
   await painter.evaluate(count);
   await before(page);
   await painter.evaluate(() => (self.painted_.length = 0));
-  await own.node.storm(RATE, TICKS);
-  await still(page);
+  await fake.node.storm(RATE, TICKS);
+  await waitIdle(page);
   const frames = await painter.evaluate(() => self.painted_);
   assert.ok(frames.length > 0, "nothing was drawn");
   await after(page);
-  own.stop();
+  fake.stop();
   await page.context().close();
   return frames;
 }
 
 /** Fails if a frame exceeds the limit. After a busy frame that is allowed, because overdue work ignores the budget. */
-function shared(frames, of, most) {
+function assertWithinBudget(frames, of, limit) {
   frames.forEach((f, i) => {
     const before = i === 0 ? 0 : of(frames[i - 1]);
-    assert.ok(of(f) <= most || before >= most / 2, `frame ${i} after ${before}: ${JSON.stringify(f)}`);
+    assert.ok(of(f) <= limit || before >= limit / 2, `frame ${i} after ${before}: ${JSON.stringify(f)}`);
   });
 }
 
@@ -65,7 +65,7 @@ check("a storm is painted a little in each frame, and every tile once", async ()
   const sum = (of) => frames.reduce((n, f) => n + of(f), 0);
   assert.ok(sum((f) => f.tiles) > 0, "nothing was painted");
   assert.ok(sum((f) => f.tiles) <= (RATE / 10) * TICKS, `${sum((f) => f.tiles)} tiles painted of ${(RATE / 10) * TICKS}`);
-  shared(frames, (f) => f.tiles, FRAME_TILES_MAX);
+  assertWithinBudget(frames, (f) => f.tiles, FRAME_TILES_MAX);
 });
 
 check("zoomed out, a storm costs only a few image copies per frame", async () => {
@@ -74,7 +74,7 @@ check("zoomed out, a storm costs only a few image copies per frame", async () =>
   assert.ok(frames.reduce((n, f) => n + f.puts, 0) > 0, "nothing was painted");
   const pages = 16;
   for (const f of frames) assert.ok(f.puts <= pages, `one frame: ${JSON.stringify(f)}`);
-  shared(frames, (f) => f.puts, 6);
+  assertWithinBudget(frames, (f) => f.puts, 6);
 });
 
 check("toggling the minimap during a storm does not stop the painter", async () => {
@@ -88,26 +88,26 @@ check("toggling the minimap during a storm does not stop the painter", async () 
 });
 
 /** Runs fn in the page, and waits for the redraw. */
-async function changed(page, fn, value) {
+async function runAndRedraw(page, fn, value) {
   const before = await page.evaluate(() => window.frames_);
   await page.evaluate(fn, value);
   await page.waitForFunction((n) => window.frames_ > n, before, WAIT);
-  await still(page);
+  await waitIdle(page);
 }
 
 /** Follows a link to a spot of the board. */
-const visit = (page, hash) => changed(page, (h) => (location.hash = h), hash);
+const visit = (page, hash) => runAndRedraw(page, (h) => (location.hash = h), hash);
 
 /** Sets the colour mode, which repaints everything in view. */
-const colours = (page, mode) => changed(page, (value) => {
+const setColourMode = (page, mode) => runAndRedraw(page, (value) => {
   const select = document.getElementById("colour-mode");
   select.value = value;
   select.dispatchEvent(new Event("change"));
 }, mode);
 
 /** Counts the board's pixels that have changed since the last call. */
-const others = (page) => page.evaluate(async () => {
-  const now = new Uint32Array((await window.seen_()).data.buffer);
+const changedPixels = (page) => page.evaluate(async () => {
+  const now = new Uint32Array((await window.boardImage_()).data.buffer);
   const before = window.pixels_;
   window.pixels_ = now;
   return before === undefined ? now.length : now.reduce((n, v, i) => n + (v === before[i] ? 0 : 1), 0);
@@ -115,16 +115,16 @@ const others = (page) => page.evaluate(async () => {
 
 check("what a storm changes out of view is shown when it comes into view", async () => {
   const frames = await storm("#700,700,8", async (page) => {
-    await others(page);
+    await changedPixels(page);
     await visit(page, "#200,200,8");
   }, async (page) => {
     await visit(page, "#700,700,8");
-    assert.ok((await others(page)) > 0, "the storm changed nothing here");
-    await painterOf(page).evaluate(() => (self.painted_.length = 0));
-    await colours(page, "contrast");
-    await colours(page, "painted");
-    assert.ok((await painterOf(page).evaluate(() => self.painted_.reduce((n, f) => n + f.puts, 0))) > 0, "nothing was repainted");
-    assert.equal(await others(page), 0, "a full repaint changed pixels");
+    assert.ok((await changedPixels(page)) > 0, "the storm changed nothing here");
+    await workerOf(page).evaluate(() => (self.painted_.length = 0));
+    await setColourMode(page, "contrast");
+    await setColourMode(page, "painted");
+    assert.ok((await workerOf(page).evaluate(() => self.painted_.reduce((n, f) => n + f.puts, 0))) > 0, "nothing was repainted");
+    assert.equal(await changedPixels(page), 0, "a full repaint changed pixels");
   });
   const tiles = frames.reduce((n, f) => n + f.tiles, 0);
   assert.ok(tiles < ((RATE / 10) * TICKS) / 10, `${tiles} tiles painted for a view of a hundredth of the board`);

@@ -1,8 +1,8 @@
 // Templates, on a board without a cooldown. All checks share one page, which has a mouse, a keyboard and a touch screen.
 
 import assert from "node:assert/strict";
-import { apart, api, BLUE, check, DESKTOP, live, open, placeAs, ready, RED, settings, shot, still, WAIT, waitPixel, world } from "./harness.mjs";
-import { art, CLIPBOARD, fits, fromMenu, onEveryScreen, photo, says, speak, TOUCH } from "./panels.mjs";
+import { assertNoOverlap, api, BLUE, check, DESKTOP, waitLive, open, placeAs, waitReady, RED, settings, shot, waitIdle, WAIT, waitPixel, suite } from "./harness.mjs";
+import { pixelArt, CLIPBOARD, assertFits, fromMenu, checkPanelOnEveryScreen, photo, waitExactText, setLanguage, TOUCH } from "./panels.mjs";
 
 const DONE = "100 % · all tiles are right";
 const FACE = ["bbbyyyybbb", "byyyyyyyyb", "byyyyyyyyb", "yyykyykyyy", "yyykyykyyy", "yyyyyyyyyy", "yyryyyyryy", "byyrrrryyb", "byyyyyyyyb", "bbbyyyybbb"];
@@ -10,34 +10,34 @@ let page;
 
 /** Reloads the page, with nothing in localStorage but `stored`. */
 async function visit({ viewport }, address = "", stored = {}) {
-  page = world.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "");
+  page = suite.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "");
   await page.setViewportSize(viewport);
   await page.evaluate((items) => (localStorage.clear(), Object.assign(localStorage, items)), stored);
   await page.goto("about:blank", WAIT); // or a new fragment would not load the page
   await page.goto(new URL(address, process.env.PLACED_URL).href, WAIT);
-  await live(page);
-  await ready(page);
+  await waitLive(page);
+  await waitReady(page);
 }
 
 const param = (src, x, y, title = "") => `&${new URLSearchParams({ template: src, tx: x, ty: y, title })}`;
 const follow = (hash) => page.evaluate((h) => (location.hash = h), hash);
 const file = (name, dataURL) => ({ name, mimeType: "image/png", buffer: Buffer.from(dataURL.split(",")[1], "base64") });
-const progress = (want) => says(page, "#template-progress", want);
-const ringed = (x, y) => page.waitForSelector(`#template-bar[data-at="${x},${y}"]`, WAIT);
-const holds = (colour) => page.getByRole("radio", { name: colour, exact: true, checked: true }).waitFor(WAIT);
+const progress = (want) => waitExactText(page, "#template-progress", want);
+const waitTarget = (x, y) => page.waitForSelector(`#template-bar[data-at="${x},${y}"]`, WAIT);
+const waitColour = (colour) => page.getByRole("radio", { name: colour, exact: true, checked: true }).waitFor(WAIT);
 const names = () => page.locator("#template-rows strong").allTextContents();
 
-for (const [hand, screen, x] of [["keys", DESKTOP, 100], ["taps", TOUCH, 200]]) {
-  check(`100 tiles take 100 ${hand}`, async () => {
+for (const [input, screen, x] of [["keys", DESKTOP, 100], ["taps", TOUCH, 200]]) {
+  check(`100 tiles take 100 ${input}`, async () => {
     await visit(screen);
-    await follow(`#${x + 5},105,24${param(await art(page, ...FACE), x, 100, "Smile")}`);
+    await follow(`#${x + 5},105,24${param(await pixelArt(page, ...FACE), x, 100, "Smile")}`);
     await progress("0 % · 100 to go");
-    await says(page, "#template-next span", "Place");
+    await waitExactText(page, "#template-next span", "Place");
     const button = await page.locator("#template-next").boundingBox();
     for (let i = 0; i < 100; i++) {
       await page.waitForFunction((at) => document.getElementById("template-bar").dataset.at === at, `${x + (i % 10)},${100 + Math.floor(i / 10)}`, WAIT);
-      if (i === 62) await shot(page, `template-${hand}`);
-      await (hand === "keys" ? page.keyboard.press("Space") : page.touchscreen.tap(button.x + 30, button.y + 22));
+      if (i === 62) await shot(page, `template-${input}`);
+      await (input === "keys" ? page.keyboard.press("Space") : page.touchscreen.tap(button.x + 30, button.y + 22));
     }
     await progress(DONE);
     assert.equal((await api(`/api/v1/tiles/${x + 2}/106`)).colour, 5);
@@ -46,22 +46,22 @@ for (const [hand, screen, x] of [["keys", DESKTOP, 100], ["taps", TOUCH, 200]]) 
 
 check("Next, hovering, one colour at a time, and tiles that others paint", async () => {
   await visit(DESKTOP);
-  await follow(`#300,300,24${param(await art(page, "rrbrbb"), 300, 300)}`);
-  await ringed(300, 300);
+  await follow(`#300,300,24${param(await pixelArt(page, "rrbrbb"), 300, 300)}`);
+  await waitTarget(300, 300);
   await page.mouse.click(640, 400);
   await page.waitForSelector('#tile[data-at="300,300"]', WAIT); // without a colour, a click only inspects
   await placeAs("friend", 300, 300, 5);
   await progress("16 % · 5 to go");
   await page.keyboard.press("n");
-  await ringed(301, 300);
-  await holds("red");
+  await waitTarget(301, 300);
+  await waitColour("red");
   await page.mouse.move(640 + 48, 400);
-  await holds("blue");
+  await waitColour("blue");
   const mouse = await page.context().newCDPSession(page); // a click so quick that the blue tile still counts as hovered
   for (const type of ["mousePressed", "mouseReleased"]) await mouse.send("Input.dispatchMouseEvent", { type, x: 640 + 24, y: 400, button: "left" });
-  await ringed(302, 300);
+  await waitTarget(302, 300);
   await page.click("#template-skip");
-  await ringed(303, 300);
+  await waitTarget(303, 300);
   await progress("33 % · 4 to go");
 
   await page.click("#template-only");
@@ -70,24 +70,24 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
   await progress("blue · 3 to go");
   for (let i = 0; i < 3; i++) await page.keyboard.press("Space"); // without waiting for the server
   await progress("83 % · 1 to go");
-  await ringed(303, 300);
+  await waitTarget(303, 300);
 
   await follow("#800,800,2");
-  await says(page, "#template-next span", "Next");
+  await waitExactText(page, "#template-next span", "Next");
   await page.tap("#template-next");
-  await says(page, "#template-next span", "Place");
+  await waitExactText(page, "#template-next span", "Place");
   assert.equal((await api("/api/v1/tiles/303/300")).placed, false, "a tile out of sight is not placed");
 });
 
 check("the step button leads to the template, whose colours map to the nearest ones in the palette", async () => {
-  await follow(`#800,800,2${param(await art(page, "n"), 350, 350)}`);
-  await ringed(350, 350);
+  await follow(`#800,800,2${param(await pixelArt(page, "n"), 350, 350)}`);
+  await waitTarget(350, 350);
   await page.tap('label[title="Look at tiles"]');
   for (const step of ["Pick a colour", "Tap a tile", "Place blue"]) {
-    await says(page, "#step", step);
+    await waitExactText(page, "#step", step);
     await page.tap("#step");
   }
-  await says(page, "#spoken", "Placed blue at 350, 350.");
+  await waitExactText(page, "#spoken", "Placed blue at 350, 350.");
 });
 
 check("a photo is scaled, estimated, and positioned by mouse, finger and keys", async () => {
@@ -97,29 +97,29 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", file("Sunset.jpg", await photo(page)));
   await page.fill("#import-width", "40");
-  await says(page, "#import-estimate", "1,200 tiles, 10 people, 10 hours");
-  await onEveryScreen(page, "#template-import");
+  await waitExactText(page, "#import-estimate", "1,200 tiles, 10 people, 10 hours");
+  await checkPanelOnEveryScreen(page, "#template-import");
   await settings({ cooldown_ms: 0 });
   await page.click("#import-add");
-  await says(page, "#template-position", "(480, 485)");
-  await onEveryScreen(page, "#template-mover");
-  await still(page);
+  await waitExactText(page, "#template-position", "(480, 485)");
+  await checkPanelOnEveryScreen(page, "#template-mover");
+  await waitIdle(page);
   const frame = await page.locator("#template-frame").boundingBox();
   const at = (dx, dy) => ({ x: frame.x + ((20 + dx) * frame.width) / 40, y: frame.y + ((20 + dy) * frame.height) / 30 });
   await page.mouse.move(at(0, 0).x, at(0, 0).y);
   await page.mouse.down();
   await page.mouse.move(at(5, 0).x, at(5, 0).y);
   await page.mouse.up();
-  await says(page, "#template-position", "(485, 485)");
+  await waitExactText(page, "#template-position", "(485, 485)");
   const finger = await page.context().newCDPSession(page);
   for (const [type, ...touchPoints] of [["touchStart", at(0, 0)], ["touchMove", at(0, 8)], ["touchEnd"]]) await finger.send("Input.dispatchTouchEvent", { type, touchPoints });
-  await says(page, "#template-position", "(485, 493)");
+  await waitExactText(page, "#template-position", "(485, 493)");
   for (const key of ["ArrowLeft", "Shift+ArrowUp", "Enter"]) await page.keyboard.press(key);
   await page.reload(WAIT);
   await progress("0 % · 1,200 to go");
   await page.click("#template-list");
   await page.click("#template-move");
-  await says(page, "#template-position", "(484, 483)");
+  await waitExactText(page, "#template-position", "(484, 483)");
   for (const key of ["ArrowLeft", "Escape"]) await page.keyboard.press(key);
   await page.click("#template-list");
   assert.equal(await page.inputValue("#template-x"), "484", "Escape moves it back");
@@ -128,42 +128,42 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
 check("the panels fit every screen and language, with the longest name", async () => {
   await visit(TOUCH);
   const sunset = await photo(page);
-  await follow(`#500,500,8${param(sunset, 480, 485, "W".repeat(99))}&tw=40${param(await art(page, ...FACE), 100, 100, "<b>Smile</b>")}`);
+  await follow(`#500,500,8${param(sunset, 480, 485, "W".repeat(99))}&tw=40${param(await pixelArt(page, ...FACE), 100, 100, "<b>Smile</b>")}`);
   await progress("0 % · 1,200 to go");
   await page.tap("#template-only");
-  await onEveryScreen(page, "#template-colours");
+  await checkPanelOnEveryScreen(page, "#template-colours");
   await page.keyboard.press("Escape");
   await page.tap("#template-list");
   await page.tap("#template-row-0");
   assert.deepEqual(await names(), ["W".repeat(40), "<b>Smile</b>"]);
-  await onEveryScreen(page, "#template");
+  await checkPanelOnEveryScreen(page, "#template");
   await page.keyboard.press("Escape");
   await page.evaluate(() => document.getElementById("toasts").replaceChildren());
-  await onEveryScreen(page, "#template-bar", async () => {
+  await checkPanelOnEveryScreen(page, "#template-bar", async () => {
     await page.tap("#template-skip");
-    await apart(page, `the template bar at ${page.viewportSize().width}`);
+    await assertNoOverlap(page, `the template bar at ${page.viewportSize().width}`);
   });
   const press = (selector) => page.dispatchEvent(selector, "click");
   for (const [language, place] of [["de", "Setzen"], ["es", "Colocar"], ["fr", "Poser"], ["pl", "Postaw"]]) {
-    await speak(page, language);
+    await setLanguage(page, language);
     await press("#template-skip");
-    await says(page, "#template-next span", place);
-    await fits(page, "#template-bar");
+    await waitExactText(page, "#template-next span", place);
+    await assertFits(page, "#template-bar");
     await press("#template-only");
-    await fits(page, "#template-colours");
+    await assertFits(page, "#template-colours");
     for (const button of ["#template-colours-close", "#template-list", "#template-row-0"]) await press(button);
-    await fits(page, "#template");
+    await assertFits(page, "#template");
     await page.setInputFiles("#template-file", file("a.jpg", sunset));
-    await fits(page, "#template-import");
+    await assertFits(page, "#template-import");
     for (const button of ["#template-import-close", "#template-move"]) await press(button);
-    await fits(page, "#template-mover");
+    await assertFits(page, "#template-mover");
     await press("#template-moved");
   }
 });
 
 check("a friend's link adds to the template that an older version stored, and one link carries both", async () => {
-  const old = JSON.stringify({ src: await art(page, "rrr"), x: 600, y: 600, opacity: 100, dots: false, shown: true });
-  const link = `#600,600,24&template=${encodeURIComponent(await art(page, "bb"))}&tx=599&ty=600`;
+  const old = JSON.stringify({ src: await pixelArt(page, "rrr"), x: 600, y: 600, opacity: 100, dots: false, shown: true });
+  const link = `#600,600,24&template=${encodeURIComponent(await pixelArt(page, "bb"))}&tx=599&ty=600`;
   await visit(DESKTOP, link, { "placed.template": old });
   await waitPixel(page, 646, 400, BLUE);
   await page.waitForFunction(() => location.hash === "#600,600,24", null, WAIT);
@@ -171,24 +171,24 @@ check("a friend's link adds to the template that an older version stored, and on
   await page.reload(WAIT);
   await page.click("#template-list");
   assert.deepEqual(await names(), ["Template at 599, 600", "Template at 600, 600"], "the same link adds nothing twice");
-  await says(page, "#template-row-1 span", "0 % · 2 to go"); // one of its three tiles is covered
+  await waitExactText(page, "#template-row-1 span", "0 % · 2 to go"); // one of its three tiles is covered
   await page.press("#template-row-1", "Enter");
   await page.fill("#template-name", "Mine");
   await page.press("#template-up", "Enter");
-  await says(page, "#template-row-0 span", "0 % · 3 to go");
+  await waitExactText(page, "#template-row-0 span", "0 % · 3 to go");
   await waitPixel(page, 646, 400, RED);
   await page.uncheck("#template-shown-0");
   await waitPixel(page, 646, 400, BLUE);
   await page.check("#template-shown-0");
   await page.click("#template-share-all");
-  await says(page, ".toast", /^Link copied/);
+  await waitExactText(page, ".toast", /^Link copied/);
 
   await visit(DESKTOP, await page.evaluate(() => navigator.clipboard.readText()));
   await page.click("#template-list");
   assert.deepEqual(await names(), ["Mine", "Template at 599, 600"]);
   const tab = await page.context().newPage();
-  await tab.goto(`${process.env.PLACED_URL}/#1,1${param(await art(page, "k"), 1, 1, "Other tab")}`, WAIT);
-  await says(page, "#template-row-0 strong", "Other tab");
+  await tab.goto(`${process.env.PLACED_URL}/#1,1${param(await pixelArt(page, "k"), 1, 1, "Other tab")}`, WAIT);
+  await waitExactText(page, "#template-row-0 strong", "Other tab");
   await tab.close();
   for (const button of ["#template-row-2", "#template-remove", "#template-remove"]) await page.click(button);
   assert.deepEqual(await names(), ["Other tab", "Mine"]);
@@ -199,33 +199,33 @@ check("a Pxls link sets position and size, and asks for the picture", async () =
   await fromMenu(page, "#template-open");
   await page.fill("#template-link", "https://pxls.example/#x=701&y=710&scale=20&template=https%3A%2F%2Fpictures.example%2Fa.png&ox=700&oy=710&tw=2&title=Flag");
   await page.keyboard.press("Enter");
-  await says(page, "#template a", "Open the picture at pictures.example");
+  await waitExactText(page, "#template a", "Open the picture at pictures.example");
   await shot(page, "template-pxls");
-  await page.setInputFiles("#template-supply", file("dotted.png", await art(page, "......", ".r..b.", "......")));
+  await page.setInputFiles("#template-supply", file("dotted.png", await pixelArt(page, "......", ".r..b.", "......")));
   await page.tap("#import-add");
   await progress("0 % · 2 to go");
-  await ringed(700, 710);
+  await waitTarget(700, 710);
 });
 
 check("huge, broken and animated pictures, damaged storage, and a link with 500 templates", async () => {
   await visit(DESKTOP, "", { "placed.templates": "{]" });
   await follow("#1,1&template=data:image/png;base64,AAAA");
-  await says(page, ".toast", /cannot be read/);
+  await waitExactText(page, ".toast", /cannot be read/);
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", "testdata/10000x10000.png");
-  await says(page, "#template-error", /10,000 × 10,000 pixels/);
+  await waitExactText(page, "#template-error", /10,000 × 10,000 pixels/);
   await page.setInputFiles("#template-file", file("broken.png", ",AAAA"));
-  await says(page, "#template-error", /cannot be read/);
-  const dot = await art(page, "b");
+  await waitExactText(page, "#template-error", /cannot be read/);
+  const dot = await pixelArt(page, "b");
   await follow(`#1,1${param(dot, 0, 0)}&tw=9999`);
-  await says(page, "#template-error", /4,000,000 tiles/);
+  await waitExactText(page, "#template-error", /4,000,000 tiles/);
   await page.setInputFiles("#template-file", "testdata/red-then-blue.gif");
   for (const button of ["#import-add", "#template-moved", "#template-skip"]) await page.click(button);
-  await holds("red");
+  await waitColour("red");
 
   await page.click("#template-list");
   await follow(`#1,1${Array.from({ length: 500 }, (_, x) => param(dot, x, 900)).join("")}`);
-  await says(page, "#template-error", /full at 50/);
+  await waitExactText(page, "#template-error", /full at 50/);
   assert.deepEqual((await names()).slice(48), ["Template at 48, 900", "red-then-blue"]);
   await page.evaluate(() => {
     Storage.prototype.setItem = () => {
@@ -233,20 +233,20 @@ check("huge, broken and animated pictures, damaged storage, and a link with 500 
     };
   });
   await page.uncheck("#template-shown-0");
-  await says(page, "#template-error", /could not store/);
+  await waitExactText(page, "#template-error", /could not store/);
 });
 
 check("the ring skips protected tiles, and a press never replaces the tile that waits for the cooldown", async () => {
   await settings({ cooldown_ms: 300_000, protected: [{ x: 401, y: 400, width: 1, height: 1 }] });
   await page.context().clearCookies();
-  await visit(TOUCH, `#400,400,24${param(await art(page, "rrbb"), 400, 400)}`);
-  await says(page, "#template-next span", "Place");
+  await visit(TOUCH, `#400,400,24${param(await pixelArt(page, "rrbb"), 400, 400)}`);
+  await waitExactText(page, "#template-next span", "Place");
   await page.tap("#template-next");
   await progress("25 % · 3 to go");
-  await ringed(402, 400);
+  await waitTarget(402, 400);
   await page.tap("#template-next");
-  await ringed(403, 400);
+  await waitTarget(403, 400);
   await page.tap("#template-next");
-  await says(page, ".toast", /already waiting/);
-  await ringed(403, 400);
+  await waitExactText(page, ".toast", /already waiting/);
+  await waitTarget(403, 400);
 });

@@ -1,7 +1,7 @@
 // With real touch events, a tap selects a tile and only the card's button places it. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { apart, check, goTo, open, PHONE, ready, settings, shot, WAIT } from "./harness.mjs";
+import { assertNoOverlap, check, goTo, open, PHONE, waitReady, settings, shot, WAIT } from "./harness.mjs";
 
 const SCREENS = { "a phone": [390, 844], "a phone on its side": [844, 390], "a small phone": [320, 568], "a small phone on its side": [568, 320] };
 
@@ -38,13 +38,13 @@ for (const [name, [width, height]] of Object.entries(SCREENS)) {
     await settings({ cooldown_ms: 0 });
     const page = await open({ ...PHONE, viewport: { width, height } }, "", countClicks);
     const turn = () => page.evaluate(async () => (await (await fetch("api/v1/me")).json()).turn);
-    await ready(page);
+    await waitReady(page);
     await goTo(page, 300, 300);
     await page.locator('label[title="red"]').tap();
     await tap(page, width / 2, height / 4);
     await page.waitForFunction(() => /Nobody|placed by/.test(document.getElementById("tile-who").textContent), null, WAIT); // the card has its size
     await shot(page, `touch-${width}x${height}`);
-    await apart(page, "a tile's card");
+    await assertNoOverlap(page, "a tile's card");
     const button = await page.locator("#place").boundingBox();
     await closeCard(page);
     const before = await turn();

@@ -1,16 +1,16 @@
 // Zooming, protected areas, the heat map and small screens. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, coords, goTo, open, placeAs, ready, settings, shot, still, tapUntil, WAIT, WHITE, zoomOf } from "./harness.mjs";
-import { fits, speak } from "./panels.mjs";
-import { MOUSE, onEveryScreen, resize, says } from "./screens.mjs";
+import { api, check, coords, goTo, open, placeAs, waitReady, settings, shot, waitIdle, tapUntil, WAIT, WHITE, zoomOf } from "./harness.mjs";
+import { assertFits, setLanguage } from "./panels.mjs";
+import { MOUSE, onEveryScreen, resize, waitText } from "./screens.mjs";
 
 let page;
 const zoom = () => coords(page).then(() => zoomOf(page));
 
 check("a click on the whole board zooms in two steps", async () => {
   page = await open({ ...MOUSE, hasTouch: true }, "");
-  await ready(page);
+  await waitReady(page);
   await page.click("#zoom-fit"); // a touch screen would fly close after a second
   await page.mouse.click(600, 200);
   const first = await zoom();
@@ -43,8 +43,8 @@ check("Safari's pinch zooms the board and not the page", async () => {
 });
 
 /** Waits until the colours at some points of the board satisfy a condition. */
-async function shows(points, condition, what) {
-  for (const end = Date.now() + WAIT.timeout; ; await still(page)) {
+async function waitColours(points, condition, what) {
+  for (const end = Date.now() + WAIT.timeout; ; await waitIdle(page)) {
     const colours = await page.evaluate((p) => window.colours_(p), points);
     if (condition(colours)) return;
     assert.ok(Date.now() < end, `${what}: ${colours.join(" ")}`);
@@ -56,16 +56,16 @@ check("a protected area is marked, and its tiles are not offered", async () => {
   await page.click('label[title="red"]');
   await settings({ protected: [{ x: 95, y: 94, width: 10, height: 8 }] });
   const middleTile = Array.from({ length: 16 }, (_, i) => [632 + i, 320]);
-  await shows(middleTile, (colours) => new Set(colours).size > 1, "stripes");
+  await waitColours(middleTile, (colours) => new Set(colours).size > 1, "stripes");
   await page.mouse.click(640, 250);
-  await says(page, "#toasts", "That area is protected.");
+  await waitText(page, "#toasts", "That area is protected.");
   assert.deepEqual(await page.evaluate(() => window.pending_), [], "nothing is sent");
   await page.touchscreen.tap(640, 200);
-  await says(page, "#place:disabled", "Protected area");
+  await waitText(page, "#place:disabled", "Protected area");
   await shot(page, "protected");
   await settings({ protected: [] });
-  await says(page, "#place:enabled", "Place red");
-  await shows(middleTile, (colours) => colours.every((c) => c === WHITE), "no stripes");
+  await waitText(page, "#place:enabled", "Place red");
+  await waitColours(middleTile, (colours) => colours.every((c) => c === WHITE), "no stripes");
   await page.click("#tile-close");
 });
 
@@ -74,7 +74,7 @@ check("the heat map is far brighter than the brightest tiles", async () => {
   await page.keyboard.press("h");
   await Promise.all(Array.from({ length: 12 }, (_, i) => placeAs(`hot${i}`, 203 + (i % 4), 204 + (i % 3), 5)));
   const brightness = (colour) => colour.split(",").reduce((sum, v, i) => sum + v * [0.3, 0.59, 0.11][i], 0);
-  await shows([[639, 319], [880, 320]], ([hot, white]) => brightness(hot) > 2 * brightness(white), "heat on red tiles, and cold white tiles");
+  await waitColours([[639, 319], [880, 320]], ([hot, white]) => brightness(hot) > 2 * brightness(white), "heat on red tiles, and cold white tiles");
   await shot(page, "heat");
   await page.keyboard.press("h");
 });
@@ -87,11 +87,11 @@ check("on a small phone the board moves the chosen tile out from under its card"
   await resize(page, 320, 568);
   await goTo(page, 300, 299);
   await tapUntil(page, 160, 308, () => !document.getElementById("loupe").hidden);
-  await says(page, "#tile-who", "WWW");
-  await still(page);
+  await waitText(page, "#tile-who", "WWW");
+  await waitIdle(page);
   const card = await page.locator("#tile").boundingBox();
   assert.ok(card.y > 240, `the card begins at ${card.y}`);
-  await shows([[160, card.y - 28]], ([colour]) => colour !== WHITE, "the tile above the card");
+  await waitColours([[160, card.y - 28]], ([colour]) => colour !== WHITE, "the tile above the card");
 });
 
 check("32 colours and a card with the longest name fit on every screen", async () => {
@@ -102,7 +102,7 @@ check("32 colours and a card with the longest name fit on every screen", async (
   await onEveryScreen(page, "card", closeInCorner);
   await goTo(page, 300, 305);
   await page.mouse.click(160, 164, { button: "right" });
-  await says(page, "#tile-whose", "WWW");
+  await waitText(page, "#tile-whose", "WWW");
   await shot(page, "card-inspected");
   await closeInCorner("without the loupe");
 });
@@ -110,7 +110,7 @@ check("32 colours and a card with the longest name fit on every screen", async (
 check("the menu fits the smallest phone in every language", async () => {
   await page.click("#menu-open");
   for (const language of ["de", "es", "fr", "pl", "en"]) {
-    await speak(page, language);
-    await fits(page, "#menu");
+    await setLanguage(page, language);
+    await assertFits(page, "#menu");
   }
 });

@@ -3,25 +3,25 @@
 
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
-import { accessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, live, open, pixel, placeAs, ready, RED, settings, shot, still, text, WAIT, waitPixel } from "./harness.mjs";
-import { everywhere, painterOf } from "./picture.mjs";
+import { assertAccessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, waitLive, open, pixel, placeAs, waitReady, RED, settings, shot, waitIdle, text, WAIT, waitPixel } from "./harness.mjs";
+import { injectScript, workerOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;
 
 /** Ends all running cooldowns, and waits until the tabs have noticed. */
 async function skipCooldown(tabs) {
   await settings({ cooldown_ms: 0 });
-  for (const tab of tabs) await ready(tab);
+  for (const tab of tabs) await waitReady(tab);
   await settings({ cooldown_ms: COOLDOWN_MS });
 }
 
 /** Places a tile, and waits until the cooldown has ended in all tabs and one has rung. With skip, it ends early. */
-async function cooldownOf(name, x, tabs, { skip = false } = {}) {
+async function runCooldown(name, x, tabs, { skip = false } = {}) {
   const before = await tabs[0].evaluate(() => localStorage.getItem("placed.rang"));
   await placeAs(name, x, 20, 5);
   for (const tab of tabs) await tab.waitForSelector('#timer[data-state="waiting"]', WAIT);
   if (skip) await skipCooldown(tabs);
-  for (const tab of tabs) await ready(tab);
+  for (const tab of tabs) await waitReady(tab);
   await tabs[0].waitForFunction((b) => localStorage.getItem("placed.rang") !== b, before, { ...WAIT, polling: 50 });
   // The other tab decides within half a second, so it has decided when its own one-second timer fires.
   await Promise.all(tabs.map((tab) => tab.evaluate(() => new Promise((resolve) => setTimeout(resolve, 1000)))));
@@ -30,12 +30,12 @@ async function cooldownOf(name, x, tabs, { skip = false } = {}) {
 check("only one of two tabs shows a notification", async () => {
   const prepare = (page) => page.addInitScript(() => {
     localStorage.setItem("placed.prefs", JSON.stringify({ notify: true }));
-    window.told_ = [];
+    window.notifications_ = [];
     window.Notification = class {
       static permission = "granted";
       static requestPermission = async () => "granted";
       constructor(title, { body }) {
-        window.told_.push(`${title}: ${body}`);
+        window.notifications_.push(`${title}: ${body}`);
       }
       close() {}
     };
@@ -44,26 +44,26 @@ check("only one of two tabs shows a notification", async () => {
   const other = await page.context().newPage();
   await prepare(other);
   await other.goto(page.url(), WAIT);
-  await ready(other);
+  await waitReady(other);
   const tabs = [page, other];
   for (const tab of tabs) await tab.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
-  await cooldownOf("ringer", 20, tabs, { skip: true });
-  const told = async () => (await Promise.all(tabs.map((tab) => tab.evaluate(() => window.told_)))).flat();
-  assert.deepEqual(await told(), ["placed: Your next tile is ready."]);
+  await runCooldown("ringer", 20, tabs, { skip: true });
+  const notifications = async () => (await Promise.all(tabs.map((tab) => tab.evaluate(() => window.notifications_)))).flat();
+  assert.deepEqual(await notifications(), ["placed: Your next tile is ready."]);
   await page.context().close();
 });
 
 check("notifications go through the service worker, as phones require", async () => {
   const prepare = (page) => page.addInitScript(() => {
     localStorage.setItem("placed.prefs", JSON.stringify({ notify: true }));
-    window.told_ = [];
+    window.notifications_ = [];
     window.Notification = class {
       static permission = "granted";
       constructor() {
         throw new TypeError("Illegal constructor");
       }
     };
-    ServiceWorkerRegistration.prototype.showNotification = async (title, { body }) => void window.told_.push(`${title}: ${body}`);
+    ServiceWorkerRegistration.prototype.showNotification = async (title, { body }) => void window.notifications_.push(`${title}: ${body}`);
   });
   const page = await open({ ...DESKTOP, serviceWorkers: "allow" }, "phoner", prepare);
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
@@ -71,8 +71,8 @@ check("notifications go through the service worker, as phones require", async ()
   await placeAs("phoner", 23, 20, 5);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   await skipCooldown([page]);
-  await page.waitForFunction(() => window.told_.length > 0, null, { ...WAIT, polling: 50 });
-  assert.deepEqual(await page.evaluate(() => window.told_), ["placed: Your next tile is ready."]);
+  await page.waitForFunction(() => window.notifications_.length > 0, null, { ...WAIT, polling: 50 });
+  assert.deepEqual(await page.evaluate(() => window.notifications_), ["placed: Your next tile is ready."]);
   await page.context().close();
 });
 
@@ -90,21 +90,21 @@ check("only one of two tabs chimes, and never one that may not play sound", asyn
   const other = await page.context().newPage();
   await prepare(other);
   await other.goto(page.url(), WAIT);
-  await ready(other);
+  await waitReady(other);
   const tabs = [page, other];
   const tones = () => Promise.all(tabs.map((tab) => tab.evaluate(() => window.tones_)));
   await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true })); // the other one decides first
-  await cooldownOf("chimer", 21, tabs, { skip: true });
+  await runCooldown("chimer", 21, tabs, { skip: true });
   assert.deepEqual(await tones(), [2, 0], "the other tab has had no user gesture");
   await other.keyboard.press("ArrowRight");
-  await cooldownOf("chimer", 22, tabs);
+  await runCooldown("chimer", 22, tabs);
   assert.deepEqual(await tones(), [2, 2]);
   await page.context().close();
 });
 
 check("a blocked websocket is logged and retried", async () => {
   const page = await open(DESKTOP, "", (p) =>
-    everywhere(p, () => {
+    injectScript(p, () => {
       let allowed = false;
       self.WebSocket = class extends WebSocket {
         constructor(...args) {
@@ -117,7 +117,7 @@ check("a blocked websocket is logged and retried", async () => {
       };
     }),
   );
-  await ready(page);
+  await waitReady(page);
   assert.deepEqual(faults.splice(0).map((f) => /insecure/.test(f)), [true]);
   await page.context().close();
 });
@@ -128,13 +128,13 @@ check("forced colours keep the palette, and reduced motion turns off animations"
   assert.equal(await chip("red"), "rgb(229, 0, 0)");
   await page.click('label[title="red"]');
   assert.notEqual(await page.evaluate(() => getComputedStyle(document.querySelector("#palette :checked + .chip")).outlineStyle), "none", "the selected colour is outlined");
-  await accessible(page, "forced colours");
+  await assertAccessible(page, "forced colours");
   await shot(page, "desktop-forced");
   await page.evaluate(() => document.activeElement.blur());
-  await still(page);
+  await waitIdle(page);
   const frames = await page.evaluate(() => window.frames_);
   await page.keyboard.press("+");
-  await still(page);
+  await waitIdle(page);
   assert.ok((await page.evaluate(() => window.frames_)) - frames <= 3, "zooming is not animated");
   await page.context().close();
 });
@@ -160,7 +160,7 @@ check("colour modes apply equally to the board and the palette", async () => {
   await waitPixel(page, 640, 400, RED);
   assert.equal(await pixel(page, 640, 400), RED);
   assert.match(await text(page, "#status-text"), /^Live/);
-  await live(page);
+  await waitLive(page);
   await page.context().close();
 });
 
@@ -169,7 +169,7 @@ check("signing out or losing the cookie gives a new anonymous name, also under t
   const name = () => text(page, "#account");
   const anonymous = async () => {
     await page.waitForFunction(() => document.getElementById("account").textContent.startsWith("anon "), null, WAIT);
-    await ready(page);
+    await waitReady(page);
     return name();
   };
   await page.click("#account");
@@ -187,7 +187,7 @@ check("signing out or losing the cookie gives a new anonymous name, also under t
 });
 
 /** Starts a TCP proxy to the server that adds ms of latency each way. Its field `open` counts connections. */
-async function network(ms) {
+async function startSlowProxy(ms) {
   const net = { open: 0, url: "" };
   const { hostname, port } = new URL(PLACED_URL);
   const listener = createServer((page) => {
@@ -207,9 +207,9 @@ async function network(ms) {
 }
 
 check("a page keeps two connections: the websocket and one for HTTP", async () => {
-  const net = await network(50);
+  const net = await startSlowProxy(50);
   const page = await open({ ...DESKTOP, url: net.url, serviceWorkers: "allow" }, "");
-  await ready(page);
+  await waitReady(page);
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, WAIT); // the service worker makes the last requests
   for (let i = 0; net.open > 2 && i < 50; i++) await new Promise((resolve) => setTimeout(resolve, 100));
   assert.equal(net.open, 2);
@@ -217,7 +217,7 @@ check("a page keeps two connections: the websocket and one for HTTP", async () =
   net.close();
 });
 
-const DRAWN_HERE = {
+const WITHOUT_WORKER = {
   "a browser that cannot draw in a worker": () => delete HTMLCanvasElement.prototype.transferControlToOffscreen,
   "a page whose worker fails to load": () => {
     window.Worker = class {
@@ -229,11 +229,11 @@ const DRAWN_HERE = {
     };
   },
 };
-for (const [what, script] of Object.entries(DRAWN_HERE)) {
+for (const [what, script] of Object.entries(WITHOUT_WORKER)) {
   check(`${what} draws the board in the page`, async () => {
     await placeAs(`first, ${what.slice(0, 20)}`, 40, 40, 5);
     const page = await open(DESKTOP, "", (p) => p.addInitScript(script));
-    assert.equal(painterOf(page), undefined, "there is no worker");
+    assert.equal(workerOf(page), undefined, "there is no worker");
     await goTo(page, 40, 40);
     await waitPixel(page, 640, 400, RED);
     await placeAs(`then, ${what.slice(0, 20)}`, 40, 40, 13);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Backlog, FRAME_COST_MAX, PAINT_MS_MAX, share, SINGLE_TILES_MAX } from "../src/engine/backlog.ts";
+import { Backlog, FRAME_COST_MAX, PAINT_MS_MAX, divideBudget, SINGLE_TILES_MAX } from "../src/engine/backlog.ts";
 import { chunkID, SIDE_MAX, boardChunks } from "../src/protocol/grid.ts";
 
 const FRAME_MS = 16;
@@ -15,38 +15,38 @@ function painter(count: number) {
   const painted: string[] = [];
   const frame = (nowMs: number) => {
     const before = painted.length;
-    const left = share(all.filter((p) => p.backlog.has(EVERYWHERE)), nowMs, FRAME_COST_MAX, EVERYWHERE, (p, most) =>
-      p.backlog.takeTiles(most, (chunk, index) => painted.push(`${all.indexOf(p)} ${chunk} ${index}`)));
-    return { tiles: painted.length - before, done: left !== -Infinity };
+    const budget = divideBudget(all.filter((p) => p.backlog.has(EVERYWHERE)), nowMs, FRAME_COST_MAX, EVERYWHERE, (p, limit) =>
+      p.backlog.takeTiles(limit, (chunk, index) => painted.push(`${all.indexOf(p)} ${chunk} ${index}`)));
+    return { tiles: painted.length - before, done: budget !== -Infinity };
   };
   return { all, painted, frame };
 }
 
 test("5,000 tiles a second are spread over frames, and each tick is painted before the next", () => {
   const { all, painted, frame } = painter(16);
-  let most = 0;
+  let busiest = 0;
   for (let tick = 0; tick < 20; tick++) {
-    for (let i = 0; i < 500; i++) all[i % 16]!.backlog.note(chunkID(i % 5, tick % 5), [i << 8]);
+    for (let i = 0; i < 500; i++) all[i % 16]!.backlog.add(chunkID(i % 5, tick % 5), [i << 8]);
     let done = false;
     for (let ms = 0; ms < TICK_MS && !done; ms += FRAME_MS) {
       const f = frame(tick * TICK_MS + ms);
-      most = Math.max(most, f.tiles);
+      busiest = Math.max(busiest, f.tiles);
       done = f.done;
     }
     assert.ok(done, `tick ${tick} is unfinished`);
     assert.equal(painted.length, 500 * (tick + 1));
   }
-  assert.ok(most <= FRAME_COST_MAX, `${most} tiles in one frame`);
+  assert.ok(busiest <= FRAME_COST_MAX, `${busiest} tiles in one frame`);
 });
 
 test("the oldest changes come first, and overdue ones ignore the budget", () => {
   const { all, painted, frame } = painter(3);
   const tiles = Array.from({ length: FRAME_COST_MAX }, (_, i) => i << 8);
-  all[2]!.backlog.note(7, tiles);
+  all[2]!.backlog.add(7, tiles);
   assert.deepEqual(frame(0), { tiles: FRAME_COST_MAX, done: true });
-  for (const p of all) p.backlog.note(7, [...tiles, ...tiles]);
+  for (const p of all) p.backlog.add(7, [...tiles, ...tiles]);
   assert.deepEqual(frame(1000), { tiles: FRAME_COST_MAX, done: false });
-  all[0]!.backlog.note(7, tiles);
+  all[0]!.backlog.add(7, tiles);
   assert.deepEqual(frame(1016), { tiles: FRAME_COST_MAX, done: false });
   assert.ok(painted.slice(FRAME_COST_MAX).every((t) => t.startsWith("0 ")), "one backlog is finished before the next starts");
   const { tiles: rest, done } = frame(1000 + PAINT_MS_MAX);
@@ -55,13 +55,13 @@ test("the oldest changes come first, and overdue ones ignore the budget", () => 
 
 test("a queued chunk absorbs its tiles, and too many tiles become whole chunks", () => {
   const b = new Backlog();
-  b.note(chunkID(1, 2), null);
-  b.note(chunkID(1, 2), [1 << 8, 2 << 8]);
+  b.add(chunkID(1, 2), null);
+  b.add(chunkID(1, 2), [1 << 8, 2 << 8]);
   assert.equal(b.takeTiles(10, () => {}), 0);
   assert.equal(b.takeChunk({ col: 5, row: 5, cols: 9, rows: 9 }), -1);
   assert.equal(b.takeChunk({ col: 0, row: 0, cols: 5, rows: 5 }), chunkID(1, 2));
   assert.ok(!b.has(EVERYWHERE));
-  for (let i = 0; i <= SINGLE_TILES_MAX; i++) b.note(chunkID(i % 3, 199), [2499 << 8]);
+  for (let i = 0; i <= SINGLE_TILES_MAX; i++) b.add(chunkID(i % 3, 199), [2499 << 8]);
   assert.equal(b.takeTiles(Infinity, () => {}), 0);
   for (const want of [chunkID(0, 199), chunkID(1, 199), chunkID(2, 199), -1]) assert.equal(b.takeChunk(EVERYWHERE), want);
   assert.ok(!b.has(EVERYWHERE));

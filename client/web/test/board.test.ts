@@ -29,7 +29,7 @@ function emptyBoard(): Board {
 }
 
 /** Returns an empty board whose Base message put chunk C at this sequence. */
-function based(sequence: number): Board {
+function boardWithBase(sequence: number): Board {
   const b = emptyBoard();
   b.base(10, sequence === 0 ? [] : [{ chunk: C, sequence }]);
   return b;
@@ -37,29 +37,29 @@ function based(sequence: number): Board {
 
 function assertConverged(b: Board, m: Model): void {
   assert.equal(b.behind(), 0);
-  assert.ok(b.level());
+  assert.ok(b.inSync());
   for (const { chunk, sequence } of m.chunksAt()) {
-    assert.equal(b.heldOf(chunk), sequence, `chunk ${chunk}`);
+    assert.equal(b.sequenceOf(chunk), sequence, `chunk ${chunk}`);
     assert.deepEqual(b.tilesOf(chunk), m.tiles(chunk), `chunk ${chunk}`);
   }
   assert.deepEqual(b.hashes(), m.hashes(b.scope));
 }
 
 test("a run applies in order and a tile placed twice keeps its last colour", () => {
-  const b = based(0);
+  const b = boardWithBase(0);
   const changes: unknown[] = [];
   b.onChange = (...change) => changes.push(change);
   b.apply(run(11, [7, 1], [7, 2], [8, 3]));
   assert.equal(b.colourAt(57, 100), 2);
   assert.equal(b.colourAt(58, 100), 3);
-  assert.equal(b.heldOf(C), 3);
+  assert.equal(b.sequenceOf(C), 3);
   assert.deepEqual(changes, [[C, packed([[7, 1], [7, 2], [8, 3]])]]);
   b.apply(run(12, [8, 3]));
   assert.deepEqual(changes.at(-1), [C, packed([[8, 3]])], "placing the same colour again is reported too");
 });
 
 test("a chunk with a gap keeps its tiles until a repair brings it in sync", () => {
-  const b = based(5);
+  const b = boardWithBase(5);
   assert.equal(b.behind(), 1);
   b.apply(run(11, [7, 1]));
   assert.equal(b.colourAt(57, 100), 0, "nothing is drawn over a gap");
@@ -67,8 +67,8 @@ test("a chunk with a gap keeps its tiles until a repair brings it in sync", () =
   assert.deepEqual(b.takeRepairs(100), [], "the repair is requested once");
   b.apply(run(12, [9, 9]));
   b.apply(repair(12, 0, [1, 1], [2, 2], [3, 3], [4, 4], [5, 5], [7, 1], [9, 9]));
-  assert.ok(b.level());
-  assert.equal(b.heldOf(C), 7);
+  assert.ok(b.inSync());
+  assert.equal(b.sequenceOf(C), 7);
   b.apply(run(13, [10, 4]));
   assert.equal(b.colourAt(60, 100), 4);
 });
@@ -89,52 +89,52 @@ test("a chunk is known once it is in scope and fully loaded", () => {
 });
 
 test("other chunks keep updating while one is behind", () => {
-  const b = based(5);
+  const b = boardWithBase(5);
   b.apply(frame(11, { kind: "run", chunk: 0, start: null, tiles: packed([[3, 6]]) }));
   assert.equal(b.colourAt(3, 0), 6);
   assert.equal(b.behind(), 1);
 });
 
 test("an expired repair is requested again from sequence 0", () => {
-  const b = based(2);
+  const b = boardWithBase(2);
   b.apply(repair(10, 0, [7, 1], [8, 2]));
   b.base(20, [{ chunk: C, sequence: 5 }]);
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 2 }]);
   b.apply(repair(20, 3, [9, 3], [9, 4]));
   assert.deepEqual(b.takeRepairs(100), [], "the answer may still be on its way");
-  b.doubtRepairs();
+  b.expireRepairs();
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 0 }]);
   b.apply(repair(20, 0, [7, 1], [8, 2], [8, 8], [9, 3], [9, 4]));
-  assert.ok(b.level());
+  assert.ok(b.inSync());
   assert.equal(b.colourAt(58, 100), 8);
 });
 
 test("a duplicate frame is ignored", () => {
-  const b = based(0);
+  const b = boardWithBase(0);
   b.apply(run(11, [7, 1]));
   b.apply(run(11, [7, 1]));
-  assert.equal(b.heldOf(C), 1);
-  assert.ok(b.level());
+  assert.equal(b.sequenceOf(C), 1);
+  assert.ok(b.inSync());
 });
 
 test("an unrequested repair replaces skipped frames", () => {
-  const b = based(0);
+  const b = boardWithBase(0);
   b.apply(run(11, [7, 1], [8, 1]));
   b.apply(repair(13, 2, [7, 3], [9, 3]));
-  assert.equal(b.heldOf(C), 4);
-  assert.ok(b.level());
+  assert.equal(b.sequenceOf(C), 4);
+  assert.ok(b.inSync());
 });
 
 test("frames that a repair has covered are ignored after a resume", () => {
-  const b = based(0);
+  const b = boardWithBase(0);
   b.apply(run(11, [7, 1]));
   b.apply(repair(13, 1, [8, 2], [9, 3])); // ticks 12 and 13 were not sent: the session lagged
   b.apply(run(12, [8, 2])); // the connection dropped, and the resume asks for what came after tick 11
   b.apply(run(13, [9, 3]));
   b.apply(run(14, [9, 4]));
   assert.equal(b.behind(), 0);
-  assert.equal(b.heldOf(C), 4);
-  assert.ok(b.level());
+  assert.equal(b.sequenceOf(C), 4);
+  assert.ok(b.inSync());
 });
 
 test("comparing hashes corrects a wrong sent sequence", () => {
@@ -143,7 +143,7 @@ test("comparing hashes corrects a wrong sent sequence", () => {
   m.place(C, 3, 3);
   b.base(m.tick, [{ chunk: C, sequence: 5 }]); // the model is only at 1
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 0 }]);
-  m.told.set(C, 1);
+  m.sent.set(C, 1);
   b.apply(m.repair([{ chunk: C, sequence: 0 }]));
   assert.equal(b.behind(), 1);
   b.compare(SCOPE, m.tick, m.chunkHashes(SCOPE));
@@ -151,19 +151,19 @@ test("comparing hashes corrects a wrong sent sequence", () => {
 });
 
 test("repairs may be duplicated, reordered or overlapping", () => {
-  const b = based(6);
+  const b = boardWithBase(6);
   b.takeRepairs(100);
   b.apply(repair(10, 4, [5, 5], [6, 6])); // sequences 1 to 4 are still missing
-  assert.equal(b.heldOf(C), 0);
+  assert.equal(b.sequenceOf(C), 0);
   assert.equal(b.behind(), 1);
   const whole = repair(10, 0, [1, 1], [2, 2], [3, 3], [4, 4], [5, 5], [6, 6]);
   b.apply(whole);
   b.apply(run(11, [1, 7]));
   b.apply(whole);
   b.apply(repair(10, 4, [5, 5], [6, 6]));
-  assert.equal(b.heldOf(C), 7);
+  assert.equal(b.sequenceOf(C), 7);
   assert.equal(b.colourAt(51, 100), 7, "an old repair does not paint over what came after it");
-  assert.ok(b.level());
+  assert.ok(b.inSync());
 });
 
 test("frames buffered during a download are applied unless the download includes them", () => {
@@ -177,7 +177,7 @@ test("frames buffered during a download are applied unless the download includes
   const body = m.body();
   m.placeSome(50, SCOPE);
   b.apply(m.frame());
-  assert.equal(b.level(), false);
+  assert.equal(b.inSync(), false);
   b.load(body);
   assertConverged(b, m);
 });
@@ -190,7 +190,7 @@ test("a board newer than the frames lets them catch up", () => {
   m.placeSome(200, SCOPE);
   b.load(m.body());
   assert.equal(b.behind(), 0);
-  assert.equal(b.level(), false, "a board that is ahead of its frames is not in sync");
+  assert.equal(b.inSync(), false, "a board that is ahead of its frames is not in sync");
   b.apply(m.frame());
   assertConverged(b, m);
 });
@@ -223,7 +223,7 @@ test("hashes find a corrupt chunk, which is repaired from sequence 0", () => {
   assert.deepEqual(repairs, [{ chunk: C, sequence: 0 }]);
   wrong.apply(run(m.tick + 1, [0, 9]));
   m.place(C, 0, 9);
-  m.told.set(C, 31);
+  m.sent.set(C, 31);
   wrong.apply(repair(m.tick + 1, 30, [0, 9])); // a partial repair does not fix it
   assert.equal(wrong.behind(), 1);
   assert.equal(wrong.colourAt(51, 100), 2, "the old tiles stay until the full repair arrives");
@@ -255,7 +255,7 @@ test("frames are skipped for chunks without a base sequence", () => {
 });
 
 test("chunks that leave the scope are dropped and reported", () => {
-  const b = based(0);
+  const b = boardWithBase(0);
   b.apply(run(11, [7, 1]));
   const changed: number[] = [];
   b.onChange = (chunk) => changed.push(chunk);
@@ -273,23 +273,23 @@ test("repairs fill in for frames that overflow the download buffer", () => {
   for (let i = 0; i < 110; i++) {
     // Each frame has an image, which counts 2,500 tiles: the last ten do not fit any more.
     m.place(C, i, 1 + (i % 15));
-    m.told.set(C, i + 1);
+    m.sent.set(C, i + 1);
     m.tick++;
     b.apply(frame(m.tick, { kind: "set", chunk: C, sequence: i + 1, image: m.tiles(C) }));
   }
   b.load(body);
-  assert.equal(b.heldOf(C), 100);
+  assert.equal(b.sequenceOf(C), 100);
   assert.equal(b.behind(), 1);
   b.apply(m.repair(b.takeRepairs(100)));
   assertConverged(b, m);
 });
 
 /** Runs a random sequence of frames, downloads, repairs, lags and reconnects, and checks that the board converges. */
-function storm(seed: number): void {
+function simulate(seed: number): void {
   const random = seeded(seed);
   const m = new Model(random);
   const b = emptyBoard();
-  let asked: { chunk: number; sequence: number }[] = [];
+  let requested: { chunk: number; sequence: number }[] = [];
   let sent: Frame[] = []; // since the base, for resumes
   let body: BoardBody | null = null;
   const deliver = (f: Frame) => {
@@ -298,7 +298,7 @@ function storm(seed: number): void {
   };
   // Skips some frames and returns their repair. A resume may still deliver them.
   const lag = (): Frame => {
-    const before = new Map(m.told);
+    const before = new Map(m.sent);
     for (let i = m.int(3); i >= 0; i--) {
       sent.push(m.frame());
       m.placeSome(m.int(8), SCOPE);
@@ -306,11 +306,11 @@ function storm(seed: number): void {
     return { ...m.since(before), repair: true };
   };
   const answer = () => {
-    if (asked.length > 0) b.apply(m.repair(asked));
-    asked = [];
+    if (requested.length > 0) b.apply(m.repair(requested));
+    requested = [];
   };
   const connect = () => {
-    asked = [];
+    requested = [];
     sent = [];
     b.base(m.tick, m.base());
     b.forgetRepairs();
@@ -335,7 +335,7 @@ function storm(seed: number): void {
         break;
       case 5:
         answer();
-        asked = b.takeRepairs(100);
+        requested = b.takeRepairs(100);
         break;
       case 6: // a lag, whose repair comes before or after a requested one
         if (m.int(2) === 0) answer();
@@ -346,7 +346,7 @@ function storm(seed: number): void {
         break;
       case 8: // a resume that repeats the frames since some tick
         if (m.int(4) === 0) {
-          asked = [];
+          requested = [];
           b.forgetRepairs();
           for (const f of sent.slice(m.int(sent.length + 1))) b.apply(f);
         }
@@ -368,5 +368,5 @@ function storm(seed: number): void {
 }
 
 test("the board converges under random faults, for 2,000 seeds", () => {
-  for (let seed = 1; seed <= 2000; seed++) storm(seed);
+  for (let seed = 1; seed <= 2000; seed++) simulate(seed);
 });

@@ -13,7 +13,7 @@ function camera(ratio = 1): Camera {
   return c;
 }
 
-const near = (got: number, want: number, slack = 1e-6) => assert.ok(Math.abs(got - want) <= slack, `${got}, want ${want}`);
+const near = (got: number, want: number, tolerance = 1e-6) => assert.ok(Math.abs(got - want) <= tolerance, `${got}, want ${want}`);
 
 test("fit shows the whole board between the panels", () => {
   const c = camera();
@@ -98,7 +98,7 @@ test("zoomStep and snapZoom give whole device pixels per tile, and every step ch
       assert.ok(c.view.zoom < zoom, `ratio ${ratio}: stuck at ${zoom}`);
     }
     c.zoomAt(400, 300, 7.3);
-    c.settle(400, 300);
+    c.snapZoom(400, 300);
     whole();
   }
 });

@@ -10,9 +10,9 @@ test("the cooldown counts down and stops at zero", () => {
   assert.equal(c.leftMs(), 0);
   c.set(300_000);
   assert.ok(c.known);
-  clock.pass(1);
+  clock.advance(1);
   assert.equal(c.leftMs(), 299_999);
-  clock.pass(400_000);
+  clock.advance(400_000);
   assert.equal(c.leftMs(), 0);
   assert.ok(c.known);
 });
@@ -32,7 +32,7 @@ test("the node's time corrects the deadline after system sleep", () => {
   const c = new Cooldown(clock);
   c.observe(1_790_000_000_000);
   c.set(300_000);
-  clock.pass(10_000);
+  clock.advance(10_000);
   c.observe(1_790_000_010_000);
   assert.equal(c.leftMs(), 290_000);
   // The machine slept for two minutes, in which its clock did not move.
@@ -45,7 +45,7 @@ test("the network's small delays do not make the countdown jump", () => {
   const c = new Cooldown(clock);
   c.observe(1_790_000_000_000);
   c.set(300_000);
-  clock.pass(10_000);
+  clock.advance(10_000);
   c.observe(1_790_000_009_300);
   assert.equal(c.leftMs(), 290_000);
 });
@@ -56,7 +56,7 @@ test("the first timestamp from the node does not move the deadline", () => {
   c.set(60_000);
   c.observe(1_790_000_000_000);
   assert.equal(c.leftMs(), 60_000);
-  c.forget();
+  c.reset();
   c.observe(1_790_000_500_000);
   assert.equal(c.known, false);
 });

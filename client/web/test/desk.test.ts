@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { closeNow, collides, openNow, planAt } from "../src/features/desk/schedule.ts";
+import { closeNow, conflicts, openNow, planAt } from "../src/features/desk/schedule.ts";
 import type { Planned, Settings } from "../src/features/desk/types.ts";
 
 const board = (...plan: Planned[]): Settings => ({ version: 1, by: "", width: 10, height: 10, cooldown_ms: 0, frozen: false, protected: [], announcement: "", plan });
@@ -25,10 +25,10 @@ test("opening early replaces today's opening, but resuming keeps tomorrow's", ()
 
 test("a change collides only with other changes of the same settings", () => {
   const seen = board(closes);
-  assert.ok(!collides({ patch: { frozen: true } }, seen, { ...board(), width: 20 }), "nothing else holds up a pause");
-  assert.ok(!collides({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true, paused: true }), "two people may pause at once");
-  assert.ok(collides({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true }), "a closed board stays closed");
-  assert.ok(collides({ patch: { frozen: false } }, { ...seen, frozen: true, paused: true }, { ...seen, frozen: true }), "also after a late Resume");
-  assert.ok(collides({ patch: { width: 30 } }, seen, { ...seen, width: 20 }));
-  assert.ok(collides(planAt(seen, true, 300), seen, board({ ...closes, at_ms: 300 })), "two hosts do not extend twice");
+  assert.ok(!conflicts({ patch: { frozen: true } }, seen, { ...board(), width: 20 }), "nothing else holds up a pause");
+  assert.ok(!conflicts({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true, paused: true }), "two people may pause at once");
+  assert.ok(conflicts({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true }), "a closed board stays closed");
+  assert.ok(conflicts({ patch: { frozen: false } }, { ...seen, frozen: true, paused: true }, { ...seen, frozen: true }), "also after a late Resume");
+  assert.ok(conflicts({ patch: { width: 30 } }, seen, { ...seen, width: 20 }));
+  assert.ok(conflicts(planAt(seen, true, 300), seen, board({ ...closes, at_ms: 300 })), "two hosts do not extend twice");
 });

@@ -9,7 +9,7 @@ import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
 import { formatHash, parseHash, parseTile, randomTile, restOfHash } from "../src/page/address.ts";
 import { Glide } from "../src/page/glide.ts";
-import { speak, t, type Language, type Table } from "../src/page/i18n.ts";
+import { setLanguage, t, type Language, type Table } from "../src/page/i18n.ts";
 import { COLOUR_KEYS } from "../src/engine/scene.ts";
 import { keyOf } from "../src/page/keys.ts";
 import { symbolOf } from "../src/engine/marks.ts";
@@ -48,7 +48,7 @@ test("parseTile accepts the usual ways to write coordinates", () => {
 test("parseTile accepts every text in which the page shows coordinates", () => {
   let found = 0;
   for (const [code, table] of Object.entries({ de, en, es, fr, pl }) as [Language, Table][]) {
-    speak(code, table);
+    setLanguage(code, table);
     for (const key of Object.keys(table)) {
       if (key.startsWith("menu.goto") || !/\{x\}.*\{y\}/.test(table[key]!)) continue;
       found++;
@@ -56,7 +56,7 @@ test("parseTile accepts every text in which the page shows coordinates", () => {
       assert.deepEqual(parseTile(text, 2000, 100), { x: 1203, y: 34 }, text);
     }
   }
-  speak("en", en);
+  setLanguage("en", en);
   assert.ok(found >= 5 * 4, `only ${found} texts`);
   for (const text of ["(12, 34) 24×", "(12, 34) 0.62×", "(12, 34) blue", "(12, 34) blue, 3 minutes ago"]) assert.deepEqual(parseTile(text, 100, 100), { x: 12, y: 34 }, text);
 });

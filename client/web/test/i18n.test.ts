@@ -8,15 +8,15 @@ import en from "../lang/en.json";
 import es from "../lang/es.json";
 import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
-import { choose, colourName, LANGUAGES, LANGUAGE_NAMES, speak, t, type Language, type Table } from "../src/page/i18n.ts";
+import { matchLanguage, colourName, LANGUAGES, LANGUAGE_NAMES, setLanguage, t, type Language, type Table } from "../src/page/i18n.ts";
 
 const tables: Readonly<Record<Language, Table>> = { en, pl, es, de, fr };
 const FORMS = ["zero", "one", "two", "few", "many", "other"];
 const baseOf = (key: string) => (FORMS.includes(key.slice(key.lastIndexOf(".") + 1)) ? key.slice(0, key.lastIndexOf(".")) : key);
 const bases = (table: Table) => [...new Set(Object.keys(table).filter((k) => !k.startsWith("colour.")).map(baseOf))].sort();
-const blanks = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map((m) => m[1]).sort();
+const placeholders = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map((m) => m[1]).sort();
 
-afterEach(() => speak("en", en));
+afterEach(() => setLanguage("en", en));
 
 function assertComplete(tables: Readonly<Record<Language, Table>>): void {
   const { en } = tables;
@@ -27,8 +27,8 @@ function assertComplete(tables: Readonly<Record<Language, Table>>): void {
       assert.ok(text.trim() === text && text !== "", `${code} ${key}`);
       if (key.startsWith("colour.")) continue;
       const english = en[key] ?? en[`${baseOf(key)}.other`]!;
-      const want = blanks(english);
-      assert.deepEqual(blanks(text), want, `${code} ${key}`);
+      const want = placeholders(english);
+      assert.deepEqual(placeholders(text), want, `${code} ${key}`);
     }
     const needed = new Intl.PluralRules(code).resolvedOptions().pluralCategories;
     for (const key of Object.keys(table).filter((k) => k.endsWith(".one"))) {
@@ -45,13 +45,13 @@ test("every language has every text, with the same placeholders and all its plur
 
 test("translations use plural forms and number formats, and fall back to English", () => {
   assert.equal(t("status.catchingUp", { n: 1 }), "Catching up: 1 area");
-  speak("pl", pl);
+  setLanguage("pl", pl);
   assert.deepEqual([1, 3, 5, 22].map((n) => t("status.catchingUp", { n })), [
     "Nadrabianie: 1 obszar", "Nadrabianie: 3 obszary", "Nadrabianie: 5 obszarów", "Nadrabianie: 22 obszary",
   ]);
   assert.equal(colourName("light green"), "jasnozielony");
   assert.equal(colourName("gold"), "gold", "a custom name is not translated");
-  speak("de", { "status.live": "Da" });
+  setLanguage("de", { "status.live": "Da" });
   assert.equal(t("status.live"), "Da");
   assert.equal(t("status.loading"), "Loading the board…");
   assert.equal(t("no.such.key"), "no.such.key");
@@ -59,8 +59,8 @@ test("translations use plural forms and number formats, and fall back to English
 });
 
 test("the browser's first supported language is chosen", () => {
-  assert.equal(choose(["de-AT", "en"]), "de");
-  assert.equal(choose(["it", "FR-ca"]), "fr");
-  assert.equal(choose(["xx"]), "en");
-  assert.equal(choose([]), "en");
+  assert.equal(matchLanguage(["de-AT", "en"]), "de");
+  assert.equal(matchLanguage(["it", "FR-ca"]), "fr");
+  assert.equal(matchLanguage(["xx"]), "en");
+  assert.equal(matchLanguage([]), "en");
 });

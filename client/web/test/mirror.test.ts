@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Board } from "../src/engine/board.ts";
 import { CHUNK_TILES, chunkID, rectChunks, type ChunkRect } from "../src/protocol/grid.ts";
-import { allOf, Mirror, ChangeTracker, runsOf } from "../src/engine/mirror.ts";
+import { allChunksOf, Mirror, ChangeTracker, runsOf } from "../src/engine/mirror.ts";
 import type { Chunks, Runs } from "../src/engine/worker-messages.ts";
 import type { Section } from "../src/protocol/wire.ts";
 import { seeded } from "./support.ts";
@@ -12,7 +12,7 @@ import { seeded } from "./support.ts";
 const SCOPES: readonly ChunkRect[] = [{ col: 0, row: 0, cols: 4, rows: 3 }, { col: 2, row: 1, cols: 4, rows: 3 }, { col: 0, row: 0, cols: 1, rows: 1 }];
 
 /** Applies a report's tiles as remote.ts does. */
-function carryOut(mirror: Mirror, tiles: readonly (Chunks | Runs)[]): void {
+function applyReport(mirror: Mirror, tiles: readonly (Chunks | Runs)[]): void {
   for (const o of tiles) {
     if (o.kind === "chunks") mirror.replace(o);
     else for (const [chunk, placed] of runsOf(o.runs)) mirror.place(chunk, placed);
@@ -30,19 +30,19 @@ for (let seed = 1; seed <= 40; seed++) {
     const int = (below: number) => Math.floor(random() * below);
     const board = new Board();
     const mirror = new Mirror();
-    const news = new ChangeTracker(board);
-    const close = chunkID(2, 1); // reported at once, like a chunk near the cursor in engine.ts
+    const changes = new ChangeTracker(board);
+    const urgent = chunkID(2, 1); // reported at once, like a chunk near the cursor in engine.ts
     let all = true;
     board.onChange = (chunk, tiles) => {
-      if (chunk === close && tiles !== null) return news.place(chunk, tiles);
-      news.note(chunk, tiles === null);
+      if (chunk === urgent && tiles !== null) return changes.place(chunk, tiles);
+      changes.markChanged(chunk, tiles === null);
       all ||= tiles === null;
     };
     board.scope = SCOPES[0]!;
     board.base(0, []);
-    carryOut(mirror, [allOf(board)]);
+    applyReport(mirror, [allChunksOf(board)]);
     const section = (chunk: number): Section => {
-      if (int(5) === 0) return { kind: "set", chunk, sequence: board.heldOf(chunk) + 1, image: Uint8Array.from({ length: CHUNK_TILES }, () => int(16)) };
+      if (int(5) === 0) return { kind: "set", chunk, sequence: board.sequenceOf(chunk) + 1, image: Uint8Array.from({ length: CHUNK_TILES }, () => int(16)) };
       return { kind: "run", chunk, start: null, tiles: Uint32Array.from({ length: 1 + int(seed % 4 === 0 ? 900 : 5) }, () => (int(CHUNK_TILES) << 8) | int(16)) };
     };
     for (let step = 1; step <= 60; step++) {
@@ -58,13 +58,13 @@ for (let seed = 1; seed <= 40; seed++) {
       }
       if (int(3) > 0) continue;
       all ||= int(3) === 0;
-      carryOut(mirror, news.take(all));
+      applyReport(mirror, changes.take(all));
       if (all) assertSame(mirror, board, `step ${step}`);
-      else assert.deepEqual(mirror.tilesOf(close), board.tilesOf(close), `step ${step}, urgent chunk`);
+      else assert.deepEqual(mirror.tilesOf(urgent), board.tilesOf(urgent), `step ${step}, urgent chunk`);
       all = false;
     }
-    carryOut(mirror, news.take(true));
+    applyReport(mirror, changes.take(true));
     assertSame(mirror, board, "at the end");
-    assert.deepEqual(news.take(true), [], "nothing is reported twice");
+    assert.deepEqual(changes.take(true), [], "nothing is reported twice");
   });
 }

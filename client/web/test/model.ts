@@ -14,7 +14,7 @@ export class Model {
   height = 150;
   readonly logs = new Map<number, (readonly [index: number, colour: number])[]>();
   /** The last sequence sent to the session, by chunk. */
-  readonly told = new Map<number, number>();
+  readonly sent = new Map<number, number>();
   readonly #random: () => number;
 
   constructor(random: () => number) {
@@ -66,18 +66,18 @@ export class Model {
     if (!repair) this.tick++;
     const sections: Section[] = [];
     for (const chunk of [...this.logs.keys()].sort((a, b) => a - b)) {
-      const from = this.told.get(chunk) ?? 0;
+      const from = this.sent.get(chunk) ?? 0;
       const to = this.sequence(chunk);
       if (from === to) continue;
       sections.push(this.section(chunk, from, to, repair));
-      this.told.set(chunk, to);
+      this.sent.set(chunk, to);
     }
     return { type: "frame", tick: this.tick, repair, sections };
   }
 
   /** Returns a repair with everything sent since `before`, as after a lag. */
   since(before: ReadonlyMap<number, number>): Frame {
-    const sections = [...this.told].sort((a, b) => a[0] - b[0]).flatMap(([chunk, to]) => {
+    const sections = [...this.sent].sort((a, b) => a[0] - b[0]).flatMap(([chunk, to]) => {
       const from = before.get(chunk) ?? 0;
       return from === to ? [] : [this.section(chunk, from, to, true)];
     });
@@ -85,7 +85,7 @@ export class Model {
   }
 
   base(): ChunkAt[] {
-    for (const [chunk, log] of this.logs) this.told.set(chunk, log.length);
+    for (const [chunk, log] of this.logs) this.sent.set(chunk, log.length);
     return this.chunksAt();
   }
 
@@ -97,7 +97,7 @@ export class Model {
   repair(chunks: readonly ChunkAt[]): Frame {
     const sections: Section[] = [];
     for (const { chunk, sequence } of chunks) {
-      const to = this.told.get(chunk) ?? 0;
+      const to = this.sent.get(chunk) ?? 0;
       if (sequence === to) continue;
       sections.push(
         sequence > to || to - sequence > 40 ? { kind: "set", chunk, sequence: to, image: this.tiles(chunk, to) } : this.section(chunk, sequence, to, true),
@@ -123,7 +123,7 @@ export class Model {
 
   /** Returns the chunks' hashes at the sent sequences. */
   chunkHashes(rect: ChunkRect): ChunkHash[] {
-    return [...this.told]
+    return [...this.sent]
       .filter(([chunk]) => rectHas(rect, chunk))
       .map(([chunk, sequence]) => ({ chunk, sequence, tiles: tilesHash(chunk, this.tiles(chunk, sequence)) }))
       .sort((a, b) => a.chunk - b.chunk);

@@ -1,38 +1,38 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Overview, OVERVIEW_EVERY_MS } from "../src/page/overview.ts";
-import { TestClock, settled } from "./support.ts";
+import { TestClock, flushPromises } from "./support.ts";
 
 test("the overview retries after a failure, refreshes only while visible, and drops late images", async () => {
   const clock = new TestClock();
   const shown: (string | null)[] = [];
-  const world = { fetches: 0, fails: true, looking: true };
+  const state = { fetches: 0, fails: true, visible: true };
   const overview = new Overview({
     fetch: () => {
-      world.fetches++;
-      return world.fails ? Promise.reject(new Error("away")) : Promise.resolve({ name: `picture ${world.fetches}`, close: () => shown.push("closed") } as unknown as ImageBitmap);
+      state.fetches++;
+      return state.fails ? Promise.reject(new Error("away")) : Promise.resolve({ name: `picture ${state.fetches}`, close: () => shown.push("closed") } as unknown as ImageBitmap);
     },
     after: (ms, fn) => clock.after(ms, fn),
-    wanted: () => world.looking,
+    wanted: () => state.visible,
     show: (picture) => shown.push((picture as unknown as { name: string } | null)?.name ?? null),
   });
-  overview.keep(true);
-  await settled();
-  world.fails = false;
-  clock.pass(3000);
-  await settled();
+  overview.setEnabled(true);
+  await flushPromises();
+  state.fails = false;
+  clock.advance(3000);
+  await flushPromises();
   assert.deepEqual(shown, ["picture 2"]);
-  world.looking = false;
-  clock.pass(5 * OVERVIEW_EVERY_MS);
-  assert.equal(world.fetches, 2);
-  world.looking = true;
-  clock.pass(OVERVIEW_EVERY_MS);
-  await settled();
+  state.visible = false;
+  clock.advance(5 * OVERVIEW_EVERY_MS);
+  assert.equal(state.fetches, 2);
+  state.visible = true;
+  clock.advance(OVERVIEW_EVERY_MS);
+  await flushPromises();
   assert.deepEqual(shown, ["picture 2", "picture 3"]);
-  clock.pass(OVERVIEW_EVERY_MS);
-  overview.keep(false); // while the next one is under way
-  await settled();
+  clock.advance(OVERVIEW_EVERY_MS);
+  overview.setEnabled(false); // while the next one is under way
+  await flushPromises();
   assert.deepEqual(shown.slice(2), [null, "closed"]);
-  clock.pass(10 * OVERVIEW_EVERY_MS);
-  assert.equal(world.fetches, 4);
+  clock.advance(10 * OVERVIEW_EVERY_MS);
+  assert.equal(state.fetches, 4);
 });

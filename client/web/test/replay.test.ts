@@ -2,37 +2,37 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StillBoard } from "../src/engine/past.ts";
-import { AWAY_MS, PLAY_MS, Replay, SEEK_PAUSE_MS, stopsOf, type Trouble } from "../src/page/replay.ts";
+import { Snapshot } from "../src/engine/past.ts";
+import { RETRY_MS, PLAY_MS, Replay, SEEK_PAUSE_MS, stopsOf, type Failure } from "../src/page/replay.ts";
 import type { BoardBody } from "../src/protocol/wire.ts";
-import { TestClock, settled } from "./support.ts";
+import { TestClock, flushPromises } from "./support.ts";
 
 const HOUR = 3_600_000;
 const BEGIN = Date.UTC(2017, 2, 31, 12, 0, 5);
 const body = (chunks: BoardBody["chunks"] = []): BoardBody => ({ epoch: { hi: 0, lo: 0 }, incarnation: { hi: 0, lo: 0 }, tick: 0, width: 100, height: 50, chunks });
 
 /** Returns a replay whose requests the test answers. */
-function rig(lastMs = BEGIN + 72 * HOUR) {
+function setUp(lastMs = BEGIN + 72 * HOUR) {
   const clock = new TestClock();
-  const asked: { atMs: number; answer(b?: BoardBody): Promise<void>; fail(t: Trouble): Promise<void> }[] = [];
+  const requests: { atMs: number; answer(b?: BoardBody): Promise<void>; fail(t: Failure): Promise<void> }[] = [];
   const shown: number[] = [];
   const replay = new Replay(
     {
       clock,
       board: (atMs) =>
         new Promise((resolve, reject) => {
-          asked.push({
+          requests.push({
             atMs,
-            answer: (b = body()) => (resolve(b), settled()),
-            fail: (t) => (reject(t), settled()),
+            answer: (b = body()) => (resolve(b), flushPromises()),
+            fail: (t) => (reject(t), flushPromises()),
           });
         }),
-      trouble: (err) => err as Trouble,
+      classify: (err) => err as Failure,
     },
     { changed() {}, show: () => shown.push(replay.shownMs!) },
   );
   replay.begin({ firstMs: BEGIN, lastMs });
-  return { clock, asked, shown, replay };
+  return { clock, requests, shown, replay };
 }
 
 test("a span has a limited number of round stops, from the empty board to the last placement", () => {
@@ -48,98 +48,98 @@ test("a span has a limited number of round stops, from the empty board to the la
 });
 
 test("a replay opens at the end, fetches only where the slider rests, and caches boards", async () => {
-  const { clock, asked, shown, replay } = rig();
+  const { clock, requests, shown, replay } = setUp();
   const stops = replay.stops;
-  assert.deepEqual(asked.map((a) => a.atMs), [stops.at(-1)]);
-  await asked[0]!.answer();
+  assert.deepEqual(requests.map((a) => a.atMs), [stops.at(-1)]);
+  await requests[0]!.answer();
   assert.deepEqual(shown, [stops.at(-1)]);
   for (let i = 100; i >= 10; i--) replay.seek(i);
-  clock.pass(SEEK_PAUSE_MS - 1);
-  assert.equal(asked.length, 1);
-  clock.pass(1);
-  assert.deepEqual(asked.map((a) => a.atMs), [stops.at(-1), stops[10]]);
+  clock.advance(SEEK_PAUSE_MS - 1);
+  assert.equal(requests.length, 1);
+  clock.advance(1);
+  assert.deepEqual(requests.map((a) => a.atMs), [stops.at(-1), stops[10]]);
   // Only one request is in flight. The next one is for the latest stop.
   replay.seek(20);
-  clock.pass(SEEK_PAUSE_MS);
+  clock.advance(SEEK_PAUSE_MS);
   replay.seek(30);
-  clock.pass(SEEK_PAUSE_MS);
-  assert.equal(asked.length, 2);
-  await asked[1]!.answer();
-  assert.deepEqual(asked.map((a) => a.atMs).slice(2), [stops[30]]);
-  await asked[2]!.answer();
+  clock.advance(SEEK_PAUSE_MS);
+  assert.equal(requests.length, 2);
+  await requests[1]!.answer();
+  assert.deepEqual(requests.map((a) => a.atMs).slice(2), [stops[30]]);
+  await requests[2]!.answer();
   assert.deepEqual(shown, [stops.at(-1), stops[10], stops[30]]);
   replay.seek(10);
-  clock.pass(0);
-  assert.equal(asked.length, 3, "a cached board is not fetched again");
+  clock.advance(0);
+  assert.equal(requests.length, 3, "a cached board is not fetched again");
   assert.equal(replay.shownMs, stops[10]);
 });
 
 test("playback runs from start to end at the chosen speed, and waits for each board", async () => {
-  const { clock, asked, replay } = rig();
-  await asked[0]!.answer();
+  const { clock, requests, replay } = setUp();
+  await requests[0]!.answer();
   replay.stride = 8;
   replay.play();
   for (let i = 1; replay.playing; i++) {
-    assert.equal(asked.length, i + 1, "one at a time");
-    clock.pass(PLAY_MS * 5);
-    assert.equal(asked.length, i + 1, "the next board waits for this one");
-    await asked[i]!.answer();
-    clock.pass(PLAY_MS);
-    await settled();
+    assert.equal(requests.length, i + 1, "one at a time");
+    clock.advance(PLAY_MS * 5);
+    assert.equal(requests.length, i + 1, "the next board waits for this one");
+    await requests[i]!.answer();
+    clock.advance(PLAY_MS);
+    await flushPromises();
   }
-  const at = asked.slice(1).map((a) => replay.stops.indexOf(a.atMs));
+  const at = requests.slice(1).map((a) => replay.stops.indexOf(a.atMs));
   assert.deepEqual(at.slice(0, 4), [0, 8, 16, 24]);
   assert.equal(replay.at, replay.stops.length - 1, "playback stops at the last stop");
   replay.play();
   assert.equal(replay.at, 0, "playing again restarts");
   replay.pause();
-  clock.pass(10 * PLAY_MS);
+  clock.advance(10 * PLAY_MS);
   assert.equal(replay.at, 0);
 });
 
 test("a busy or unreachable server is retried, and playback skips missing boards", async () => {
-  const { clock, asked, replay } = rig();
-  await asked[0]!.fail({ kind: "busy", retryMs: 700 });
-  assert.equal(replay.trouble?.kind, "busy");
-  clock.pass(699);
-  assert.equal(asked.length, 1);
-  clock.pass(1);
-  assert.equal(asked.length, 2);
-  await asked[1]!.fail({ kind: "away" });
-  assert.equal(replay.trouble?.kind, "away");
-  clock.pass(AWAY_MS);
-  await asked[2]!.answer();
-  assert.equal(replay.trouble, null);
+  const { clock, requests, replay } = setUp();
+  await requests[0]!.fail({ kind: "busy", retryMs: 700 });
+  assert.equal(replay.failure?.kind, "busy");
+  clock.advance(699);
+  assert.equal(requests.length, 1);
+  clock.advance(1);
+  assert.equal(requests.length, 2);
+  await requests[1]!.fail({ kind: "away" });
+  assert.equal(replay.failure?.kind, "away");
+  clock.advance(RETRY_MS);
+  await requests[2]!.answer();
+  assert.equal(replay.failure, null);
   replay.play();
-  await asked[3]!.fail({ kind: "missing" });
-  assert.equal((replay.trouble as Trouble | null)?.kind, "missing");
+  await requests[3]!.fail({ kind: "missing" });
+  assert.equal((replay.failure as Failure | null)?.kind, "missing");
   assert.ok(replay.playing);
-  clock.pass(PLAY_MS);
-  assert.equal(asked[4]!.atMs, replay.stops[1]);
+  clock.advance(PLAY_MS);
+  assert.equal(requests[4]!.atMs, replay.stops[1]);
   // A failure is ignored if the user has moved to another stop.
   replay.seek(50);
-  clock.pass(SEEK_PAUSE_MS);
-  await asked[4]!.fail({ kind: "away" });
-  assert.equal(replay.trouble, null);
-  assert.equal(asked[5]!.atMs, replay.stops[50]);
+  clock.advance(SEEK_PAUSE_MS);
+  await requests[4]!.fail({ kind: "away" });
+  assert.equal(replay.failure, null);
+  assert.equal(requests[5]!.atMs, replay.stops[50]);
 });
 
 test("end drops late replies and stops all requests", async () => {
-  const { clock, asked, shown, replay } = rig();
+  const { clock, requests, shown, replay } = setUp();
   replay.end();
-  await asked[0]!.answer();
-  clock.pass(10_000);
+  await requests[0]!.answer();
+  clock.advance(10_000);
   assert.deepEqual(shown, []);
-  assert.equal(asked.length, 1);
+  assert.equal(requests.length, 1);
 });
 
 test("replacing a snapshot returns the changed chunks", () => {
   const tiles = (colour: number) => new Uint8Array(2500).fill(colour);
-  const still = new StillBoard();
-  assert.deepEqual(still.take(body([{ chunk: 0, sequence: 1, image: tiles(3) }, { chunk: 1, sequence: 1, image: tiles(4) }])), [0, 1]);
-  assert.deepEqual([still.colourAt(0, 0), still.colourAt(50, 0), still.width, still.height], [3, 4, 100, 50]);
-  assert.deepEqual(still.take(body([{ chunk: 1, sequence: 2, image: tiles(4) }])), [0], "a chunk that is not there any more is blank");
-  assert.deepEqual([still.colourAt(0, 0), still.tilesOf(0)], [0, null]);
-  assert.deepEqual(still.take(body([{ chunk: 1, sequence: 2, image: tiles(5) }])), [1]);
-  assert.deepEqual(still.scope, { col: 0, row: 0, cols: 2, rows: 1 });
+  const snapshot = new Snapshot();
+  assert.deepEqual(snapshot.replace(body([{ chunk: 0, sequence: 1, image: tiles(3) }, { chunk: 1, sequence: 1, image: tiles(4) }])), [0, 1]);
+  assert.deepEqual([snapshot.colourAt(0, 0), snapshot.colourAt(50, 0), snapshot.width, snapshot.height], [3, 4, 100, 50]);
+  assert.deepEqual(snapshot.replace(body([{ chunk: 1, sequence: 2, image: tiles(4) }])), [0], "a chunk that is not there any more is blank");
+  assert.deepEqual([snapshot.colourAt(0, 0), snapshot.tilesOf(0)], [0, null]);
+  assert.deepEqual(snapshot.replace(body([{ chunk: 1, sequence: 2, image: tiles(5) }])), [1]);
+  assert.deepEqual(snapshot.scope, { col: 0, row: 0, cols: 2, rows: 1 });
 });

@@ -7,12 +7,12 @@ import { Refused } from "../src/engine/http.ts";
 import { boardChunks, chunkID, chunkOf, tileIndex, type ChunkRect } from "../src/protocol/grid.ts";
 import { wordText, type Word } from "../src/protocol/hash.ts";
 import { Code } from "../src/protocol/refusals.ts";
-import type { LinkEvents, PlaceResult } from "../src/engine/session-deps.ts";
+import type { ConnectionEvents, PlaceResult } from "../src/engine/session-deps.ts";
 import { Session } from "../src/engine/session.ts";
 import type { Settings } from "../src/protocol/settings.ts";
 import type { BoardBody, ClientMessage, Hello, Placed, ServerMessage } from "../src/protocol/wire.ts";
 import { Model } from "./model.ts";
-import { seeded, TestClock, settled } from "./support.ts";
+import { seeded, TestClock, flushPromises } from "./support.ts";
 import type { Placements } from "../src/engine/placements.ts";
 
 const SETTINGS: Settings = {
@@ -21,21 +21,21 @@ const SETTINGS: Settings = {
 };
 
 /** A session with a model node and a test clock. It records the session's messages and events. */
-class Bench {
+class Fixture {
   readonly clock = new TestClock();
   readonly model = new Model(seeded(11));
   readonly sent: ClientMessage[] = [];
-  readonly told: string[] = [];
+  readonly log: string[] = [];
   readonly refused: (number | string)[] = [];
   readonly session: Session;
   settings = SETTINGS;
   user = "ann";
   me: Hello["me"] = { turn: 1, waitMs: 0 };
-  links = 0;
+  connections = 0;
   random = 0.5;
-  hold = false; // if set, downloads wait until the test resolves them
-  bodies: { fresh: boolean; body: BoardBody; give: (b: BoardBody) => void; fail: (err?: Error) => void }[] = [];
-  #events: LinkEvents | null = null;
+  holdDownloads = false; // if set, downloads wait until the test resolves them
+  downloads: { fresh: boolean; body: BoardBody; resolve: (body: BoardBody) => void; fail: (err?: Error) => void }[] = [];
+  #events: ConnectionEvents | null = null;
   #nonce = 0;
 
   constructor() {
@@ -44,7 +44,7 @@ class Bench {
       {
         clock: this.clock,
         connect: (events) => {
-          this.links++;
+          this.connections++;
           this.#events = events;
           return {
             send: (m) => {
@@ -57,22 +57,22 @@ class Bench {
         },
         fetchBoard: (fresh) =>
           new Promise((resolve, reject) => {
-            const fetch = { fresh, body: this.model.body(), give: resolve, fail: (err = new Error("away")) => reject(err) };
-            if (this.hold) this.bodies.push(fetch);
+            const fetch = { fresh, body: this.model.body(), resolve, fail: (err = new Error("away")) => reject(err) };
+            if (this.holdDownloads) this.downloads.push(fetch);
             else resolve(fetch.body);
           }),
         random: () => this.random,
         nonce: () => ({ hi: 0, lo: ++this.#nonce }),
       },
       {
-        state: (s) => this.told.push(s.kind),
+        state: (s) => this.log.push(s.kind),
         settings: () => {},
         me: () => {},
         online: () => {},
         pending: () => {},
-        accepted: (p) => this.told.push(`accepted ${p.x},${p.y}`),
+        accepted: (p) => this.log.push(`accepted ${p.x},${p.y}`),
         refused: (code) => this.refused.push(code),
-        placedElsewhere: (m) => this.told.push(`elsewhere ${m.x},${m.y}`),
+        placedElsewhere: (m) => this.log.push(`elsewhere ${m.x},${m.y}`),
       },
     );
   }
@@ -89,7 +89,7 @@ class Bench {
     return this.session.state.kind;
   }
 
-  get events(): LinkEvents {
+  get events(): ConnectionEvents {
     return this.#events!;
   }
 
@@ -151,8 +151,8 @@ class Bench {
     this.session.connect();
     this.hello();
     this.base();
-    await settled();
-    this.clock.pass(2000); // the hashes of the new board are computed meanwhile
+    await flushPromises();
+    this.clock.advance(2000); // the hashes of the new board are computed meanwhile
     assert.equal(this.kind, "live");
   }
 
@@ -177,8 +177,8 @@ class Bench {
 }
 
 /** Returns a fixture whose session is live. */
-async function liveFixture(): Promise<Bench> {
-  const fixture = new Bench();
+async function liveFixture(): Promise<Fixture> {
+  const fixture = new Fixture();
   await fixture.live();
   return fixture;
 }
@@ -186,636 +186,636 @@ async function liveFixture(): Promise<Bench> {
 const OK: PlaceResult = { ok: true, armed: false };
 
 test("connects, subscribes, loads and goes live", async () => {
-  const b = new Bench();
-  b.session.connect();
-  assert.equal(b.kind, "connecting");
-  b.hello();
-  assert.deepEqual(b.sent, [{ type: "subscribe", chunks: null, resume: null }]);
-  assert.equal(b.kind, "loading");
-  b.base();
-  await settled();
-  b.assertConverged();
-  assert.equal(b.session.user, "ann");
+  const f = new Fixture();
+  f.session.connect();
+  assert.equal(f.kind, "connecting");
+  f.hello();
+  assert.deepEqual(f.sent, [{ type: "subscribe", chunks: null, resume: null }]);
+  assert.equal(f.kind, "loading");
+  f.base();
+  await flushPromises();
+  f.assertConverged();
+  assert.equal(f.session.user, "ann");
 });
 
 test("frames are buffered during the download, and gaps are repaired", async () => {
-  const b = new Bench();
-  b.hold = true;
-  b.session.connect();
-  b.hello();
-  const old = b.model.body(); // a cache's copy, older than the base
-  b.model.placeSome(60, b.scope());
-  b.base();
-  b.model.placeSome(60, b.scope());
-  b.frame();
-  assert.equal(b.kind, "loading");
-  b.bodies[0]!.give(old);
-  await settled();
-  assert.equal(b.kind, "catchingUp");
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
+  const f = new Fixture();
+  f.holdDownloads = true;
+  f.session.connect();
+  f.hello();
+  const old = f.model.body(); // a cache's copy, older than the base
+  f.model.placeSome(60, f.scope());
+  f.base();
+  f.model.placeSome(60, f.scope());
+  f.frame();
+  assert.equal(f.kind, "loading");
+  f.downloads[0]!.resolve(old);
+  await flushPromises();
+  assert.equal(f.kind, "catchingUp");
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
 });
 
 test("a download that fails or has another epoch is retried, bypassing caches", async () => {
-  const b = new Bench();
-  b.hold = true;
-  b.session.connect();
-  b.hello();
-  b.base();
-  b.bodies[0]!.give({ ...b.bodies[0]!.body, epoch: { hi: 9, lo: 9 } });
-  await settled();
-  b.clock.pass(2000);
-  assert.equal(b.bodies[1]!.fresh, true);
-  b.bodies[1]!.fail();
-  await settled();
-  b.clock.pass(2000);
-  b.bodies[2]!.give(b.bodies[2]!.body);
-  await settled();
-  b.assertConverged();
+  const f = new Fixture();
+  f.holdDownloads = true;
+  f.session.connect();
+  f.hello();
+  f.base();
+  f.downloads[0]!.resolve({ ...f.downloads[0]!.body, epoch: { hi: 9, lo: 9 } });
+  await flushPromises();
+  f.clock.advance(2000);
+  assert.equal(f.downloads[1]!.fresh, true);
+  f.downloads[1]!.fail();
+  await flushPromises();
+  f.clock.advance(2000);
+  f.downloads[2]!.resolve(f.downloads[2]!.body);
+  await flushPromises();
+  f.assertConverged();
 });
 
 test("a refused download is retried after the server's delay, or else with backoff", async () => {
-  const b = new Bench();
-  b.hold = true;
-  b.session.connect();
-  b.hello();
-  b.base();
-  const heard = (ms: number) => {
+  const f = new Fixture();
+  f.holdDownloads = true;
+  f.session.connect();
+  f.hello();
+  f.base();
+  const advanceWithHeartbeats = (ms: number) => {
     for (let passed = 0; passed < ms; passed += 1000) {
-      b.clock.pass(1000);
-      b.heartbeat();
+      f.clock.advance(1000);
+      f.heartbeat();
     }
   };
-  b.bodies[0]!.fail(new Refused("The board is being loaded.", "loading", 20_000));
-  await settled();
-  heard(20_000);
-  assert.equal(b.bodies.length, 1, "retried too early");
-  heard(1000);
-  assert.equal(b.bodies.length, 2);
-  assert.equal(b.bodies[1]!.fresh, false, "caches shield the server");
-  b.random = 1;
+  f.downloads[0]!.fail(new Refused("The board is being loaded.", "loading", 20_000));
+  await flushPromises();
+  advanceWithHeartbeats(20_000);
+  assert.equal(f.downloads.length, 1, "retried too early");
+  advanceWithHeartbeats(1000);
+  assert.equal(f.downloads.length, 2);
+  assert.equal(f.downloads[1]!.fresh, false, "caches shield the server");
+  f.random = 1;
   for (let n = 2, waitMs = 2000; n < 8; n++, waitMs = Math.min(30_000, 2 * waitMs)) {
-    b.bodies.at(-1)!.fail(n % 2 === 0 ? undefined : new Refused("The server answered 502.", ""));
-    await settled();
-    heard(waitMs - 1000);
-    assert.equal(b.bodies.length, n, `it waits for ${waitMs} ms`);
-    heard(1000);
-    assert.equal(b.bodies.length, n + 1);
+    f.downloads.at(-1)!.fail(n % 2 === 0 ? undefined : new Refused("The server answered 502.", ""));
+    await flushPromises();
+    advanceWithHeartbeats(waitMs - 1000);
+    assert.equal(f.downloads.length, n, `it waits for ${waitMs} ms`);
+    advanceWithHeartbeats(1000);
+    assert.equal(f.downloads.length, n + 1);
   }
-  b.bodies.at(-1)!.give(b.model.body());
-  await settled();
-  b.assertConverged();
+  f.downloads.at(-1)!.resolve(f.model.body());
+  await flushPromises();
+  f.assertConverged();
 });
 
 test("repairs are requested in batches of 100 chunks, and retried after a timeout", async () => {
-  const b = new Bench();
-  b.settings = { ...SETTINGS, width: 1000, height: 1000 };
-  b.hold = true;
-  b.model.placeSome(3000, b.scope());
-  b.session.connect();
-  b.hello();
-  b.base();
-  b.bodies[0]!.give({ ...b.bodies[0]!.body, chunks: [] });
-  await settled();
-  assert.equal(b.last("repair").chunks.length, 100);
-  b.clock.pass(1000);
-  assert.equal(b.count("repair"), 4, "the other batches follow");
-  b.clock.pass(10_000);
-  b.heartbeat();
-  assert.ok(b.count("repair") > 4, "the requests are retried");
-  const asked = new Map(b.sent.flatMap((m) => (m.type === "repair" ? m.chunks.map((c) => [c.chunk, c] as const) : [])));
-  b.receive(b.model.repair([...asked.values()]));
-  b.assertConverged();
+  const f = new Fixture();
+  f.settings = { ...SETTINGS, width: 1000, height: 1000 };
+  f.holdDownloads = true;
+  f.model.placeSome(3000, f.scope());
+  f.session.connect();
+  f.hello();
+  f.base();
+  f.downloads[0]!.resolve({ ...f.downloads[0]!.body, chunks: [] });
+  await flushPromises();
+  assert.equal(f.last("repair").chunks.length, 100);
+  f.clock.advance(1000);
+  assert.equal(f.count("repair"), 4, "the other batches follow");
+  f.clock.advance(10_000);
+  f.heartbeat();
+  assert.ok(f.count("repair") > 4, "the requests are retried");
+  const requested = new Map(f.sent.flatMap((m) => (m.type === "repair" ? m.chunks.map((c) => [c.chunk, c] as const) : [])));
+  f.receive(f.model.repair([...requested.values()]));
+  f.assertConverged();
 });
 
 test("a resume fetches no board and ignores duplicate frames", async () => {
-  const b = await liveFixture();
-  b.model.placeSome(40, b.scope());
-  const first = b.model.frame();
-  b.receive(first);
-  b.model.placeSome(40, b.scope());
-  const second = b.model.frame();
-  b.receive(second);
-  b.close();
-  assert.equal(b.kind, "waiting");
-  b.model.placeSome(40, b.scope());
-  const missed = b.model.frame();
-  b.clock.pass(1000);
-  assert.equal(b.links, 2);
-  b.hello();
-  const resume = b.last("subscribe").resume;
+  const f = await liveFixture();
+  f.model.placeSome(40, f.scope());
+  const first = f.model.frame();
+  f.receive(first);
+  f.model.placeSome(40, f.scope());
+  const second = f.model.frame();
+  f.receive(second);
+  f.close();
+  assert.equal(f.kind, "waiting");
+  f.model.placeSome(40, f.scope());
+  const missed = f.model.frame();
+  f.clock.advance(1000);
+  assert.equal(f.connections, 2);
+  f.hello();
+  const resume = f.last("subscribe").resume;
   assert.equal(resume?.tick, first.tick, "the newest tick may be incomplete, so it resumes from the one before");
-  b.receive(second);
-  b.receive(missed);
-  b.base(true);
-  b.assertConverged();
-  assert.equal(b.bodies.length, 0);
+  f.receive(second);
+  f.receive(missed);
+  f.base(true);
+  f.assertConverged();
+  assert.equal(f.downloads.length, 0);
 });
 
 test("a resume that the node cannot serve compares with the base and repairs", async () => {
-  const b = await liveFixture();
-  b.close();
-  b.model.placeSome(40, b.scope());
-  b.clock.pass(1000);
-  b.hello();
-  assert.notEqual(b.last("subscribe").resume, null);
-  b.base();
-  assert.equal(b.kind, "catchingUp");
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
+  const f = await liveFixture();
+  f.close();
+  f.model.placeSome(40, f.scope());
+  f.clock.advance(1000);
+  f.hello();
+  assert.notEqual(f.last("subscribe").resume, null);
+  f.base();
+  assert.equal(f.kind, "catchingUp");
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
 });
 
 test("a restarted node needs only repairs, and a new epoch needs a download", async () => {
-  const b = await liveFixture();
-  b.close(1012);
-  b.model.incarnation = { hi: 8, lo: 8 };
-  b.model.tick = 1; // ticks restart
-  b.model.placeSome(40, b.scope());
-  b.clock.pass(1000);
-  b.hello();
-  assert.equal(b.last("subscribe").resume, null);
-  b.base();
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
-  b.model.placeSome(5, b.scope());
-  b.frame();
-  b.assertConverged();
+  const f = await liveFixture();
+  f.close(1012);
+  f.model.incarnation = { hi: 8, lo: 8 };
+  f.model.tick = 1; // ticks restart
+  f.model.placeSome(40, f.scope());
+  f.clock.advance(1000);
+  f.hello();
+  assert.equal(f.last("subscribe").resume, null);
+  f.base();
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
+  f.model.placeSome(5, f.scope());
+  f.frame();
+  f.assertConverged();
 
-  b.close();
-  b.model.epoch = { hi: 77, lo: 7 };
-  b.model.logs.clear();
-  b.model.told.clear();
-  b.model.placeSome(10, b.scope());
-  b.clock.pass(1000);
-  b.hello();
-  assert.equal(b.session.hasBoard, false);
-  b.base();
-  await settled();
-  b.assertConverged();
+  f.close();
+  f.model.epoch = { hi: 77, lo: 7 };
+  f.model.logs.clear();
+  f.model.sent.clear();
+  f.model.placeSome(10, f.scope());
+  f.clock.advance(1000);
+  f.hello();
+  assert.equal(f.session.hasBoard, false);
+  f.base();
+  await flushPromises();
+  f.assertConverged();
 });
 
 test("a crowd spreads its reconnects, but a page with a tile under way comes back soon", async () => {
   for (const placing of [false, true]) {
-    const b = await liveFixture();
-    b.random = 0.999;
-    b.heartbeat(100_000);
-    if (placing) b.placements.place(60, 60, 4);
-    b.close();
-    assert.equal(Math.round(b.waitMs() / 1000), placing ? 1 : 20);
+    const f = await liveFixture();
+    f.random = 0.999;
+    f.heartbeat(100_000);
+    if (placing) f.placements.place(60, 60, 4);
+    f.close();
+    assert.equal(Math.round(f.waitMs() / 1000), placing ? 1 : 20);
   }
 });
 
 test("reconnects back off with jitter, and a lasting connection resets the backoff", async () => {
-  const b = new Bench();
-  b.random = 0.999;
-  b.session.connect();
+  const f = new Fixture();
+  f.random = 0.999;
+  f.session.connect();
   const waits: number[] = [];
   for (let i = 0; i < 8; i++) {
-    b.close();
-    waits.push(Math.round(b.waitMs() / 1000));
-    b.clock.pass(b.waitMs());
-    assert.ok(b.connected);
+    f.close();
+    waits.push(Math.round(f.waitMs() / 1000));
+    f.clock.advance(f.waitMs());
+    assert.ok(f.connected);
   }
   assert.deepEqual(waits, [1, 2, 4, 8, 16, 30, 30, 30]);
-  b.hello();
-  b.base();
-  await settled();
+  f.hello();
+  f.base();
+  await flushPromises();
   for (let i = 0; i < 4; i++) {
-    b.clock.pass(9000);
-    b.heartbeat();
+    f.clock.advance(9000);
+    f.heartbeat();
   }
-  b.close();
-  assert.ok(b.waitMs() <= 1000);
-  b.random = 0;
-  b.clock.pass(1000);
-  b.close();
-  assert.equal(b.waitMs(), 0);
-  b.clock.pass(0);
-  assert.ok(b.connected, "full jitter allows a wait of zero");
+  f.close();
+  assert.ok(f.waitMs() <= 1000);
+  f.random = 0;
+  f.clock.advance(1000);
+  f.close();
+  assert.equal(f.waitMs(), 0);
+  f.clock.advance(0);
+  assert.ok(f.connected, "full jitter allows a wait of zero");
 });
 
 test("retryNow, Move messages and close codes decide when the session reconnects", async () => {
-  const b = await liveFixture();
-  b.close();
-  b.session.retryNow();
-  assert.equal(b.links, 2);
-  b.hello();
-  b.base();
-  await settled();
-  b.receive({ type: "move", withinMs: 10_000 });
-  b.receive({ type: "move", withinMs: 60_000 });
-  b.clock.pass(4999);
-  assert.equal(b.links, 2);
-  b.model.placeSome(5, b.scope());
-  b.frame();
-  b.assertConverged(); // frames still apply until it reconnects
-  b.clock.pass(1);
-  assert.equal(b.links, 3);
-  b.close(1013);
-  assert.equal(b.waitMs(), 15_000);
-  b.clock.pass(15_000);
-  b.close(4002);
-  assert.equal(b.kind, "stopped");
-  b.clock.pass(1e6);
-  assert.equal(b.links, 4);
+  const f = await liveFixture();
+  f.close();
+  f.session.retryNow();
+  assert.equal(f.connections, 2);
+  f.hello();
+  f.base();
+  await flushPromises();
+  f.receive({ type: "move", withinMs: 10_000 });
+  f.receive({ type: "move", withinMs: 60_000 });
+  f.clock.advance(4999);
+  assert.equal(f.connections, 2);
+  f.model.placeSome(5, f.scope());
+  f.frame();
+  f.assertConverged(); // frames still apply until it reconnects
+  f.clock.advance(1);
+  assert.equal(f.connections, 3);
+  f.close(1013);
+  assert.equal(f.waitMs(), 15_000);
+  f.clock.advance(15_000);
+  f.close(4002);
+  assert.equal(f.kind, "stopped");
+  f.clock.advance(1e6);
+  assert.equal(f.connections, 4);
 });
 
 test("a silent connection times out, both after and before Hello", async () => {
-  const b = await liveFixture();
-  b.heartbeat();
-  b.clock.pass(24_900);
-  assert.equal(b.kind, "live");
-  b.clock.pass(200);
-  assert.equal(b.kind, "waiting");
-  b.clock.pass(2000);
-  assert.equal(b.links, 2);
-  b.clock.pass(13_600);
-  assert.equal(b.kind, "waiting");
+  const f = await liveFixture();
+  f.heartbeat();
+  f.clock.advance(24_900);
+  assert.equal(f.kind, "live");
+  f.clock.advance(200);
+  assert.equal(f.kind, "waiting");
+  f.clock.advance(2000);
+  assert.equal(f.connections, 2);
+  f.clock.advance(13_600);
+  assert.equal(f.kind, "waiting");
 });
 
 test("park disconnects, and wake reconnects unless the connection is healthy", async () => {
-  const b = await liveFixture();
-  b.session.park();
-  assert.equal(b.connected, false);
-  b.clock.pass(1e6);
-  assert.equal(b.links, 1);
-  b.session.wake();
-  assert.equal(b.links, 2);
-  b.hello();
-  b.base(true);
-  b.session.wake();
-  assert.equal(b.links, 2, "a healthy connection is kept");
-  b.clock.sleep(60_000);
-  b.session.wake();
-  assert.equal(b.links, 3);
+  const f = await liveFixture();
+  f.session.park();
+  assert.equal(f.connected, false);
+  f.clock.advance(1e6);
+  assert.equal(f.connections, 1);
+  f.session.wake();
+  assert.equal(f.connections, 2);
+  f.hello();
+  f.base(true);
+  f.session.wake();
+  assert.equal(f.connections, 2, "a healthy connection is kept");
+  f.clock.sleep(60_000);
+  f.session.wake();
+  assert.equal(f.connections, 3);
 });
 
 test("reconnect does nothing while the session is waiting or parked", async () => {
-  const b = await liveFixture();
-  const { links } = b;
-  b.session.relink();
-  assert.deepEqual([b.kind, b.links], ["connecting", links + 1]);
-  b.close();
-  assert.equal(b.kind, "waiting");
-  b.session.relink();
-  b.session.park();
-  b.session.relink();
-  assert.deepEqual([b.kind, b.links], ["parked", links + 1]);
+  const f = await liveFixture();
+  const { connections } = f;
+  f.session.reconnect();
+  assert.deepEqual([f.kind, f.connections], ["connecting", connections + 1]);
+  f.close();
+  assert.equal(f.kind, "waiting");
+  f.session.reconnect();
+  f.session.park();
+  f.session.reconnect();
+  assert.deepEqual([f.kind, f.connections], ["parked", connections + 1]);
 });
 
 test("a heartbeat with other hashes starts an audit, which repairs the chunk", async () => {
-  const b = await liveFixture();
-  b.heartbeat();
-  assert.equal(b.count("getHashes"), 0);
+  const f = await liveFixture();
+  f.heartbeat();
+  assert.equal(f.count("getHashes"), 0);
   // Corrupt a tile.
-  const chunk = b.model.chunksAt()[0]!.chunk;
-  const tiles = b.session.board.tilesOf(chunk) as Uint8Array;
-  const wrong = { ...b.model.body() };
+  const chunk = f.model.chunksAt()[0]!.chunk;
+  const tiles = f.session.board.tilesOf(chunk) as Uint8Array;
+  const wrong = { ...f.model.body() };
   tiles[1234] = 7;
-  b.session.board.load(wrong); // no effect: not newer
-  b.model.told.set(chunk, b.model.sequence(chunk));
-  const h = b.model.hashes(b.session.board.scope);
-  b.receive({ type: "heartbeat", tick: b.model.tick, serverTimeMs: 0, online: 1, tiles: { hi: h.tiles.hi, lo: (h.tiles.lo ^ 1) >>> 0 }, sequences: h.sequences });
-  assert.equal(b.session.divergences, 1);
-  const rect = b.last("getHashes").chunks;
-  const hashes = b.model.chunkHashes(rect).map((c) => (c.chunk === chunk ? { ...c, tiles: { hi: 1, lo: 1 } as Word } : c));
-  b.receive({ type: "chunkHashes", tick: b.model.tick, chunks: hashes });
-  assert.equal(b.kind, "catchingUp");
-  assert.deepEqual(b.last("repair").chunks, [{ chunk, sequence: 0 }]);
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
-  assert.equal(b.session.board.tilesOf(chunk)![1234], b.model.tiles(chunk)[1234]);
-  b.heartbeat();
-  assert.equal(b.session.divergences, 1);
+  f.session.board.load(wrong); // no effect: not newer
+  f.model.sent.set(chunk, f.model.sequence(chunk));
+  const h = f.model.hashes(f.session.board.scope);
+  f.receive({ type: "heartbeat", tick: f.model.tick, serverTimeMs: 0, online: 1, tiles: { hi: h.tiles.hi, lo: (h.tiles.lo ^ 1) >>> 0 }, sequences: h.sequences });
+  assert.equal(f.session.divergences, 1);
+  const rect = f.last("getHashes").chunks;
+  const hashes = f.model.chunkHashes(rect).map((c) => (c.chunk === chunk ? { ...c, tiles: { hi: 1, lo: 1 } as Word } : c));
+  f.receive({ type: "chunkHashes", tick: f.model.tick, chunks: hashes });
+  assert.equal(f.kind, "catchingUp");
+  assert.deepEqual(f.last("repair").chunks, [{ chunk, sequence: 0 }]);
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
+  assert.equal(f.session.board.tilesOf(chunk)![1234], f.model.tiles(chunk)[1234]);
+  f.heartbeat();
+  assert.equal(f.session.divergences, 1);
 });
 
 test("a different sequence hash alone starts an audit", async () => {
-  const b = await liveFixture();
-  const h = b.model.hashes(b.session.board.scope);
-  b.receive({ type: "heartbeat", tick: b.model.tick, serverTimeMs: 0, online: 1, tiles: h.tiles, sequences: { hi: 5, lo: 5 } });
-  assert.equal(b.count("getHashes"), 1);
+  const f = await liveFixture();
+  const h = f.model.hashes(f.session.board.scope);
+  f.receive({ type: "heartbeat", tick: f.model.tick, serverTimeMs: 0, online: 1, tiles: h.tiles, sequences: { hi: 5, lo: 5 } });
+  assert.equal(f.count("getHashes"), 1);
 });
 
 test("a recorded placement that is superseded is dropped without a refusal", async () => {
-  const b = await liveFixture();
-  b.placements.place(60, 60, 4);
-  b.answer(b.last("place"), { verdict: "charged", waitMs: 0, nextTurn: 2 });
-  b.answer(b.last("place"), { verdict: "refused", code: Code.superseded, nextTurn: 3 });
-  assert.equal(b.placements.pending.all.length, 0);
-  assert.deepEqual(b.refused, []);
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.answer(f.last("place"), { verdict: "charged", waitMs: 0, nextTurn: 2 });
+  f.answer(f.last("place"), { verdict: "refused", code: Code.superseded, nextTurn: 3 });
+  assert.equal(f.placements.pending.all.length, 0);
+  assert.deepEqual(f.refused, []);
 });
 
 test("hash requests for a large board stay within the node's limit", async () => {
-  const b = new Bench();
-  b.settings = { ...SETTINGS, width: 1900, height: 2000 };
-  await b.live();
-  b.receive({ type: "heartbeat", tick: 1, serverTimeMs: 0, online: 1, tiles: { hi: 1, lo: 2 }, sequences: { hi: 0, lo: 0 } });
+  const f = new Fixture();
+  f.settings = { ...SETTINGS, width: 1900, height: 2000 };
+  await f.live();
+  f.receive({ type: "heartbeat", tick: 1, serverTimeMs: 0, online: 1, tiles: { hi: 1, lo: 2 }, sequences: { hi: 0, lo: 0 } });
   let chunks = 0;
-  for (let i = 1; b.count("getHashes") === i; i++) {
-    const { cols, rows } = b.last("getHashes").chunks;
+  for (let i = 1; f.count("getHashes") === i; i++) {
+    const { cols, rows } = f.last("getHashes").chunks;
     assert.ok(cols * rows <= 400);
     chunks += cols * rows;
-    b.receive({ type: "chunkHashes", tick: 1, chunks: b.model.chunkHashes(b.last("getHashes").chunks) });
+    f.receive({ type: "chunkHashes", tick: 1, chunks: f.model.chunkHashes(f.last("getHashes").chunks) });
   }
   assert.equal(chunks, 38 * 40);
 });
 
 test("a resize keeps the subscription, but prevents a resume if it happens while disconnected", async () => {
-  const b = await liveFixture();
+  const f = await liveFixture();
   const change = (width: number) => {
-    b.settings = { ...b.settings, version: b.settings.version + 1, width };
-    b.receive({ type: "settingsChanged", tick: b.model.tick, settings: b.settings });
+    f.settings = { ...f.settings, version: f.settings.version + 1, width };
+    f.receive({ type: "settingsChanged", tick: f.model.tick, settings: f.settings });
   };
   const beyond = chunkID(6, 0);
-  for (let i = 0; i < 9; i++) b.model.place(beyond, i, 3);
-  b.frame(); // ignored, because that chunk is outside the board
+  for (let i = 0; i < 9; i++) f.model.place(beyond, i, 3);
+  f.frame(); // ignored, because that chunk is outside the board
   change(400);
-  b.model.told.set(beyond, 0);
-  b.receive(b.model.frame(true));
-  b.model.place(beyond, 20, 4);
-  b.frame();
-  b.assertConverged();
-  assert.equal(b.session.board.tilesOf(beyond)![20], 4);
+  f.model.sent.set(beyond, 0);
+  f.receive(f.model.frame(true));
+  f.model.place(beyond, 20, 4);
+  f.frame();
+  f.assertConverged();
+  assert.equal(f.session.board.tilesOf(beyond)![20], 4);
   change(200);
-  assert.equal(b.session.board.tilesOf(beyond), null);
-  assert.equal(b.count("subscribe"), 1);
+  assert.equal(f.session.board.tilesOf(beyond), null);
+  assert.equal(f.count("subscribe"), 1);
   // The board grows while the session is disconnected. A resume would miss the new chunks.
-  b.close();
-  b.settings = { ...b.settings, width: 400 };
-  b.clock.pass(1000);
-  b.hello();
-  assert.equal(b.last("subscribe").resume, null);
-  b.close(); // before the base
-  b.clock.pass(1000);
-  b.hello();
-  assert.equal(b.last("subscribe").resume, null, "the new chunks have no base sequence yet");
-  b.base();
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
+  f.close();
+  f.settings = { ...f.settings, width: 400 };
+  f.clock.advance(1000);
+  f.hello();
+  assert.equal(f.last("subscribe").resume, null);
+  f.close(); // before the base
+  f.clock.advance(1000);
+  f.hello();
+  assert.equal(f.last("subscribe").resume, null, "the new chunks have no base sequence yet");
+  f.base();
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
 });
 
 test("a board too large to send whole subscribes to the view and loads by repairs", async () => {
-  const b = new Bench();
-  b.settings = { ...SETTINGS, width: 10_000, height: 10_000 };
+  const f = new Fixture();
+  f.settings = { ...SETTINGS, width: 10_000, height: 10_000 };
   const view = { col: 0, row: 0, cols: 3, rows: 2 };
-  b.session.follow(view);
-  b.session.connect();
-  b.hello();
-  assert.deepEqual(b.last("subscribe").chunks, view);
-  b.base();
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
-  assert.equal(b.bodies.length, 0);
-  b.session.follow({ col: 1, row: 1, cols: 3, rows: 2 });
-  assert.equal(b.last("subscribe").chunks?.col, 1);
-  b.base();
-  b.receive(b.model.repair(b.last("repair").chunks));
-  b.assertConverged();
+  f.session.follow(view);
+  f.session.connect();
+  f.hello();
+  assert.deepEqual(f.last("subscribe").chunks, view);
+  f.base();
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
+  assert.equal(f.downloads.length, 0);
+  f.session.follow({ col: 1, row: 1, cols: 3, rows: 2 });
+  assert.equal(f.last("subscribe").chunks?.col, 1);
+  f.base();
+  f.receive(f.model.repair(f.last("repair").chunks));
+  f.assertConverged();
 });
 
 test("a placement is shown until its sequence number is applied", async () => {
-  const b = await liveFixture();
-  assert.deepEqual(b.placements.place(60, 60, 4), OK);
-  const place = b.last("place");
+  const f = await liveFixture();
+  assert.deepEqual(f.placements.place(60, 60, 4), OK);
+  const place = f.last("place");
   assert.deepEqual({ ...place, nonce: wordText(place.nonce) }, { type: "place", turn: 1, nonce: "0000000000000001", x: 60, y: 60, colour: 4 });
-  b.accept(place);
-  assert.equal(b.placements.pending.all.length, 1, "accepted, but not drawn yet");
-  assert.ok(b.told.includes("accepted 60,60"));
-  assert.equal(b.placements.cooldown.leftMs(), 60_000);
-  b.frame();
-  assert.equal(b.placements.pending.all.length, 0);
-  assert.equal(b.session.board.colourAt(60, 60), 4);
-  b.clock.pass(20_000);
-  b.heartbeat();
-  b.clock.pass(20_000);
-  b.heartbeat();
-  b.clock.pass(20_000);
-  assert.deepEqual(b.placements.place(61, 60, 4), OK);
-  assert.equal(b.last("place").turn, 2);
+  f.accept(place);
+  assert.equal(f.placements.pending.all.length, 1, "accepted, but not drawn yet");
+  assert.ok(f.log.includes("accepted 60,60"));
+  assert.equal(f.placements.cooldown.leftMs(), 60_000);
+  f.frame();
+  assert.equal(f.placements.pending.all.length, 0);
+  assert.equal(f.session.board.colourAt(60, 60), 4);
+  f.clock.advance(20_000);
+  f.heartbeat();
+  f.clock.advance(20_000);
+  f.heartbeat();
+  f.clock.advance(20_000);
+  assert.deepEqual(f.placements.place(61, 60, 4), OK);
+  assert.equal(f.last("place").turn, 2);
 });
 
 test("a frame that comes before its acceptance settles it too", async () => {
-  const b = await liveFixture();
-  b.placements.place(60, 60, 4);
-  const place = b.last("place");
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  const place = f.last("place");
   const chunk = chunkOf(60, 60);
-  const sequence = b.model.place(chunk, tileIndex(60, 60), 4);
-  b.frame();
-  b.answer(place, { chunk, sequence, waitMs: 60_000, nextTurn: 2 });
-  assert.equal(b.placements.pending.all.length, 0);
+  const sequence = f.model.place(chunk, tileIndex(60, 60), 4);
+  f.frame();
+  f.answer(place, { chunk, sequence, waitMs: 60_000, nextTurn: 2 });
+  assert.equal(f.placements.pending.all.length, 0);
 });
 
 test("a refusal removes the pending tile, is reported, and leaves the board unchanged", async () => {
-  const b = await liveFixture();
-  const before = b.session.board.colourAt(60, 60);
-  b.placements.place(60, 60, 4);
-  b.answer(b.last("place"), { verdict: "refused", code: Code.protected, nextTurn: 1 });
-  assert.equal(b.placements.pending.all.length, 0);
-  assert.deepEqual(b.refused, [Code.protected]);
-  assert.equal(b.session.board.colourAt(60, 60), before);
-  assert.equal(b.placements.cooldown.leftMs(), 0);
-  b.placements.place(60, 60, 4);
-  b.answer(b.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 7000, nextTurn: 5 });
-  assert.equal(b.placements.cooldown.leftMs(), 7000);
-  b.clock.pass(7000);
-  b.placements.place(60, 60, 4);
-  assert.equal(b.last("place").turn, 5);
+  const f = await liveFixture();
+  const before = f.session.board.colourAt(60, 60);
+  f.placements.place(60, 60, 4);
+  f.answer(f.last("place"), { verdict: "refused", code: Code.protected, nextTurn: 1 });
+  assert.equal(f.placements.pending.all.length, 0);
+  assert.deepEqual(f.refused, [Code.protected]);
+  assert.equal(f.session.board.colourAt(60, 60), before);
+  assert.equal(f.placements.cooldown.leftMs(), 0);
+  f.placements.place(60, 60, 4);
+  f.answer(f.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 7000, nextTurn: 5 });
+  assert.equal(f.placements.cooldown.leftMs(), 7000);
+  f.clock.advance(7000);
+  f.placements.place(60, 60, 4);
+  assert.equal(f.last("place").turn, 5);
 });
 
 test("an unanswered placement is retried, also after a reconnect", async () => {
-  const b = await liveFixture();
-  b.placements.place(60, 60, 4);
-  const first = b.last("place");
-  b.clock.pass(5000);
-  assert.deepEqual(b.sent.filter((m) => m.type === "place"), [first, first]);
-  b.answer(first, { verdict: "unknown", waitMs: 2000 });
-  b.clock.pass(1999);
-  assert.equal(b.count("place"), 2);
-  b.clock.pass(1);
-  assert.equal(b.count("place"), 3);
-  b.close();
-  b.clock.pass(1000);
-  b.hello();
-  assert.equal(b.count("place"), 4);
-  assert.deepEqual(b.last("place"), first);
-  b.base(true);
-  b.answer(first, { verdict: "charged", waitMs: 60_000, nextTurn: 2 });
-  assert.equal(b.placements.pending.unsettled?.state, "charged");
-  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: "unsettled" });
-  b.answer(first, { verdict: "refused", code: Code.busy, waitMs: 100 });
-  b.answer(first, { verdict: "refused", code: Code.cooldown, waitMs: 100 });
-  assert.equal(b.placements.pending.all.length, 1, "a recorded placement stays pending");
-  b.accept(first);
-  b.frame();
-  assert.equal(b.placements.pending.all.length, 0);
-  assert.deepEqual(b.refused, []);
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  const first = f.last("place");
+  f.clock.advance(5000);
+  assert.deepEqual(f.sent.filter((m) => m.type === "place"), [first, first]);
+  f.answer(first, { verdict: "unknown", waitMs: 2000 });
+  f.clock.advance(1999);
+  assert.equal(f.count("place"), 2);
+  f.clock.advance(1);
+  assert.equal(f.count("place"), 3);
+  f.close();
+  f.clock.advance(1000);
+  f.hello();
+  assert.equal(f.count("place"), 4);
+  assert.deepEqual(f.last("place"), first);
+  f.base(true);
+  f.answer(first, { verdict: "charged", waitMs: 60_000, nextTurn: 2 });
+  assert.equal(f.placements.pending.unsettled?.state, "charged");
+  assert.deepEqual(f.placements.place(1, 1, 1), { ok: false, code: "unsettled" });
+  f.answer(first, { verdict: "refused", code: Code.busy, waitMs: 100 });
+  f.answer(first, { verdict: "refused", code: Code.cooldown, waitMs: 100 });
+  assert.equal(f.placements.pending.all.length, 1, "a recorded placement stays pending");
+  f.accept(first);
+  f.frame();
+  assert.equal(f.placements.pending.all.length, 0);
+  assert.deepEqual(f.refused, []);
 });
 
 test("a busy refusal is retried three times, and then reported", async () => {
-  const b = await liveFixture();
-  b.placements.place(60, 60, 4);
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
   for (let i = 0; i < 4; i++) {
-    assert.equal(b.count("place"), i + 1);
-    assert.deepEqual(b.refused, []);
-    b.answer(b.last("place"), { verdict: "refused", code: Code.busy, waitMs: 1000 });
-    b.clock.pass(1500);
+    assert.equal(f.count("place"), i + 1);
+    assert.deepEqual(f.refused, []);
+    f.answer(f.last("place"), { verdict: "refused", code: Code.busy, waitMs: 1000 });
+    f.clock.advance(1500);
   }
-  assert.deepEqual(b.refused, [Code.busy]);
-  assert.equal(b.count("place"), 4);
+  assert.deepEqual(f.refused, [Code.busy]);
+  assert.equal(f.count("place"), 4);
 });
 
 test("a held tile is sent after its time to undo, which starts again for a replacement", async () => {
-  const b = await liveFixture();
-  assert.deepEqual(b.placements.place(60, 60, 4, 3000), { ok: true, armed: true });
-  b.clock.pass(2000);
-  b.placements.place(61, 60, 4, 3000);
-  b.receive({ type: "me", turn: 1, waitMs: 0, bannedUntilMs: 0 });
-  b.clock.pass(2999);
-  assert.deepEqual([b.count("place"), b.placements.heldMs], [0, 1]);
-  b.clock.pass(1);
-  assert.deepEqual([b.count("place"), b.last("place").x], [1, 61]);
+  const f = await liveFixture();
+  assert.deepEqual(f.placements.place(60, 60, 4, 3000), { ok: true, armed: true });
+  f.clock.advance(2000);
+  f.placements.place(61, 60, 4, 3000);
+  f.receive({ type: "me", turn: 1, waitMs: 0, bannedUntilMs: 0 });
+  f.clock.advance(2999);
+  assert.deepEqual([f.count("place"), f.placements.heldMs], [0, 1]);
+  f.clock.advance(1);
+  assert.deepEqual([f.count("place"), f.last("place").x], [1, 61]);
 });
 
 test("a waiting tile is refused as soon as the settings forbid it", async () => {
   const changes = [[{ frozen: true }, Code.frozen], [{ width: 50 }, Code.bounds], [{ protected: [{ x: 60, y: 60, width: 1, height: 1 }] }, Code.protected]] as const;
   for (const [change, code] of changes) {
-    const b = await liveFixture();
-    b.placements.place(60, 60, 4, 3000);
-    b.receive({ type: "settingsChanged", tick: b.model.tick, settings: { ...SETTINGS, version: 2, ...change } });
-    assert.deepEqual([b.refused, b.placements.armed], [[code], null]);
+    const f = await liveFixture();
+    f.placements.place(60, 60, 4, 3000);
+    f.receive({ type: "settingsChanged", tick: f.model.tick, settings: { ...SETTINGS, version: 2, ...change } });
+    assert.deepEqual([f.refused, f.placements.armed], [[code], null]);
   }
 });
 
 test("a tile chosen during the cooldown waits for its end, and only the last one does", async () => {
-  const b = new Bench();
-  b.me = { turn: 3, waitMs: 9000 };
-  await b.live();
-  assert.deepEqual(b.placements.place(60, 60, 4), { ok: true, armed: true });
-  assert.deepEqual(b.placements.place(61, 60, 5), { ok: true, armed: true });
-  assert.deepEqual(b.placements.armed, { x: 61, y: 60, colour: 5 });
-  b.clock.pass(b.placements.cooldown.leftMs() - 1);
-  assert.equal(b.count("place"), 0);
-  b.clock.pass(1);
-  assert.equal(b.count("place"), 1);
-  assert.deepEqual([b.last("place").x, b.last("place").turn, b.placements.armed], [61, 3, null]);
+  const f = new Fixture();
+  f.me = { turn: 3, waitMs: 9000 };
+  await f.live();
+  assert.deepEqual(f.placements.place(60, 60, 4), { ok: true, armed: true });
+  assert.deepEqual(f.placements.place(61, 60, 5), { ok: true, armed: true });
+  assert.deepEqual(f.placements.armed, { x: 61, y: 60, colour: 5 });
+  f.clock.advance(f.placements.cooldown.leftMs() - 1);
+  assert.equal(f.count("place"), 0);
+  f.clock.advance(1);
+  assert.equal(f.count("place"), 1);
+  assert.deepEqual([f.last("place").x, f.last("place").turn, f.placements.armed], [61, 3, null]);
   // By the node's clock it was slightly early, so it is retried.
-  b.answer(b.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 120, nextTurn: 3 });
-  b.clock.pass(1000);
-  assert.equal(b.count("place"), 2);
-  assert.deepEqual(b.refused, []);
+  f.answer(f.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 120, nextTurn: 3 });
+  f.clock.advance(1000);
+  assert.equal(f.count("place"), 2);
+  assert.deepEqual(f.refused, []);
 });
 
 test("an armed placement can be cancelled, and survives a reconnect", async () => {
-  const b = new Bench();
-  b.me = { turn: 1, waitMs: 4000 };
-  await b.live();
-  assert.deepEqual(b.placements.place(60, 60, 4), { ok: true, armed: true });
-  b.placements.disarm();
-  b.clock.pass(3500);
-  assert.equal(b.count("place"), 0);
-  b.receive({ type: "me", turn: 1, waitMs: 2000, bannedUntilMs: 0 });
-  b.placements.place(60, 60, 4);
-  b.close();
-  b.clock.pass(400);
-  assert.equal(b.placements.armed !== null, true);
-  b.me = { turn: 1, waitMs: 100 };
-  b.clock.pass(600);
-  b.hello();
-  b.base();
-  b.clock.pass(100);
-  assert.equal(b.count("place"), 1);
+  const f = new Fixture();
+  f.me = { turn: 1, waitMs: 4000 };
+  await f.live();
+  assert.deepEqual(f.placements.place(60, 60, 4), { ok: true, armed: true });
+  f.placements.disarm();
+  f.clock.advance(3500);
+  assert.equal(f.count("place"), 0);
+  f.receive({ type: "me", turn: 1, waitMs: 2000, bannedUntilMs: 0 });
+  f.placements.place(60, 60, 4);
+  f.close();
+  f.clock.advance(400);
+  assert.equal(f.placements.armed !== null, true);
+  f.me = { turn: 1, waitMs: 100 };
+  f.clock.advance(600);
+  f.hello();
+  f.base();
+  f.clock.advance(100);
+  assert.equal(f.count("place"), 1);
 });
 
 test("a tile that waits for the cooldown is never sent after a freeze", async () => {
-  const b = new Bench();
-  b.me = { turn: 1, waitMs: 4000 };
-  await b.live();
-  assert.deepEqual(b.placements.place(60, 60, 4), { ok: true, armed: true });
-  b.receive({ type: "settingsChanged", tick: b.model.tick, settings: { ...SETTINGS, version: 2, frozen: true } });
-  b.clock.pass(2000);
-  assert.deepEqual(b.refused, [Code.frozen]);
-  assert.equal(b.placements.armed, null);
-  assert.equal(b.count("place"), 0);
+  const f = new Fixture();
+  f.me = { turn: 1, waitMs: 4000 };
+  await f.live();
+  assert.deepEqual(f.placements.place(60, 60, 4), { ok: true, armed: true });
+  f.receive({ type: "settingsChanged", tick: f.model.tick, settings: { ...SETTINGS, version: 2, frozen: true } });
+  f.clock.advance(2000);
+  assert.deepEqual(f.refused, [Code.frozen]);
+  assert.equal(f.placements.armed, null);
+  assert.equal(f.count("place"), 0);
 });
 
 test("wake reconnects after a long sleep that the monotonic clock missed", async () => {
-  const b = await liveFixture();
-  b.session.wake(5000);
-  assert.equal(b.links, 1);
-  b.session.wake(60_000);
-  assert.equal(b.links, 2);
+  const f = await liveFixture();
+  f.session.wake(5000);
+  assert.equal(f.connections, 1);
+  f.session.wake(60_000);
+  assert.equal(f.connections, 2);
 });
 
 test("a dropped placement that is accepted later is reported like another tab's", async () => {
-  const b = await liveFixture();
-  b.placements.place(60, 60, 4);
-  const place = b.last("place");
-  b.answer(place, { verdict: "refused", code: Code.store });
-  b.accept(place);
-  assert.ok(b.told.includes("elsewhere 60,60"));
-  assert.equal(b.placements.cooldown.leftMs(), 60_000);
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  const place = f.last("place");
+  f.answer(place, { verdict: "refused", code: Code.store });
+  f.accept(place);
+  assert.ok(f.log.includes("elsewhere 60,60"));
+  assert.equal(f.placements.cooldown.leftMs(), 60_000);
 });
 
 test("an invalid placement is refused without being sent", async () => {
-  const b = new Bench();
-  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: "early" });
-  b.me = null;
-  await b.live();
-  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: "early" });
-  b.receive({ type: "me", turn: 9, waitMs: 0, bannedUntilMs: 0 });
-  assert.deepEqual(b.placements.place(-1, 1, 1), { ok: false, code: Code.bounds });
-  assert.deepEqual(b.placements.place(200, 1, 1), { ok: false, code: Code.bounds });
-  assert.deepEqual(b.placements.place(1, 1, 16), { ok: false, code: Code.colour });
-  assert.deepEqual(b.placements.place(1, 1, 15), { ok: false, code: Code.colour });
-  b.receive({ type: "settingsChanged", tick: 1, settings: { ...SETTINGS, frozen: true } });
-  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: Code.frozen });
-  assert.equal(b.count("place"), 0);
-  b.user = "";
-  b.session.connect();
-  b.hello();
-  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: Code.signIn });
+  const f = new Fixture();
+  assert.deepEqual(f.placements.place(1, 1, 1), { ok: false, code: "early" });
+  f.me = null;
+  await f.live();
+  assert.deepEqual(f.placements.place(1, 1, 1), { ok: false, code: "early" });
+  f.receive({ type: "me", turn: 9, waitMs: 0, bannedUntilMs: 0 });
+  assert.deepEqual(f.placements.place(-1, 1, 1), { ok: false, code: Code.bounds });
+  assert.deepEqual(f.placements.place(200, 1, 1), { ok: false, code: Code.bounds });
+  assert.deepEqual(f.placements.place(1, 1, 16), { ok: false, code: Code.colour });
+  assert.deepEqual(f.placements.place(1, 1, 15), { ok: false, code: Code.colour });
+  f.receive({ type: "settingsChanged", tick: 1, settings: { ...SETTINGS, frozen: true } });
+  assert.deepEqual(f.placements.place(1, 1, 1), { ok: false, code: Code.frozen });
+  assert.equal(f.count("place"), 0);
+  f.user = "";
+  f.session.connect();
+  f.hello();
+  assert.deepEqual(f.placements.place(1, 1, 1), { ok: false, code: Code.signIn });
 });
 
 test("a change of user drops the pending placement", async () => {
-  const b = await liveFixture();
-  b.placements.place(60, 60, 4);
-  b.user = "bob";
-  b.me = { turn: 3, waitMs: 0 };
-  b.session.connect();
-  b.hello();
-  assert.equal(b.placements.pending.all.length, 0);
-  assert.equal(b.count("place"), 1);
-  b.base(true);
-  b.placements.place(60, 60, 4);
-  assert.equal(b.last("place").turn, 3);
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.user = "bob";
+  f.me = { turn: 3, waitMs: 0 };
+  f.session.connect();
+  f.hello();
+  assert.equal(f.placements.pending.all.length, 0);
+  assert.equal(f.count("place"), 1);
+  f.base(true);
+  f.placements.place(60, 60, 4);
+  assert.equal(f.last("place").turn, 3);
 });
 
 test("a notice with a retry delay repeats the subscription or placement", async () => {
-  const b = new Bench();
-  b.session.connect();
-  b.hello();
-  b.receive({ type: "notice", code: Code.rate, retryMs: 800, detail: "" });
-  b.clock.pass(800);
-  assert.equal(b.count("subscribe"), 2);
-  b.base();
-  await settled();
-  b.placements.place(60, 60, 4);
-  b.receive({ type: "notice", code: Code.rate, retryMs: 900, detail: "" });
-  b.clock.pass(900);
-  assert.equal(b.count("place"), 2);
-  b.receive({ type: "notice", code: Code.badMessage, retryMs: 0, detail: "" });
-  b.clock.pass(1000);
-  assert.equal(b.count("place"), 2);
+  const f = new Fixture();
+  f.session.connect();
+  f.hello();
+  f.receive({ type: "notice", code: Code.rate, retryMs: 800, detail: "" });
+  f.clock.advance(800);
+  assert.equal(f.count("subscribe"), 2);
+  f.base();
+  await flushPromises();
+  f.placements.place(60, 60, 4);
+  f.receive({ type: "notice", code: Code.rate, retryMs: 900, detail: "" });
+  f.clock.advance(900);
+  assert.equal(f.count("place"), 2);
+  f.receive({ type: "notice", code: Code.badMessage, retryMs: 0, detail: "" });
+  f.clock.advance(1000);
+  assert.equal(f.count("place"), 2);
 });
 
 test("events of a replaced connection are ignored", async () => {
-  const b = await liveFixture();
-  const old = b.events;
-  b.session.connect();
-  b.hello();
-  b.base(true);
+  const f = await liveFixture();
+  const old = f.events;
+  f.session.connect();
+  f.hello();
+  f.base(true);
   old.message({ type: "settingsChanged", tick: 1, settings: { ...SETTINGS, frozen: true } });
   old.closed(1006);
-  assert.equal(b.kind, "live");
-  assert.equal(b.session.settings?.frozen, false);
+  assert.equal(f.kind, "live");
+  assert.equal(f.session.settings?.frozen, false);
 });

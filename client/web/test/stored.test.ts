@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StillBoard } from "../src/engine/past.ts";
+import { Snapshot } from "../src/engine/past.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
-import { packBoard, storeBoard, storedBoard, unpackBoard } from "../src/page/stored.ts";
+import { packBoard, storeBoard, loadBoard, unpackBoard } from "../src/page/stored.ts";
 
 const SETTINGS = parseSettings({
   version: 9, width: 120, height: 60, cooldown_ms: 7, frozen: true, announcement: "a\nb", state: "open",
@@ -12,12 +12,12 @@ const SETTINGS = parseSettings({
   protected: [{ x: 1, y: 2, width: 3, height: 4 }],
 });
 
-function board(): StillBoard {
-  const still = new StillBoard();
+function board(): Snapshot {
+  const snapshot = new Snapshot();
   const image = new Uint8Array(2500);
   image[51] = 1;
-  still.take({ width: 120, height: 60, chunks: [{ chunk: 1, sequence: 4, image }] });
-  return still;
+  snapshot.replace({ width: 120, height: 60, chunks: [{ chunk: 1, sequence: 4, image }] });
+  return snapshot;
 }
 
 test("a board survives a round trip", () => {
@@ -38,5 +38,5 @@ test("truncated, damaged or newer data is rejected", () => {
 
 test("without Cache Storage, saving does nothing", async () => {
   await storeBoard(board(), SETTINGS, 1);
-  assert.equal(await storedBoard(), null);
+  assert.equal(await loadBoard(), null);
 });

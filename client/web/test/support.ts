@@ -25,7 +25,7 @@ export function wordOf(decimal: string): Word {
 export { seeded } from "../e2e/seeded.mjs";
 
 /** Waits until all pending promise callbacks have run. */
-export const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
+export const flushPromises = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 /** A clock that only the test advances. */
 export class TestClock implements Clock {
@@ -45,7 +45,7 @@ export class TestClock implements Clock {
   }
 
   /** Advances by ms, and runs the timers that fall due, in order. */
-  pass(ms: number): void {
+  advance(ms: number): void {
     const end = this.#now + ms;
     for (;;) {
       const next = this.#due.reduce<{ at: number; fn: () => void } | null>((a, b) => (a === null || b.at < a.at ? b : a), null);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatFragment, LINK_CHARS_MAX, mayLoad, parseLink, readSpec, withoutTemplates, type Spec } from "../src/features/templates/links.ts";
-import { matchPixels, NO_COLOUR, paintingMs, shrinkPixelArt, Template, type Painted } from "../src/features/templates/template.ts";
+import { matchPixels, NO_COLOUR, paintingMs, shrinkPixelArt, Template, type TemplateBoard } from "../src/features/templates/template.ts";
 import { addressAt, linkTo, parseTile, viewOfLink } from "../src/page/address.ts";
 
 const PALETTE = [
@@ -18,12 +18,12 @@ function picture(...rows: string[]) {
 }
 
 /** Rows of palette indices as a board; "?" is not followed, and "c" is covered by another template. */
-function board(...rows: string[]): Painted {
+function board(...rows: string[]): TemplateBoard {
   return { width: rows[0]!.length, height: rows.length, covered: (x, y) => rows[y]![x] === "c", colourAt: (x, y) => (rows[y]![x] === "?" ? null : Number(rows[y]![x])) };
 }
 
 /** Counts in slices of two tiles, and returns right, wrong and unseen. */
-function count(template: Template, on: Painted): number[] {
+function count(template: Template, on: TemplateBoard): number[] {
   for (let i = 0; !template.count(on, 2); i++) assert.ok(i < template.tiles.length, "the count does not end");
   const { right, wrong, unseen } = template.progress!;
   return [right, wrong, unseen];

@@ -70,8 +70,8 @@ test("stored preferences are loaded, and invalid ones get their defaults", () =>
 });
 
 test("only one of several tabs rings", () => {
-  const shelf = new Map<string, string>();
-  const tabs = { getItem: (k: string) => shelf.get(k) ?? null, setItem: (k: string, v: string) => void shelf.set(k, v) };
+  const storage = new Map<string, string>();
+  const tabs = { getItem: (k: string) => storage.get(k) ?? null, setItem: (k: string, v: string) => void storage.set(k, v) };
   assert.equal(mayRing(tabs, 100_000), true);
   assert.equal(mayRing(tabs, 100_200), false);
   assert.equal(mayRing(tabs, 110_000), true, "the next cooldown's end");

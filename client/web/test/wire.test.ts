@@ -101,7 +101,7 @@ function serverValue(g: Golden): unknown {
 }
 
 /** Converts all numbers to strings, because the golden file uses both forms. */
-function loosely(v: unknown): unknown {
+function withStrings(v: unknown): unknown {
   return JSON.parse(JSON.stringify(v, (_, x) => (typeof x === "number" ? String(x) : x)));
 }
 
@@ -112,13 +112,13 @@ for (const g of golden) {
     } else if (g.direction === "http") {
       const b = decodeBoard(bytesOf(g.hex));
       const v = g.value;
-      assert.deepEqual(loosely({ epoch: text(b.epoch), incarnation: text(b.incarnation), tick: b.tick, width: b.width, height: b.height }), loosely({
+      assert.deepEqual(withStrings({ epoch: text(b.epoch), incarnation: text(b.incarnation), tick: b.tick, width: b.width, height: b.height }), withStrings({
         epoch: v.epoch, incarnation: v.incarnation, tick: v.tick, width: v.width, height: v.height,
       }));
       assert.deepEqual(b.chunks.map((c) => [c.chunk, String(c.sequence)]), v.chunks.map((c: { chunk: number; sequence: string }) => [c.chunk, c.sequence]));
       b.chunks.forEach((c, i) => assert.deepEqual(c.image, unpackImage(bytesOf(v.chunks[i].image), v.colourWidth === 8)));
     } else {
-      assert.deepEqual(loosely(serverValue(g)), loosely(g.value));
+      assert.deepEqual(withStrings(serverValue(g)), withStrings(g.value));
     }
   });
 }

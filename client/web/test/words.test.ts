@@ -2,18 +2,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import de from "../lang/de.json";
 import en from "../lang/en.json";
-import { speak } from "../src/page/i18n.ts";
+import { setLanguage } from "../src/page/i18n.ts";
 import { Code } from "../src/protocol/refusals.ts";
 import type { SessionState } from "../src/engine/session-deps.ts";
 import { parseSettings, type Settings } from "../src/protocol/settings.ts";
-import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing, sentence } from "../src/page/words.ts";
+import { agoWords, bannerWords, knowsPlayerState, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerAnnouncement, userWords, type PlayerState, refusalSentence } from "../src/page/words.ts";
 import { refusals } from "./support.ts";
 
 test("every refusal of package board has the same code and name here, and a sentence", () => {
   const names = Object.entries(Code).map(([name, code]) => [code, name.replace(/[A-Z]/g, (c) => "_" + c.toLowerCase())]);
   assert.deepEqual(names, refusals().map((r) => [r.code, r.label]));
-  for (const r of refusals()) assert.match(sentence(r.code), /^[A-Z].*\.$/);
-  assert.equal(sentence(99), "The server refused that.");
+  for (const r of refusals()) assert.match(refusalSentence(r.code), /^[A-Z].*\.$/);
+  assert.equal(refusalSentence(99), "The server refused that.");
 });
 
 test("an error message is the title, followed by the detail if that is a phrase", () => {
@@ -28,14 +28,14 @@ test("an error message is the title, followed by the detail if that is a phrase"
 test("an error message is translated by its code", () => {
   const title = "Names that begin like that are given by the server only.";
   assert.equal(problemWords({ title, code: "user_reserved" }), title);
-  speak("de", de);
+  setLanguage("de", de);
   try {
     assert.equal(problemWords({ title, detail: "anon- is ours", code: "user_reserved" }), de["problem.user_reserved"]);
     assert.equal(problemWords({ title: "Slow down.", code: "rate" }), de["refusal.rate"]);
     assert.equal(problemWords({ title: "Sign in.", code: "sign_in" }), de["refusal.signIn"]);
     for (const code of ["a_new_one", "constructor", 7]) assert.equal(problemWords({ title, code }), title);
   } finally {
-    speak("en", en);
+    setLanguage("en", en);
   }
 });
 
@@ -54,8 +54,8 @@ test("every connection state has a text", () => {
 });
 
 test("the timer shows why the user cannot place yet", () => {
-  const ready: Standing = { signedIn: true, connected: true, frozen: false, opensInMs: 0, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
-  const state = (s: Partial<Standing>) => timerWords({ ...ready, ...s }, 1000).state;
+  const ready: PlayerState = { signedIn: true, connected: true, frozen: false, opensInMs: 0, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
+  const state = (s: Partial<PlayerState>) => timerWords({ ...ready, ...s }, 1000).state;
   assert.equal(state({}), "ready");
   assert.equal(state({ leftMs: 1 }), "waiting");
   assert.equal(state({ frozen: true }), "frozen");
@@ -74,7 +74,7 @@ test("the timer shows why the user cannot place yet", () => {
 });
 
 test("a scheduled opening shows its time and a countdown", () => {
-  const s: Standing = { signedIn: true, connected: true, frozen: true, opensInMs: 7_500_000, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
+  const s: PlayerState = { signedIn: true, connected: true, frozen: true, opensInMs: 7_500_000, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
   assert.equal(timerWords(s, 0).text, "Opens in 2 hr 5 min");
   const cases = [[1, "1 sec"], [59_001, "1 min"], [60_000, "1 min"], [3_600_000, "1 hr"], [90_000_000, "1 day 1 hr"], [86_460_000, "1 day"]] as const;
   for (const [ms, want] of cases) assert.equal(leftWords(ms), want);
@@ -86,44 +86,44 @@ test("a scheduled opening shows its time and a countdown", () => {
 test("the banner says why placing is blocked, or when that changes", () => {
   const noon = new Date(2026, 11, 1, 12).getTime();
   const open = parseSettings({ version: 1, width: 9, height: 9, palette: [{ name: "white", rgb: 0xffffff }], cooldown_ms: 0 });
-  const nobody = { untilMs: 0, reason: "" };
-  const says = (s: Partial<Settings>, ban = nobody, turnInMs = 0) => {
-    const { text, left } = bannerWords({ ...open, ...s }, ban, turnInMs, noon);
+  const noBan = { untilMs: 0, reason: "" };
+  const banner = (s: Partial<Settings>, ban = noBan, plannedInMs = 0) => {
+    const { text, left } = bannerWords({ ...open, ...s }, ban, plannedInMs, noon);
     return `${text}|${left}`.replaceAll("\u202f", " ");
   };
   const soon = noon + 3_600_000;
-  assert.equal(says({}), "|");
-  assert.equal(says({ frozen: true }), "The board is closed. You can still look around.|");
-  assert.equal(says({ frozen: true, paused: true }), "The board is paused. Please wait: painting will resume.|");
-  assert.equal(says({ frozen: true, opensMs: soon }, nobody, 3_600_000), "Look around: the board opens at 1:00 PM.|In 1 hr");
-  assert.equal(says({ closesMs: soon }, nobody, 3_600_000), "The board closes at 1:00 PM.|In 1 hr");
-  assert.equal(says({ closesMs: soon }, { untilMs: soon, reason: "" }, 3_600_000), "You may not place tiles until 1:00 PM.|");
-  assert.equal(says({}, { untilMs: soon, reason: "You painted over {left}." }), "You may not place tiles until 1:00 PM. Reason: You painted over {left}.|");
-  assert.equal(says({}, { untilMs: 2 ** 53 - 1, reason: "Spam" }), "You may not place tiles on this board. Reason: Spam|");
-  assert.equal(says({}, { untilMs: noon, reason: "Spam" }), "|", "the ban is over");
+  assert.equal(banner({}), "|");
+  assert.equal(banner({ frozen: true }), "The board is closed. You can still look around.|");
+  assert.equal(banner({ frozen: true, paused: true }), "The board is paused. Please wait: painting will resume.|");
+  assert.equal(banner({ frozen: true, opensMs: soon }, noBan, 3_600_000), "Look around: the board opens at 1:00 PM.|In 1 hr");
+  assert.equal(banner({ closesMs: soon }, noBan, 3_600_000), "The board closes at 1:00 PM.|In 1 hr");
+  assert.equal(banner({ closesMs: soon }, { untilMs: soon, reason: "" }, 3_600_000), "You may not place tiles until 1:00 PM.|");
+  assert.equal(banner({}, { untilMs: soon, reason: "You painted over {left}." }), "You may not place tiles until 1:00 PM. Reason: You painted over {left}.|");
+  assert.equal(banner({}, { untilMs: 2 ** 53 - 1, reason: "Spam" }), "You may not place tiles on this board. Reason: Spam|");
+  assert.equal(banner({}, { untilMs: noon, reason: "Spam" }), "|", "the ban is over");
 });
 
 test("a screen reader hears of the timer at a minute, at ten seconds and at the end, and nothing else", () => {
-  const heard: string[] = [];
+  const announced: string[] = [];
   for (let left = 70_000; left >= -250; left -= 250) {
-    const words = timerSpoken(left + 250, left);
-    if (words !== "") heard.push(words);
+    const words = timerAnnouncement(left + 250, left);
+    if (words !== "") announced.push(words);
   }
-  assert.deepEqual(heard, ["60 seconds until your next tile.", "10 seconds until your next tile.", "Your next tile is ready."]);
+  assert.deepEqual(announced, ["60 seconds until your next tile.", "10 seconds until your next tile.", "Your next tile is ready."]);
 });
 
 test("the end of a cooldown is announced only if the user may place", () => {
-  const s: Standing = { signedIn: true, connected: true, frozen: false, opensInMs: 0, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
+  const s: PlayerState = { signedIn: true, connected: true, frozen: false, opensInMs: 0, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
   assert.ok(mayPlace(s, 1000));
   for (const change of [{ frozen: true }, { signedIn: false }, { bannedUntilMs: 1001 }]) assert.ok(!mayPlace({ ...s, ...change }, 1000), JSON.stringify(change));
 });
 
 test("a parked page keeps counting the cooldown down", () => {
-  assert.ok(knowsStanding({ kind: "live" }, "ann", true));
-  assert.ok(knowsStanding({ kind: "parked" }, "ann", true));
-  assert.ok(knowsStanding({ kind: "live" }, "", false), "a signed-out user has no cooldown");
-  for (const kind of ["live", "parked"] as const) assert.ok(!knowsStanding({ kind }, "ann", false));
-  for (const kind of ["connecting", "stopped"] as const) assert.ok(!knowsStanding({ kind }, "ann", true));
+  assert.ok(knowsPlayerState({ kind: "live" }, "ann", true));
+  assert.ok(knowsPlayerState({ kind: "parked" }, "ann", true));
+  assert.ok(knowsPlayerState({ kind: "live" }, "", false), "a signed-out user has no cooldown");
+  for (const kind of ["live", "parked"] as const) assert.ok(!knowsPlayerState({ kind }, "ann", false));
+  for (const kind of ["connecting", "stopped"] as const) assert.ok(!knowsPlayerState({ kind }, "ann", true));
 });
 
 test("a tile's text says who placed it and when, for every kind of placement", () => {
@@ -141,7 +141,7 @@ test("a tile's text says who placed it and when, for every kind of placement", (
 
 test("texts of local refusals and of the online count", () => {
   assert.equal(refusalWords(Code.cooldown, 61_000), "Your next tile is ready in 1:01.");
-  assert.equal(refusalWords(Code.cooldown, 0), sentence(Code.cooldown));
+  assert.equal(refusalWords(Code.cooldown, 0), refusalSentence(Code.cooldown));
   assert.match(refusalWords("early", 0), /again/);
   assert.match(refusalWords("unsettled", 0), /way/);
   assert.equal(onlineWords(1234), "1,234");

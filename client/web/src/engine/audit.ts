@@ -11,35 +11,35 @@ const HASH_START_MS = 200; // lets the painter draw the first picture
 const HASH_PAUSE_MS = 30;
 const HASH_CHUNKS = 40; // hashed per pause: a few milliseconds
 /** An audit starts when chunks are ahead of their frames for this many heartbeats in a row. */
-const AHEAD_BEATS_MAX = 2;
+const AHEAD_HEARTBEATS_MAX = 2;
 
 export class Audit {
   /** How often a heartbeat showed that the page's board differed from the node's. */
   divergences = 0;
   readonly #board: Board;
   readonly #timers: Timers;
-  readonly #ask: (chunks: ChunkRect) => void;
+  readonly #requestHashes: (chunks: ChunkRect) => void;
   #hashing = false;
-  #aheadBeats = 0;
+  #aheadHeartbeats = 0;
   #rects: ChunkRect[] = []; // still to compare; the first has been requested
 
-  constructor(board: Board, timers: Timers, ask: (chunks: ChunkRect) => void) {
+  constructor(board: Board, timers: Timers, requestHashes: (chunks: ChunkRect) => void) {
     this.#board = board;
     this.#timers = timers;
-    this.#ask = ask;
+    this.#requestHashes = requestHashes;
   }
 
   /** Hashes a newly loaded board in small batches, so that the first heartbeat does not cause a long task. */
-  begin(afterMs = HASH_START_MS): void {
+  startHashing(afterMs = HASH_START_MS): void {
     this.#hashing = true;
     this.#timers.after("hash", afterMs, () => {
       this.#hashing = this.#board.hashSome(HASH_CHUNKS);
-      if (this.#hashing) this.begin(HASH_PAUSE_MS);
+      if (this.#hashing) this.startHashing(HASH_PAUSE_MS);
     });
   }
 
   /** Call this when the board is discarded. */
-  forget(): void {
+  reset(): void {
     this.#hashing = false;
   }
 
@@ -51,36 +51,36 @@ export class Audit {
   /** Compares the board with a heartbeat. Call this only while the session is live. */
   heartbeat(m: Heartbeat): void {
     if (this.#hashing || this.#rects.length > 0) return;
-    if (!this.#board.level()) {
+    if (!this.#board.inSync()) {
       // Chunks that stay ahead of their frames hold placements that the node does not know.
-      if (++this.#aheadBeats >= AHEAD_BEATS_MAX) this.#start();
+      if (++this.#aheadHeartbeats >= AHEAD_HEARTBEATS_MAX) this.#start();
       return;
     }
-    this.#aheadBeats = 0;
-    const mine = this.#board.hashes();
-    if (!sameWord(mine.tiles, m.tiles) || !sameWord(mine.sequences, m.sequences)) this.#start();
+    this.#aheadHeartbeats = 0;
+    const local = this.#board.hashes();
+    if (!sameWord(local.tiles, m.tiles) || !sameWord(local.sequences, m.sequences)) this.#start();
   }
 
   #start(): void {
     this.divergences++;
-    this.#aheadBeats = 0;
+    this.#aheadHeartbeats = 0;
     const { col, row, cols, rows } = this.#board.scope;
     const step = Math.max(1, Math.floor(HASHES_CHUNKS_MAX / Math.max(1, cols)));
     for (let r = 0; r < rows; r += step) this.#rects.push({ col, row: row + r, cols, rows: Math.min(step, rows - r) });
-    this.#next();
+    this.#requestNext();
   }
 
-  #next(): void {
+  #requestNext(): void {
     const chunks = this.#rects[0];
-    if (chunks !== undefined) this.#ask(chunks);
+    if (chunks !== undefined) this.#requestHashes(chunks);
   }
 
   /** Compares the requested hashes. Returns false if no request was outstanding. */
-  take(m: ChunkHashes): boolean {
+  receiveHashes(m: ChunkHashes): boolean {
     const rect = this.#rects.shift();
     if (rect === undefined) return false;
     this.#board.compare(rect, m.tick, m.chunks);
-    this.#next();
+    this.#requestNext();
     return true;
   }
 }

@@ -26,13 +26,13 @@ export class Backlog {
   }
 
   /** Queues changed tiles of a chunk. Null means the whole chunk. */
-  note(chunk: number, tiles: Tiles | null): void {
+  add(chunk: number, tiles: Tiles | null): void {
     if (tiles === null) this.#chunks.add(chunk);
     if (tiles === null || (this.#chunks.size > 0 && this.#chunks.has(chunk))) return;
     for (let i = 0; i < tiles.length; i++) this.#tiles.push((chunk << 12) | (tiles[i]! >> 8));
     if (this.#tiles.length - this.#next <= SINGLE_TILES_MAX) return;
     for (let i = this.#next; i < this.#tiles.length; i++) this.#chunks.add(this.#tiles[i]! >> 12);
-    this.#forget();
+    this.#clearTiles();
   }
 
   /** Dequeues a whole chunk inside `within`. Returns -1 if there is none. */
@@ -46,16 +46,16 @@ export class Backlog {
   }
 
   /** Dequeues up to `limit` tiles, oldest first, and returns their number. */
-  takeTiles(most: number, paint: (chunk: number, index: number) => void): number {
+  takeTiles(limit: number, paint: (chunk: number, index: number) => void): number {
     const from = this.#next;
-    this.#next = Math.min(this.#tiles.length, from + Math.ceil(most));
+    this.#next = Math.min(this.#tiles.length, from + Math.ceil(limit));
     for (let i = from; i < this.#next; i++) paint(this.#tiles[i]! >> 12, this.#tiles[i]! & 0xfff);
     const taken = this.#next - from;
-    if (this.#next === this.#tiles.length) this.#forget();
+    if (this.#next === this.#tiles.length) this.#clearTiles();
     return taken;
   }
 
-  #forget(): void {
+  #clearTiles(): void {
     this.#tiles.length = 0;
     this.#next = 0;
   }
@@ -65,17 +65,17 @@ export class Backlog {
  * Divides a frame's budget among backlogs, oldest first. paint receives the remaining budget and returns its cost. Whole chunks outside
  * `within` are ignored. Returns the unused budget, which overdue work can make negative, or -Infinity if work remains.
  */
-export function share<T extends { readonly backlog: Backlog }>(
-  waiting: T[], nowMs: number, left: number, within: ChunkRect, paint: (one: T, most: number) => number,
+export function divideBudget<T extends { readonly backlog: Backlog }>(
+  waiting: T[], nowMs: number, budget: number, within: ChunkRect, paint: (item: T, limit: number) => number,
 ): number {
   for (const { backlog } of waiting) backlog.seenMs = Math.min(backlog.seenMs, nowMs);
   waiting.sort((a, b) => a.backlog.seenMs - b.backlog.seenMs);
   let done = true;
-  for (const one of waiting) {
-    const late = nowMs - one.backlog.seenMs >= PAINT_MS_MAX;
-    if (late || left > 0) left -= paint(one, late ? Infinity : left);
-    if (!one.backlog.has(within)) one.backlog.seenMs = Infinity;
+  for (const item of waiting) {
+    const overdue = nowMs - item.backlog.seenMs >= PAINT_MS_MAX;
+    if (overdue || budget > 0) budget -= paint(item, overdue ? Infinity : budget);
+    if (!item.backlog.has(within)) item.backlog.seenMs = Infinity;
     else done = false;
   }
-  return done ? left : -Infinity;
+  return done ? budget : -Infinity;
 }

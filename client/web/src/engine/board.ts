@@ -7,7 +7,7 @@
 // (applied < sent): frames only advance `sent` until a repair fills the gap. It is ahead (applied > sent) when the board fetched over
 // HTTP is newer than the frames, which are skipped until they catch up.
 
-import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, rectWithin, tileIndex, tileOrigin, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
+import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, intersect, tileIndex, tileOrigin, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
 import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, sameWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
 import type { BoardBody, ChunkAt, ChunkHash, Frame, Section, Tiles } from "../protocol/wire.ts";
 
@@ -17,11 +17,11 @@ export const BUFFERED_TILES_MAX = 250_000;
 interface Chunk {
   readonly id: number;
   tiles: Uint8Array; // 2,500 colours
-  held: number;
+  applied: number;
   sent: number;
   tick: number; // of the last frame that advanced sent; frames up to this tick are duplicates
-  asked: number; // the start sequence of the pending repair request; -1 if there is none
-  blank: boolean; // the tiles may be wrong, so the repair starts from sequence 0
+  repairFrom: number; // the start sequence of the pending repair request; -1 if there is none
+  suspect: boolean; // the tiles may be wrong, so the repair starts from sequence 0
   hashed: boolean; // hi and lo are the hash of the tiles
   hi: number;
   lo: number;
@@ -44,7 +44,7 @@ export class Board {
   #buffer: Buffered[] | null = null;
   #buffered = 0;
   #baseTick = 0;
-  #based: ChunkRect = NO_CHUNKS; // the part of the scope whose sequences are known from a Base message
+  #baseRect: ChunkRect = NO_CHUNKS; // the part of the scope whose sequences are known from a Base message
   #behind = -1; // cached count of chunks that are behind; -1 if stale
 
   /** The subscribed chunks. Setting it drops all others. */
@@ -55,7 +55,7 @@ export class Board {
   set scope(scope: ChunkRect) {
     this.#scope = scope;
     this.#behind = -1;
-    this.#based = rectWithin(this.#based, scope);
+    this.#baseRect = intersect(this.#baseRect, scope);
     for (const id of this.#chunks.keys()) {
       if (rectHas(scope, id)) continue;
       this.#chunks.delete(id);
@@ -66,7 +66,7 @@ export class Board {
   /** Changes the scope after a resize, without a new Base message. New chunks start at sequence 0. */
   grow(scope: ChunkRect): void {
     this.scope = scope;
-    this.#based = scope;
+    this.#baseRect = scope;
   }
 
   /** Discards all chunks and buffered frames. */
@@ -74,7 +74,7 @@ export class Board {
     const ids = [...this.#chunks.keys()];
     this.#chunks.clear();
     this.#behind = -1;
-    this.#based = NO_CHUNKS;
+    this.#baseRect = NO_CHUNKS;
     this.#buffer = null;
     this.#buffered = 0;
     for (const id of ids) this.onChange(id, null);
@@ -93,12 +93,12 @@ export class Board {
   /** Reports whether a chunk is subscribed and fully loaded. */
   knows(chunk: number): boolean {
     const c = this.#chunks.get(chunk);
-    return this.#buffer === null && rectHas(this.#based, chunk) && (c === undefined || !isBehind(c));
+    return this.#buffer === null && rectHas(this.#baseRect, chunk) && (c === undefined || !isBehind(c));
   }
 
   /** The sequence number of the last placement applied to a chunk. */
-  heldOf(chunk: number): number {
-    return this.#chunks.get(chunk)?.held ?? 0;
+  sequenceOf(chunk: number): number {
+    return this.#chunks.get(chunk)?.applied ?? 0;
   }
 
   /** Buffers frames until load is called with the downloaded board. */
@@ -113,7 +113,7 @@ export class Board {
     for (const c of body.chunks) {
       if (!rectHas(this.#scope, c.chunk)) continue;
       const chunk = this.#chunk(c.chunk);
-      if (c.sequence <= chunk.held && chunk.held > 0) continue;
+      if (c.sequence <= chunk.applied && chunk.applied > 0) continue;
       this.#setImage(chunk, c.image, c.sequence);
     }
     const buffer = this.#buffer ?? [];
@@ -121,19 +121,19 @@ export class Board {
     this.#buffered = 0;
     for (const b of buffer) {
       const chunk = this.#chunks.get(b.section.chunk);
-      if (chunk !== undefined) this.#settle(chunk, b.section, b.start);
+      if (chunk !== undefined) this.#applySection(chunk, b.section, b.start);
     }
   }
 
   /** Applies a Base message: the sequences from which frames after tick continue. Unlisted chunks are at 0. */
   base(tick: number, chunks: readonly ChunkAt[]): void {
     this.#baseTick = tick;
-    this.#based = this.#scope;
+    this.#baseRect = this.#scope;
     this.#behind = -1;
     for (const c of this.#chunks.values()) {
       c.sent = 0;
       c.tick = tick;
-      c.asked = -1;
+      c.repairFrom = -1;
     }
     for (const c of chunks) {
       if (rectHas(this.#scope, c.chunk)) this.#chunk(c.chunk).sent = c.sequence;
@@ -144,7 +144,7 @@ export class Board {
   apply(frame: Frame): void {
     if (frame.repair) this.#behind = -1;
     for (const section of frame.sections) {
-      if (!rectHas(this.#based, section.chunk)) continue;
+      if (!rectHas(this.#baseRect, section.chunk)) continue;
       const chunk = this.#chunk(section.chunk);
       if (frame.repair) {
         this.#repair(chunk, section);
@@ -157,30 +157,30 @@ export class Board {
   }
 
   /** Returns up to `limit` chunks that need a repair request, in ascending order, and marks them as requested. */
-  takeRepairs(most: number): ChunkAt[] {
+  takeRepairs(limit: number): ChunkAt[] {
     const behind: Chunk[] = [];
     for (const c of this.#chunks.values()) {
-      if (c.asked < 0 && isBehind(c)) behind.push(c);
+      if (c.repairFrom < 0 && isBehind(c)) behind.push(c);
     }
     behind.sort((a, b) => a.id - b.id);
-    return behind.slice(0, most).map((c) => {
-      c.asked = c.blank ? 0 : c.held;
-      return { chunk: c.id, sequence: c.asked };
+    return behind.slice(0, limit).map((c) => {
+      c.repairFrom = c.suspect ? 0 : c.applied;
+      return { chunk: c.id, sequence: c.repairFrom };
     });
   }
 
   /** Forgets the outstanding repair requests, so that they are sent again. */
   forgetRepairs(): void {
-    for (const c of this.#chunks.values()) c.asked = -1;
+    for (const c of this.#chunks.values()) c.repairFrom = -1;
   }
 
   /** Gives up on the outstanding repairs. Their chunks are requested again from sequence 0. */
-  doubtRepairs(): void {
+  expireRepairs(): void {
     this.#behind = -1;
     for (const c of this.#chunks.values()) {
-      if (c.asked < 0) continue;
-      c.asked = -1;
-      c.blank = true;
+      if (c.repairFrom < 0) continue;
+      c.repairFrom = -1;
+      c.suspect = true;
     }
   }
 
@@ -193,17 +193,17 @@ export class Board {
   }
 
   /** Whether every chunk is in sync, so that hashes can be compared. */
-  level(): boolean {
+  inSync(): boolean {
     if (this.#buffer !== null) return false;
-    for (const c of this.#chunks.values()) if (isBehind(c) || c.held !== c.sent) return false;
+    for (const c of this.#chunks.values()) if (isBehind(c) || c.applied !== c.sent) return false;
     return true;
   }
 
   /** Hashes up to `limit` chunks that have no hash yet. Returns true if more remain. */
-  hashSome(most: number): boolean {
+  hashSome(limit: number): boolean {
     for (const c of this.#chunks.values()) {
       if (c.hashed) continue;
-      if (most-- <= 0) return true;
+      if (limit-- <= 0) return true;
       hashOf(c);
     }
     return false;
@@ -215,7 +215,7 @@ export class Board {
     let sequences = ZERO_WORD;
     for (const c of this.#chunks.values()) {
       tiles = xorWord(tiles, hashOf(c));
-      sequences = xorWord(sequences, sequenceHash(c.id, c.held));
+      sequences = xorWord(sequences, sequenceHash(c.id, c.applied));
     }
     return { tiles, sequences };
   }
@@ -225,30 +225,30 @@ export class Board {
    * that differ are marked for a full repair, unless they are already behind. Returns how many were marked.
    */
   compare(rect: ChunkRect, tick: number, hashes: readonly ChunkHash[]): number {
-    const theirs = new Map(hashes.map((h) => [h.chunk, h]));
-    let differ = 0;
+    const remoteHashes = new Map(hashes.map((h) => [h.chunk, h]));
+    let marked = 0;
     this.#behind = -1;
     for (const h of hashes) if (rectHas(this.#scope, h.chunk)) this.#chunk(h.chunk);
     for (const c of this.#chunks.values()) {
       if (!rectHas(rect, c.id)) continue;
-      const their = theirs.get(c.id);
+      const remote = remoteHashes.get(c.id);
       if (tick >= c.tick) {
-        c.sent = their?.sequence ?? 0;
+        c.sent = remote?.sequence ?? 0;
         c.tick = tick;
       }
       if (isBehind(c)) continue;
-      if (c.held === (their?.sequence ?? 0) && sameWord(hashOf(c), their?.tiles ?? ZERO_WORD)) continue;
-      c.blank = true;
-      c.asked = -1;
-      differ++;
+      if (c.applied === (remote?.sequence ?? 0) && sameWord(hashOf(c), remote?.tiles ?? ZERO_WORD)) continue;
+      c.suspect = true;
+      c.repairFrom = -1;
+      marked++;
     }
-    return differ;
+    return marked;
   }
 
   #chunk(id: number): Chunk {
     let c = this.#chunks.get(id);
     if (c === undefined) {
-      c = { id, tiles: new Uint8Array(CHUNK_TILES), held: 0, sent: 0, tick: this.#baseTick, asked: -1, blank: false, hashed: true, hi: 0, lo: 0 };
+      c = { id, tiles: new Uint8Array(CHUNK_TILES), applied: 0, sent: 0, tick: this.#baseTick, repairFrom: -1, suspect: false, hashed: true, hi: 0, lo: 0 };
       this.#chunks.set(id, c);
     }
     return c;
@@ -256,11 +256,11 @@ export class Board {
 
   #advance(chunk: Chunk, section: Section): void {
     const start = chunk.sent;
-    const level = chunk.held === start && !chunk.blank;
+    const inSync = chunk.applied === start && !chunk.suspect;
     chunk.sent = endOf(section, start);
     if (this.#buffer === null) {
-      this.#settle(chunk, section, start);
-      if (!level || chunk.held !== chunk.sent) this.#behind = -1;
+      this.#applySection(chunk, section, start);
+      if (!inSync || chunk.applied !== chunk.sent) this.#behind = -1;
       return;
     }
     this.#behind = -1;
@@ -271,30 +271,30 @@ export class Board {
   /** Applies a repair, requested or not. It carries its start sequence and ends where the next frame continues. */
   #repair(chunk: Chunk, section: Section): void {
     const start = section.kind === "set" ? 0 : (section.start ?? 0);
-    if (chunk.blank && start === 0) this.#setImage(chunk, new Uint8Array(CHUNK_TILES), 0);
-    this.#settle(chunk, section, start);
+    if (chunk.suspect && start === 0) this.#setImage(chunk, new Uint8Array(CHUNK_TILES), 0);
+    this.#applySection(chunk, section, start);
     chunk.sent = Math.max(chunk.sent, endOf(section, start));
-    if (!isBehind(chunk)) chunk.asked = -1;
+    if (!isBehind(chunk)) chunk.repairFrom = -1;
   }
 
   /** Applies a section, unless the chunk already includes it or there is a gap before it. */
-  #settle(chunk: Chunk, section: Section, start: number): void {
+  #applySection(chunk: Chunk, section: Section, start: number): void {
     const end = endOf(section, start);
     if (section.kind === "set") {
-      if (chunk.blank || end > chunk.held) this.#setImage(chunk, section.image, end);
+      if (chunk.suspect || end > chunk.applied) this.#setImage(chunk, section.image, end);
       return;
     }
-    if (end <= chunk.held || start > chunk.held) return; // start > applied: a gap, behind until repaired
+    if (end <= chunk.applied || start > chunk.applied) return; // start > applied: a gap, behind until repaired
     // Reapplying placements that the chunk already includes is harmless: the last write to each tile wins.
     this.#setTiles(chunk, section.tiles);
-    chunk.held = end;
+    chunk.applied = end;
   }
 
   #setImage(chunk: Chunk, image: Uint8Array, sequence: number): void {
     chunk.tiles = image;
-    chunk.held = sequence;
+    chunk.applied = sequence;
     chunk.hashed = false;
-    chunk.blank = false;
+    chunk.suspect = false;
     this.onChange(chunk.id, null);
   }
 
@@ -323,7 +323,7 @@ export class Board {
 }
 
 function isBehind(c: Chunk): boolean {
-  return c.held < c.sent || c.blank;
+  return c.applied < c.sent || c.suspect;
 }
 
 /** Returns the hash of a chunk's tiles, computing it on first use. */

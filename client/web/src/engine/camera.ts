@@ -14,20 +14,20 @@ export const ZOOM_AIM = 8;
 export const ZOOM_CLOSE = 24;
 
 /** The fraction of the uncovered viewport that a fitted board fills. */
-const FIT_SHARE = 0.96;
+const FIT_FRACTION = 0.96;
 
 interface Flight {
   readonly from: View;
   readonly to: View;
   readonly startMs: number;
-  readonly lengthMs: number;
+  readonly durationMs: number;
 }
 
 export class Camera {
   /** Called when the user pans or zooms directly. Animations (flights) do not call it. */
   onUserMove: () => void = () => {};
 
-  #sight = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
+  #viewport = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
   #boardWidth = 1;
   #boardHeight = 1;
   #coveredTop = 0; // px of the viewport that lie under panels
@@ -37,11 +37,11 @@ export class Camera {
 
   /** The current viewport. Every change creates a new object. Features use this name, so it has to stay (app.ts). */
   get sight(): Viewport {
-    return this.#sight;
+    return this.#viewport;
   }
 
   get view(): View {
-    return this.#sight.view;
+    return this.#viewport.view;
   }
 
   /** The view at the end of the current flight, or else the current view. */
@@ -57,16 +57,16 @@ export class Camera {
 
   /** The viewport's width, px. */
   get width(): number {
-    return this.#sight.width;
+    return this.#viewport.width;
   }
 
   get height(): number {
-    return this.#sight.height;
+    return this.#viewport.height;
   }
 
   /** Device pixels per CSS pixel. */
   get ratio(): number {
-    return this.#sight.ratio;
+    return this.#viewport.ratio;
   }
 
   /** The height of the panels at the top, px. */
@@ -82,7 +82,7 @@ export class Camera {
   /** The zoom at which the whole board just fits. */
   get fitZoom(): number {
     const free = Math.max(this.height / 3, this.height - this.#coveredTop - this.#coveredBottom);
-    return Math.min(ZOOM_MAX, FIT_SHARE * Math.min(this.width / this.#boardWidth, free / this.#boardHeight));
+    return Math.min(ZOOM_MAX, FIT_FRACTION * Math.min(this.width / this.#boardWidth, free / this.#boardHeight));
   }
 
   /** Whether the view shows the whole board and has not moved since fit was called. */
@@ -92,7 +92,7 @@ export class Camera {
 
   /** Sets the viewport's size and the heights that panels cover, in px. It keeps the centre, or refits a fitted board. */
   setViewport(width: number, height: number, ratio: number, coveredTop = 0, coveredBottom = 0): void {
-    this.#sight = new Viewport(this.view, Math.max(1, width), Math.max(1, height), ratio);
+    this.#viewport = new Viewport(this.view, Math.max(1, width), Math.max(1, height), ratio);
     this.#coveredTop = coveredTop;
     this.#coveredBottom = coveredBottom;
     this.#set(this.view);
@@ -114,8 +114,8 @@ export class Camera {
   }
 
   /** Animates to a view of the whole board. */
-  flyToFit(nowMs: number, lengthMs: number): void {
-    this.flyTo(this.#fitView(), nowMs, lengthMs);
+  flyToFit(nowMs: number, durationMs: number): void {
+    this.flyTo(this.#fitView(), nowMs, durationMs);
     this.#fitted = true;
   }
 
@@ -148,38 +148,38 @@ export class Camera {
   }
 
   /** Snaps to the nearest crisp zoom, with (px, py) fixed. Call this when a pinch ends. */
-  settle(px: number, py: number): void {
+  snapZoom(px: number, py: number): void {
     this.zoomAt(px, py, this.crisp(this.view.zoom, Math.round));
   }
 
-  /** Starts a flight, an animation to a view that takes lengthMs. step advances it. */
-  flyTo(view: View, nowMs: number, lengthMs: number): void {
+  /** Starts a flight, an animation to a view that takes durationMs. step advances it. */
+  flyTo(view: View, nowMs: number, durationMs: number): void {
     this.#fitted = false;
     const to = this.#clamped({ ...view, zoom: this.crisp(view.zoom, Math.round) });
-    if (lengthMs <= 0) {
+    if (durationMs <= 0) {
       this.#flight = null;
       this.#set(to);
       return;
     }
-    this.#flight = { from: this.view, to, startMs: nowMs, lengthMs };
+    this.#flight = { from: this.view, to, startMs: nowMs, durationMs };
   }
 
-  /** Flies just far enough to show a tile clear of the edges and panels, at zoomLeast or closer. */
-  flyToShow(tile: { readonly x: number; readonly y: number }, zoomLeast: number, nowMs: number, lengthMs: number): void {
-    const zoom = Math.max(this.target.zoom, zoomLeast);
+  /** Flies just far enough to show a tile clear of the edges and panels, at minZoom or closer. */
+  flyToShow(tile: { readonly x: number; readonly y: number }, minZoom: number, nowMs: number, durationMs: number): void {
+    const zoom = Math.max(this.target.zoom, minZoom);
     const from = this.target;
     const margin = Math.min(3 * zoom, this.height / 8, this.width / 8);
     const axis = (v: number, tileAt: number, before: number, after: number) =>
       clamp(v, tileAt + 1 - (after - margin) / zoom, tileAt + (before - margin) / zoom);
     const x = axis(from.x, tile.x, this.width / 2, this.width / 2);
     const y = axis(from.y, tile.y, this.height / 2 - this.#coveredTop, this.height / 2 - this.#coveredBottom);
-    if (x !== from.x || y !== from.y || zoom !== from.zoom) this.flyTo({ x, y, zoom }, nowMs, lengthMs);
+    if (x !== from.x || y !== from.y || zoom !== from.zoom) this.flyTo({ x, y, zoom }, nowMs, durationMs);
   }
 
   /** Starts to zoom by about a factor, with (px, py) fixed. */
-  flyStep(px: number, py: number, factor: number, nowMs: number, lengthMs: number): void {
+  flyStep(px: number, py: number, factor: number, nowMs: number, durationMs: number): void {
     const from = this.target.zoom;
-    this.flyTo(this.#anchored(px, py, this.#stepped(from, factor)), nowMs, lengthMs);
+    this.flyTo(this.#anchored(px, py, this.#stepped(from, factor)), nowMs, durationMs);
   }
 
   /** Whether a flight is in progress. */
@@ -191,12 +191,12 @@ export class Camera {
   step(nowMs: number): boolean {
     const f = this.#flight;
     if (f === null) return false;
-    const t = clamp((nowMs - f.startMs) / f.lengthMs, 0, 1);
+    const t = clamp((nowMs - f.startMs) / f.durationMs, 0, 1);
     const eased = 1 - (1 - t) ** 3;
     // Interpolate the zoom geometrically. x and y follow it, so that the anchor point stays still on the screen.
     const zoom = f.from.zoom * (f.to.zoom / f.from.zoom) ** eased;
-    const share = f.to.zoom === f.from.zoom ? eased : (1 / f.from.zoom - 1 / zoom) / (1 / f.from.zoom - 1 / f.to.zoom);
-    this.#set({ x: f.from.x + (f.to.x - f.from.x) * share, y: f.from.y + (f.to.y - f.from.y) * share, zoom });
+    const progress = f.to.zoom === f.from.zoom ? eased : (1 / f.from.zoom - 1 / zoom) / (1 / f.from.zoom - 1 / f.to.zoom);
+    this.#set({ x: f.from.x + (f.to.x - f.from.x) * progress, y: f.from.y + (f.to.y - f.from.y) * progress, zoom });
     if (t === 1) {
       this.#set(f.to);
       this.#flight = null;
@@ -206,7 +206,7 @@ export class Camera {
 
   /** The board's point under a point of the viewport. */
   toBoard(px: number, py: number): { x: number; y: number } {
-    return this.#sight.toBoard(px, py);
+    return this.#viewport.toBoard(px, py);
   }
 
   /** The tile under a point of the viewport, or null outside the board. */
@@ -226,10 +226,10 @@ export class Camera {
   /** About zoom * factor, but at least the next crisp zoom in that direction. */
   #stepped(zoom: number, factor: number): number {
     const wanted = this.crisp(zoom * factor, Math.round);
-    const slack = 1e-9;
-    if (factor > 1) return wanted > zoom + slack ? wanted : (Math.floor(zoom * this.ratio + slack) + 1) / this.ratio;
-    if (wanted < zoom - slack) return wanted;
-    const below = Math.ceil(zoom * this.ratio - slack) - 1;
+    const epsilon = 1e-9;
+    if (factor > 1) return wanted > zoom + epsilon ? wanted : (Math.floor(zoom * this.ratio + epsilon) + 1) / this.ratio;
+    if (wanted < zoom - epsilon) return wanted;
+    const below = Math.ceil(zoom * this.ratio - epsilon) - 1;
     return below >= 1 ? below / this.ratio : zoom * factor;
   }
 
@@ -248,6 +248,6 @@ export class Camera {
   }
 
   #set(view: View): void {
-    this.#sight = new Viewport(this.#clamped(view), this.width, this.height, this.ratio);
+    this.#viewport = new Viewport(this.#clamped(view), this.width, this.height, this.ratio);
   }
 }

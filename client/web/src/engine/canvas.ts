@@ -17,10 +17,10 @@ const contexts = new WeakMap<AnyCanvas, Context2D>();
  * Returns a canvas's 2D context, or throws. It caches the context, because Firefox refuses a second getContext call on a canvas that was
  * transferred to a worker.
  */
-export function contextOf(canvas: AnyCanvas, how?: CanvasRenderingContext2DSettings): Context2D {
-  const known = contexts.get(canvas);
-  if (known !== undefined) return known;
-  const ctx = (canvas as HTMLCanvasElement).getContext("2d", how);
+export function contextOf(canvas: AnyCanvas, options?: CanvasRenderingContext2DSettings): Context2D {
+  const cached = contexts.get(canvas);
+  if (cached !== undefined) return cached;
+  const ctx = (canvas as HTMLCanvasElement).getContext("2d", options);
   if (ctx === null) throw new Error("this browser has no 2D canvas");
   contexts.set(canvas, ctx);
   return ctx;

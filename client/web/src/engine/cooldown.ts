@@ -28,7 +28,7 @@ export class Cooldown {
   }
 
   /** Clears the deadline when the user signs out or changes. */
-  forget(): void {
+  reset(): void {
     this.#deadline = null;
     this.#deadlineServerMs = null;
   }
@@ -60,8 +60,8 @@ export class Cooldown {
 /** Formats a duration as "4:59" or "1:00:00". It rounds up, so 0:00 never shows while time remains. */
 export function clockText(ms: number): string {
   const s = Math.ceil(ms / 1000);
-  const two = (n: number) => String(n).padStart(2, "0");
+  const twoDigits = (n: number) => String(n).padStart(2, "0");
   const minutes = Math.floor(s / 60) % 60;
   const hours = Math.floor(s / 3600);
-  return hours > 0 ? `${hours}:${two(minutes)}:${two(s % 60)}` : `${minutes}:${two(s % 60)}`;
+  return hours > 0 ? `${hours}:${twoDigits(minutes)}:${twoDigits(s % 60)}` : `${minutes}:${twoDigits(s % 60)}`;
 }

@@ -1,7 +1,7 @@
 // The engine combines the session with the painter that draws its board. It runs in a worker where possible (start-engine.ts). The page
 // sends it commands and receives reports of tiles, events and session status.
 
-import { fetchBoard, serveFrom } from "./http.ts";
+import { fetchBoard, setBaseURL } from "./http.ts";
 import { browserClock } from "./clock.ts";
 import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
 import { connect } from "./link.ts";
@@ -14,7 +14,7 @@ import { chunksToFollow } from "./subscription.ts";
 import type { AnyCanvas } from "./canvas.ts";
 
 /** The longest delay of the page's copy of the board. Changes near the selected tile or the cursor are sent at once. */
-const COPY_MS = 1000;
+const SYNC_MS = 1000;
 /** The shortest interval between two changes of the subscription. */
 const FOLLOW_PAUSE_MS = 250;
 
@@ -23,19 +23,19 @@ export class Engine {
   readonly #painter: Painter;
   readonly #changes: ChangeTracker;
   readonly #report: (r: Report) => void;
-  #happened: EngineEvent[] = [];
-  #due = false; // a report is scheduled
-  #all = false; // that report includes all changed chunks
-  #copied = true; // false while the COPY_MS timer runs
+  #events: EngineEvent[] = [];
+  #reportDue = false; // a report is scheduled
+  #reportAll = false; // that report includes all changed chunks
+  #syncDue = false; // true while the SYNC_MS timer runs
   #followDue = false; // an update of the subscription is scheduled
 
   /** Takes the canvases of the board and the minimap. base is the page's URL. */
   constructor(canvas: AnyCanvas, map: AnyCanvas, base: string, report: (r: Report) => void) {
-    serveFrom(base);
+    setBaseURL(base);
     this.#report = report;
-    const happened = (h: EngineEvent) => {
-      this.#happened.push(h);
-      this.#soon();
+    const emit = (event: EngineEvent) => {
+      this.#events.push(event);
+      this.#scheduleReport();
     };
     this.#session = new Session(
       {
@@ -50,44 +50,44 @@ export class Engine {
       },
       {
         state: () => {
-          happened({ kind: "state" });
+          emit({ kind: "state" });
           // An empty board reports no changes, but the page needs its scope.
-          if (this.#session.state.kind === "live") this.#soon(true);
+          if (this.#session.state.kind === "live") this.#scheduleReport(true);
         },
-        settings: (settings) => happened({ kind: "settings", settings }),
-        me: () => happened({ kind: "me" }),
-        online: (people) => happened({ kind: "online", people }),
-        pending: () => happened({ kind: "pending" }),
-        accepted: ({ x, y, colour }) => happened({ kind: "accepted", tile: { x, y, colour } }),
-        refused: (code) => happened({ kind: "refused", code }),
-        placedElsewhere: ({ x, y }) => happened({ kind: "placedElsewhere", tile: { x, y } }),
+        settings: (settings) => emit({ kind: "settings", settings }),
+        me: () => emit({ kind: "me" }),
+        online: (people) => emit({ kind: "online", people }),
+        pending: () => emit({ kind: "pending" }),
+        accepted: ({ x, y, colour }) => emit({ kind: "accepted", tile: { x, y, colour } }),
+        refused: (code) => emit({ kind: "refused", code }),
+        placedElsewhere: ({ x, y }) => emit({ kind: "placedElsewhere", tile: { x, y } }),
       },
     );
     const { board } = this.#session;
     this.#painter = new Painter(canvas, map, board);
-    this.#painter.onFirstDraw = () => happened({ kind: "drawn" });
+    this.#painter.onFirstDraw = () => emit({ kind: "drawn" });
     this.#changes = new ChangeTracker(board);
     board.onChange = (chunk, tiles) => {
       this.#painter.changed(chunk, tiles);
-      const close = this.#close(chunk);
-      if (close && tiles !== null) {
+      const urgent = this.#isNearFocus(chunk);
+      if (urgent && tiles !== null) {
         this.#changes.place(chunk, tiles);
-        return this.#soon();
+        return this.#scheduleReport();
       }
-      this.#changes.note(chunk, tiles === null);
-      if (close || this.#session.state.kind === "loading") this.#soon(true);
-      else this.#later();
+      this.#changes.markChanged(chunk, tiles === null);
+      if (urgent || this.#session.state.kind === "loading") this.#scheduleReport(true);
+      else this.#scheduleSync();
     };
   }
 
-  take(commands: readonly Command[]): void {
-    for (const o of commands) {
-      if (o.kind === "call") this.#call(o.call);
-      else this.#painter.take(o);
-      if (o.kind !== "scene") continue;
-      const { sight, overview, selected, cursor } = o.change;
-      if (sight !== undefined || overview !== undefined) this.#followView();
-      if ((selected !== undefined || cursor !== undefined) && this.#changes.waits) this.#soon(true);
+  handle(commands: readonly Command[]): void {
+    for (const command of commands) {
+      if (command.kind === "call") this.#call(command.call);
+      else this.#painter.handle(command);
+      if (command.kind !== "scene") continue;
+      const { viewport, overview, selected, cursor } = command.change;
+      if (viewport !== undefined || overview !== undefined) this.#followView();
+      if ((selected !== undefined || cursor !== undefined) && this.#changes.dirty) this.#scheduleReport(true);
     }
   }
 
@@ -99,22 +99,22 @@ export class Engine {
       this.#followDue = false;
       const before = this.#session.board.scope;
       this.#session.follow(chunksToFollow(this.#painter.scene));
-      if (!sameRect(before, this.#session.board.scope)) this.#soon(true);
+      if (!sameRect(before, this.#session.board.scope)) this.#scheduleReport(true);
     });
   }
 
   /** Reports whether a chunk is near the selected tile or the cursor. */
-  #close(chunk: number): boolean {
+  #isNearFocus(chunk: number): boolean {
     const { selected, cursor } = this.#painter.scene;
     return [selected, cursor].some((at) => at !== null && isNear(chunk, at, LOUPE_REACH));
   }
 
-  #later(): void {
-    if (!this.#copied) return;
-    this.#copied = false;
-    browserClock.after(COPY_MS, () => {
-      this.#copied = true;
-      if (this.#changes.waits) this.#soon(true);
+  #scheduleSync(): void {
+    if (this.#syncDue) return;
+    this.#syncDue = true;
+    browserClock.after(SYNC_MS, () => {
+      this.#syncDue = false;
+      if (this.#changes.dirty) this.#scheduleReport(true);
     });
   }
 
@@ -123,8 +123,8 @@ export class Engine {
     switch (c.name) {
       case "connect":
         return s.connect();
-      case "relink":
-        return s.relink();
+      case "reconnect":
+        return s.reconnect();
       case "retryNow":
         return s.retryNow();
       case "park":
@@ -134,31 +134,31 @@ export class Engine {
       case "disarm":
         return s.placements.disarm();
       case "hottest":
-        return this.#answer(c.ask, this.#painter.heat.hottest(c.from, browserClock.now()));
+        return this.#answer(c.id, this.#painter.heat.hottest(c.from, browserClock.now()));
       case "place":
-        return this.#answer(c.ask, s.placements.place(c.x, c.y, c.colour, c.holdMs));
+        return this.#answer(c.id, s.placements.place(c.x, c.y, c.colour, c.holdMs));
     }
   }
 
-  #answer(ask: number, answer: Answer): void {
-    this.#happened.push({ kind: "answer", ask, answer });
-    this.#soon();
+  #answer(id: number, answer: Answer): void {
+    this.#events.push({ kind: "answer", id, answer });
+    this.#scheduleReport();
   }
 
   /** Schedules a report for the end of this task. With all, it includes every changed chunk. */
-  #soon(all = false): void {
-    this.#all ||= all;
-    if (this.#due) return;
-    this.#due = true;
+  #scheduleReport(all = false): void {
+    this.#reportAll ||= all;
+    if (this.#reportDue) return;
+    this.#reportDue = true;
     queueMicrotask(() => {
-      this.#due = false;
-      this.#painter.follow(this.#session.hasBoard);
-      const happened = this.#happened;
-      const news = happened.length > 0 || (this.#all && this.#changes.lacking.length > 0);
-      const tiles = this.#changes.take(this.#all);
-      this.#happened = [];
-      this.#all = false;
-      this.#report({ tiles, status: news ? this.#status() : null, happened });
+      this.#reportDue = false;
+      this.#painter.setLoaded(this.#session.hasBoard);
+      const events = this.#events;
+      const statusChanged = events.length > 0 || (this.#reportAll && this.#changes.missing.length > 0);
+      const tiles = this.#changes.take(this.#reportAll);
+      this.#events = [];
+      this.#reportAll = false;
+      this.#report({ tiles, status: statusChanged ? this.#status() : null, events });
     });
   }
 
@@ -172,7 +172,7 @@ export class Engine {
       settings, epoch, user, bannedUntilMs, hasBoard, divergences,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
       pending: pending.all, armed, heldMs,
-      unknown: [...this.#changes.lacking, ...incomplete],
+      unknown: [...this.#changes.missing, ...incomplete],
     };
   }
 }

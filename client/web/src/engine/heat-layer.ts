@@ -13,7 +13,7 @@ export class HeatLayer {
   readonly #clock: Clock;
   readonly #show: (picture: ImageData | null) => void;
   #on = false;
-  #waiting = false; // a refresh is scheduled
+  #scheduled = false; // a refresh is scheduled
   #width = 1; // cells
   #height = 1;
 
@@ -33,35 +33,35 @@ export class HeatLayer {
   set on(on: boolean) {
     if (on === this.#on) return;
     this.#on = on;
-    this.#make();
+    this.#refresh();
   }
 
   /** Schedules a refresh. */
-  stir(): void {
-    if (!this.#on || this.#waiting) return;
-    this.#waiting = true;
+  scheduleRefresh(): void {
+    if (!this.#on || this.#scheduled) return;
+    this.#scheduled = true;
     this.#clock.after(HEAT_EVERY_MS, () => requestAnimationFrame(() => {
-      this.#waiting = false;
-      this.#make();
+      this.#scheduled = false;
+      this.#refresh();
     }));
   }
 
-  #make(): void {
-    const picture = this.#on ? this.#picture() : null;
+  #refresh(): void {
+    const picture = this.#on ? this.#render() : null;
     this.#show(picture);
-    if (picture !== null) this.stir(); // it fades
+    if (picture !== null) this.scheduleRefresh(); // it fades
   }
 
-  #picture(): ImageData | null {
+  #render(): ImageData | null {
     const picture = new ImageData(this.#width, this.#height);
-    const words = new Uint32Array(picture.data.buffer);
+    const pixels = new Uint32Array(picture.data.buffer);
     let warm = false;
     this.#heat.each(this.#clock.now(), (col, row, heat) => {
       if (col >= this.#width || row >= this.#height) return;
       warm = true;
-      const share = Math.min(1, Math.log1p(heat) / Math.log1p(HEAT_FULL));
+      const intensity = Math.min(1, Math.log1p(heat) / Math.log1p(HEAT_FULL));
       // From red to bright yellow, never quite opaque. 0xAABBGGRR.
-      words[row * this.#width + col] = ((Math.round(150 + 80 * share) << 24) | (Math.round(60 + 180 * share) << 8) | 0xff) >>> 0;
+      pixels[row * this.#width + col] = ((Math.round(150 + 80 * intensity) << 24) | (Math.round(60 + 180 * intensity) << 8) | 0xff) >>> 0;
     });
     return warm ? picture : null;
   }

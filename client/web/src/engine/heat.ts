@@ -6,25 +6,25 @@ import type { Tiles } from "../protocol/wire.ts";
 
 /** The side of a cell in tiles. It divides CHUNK_SIZE. */
 export const HEAT_CELL = 10;
-const CELLS_CHUNK = CHUNK_SIZE / HEAT_CELL;
+const CELLS_PER_SIDE = CHUNK_SIZE / HEAT_CELL;
 /** Heat falls to half in this time. */
-const HALF_MS = 15_000;
+const HALF_LIFE_MS = 15_000;
 /** A cell with less heat counts as cold. */
-const GONE = 0.02;
+const HEAT_MIN = 0.02;
 
 /** After this many half-lives, the values are rescaled to a new base time so that they cannot overflow. */
-const HALVINGS_MAX = 64;
+const HALF_LIVES_MAX = 64;
 
 /** The most tiles in one batch. */
-const NOTED_MAX = 4096;
+const BATCH_TILES_MAX = 4096;
 /** The longest time that one batch covers. Its tiles share a timestamp. */
-const NOTED_MS_MAX = 1000;
+const BATCH_MS_MAX = 1000;
 
 export class Heat {
   // The current batch, as chunk * 256 + cell. Tiles arrive far more often than the heat is read, so they are counted in batches.
-  readonly #noted = new Uint32Array(NOTED_MAX);
-  #notes = 0;
-  #notedMs = 0; // the time of the batch's first tile
+  readonly #batch = new Uint32Array(BATCH_TILES_MAX);
+  #batchSize = 0;
+  #batchMs = 0; // the time of the batch's first tile
   // The heat of each chunk's cells, scaled to the time #baseMs. Later tiles get a higher weight, so decay needs no update of each cell.
   readonly #chunks = new Map<number, Float64Array>();
   #baseMs = 0;
@@ -32,46 +32,46 @@ export class Heat {
   /** Records tiles of a chunk that were placed just now. */
   add(chunk: number, tiles: Tiles, nowMs: number): void {
     for (let i = 0; i < tiles.length; i++) {
-      if (this.#notes === NOTED_MAX || (this.#notes > 0 && nowMs - this.#notedMs > NOTED_MS_MAX)) this.#count();
-      if (this.#notes === 0) this.#notedMs = nowMs;
+      if (this.#batchSize === BATCH_TILES_MAX || (this.#batchSize > 0 && nowMs - this.#batchMs > BATCH_MS_MAX)) this.#flush();
+      if (this.#batchSize === 0) this.#batchMs = nowMs;
       const index = tiles[i]! >> 8;
       const row = Math.floor(index / (CHUNK_SIZE * HEAT_CELL));
       const col = Math.floor((index % CHUNK_SIZE) / HEAT_CELL);
-      this.#noted[this.#notes++] = (chunk << 8) | (row * CELLS_CHUNK + col);
+      this.#batch[this.#batchSize++] = (chunk << 8) | (row * CELLS_PER_SIDE + col);
     }
   }
 
-  #count(): void {
-    if (this.#chunks.size === 0) this.#baseMs = this.#notedMs;
-    if (this.#notedMs - this.#baseMs > HALVINGS_MAX * HALF_MS) {
-      const left = faded(this.#notedMs - this.#baseMs);
-      for (const cells of this.#chunks.values()) for (let i = 0; i < cells.length; i++) cells[i]! *= left;
-      this.#baseMs = this.#notedMs;
+  #flush(): void {
+    if (this.#chunks.size === 0) this.#baseMs = this.#batchMs;
+    if (this.#batchMs - this.#baseMs > HALF_LIVES_MAX * HALF_LIFE_MS) {
+      const factor = decay(this.#batchMs - this.#baseMs);
+      for (const cells of this.#chunks.values()) for (let i = 0; i < cells.length; i++) cells[i]! *= factor;
+      this.#baseMs = this.#batchMs;
     }
-    const one = 1 / faded(this.#notedMs - this.#baseMs);
-    for (let i = 0; i < this.#notes; i++) {
-      const chunk = this.#noted[i]! >>> 8;
+    const weight = 1 / decay(this.#batchMs - this.#baseMs);
+    for (let i = 0; i < this.#batchSize; i++) {
+      const chunk = this.#batch[i]! >>> 8;
       let cells = this.#chunks.get(chunk);
       if (cells === undefined) {
-        cells = new Float64Array(CELLS_CHUNK * CELLS_CHUNK);
+        cells = new Float64Array(CELLS_PER_SIDE * CELLS_PER_SIDE);
         this.#chunks.set(chunk, cells);
       }
-      cells[this.#noted[i]! & 0xff]! += one;
+      cells[this.#batch[i]! & 0xff]! += weight;
     }
-    this.#notes = 0;
+    this.#batchSize = 0;
   }
 
   /** Calls fn for every warm cell, and drops chunks that are cold. */
   each(nowMs: number, fn: (col: number, row: number, heat: number) => void): void {
-    this.#count();
-    const left = faded(nowMs - this.#baseMs);
+    this.#flush();
+    const factor = decay(nowMs - this.#baseMs);
     for (const [chunk, cells] of this.#chunks) {
       let warm = false;
       for (let i = 0; i < cells.length; i++) {
-        const heat = cells[i]! * left;
-        if (heat < GONE) continue;
+        const heat = cells[i]! * factor;
+        if (heat < HEAT_MIN) continue;
         warm = true;
-        fn(chunkCol(chunk) * CELLS_CHUNK + (i % CELLS_CHUNK), chunkRow(chunk) * CELLS_CHUNK + Math.floor(i / CELLS_CHUNK), heat);
+        fn(chunkCol(chunk) * CELLS_PER_SIDE + (i % CELLS_PER_SIDE), chunkRow(chunk) * CELLS_PER_SIDE + Math.floor(i / CELLS_PER_SIDE), heat);
       }
       if (!warm) this.#chunks.delete(chunk);
     }
@@ -80,13 +80,13 @@ export class Heat {
   /** Returns the centre of the hottest cell, favouring cells near `from`, or null if all are cold. */
   hottest(from: { readonly x: number; readonly y: number }, nowMs: number): { x: number; y: number } | null {
     let best: { x: number; y: number } | null = null;
-    let most = 0;
+    let bestScore = 0;
     this.each(nowMs, (col, row, heat) => {
       const x = (col + 0.5) * HEAT_CELL;
       const y = (row + 0.5) * HEAT_CELL;
-      const worth = heat / (1 + Math.hypot(x - from.x, y - from.y) / 500);
-      if (worth <= most) return;
-      most = worth;
+      const score = heat / (1 + Math.hypot(x - from.x, y - from.y) / 500);
+      if (score <= bestScore) return;
+      bestScore = score;
       best = { x, y };
     });
     return best;
@@ -94,6 +94,6 @@ export class Heat {
 }
 
 /** The fraction of heat that remains after ms. */
-function faded(ms: number): number {
-  return 2 ** (-ms / HALF_MS);
+function decay(ms: number): number {
+  return 2 ** (-ms / HALF_LIFE_MS);
 }

@@ -5,7 +5,7 @@ import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
 let base = typeof document === "undefined" ? "" : document.baseURI;
 
 /** Sets the page's base URL, which a worker cannot read itself. */
-export function serveFrom(address: string): void {
+export function setBaseURL(address: string): void {
   base = address;
 }
 

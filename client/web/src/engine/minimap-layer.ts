@@ -2,27 +2,27 @@
 // second.
 
 import { CHUNK_SIZE, chunkOf } from "../protocol/grid.ts";
-import type { Picture } from "./past.ts";
+import type { BoardView } from "./past.ts";
 import type { Scene } from "./scene.ts";
 import { contextOf, type AnyCanvas } from "./canvas.ts";
 
-const FOLLOW_MS = 250;
+const REFRESH_MS = 250;
 
 export class MinimapLayer {
   readonly #canvas: AnyCanvas;
   readonly #scene: Scene;
-  readonly #board: () => Picture | null;
+  readonly #board: () => BoardView | null;
   #timer = 0;
 
   /** board returns the board on screen, or null while it loads. */
-  constructor(canvas: AnyCanvas, scene: Scene, board: () => Picture | null) {
+  constructor(canvas: AnyCanvas, scene: Scene, board: () => BoardView | null) {
     this.#canvas = canvas;
     this.#scene = scene;
     this.#board = board;
   }
 
   /** Schedules a repaint. With now, it repaints immediately. */
-  stale(now = false): void {
+  invalidate(now = false): void {
     const { map, overview } = this.#scene;
     if (map === null || (!now && (this.#timer !== 0 || overview !== null))) return; // an overview refreshes on its own schedule
     clearTimeout(this.#timer);
@@ -31,10 +31,10 @@ export class MinimapLayer {
       this.#paint(this.#scene, this.#board());
     };
     if (now) paint();
-    else this.#timer = setTimeout(() => requestAnimationFrame(paint), FOLLOW_MS) as unknown as number; // hidden tabs get no animation frames
+    else this.#timer = setTimeout(() => requestAnimationFrame(paint), REFRESH_MS) as unknown as number; // hidden tabs get no animation frames
   }
 
-  #paint({ map, board: size, colours, overview }: Scene, board: Picture | null): void {
+  #paint({ map, board: size, colours, overview }: Scene, board: BoardView | null): void {
     if (map === null || size === null) return;
     const { width, height } = map;
     const ctx = contextOf(this.#canvas);

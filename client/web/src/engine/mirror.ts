@@ -2,11 +2,11 @@
 
 import { CHUNK_TILES, chunkOf, NO_CHUNKS, rectChunks, sameRect, tileIndex } from "../protocol/grid.ts";
 import type { Chunks, Runs } from "./worker-messages.ts";
-import type { Picture } from "./past.ts";
+import type { BoardView } from "./past.ts";
 import type { Tiles } from "../protocol/wire.ts";
 
 /** A copy of a board, updated by messages. */
-export class Mirror implements Picture {
+export class Mirror implements BoardView {
   scope = NO_CHUNKS;
   readonly #chunks = new Map<number, Uint8Array>();
 
@@ -44,44 +44,44 @@ export function* runsOf(runs: Uint32Array): Generator<readonly [chunk: number, p
 }
 
 /** Copies some chunks of a board into a message. */
-export function chunksOf(board: Picture, chunks: readonly number[], anew = chunks): Chunks {
+export function chunksOf(board: BoardView, chunks: readonly number[], replaced = chunks): Chunks {
   const ids = chunks.filter((c) => board.tilesOf(c) !== null);
   const tiles = new Uint8Array(ids.length * CHUNK_TILES);
   ids.forEach((c, i) => tiles.set(board.tilesOf(c)!, i * CHUNK_TILES));
-  return { kind: "chunks", scope: board.scope, ids, tiles, blank: chunks.filter((c) => board.tilesOf(c) === null), anew };
+  return { kind: "chunks", scope: board.scope, ids, tiles, blank: chunks.filter((c) => board.tilesOf(c) === null), replaced };
 }
 
 /** Copies the whole board into a message. */
-export function allOf(board: Picture): Chunks {
+export function allChunksOf(board: BoardView): Chunks {
   return chunksOf(board, [...rectChunks(board.scope)]);
 }
 
 /** Collects a board's changes until they are sent to its mirror. */
 export class ChangeTracker {
-  readonly #board: Picture;
+  readonly #board: BoardView;
   #scope = NO_CHUNKS; // as last sent
   readonly #placed: number[] = []; // urgent placements, encoded as Runs
   readonly #chunks = new Set<number>(); // changed since they were last sent
   readonly #anew = new Set<number>(); // those that were replaced or dropped, rather than changed by placements
 
-  constructor(board: Picture) {
+  constructor(board: BoardView) {
     this.#board = board;
   }
 
   /** Whether changed chunks or a new scope are waiting to be sent. */
-  get waits(): boolean {
+  get dirty(): boolean {
     return this.#chunks.size > 0 || !sameRect(this.#board.scope, this.#scope);
   }
 
   /** The chunks that are missing or invalid in the mirror. */
-  get lacking(): readonly number[] {
+  get missing(): readonly number[] {
     return [...this.#anew];
   }
 
   /** Marks a chunk as changed. `replaced` also covers a chunk that was dropped. */
-  note(chunk: number, anew: boolean): void {
+  markChanged(chunk: number, replaced: boolean): void {
     this.#chunks.add(chunk);
-    if (anew) this.#anew.add(chunk);
+    if (replaced) this.#anew.add(chunk);
   }
 
   /** Queues placed tiles for the next report. */
@@ -91,14 +91,14 @@ export class ChangeTracker {
 
   /** Dequeues the placements and, with all, the changed chunks. Chunks come last because they are at least as new. */
   take(all: boolean): (Chunks | Runs)[] {
-    const news: (Chunks | Runs)[] = [];
-    if (this.#placed.length > 0) news.push({ kind: "runs", runs: Uint32Array.from(this.#placed) });
+    const changes: (Chunks | Runs)[] = [];
+    if (this.#placed.length > 0) changes.push({ kind: "runs", runs: Uint32Array.from(this.#placed) });
     this.#placed.length = 0;
-    if (!all || !this.waits) return news;
-    news.push(chunksOf(this.#board, [...this.#chunks], [...this.#anew]));
+    if (!all || !this.dirty) return changes;
+    changes.push(chunksOf(this.#board, [...this.#chunks], [...this.#anew]));
     this.#scope = this.#board.scope;
     this.#chunks.clear();
     this.#anew.clear();
-    return news;
+    return changes;
   }
 }

@@ -2,9 +2,9 @@
 // pixels average their tiles. Only changes are repainted, within a budget per frame (backlog.ts). A reduced chunk is first sampled, so
 // that it appears quickly, and averaged later.
 
-import { Backlog, FRAME_COST_MAX, share } from "./backlog.ts";
-import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, rectWithin, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
-import type { Picture } from "./past.ts";
+import { Backlog, FRAME_COST_MAX, divideBudget } from "./backlog.ts";
+import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, intersect, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
+import type { BoardView } from "./past.ts";
 import type { Colours } from "./scene.ts";
 import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
 import type { Tiles } from "../protocol/wire.ts";
@@ -32,18 +32,18 @@ type PageRect = ChunkRect;
 
 /** A page at one reduction. */
 interface Raster {
-  readonly by: Reduction;
+  readonly reduction: Reduction;
   readonly canvas: AnyCanvas;
   readonly context: Context2D;
   readonly image: ImageData | null; // null at full size
   readonly pixels: Uint32Array; // of the image
   readonly blank: Set<number>; // chunks that were never painted: those that were not in view
-  readonly rough: Set<number>; // reduced chunks that are sampled but not yet averaged
+  readonly sampled: Set<number>; // reduced chunks that are sampled but not yet averaged
   readonly backlog: Backlog; // changes to chunks that are already painted
 }
 
 export class Pages {
-  readonly #board: Picture;
+  readonly #board: BoardView;
   readonly #pages = new Map<number, Raster[]>(); // by row * 256 + column, in pages; the least recently drawn first
   readonly #image = new ImageData(CHUNK_SIZE, CHUNK_SIZE);
   readonly #pixels = new Uint32Array(this.#image.data.buffer);
@@ -51,7 +51,7 @@ export class Pages {
   #colours: readonly string[] = [];
   #view = NO_CHUNKS; // the visible chunks at the last call of paint
 
-  constructor(board: Picture) {
+  constructor(board: BoardView) {
     this.#board = board;
   }
 
@@ -64,7 +64,7 @@ export class Pages {
   }
 
   /** Marks the chunks that entered or left the scope for repainting. */
-  follow(before: ChunkRect, now: ChunkRect): void {
+  changeScope(before: ChunkRect, now: ChunkRect): void {
     for (const id of this.#pages.keys()) {
       for (const chunk of rectChunks(chunksOf(id))) if (rectHas(before, chunk) !== rectHas(now, chunk)) this.mark(chunk, null);
     }
@@ -77,52 +77,52 @@ export class Pages {
   /** Marks tiles for repainting; null means the whole chunk. Chunks out of view wait until they are visible. */
   mark(chunk: number, tiles: Tiles | null): void {
     if (!rectHas(this.#view, chunk)) tiles = null;
-    for (const p of this.#rasters(pageOf(chunk))) if (!p.blank.has(chunk)) p.backlog.note(chunk, tiles);
+    for (const p of this.#rasters(pageOf(chunk))) if (!p.blank.has(chunk)) p.backlog.add(chunk, tiles);
   }
 
   /**
    * Does one frame's painting, and returns true if work remains. It paints all blank chunks in view. The rest of the budget goes to
    * changes, then to averaging sampled chunks, then to blank chunks around the view.
    */
-  paint(view: ChunkRect, by: Reduction, nowMs: number): boolean {
+  paint(view: ChunkRect, reduction: Reduction, nowMs: number): boolean {
     this.#view = view;
-    let left = FRAME_COST_MAX;
+    let budget = FRAME_COST_MAX;
     const waiting: Raster[] = [];
     const pages = pagesWith(view);
     for (const id of pagesOf(pages)) {
-      const p = this.#raster(id, by);
+      const p = this.#raster(id, reduction);
       if (p === null) continue;
-      left -= this.#paintBlank(p, Infinity, view);
+      budget -= this.#paintBlank(p, Infinity, view);
       if (p.backlog.has(view)) waiting.push(p);
       else p.backlog.seenMs = Infinity;
     }
-    left = share(waiting, nowMs, left, view, (p, most) => this.#paint(p, most, view));
-    return left === -Infinity || this.#paintMeans(pages, by, left) || this.#paintAround(pages, by, left);
+    budget = divideBudget(waiting, nowMs, budget, view, (p, limit) => this.#paintBacklog(p, limit, view));
+    return budget === -Infinity || this.#paintAverages(pages, reduction, budget) || this.#paintAround(pages, reduction, budget);
   }
 
   /** Allocates the canvases while the board loads, because browsers are slow to create them. */
-  prepare(view: ChunkRect, by: Reduction): void {
+  prepare(view: ChunkRect, reduction: Reduction): void {
     for (const id of pagesOf(pagesWith(view))) {
-      if (this.#rasters(id).length === 0) this.#raster(id, by)?.context.putImageData(this.#image, 0, 0);
+      if (this.#rasters(id).length === 0) this.#raster(id, reduction)?.context.putImageData(this.#image, 0, 0);
     }
   }
 
   /** Averages the sampled chunks of visible pages, within the budget. Returns true if there were any. */
-  #paintMeans(pages: PageRect, by: Reduction, left: number): boolean {
-    if (by === 1) return false;
+  #paintAverages(pages: PageRect, reduction: Reduction, budget: number): boolean {
+    if (reduction === 1) return false;
     let found = false;
     for (const id of pagesOf(pages)) {
-      const p = this.#rasters(id).find((raster) => raster.by === by);
-      if (p === undefined || p.rough.size === 0) continue;
+      const p = this.#rasters(id).find((raster) => raster.reduction === reduction);
+      if (p === undefined || p.sampled.size === 0) continue;
       found = true;
-      if (left <= 0) break;
+      if (budget <= 0) break;
       let cost = 0;
-      for (const chunk of p.rough) {
-        if (cost >= left) break;
+      for (const chunk of p.sampled) {
+        if (cost >= budget) break;
         this.#paintWhole(p, chunk);
         cost += CHUNK_COST;
       }
-      left -= this.#put(p, cost);
+      budget -= this.#put(p, cost);
     }
     return found;
   }
@@ -131,21 +131,21 @@ export class Pages {
     return this.#pages.get(id) ?? [];
   }
 
-  #paintAround({ col, row, cols, rows }: PageRect, by: Reduction, left: number): boolean {
+  #paintAround({ col, row, cols, rows }: PageRect, reduction: Reduction, budget: number): boolean {
     for (const id of pagesOf({ col: col - 1, row: row - 1, cols: cols + 2, rows: rows + 2 })) {
       if ((id & 0xff) >= PAGES_SIDE_MAX || id >> 8 >= PAGES_SIDE_MAX) continue;
-      const p = this.#raster(id, by);
+      const p = this.#raster(id, reduction);
       if (p === null || p.blank.size === 0) continue;
-      if (left <= 0) return true;
-      left -= this.#paintBlank(p, left, null);
+      if (budget <= 0) return true;
+      budget -= this.#paintBlank(p, budget, null);
       if (p.blank.size > 0) return true;
     }
     return false;
   }
 
   /** Returns a page's canvas, or null if none is cached at this reduction. */
-  canvas(col: number, row: number, by: Reduction): AnyCanvas | null {
-    return this.#rasters((row << 8) | col).find((p) => p.by === by)?.canvas ?? null;
+  canvas(col: number, row: number, reduction: Reduction): AnyCanvas | null {
+    return this.#rasters((row << 8) | col).find((p) => p.reduction === reduction)?.canvas ?? null;
   }
 
   /** Evicts the least recently used pages, keeping PAGES_KEPT_MAX beyond those drawn. */
@@ -157,21 +157,21 @@ export class Pages {
   }
 
   /** Returns a page's raster, creating it if needed. Returns null instead of creating one outside the scope. */
-  #raster(id: number, by: Reduction): Raster | null {
+  #raster(id: number, reduction: Reduction): Raster | null {
     let page = this.#pages.get(id);
     if (page !== undefined) {
       this.#pages.delete(id); // it is the most recent one now
       this.#pages.set(id, page);
-      for (const p of page) if (p.by === by) return p;
+      for (const p of page) if (p.reduction === reduction) return p;
     }
-    const chunks = rectWithin(chunksOf(id), this.#board.scope);
+    const chunks = intersect(chunksOf(id), this.#board.scope);
     if (chunks.cols === 0 || chunks.rows === 0) return null;
-    const side = PAGE_SIZE / by;
+    const side = PAGE_SIZE / reduction;
     const canvas = createCanvas(side, side);
     const context = contextOf(canvas);
-    const image = by === 1 ? null : new ImageData(side, side);
+    const image = reduction === 1 ? null : new ImageData(side, side);
     const pixels = image === null ? this.#pixels : new Uint32Array(image.data.buffer);
-    const raster = { by, canvas, context, image, pixels, blank: new Set(rectChunks(chunks)), rough: new Set<number>(), backlog: new Backlog() };
+    const raster = { reduction, canvas, context, image, pixels, blank: new Set(rectChunks(chunks)), sampled: new Set<number>(), backlog: new Backlog() };
     if (page === undefined) this.#pages.set(id, (page = []));
     page.push(raster);
     return raster;
@@ -184,13 +184,13 @@ export class Pages {
   }
 
   /** Paints blank chunks inside `within` (null: anywhere), up to the budget `limit`. Returns the cost. */
-  #paintBlank(p: Raster, most: number, within: ChunkRect | null): number {
+  #paintBlank(p: Raster, limit: number, within: ChunkRect | null): number {
     let cost = 0;
     for (const chunk of p.blank) {
-      if (cost >= most) break;
+      if (cost >= limit) break;
       if (within !== null && !rectHas(within, chunk)) continue;
       p.blank.delete(chunk);
-      if (p.image !== null && within !== null) this.#paintRough(p, chunk);
+      if (p.image !== null && within !== null) this.#paintSampled(p, chunk);
       else this.#paintWhole(p, chunk);
       cost += CHUNK_COST;
     }
@@ -198,7 +198,7 @@ export class Pages {
   }
 
   /** Repaints queued chunks inside `within`, then single tiles, up to the budget `limit`. Returns the cost. */
-  #paint(p: Raster, most: number, within: ChunkRect): number {
+  #paintBacklog(p: Raster, limit: number, within: ChunkRect): number {
     const tileCost = p.image === null ? 1 : REDUCED_TILE_COST;
     let cost = 0;
     do {
@@ -206,10 +206,10 @@ export class Pages {
       if (chunk < 0) break;
       this.#paintWhole(p, chunk);
       cost += CHUNK_COST;
-    } while (cost < most);
-    if (cost < most) {
+    } while (cost < limit);
+    if (cost < limit) {
       const paint = (chunk: number, index: number) => (p.image === null ? this.#paintTile(p, chunk, index) : this.#reduceTile(p, chunk, index));
-      cost += p.backlog.takeTiles((most - cost) / tileCost, paint) * tileCost;
+      cost += p.backlog.takeTiles((limit - cost) / tileCost, paint) * tileCost;
     }
     return this.#put(p, cost);
   }
@@ -222,23 +222,23 @@ export class Pages {
   }
 
   /** Gives each pixel of a reduced chunk the colour of the tile in its middle. */
-  #paintRough(p: Raster, chunk: number): void {
+  #paintSampled(p: Raster, chunk: number): void {
     const colours = this.#board.tilesOf(chunk);
     if (colours === null) return this.#paintWhole(p, chunk);
-    p.rough.add(chunk);
-    const { by, pixels } = p;
+    p.sampled.add(chunk);
+    const { reduction, pixels } = p;
     const words = this.#words;
-    const side = CHUNK_SIZE / by;
-    const half = by >> 1;
-    const stride = PAGE_SIZE / by;
-    for (let y = 0, to = (topOf(chunk) * stride + leftOf(chunk)) / by; y < side; y++, to += stride) {
-      const from = (y * by + half) * CHUNK_SIZE + half;
-      for (let x = 0; x < side; x++) pixels[to + x] = words[colours[from + x * by]!]!;
+    const side = CHUNK_SIZE / reduction;
+    const half = reduction >> 1;
+    const stride = PAGE_SIZE / reduction;
+    for (let y = 0, to = (topOf(chunk) * stride + leftOf(chunk)) / reduction; y < side; y++, to += stride) {
+      const from = (y * reduction + half) * CHUNK_SIZE + half;
+      for (let x = 0; x < side; x++) pixels[to + x] = words[colours[from + x * reduction]!]!;
     }
   }
 
   #paintWhole(p: Raster, chunk: number): void {
-    p.rough.delete(chunk);
+    p.sampled.delete(chunk);
     if (p.image === null) this.#paintChunk(p, chunk);
     else this.#reduceChunk(p, chunk);
   }
@@ -260,15 +260,15 @@ export class Pages {
 
   #reduceTile(p: Raster, chunk: number, index: number): void {
     const colours = this.#board.tilesOf(chunk);
-    if (colours !== null) this.#reduce(p, chunk, colours, Math.floor((index % CHUNK_SIZE) / p.by), Math.floor(index / CHUNK_SIZE / p.by));
+    if (colours !== null) this.#reduce(p, chunk, colours, Math.floor((index % CHUNK_SIZE) / p.reduction), Math.floor(index / CHUNK_SIZE / p.reduction));
   }
 
   #reduceChunk(p: Raster, chunk: number): void {
     const colours = this.#board.tilesOf(chunk);
-    const side = CHUNK_SIZE / p.by;
+    const side = CHUNK_SIZE / p.reduction;
     const blank = rectHas(this.#board.scope, chunk) ? this.#words[0]! : 0;
     for (let y = 0; y < side; y++) {
-      const start = (topOf(chunk) / p.by + y) * (PAGE_SIZE / p.by) + leftOf(chunk) / p.by;
+      const start = (topOf(chunk) / p.reduction + y) * (PAGE_SIZE / p.reduction) + leftOf(chunk) / p.reduction;
       if (colours === null) p.pixels.fill(blank, start, start + side);
       else for (let x = 0; x < side; x++) this.#reduce(p, chunk, colours, x, y);
     }
@@ -276,20 +276,20 @@ export class Pages {
 
   /** Gives a pixel of a reduced chunk the mean colour of its tiles. */
   #reduce(p: Raster, chunk: number, colours: Uint8Array, x: number, y: number): void {
-    const { by } = p;
-    let even = 0; // sums of red and blue, 16 bits each
-    let odd = 0; // sum of green
-    for (let row = y * by; row < (y + 1) * by; row++) {
-      for (let i = row * CHUNK_SIZE + x * by, end = i + by; i < end; i++) {
+    const { reduction } = p;
+    let redBlue = 0; // sums of red and blue, 16 bits each
+    let green = 0; // sum of green
+    for (let row = y * reduction; row < (y + 1) * reduction; row++) {
+      for (let i = row * CHUNK_SIZE + x * reduction, end = i + reduction; i < end; i++) {
         const word = this.#words[colours[i]!]!;
-        even += word & 0xff00ff;
-        odd += (word >> 8) & 0xff;
+        redBlue += word & 0xff00ff;
+        green += (word >> 8) & 0xff;
       }
     }
-    const n = by * by;
+    const n = reduction * reduction;
     const half = n >> 1; // rounds to nearest, since bit operations truncate
-    const word = 0xff000000 | ((((even >> 16) + half) / n) << 16) | (((odd + half) / n) << 8) | (((even & 0xffff) + half) / n);
-    p.pixels[(topOf(chunk) / by + y) * (PAGE_SIZE / by) + leftOf(chunk) / by + x] = word;
+    const word = 0xff000000 | ((((redBlue >> 16) + half) / n) << 16) | (((green + half) / n) << 8) | (((redBlue & 0xffff) + half) / n);
+    p.pixels[(topOf(chunk) / reduction + y) * (PAGE_SIZE / reduction) + leftOf(chunk) / reduction + x] = word;
   }
 }
 

@@ -4,7 +4,7 @@ import { boardChunks, CHUNK_TILES, chunkOf, tileIndex, type ChunkRect } from "..
 import type { BoardBody } from "../protocol/wire.ts";
 
 /** A board that can be drawn: the live one or a snapshot. */
-export interface Picture {
+export interface BoardView {
   /** The chunks that it covers. */
   readonly scope: ChunkRect;
   /** The colour of a tile; 0 where nobody has placed one. */
@@ -13,7 +13,7 @@ export interface Picture {
   tilesOf(chunk: number): Uint8Array | null;
 }
 
-export class StillBoard implements Picture {
+export class Snapshot implements BoardView {
   #chunks = new Map<number, Uint8Array>();
   #width = 1;
   #height = 1;
@@ -39,15 +39,15 @@ export class StillBoard implements Picture {
   }
 
   /** Replaces the contents, and returns the chunks that changed. */
-  take(body: Pick<BoardBody, "width" | "height" | "chunks">): number[] {
+  replace(body: Pick<BoardBody, "width" | "height" | "chunks">): number[] {
     const before = this.#chunks;
     this.#chunks = new Map(body.chunks.map((c) => [c.chunk, c.image]));
     this.#width = body.width;
     this.#height = body.height;
-    const differ: number[] = [];
-    for (const [chunk, tiles] of this.#chunks) if (!same(tiles, before.get(chunk))) differ.push(chunk);
-    for (const chunk of before.keys()) if (!this.#chunks.has(chunk)) differ.push(chunk);
-    return differ;
+    const changed: number[] = [];
+    for (const [chunk, tiles] of this.#chunks) if (!same(tiles, before.get(chunk))) changed.push(chunk);
+    for (const chunk of before.keys()) if (!this.#chunks.has(chunk)) changed.push(chunk);
+    return changed;
   }
 }
 

@@ -17,8 +17,8 @@ export interface Pending {
   readonly y: number;
   readonly colour: number;
   state: "sent" | "charged" | "accepted";
-  sendAgainMs: number; // monotonic time
-  busy: number; // counts transient refusals
+  retryAtMs: number; // monotonic time
+  retries: number; // counts transient refusals
   chunk: number; // set if accepted
   sequence: number; // set if accepted
 }
@@ -43,7 +43,7 @@ export class PendingPlacements {
 
   add(turn: number, nonce: Word, x: number, y: number, colour: number, nowMs: number): Pending {
     const p: Pending = {
-      turn, nonce, x, y, colour, state: "sent", sendAgainMs: nowMs + ANSWER_MS_MAX, busy: 0, chunk: 0, sequence: 0,
+      turn, nonce, x, y, colour, state: "sent", retryAtMs: nowMs + ANSWER_MS_MAX, retries: 0, chunk: 0, sequence: 0,
     };
     this.#list.push(p);
     return p;
@@ -62,11 +62,11 @@ export class PendingPlacements {
     this.#list = [];
   }
 
-  /** Removes accepted placements that the local board includes, and reports whether there were any. heldOf returns a chunk's sequence. */
-  settle(heldOf: (chunk: number) => number): boolean {
+  /** Removes accepted placements that the local board includes, and reports whether there were any. sequenceOf returns a chunk's sequence. */
+  settle(sequenceOf: (chunk: number) => number): boolean {
     if (this.#list.length === 0) return false;
     const before = this.#list.length;
-    this.#list = this.#list.filter((p) => p.state !== "accepted" || heldOf(p.chunk) < p.sequence);
+    this.#list = this.#list.filter((p) => p.state !== "accepted" || sequenceOf(p.chunk) < p.sequence);
     return this.#list.length !== before;
   }
 }

@@ -13,15 +13,15 @@ const BUSY_RETRIES_MAX = 3;
 export const NOTICE_RETRY_MS_MIN = 500;
 
 /** What placements need of the session. */
-export interface Host {
+export interface SessionView {
   readonly settings: Settings | null;
   /** The signed-in user, "" for none. */
   readonly user: string;
   /** Whether the session is connected and has received Hello. */
-  readonly linked: boolean;
+  readonly connected: boolean;
   send(m: wire.ClientMessage): void;
   /** The last sequence applied to a chunk; Infinity if it is not subscribed. */
-  heldOf(chunk: number): number;
+  sequenceOf(chunk: number): number;
 }
 
 /** Returns the code with which the node would refuse a tile under these settings, or Code.ok. */
@@ -39,23 +39,23 @@ export class Placements {
   readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   readonly #timers: Timers;
-  readonly #host: Host;
+  readonly #session: SessionView;
   #turn: number | null = null;
   #armed: Armed | null = null;
   #heldUntilMs = 0;
 
-  constructor(deps: SessionDeps, events: SessionEvents, timers: Timers, host: Host) {
+  constructor(deps: SessionDeps, events: SessionEvents, timers: Timers, session: SessionView) {
     this.#deps = deps;
     this.#events = events;
     this.#timers = timers;
-    this.#host = host;
+    this.#session = session;
     this.cooldown = new Cooldown(deps.clock);
   }
 
   /** Resets all state when the user changes or signs out. */
-  forget(): void {
+  reset(): void {
     this.#turn = null;
-    this.cooldown.forget();
+    this.cooldown.reset();
     this.drop();
   }
 
@@ -69,15 +69,15 @@ export class Placements {
 
   /** Removes the pending placements that the local board now includes. */
   settle(): void {
-    if (this.pending.settle((chunk) => this.#host.heldOf(chunk))) this.#events.pending();
+    if (this.pending.settle((chunk) => this.#session.sequenceOf(chunk))) this.#events.pending();
   }
 
   /** Updates the user's turn and cooldown, and reschedules the armed tile. */
-  me(turn: number, waitMs: number): void {
+  setTurn(turn: number, waitMs: number): void {
     this.#turn = turn;
     this.cooldown.set(waitMs);
     this.#events.me();
-    this.#aim();
+    this.#scheduleArmed();
   }
 
   /** The placement that waits for the cooldown or the undo delay, if any. */
@@ -107,13 +107,13 @@ export class Placements {
   }
 
   /** Sends the armed tile when its wait is over and the node can be reached. */
-  #aim(): void {
+  #scheduleArmed(): void {
     if (this.#armed === null) return;
     const waitMs = () => Math.max(this.cooldown.leftMs(), this.heldMs);
     this.#timers.after("armed", waitMs(), () => {
       const a = this.#armed;
-      if (a === null || !this.#host.linked || this.#turn === null) return; // setTurn tries again after reconnecting
-      if (waitMs() > 0) return this.#aim();
+      if (a === null || !this.#session.connected || this.#turn === null) return; // setTurn tries again after reconnecting
+      if (waitMs() > 0) return this.#scheduleArmed();
       this.#armed = null;
       const result = this.place(a.x, a.y, a.colour);
       if (result.ok) return;
@@ -124,10 +124,10 @@ export class Placements {
 
   /** Sends a placement after holdMs and the cooldown, or refuses it at once. It replaces a tile that is still waiting. */
   place(x: number, y: number, colour: number, holdMs = 0): PlaceResult {
-    const s = this.#host.settings;
+    const s = this.#session.settings;
     const refuse = (code: Refusal): PlaceResult => ({ ok: false, code });
-    if (s === null || !this.#host.linked) return refuse("early");
-    if (this.#host.user === "") return refuse(Code.signIn);
+    if (s === null || !this.#session.connected) return refuse("early");
+    if (this.#session.user === "") return refuse(Code.signIn);
     if (this.#turn === null) return refuse("early");
     if (this.pending.unsettled !== null) return refuse("unsettled");
     const code = check(s, { x, y, colour });
@@ -136,7 +136,7 @@ export class Placements {
     if (holdMs > 0 || this.cooldown.leftMs() > 0) {
       this.#armed = { x, y, colour };
       this.#heldUntilMs = this.#deps.clock.now() + holdMs;
-      this.#aim();
+      this.#scheduleArmed();
       this.#events.pending();
       return { ok: true, armed: true };
     }
@@ -156,40 +156,40 @@ export class Placements {
   retryIn(ms: number): void {
     const p = this.pending.unsettled;
     if (p === null) return;
-    p.sendAgainMs = Math.min(p.sendAgainMs, this.#deps.clock.now() + ms);
-    this.#schedule();
+    p.retryAtMs = Math.min(p.retryAtMs, this.#deps.clock.now() + ms);
+    this.#scheduleRetry();
   }
 
   #send(p: Pending): void {
-    p.sendAgainMs = this.#deps.clock.now() + ANSWER_MS_MAX;
-    this.#host.send({ type: "place", turn: p.turn, nonce: p.nonce, x: p.x, y: p.y, colour: p.colour });
-    this.#schedule();
+    p.retryAtMs = this.#deps.clock.now() + ANSWER_MS_MAX;
+    this.#session.send({ type: "place", turn: p.turn, nonce: p.nonce, x: p.x, y: p.y, colour: p.colour });
+    this.#scheduleRetry();
   }
 
-  #schedule(): void {
+  #scheduleRetry(): void {
     const p = this.pending.unsettled;
     if (p === null) return this.#timers.cancel("place");
-    this.#timers.after("place", Math.max(0, p.sendAgainMs - this.#deps.clock.now()), () => {
-      const again = this.pending.unsettled;
-      if (again !== null && this.#host.linked) this.#send(again);
+    this.#timers.after("place", Math.max(0, p.retryAtMs - this.#deps.clock.now()), () => {
+      const unsettled = this.pending.unsettled;
+      if (unsettled !== null && this.#session.connected) this.#send(unsettled);
     });
   }
 
   /** Handles the node's answer to a placement. */
-  placed(m: wire.Placed): void {
+  receive(m: wire.Placed): void {
     if (m.nextTurn > 0) this.#turn = m.nextTurn;
-    const onTheBoard = m.verdict === "accepted" || m.verdict === "charged";
-    if (onTheBoard || (m.verdict === "refused" && m.code === Code.cooldown)) this.cooldown.set(m.waitMs);
+    const recorded = m.verdict === "accepted" || m.verdict === "charged";
+    if (recorded || (m.verdict === "refused" && m.code === Code.cooldown)) this.cooldown.set(m.waitMs);
     const p = this.pending.find(m);
     if (p === null) {
       if (m.verdict === "accepted") this.#events.placedElsewhere(m);
     } else if (p.state !== "accepted") {
-      this.#answered(p, m);
+      this.#onAnswer(p, m);
     }
     this.#events.me();
   }
 
-  #answered(p: Pending, m: wire.Placed): void {
+  #onAnswer(p: Pending, m: wire.Placed): void {
     const now = this.#deps.clock.now();
     switch (m.verdict) {
       case "accepted":
@@ -201,24 +201,24 @@ export class Placements {
         break;
       case "charged":
         p.state = "charged";
-        p.sendAgainMs = now + ANSWER_MS_MAX;
+        p.retryAtMs = now + ANSWER_MS_MAX;
         break;
       case "unknown":
-        p.sendAgainMs = now + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs);
+        p.retryAtMs = now + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs);
         break;
       case "refused":
-        this.#refused(p, m);
+        this.#onRefusal(p, m);
     }
-    this.#schedule();
+    this.#scheduleRetry();
     this.#events.pending();
   }
 
-  #refused(p: Pending, m: wire.Placed): void {
+  #onRefusal(p: Pending, m: wire.Placed): void {
     if (p.state === "charged" && m.code === Code.superseded) {
       this.pending.remove(p); // it was recorded, so it reached the board before the user's newer tile
-    } else if (p.state === "charged" || (isTransient(m.code, m.waitMs) && p.busy++ < BUSY_RETRIES_MAX)) {
+    } else if (p.state === "charged" || (isTransient(m.code, m.waitMs) && p.retries++ < BUSY_RETRIES_MAX)) {
       // Retry. A recorded placement cannot be rejected, so its refusal applies only to this attempt.
-      p.sendAgainMs = this.#deps.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#deps.random());
+      p.retryAtMs = this.#deps.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#deps.random());
     } else {
       this.pending.remove(p);
       this.#events.refused(m.code);

@@ -12,26 +12,26 @@ const LIGHT = "#fff";
 export class ProtectedLayer {
   #stripes: CanvasPattern | null = null;
 
-  draw(ctx: Context2D, { protectedAreas, painting, sight, board, device }: Scene): void {
+  draw(ctx: Context2D, { protectedAreas, painting, viewport, board, device }: Scene): void {
     if (board === null || protectedAreas.length === 0) return;
     ctx.save();
     ctx.beginPath();
     for (const { x, y, width, height } of protectedAreas) {
-      const left = sight.deviceX(x);
-      const top = sight.deviceY(y);
-      const right = sight.deviceX(Math.min(board.width, x + width));
-      const bottom = sight.deviceY(Math.min(board.height, y + height));
+      const left = viewport.deviceX(x);
+      const top = viewport.deviceY(y);
+      const right = viewport.deviceX(Math.min(board.width, x + width));
+      const bottom = viewport.deviceY(Math.min(board.height, y + height));
       const visible = Math.max(0, left) < Math.min(device.width, right) && Math.max(0, top) < Math.min(device.height, bottom);
       if (visible) ctx.rect(left, top, right - left, bottom - top);
     }
     if (painting) {
-      ctx.fillStyle = this.#stripes ??= stripes(ctx, Math.round(STRIPE_PX * sight.ratio));
+      ctx.fillStyle = this.#stripes ??= stripes(ctx, Math.round(STRIPE_PX * viewport.ratio));
       ctx.fill();
     }
     ctx.globalAlpha = 0.75;
     for (const [colour, px] of [[LIGHT, 4], [DARK, 2]] as const) {
       ctx.strokeStyle = colour;
-      ctx.lineWidth = px * sight.ratio;
+      ctx.lineWidth = px * viewport.ratio;
       ctx.stroke();
     }
     ctx.restore();

@@ -38,7 +38,7 @@ export interface Overlay {
 }
 
 export interface Scene {
-  sight: Viewport;
+  viewport: Viewport;
   device: Size; // of the canvas, device pixels
   board: Size | null; // tiles; null: not known yet
   colours: Colours;
@@ -63,7 +63,7 @@ export interface Scene {
 
 export function emptyScene(): Scene {
   return {
-    sight: new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], light: [] },
+    viewport: new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], light: [] },
     theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, overview: null, heat: false, templates: [], overlay: null, map: null, rings: [],
     protectedAreas: [], painting: false,
     grid: true, symbols: false, pending: [], armed: null, hover: null, cursor: null, selected: null, aim: null,

@@ -15,12 +15,12 @@ export interface Armed {
 }
 
 /** A connection to a node. It emits no events after close. */
-export interface Link {
+export interface Connection {
   send(m: wire.ClientMessage): void;
   close(): void;
 }
 
-export interface LinkEvents {
+export interface ConnectionEvents {
   message(m: wire.ServerMessage): void;
   /** The connection failed or was lost. code is the websocket's close code. */
   closed(code: number): void;
@@ -29,7 +29,7 @@ export interface LinkEvents {
 /** The session's access to time, the network and randomness. */
 export interface SessionDeps {
   readonly clock: Clock;
-  connect(events: LinkEvents): Link;
+  connect(events: ConnectionEvents): Connection;
   /** Fetches the whole board, or rejects. With fresh, it bypasses caches. */
   fetchBoard(fresh: boolean): Promise<wire.BoardBody>;
   /** Uniform in [0, 1). */

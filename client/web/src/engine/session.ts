@@ -5,13 +5,13 @@
 import { Refused } from "./http.ts";
 import { Audit } from "./audit.ts";
 import { Board } from "./board.ts";
-import { boardChunks, rectHas, rectWithin, sameRect, type ChunkRect, NO_CHUNKS, clamp } from "../protocol/grid.ts";
+import { boardChunks, rectHas, intersect, sameRect, type ChunkRect, NO_CHUNKS, clamp } from "../protocol/grid.ts";
 import { sameWord, type Word } from "../protocol/hash.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Timers } from "./timers.ts";
 import * as wire from "../protocol/wire.ts";
-import type { Link, SessionDeps, SessionEvents, SessionState } from "./session-deps.ts";
+import type { Connection, SessionDeps, SessionEvents, SessionState } from "./session-deps.ts";
 
 // Waits, in milliseconds.
 const HELLO_MS_MAX = 15_000;
@@ -21,7 +21,7 @@ const BACKOFF_MS_PER_PERSON = 0.2; // a crowd of 100,000 comes back over 20 s
 const HEALTHY_MS_MIN = 30_000; // a connection that lasts this long resets the backoff
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 120_000;
-const SILENT_BEATS = 2.5; // a connection that is silent for this many heartbeat intervals is dropped
+const SILENT_HEARTBEATS_MAX = 2.5; // a connection that is silent for this many heartbeat intervals is dropped
 const REPAIR_PAUSE_MS = 100; // between repair requests, to stay within the node's rate limit
 const REPAIR_ANSWER_MS_MAX = 5000;
 const FETCH_WAIT_MS_MAX = 120_000; // caps the retry delay that the node asks for
@@ -29,7 +29,7 @@ const FETCH_WAIT_MS_MAX = 120_000; // caps the retry delay that the node asks fo
 const LIVE: SessionState = { kind: "live" };
 
 // Close codes, as docs/protocol.md lists them.
-const CLOSE_FAULTY: readonly number[] = [1003, 1009, 4002]; // text frame, too big, malformed
+const CLOSE_PROTOCOL_ERROR: readonly number[] = [1003, 1009, 4002]; // text frame, too big, malformed
 const CLOSE_TRY_LATER = 1013;
 const CLOSE_FLOOD = 4000;
 
@@ -39,28 +39,28 @@ export class Session {
   readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   #state: SessionState = { kind: "connecting" };
-  #link: Link | null = null;
+  #connection: Connection | null = null;
   #epoch: Word | null = null;
   #incarnation: Word | null = null;
   #tick: number | null = null; // the last complete tick; a tick may have several frames
-  #newest = 0;
+  #newestTick = 0;
   #settings: Settings | null = null;
   #user = "";
   #bannedUntilMs = 0;
   #view = NO_CHUNKS; // the chunks to subscribe to if the board is too large to send whole
 
-  #greeted = false; // Hello has arrived on this connection
-  #based = false; // Base has arrived for the current subscription
-  #resumes = false; // the subscription under way is a resume
-  #held = false; // the board is loaded, though it may need repairs
-  #heardMs = 0;
-  #greetedMs = 0;
+  #hasHello = false; // Hello has arrived on this connection
+  #hasBase = false; // Base has arrived for the current subscription
+  #resuming = false; // the subscription under way is a resume
+  #hasBoard = false; // the board is loaded, though it may need repairs
+  #lastMessageMs = 0;
+  #helloMs = 0;
   #heartbeatMs = 15_000;
   #attempts = 0;
   #online = 0; // people on the board at the last heartbeat
-  #fetches = 0; // identifies the current fetch; results of older ones are ignored
+  #fetchID = 0; // identifies the current fetch; results of older ones are ignored
   #fetchFailures = 0; // consecutive
-  #repairedMs = 0;
+  #lastRepairMs = 0;
 
   readonly #timers: Timers;
   readonly #audit: Audit;
@@ -69,7 +69,7 @@ export class Session {
     this.#deps = deps;
     this.#events = events;
     this.#timers = new Timers(deps.clock);
-    this.#audit = new Audit(this.board, this.#timers, (chunks) => this.#link?.send({ type: "getHashes", chunks }));
+    this.#audit = new Audit(this.board, this.#timers, (chunks) => this.#connection?.send({ type: "getHashes", chunks }));
     const session = this;
     this.placements = new Placements(deps, events, this.#timers, {
       get settings() {
@@ -78,11 +78,11 @@ export class Session {
       get user() {
         return session.#user;
       },
-      get linked() {
-        return session.#greeted && session.#link !== null;
+      get connected() {
+        return session.#hasHello && session.#connection !== null;
       },
-      send: (m) => this.#link?.send(m),
-      heldOf: (chunk) => (rectHas(this.board.scope, chunk) ? this.board.heldOf(chunk) : Infinity),
+      send: (m) => this.#connection?.send(m),
+      sequenceOf: (chunk) => (rectHas(this.board.scope, chunk) ? this.board.sequenceOf(chunk) : Infinity),
     });
   }
 
@@ -111,7 +111,7 @@ export class Session {
 
   /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
-    return this.#held;
+    return this.#hasBoard;
   }
 
   /** How often a heartbeat showed that the page's board differed from the node's. */
@@ -123,36 +123,36 @@ export class Session {
 
   /** Opens a new connection, whatever the state. The page calls this at the start, and after signing in or out. */
   connect(): void {
-    this.#unlink();
+    this.#disconnect();
     this.#setState({ kind: "connecting" });
-    this.#greeted = false;
-    this.#based = false;
-    let link: Link | null = null;
-    const mine = () => this.#link === link && link !== null;
-    link = this.#deps.connect({
+    this.#hasHello = false;
+    this.#hasBase = false;
+    let connection: Connection | null = null;
+    const isCurrent = () => this.#connection === connection && connection !== null;
+    connection = this.#deps.connect({
       message: (m) => {
-        if (mine()) this.#receive(m);
+        if (isCurrent()) this.#receive(m);
       },
       closed: (code) => {
-        if (mine()) this.#lost(code);
+        if (isCurrent()) this.#onClose(code);
       },
     });
-    this.#link = link;
-    this.#heardMs = this.#deps.clock.now();
-    this.#watch();
+    this.#connection = connection;
+    this.#lastMessageMs = this.#deps.clock.now();
+    this.#checkTimeout();
   }
 
   /** Drops a connection that is silent for too long. Messages only update a timestamp, which is cheaper than resetting a timer. */
-  #watch(): void {
-    const timeoutMs = this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX;
-    const leftMs = this.#heardMs + timeoutMs - this.#deps.clock.now();
-    if (leftMs <= 0) this.#lost(0);
-    else this.#timers.after("watchdog", leftMs, () => this.#watch());
+  #checkTimeout(): void {
+    const timeoutMs = this.#hasHello ? this.#heartbeatMs * SILENT_HEARTBEATS_MAX : HELLO_MS_MAX;
+    const leftMs = this.#lastMessageMs + timeoutMs - this.#deps.clock.now();
+    if (leftMs <= 0) this.#onClose(0);
+    else this.#timers.after("watchdog", leftMs, () => this.#checkTimeout());
   }
 
   /** Replaces the current connection, if any. A socket is slow to notice that the network is gone. */
-  relink(): void {
-    if (this.#link !== null) this.connect();
+  reconnect(): void {
+    if (this.#connection !== null) this.connect();
   }
 
   /** Skips the wait before the next reconnect. */
@@ -163,7 +163,7 @@ export class Session {
   /** Disconnects while the page is hidden or suspended. wake reconnects. */
   park(): void {
     if (this.#state.kind === "stopped") return;
-    this.#unlink();
+    this.#disconnect();
     this.#setState({ kind: "parked" });
   }
 
@@ -172,25 +172,25 @@ export class Session {
    * monotonic clock may not count.
    */
   wake(sleptMs = 0): void {
-    const silentMs = this.#deps.clock.now() - this.#heardMs + sleptMs;
-    const stale = this.#greeted && silentMs > this.#heartbeatMs + 1000;
+    const silentMs = this.#deps.clock.now() - this.#lastMessageMs + sleptMs;
+    const stale = this.#hasHello && silentMs > this.#heartbeatMs + 1000;
     if (this.#state.kind === "parked" || this.#state.kind === "waiting" || stale) this.connect();
   }
 
-  #unlink(): void {
-    const link = this.#link;
-    this.#link = null;
+  #disconnect(): void {
+    const connection = this.#connection;
+    this.#connection = null;
     this.#audit.stop();
-    this.#fetches++;
+    this.#fetchID++;
     this.#timers.cancel("reconnect", "watchdog", "repair", "fetch", "place", "resubscribe");
-    link?.close();
+    connection?.close();
   }
 
-  #lost(code: number): void {
+  #onClose(code: number): void {
     const clock = this.#deps.clock;
-    if (this.#greeted && clock.now() - this.#greetedMs >= HEALTHY_MS_MIN) this.#attempts = 0;
-    this.#unlink();
-    if (CLOSE_FAULTY.includes(code)) {
+    if (this.#hasHello && clock.now() - this.#helloMs >= HEALTHY_MS_MIN) this.#attempts = 0;
+    this.#disconnect();
+    if (CLOSE_PROTOCOL_ERROR.includes(code)) {
       this.#setState({ kind: "stopped" });
       return;
     }
@@ -198,10 +198,10 @@ export class Session {
     // A page with a tile under way does not wait for the crowd.
     const placing = this.placements.pending.unsettled !== null || this.placements.armed !== null;
     const crowdMs = placing ? 0 : this.#online * BACKOFF_MS_PER_PERSON;
-    let most = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
-    if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) most = BACKOFF_MS_MAX;
+    let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
+    if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
     this.#attempts++;
-    this.#reconnectIn(most * this.#deps.random());
+    this.#reconnectIn(maxMs * this.#deps.random());
   }
 
   #reconnectIn(ms: number): void {
@@ -212,70 +212,70 @@ export class Session {
   // ---- receiving ----
 
   #receive(m: wire.ServerMessage): void {
-    this.#heardMs = this.#deps.clock.now();
-    if (m.type === "hello") return this.#hello(m);
-    if (!this.#greeted) return;
+    this.#lastMessageMs = this.#deps.clock.now();
+    if (m.type === "hello") return this.#onHello(m);
+    if (!this.#hasHello) return;
     switch (m.type) {
       case "base":
-        return this.#base(m);
+        return this.#onBase(m);
       case "frame":
-        return this.#frame(m);
+        return this.#onFrame(m);
       case "heartbeat":
-        return this.#heartbeat(m);
+        return this.#onHeartbeat(m);
       case "me":
         this.#bannedUntilMs = m.bannedUntilMs;
-        return this.placements.me(m.turn, m.waitMs);
+        return this.placements.setTurn(m.turn, m.waitMs);
       case "placed":
-        return this.placements.placed(m);
+        return this.placements.receive(m);
       case "settingsChanged":
-        return this.#changed(m);
+        return this.#onSettingsChanged(m);
       case "chunkHashes":
-        return this.#chunkHashes(m);
+        return this.#onChunkHashes(m);
       case "notice":
-        return this.#notice(m);
+        return this.#onNotice(m);
       case "move": // the node keeps serving for withinMs; jitter spreads the reconnects
         if (!this.#timers.has("reconnect")) this.#timers.after("reconnect", m.withinMs * this.#deps.random(), () => this.connect());
         return;
     }
   }
 
-  #hello(m: wire.Hello): void {
-    this.#greeted = true;
-    this.#greetedMs = this.#heardMs;
+  #onHello(m: wire.Hello): void {
+    this.#hasHello = true;
+    this.#helloMs = this.#lastMessageMs;
     this.#heartbeatMs = clamp(m.heartbeatMs, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);
-    this.#watch();
-    if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#newBoard();
-    if (m.user !== this.#user) this.#newUser(m.user);
+    this.#checkTimeout();
+    if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#resetBoard();
+    if (m.user !== this.#user) this.#setUser(m.user);
     const scope = this.#wantedScope(m.settings);
     const sameNode = this.#incarnation !== null && sameWord(this.#incarnation, m.incarnation);
     this.#epoch = m.epoch;
     this.#incarnation = m.incarnation;
     this.placements.cooldown.observe(m.serverTimeMs);
-    if (m.me !== null) this.placements.me(m.me.turn, m.me.waitMs);
+    if (m.me !== null) this.placements.setTurn(m.me.turn, m.me.waitMs);
     else this.#events.me();
-    this.#takeSettings(m.settings);
-    const resumes = this.#held && this.#tick !== null && sameNode && sameRect(scope, this.board.scope);
+    this.#setSettings(m.settings);
+    const resumes = this.#hasBoard && this.#tick !== null && sameNode && sameRect(scope, this.board.scope);
     this.board.scope = scope;
     this.#subscribe(resumes ? { epoch: m.epoch, incarnation: m.incarnation, tick: this.#tick! } : null);
     this.placements.resend();
   }
 
   /** Discards all state of the previous epoch. */
-  #newBoard(): void {
+  #resetBoard(): void {
     this.board.clear();
-    this.#held = false;
+    this.#hasBoard = false;
     this.#tick = null;
-    this.#audit.forget();
+    this.#audit.reset();
     this.placements.drop();
   }
 
-  #newUser(user: string): void {
+  #setUser(user: string): void {
     this.#user = user;
     this.#bannedUntilMs = 0;
-    this.placements.forget();
+    this.placements.reset();
   }
 
-  #takeSettings(s: Settings): void {
+  #setSettings(s: Settings): void {
     this.#settings = s;
     this.#events.settings(s);
     this.placements.recheck(s);
@@ -283,7 +283,7 @@ export class Session {
 
   #wantedScope(s: Settings): ChunkRect {
     const all = boardChunks(s.width, s.height);
-    return sentWhole(s) ? all : rectWithin(this.#view, all);
+    return sentWhole(s) ? all : intersect(this.#view, all);
   }
 
   /** Sets the visible chunks. They become the subscription if the board is too large to send whole. */
@@ -293,78 +293,78 @@ export class Session {
     const scope = this.#wantedScope(this.#settings);
     if (sameRect(scope, this.board.scope)) return;
     this.board.scope = scope;
-    if (this.#greeted && this.#link !== null) this.#subscribe(null);
+    if (this.#hasHello && this.#connection !== null) this.#subscribe(null);
   }
 
   #subscribe(resume: wire.Resume | null): void {
     const whole = this.#settings !== null && sentWhole(this.#settings);
-    this.#based = false;
-    this.#resumes = resume !== null;
+    this.#hasBase = false;
+    this.#resuming = resume !== null;
     if (resume === null) this.#tick = null; // resuming is impossible until the next Base
     this.#audit.stop();
     this.#timers.cancel("repair");
-    if (whole && !this.#held) {
+    if (whole && !this.#hasBoard) {
       this.board.expectBoard();
       this.#setState({ kind: "loading" });
     }
-    this.#link?.send({ type: "subscribe", chunks: whole ? null : this.board.scope, resume });
+    this.#connection?.send({ type: "subscribe", chunks: whole ? null : this.board.scope, resume });
   }
 
-  #base(m: wire.Base): void {
-    this.#based = true;
-    if (!m.resumed || !this.#resumes) this.board.base(m.tick, m.chunks);
-    this.#resumes = false;
-    this.#tick = this.#newest = m.tick;
+  #onBase(m: wire.Base): void {
+    this.#hasBase = true;
+    if (!m.resumed || !this.#resuming) this.board.base(m.tick, m.chunks);
+    this.#resuming = false;
+    this.#tick = this.#newestTick = m.tick;
     this.board.forgetRepairs();
-    if (this.#held) return this.#look();
+    if (this.#hasBoard) return this.#checkSync();
     if (this.#settings !== null && sentWhole(this.#settings)) return this.#fetch(false);
-    this.#held = true; // there is nothing to fetch: repairs bring the chunks in view
-    this.#look();
+    this.#hasBoard = true; // there is nothing to fetch: repairs bring the chunks in view
+    this.#checkSync();
   }
 
   #fetch(fresh: boolean): void {
-    const number = ++this.#fetches;
+    const id = ++this.#fetchID;
     this.#deps.fetchBoard(fresh).then(
       (body) => {
-        if (number !== this.#fetches) return;
-        if (this.#epoch === null || !sameWord(body.epoch, this.#epoch)) return this.#fetchAgain(true); // a cache's copy of an older board
+        if (id !== this.#fetchID) return;
+        if (this.#epoch === null || !sameWord(body.epoch, this.#epoch)) return this.#retryFetch(true); // a cache's copy of an older board
         this.#fetchFailures = 0;
         this.board.load(body);
-        this.#held = true;
-        this.#audit.begin();
+        this.#hasBoard = true;
+        this.#audit.startHashing();
         this.placements.settle();
-        this.#look();
+        this.#checkSync();
       },
       (err: unknown) => {
-        if (number !== this.#fetches) return;
-        if (err instanceof Refused) this.#fetchAgain(fresh, err.retryMs); // the server answered, so there is no reason to bypass caches
-        else this.#fetchAgain(true);
+        if (id !== this.#fetchID) return;
+        if (err instanceof Refused) this.#retryFetch(fresh, err.retryMs); // the server answered, so there is no reason to bypass caches
+        else this.#retryFetch(true);
       },
     );
   }
 
   /** Retries the fetch after the server's retryMs, or with exponential backoff if that is 0. */
-  #fetchAgain(fresh: boolean, retryMs = 0): void {
-    const most = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
-    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#deps.random() : most * this.#deps.random();
+  #retryFetch(fresh: boolean, retryMs = 0): void {
+    const maxMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
+    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#deps.random() : maxMs * this.#deps.random();
     this.#timers.after("fetch", ms, () => this.#fetch(fresh));
   }
 
-  #frame(m: wire.Frame): void {
+  #onFrame(m: wire.Frame): void {
     this.board.apply(m);
-    if (!m.repair && m.tick > this.#newest) {
-      if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newest);
-      this.#newest = m.tick;
+    if (!m.repair && m.tick > this.#newestTick) {
+      if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newestTick);
+      this.#newestTick = m.tick;
     }
     this.placements.settle();
-    this.#look();
+    this.#checkSync();
   }
 
   // ---- staying in sync ----
 
   /** Updates the state, and starts repairs if chunks are behind. */
-  #look(): void {
-    if (!this.#based || !this.#held) return;
+  #checkSync(): void {
+    if (!this.#hasBase || !this.#hasBoard) return;
     const behind = this.board.behind();
     this.#setState(behind === 0 ? LIVE : { kind: "catchingUp", chunks: behind });
     if (behind > 0 && !this.#timers.has("repair")) this.#repair();
@@ -372,49 +372,49 @@ export class Session {
 
   #repair(): void {
     const now = this.#deps.clock.now();
-    if (now - this.#repairedMs >= REPAIR_ANSWER_MS_MAX) this.board.doubtRepairs();
+    if (now - this.#lastRepairMs >= REPAIR_ANSWER_MS_MAX) this.board.expireRepairs();
     const chunks = this.board.takeRepairs(wire.REPAIR_CHUNKS_MAX);
     if (chunks.length > 0) {
-      this.#repairedMs = now;
-      this.#link?.send({ type: "repair", chunks });
+      this.#lastRepairMs = now;
+      this.#connection?.send({ type: "repair", chunks });
     }
     this.#timers.after("repair", REPAIR_PAUSE_MS, () => {
       if (this.board.behind() > 0) this.#repair();
     });
   }
 
-  #heartbeat(m: wire.Heartbeat): void {
+  #onHeartbeat(m: wire.Heartbeat): void {
     this.placements.cooldown.observe(m.serverTimeMs);
     this.#online = m.online;
     this.#events.online(m.online);
-    if (this.#based) this.#tick = Math.max(this.#tick ?? 0, m.tick);
-    if (this.#state.kind === "live" && this.#based) this.#audit.heartbeat(m);
+    if (this.#hasBase) this.#tick = Math.max(this.#tick ?? 0, m.tick);
+    if (this.#state.kind === "live" && this.#hasBase) this.#audit.heartbeat(m);
   }
 
-  #chunkHashes(m: wire.ChunkHashes): void {
-    if (this.#audit.take(m)) this.#look();
+  #onChunkHashes(m: wire.ChunkHashes): void {
+    if (this.#audit.receiveHashes(m)) this.#checkSync();
   }
 
-  #changed(m: wire.SettingsChanged): void {
+  #onSettingsChanged(m: wire.SettingsChanged): void {
     const whole = this.#settings !== null && sentWhole(this.#settings);
     const scope = this.#wantedScope(m.settings);
-    this.#takeSettings(m.settings);
+    this.#setSettings(m.settings);
     if (sameRect(scope, this.board.scope)) return;
-    if (whole && sentWhole(m.settings) && this.#based) {
+    if (whole && sentWhole(m.settings) && this.#hasBase) {
       this.board.grow(scope); // the whole-board subscription continues
-      return this.#look();
+      return this.#checkSync();
     }
     this.board.scope = scope;
     this.#subscribe(null);
   }
 
-  #notice(m: wire.Notice): void {
+  #onNotice(m: wire.Notice): void {
     if (m.retryMs === 0) return; // trying again would change nothing
     const ms = Math.max(NOTICE_RETRY_MS_MIN, m.retryMs);
     this.placements.retryIn(ms);
     this.board.forgetRepairs();
     this.#audit.stop();
-    if (!this.#based) this.#timers.after("resubscribe", ms, () => this.#subscribe(null));
+    if (!this.#hasBase) this.#timers.after("resubscribe", ms, () => this.#subscribe(null));
     else if (this.board.behind() > 0) this.#timers.after("repair", ms, () => this.#repair());
   }
 

@@ -7,66 +7,66 @@ import type { Command, Report } from "./worker-messages.ts";
 /** Sends commands to the engine. Their tile buffers may be transferred, so do not reuse them. */
 export type SendCommands = (commands: readonly Command[]) => void;
 
-interface Opening {
+interface WorkerInit {
   readonly canvases: readonly [board: OffscreenCanvas, map: OffscreenCanvas];
   readonly base: string;
 }
 
 /** Starts an engine on the canvases of the board and the minimap. Commands are queued until it is ready. */
 export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, report: (r: Report) => void): SendCommands {
-  const early: Command[] = [];
-  let tell: SendCommands = (commands) => void early.push(...commands);
-  const opened = (engine: SendCommands) => {
-    tell = engine;
-    tell(early);
+  const queued: Command[] = [];
+  let send: SendCommands = (commands) => void queued.push(...commands);
+  const started = (engine: SendCommands) => {
+    send = engine;
+    send(queued);
   };
-  const here = () => {
+  const startOnMainThread = () => {
     const engine = new Engine(board, map, document.baseURI, report);
-    opened((commands) => engine.take(commands));
+    started((commands) => engine.handle(commands));
   };
-  const there = () => {
+  const startInWorker = () => {
     const worker = new Worker(import.meta.url, { type: "module" });
     worker.onerror = () => {
       worker.terminate();
-      here();
+      startOnMainThread();
     };
     worker.onmessage = () => {
       worker.onerror = null;
       worker.onmessage = (e: MessageEvent<Report>) => report(e.data);
       const canvases = [board.transferControlToOffscreen(), map.transferControlToOffscreen()] as const;
-      worker.postMessage({ canvases, base: document.baseURI } satisfies Opening, [...canvases]);
-      opened((commands) => {
+      worker.postMessage({ canvases, base: document.baseURI } satisfies WorkerInit, [...canvases]);
+      started((commands) => {
         if (commands.some((c) => c.kind === "chunks")) worker.postMessage(commands, commands.flatMap(buffers));
         else worker.postMessage(commands); // once per frame; even an empty transfer list takes time
       });
     };
   };
   try {
-    if ("transferControlToOffscreen" in board) there();
-    else here();
+    if ("transferControlToOffscreen" in board) startInWorker();
+    else startOnMainThread();
   } catch {
-    here(); // the browser blocks workers
+    startOnMainThread(); // the browser blocks workers
   }
-  return (commands) => tell(commands);
+  return (commands) => send(commands);
 }
 
 /** Returns the buffers of a message to transfer instead of copying. */
-function buffers(o: Command | Report["tiles"][number]): Transferable[] {
-  return o.kind === "runs" ? [o.runs.buffer as ArrayBuffer] : o.kind === "chunks" ? [o.tiles.buffer as ArrayBuffer] : [];
+function buffers(m: Command | Report["tiles"][number]): Transferable[] {
+  return m.kind === "runs" ? [m.runs.buffer as ArrayBuffer] : m.kind === "chunks" ? [m.tiles.buffer as ArrayBuffer] : [];
 }
 
 /** The part of the worker's global scope that runWorker uses. */
 export interface WorkerScope {
   postMessage(message: Report | null, transfer?: Transferable[]): void;
-  onmessage: ((e: MessageEvent<Opening | readonly Command[]>) => void) | null;
+  onmessage: ((e: MessageEvent<WorkerInit | readonly Command[]>) => void) | null;
 }
 
 /** The worker's entry point. It signals that it is ready, receives the canvases, and then handles commands. */
 export function runWorker(scope: WorkerScope): void {
   scope.onmessage = ({ data }) => {
-    const { canvases, base } = data as Opening;
+    const { canvases, base } = data as WorkerInit;
     const engine = new Engine(...canvases, base, (r) => scope.postMessage(r, r.tiles.flatMap(buffers)));
-    scope.onmessage = (e) => engine.take(e.data as readonly Command[]);
+    scope.onmessage = (e) => engine.handle(e.data as readonly Command[]);
   };
   scope.postMessage(null);
 }

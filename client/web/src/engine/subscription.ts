@@ -8,15 +8,15 @@ import type { Scene } from "./scene.ts";
 const OVERVIEW_ZOOM_MAX = 1.5;
 
 /** Returns the chunks in view plus a margin of one, cropped around the centre to the protocol's limit. Returns none if the overview is enough. */
-export function chunksToFollow({ sight, board, overview }: Scene): ChunkRect {
+export function chunksToFollow({ viewport, board, overview }: Scene): ChunkRect {
   if (board === null) return NO_CHUNKS;
   if (overview !== null) {
-    const overviewZoom = sight.view.zoom * sight.ratio * Math.round(board.width / overview.width);
+    const overviewZoom = viewport.view.zoom * viewport.ratio * Math.round(board.width / overview.width);
     if (overviewZoom <= OVERVIEW_ZOOM_MAX) return NO_CHUNKS;
   }
   const side = Math.floor(Math.sqrt(SUBSCRIBE_CHUNKS_MAX));
-  const from = sight.toBoard(0, 0);
-  const to = sight.toBoard(sight.width, sight.height);
+  const from = viewport.toBoard(0, 0);
+  const to = viewport.toBoard(viewport.width, viewport.height);
   const span = (a: number, b: number): [number, number] => {
     const first = Math.floor(a / CHUNK_SIZE) - 1;
     const count = Math.ceil(b / CHUNK_SIZE) + 1 - first;

@@ -15,7 +15,7 @@ export interface Chunks {
   readonly ids: readonly number[];
   readonly tiles: Uint8Array;
   readonly blank: readonly number[];
-  readonly anew: readonly number[]; // those that were replaced or dropped, rather than changed by placements
+  readonly replaced: readonly number[]; // those that were replaced or dropped, rather than changed by placements
 }
 
 /** Placed tiles. For each chunk: its id, a count, and that many tiles as index * 256 + colour. */
@@ -29,16 +29,16 @@ export type Drawing =
   /** The fields of the scene that changed. */
   | { readonly kind: "scene"; readonly change: Partial<Scene> }
   /** Switches between the live board and a snapshot. */
-  | { readonly kind: "look"; readonly live: boolean }
+  | { readonly kind: "source"; readonly live: boolean }
   /** Chunks of the snapshot. */
   | Chunks;
 
 /** A method call from the page to the session. */
 export type Call =
-  | { readonly name: "connect" | "relink" | "retryNow" | "park" | "disarm" }
+  | { readonly name: "connect" | "reconnect" | "retryNow" | "park" | "disarm" }
   | { readonly name: "wake"; readonly sleptMs: number }
-  | { readonly name: "hottest"; readonly ask: number; readonly from: Point }
-  | { readonly name: "place"; readonly ask: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
+  | { readonly name: "hottest"; readonly id: number; readonly from: Point }
+  | { readonly name: "place"; readonly id: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
 
 export type Command = Drawing | { readonly kind: "call"; readonly call: Call };
 
@@ -53,7 +53,7 @@ export type EngineEvent =
   | { readonly kind: "accepted"; readonly tile: Mark }
   | { readonly kind: "refused"; readonly code: Refusal }
   | { readonly kind: "placedElsewhere"; readonly tile: Point }
-  | { readonly kind: "answer"; readonly ask: number; readonly answer: Answer };
+  | { readonly kind: "answer"; readonly id: number; readonly answer: Answer };
 
 /** A snapshot of the session's state. */
 export interface Status {
@@ -76,5 +76,5 @@ export interface Status {
 export interface Report {
   readonly tiles: readonly (Chunks | Runs)[];
   readonly status: Status | null; // null: as before
-  readonly happened: readonly EngineEvent[];
+  readonly events: readonly EngineEvent[];
 }

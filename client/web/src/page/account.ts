@@ -25,8 +25,8 @@ export class Account {
   readonly #button = element("account", HTMLButtonElement);
   readonly #page: AccountPage;
   #anonymousAllowed = false;
-  #joins = false; // may ask for an anonymous identity
-  #work = Promise.resolve(); // sign-ins run one at a time, or an anonymous cookie could replace that of a link
+  #mayJoin = false; // may ask for an anonymous identity
+  #queue = Promise.resolve(); // sign-ins run one at a time, or an anonymous cookie could replace that of a link
 
   constructor(page: AccountPage) {
     this.#page = page;
@@ -38,7 +38,7 @@ export class Account {
   }
 
   setConfig(c: Config): void {
-    this.#joins = this.#anonymousAllowed = c.auth === "open" && !c.room;
+    this.#mayJoin = this.#anonymousAllowed = c.auth === "open" && !c.room;
   }
 
   /** Handles a sign-in link, and removes it from the address bar so that nobody shares it by accident. */
@@ -50,23 +50,23 @@ export class Account {
 
   /** Gets an anonymous identity where everybody may have one. It tries once, since a browser may refuse the cookie. */
   join(): void {
-    if (!this.#joins) return;
-    this.#joins = false;
-    this.#work = this.#work.then(signInAnonymously).then(this.#page.changed, (err) => {
-      this.#joins = !(err instanceof Refused); // the next connection tries again
+    if (!this.#mayJoin) return;
+    this.#mayJoin = false;
+    this.#queue = this.#queue.then(signInAnonymously).then(this.#page.changed, (err) => {
+      this.#mayJoin = !(err instanceof Refused); // the next connection tries again
     });
   }
 
   /** Shows who is signed in; "" for nobody. */
   show(user: string): void {
-    if (user !== "") this.#joins = this.#anonymousAllowed;
+    if (user !== "") this.#mayJoin = this.#anonymousAllowed;
     this.#button.dataset["user"] = user;
     setText(this.#button, user === "" ? t("account.signIn") : userWords(user));
     this.#button.title = user === "" ? "" : isNamed(user) ? t("account.change") : t("account.chooseTitle");
   }
 
   open(hash = ""): void {
-    this.#work = this.#work
+    this.#queue = this.#queue
       .then(() => loadFeature<AccountFeature>("account"))
       .then((feature) => feature.open(this.#page, hash))
       .catch((err) => this.#page.toast(err instanceof Refused ? err.message : t("error.unreachable")));

@@ -69,7 +69,7 @@ export function randomTile(width: number, height: number, random: () => number):
 }
 
 /** Numbers with nothing but a separator between them: "12, 34", "12 34", "12;34", "12x34". */
-const RUN = /\d+(?:(?:\s*[,;.:x×/|-]\s*|\s+)\d+)*/gi;
+const NUMBERS = /\d+(?:(?:\s*[,;.:x×/|-]\s*|\s+)\d+)*/gi;
 
 /**
  * Parses a tile from user input: two numbers, possibly inside a sentence, or "x=12 y=34", or a link. Returns null unless the text names
@@ -88,7 +88,7 @@ function tileOf(text: string): Point | null {
   if (/=|:\/\//.test(text)) return null; // a link to something else
   // Inside a longer text, "0.62" is a zoom and not a pair.
   const isPair = (run: string) => run.match(/\d+/g)!.length === 2 && (run === text || !run.includes("."));
-  const pairs = [...text.matchAll(RUN)].filter((m) => isPair(m[0]));
+  const pairs = [...text.matchAll(NUMBERS)].filter((m) => isPair(m[0]));
   if (pairs.length !== 1 || /[-−]$/.test(text.slice(0, pairs[0]!.index))) return null;
   const [first, second] = pairs[0]![0].match(/\d+/g)!.map(Number);
   return { x: first!, y: second! };

@@ -53,13 +53,13 @@ export async function fetchTile(x: number, y: number): Promise<TileDetails> {
   return parseTileDetails((await r.json()) as Record<string, unknown>);
 }
 
-function parseTileDetails(t: Record<string, unknown>): TileDetails {
+function parseTileDetails(json: Record<string, unknown>): TileDetails {
   return {
-    placed: t["placed"] === true,
-    colour: Number(t["colour"] ?? 0),
-    user: String(t["user"] ?? ""),
-    atMs: Number(t["at_ms"] ?? 0),
-    kind: String(t["kind"] ?? "user"),
+    placed: json["placed"] === true,
+    colour: Number(json["colour"] ?? 0),
+    user: String(json["user"] ?? ""),
+    atMs: Number(json["at_ms"] ?? 0),
+    kind: String(json["kind"] ?? "user"),
   };
 }
 
@@ -113,8 +113,8 @@ export async function fetchUserHistory(user: string, page: string, limit = 50): 
   const cursor = page === "" ? "" : `&page=${encodeURIComponent(page)}`;
   const r = await request(`users/${encodeURIComponent(user)}/history?limit=${limit}${cursor}`);
   const body = (await r.json()) as { items?: Record<string, unknown>[]; next?: unknown };
-  const items = (body.items ?? []).map((t) => ({
-    x: Number(t["x"]), y: Number(t["y"]), colour: Number(t["colour"] ?? 0), atMs: Number(t["at_ms"] ?? 0),
+  const items = (body.items ?? []).map((json) => ({
+    x: Number(json["x"]), y: Number(json["y"]), colour: Number(json["colour"] ?? 0), atMs: Number(json["at_ms"] ?? 0),
   }));
   return { items, next: typeof body.next === "string" ? body.next : "" };
 }

@@ -29,38 +29,38 @@ function encoded(v: number): number {
   return Math.round(255 * (c <= 0.0031308 ? c * 12.92 : 1.055 * c ** (1 / 2.4) - 0.055));
 }
 
-function times(m: readonly RGB[], [r, g, b]: RGB): RGB {
+function multiply(m: readonly RGB[], [r, g, b]: RGB): RGB {
   const row = (i: number) => m[i]![0] * r + m[i]![1] * g + m[i]![2] * b;
   return [row(0), row(1), row(2)];
 }
 
-function split(rgb: number): RGB {
+function toLinear(rgb: number): RGB {
   return [linear(rgb >> 16), linear((rgb >> 8) & 0xff), linear(rgb & 0xff)];
 }
 
-function join([r, g, b]: RGB): number {
+function fromLinear([r, g, b]: RGB): number {
   return (encoded(r) << 16) | (encoded(g) << 8) | encoded(b);
 }
 
 /** Returns a colour as it appears with a kind of colour blindness. */
 export function simulate(rgb: number, kind: "protan" | "deutan" | "tritan"): number {
-  return join(times(SIMULATION[kind], split(rgb)));
+  return fromLinear(multiply(SIMULATION[kind], toLinear(rgb)));
 }
 
 /** The colour to show for a palette entry. */
 export function display(rgb: number, mode: ColourMode): number {
   if (mode === "painted") return rgb;
-  const seen = split(rgb);
+  const original = toLinear(rgb);
   if (mode === "contrast") {
     // Brighten light colours and darken dark ones.
-    const light = 0.2126 * seen[0] + 0.7152 * seen[1] + 0.0722 * seen[2];
+    const light = 0.2126 * original[0] + 0.7152 * original[1] + 0.0722 * original[2];
     const factor = light > 0.18 ? 1.35 : 0.55;
-    return join([seen[0] * factor, seen[1] * factor, seen[2] * factor]);
+    return fromLinear([original[0] * factor, original[1] * factor, original[2] * factor]);
   }
-  const lost = times(SIMULATION[mode], seen);
-  const error: RGB = [seen[0] - lost[0], seen[1] - lost[1], seen[2] - lost[2]];
-  const shift = times(SHIFT[mode], error);
-  return join([seen[0] + shift[0], seen[1] + shift[1], seen[2] + shift[2]]);
+  const simulated = multiply(SIMULATION[mode], original);
+  const error: RGB = [original[0] - simulated[0], original[1] - simulated[1], original[2] - simulated[2]];
+  const shift = multiply(SHIFT[mode], error);
+  return fromLinear([original[0] + shift[0], original[1] + shift[1], original[2] + shift[2]]);
 }
 
 /** 0xRRGGBB as CSS. */
@@ -75,6 +75,6 @@ export function word(rgb: number): number {
 
 /** Reports whether a colour needs dark text. */
 export function isLight(rgb: number): boolean {
-  const [r, g, b] = split(rgb);
+  const [r, g, b] = toLinear(rgb);
   return 0.2126 * r + 0.7152 * g + 0.0722 * b > 0.18;
 }

@@ -4,7 +4,7 @@ import { unsettledOf } from "../engine/pending.ts";
 import { fetchBanReason } from "./api.ts";
 import type { RemoteSession } from "./remote.ts";
 import type { UI } from "./ui.ts";
-import { bannerWords, knowsStanding, mayPlace, timerSpoken, timerWords, type Ban, type Standing, type TimerWords } from "./words.ts";
+import { bannerWords, knowsPlayerState, mayPlace, timerAnnouncement, timerWords, type Ban, type PlayerState, type TimerWords } from "./words.ts";
 
 /** Refresh intervals of countdowns that show seconds, and of those that show minutes. */
 const TICK_MS = 250;
@@ -67,9 +67,9 @@ export class Countdowns {
     const { armed, heldMs, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
     const unsettled = unsettledOf(pending);
     const leftMs = cooldown.leftMs();
-    const standing: Standing = {
+    const player: PlayerState = {
       signedIn: user !== "",
-      connected: knowsStanding(state, user, cooldown.known),
+      connected: knowsPlayerState(state, user, cooldown.known),
       frozen: settings?.frozen === true || settings?.loading === true,
       paused: settings?.paused === true,
       opensInMs: this.#plannedInMs(),
@@ -78,12 +78,12 @@ export class Countdowns {
       armed: armed !== null,
       leftMs: Math.max(leftMs, heldMs),
     };
-    const timer = timerWords(standing, Date.now());
-    const whole = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
-    this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / whole : 0, armed !== null);
+    const timer = timerWords(player, Date.now());
+    const totalMs = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
+    this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / totalMs : 0, armed !== null);
     this.#events.timer(timer);
-    if (armed === null && mayPlace(standing, Date.now())) {
-      const words = timerSpoken(this.#leftMs, leftMs);
+    if (armed === null && mayPlace(player, Date.now())) {
+      const words = timerAnnouncement(this.#leftMs, leftMs);
       if (words !== "") this.#ui.say(words);
       if (this.#leftMs > 0 && leftMs === 0) this.#events.ready();
     }

@@ -42,12 +42,12 @@ export interface ExtrasEvents {
 }
 
 export class Extras {
-  readonly bell = new ReadyAlert();
+  readonly readyAlert = new ReadyAlert();
   readonly menu: Menu;
   readonly templates: TemplateLoader;
   readonly offers = new Offers(() => {
     this.#prefs.notify = true;
-    this.#chosen("notify");
+    this.#prefChanged("notify");
   });
   readonly #stream = isStream(location.href);
   readonly #parts: PageParts;
@@ -64,11 +64,11 @@ export class Extras {
     wanted: () => !document.hidden,
     show: (picture) => this.#showOverview(picture),
   });
-  #still = false; // a past or saved board is shown
+  #snapshotShown = false; // a past or saved board is shown
   #settings: Settings | null = null;
   #addressTimer = 0;
   #moved = false; // since the last tick of that timer
-  #addressed = false; // a view has been read from or written to the URL
+  #viewInURL = false; // a view has been read from or written to the URL
   #followTimer = 0;
 
   constructor(parts: PageParts, prefs: Prefs, events: ExtrasEvents) {
@@ -96,12 +96,12 @@ export class Extras {
       template: () => this.templates.open(),
       history: () => events.history(),
       follow: (on) => this.follow(on),
-      chosen: (name) => this.#chosen(name),
+      prefChanged: (name) => this.#prefChanged(name),
     });
     this.templates = new TemplateLoader(parts);
     window.addEventListener("hashchange", () => this.#followAddress());
     // Browsers count a touch as a user gesture only when it ends.
-    for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.bell.sound && this.bell.prepare(), { once: true });
+    for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.readyAlert.sound && this.readyAlert.prepare(), { once: true });
     this.#apply();
   }
 
@@ -111,7 +111,7 @@ export class Extras {
     this.#settings = s;
     this.templates.setSettings(s);
     if (first && this.#stream) this.#use<typeof stream>("stream", (f) => f.startStream(this.#parts));
-    this.#overview.keep(!sentWhole(s));
+    this.#overview.setEnabled(!sentWhole(s));
     element("history-open", HTMLButtonElement).hidden = !sentWhole(s);
     if (!first || this.#followAddress(0)) return;
     if (!sentWhole(s)) {
@@ -121,8 +121,8 @@ export class Extras {
   }
 
   /** Call this when the stage switches between a snapshot and the live board. */
-  look(still: boolean): void {
-    this.#still = still;
+  setSnapshotShown(shown: boolean): void {
+    this.#snapshotShown = shown;
     this.#apply();
   }
 
@@ -158,17 +158,17 @@ export class Extras {
     clearInterval(this.#addressTimer);
     this.#addressTimer = 0;
     if (this.#settings === null) return; // keep the linked view until the settings arrive
-    if (this.#stage.camera.fitted && !this.#addressed) return;
-    this.#addressed = true;
+    if (this.#stage.camera.fitted && !this.#viewInURL) return;
+    this.#viewInURL = true;
     const address = addressAt(this.#stage.camera.spot, location.href);
     if (address !== location.href) history.replaceState(history.state, "", address);
   }
 
-  #followAddress(lengthMs = this.#stage.flightMs): boolean {
+  #followAddress(durationMs = this.#stage.flightMs): boolean {
     const view = viewOfLink(location.href);
     if (view === null) return false;
-    this.#addressed = true;
-    this.#stage.camera.flyTo(view, performance.now(), lengthMs);
+    this.#viewInURL = true;
+    this.#stage.camera.flyTo(view, performance.now(), durationMs);
     this.#stage.moved();
     return true;
   }
@@ -207,7 +207,7 @@ export class Extras {
     this.#followTimer = 0;
     this.menu.setFollowing(on);
     if (!on) return;
-    this.#stage.rest(); // stop any inertia
+    this.#stage.stopGlide(); // stop any inertia
     const go = async () => {
       if (document.hidden) return;
       const at = await this.#session.hottest(this.#stage.camera.view);
@@ -221,15 +221,15 @@ export class Extras {
   /** Toggles a preference from its keyboard shortcut. */
   toggle(name: "grid" | "heat"): void {
     this.#prefs[name] = !this.#prefs[name];
-    this.#chosen(name);
+    this.#prefChanged(name);
     this.menu.show();
     this.#ui.toast(t(this.#prefs[name] ? "menu.on" : "menu.off", { what: t(`menu.${name}`) }));
   }
 
-  #chosen(name: keyof Prefs): void {
-    if (name === "sound" && this.#prefs.sound) this.bell.prepare();
+  #prefChanged(name: keyof Prefs): void {
+    if (name === "sound" && this.#prefs.sound) this.readyAlert.prepare();
     if (name === "notify" && this.#prefs.notify) {
-      void this.bell.ask().then((granted) => {
+      void this.readyAlert.requestPermission().then((granted) => {
         if (granted) return;
         this.#prefs.notify = false;
         this.menu.show();
@@ -244,9 +244,9 @@ export class Extras {
   #apply(): void {
     const p = this.#prefs;
     savePrefs(p);
-    this.bell.sound = p.sound;
-    this.bell.notify = p.notify;
-    this.#stage.renderer.scene.heat = p.heat && !this.#still;
+    this.readyAlert.sound = p.sound;
+    this.readyAlert.notify = p.notify;
+    this.#stage.renderer.scene.heat = p.heat && !this.#snapshotShown;
     this.#stage.renderer.scene.grid = p.grid;
     this.#stage.renderer.scene.symbols = p.symbols;
     this.#stage.renderer.setMode(p.colours);

@@ -20,15 +20,15 @@ const FLIGHT_MS = 900;
 export class FirstView {
   readonly #page: PageParts;
   readonly #callout = element("begin", HTMLElement);
-  #begin: Point | null = null; // the marked tile of an empty board
+  #startTile: Point | null = null; // the marked tile of an empty board
   #started = false;
-  #steered = viewOfLink(location.href) !== null || /template=|view=stream/.test(location.href); // something else decides the view
+  #viewChosen = viewOfLink(location.href) !== null || /template=|view=stream/.test(location.href); // something else decides the view
 
   constructor(page: PageParts) {
     this.#page = page;
     const onInput = ({ target }: Event) => {
       const inPanel = target instanceof Element && target.closest("dialog, #palette") !== null;
-      if (!inPanel) this.#steered = true;
+      if (!inPanel) this.#viewChosen = true;
     };
     for (const name of ["pointerdown", "keydown", "wheel", "hashchange"]) window.addEventListener(name, onInput, { passive: true });
   }
@@ -41,13 +41,13 @@ export class FirstView {
 
   /** Removes the mark when somebody has painted in this chunk. */
   changed(chunk: number): void {
-    if (this.#begin === null || !this.#painted(chunk)) return;
-    this.#begin = null;
+    if (this.#startTile === null || !this.#painted(chunk)) return;
+    this.#startTile = null;
     this.frame();
   }
 
   frame(): void {
-    pointAt(this.#callout, this.#page.stage, this.#page.placing.selected === null ? this.#begin : null);
+    pointAt(this.#callout, this.#page.stage, this.#page.placing.selected === null ? this.#startTile : null);
   }
 
   #painted(chunk: number): boolean {
@@ -62,10 +62,10 @@ export class FirstView {
     const loaded = sentWhole(settings) ? chunks.every((c) => session.knows(c)) : stage.renderer.scene.overview !== null;
     if (!loaded) return void setTimeout(() => void this.#choose(), WATCH_MS);
     const empty = sentWhole(settings) && !chunks.some((c) => this.#painted(c));
-    if (empty) this.#begin = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
+    if (empty) this.#startTile = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
     this.frame();
-    if (this.#steered || !usesTouch() || stage.closeEnough) return;
-    const spot = hottest ?? this.#begin ?? this.#mostDetailed(settings, chunks);
+    if (this.#viewChosen || !usesTouch() || stage.closeEnough) return;
+    const spot = hottest ?? this.#startTile ?? this.#mostDetailed(settings, chunks);
     if (spot === null) return;
     stage.camera.flyTo({ x: spot.x + 0.5, y: spot.y + 0.5, zoom: ZOOM_START }, performance.now(), stage.flightMs > 0 ? FLIGHT_MS : 0);
     stage.moved();

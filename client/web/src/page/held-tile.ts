@@ -3,7 +3,7 @@
 import { pointAt } from "./callout.ts";
 import { element } from "./dom.ts";
 import { t } from "./i18n.ts";
-import { recall, remember } from "./prefs.ts";
+import { loadObject, saveObject } from "./prefs.ts";
 import type { PageParts } from "./features.ts";
 
 const KEY = "placed.unsent";
@@ -24,7 +24,7 @@ export class HeldTile {
     // Sending the tile on a later visit would surprise the player, so that visit only offers it.
     window.addEventListener("pagehide", () => {
       if (session.armed === null) return;
-      remember(KEY, { ...session.armed, user: session.user });
+      saveObject(KEY, { ...session.armed, user: session.user });
       session.disarm();
     });
   }
@@ -36,10 +36,10 @@ export class HeldTile {
   /** Selects the tile that was still waiting when the page closed. Returns false if there is none. */
   offerUnsent(): boolean {
     const { session, palette, placing, ui } = this.#page;
-    const { user, x, y, colour } = recall(KEY, { user: "", x: 0, y: 0, colour: 0 });
+    const { user, x, y, colour } = loadObject(KEY, { user: "", x: 0, y: 0, colour: 0 });
     const s = session.settings;
     if (s === null || user === "" || user !== session.user) return false;
-    remember(KEY, {});
+    saveObject(KEY, {});
     ui.toast(t("place.unsent", { x: String(x), y: String(y) }));
     if (x >= s.width || y >= s.height) return false;
     if (palette.colour !== colour) palette.pick(colour);

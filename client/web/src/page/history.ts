@@ -6,9 +6,9 @@ import { browserClock } from "../engine/clock.ts";
 import { element, setText } from "./dom.ts";
 import { ZERO_WORD } from "../protocol/hash.ts";
 import { spoken, t } from "./i18n.ts";
-import { StillBoard } from "../engine/past.ts";
+import { Snapshot } from "../engine/past.ts";
 import type { RemoteSession } from "./remote.ts";
-import { Replay, SPEEDS, type Trouble } from "./replay.ts";
+import { Replay, SPEEDS, type Failure } from "./replay.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
 import type { UI } from "./ui.ts";
@@ -20,7 +20,7 @@ const PLAY = "M7 4v16l13-8z";
 const PAUSE = "M7 4v16M17 4v16";
 
 /** Classifies a failed request for a past board. */
-function troubleOf(err: unknown): Trouble {
+function classifyFailure(err: unknown): Failure {
   if (!(err instanceof Refused)) return { kind: "away" };
   if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the second that the last placement fell into is not over
   if (err.code === "busy" || err.code === "rate" || err.code === "store" || err.code === "draining") {
@@ -33,7 +33,7 @@ export class History {
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #ui: UI;
-  readonly #entered: (on: boolean) => void;
+  readonly #onToggle: (on: boolean) => void;
   readonly #bar = element("history", HTMLElement);
   readonly #time = element("history-time", HTMLElement);
   readonly #note = element("history-note", HTMLElement);
@@ -41,19 +41,19 @@ export class History {
   readonly #play = element("history-play", HTMLButtonElement);
   readonly #icon = this.#play.querySelector("path")!;
   readonly #speed = element("history-speed", HTMLSelectElement);
-  readonly #still = new StillBoard();
+  readonly #snapshot = new Snapshot();
   readonly #replay: Replay;
   #epoch = ZERO_WORD; // of the board that is being replayed
-  #on = false;
+  #isOpen = false;
 
-  /** entered is called when the history view opens or closes. */
-  constructor(session: RemoteSession, stage: Stage, ui: UI, entered: (on: boolean) => void) {
+  /** onToggle is called when the history view opens or closes. */
+  constructor(session: RemoteSession, stage: Stage, ui: UI, onToggle: (on: boolean) => void) {
     this.#session = session;
     this.#stage = stage;
     this.#ui = ui;
-    this.#entered = entered;
+    this.#onToggle = onToggle;
     this.#replay = new Replay(
-      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs), trouble: troubleOf },
+      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs), classify: classifyFailure },
       { changed: () => this.#show(), show: (body) => this.#draw(body) },
     );
     this.#slider.addEventListener("input", () => this.#replay.seek(Number(this.#slider.value)));
@@ -69,20 +69,20 @@ export class History {
   }
 
   /** Whether the past is shown. */
-  get on(): boolean {
-    return this.#on;
+  get isOpen(): boolean {
+    return this.#isOpen;
   }
 
   /** Opens the past at its end. With fromMs, it plays from that time instead. */
   async open(fromMs?: number): Promise<void> {
     const epoch = this.#session.epoch;
-    if (epoch === null || this.#on) return;
+    if (epoch === null || this.#isOpen) return;
     try {
       const span = await fetchPastSpan(epoch);
       if (span.lastMs === 0) return this.#ui.toast(t("history.none"));
-      if (this.#on) return;
+      if (this.#isOpen) return;
       this.#epoch = epoch;
-      this.#on = true;
+      this.#isOpen = true;
       this.#bar.hidden = false;
       document.documentElement.dataset["past"] = "";
       if (fromMs === undefined) this.#replay.begin(span);
@@ -90,7 +90,7 @@ export class History {
       this.#slider.max = String(this.#replay.stops.length - 1);
       this.#show();
       this.#slider.focus();
-      this.#entered(true);
+      this.#onToggle(true);
     } catch (err) {
       this.#ui.toast(err instanceof Refused ? err.message : t("error.unreachable"));
     }
@@ -98,52 +98,52 @@ export class History {
 
   /** Returns to the live board. */
   close(): void {
-    if (!this.#on) return;
-    this.#on = false;
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
     this.#replay.end();
     this.#bar.hidden = true;
     delete document.documentElement.dataset["past"];
     const s = this.#session.settings;
     if (s !== null) this.#stage.setSettings(s);
-    this.#stage.renderer.look(null);
-    this.#still.take({ width: 1, height: 1, chunks: [] });
+    this.#stage.renderer.showSnapshot(null);
+    this.#snapshot.replace({ width: 1, height: 1, chunks: [] });
     this.#stage.canvas.focus();
-    this.#entered(false);
+    this.#onToggle(false);
   }
 
   /** Returns the settings for the stage, with the size of the past board while one is shown. */
-  shaped(s: Settings): Settings {
-    return this.#on && this.#replay.shownMs !== null ? { ...s, width: this.#still.width, height: this.#still.height } : s;
+  stageSettings(s: Settings): Settings {
+    return this.#isOpen && this.#replay.shownMs !== null ? { ...s, width: this.#snapshot.width, height: this.#snapshot.height } : s;
   }
 
-  #draw(body: Parameters<StillBoard["take"]>[0]): void {
-    const differ = this.#still.take(body);
+  #draw(body: Parameters<Snapshot["replace"]>[0]): void {
+    const changed = this.#snapshot.replace(body);
     const { renderer } = this.#stage;
     const s = this.#session.settings;
     if (s === null) return;
     const { width, height } = renderer.settings ?? s;
     if (width !== body.width || height !== body.height) this.#stage.setSettings({ ...s, width: body.width, height: body.height });
-    if (renderer.board === this.#still) return renderer.markStill(differ);
-    renderer.look(this.#still);
-    this.#entered(true);
+    if (renderer.board === this.#snapshot) return renderer.updateSnapshot(changed);
+    renderer.showSnapshot(this.#snapshot);
+    this.#onToggle(true);
   }
 
   /** Updates the bar from the replay's state. */
   #show(): void {
-    const { stops, at, playing, shownMs, trouble } = this.#replay;
+    const { stops, at, playing, shownMs, failure } = this.#replay;
     const time = stops[at];
     if (time === undefined) return;
-    const fine = stops.length > 1 && stops[1]! - stops[0]! < 60_000;
-    const words = (ms: number) => new Date(ms).toLocaleString(spoken(), { dateStyle: "medium", timeStyle: fine ? "medium" : "short" });
-    setText(this.#time, words(time));
+    const withSeconds = stops.length > 1 && stops[1]! - stops[0]! < 60_000;
+    const format = (ms: number) => new Date(ms).toLocaleString(spoken(), { dateStyle: "medium", timeStyle: withSeconds ? "medium" : "short" });
+    setText(this.#time, format(time));
     this.#slider.value = String(at);
-    this.#slider.setAttribute("aria-valuetext", words(time));
+    this.#slider.setAttribute("aria-valuetext", format(time));
     const label = t(playing ? "history.pause" : "history.play");
     this.#play.setAttribute("aria-label", label);
     this.#play.title = label;
     this.#icon.setAttribute("d", playing ? PAUSE : PLAY);
     this.#bar.dataset["shown"] = shownMs === time ? String(time) : "";
-    setText(this.#note, trouble !== null ? t(`history.${trouble.kind}`) : shownMs === time ? "" : t("history.loading"));
+    setText(this.#note, failure !== null ? t(`history.${failure.kind}`) : shownMs === time ? "" : t("history.loading"));
   }
 
   relabel(): void {

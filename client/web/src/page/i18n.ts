@@ -17,23 +17,23 @@ const featureTexts: Readonly<Record<Language, Table>>[] = [];
 /** Adds the texts of a feature, in all languages. */
 export function addTexts(tables: Readonly<Record<Language, Table>>): void {
   featureTexts.push(tables);
-  speak(language, table);
+  setLanguage(language, table);
 }
 
-/** The current language. */
+/** Returns the current language. Features use this name, so it has to stay (app.ts). */
 export function spoken(): Language {
   return language;
 }
 
 /** Sets the current language and its texts. */
-export function speak(code: Language, texts: Table): void {
+export function setLanguage(code: Language, texts: Table): void {
   language = code;
   table = Object.assign({}, texts, ...featureTexts.map((tables) => tables[code]));
   plurals = new Intl.PluralRules(code);
 }
 
 /** Returns the first supported language in a list such as navigator.languages, or English. */
-export function choose(wanted: readonly string[]): Language {
+export function matchLanguage(wanted: readonly string[]): Language {
   for (const w of wanted) {
     const code = w.toLowerCase().split("-")[0];
     const found = LANGUAGES.find((l) => l === code);
@@ -46,10 +46,10 @@ export function choose(wanted: readonly string[]): Language {
 export const LANGUAGE_NAMES: Readonly<Record<Language, string>> = { en: "English", pl: "Polski", es: "Español", de: "Deutsch", fr: "Français" };
 
 /** Loads a language and switches to it. On failure, the current language stays. */
-export async function learn(code: Language): Promise<void> {
-  if (code === "en") return speak("en", english);
+export async function loadLanguage(code: Language): Promise<void> {
+  if (code === "en") return setLanguage("en", english);
   const r = await fetch(new URL(`lang/${code}.json`, import.meta.url));
-  if (r.ok) speak(code, (await r.json()) as Table);
+  if (r.ok) setLanguage(code, (await r.json()) as Table);
 }
 
 /** Translates a key, falling back to English. The value n selects the plural form. */

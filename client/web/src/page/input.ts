@@ -16,14 +16,14 @@ const DOUBLE_PX_MAX = 30;
 const KEY_PAN_PX_PER_S = 700;
 const KEY_STEP_MS_MAX = 50;
 /** This long after a fast spin of the wheel, the zoom snaps to whole pixels. */
-const SETTLE_MS = 200;
+const SNAP_MS = 200;
 
 export interface Tap {
   readonly px: number;
   readonly py: number;
   readonly touch: boolean;
   /** A right click or a long press, which inspects the tile instead of placing. */
-  readonly look: boolean;
+  readonly inspect: boolean;
 }
 
 export interface InputEvents {
@@ -47,7 +47,7 @@ interface GestureEvent extends MouseEvent {
   readonly scale: number;
 }
 
-interface Finger {
+interface Pointer {
   px: number;
   py: number;
 }
@@ -58,7 +58,7 @@ export function usesTouch(): boolean {
 }
 
 /** Returns an event's position on the canvas, which is fixed to the viewport's top left corner. */
-function positionOf(e: MouseEvent): Finger {
+function positionOf(e: MouseEvent): Pointer {
   return { px: e.clientX, py: e.clientY };
 }
 
@@ -66,21 +66,21 @@ export class Input {
   readonly #canvas: HTMLCanvasElement;
   readonly #camera: Camera;
   readonly #events: InputEvents;
-  readonly #fingers = new Map<number, Finger>();
+  readonly #pointers = new Map<number, Pointer>();
   readonly #keys = new Set<string>();
   readonly #glide = new Glide();
-  #down: Finger = { px: 0, py: 0 };
+  #down: Pointer = { px: 0, py: 0 };
   #tapping = false; // the gesture may still be a tap
   #pinched = false;
-  #restTimer = 0;
+  #longPressTimer = 0;
   #tapMs = -Infinity; // of the last tap of a finger
-  #tapAt: Finger = { px: 0, py: 0 };
+  #tapAt: Pointer = { px: 0, py: 0 };
   #pressed: Node | null = null; // the target of the last touch or pen press, until its click event
   #stepMs: number | null = null; // of the last step of held keys
   #wheelMs = -Infinity; // of the last wheel event
-  #settleTimer = 0;
+  #snapTimer = 0;
   #gestureZoom = 1; // at the start of Safari's pinch
-  #steered = false; // the board has keyboard focus, so arrows move the cursor
+  #hasCursor = false; // the board has keyboard focus, so arrows move the cursor
 
   constructor(canvas: HTMLCanvasElement, camera: Camera, events: InputEvents) {
     this.#canvas = canvas;
@@ -94,8 +94,8 @@ export class Input {
     canvas.addEventListener("wheel", (e) => this.#wheel(e), { passive: false });
     for (const name of ["gesturestart", "gesturechange", "gestureend"]) document.addEventListener(name, (e) => this.#gesture(e as GestureEvent));
     canvas.addEventListener("contextmenu", (e) => e.preventDefault());
-    canvas.addEventListener("focus", () => (this.#steered = canvas.matches(":focus-visible")));
-    canvas.addEventListener("blur", () => (this.#steered = false));
+    canvas.addEventListener("focus", () => (this.#hasCursor = canvas.matches(":focus-visible")));
+    canvas.addEventListener("blur", () => (this.#hasCursor = false));
     window.addEventListener("pointerdown", (e) => this.#press(e), true);
     window.addEventListener("click", (e) => this.#click(e), true);
     window.addEventListener("keydown", () => (this.#pressed = null), true); // keys click too
@@ -105,7 +105,7 @@ export class Input {
   }
 
   /** Stops the inertia. */
-  rest(): void {
+  stopGlide(): void {
     this.#glide.stop();
   }
 
@@ -131,75 +131,75 @@ export class Input {
   #pointerDown(e: PointerEvent): void {
     const at = positionOf(e);
     this.#canvas.setPointerCapture(e.pointerId);
-    this.#fingers.set(e.pointerId, at);
+    this.#pointers.set(e.pointerId, at);
     this.#glide.stop();
-    this.#tapping = this.#fingers.size === 1;
-    this.#pinched = this.#fingers.size > 1;
+    this.#tapping = this.#pointers.size === 1;
+    this.#pinched = this.#pointers.size > 1;
     this.#down = at;
-    clearTimeout(this.#restTimer);
-    if (this.#tapping && e.pointerType === "touch") this.#restTimer = window.setTimeout(() => this.#rested(), TAP_MS_MAX);
+    clearTimeout(this.#longPressTimer);
+    if (this.#tapping && e.pointerType === "touch") this.#longPressTimer = window.setTimeout(() => this.#longPress(), TAP_MS_MAX);
   }
 
-  #rested(): void {
+  #longPress(): void {
     if (!this.#tapping) return;
     this.#tapping = false;
-    this.#events.tap({ ...this.#down, touch: true, look: true });
+    this.#events.tap({ ...this.#down, touch: true, inspect: true });
   }
 
   #pointerMove(e: PointerEvent): void {
-    const before = this.#fingers.get(e.pointerId);
+    const before = this.#pointers.get(e.pointerId);
     const at = positionOf(e);
     if (before === undefined) {
       if (e.pointerType !== "touch") this.#events.hover(at);
       return;
     }
     if (this.#tapping) {
-      const slack = e.pointerType === "touch" ? TAP_PX_TOUCH : TAP_PX_MOUSE;
-      if (Math.hypot(at.px - this.#down.px, at.py - this.#down.py) <= slack) return;
+      const tolerance = e.pointerType === "touch" ? TAP_PX_TOUCH : TAP_PX_MOUSE;
+      if (Math.hypot(at.px - this.#down.px, at.py - this.#down.py) <= tolerance) return;
       this.#tapping = false;
       this.#events.hover(null);
     }
-    this.#fingers.set(e.pointerId, at);
-    if (this.#fingers.size > 1) return this.#pinch(before, at);
+    this.#pointers.set(e.pointerId, at);
+    if (this.#pointers.size > 1) return this.#pinch(before, at);
     this.#camera.panBy(at.px - before.px, at.py - before.py);
     if (!this.#pinched) this.#glide.sample(at.px, at.py, e.timeStamp);
     this.#events.dragged();
   }
 
   /** One of several fingers has moved. */
-  #pinch(before: Finger, at: Finger): void {
-    const other = [...this.#fingers.values()].find((f) => f !== at)!;
-    const middle = (f: Finger) => ({ px: (f.px + other.px) / 2, py: (f.py + other.py) / 2 });
-    const spread = (f: Finger) => Math.max(1, Math.hypot(f.px - other.px, f.py - other.py));
+  #pinch(before: Pointer, at: Pointer): void {
+    const other = [...this.#pointers.values()].find((f) => f !== at)!;
+    const middle = (f: Pointer) => ({ px: (f.px + other.px) / 2, py: (f.py + other.py) / 2 });
+    const spread = (f: Pointer) => Math.max(1, Math.hypot(f.px - other.px, f.py - other.py));
     const to = middle(at);
     this.#camera.panBy(to.px - middle(before).px, to.py - middle(before).py);
     this.#camera.zoomAt(to.px, to.py, (this.#camera.view.zoom * spread(at)) / spread(before));
     this.#events.moved();
   }
 
-  #pointerUp(e: PointerEvent, meant: boolean): void {
-    const at = this.#fingers.get(e.pointerId);
+  #pointerUp(e: PointerEvent, released: boolean): void {
+    const at = this.#pointers.get(e.pointerId);
     if (at === undefined) return;
-    this.#fingers.delete(e.pointerId);
-    clearTimeout(this.#restTimer);
-    const glides = !this.#tapping && !this.#pinched && meant && this.#events.glides();
+    this.#pointers.delete(e.pointerId);
+    clearTimeout(this.#longPressTimer);
+    const glides = !this.#tapping && !this.#pinched && released && this.#events.glides();
     if (glides && this.#glide.release(e.timeStamp)) this.#events.moved();
     else this.#glide.stop();
-    if (this.#pinched && this.#fingers.size <= 1) {
-      this.#pinched = this.#fingers.size === 1; // the remaining finger must not start a glide
-      this.#camera.settle(at.px, at.py);
+    if (this.#pinched && this.#pointers.size <= 1) {
+      this.#pinched = this.#pointers.size === 1; // the remaining finger must not start a glide
+      this.#camera.snapZoom(at.px, at.py);
       this.#events.moved();
     }
     const touch = e.pointerType === "touch";
     if (!touch) this.#events.hover(positionOf(e));
-    if (!this.#tapping || !meant) return;
+    if (!this.#tapping || !released) return;
     this.#tapping = false;
     if (e.button !== 0 && e.button !== 2) return;
-    if (touch && this.#isSecond(e.timeStamp)) this.#events.doubleTap(this.#down.px, this.#down.py);
-    else this.#events.tap({ ...this.#down, touch, look: e.button === 2 });
+    if (touch && this.#isDoubleTap(e.timeStamp)) this.#events.doubleTap(this.#down.px, this.#down.py);
+    else this.#events.tap({ ...this.#down, touch, inspect: e.button === 2 });
   }
 
-  #isSecond(ms: number): boolean {
+  #isDoubleTap(ms: number): boolean {
     const second = this.#followsTap(this.#down, ms);
     this.#tapMs = second ? -Infinity : ms;
     this.#tapAt = this.#down;
@@ -207,7 +207,7 @@ export class Input {
   }
 
   /** Reports whether a touch is close enough to the last tap, in time and space, for a double tap. */
-  #followsTap({ px, py }: Finger, ms: number): boolean {
+  #followsTap({ px, py }: Pointer, ms: number): boolean {
     return ms - this.#tapMs <= DOUBLE_MS_MAX && Math.hypot(px - this.#tapAt.px, py - this.#tapAt.py) <= DOUBLE_PX_MAX;
   }
 
@@ -233,35 +233,35 @@ export class Input {
     e.preventDefault();
     this.#glide.stop();
     const { px, py } = positionOf(e);
-    const lines = e.deltaMode === WheelEvent.DOM_DELTA_LINE ? 33 : e.deltaMode === WheelEvent.DOM_DELTA_PAGE ? 300 : 1;
-    const delta = e.deltaY * lines;
+    const unitPx = e.deltaMode === WheelEvent.DOM_DELTA_LINE ? 33 : e.deltaMode === WheelEvent.DOM_DELTA_PAGE ? 300 : 1;
+    const delta = e.deltaY * unitPx;
     if (delta === 0) return;
     const { factor, notch } = wheelZoom(delta, e.timeStamp - this.#wheelMs, e.ctrlKey);
     this.#wheelMs = e.timeStamp;
     if (notch) this.#camera.zoomStep(px, py, factor);
     else this.#camera.zoomAt(px, py, this.#camera.view.zoom * factor);
-    clearTimeout(this.#settleTimer);
-    if (!notch && Math.abs(delta) >= NOTCH_PX_MIN) this.#settleLater(px, py);
+    clearTimeout(this.#snapTimer);
+    if (!notch && Math.abs(delta) >= NOTCH_PX_MIN) this.#snapLater(px, py);
     this.#events.moved();
     this.#events.hover({ px, py });
   }
 
-  #settleLater(px: number, py: number): void {
+  #snapLater(px: number, py: number): void {
     const { view } = this.#camera;
-    this.#settleTimer = window.setTimeout(() => {
+    this.#snapTimer = window.setTimeout(() => {
       if (this.#camera.target !== view) return; // something else has moved the camera
-      this.#camera.settle(px, py);
+      this.#camera.snapZoom(px, py);
       this.#events.moved();
-    }, SETTLE_MS);
+    }, SNAP_MS);
   }
 
   #gesture(e: GestureEvent): void {
     if (document.querySelector("dialog:modal") !== null) return; // people may magnify text
     e.preventDefault();
     if (e.type === "gesturestart") this.#gestureZoom = this.#camera.view.zoom;
-    if (this.#fingers.size > 0 || !Number.isFinite(e.clientX)) return; // on a touch screen, pointer events do the zooming
+    if (this.#pointers.size > 0 || !Number.isFinite(e.clientX)) return; // on a touch screen, pointer events do the zooming
     const { px, py } = positionOf(e);
-    if (e.type === "gestureend") this.#camera.settle(px, py);
+    if (e.type === "gestureend") this.#camera.snapZoom(px, py);
     else this.#camera.zoomAt(px, py, this.#gestureZoom * e.scale);
     this.#events.moved();
   }
@@ -271,8 +271,8 @@ export class Input {
     const target = e.target as HTMLElement;
     if (target.closest("dialog, input:not([type=radio]), textarea, select, .loupe") !== null) return;
     const onControl = target.closest("button, input, a, summary") !== null; // these handle arrows and Enter themselves
-    const steered = this.#steered && target === this.#canvas;
-    const key = keyOf(e, steered);
+    const hasCursor = this.#hasCursor && target === this.#canvas;
+    const key = keyOf(e, hasCursor);
     if (key === null) return;
     if (onControl && (key.kind === "move" || key.kind === "enter" || e.code.startsWith("Arrow"))) return;
     if (e.code.startsWith("Arrow") || key.kind === "enter") e.preventDefault();

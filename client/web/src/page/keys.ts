@@ -14,26 +14,26 @@ export const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1],
 };
 
-interface Pressed {
+interface KeyPress {
   readonly code: string;
   readonly key: string;
   readonly shiftKey: boolean;
 }
 
 /** Returns the index of the colour that a key selects, or -1. */
-function colourOf(e: Pressed): number {
+function colourOf(e: KeyPress): number {
   // Digit keys match by position, so they work without Shift on layouts such as AZERTY.
   const digit = e.shiftKey ? null : /^Digit(\d)$/.exec(e.code);
-  const print = digit?.[1] ?? e.key;
-  return print.length === 1 ? COLOUR_KEYS.indexOf(print.toLowerCase()) : -1;
+  const character = digit?.[1] ?? e.key;
+  return character.length === 1 ? COLOUR_KEYS.indexOf(character.toLowerCase()) : -1;
 }
 
 /** Returns a key's action, or null. With hasCursor, arrows move the cursor instead of panning. */
-export function keyOf(e: Pressed, steered: boolean): Key | null {
+export function keyOf(e: KeyPress, hasCursor: boolean): Key | null {
   const arrow = ARROWS[e.code];
   if (arrow !== undefined) {
     const stride = e.shiftKey ? STRIDE : 1;
-    return steered ? { kind: "move", dx: arrow[0] * stride, dy: arrow[1] * stride } : { kind: "pan" };
+    return hasCursor ? { kind: "move", dx: arrow[0] * stride, dy: arrow[1] * stride } : { kind: "pan" };
   }
   if (["KeyW", "KeyA", "KeyS", "KeyD"].includes(e.code)) return { kind: "pan" };
   const colour = colourOf(e);

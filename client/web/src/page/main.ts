@@ -30,7 +30,7 @@ import { startEngine } from "../engine/start-engine.ts";
 import { UserHistory } from "./user-history.ts";
 import { UI } from "./ui.ts";
 import { Visits } from "./visits.ts";
-import { isLinked, momentWords, refusalWords, stateWords } from "./words.ts";
+import { isConnected, momentWords, refusalWords, stateWords } from "./words.ts";
 import type { SessionState } from "../engine/session-deps.ts";
 import type { PageParts } from "./features.ts";
 
@@ -42,7 +42,7 @@ class Page {
   readonly #placing: Placing;
   readonly #extras: Extras;
   readonly #history: History;
-  readonly #trail: UserHistory;
+  readonly #userHistory: UserHistory;
   readonly #moderation: Moderation;
   readonly #account = new Account({
     changed: () => {
@@ -58,16 +58,16 @@ class Page {
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
   #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
-  #linked = false; // connected, with the board loaded
-  #onlineAsked = 0; // answers to earlier requests for the number of people are ignored
+  #connected = false; // connected, with the board loaded
+  #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
 
   constructor(prefs: Prefs) {
     translate(document);
-    const tell = startEngine(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.take(r));
-    this.#session = new RemoteSession(browserClock, (call) => tell([{ kind: "call", call }]));
+    const send = startEngine(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.receive(r));
+    this.#session = new RemoteSession(browserClock, (call) => send([{ kind: "call", call }]));
     this.#session.connect();
-    this.#session.onEvent = (h) => this.#happened(h);
-    this.#stage = new Stage(new Renderer(this.#session.board, tell), {
+    this.#session.onEvent = (event) => this.#onEvent(event);
+    this.#stage = new Stage(new Renderer(this.#session.board, send), {
       moved: (hover, middle) => this.#moved(hover, middle),
       tap: (tap, tile) => {
         this.#extras.follow(false);
@@ -79,10 +79,10 @@ class Page {
       retry: () => this.#session.retryNow(),
       zoom: (step) => this.#zoom(step),
     });
-    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#refuse(code));
-    this.#history = new History(this.#session, this.#stage, this.#ui, (on) => this.#still(on));
-    this.#trail = new UserHistory(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
-    this.#placing.onWhose = (user) => this.#trail.open(user);
+    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#showRefusal(code));
+    this.#history = new History(this.#session, this.#stage, this.#ui, (on) => this.#setSnapshotShown(on));
+    this.#userHistory = new UserHistory(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
+    this.#placing.onWhose = (user) => this.#userHistory.open(user);
     const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing };
     this.#nextStep = new NextStep(parts, prefs, () => this.#account.open());
     this.#placing.onSelect = () => this.#nextStep.show();
@@ -115,12 +115,12 @@ class Page {
         this.#placing.setTimer(words);
         this.#nextStep.show(words.state);
       },
-      ready: () => this.#extras.bell.ring(),
+      ready: () => this.#extras.readyAlert.ring(),
     });
     // Created before Presence, so that it saves the board before the connection closes.
     this.#offline = new OfflineBoard(this.#session, this.#stage, (stored) => {
-      if (stored !== null && this.#session.settings === null) this.#show(stored.settings);
-      this.#still(stored !== null);
+      if (stored !== null && this.#session.settings === null) this.#applySettings(stored.settings);
+      this.#setSnapshotShown(stored !== null);
       this.#showState(this.#session.state);
     });
     watch(new Presence(browserClock, () => Date.now(), this.#session));
@@ -137,24 +137,24 @@ class Page {
       templateProgress: () => this.#extras.templates.progress(),
     };
     return new Visits(host, () => {
-      this.#trail.close();
+      this.#userHistory.close();
       this.#history.close();
     });
   }
 
   // ---- the session's events ----
 
-  #happened(h: Exclude<EngineEvent, { kind: "answer" }>): void {
-    switch (h.kind) {
+  #onEvent(event: Exclude<EngineEvent, { kind: "answer" }>): void {
+    switch (event.kind) {
       case "state":
         return this.#showState(this.#session.state);
       case "settings":
-        return this.#takeSettings(h.settings);
+        return this.#onSettings(event.settings);
       case "me":
-        return this.#showMe();
+        return this.#showUser();
       case "online":
-        this.#onlineAsked++; // the reply to a pending config request is now stale
-        this.#ui.setOnline(h.people);
+        this.#onlineRequest++; // the reply to a pending config request is now stale
+        this.#ui.setOnline(event.people);
         document.documentElement.dataset["divergences"] = String(this.#session.divergences);
         return;
       case "drawn":
@@ -162,16 +162,16 @@ class Page {
       case "pending":
         return this.#showPending();
       case "accepted": {
-        const { x, y, colour } = h.tile;
+        const { x, y, colour } = event.tile;
         this.#nextStep.placed();
         this.#visits.placed();
         this.#extras.offers.placed(this.#session.settings?.cooldownMs ?? 0);
         return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
       }
       case "refused":
-        return this.#refuse(h.code);
+        return this.#showRefusal(event.code);
       case "placedElsewhere":
-        return this.#ui.toast(t("place.elsewhere", { x: String(h.tile.x), y: String(h.tile.y) }));
+        return this.#ui.toast(t("place.elsewhere", { x: String(event.tile.x), y: String(event.tile.y) }));
     }
   }
 
@@ -179,69 +179,69 @@ class Page {
     if (s.kind === "live" || s.kind === "catchingUp") this.#liveUntil = null;
     else if (this.#session.hasBoard) this.#liveUntil ??= new Date();
     this.#offline.update();
-    const old = this.#session.hasBoard ? this.#liveUntil?.getTime() : this.#offline.shown?.atMs;
-    const boardTime = old === undefined ? "" : momentWords(old, Date.now());
+    const lastLiveMs = this.#session.hasBoard ? this.#liveUntil?.getTime() : this.#offline.shown?.atMs;
+    const boardTime = lastLiveMs === undefined ? "" : momentWords(lastLiveMs, Date.now());
     this.#ui.setStatus(s.kind, stateWords(s, browserClock.now(), boardTime, navigator.onLine), s.kind === "waiting");
-    const linked = isLinked(s) && s.kind !== "loading";
-    if (linked && !this.#linked) this.#arrived();
-    this.#askConfig(linked);
+    const connected = isConnected(s) && s.kind !== "loading";
+    if (connected && !this.#connected) this.#onConnected();
+    this.#loadConfig(connected);
     this.#visits.update();
-    this.#showMe();
+    this.#showUser();
   }
 
   /** The page has connected and has the board. */
-  #arrived(): void {
+  #onConnected(): void {
     if (!this.#held.offerUnsent()) this.#firstView.start();
   }
 
   /** Fetches the sign-in method and the number of people. It waits for the board, so that the browser reuses that connection. */
-  #askConfig(linked: boolean): void {
-    if (linked === this.#linked) return;
-    this.#linked = linked;
-    const asked = ++this.#onlineAsked;
+  #loadConfig(connected: boolean): void {
+    if (connected === this.#connected) return;
+    this.#connected = connected;
+    const request = ++this.#onlineRequest;
     this.#ui.setOnline(0);
-    if (!linked) return;
+    if (!connected) return;
     fetchConfig().then(
       (c) => {
         this.#account.setConfig(c);
-        if (asked === this.#onlineAsked) this.#ui.setOnline(c.online);
-        this.#showMe();
-        keepPage();
+        if (request === this.#onlineRequest) this.#ui.setOnline(c.online);
+        this.#showUser();
+        registerServiceWorker();
       },
       () => {}, // the next heartbeat also carries the number
     );
   }
 
-  #takeSettings(s: Settings): void {
+  #onSettings(s: Settings): void {
     if (!sentWhole(s)) this.#history.close(); // the node serves no past of such a large board
-    this.#show(s);
-    this.#showMe();
+    this.#applySettings(s);
+    this.#showUser();
   }
 
   /** Updates the palette, the stage and the tools from the settings. */
-  #show(s: Settings): void {
+  #applySettings(s: Settings): void {
     this.#palette.setEntries(s.palette);
-    this.#stage.setSettings(this.#history.shaped(s));
+    this.#stage.setSettings(this.#history.stageSettings(s));
     this.#extras.setSettings(s);
-    this.#placing.within(s.width, s.height);
+    this.#placing.setBoardSize(s.width, s.height);
     this.#stage.moved();
     this.#stage.flush(); // the painter prepares its canvases while the page lays out its panels
   }
 
-  #showMe(): void {
+  #showUser(): void {
     const { state, user } = this.#session;
     this.#account.show(user);
     this.#moderation.show(user);
-    if (user === "" && isLinked(state)) this.#account.join();
+    if (user === "" && isConnected(state)) this.#account.join();
     this.#countdowns.show();
   }
 
   #showPending(): void {
     const { armed, pending } = this.#session;
     const scene = this.#stage.renderer.scene;
-    const seen = !this.#history.on && this.#offline.shown === null; // pending tiles belong to the live board
-    scene.pending = seen ? pending.map(({ x, y, colour }) => ({ x, y, colour })) : [];
-    scene.armed = seen && armed !== null ? { x: armed.x, y: armed.y, colour: armed.colour } : null;
+    const live = !this.#history.isOpen && this.#offline.shown === null; // pending tiles belong to the live board
+    scene.pending = live ? pending.map(({ x, y, colour }) => ({ x, y, colour })) : [];
+    scene.armed = live && armed !== null ? { x: armed.x, y: armed.y, colour: armed.colour } : null;
     if (armed === null) this.#ui.dismiss(t("place.keepOpen"));
     this.#stage.canvas.dataset["pending"] = String(pending.length);
     this.#countdowns.show();
@@ -249,14 +249,14 @@ class Page {
   }
 
   /** Switches between a past or saved board and the live one. */
-  #still(on: boolean): void {
-    this.#placing.off = on;
-    if (on) this.#trail.close();
-    this.#extras.look(on);
+  #setSnapshotShown(on: boolean): void {
+    this.#placing.disabled = on;
+    if (on) this.#userHistory.close();
+    this.#extras.setSnapshotShown(on);
     this.#showPending();
   }
 
-  #refuse(code: Refusal): void {
+  #showRefusal(code: Refusal): void {
     this.#ui.toast(refusalWords(code, this.#session.cooldown.leftMs()));
     if (code === Code.signIn) this.#account.open();
   }
@@ -290,8 +290,8 @@ class Page {
   /** Cancels or closes one thing, the most urgent first. */
   #escape(): void {
     const busy = this.#session.armed !== null || this.#placing.selected !== null;
-    if (!busy && this.#history.on) this.#history.close();
-    else if (busy || !(this.#trail.close() || this.#visits.card?.close())) this.#placing.unwind();
+    if (!busy && this.#history.isOpen) this.#history.close();
+    else if (busy || !(this.#userHistory.close() || this.#visits.card?.close())) this.#placing.escape();
   }
 
   #key(key: Key): void {
@@ -302,11 +302,11 @@ class Page {
         return this.#zoom("out");
       case "move":
         this.#extras.follow(false);
-        return this.#placing.steer(key.dx, key.dy);
+        return this.#placing.moveCursor(key.dx, key.dy);
       case "colour":
         return this.#palette.pick(key.index);
       case "enter":
-        return this.#placing.act();
+        return this.#placing.enter();
       case "inspect":
         return this.#placing.inspect();
       case "escape":
@@ -329,16 +329,16 @@ const LANGUAGE_MS_MAX = 1500;
 
 export async function openPage(): Promise<void> {
   const prefs = loadPrefs();
-  const learnt = loadChosenLanguage(prefs.language);
-  await Promise.race([learnt, new Promise((resolve) => setTimeout(resolve, LANGUAGE_MS_MAX))]);
+  const languageLoaded = loadChosenLanguage(prefs.language);
+  await Promise.race([languageLoaded, new Promise((resolve) => setTimeout(resolve, LANGUAGE_MS_MAX))]);
   const page = new Page(prefs);
-  void learnt.then(() => page.relabel());
+  void languageLoaded.then(() => page.relabel());
 }
 
-let kept = false;
+let registered = false;
 
 /** Registers the service worker, which serves the page while the server is down. It needs a secure page outside a frame. */
-function keepPage(): void {
-  if (!kept && window.top === window) navigator.serviceWorker?.register(new URL("worker.js", document.baseURI)).catch(() => {});
-  kept = true;
+function registerServiceWorker(): void {
+  if (!registered && window.top === window) navigator.serviceWorker?.register(new URL("worker.js", document.baseURI)).catch(() => {});
+  registered = true;
 }

@@ -19,7 +19,7 @@ export interface MenuEvents {
   history(): void;
   follow(on: boolean): void;
   /** Called after a preference has changed. */
-  chosen(name: keyof Prefs): void;
+  prefChanged(name: keyof Prefs): void;
 }
 
 const SWITCHES = {
@@ -49,17 +49,17 @@ export class Menu {
       e.preventDefault();
       this.#go();
     });
-    const closing = (id: string, fn: () => void) =>
+    const addAction = (id: string, fn: () => void) =>
       element(id, HTMLButtonElement).addEventListener("click", () => {
         this.#dialog.close();
         fn();
       });
-    closing("share-open", () => events.share());
-    closing("copy-link", () => events.copyLink());
-    closing("go-random", () => events.random());
-    closing("save-png", () => events.save());
-    closing("template-open", () => events.template());
-    closing("history-open", () => events.history());
+    addAction("share-open", () => events.share());
+    addAction("copy-link", () => events.copyLink());
+    addAction("go-random", () => events.random());
+    addAction("save-png", () => events.save());
+    addAction("template-open", () => events.template());
+    addAction("history-open", () => events.history());
     this.#follow.addEventListener("change", () => {
       events.follow(this.#follow.checked);
       if (this.#follow.checked) this.#dialog.close();
@@ -67,20 +67,20 @@ export class Menu {
     for (const [name, id] of Object.entries(SWITCHES) as [keyof typeof SWITCHES, string][]) {
       element(id, HTMLInputElement).addEventListener("change", (e) => {
         prefs[name] = (e.target as HTMLInputElement).checked;
-        events.chosen(name);
+        events.prefChanged(name);
       });
     }
     this.#modes.addEventListener("change", () => {
       prefs.colours = this.#modes.value as ColourMode;
-      events.chosen("colours");
+      events.prefChanged("colours");
     });
     this.#hold.addEventListener("change", () => {
       prefs.holdS = Number(this.#hold.value);
-      events.chosen("holdS");
+      events.prefChanged("holdS");
     });
     this.#language.addEventListener("change", () => {
       prefs.language = this.#language.value;
-      events.chosen("language");
+      events.prefChanged("language");
     });
     this.relabel();
   }

@@ -17,7 +17,7 @@ export class Minimap {
   readonly #scene: Scene;
   readonly #camera: Camera;
   #shown = false;
-  #placed = { x: 0, y: 0, width: 0, height: 0 }; // the frame, px
+  #frameRect = { x: 0, y: 0, width: 0, height: 0 }; // the frame, px
 
   /** goTo receives the board position that was pressed. */
   constructor(scene: Scene, camera: Camera, goTo: (x: number, y: number) => void) {
@@ -69,8 +69,8 @@ export class Minimap {
   #moveFrame(scale: number): void {
     const { sight } = this.#camera;
     const corner = sight.toBoard(0, 0);
-    const before = this.#placed;
-    const { x, y, width, height } = (this.#placed = {
+    const before = this.#frameRect;
+    const { x, y, width, height } = (this.#frameRect = {
       x: Math.round(corner.x * scale),
       y: Math.round(corner.y * scale),
       width: Math.max(FRAME_PX_MIN, (sight.width / sight.view.zoom) * scale),

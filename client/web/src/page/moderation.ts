@@ -6,7 +6,7 @@ import type * as Report from "../features/report/index.ts";
 import { element } from "./dom.ts";
 import { loadFeature, type PageParts } from "./features.ts";
 import { t } from "./i18n.ts";
-import { isLinked, isNamed } from "./words.ts";
+import { isConnected, isNamed } from "./words.ts";
 
 /** How long to wait before asking for the role again after a failure. */
 const RETRY_MS = 10_000;
@@ -15,7 +15,7 @@ export class Moderation {
   readonly #page: PageParts;
   readonly #report = element("tile-report", HTMLButtonElement);
   #user = "";
-  #linked = false;
+  #connected = false;
   #desk: Desk.DeskHandle | undefined;
 
   constructor(page: PageParts) {
@@ -28,9 +28,9 @@ export class Moderation {
 
   /** Shows the tools that a user may use; "" is nobody. The node asks a player whose role changes to reconnect, so each connection checks the role. */
   show(user: string): void {
-    const linked = isLinked(this.#page.session.state);
-    const reconnected = linked && !this.#linked;
-    this.#linked = linked;
+    const connected = isConnected(this.#page.session.state);
+    const reconnected = connected && !this.#connected;
+    this.#connected = connected;
     if (user === this.#user) {
       if (!reconnected) return;
       if (document.getElementById("desk-open")) return this.#desk?.refresh();
@@ -39,7 +39,7 @@ export class Moderation {
     this.#report.hidden = user === "";
     this.#desk?.remove();
     // Inside a frame, the outer page could trick a moderator into clicking.
-    if (linked && isNamed(user) && window.top === window) void this.#loadDesk(user);
+    if (connected && isNamed(user) && window.top === window) void this.#loadDesk(user);
   }
 
   async #loadDesk(user: string): Promise<void> {

@@ -2,7 +2,7 @@
 
 import type { RemoteSession } from "./remote.ts";
 import type { Stage } from "./stage.ts";
-import { storeBoard, storedBoard, STORE_EVERY_MS, STORE_FIRST_MS, type StoredBoard } from "./stored.ts";
+import { storeBoard, loadBoard, STORE_EVERY_MS, STORE_FIRST_MS, type StoredBoard } from "./stored.ts";
 
 /** The page shows the saved board if the live one takes longer than this to load. */
 const SHOW_AFTER_MS = 2000;
@@ -39,14 +39,14 @@ export class OfflineBoard {
   async #load(): Promise<void> {
     if (this.#tried || this.#session.hasBoard) return;
     this.#tried = true;
-    const stored = await storedBoard();
+    const stored = await loadBoard();
     if (!this.#session.hasBoard) this.#show(stored);
   }
 
   #show(stored: StoredBoard | null): void {
     if (stored === this.shown) return;
     this.shown = stored;
-    this.#stage.renderer.look(stored?.board ?? null);
+    this.#stage.renderer.showSnapshot(stored?.board ?? null);
     this.#stage.canvas.classList.toggle("old", stored !== null);
     this.#changed(stored);
   }

@@ -17,7 +17,7 @@ export interface OverviewDeps {
 export class Overview {
   readonly #deps: OverviewDeps;
   #on = false;
-  #run = 0; // incremented by setEnabled, so that late responses are dropped
+  #generation = 0; // incremented by setEnabled, so that late responses are dropped
   #cancel: () => void = () => {};
 
   constructor(deps: OverviewDeps) {
@@ -25,28 +25,28 @@ export class Overview {
   }
 
   /** Turns the overview on or off. */
-  keep(on: boolean): void {
+  setEnabled(on: boolean): void {
     if (on === this.#on) return;
     this.#on = on;
-    this.#run++;
+    this.#generation++;
     this.#cancel();
     if (on) this.#fetch(true);
     else this.#deps.show(null);
   }
 
   #fetch(first: boolean): void {
-    const run = this.#run;
-    const again = (ms: number, stillFirst: boolean) => {
-      if (run === this.#run) this.#cancel = this.#deps.after(ms, () => this.#fetch(stillFirst));
+    const generation = this.#generation;
+    const schedule = (ms: number, stillFirst: boolean) => {
+      if (generation === this.#generation) this.#cancel = this.#deps.after(ms, () => this.#fetch(stillFirst));
     };
-    if (!first && !this.#deps.wanted()) return again(OVERVIEW_EVERY_MS, false);
+    if (!first && !this.#deps.wanted()) return schedule(OVERVIEW_EVERY_MS, false);
     this.#deps.fetch().then(
       (picture) => {
-        if (run !== this.#run) return picture.close();
+        if (generation !== this.#generation) return picture.close();
         this.#deps.show(picture);
-        again(OVERVIEW_EVERY_MS, false);
+        schedule(OVERVIEW_EVERY_MS, false);
       },
-      () => again(RETRY_MS, first),
+      () => schedule(RETRY_MS, first),
     );
   }
 }

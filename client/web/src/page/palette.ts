@@ -6,7 +6,7 @@ import { chunkOf, rectHas, type Point } from "../protocol/grid.ts";
 import { colourName, t } from "./i18n.ts";
 import { COLOUR_KEYS } from "../engine/scene.ts";
 import { symbolOf } from "../engine/marks.ts";
-import type { Picture } from "../engine/past.ts";
+import type { BoardView } from "../engine/past.ts";
 import type { PaletteEntry } from "../protocol/settings.ts";
 
 const LOOK = "look";
@@ -33,7 +33,7 @@ export class Palette {
   constructor() {
     this.#group.addEventListener("change", (e) => {
       const value = (e.target as HTMLInputElement).value;
-      this.#take(value === LOOK ? null : Number(value));
+      this.#select(value === LOOK ? null : Number(value));
     });
   }
 
@@ -49,7 +49,7 @@ export class Palette {
   }
 
   /** Describes a tile for screen readers. It includes the colour only if the tile is in the board's scope. */
-  describe(board: Picture, { x, y }: Point): string {
+  describe(board: BoardView, { x, y }: Point): string {
     const at = { x: String(x), y: String(y) };
     return rectHas(board.scope, chunkOf(x, y)) ? t("tile.spoken", { ...at, colour: this.name(board.colourAt(x, y)) }) : t("tile.spokenPlace", at);
   }
@@ -72,7 +72,7 @@ export class Palette {
     if (colour === this.#colour) return this.drop();
     const input = this.#group.querySelector<HTMLInputElement>(`input[value="${colour}"]`);
     if (input !== null) input.checked = true;
-    this.#take(colour);
+    this.#select(colour);
   }
 
   /** Sets the colour mode, and whether swatches show symbols. */
@@ -102,20 +102,20 @@ export class Palette {
     const open = entries.flatMap((e, i) => (e.closed ? [] : [this.#option(String(i), this.name(i), this.css(i))]));
     this.#group.replaceChildren(legend, this.#option(LOOK, t("palette.look"), null), ...open);
     // Rows of about the same length, whatever the number of colours.
-    for (const [name, most] of [["--columns", COLUMNS_MAX], ["--columns-narrow", COLUMNS_NARROW_MAX], ["--columns-phone", COLUMNS_PHONE_MAX]] as const) {
+    for (const [name, max] of [["--columns", COLUMNS_MAX], ["--columns-narrow", COLUMNS_NARROW_MAX], ["--columns-phone", COLUMNS_PHONE_MAX]] as const) {
       const count = open.length + 1;
-      this.#group.style.setProperty(name, String(Math.ceil(count / Math.ceil(count / most))));
+      this.#group.style.setProperty(name, String(Math.ceil(count / Math.ceil(count / max))));
     }
     this.#group.classList.toggle("many", open.length >= PHONE_ROWS_MAX * COLUMNS_PHONE_MAX);
     this.#group.disabled = false;
-    this.#take(this.#colour);
+    this.#select(this.#colour);
   }
 
   /** Deselects the colour. */
   drop(): void {
     const look = this.#group.querySelector<HTMLInputElement>(`input[value="${LOOK}"]`);
     if (look !== null) look.checked = true;
-    this.#take(null);
+    this.#select(null);
   }
 
   #option(value: string, name: string, css: string | null): HTMLLabelElement {
@@ -130,7 +130,7 @@ export class Palette {
     return h("label", { title: name }, input, chip);
   }
 
-  #take(colour: number | null): void {
+  #select(colour: number | null): void {
     this.#colour = colour;
     setText(this.#caption, colour === null ? "" : this.name(colour));
     this.onChange();

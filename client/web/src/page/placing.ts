@@ -9,7 +9,7 @@ import type { Palette } from "./palette.ts";
 import { holdMs, type Prefs } from "./prefs.ts";
 import type { RemoteSession } from "./remote.ts";
 import { isProtected } from "../protocol/settings.ts";
-import { ZOOM_LOOK, type Stage } from "./stage.ts";
+import { ZOOM_INSPECT, type Stage } from "./stage.ts";
 import { TileCard, type PlaceButton } from "./tile-card.ts";
 import type { UI } from "./ui.ts";
 import type { Tiles } from "../protocol/wire.ts";
@@ -45,9 +45,9 @@ export class Placing {
   readonly #refused: (code: Refusal) => void;
   readonly #loupe: Loupe;
   readonly #card: TileCard;
-  #off = false; // a past or saved board is shown
+  #disabled = false; // a past or saved board is shown
   #selected: Point | null = null;
-  #chosen = false; // the tile was selected for placing, not only for inspecting
+  #forPlacing = false; // the tile was selected for placing, not only for inspecting
   #touched = false; // it was selected by touch
   #cursor: Point | null = null;
   #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
@@ -74,7 +74,7 @@ export class Placing {
     this.#card = new TileCard(palette, {
       place: () => this.press(),
       close: () => this.select(null),
-      whose: (user) => {
+      openUser: (user) => {
         this.select(null);
         this.onWhose(user);
       },
@@ -84,7 +84,7 @@ export class Placing {
     });
     new ResizeObserver(() => {
       // The board must not move under a mouse, whose next click may place.
-      if (this.#selected !== null && (this.#touched || this.#chosen)) stage.uncover(this.#selected, this.#card.element);
+      if (this.#selected !== null && (this.#touched || this.#forPlacing)) stage.uncover(this.#selected, this.#card.element);
     }).observe(this.#card.element);
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
   }
@@ -95,9 +95,9 @@ export class Placing {
   onWhose: (user: string) => void = () => {};
 
   /** Disables selecting and placing. Players can still move the view. */
-  set off(off: boolean) {
-    if (off && !this.#off) this.select(null);
-    this.#off = off;
+  set disabled(disabled: boolean) {
+    if (disabled && !this.#disabled) this.select(null);
+    this.#disabled = disabled;
     this.aim();
   }
 
@@ -115,16 +115,16 @@ export class Placing {
   }
 
   /** Handles a tap or click on the board. */
-  tap({ px, py, touch, look }: Tap, tile: Point | null): void {
+  tap({ px, py, touch, inspect }: Tap, tile: Point | null): void {
     this.#setCursor(null);
     if (tile === null) return this.select(null);
-    const brush = look || this.#off ? null : this.#palette.colour;
+    const brush = inspect || this.#disabled ? null : this.#palette.colour;
     const { zoom } = this.#stage.camera.view;
-    if (zoom < (look && !touch ? ZOOM_LOOK : ZOOM_AIM)) {
+    if (zoom < (inspect && !touch ? ZOOM_INSPECT : ZOOM_AIM)) {
       // Too far away to hit one tile: go closer first.
       return this.#stage.zoomAt(px, py, clickZoom(this.#stage.camera.target.zoom));
     }
-    if (this.#off || (brush !== null && this.guide?.tap(tile))) return;
+    if (this.#disabled || (brush !== null && this.guide?.tap(tile))) return;
     if (brush === null || touch) return this.select(tile, brush !== null, touch); // a touch only selects; the card's button places
     if (same(tile, this.#clicked) && performance.now() - this.#clicked.ms < DOUBLE_CLICK_MS) return;
     this.#clicked = { ...tile, ms: performance.now() };
@@ -132,7 +132,7 @@ export class Placing {
   }
 
   /** Moves the keyboard's cursor by (dx, dy) tiles. */
-  steer(dx: number, dy: number): void {
+  moveCursor(dx: number, dy: number): void {
     const s = this.#session.settings;
     if (s === null) return;
     const from = this.#cursor ?? this.#selected ?? this.#stage.middleTile() ?? { x: Math.floor(s.width / 2), y: Math.floor(s.height / 2) };
@@ -158,9 +158,9 @@ export class Placing {
   }
 
   /** Handles Enter: places on the cursor's tile or the selected one. Without a colour, it inspects the tile. */
-  act(): void {
+  enter(): void {
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
-    if (tile === null || this.#off) return;
+    if (tile === null || this.#disabled) return;
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
     else if (this.#cursor !== null || same(this.#selected, tile)) void this.place(tile);
@@ -170,11 +170,11 @@ export class Placing {
   /** Opens the card of the cursor's tile, or else of the selected or the middle one. */
   inspect(): void {
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
-    if (tile !== null && !this.#off) this.select(tile);
+    if (tile !== null && !this.#disabled) this.select(tile);
   }
 
   /** Escape: cancels the waiting tile, or else the selection, or else the colour. */
-  unwind(): void {
+  escape(): void {
     if (this.#session.armed !== null) this.cancel();
     else if (this.#selected !== null) this.select(null);
     else if (this.#palette.colour !== null) this.#palette.drop();
@@ -195,7 +195,7 @@ export class Placing {
   /** Places the selected colour on a tile. Returns false if that is refused at once. */
   async place(tile: Point): Promise<boolean> {
     const colour = this.#palette.colour;
-    if (colour === null || this.#off) return false;
+    if (colour === null || this.#disabled) return false;
     const selected = this.#selected;
     const earlier = this.#session.armed;
     const result = await this.#session.place(tile.x, tile.y, colour, holdMs(this.#prefs, this.#session.settings?.cooldownMs ?? 0));
@@ -228,9 +228,9 @@ export class Placing {
 
   /** Shows where the selected colour would go. */
   aim(): void {
-    const at = this.#cursor ?? (this.#chosen ? this.#selected : this.#stage.hover);
+    const at = this.#cursor ?? (this.#forPlacing ? this.#selected : this.#stage.hover);
     this.guide?.aim(at);
-    const colour = this.#off ? null : this.#palette.colour;
+    const colour = this.#disabled ? null : this.#palette.colour;
     const forbidden = colour !== null && this.#protected(at);
     if (forbidden !== this.#forbidden) this.#forbidden = this.#stage.canvas.classList.toggle("forbidden", forbidden);
     this.#stage.renderer.scene.painting = colour !== null;
@@ -243,15 +243,15 @@ export class Placing {
     if (s === null || from === null) return;
     const tile = moveWithin(s, from, dx, dy);
     if (same(tile, from)) return;
-    this.select(tile, this.#chosen, this.#touched);
+    this.select(tile, this.#forPlacing, this.#touched);
     this.#stage.show(tile);
   }
 
   // ---- the selected tile ----
 
-  select(tile: Point | null, chosen = false, touched = false): void {
+  select(tile: Point | null, forPlacing = false, touched = false): void {
     this.#selected = tile;
-    this.#chosen = chosen;
+    this.#forPlacing = forPlacing;
     this.#touched = touched;
     this.#stage.renderer.scene.selected = tile;
     if (tile === null && this.#card.element.contains(document.activeElement)) this.#stage.canvas.focus();
@@ -277,8 +277,8 @@ export class Placing {
   /** Updates the card and the loupe. */
   show(): void {
     const tile = this.#selected;
-    const fine = tile !== null && this.#chosen && this.#touched && this.#palette.colour !== null;
-    this.#loupe.show(fine ? tile : null, this.#palette.colour === null ? null : this.#palette.css(this.#palette.colour));
+    const withLoupe = tile !== null && this.#forPlacing && this.#touched && this.#palette.colour !== null;
+    this.#loupe.show(withLoupe ? tile : null, this.#palette.colour === null ? null : this.#palette.css(this.#palette.colour));
     if (tile !== null) this.#card.show(this.#session.board.colourAt(tile.x, tile.y), this.#button());
   }
 
@@ -304,7 +304,7 @@ export class Placing {
   }
 
   /** Clears the selection and the cursor if they are outside a board of this size. */
-  within(width: number, height: number): void {
+  setBoardSize(width: number, height: number): void {
     const outside = (p: Point | null) => p !== null && (p.x >= width || p.y >= height);
     if (outside(this.#selected)) this.select(null);
     if (outside(this.#cursor)) this.#setCursor(null);

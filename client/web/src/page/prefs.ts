@@ -36,18 +36,18 @@ export const DEFAULT_PREFS: Readonly<Prefs> = {
 const KEY = "placed.prefs";
 
 export function loadPrefs(): Prefs {
-  const prefs = recall<Prefs>(KEY, DEFAULT_PREFS);
+  const prefs = loadObject<Prefs>(KEY, DEFAULT_PREFS);
   if (!COLOUR_MODES.includes(prefs.colours)) prefs.colours = "painted";
   if (!HOLD_CHOICES.includes(prefs.holdS)) prefs.holdS = HOLD_AUTOMATIC;
   return prefs;
 }
 
 export function savePrefs(prefs: Prefs): void {
-  remember(KEY, prefs);
+  saveObject(KEY, prefs);
 }
 
 /** Reads a flat object from the browser's storage. A field that is missing or has another type keeps its default. */
-export function recall<T extends object>(key: string, defaults: T): T {
+export function loadObject<T extends object>(key: string, defaults: T): T {
   const result = { ...defaults };
   try {
     const stored = JSON.parse(localStorage.getItem(key) ?? "{}") as T;
@@ -58,7 +58,7 @@ export function recall<T extends object>(key: string, defaults: T): T {
   return result;
 }
 
-export function remember(key: string, value: object): void {
+export function saveObject(key: string, value: object): void {
   try {
     localStorage.setItem(key, JSON.stringify(value));
   } catch {

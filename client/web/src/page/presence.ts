@@ -7,51 +7,51 @@ import type { Clock } from "../engine/clock.ts";
 /** A page disconnects after being hidden for this long. */
 export const PARK_AFTER_MS = 5 * 60 * 1000;
 /** How often the clocks are compared. */
-export const LOOK_EVERY_MS = 5000;
+export const SLEEP_CHECK_MS = 5000;
 /** If the wall clock jumps further than this, the machine has slept or its clock was set. */
 const SLEPT_MS_MIN = 10_000;
 
 /** The part of the session that Presence controls. */
-export interface Parked {
+export interface Parkable {
   /** The tile that waits to be sent, if any. It needs the connection. */
   readonly armed: object | null;
   park(): void;
   wake(sleptMs: number): void;
-  relink(): void;
+  reconnect(): void;
   retryNow(): void;
 }
 
 export class Presence {
   readonly #clock: Clock;
   readonly #wall: () => number;
-  readonly #session: Parked;
+  readonly #session: Parkable;
   #hidden = false;
-  #away = false; // suspended by the browser
+  #suspended = false; // suspended by the browser
   #cancelPark: () => void = () => {};
   #wallMs: number;
 
   /** wall returns the wall-clock time in milliseconds, which may jump. */
-  constructor(clock: Clock, wall: () => number, session: Parked) {
+  constructor(clock: Clock, wall: () => number, session: Parkable) {
     this.#clock = clock;
     this.#wall = wall;
     this.#session = session;
     this.#wallMs = wall();
-    this.#look();
+    this.#watchForSleep();
   }
 
-  #look(): void {
-    this.#clock.after(LOOK_EVERY_MS, () => {
+  #watchForSleep(): void {
+    this.#clock.after(SLEEP_CHECK_MS, () => {
       const slept = this.#slept();
       // Browsers throttle the timers of hidden tabs, which would look like sleep.
-      if (slept > 0 && !this.#hidden && !this.#away) this.#session.wake(slept);
-      this.#look();
+      if (slept > 0 && !this.#hidden && !this.#suspended) this.#session.wake(slept);
+      this.#watchForSleep();
     });
   }
 
   /** Estimates how long the machine has slept since the last call. */
   #slept(): number {
     const now = this.#wall();
-    const ms = now - this.#wallMs - LOOK_EVERY_MS;
+    const ms = now - this.#wallMs - SLEEP_CHECK_MS;
     this.#wallMs = now;
     return ms > SLEPT_MS_MIN ? ms : 0;
   }
@@ -69,41 +69,41 @@ export class Presence {
   visible(): void {
     this.#hidden = false;
     this.#cancelPark();
-    if (!this.#away) this.#session.wake(this.#slept());
+    if (!this.#suspended) this.#session.wake(this.#slept());
   }
 
   /** The browser suspends the page (pagehide, freeze). */
-  putAside(): void {
-    this.#away = true;
+  suspend(): void {
+    this.#suspended = true;
     this.#session.park();
   }
 
   /** The browser resumes the page (pageshow, resume). */
-  takenUp(): void {
-    if (!this.#away) return;
-    this.#away = false;
+  resume(): void {
+    if (!this.#suspended) return;
+    this.#suspended = false;
     this.#session.wake(this.#slept());
   }
 
   /** The browser reports that it is offline. Reconnecting tests that, since a local node may still be reachable. */
   offline(): void {
-    this.#session.relink();
+    this.#session.reconnect();
   }
 
   /** The browser reports that it is online again. That may be wrong. */
   online(): void {
-    if (!this.#away) this.#session.retryNow();
+    if (!this.#suspended) this.#session.retryNow();
   }
 }
 
 /** Forwards the browser's lifecycle and network events to p. */
 export function watch(p: Presence): void {
   document.addEventListener("visibilitychange", () => (document.hidden ? p.hidden() : p.visible()));
-  document.addEventListener("freeze", () => p.putAside());
-  document.addEventListener("resume", () => p.takenUp());
-  window.addEventListener("pagehide", () => p.putAside());
+  document.addEventListener("freeze", () => p.suspend());
+  document.addEventListener("resume", () => p.resume());
+  window.addEventListener("pagehide", () => p.suspend());
   window.addEventListener("pageshow", (e) => {
-    if (e.persisted) p.takenUp();
+    if (e.persisted) p.resume();
   });
   window.addEventListener("offline", () => p.offline());
   window.addEventListener("online", () => p.online());

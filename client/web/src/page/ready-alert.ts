@@ -5,10 +5,10 @@ import { t } from "./i18n.ts";
 
 const KEY = "placed.rang";
 /** Alerts within this time of each other are duplicates. */
-const SAME_MS = 4000;
-const NOTICE_MS = 8000;
+const DUPLICATE_MS = 4000;
+const NOTIFICATION_MS = 8000;
 /** The time allowed for a write to localStorage to reach other tabs. */
-const WRITTEN_MS = 100;
+const STORAGE_SYNC_MS = 100;
 const TAG = "placed-ready";
 
 /** Storage that all tabs share. */
@@ -17,12 +17,12 @@ export interface SharedStorage {
   setItem(key: string, value: string): void;
 }
 
-/** Claims the alert for this tab. Returns false if a tab has rung within SAME_MS. */
-export function mayRing(shelf: SharedStorage, nowMs: number): boolean {
+/** Claims the alert for this tab. Returns false if a tab has rung within DUPLICATE_MS. */
+export function mayRing(storage: SharedStorage, nowMs: number): boolean {
   try {
-    const last = Number(shelf.getItem(KEY) ?? "0");
-    if (nowMs - last >= 0 && nowMs - last < SAME_MS) return false;
-    shelf.setItem(KEY, String(nowMs));
+    const last = Number(storage.getItem(KEY) ?? "0");
+    if (nowMs - last >= 0 && nowMs - last < DUPLICATE_MS) return false;
+    storage.setItem(KEY, String(nowMs));
   } catch {
     // without storage every tab rings
   }
@@ -45,7 +45,7 @@ export class ReadyAlert {
   }
 
   /** Requests permission for notifications. Call this during a user gesture. */
-  async ask(): Promise<boolean> {
+  async requestPermission(): Promise<boolean> {
     if (typeof Notification === "undefined") return false;
     try {
       return (await Notification.requestPermission()) === "granted";
@@ -55,46 +55,46 @@ export class ReadyAlert {
   }
 
   /** A tab cannot play sound before a user gesture, so it must not claim the alert for that. */
-  get #mayBeHeard(): boolean {
+  get #canChime(): boolean {
     return this.sound && this.#audio !== null;
   }
 
-  get #mayBeSeen(): boolean {
+  get #canNotify(): boolean {
     return this.notify && document.hidden && typeof Notification !== "undefined" && Notification.permission === "granted";
   }
 
   /** Rings after a short delay, which gives visible tabs priority. */
   ring(): void {
     if (!this.sound && !this.notify) return;
-    setTimeout(() => void this.#alone(() => this.#ring()), (document.hidden ? 250 : 0) + Math.random() * 150);
+    setTimeout(() => void this.#inOneTab(() => this.#ring()), (document.hidden ? 250 : 0) + Math.random() * 150);
   }
 
   /** Runs fn in one tab only. It checks the shared timestamp, under a Web Lock where available (not on plain HTTP). */
-  async #alone(fn: () => void): Promise<void> {
+  async #inOneTab(fn: () => void): Promise<void> {
     const once = () => {
-      if ((this.#mayBeHeard || this.#mayBeSeen) && mayRing(localStorage, Date.now())) fn();
+      if ((this.#canChime || this.#canNotify) && mayRing(localStorage, Date.now())) fn();
     };
     if (navigator.locks === undefined) return once();
     await navigator.locks.request(KEY, async () => {
       once();
-      await new Promise((resolve) => setTimeout(resolve, WRITTEN_MS)); // hold the lock until other tabs see the write
+      await new Promise((resolve) => setTimeout(resolve, STORAGE_SYNC_MS)); // hold the lock until other tabs see the write
     });
   }
 
   #ring(): void {
-    if (this.#mayBeHeard) this.#chime();
-    if (this.#mayBeSeen) void this.#notice();
+    if (this.#canChime) this.#chime();
+    if (this.#canNotify) void this.#showNotification();
   }
 
   /** Shows a notification, through the service worker if there is one, as phones require. */
-  async #notice(): Promise<void> {
+  async #showNotification(): Promise<void> {
     const title = t("app.title");
     const options = { body: t("bell.body"), tag: TAG, icon: new URL("icon-192.png", import.meta.url).href };
     try {
       const worker = await navigator.serviceWorker?.getRegistration();
       if (worker?.active) {
         await worker.showNotification(title, options); // service-worker.ts handles the click
-        setTimeout(() => void worker.getNotifications({ tag: TAG }).then((all) => all.forEach((n) => n.close())), NOTICE_MS);
+        setTimeout(() => void worker.getNotifications({ tag: TAG }).then((all) => all.forEach((n) => n.close())), NOTIFICATION_MS);
         return;
       }
       const n = new Notification(title, options);
@@ -102,7 +102,7 @@ export class ReadyAlert {
         window.focus();
         n.close();
       };
-      setTimeout(() => n.close(), NOTICE_MS);
+      setTimeout(() => n.close(), NOTIFICATION_MS);
     } catch {
       // The tab's title still shows that the tile is ready.
     }
@@ -114,13 +114,13 @@ export class ReadyAlert {
     const at = audio.currentTime;
     for (const [i, frequency] of [659.25, 880].entries()) {
       const tone = audio.createOscillator();
-      const loudness = audio.createGain();
+      const volume = audio.createGain();
       const begin = at + i * 0.14;
       tone.frequency.value = frequency;
-      loudness.gain.setValueAtTime(0, begin);
-      loudness.gain.linearRampToValueAtTime(0.18, begin + 0.02);
-      loudness.gain.exponentialRampToValueAtTime(0.001, begin + 0.5);
-      tone.connect(loudness).connect(audio.destination);
+      volume.gain.setValueAtTime(0, begin);
+      volume.gain.linearRampToValueAtTime(0.18, begin + 0.02);
+      volume.gain.exponentialRampToValueAtTime(0.001, begin + 0.5);
+      tone.connect(volume).connect(audio.destination);
       tone.start(begin);
       tone.stop(begin + 0.55);
     }

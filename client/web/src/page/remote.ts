@@ -13,7 +13,7 @@ import type { Tiles } from "../protocol/wire.ts";
 import type { Armed, PlaceResult, SessionState } from "../engine/session-deps.ts";
 
 /** Smaller cooldown differences are ignored, so that a delayed report cannot restart a finished cooldown. */
-const SAME_MS = 100;
+const TOLERANCE_MS = 100;
 
 export class RemoteSession {
   /** The page's copy of the live board. */
@@ -25,11 +25,11 @@ export class RemoteSession {
    */
   onChange: (chunk: number, tiles: Tiles | null) => void = () => {};
   /** Called for each event of a report, in order, after the board and the status are updated. */
-  onEvent: (h: Exclude<EngineEvent, { kind: "answer" }>) => void = () => {};
+  onEvent: (event: Exclude<EngineEvent, { kind: "answer" }>) => void = () => {};
   readonly #send: (c: Call) => void;
   readonly #clock: Clock;
   readonly #answers = new Map<number, (a: Answer) => void>();
-  #asked = 0;
+  #lastCallID = 0;
   #heldUntilMs = 0;
   #unknown: ReadonlySet<number> = new Set();
   #status: Status = {
@@ -106,8 +106,8 @@ export class RemoteSession {
   }
 
   /** Replaces the current connection, if any. A socket is slow to notice that the network is gone. */
-  relink(): void {
-    this.#send({ name: "relink" });
+  reconnect(): void {
+    this.#send({ name: "reconnect" });
   }
 
   /** Skips the wait before the next reconnect. */
@@ -135,53 +135,53 @@ export class RemoteSession {
 
   /** Sends a placement, arms it for later, or returns why it would be refused. */
   place(x: number, y: number, colour: number, holdMs = 0): Promise<PlaceResult> {
-    return this.#ask((ask) => ({ name: "place", ask, x, y, colour, holdMs }));
+    return this.#call((id) => ({ name: "place", id, x, y, colour, holdMs }));
   }
 
   /** Returns the busiest spot, favouring those near `from`, or null if nobody is painting. */
   hottest(from: Point): Promise<Point | null> {
-    return this.#ask((ask) => ({ name: "hottest", ask, from }));
+    return this.#call((id) => ({ name: "hottest", id, from }));
   }
 
-  #ask<T extends Answer>(call: (ask: number) => Call): Promise<T> {
-    const ask = ++this.#asked;
-    this.#send(call(ask));
-    return new Promise((resolve) => this.#answers.set(ask, resolve as (a: Answer) => void));
+  #call<T extends Answer>(call: (id: number) => Call): Promise<T> {
+    const id = ++this.#lastCallID;
+    this.#send(call(id));
+    return new Promise((resolve) => this.#answers.set(id, resolve as (a: Answer) => void));
   }
 
   // ---- reports ----
 
-  take({ tiles, status, happened }: Report): void {
-    for (const o of tiles) {
-      if (o.kind === "chunks") {
-        this.board.replace(o);
-        const anew = new Set(o.anew);
-        o.ids.concat(o.blank).forEach((chunk) => this.onChange(chunk, anew.has(chunk) ? null : []));
+  receive({ tiles, status, events }: Report): void {
+    for (const change of tiles) {
+      if (change.kind === "chunks") {
+        this.board.replace(change);
+        const replaced = new Set(change.replaced);
+        change.ids.concat(change.blank).forEach((chunk) => this.onChange(chunk, replaced.has(chunk) ? null : []));
       } else {
-        for (const [chunk, placed] of runsOf(o.runs)) {
+        for (const [chunk, placed] of runsOf(change.runs)) {
           this.board.place(chunk, placed);
           this.onChange(chunk, placed);
         }
       }
     }
-    if (status !== null) this.#takeStatus(status);
-    for (const h of happened) {
-      if (h.kind !== "answer") {
-        this.onEvent(h);
+    if (status !== null) this.#setStatus(status);
+    for (const event of events) {
+      if (event.kind !== "answer") {
+        this.onEvent(event);
         continue;
       }
-      this.#answers.get(h.ask)?.(h.answer);
-      this.#answers.delete(h.ask);
+      this.#answers.get(event.id)?.(event.answer);
+      this.#answers.delete(event.id);
     }
   }
 
   /** Applies a status. Deadlines arrive as durations, because the worker has its own clock. */
-  #takeStatus(s: Status): void {
+  #setStatus(s: Status): void {
     this.#status = s.state.kind === "waiting" ? { ...s, state: { kind: "waiting", untilMs: this.#clock.now() + s.state.untilMs } } : s;
     this.#heldUntilMs = this.#clock.now() + s.heldMs;
     this.#unknown = new Set(s.unknown);
     if (s.serverMs !== null) this.cooldown.observe(s.serverMs);
-    if (s.leftMs === null) this.cooldown.forget();
-    else if (!this.cooldown.known || Math.abs(s.leftMs - this.cooldown.leftMs()) >= SAME_MS) this.cooldown.set(s.leftMs);
+    if (s.leftMs === null) this.cooldown.reset();
+    else if (!this.cooldown.known || Math.abs(s.leftMs - this.cooldown.leftMs()) >= TOLERANCE_MS) this.cooldown.set(s.leftMs);
   }
 }

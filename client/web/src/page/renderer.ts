@@ -1,27 +1,27 @@
 // Sends changes of the scene (scene.ts) to the painter. It also sends the tiles of snapshots; the painter already has the live board.
 
 import { css, display, isLight, word, type ColourMode } from "./colours.ts";
-import { allOf, chunksOf } from "../engine/mirror.ts";
+import { allChunksOf, chunksOf } from "../engine/mirror.ts";
 import type { Drawing } from "../engine/worker-messages.ts";
-import type { Picture } from "../engine/past.ts";
+import type { BoardView } from "../engine/past.ts";
 import { emptyScene, type Scene, type Theme } from "../engine/scene.ts";
 import type { Settings } from "../protocol/settings.ts";
 
 export class Renderer {
   readonly scene: Scene = emptyScene();
-  readonly #live: Picture;
-  #board: Picture; // the live board or a snapshot
+  readonly #live: BoardView;
+  #board: BoardView; // the live board or a snapshot
   #settings: Settings | null = null;
   #mode: ColourMode = "painted";
-  #shown = ""; // the scene's current palette, to detect changes
+  #paletteKey = ""; // the scene's current palette, to detect changes
 
-  readonly #tell: (drawings: readonly Drawing[]) => void;
-  readonly #told: Record<string, unknown> = {}; // the scene as the painter knows it
+  readonly #send: (drawings: readonly Drawing[]) => void;
+  readonly #sent: Record<string, unknown> = {}; // the scene as the painter knows it
 
   /** live is the page's copy of the live board. send passes commands to the painter. */
-  constructor(live: Picture, tell: (drawings: readonly Drawing[]) => void) {
+  constructor(live: BoardView, send: (drawings: readonly Drawing[]) => void) {
     this.#live = this.#board = live;
-    this.#tell = tell;
+    this.#send = send;
     this.scene.theme = readTheme();
   }
 
@@ -31,7 +31,7 @@ export class Renderer {
   }
 
   /** The board that is drawn: the live one or a snapshot. */
-  get board(): Picture {
+  get board(): BoardView {
     return this.#board;
   }
 
@@ -53,22 +53,22 @@ export class Renderer {
     this.scene.board = { width: s.width, height: s.height };
     this.scene.protectedAreas = s.protected;
     const colours = s.palette.map((e) => display(e.rgb, this.#mode));
-    const shown = colours.join();
-    if (shown === this.#shown) return;
-    this.#shown = shown;
+    const key = colours.join();
+    if (key === this.#paletteKey) return;
+    this.#paletteKey = key;
     this.scene.colours = { css: colours.map(css), words: colours.map(word), light: colours.map(isLight) };
   }
 
   /** Shows a snapshot instead of the live board. Null returns to the live board. */
-  look(still: Picture | null): void {
-    this.#board = still ?? this.#live;
-    this.#tell(still === null ? [{ kind: "look", live: true }] : [{ kind: "look", live: false }, allOf(still)]);
+  showSnapshot(snapshot: BoardView | null): void {
+    this.#board = snapshot ?? this.#live;
+    this.#send(snapshot === null ? [{ kind: "source", live: true }] : [{ kind: "source", live: false }, allChunksOf(snapshot)]);
     this.draw(); // the snapshot may have another size
   }
 
   /** Sends changed chunks of the snapshot to the painter. */
-  markStill(chunks: readonly number[]): void {
-    if (this.#board !== this.#live) this.#tell([chunksOf(this.#board, chunks)]);
+  updateSnapshot(chunks: readonly number[]): void {
+    if (this.#board !== this.#live) this.#send([chunksOf(this.#board, chunks)]);
   }
 
   /** Sends the fields of the scene that changed since the last call. */
@@ -77,17 +77,17 @@ export class Renderer {
     let changed = false;
     for (const name in this.scene) {
       const value = this.scene[name as keyof Scene];
-      if (this.#told[name] === value) continue;
-      this.#told[name] = change[name] = value;
+      if (this.#sent[name] === value) continue;
+      this.#sent[name] = change[name] = value;
       changed = true;
     }
-    if (changed) this.#tell([{ kind: "scene", change }]);
+    if (changed) this.#send([{ kind: "scene", change }]);
   }
 }
 
 function readTheme(): Theme {
   const style = getComputedStyle(document.documentElement);
-  const value = (name: string, otherwise: string) => style.getPropertyValue(name).trim() || otherwise;
+  const value = (name: string, fallback: string) => style.getPropertyValue(name).trim() || fallback;
   return {
     backdrop: value("--backdrop", "#dfe3ea"), unknown: value("--unknown", "#f4f5f7"), edge: value("--edge", "#b9c0cc"),
   };

@@ -10,7 +10,7 @@ export interface PastSpan {
 }
 
 /** Why a request for a past board failed. */
-export type Trouble =
+export type Failure =
   | { readonly kind: "busy"; readonly retryMs: number } // retry after retryMs
   | { readonly kind: "away" } // the server cannot be reached
   | { readonly kind: "missing" }; // retrying cannot help
@@ -19,7 +19,7 @@ export interface ReplayDeps {
   readonly clock: Clock;
   /** Fetches the board at a whole second. classify sorts its errors. */
   board(atMs: number): Promise<BoardBody>;
-  trouble(err: unknown): Trouble;
+  classify(err: unknown): Failure;
 }
 
 export interface ReplayEvents {
@@ -38,30 +38,30 @@ export const SEEK_PAUSE_MS = 180;
 /** The time between stops during playback. */
 export const PLAY_MS = 400;
 /** The retry delay while the server is unreachable. */
-export const AWAY_MS = 3000;
+export const RETRY_MS = 3000;
 /** The number of cached boards. */
-const KEPT_MAX = 12;
+const CACHED_MAX = 12;
 /** The playback speeds, in stops per step. */
 export const SPEEDS = [1, 2, 4, 8] as const;
 
-const S = 1000;
-const MINUTE = 60 * S;
+const SECOND = 1000;
+const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 /** Fixed intervals between stops, so that all viewers request the same times and hit caches. */
 const STEPS = [
-  S, 2 * S, 5 * S, 10 * S, 15 * S, 30 * S,
+  SECOND, 2 * SECOND, 5 * SECOND, 10 * SECOND, 15 * SECOND, 30 * SECOND,
   MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE,
   HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR,
   DAY, 2 * DAY, 7 * DAY, 28 * DAY,
 ];
 
 /** Returns a span's stops in ascending order: round times from before the first placement, then one that includes the last. */
-export function stopsOf({ firstMs, lastMs }: PastSpan, most = STOPS_MAX): number[] {
-  const last = Math.ceil(lastMs / S) * S; // with the last placement; may be ahead of the server's clock for a moment
-  const first = Math.ceil(firstMs / S) * S - S;
+export function stopsOf({ firstMs, lastMs }: PastSpan, limit = STOPS_MAX): number[] {
+  const last = Math.ceil(lastMs / SECOND) * SECOND; // with the last placement; may be ahead of the server's clock for a moment
+  const first = Math.ceil(firstMs / SECOND) * SECOND - SECOND;
   const length = last - first;
-  const step = STEPS.find((s) => length / s < most) ?? Math.ceil(length / most / DAY) * DAY;
+  const step = STEPS.find((s) => length / s < limit) ?? Math.ceil(length / limit / DAY) * DAY;
   const stops = [];
   for (let at = Math.floor(first / step) * step; at < last; at += step) stops.push(Math.max(0, at));
   stops.push(last);
@@ -71,15 +71,15 @@ export function stopsOf({ firstMs, lastMs }: PastSpan, most = STOPS_MAX): number
 export class Replay {
   readonly #deps: ReplayDeps;
   readonly #events: ReplayEvents;
-  readonly #kept = new Map<number, BoardBody>(); // by time; the least recently shown first
+  readonly #cache = new Map<number, BoardBody>(); // by time; the least recently shown first
   #stops: readonly number[] = [];
   #at = 0; // the index of the current stop
   #shown: number | null = null; // the time of the board on screen
   #playing = false;
   #stride = 1;
-  #trouble: Trouble | null = null;
+  #failure: Failure | null = null;
   #loading = false;
-  #run = 0; // incremented by end, so that late responses are ignored
+  #generation = 0; // incremented by end, so that late responses are ignored
   #cancel: () => void = () => {}; // cancels the timer
 
   constructor(deps: ReplayDeps, events: ReplayEvents) {
@@ -106,8 +106,8 @@ export class Replay {
   }
 
   /** Why the wanted board failed to load; null if it is shown or loading. */
-  get trouble(): Trouble | null {
-    return this.#trouble;
+  get failure(): Failure | null {
+    return this.#failure;
   }
 
   /** Opens a span at its last stop. */
@@ -121,7 +121,7 @@ export class Replay {
   /** Plays a span in a few steps. It starts with the board just after span.firstMs. */
   playShort(span: PastSpan): void {
     this.end();
-    const first = Math.ceil(span.firstMs / S) * S;
+    const first = Math.ceil(span.firstMs / SECOND) * SECOND;
     this.#stops = [first, ...stopsOf(span, SHORT_STOPS_MAX).filter((ms) => ms > first)];
     this.#at = 0;
     this.#playing = true;
@@ -130,21 +130,21 @@ export class Replay {
 
   /** Stops playback and clears all state. */
   end(): void {
-    this.#run++;
+    this.#generation++;
     this.#cancel();
-    this.#kept.clear();
+    this.#cache.clear();
     this.#stops = [];
     this.#shown = null;
     this.#playing = this.#loading = false;
-    this.#trouble = null;
+    this.#failure = null;
   }
 
   /** Moves to a stop. Its board is fetched once the slider rests. */
   seek(stop: number): void {
     this.#at = Math.min(this.#stops.length - 1, Math.max(0, Math.round(stop)));
-    this.#trouble = null;
+    this.#failure = null;
     this.#playing = false;
-    this.#due(this.#kept.has(this.#stops[this.#at]!) ? 0 : SEEK_PAUSE_MS, () => this.#load());
+    this.#schedule(this.#cache.has(this.#stops[this.#at]!) ? 0 : SEEK_PAUSE_MS, () => this.#load());
     this.#events.changed();
   }
 
@@ -153,7 +153,7 @@ export class Replay {
     if (this.#stops.length < 2) return;
     this.#playing = true;
     if (this.#at === this.#stops.length - 1) this.#at = 0;
-    this.#trouble = null;
+    this.#failure = null;
     this.#load();
     this.#events.changed();
   }
@@ -168,7 +168,7 @@ export class Replay {
     this.#stride = Math.max(1, n);
   }
 
-  #due(ms: number, fn: () => void): void {
+  #schedule(ms: number, fn: () => void): void {
     this.#cancel();
     this.#cancel = this.#deps.clock.after(ms, fn);
   }
@@ -178,59 +178,59 @@ export class Replay {
     if (this.#loading) return; // the current stop is checked again when the request ends
     const time = this.#stops[this.#at];
     if (time === undefined) return;
-    const kept = this.#kept.get(time);
-    if (kept !== undefined) return this.#show(time, kept);
-    const run = this.#run;
+    const cached = this.#cache.get(time);
+    if (cached !== undefined) return this.#show(time, cached);
+    const generation = this.#generation;
     this.#loading = true;
     this.#deps.board(time).then(
       (body) => {
-        if (run !== this.#run) return;
+        if (generation !== this.#generation) return;
         this.#loading = false;
-        this.#trouble = null;
+        this.#failure = null;
         this.#show(time, body);
       },
       (err: unknown) => {
-        if (run !== this.#run) return;
+        if (generation !== this.#generation) return;
         this.#loading = false;
-        this.#fail(time, this.#deps.trouble(err));
+        this.#fail(time, this.#deps.classify(err));
       },
     );
   }
 
   #show(time: number, body: BoardBody): void {
-    this.#kept.delete(time);
-    this.#kept.set(time, body);
-    if (this.#kept.size > KEPT_MAX) this.#kept.delete(this.#kept.keys().next().value!);
+    this.#cache.delete(time);
+    this.#cache.set(time, body);
+    if (this.#cache.size > CACHED_MAX) this.#cache.delete(this.#cache.keys().next().value!);
     if (this.#shown !== time) {
       this.#shown = time;
       this.#events.show(body);
     }
     if (this.#stops[this.#at] !== time) this.#load(); // the stop changed during the request
-    else this.#goOn();
+    else this.#scheduleNext();
     this.#events.changed();
   }
 
-  #fail(time: number, trouble: Trouble): void {
+  #fail(time: number, failure: Failure): void {
     if (this.#stops[this.#at] !== time) return this.#load();
-    this.#trouble = trouble;
-    if (trouble.kind === "busy") this.#due(trouble.retryMs, () => this.#load());
-    else if (trouble.kind === "away") this.#due(AWAY_MS, () => this.#load());
-    else this.#goOn();
+    this.#failure = failure;
+    if (failure.kind === "busy") this.#schedule(failure.retryMs, () => this.#load());
+    else if (failure.kind === "away") this.#schedule(RETRY_MS, () => this.#load());
+    else this.#scheduleNext();
     this.#events.changed();
   }
 
   /** Schedules the next stop while playing. */
-  #goOn(): void {
+  #scheduleNext(): void {
     if (!this.#playing) return;
     const last = this.#stops.length - 1;
     if (this.#at >= last) {
       this.#playing = false;
       return;
     }
-    this.#due(PLAY_MS, () => {
+    this.#schedule(PLAY_MS, () => {
       if (!this.#playing) return;
       this.#at = Math.min(last, this.#at + this.#stride);
-      this.#trouble = null;
+      this.#failure = null;
       this.#load();
       this.#events.changed();
     });

@@ -1,12 +1,12 @@
 // Saves the page's copy of the board as a PNG with one pixel per tile.
 
-import type { Picture } from "../engine/past.ts";
+import type { BoardView } from "../engine/past.ts";
 import type { Settings } from "../protocol/settings.ts";
 
 /** Rows to paint before yielding to the event loop, so that a large board does not freeze the page. */
 const ROWS = 100;
 
-export async function saveBoard(board: Picture, s: Settings, words: readonly number[], name: string): Promise<void> {
+export async function saveBoard(board: BoardView, s: Settings, words: readonly number[], name: string): Promise<void> {
   const canvas = document.createElement("canvas");
   canvas.width = s.width;
   canvas.height = s.height;

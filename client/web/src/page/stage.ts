@@ -13,7 +13,7 @@ import { ZOOM_STEP } from "./zoom.ts";
 
 const FLIGHT_MS = 220;
 /** From this zoom on, a right click inspects a tile without zooming in first. */
-export const ZOOM_LOOK = 3;
+export const ZOOM_INSPECT = 3;
 /** The space that uncover leaves between a tile and a panel, px. */
 const CLEARANCE_PX = 16;
 
@@ -36,8 +36,8 @@ export class Stage {
   readonly #dock = document.querySelector<HTMLElement>(".dock")!;
   readonly #top = document.querySelector<HTMLElement>(".top")!;
   readonly #banners = document.querySelector<HTMLElement>(".banners")!;
-  readonly #calm = matchMedia("(prefers-reduced-motion: reduce)");
-  #asked = false; // an animation frame is requested
+  readonly #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+  #frameRequested = false; // an animation frame is requested
   #moved = false; // since the last frame
   #mouse: { px: number; py: number } | null = null; // where it is over the board
   #hover: Point | null = null; // the tile under it
@@ -56,7 +56,7 @@ export class Stage {
         this.moved();
       },
       key: (key) => events.key(key),
-      glides: () => !this.#calm.matches,
+      glides: () => !this.#reducedMotion.matches,
     });
     this.#watchSize();
   }
@@ -67,15 +67,15 @@ export class Stage {
 
   /** The duration of camera animations. */
   get flightMs(): number {
-    return this.#calm.matches ? 0 : FLIGHT_MS;
+    return this.#reducedMotion.matches ? 0 : FLIGHT_MS;
   }
 
   /** Schedules a redraw. */
   draw(): void {
-    if (this.#asked) return;
-    this.#asked = true;
+    if (this.#frameRequested) return;
+    this.#frameRequested = true;
     requestAnimationFrame((now) => {
-      this.#asked = false;
+      this.#frameRequested = false;
       const flying = this.camera.flying; // read before step, so that the final position is reported too
       this.camera.step(now);
       if (this.#input.step(now) || flying) this.moved();
@@ -85,19 +85,19 @@ export class Stage {
 
   #frame(): void {
     this.onFrame();
-    if (this.#moved) this.#tellMoved();
+    if (this.#moved) this.#reportMove();
     this.flush();
   }
 
   /** Browsers report a drag once per frame already, so the painter need not wait for an animation frame. */
   #dragged(): void {
     this.#moved = true;
-    if (!this.#asked) this.#frame();
+    if (!this.#frameRequested) this.#frame();
   }
 
   /** Sends the current view and scene to the painter, without waiting for a frame. */
   flush(): void {
-    this.renderer.scene.sight = this.camera.sight;
+    this.renderer.scene.viewport = this.camera.sight;
     this.renderer.draw();
   }
 
@@ -107,10 +107,10 @@ export class Stage {
     this.draw();
   }
 
-  #tellMoved(): void {
+  #reportMove(): void {
     this.#moved = false;
     this.#hover = this.#mouse === null ? null : this.camera.tileAt(this.#mouse.px, this.#mouse.py);
-    this.renderer.scene.hover = this.camera.view.zoom >= ZOOM_LOOK ? this.#hover : null;
+    this.renderer.scene.hover = this.camera.view.zoom >= ZOOM_INSPECT ? this.#hover : null;
     const { x, y } = this.camera.spot;
     this.#events.moved(this.#hover, { x, y });
   }
@@ -126,8 +126,8 @@ export class Stage {
   }
 
   /** Stops the inertia. */
-  rest(): void {
-    this.#input.rest();
+  stopGlide(): void {
+    this.#input.stopGlide();
   }
 
   goTo(view: View): void {
@@ -136,8 +136,8 @@ export class Stage {
   }
 
   /** Brings a tile into view, at minZoom or closer. */
-  show(tile: Point, zoomLeast = 0): void {
-    this.camera.flyToShow(tile, zoomLeast, performance.now(), this.flightMs);
+  show(tile: Point, minZoom = 0): void {
+    this.camera.flyToShow(tile, minZoom, performance.now(), this.flightMs);
     this.moved();
   }
 
@@ -202,9 +202,9 @@ export class Stage {
   }
 
   /** Measures the viewport and the panels over it. With estimateSize, it also estimates the canvas's size in device pixels. */
-  measure(roughly = false): void {
+  measure(estimateSize = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
-    if (roughly) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
+    if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
     const bottom = height - (this.#dock.querySelector(".row")!.getBoundingClientRect().top || height); // a hidden row covers nothing
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
     this.camera.setViewport(width, height, this.renderer.scene.device.width / Math.max(1, width), top, bottom);

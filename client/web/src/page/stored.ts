@@ -1,7 +1,7 @@
 // Saves the last board in Cache Storage, for visits while the server is unreachable. That works only on HTTPS and localhost.
 
 import { boardChunks, CHUNK_TILES, rectChunks } from "../protocol/grid.ts";
-import { StillBoard, type Picture } from "../engine/past.ts";
+import { Snapshot, type BoardView } from "../engine/past.ts";
 import { parseSettings, sentWhole, type Settings } from "../protocol/settings.ts";
 
 /** The save interval while the page is visible. Hiding the page also saves the board. */
@@ -15,11 +15,11 @@ const VERSION = 1;
 export interface StoredBoard {
   readonly settings: Settings;
   readonly atMs: number; // when it was live last, Unix milliseconds
-  readonly board: StillBoard;
+  readonly board: Snapshot;
 }
 
 /** Encodes a board: a line of JSON, then 2,500 colours for each chunk that it lists. */
-export function packBoard(board: Picture, s: Settings, atMs: number): Uint8Array<ArrayBuffer> {
+export function packBoard(board: BoardView, s: Settings, atMs: number): Uint8Array<ArrayBuffer> {
   const chunks = [...rectChunks(boardChunks(s.width, s.height))].filter((chunk) => board.tilesOf(chunk) !== null);
   const settings = {
     version: s.version, width: s.width, height: s.height, palette: s.palette, cooldown_ms: s.cooldownMs, frozen: s.frozen,
@@ -40,9 +40,9 @@ export function unpackBoard(bytes: Uint8Array): StoredBoard | null {
     const chunks = head["chunks"] as number[];
     if (head["version"] !== VERSION || bytes.length !== end + 1 + chunks.length * CHUNK_TILES) return null;
     const settings = parseSettings(head["settings"]);
-    const board = new StillBoard();
+    const board = new Snapshot();
     const image = (i: number) => bytes.slice(end + 1 + i * CHUNK_TILES, end + 1 + (i + 1) * CHUNK_TILES);
-    board.take({ width: settings.width, height: settings.height, chunks: chunks.map((chunk, i) => ({ chunk, sequence: 1, image: image(i) })) });
+    board.replace({ width: settings.width, height: settings.height, chunks: chunks.map((chunk, i) => ({ chunk, sequence: 1, image: image(i) })) });
     return { settings, atMs: Number(head["atMs"]), board };
   } catch {
     return null;
@@ -50,7 +50,7 @@ export function unpackBoard(bytes: Uint8Array): StoredBoard | null {
 }
 
 /** Saves a board. It does nothing if the board is too large, or the cache is full or unavailable. */
-export async function storeBoard(board: Picture, s: Settings, atMs: number): Promise<void> {
+export async function storeBoard(board: BoardView, s: Settings, atMs: number): Promise<void> {
   if (!sentWhole(s) || !("caches" in globalThis)) return;
   try {
     await (await caches.open(CACHE)).put(KEY, new Response(packBoard(board, s, atMs)));
@@ -60,7 +60,7 @@ export async function storeBoard(board: Picture, s: Settings, atMs: number): Pro
 }
 
 /** Loads the saved board, or returns null. */
-export async function storedBoard(): Promise<StoredBoard | null> {
+export async function loadBoard(): Promise<StoredBoard | null> {
   if (!("caches" in globalThis)) return null;
   try {
     const found = await (await caches.open(CACHE)).match(KEY);

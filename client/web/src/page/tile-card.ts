@@ -23,7 +23,7 @@ export interface TileCardEvents {
   place(): void;
   close(): void;
   /** The player wants to see all tiles of this user. */
-  whose(user: string): void;
+  openUser(user: string): void;
   /** The card has new details, which say who placed the tile. */
   loaded(tile: Point, who: string): void;
 }
@@ -36,7 +36,7 @@ export class TileCard {
   readonly #chip = element("tile-chip", HTMLElement);
   readonly #title = element("tile-title", HTMLElement);
   readonly #who = element("tile-who", HTMLElement);
-  readonly #whose = element("tile-whose", HTMLButtonElement);
+  readonly #userButton = element("tile-whose", HTMLButtonElement);
   readonly #place = element("place", HTMLButtonElement);
   readonly #past = element("past", HTMLDetailsElement);
   readonly #pastList = element("past-list", HTMLOListElement);
@@ -51,7 +51,7 @@ export class TileCard {
     this.#palette = palette;
     this.#events = events;
     this.#place.addEventListener("click", () => events.place());
-    this.#whose.addEventListener("click", () => events.whose(this.placer));
+    this.#userButton.addEventListener("click", () => events.openUser(this.placer));
     this.#past.addEventListener("toggle", () => void this.#loadPast());
     element("tile-close", HTMLButtonElement).addEventListener("click", () => events.close());
   }
@@ -73,7 +73,7 @@ export class TileCard {
     this.element.dataset["at"] = `${x},${y}`;
     this.#chip.style.backgroundColor = this.#palette.css(colour);
     setText(this.#title, `(${x}, ${y}) ${this.#palette.name(colour)}`);
-    this.#labelWhose();
+    this.#labelUserButton();
     this.#place.hidden = button === null;
     if (button === null) return;
     setText(this.#place, button.text);
@@ -95,12 +95,12 @@ export class TileCard {
     this.element.classList.toggle("no-painter", when !== "" && placer === ""); // placed by a rollback, for example
     setText(this.#who, who);
     this.#who.title = when;
-    this.#labelWhose();
+    this.#labelUserButton();
   }
 
-  #labelWhose(): void {
-    this.#whose.hidden = this.placer === "";
-    setText(this.#whose, this.placer === "" ? "" : t("trail.open", { user: userWords(this.placer) }));
+  #labelUserButton(): void {
+    this.#userButton.hidden = this.placer === "";
+    setText(this.#userButton, this.placer === "" ? "" : t("trail.open", { user: userWords(this.placer) }));
   }
 
   async #load(): Promise<void> {

@@ -24,14 +24,14 @@ export class UserHistory {
   #user = "";
   #tiles: UserTile[] = [];
   #next = ""; // the cursor of the next page
-  #asked = 0; // replies to earlier requests are ignored
+  #request = 0; // replies to earlier requests are ignored
 
   constructor(stage: Stage, palette: Palette, goTo: (tile: Point) => void) {
     this.#stage = stage;
     this.#palette = palette;
     this.#goTo = goTo;
     element("trail-close", HTMLButtonElement).addEventListener("click", () => this.close());
-    this.#more.addEventListener("click", () => void this.#ask());
+    this.#more.addEventListener("click", () => void this.#loadPage());
   }
 
   /** Shows the tiles of a user. */
@@ -40,7 +40,7 @@ export class UserHistory {
     this.#user = user;
     setText(this.#title, t("trail.title", { user: userWords(user) }));
     this.#card.hidden = false;
-    void this.#ask();
+    void this.#loadPage();
   }
 
   /** Closes the card. Returns false if it was not open. */
@@ -53,7 +53,7 @@ export class UserHistory {
   }
 
   #clear(): void {
-    this.#asked++;
+    this.#request++;
     this.#tiles = [];
     this.#next = "";
     this.#list.replaceChildren();
@@ -61,24 +61,24 @@ export class UserHistory {
     this.#ring();
   }
 
-  async #ask(): Promise<void> {
-    const asked = ++this.#asked;
+  async #loadPage(): Promise<void> {
+    const request = ++this.#request;
     this.#more.disabled = true;
     setText(this.#note, this.#tiles.length === 0 ? t("trail.loading") : "");
-    let failed = "";
+    let error = "";
     try {
       const page = await fetchUserHistory(this.#user, this.#next);
-      if (asked !== this.#asked) return;
+      if (request !== this.#request) return;
       this.#next = page.next;
       this.#tiles.push(...page.items);
       this.#list.append(...page.items.map((tile) => this.#item(tile)));
     } catch (err) {
-      if (asked !== this.#asked) return;
-      failed = err instanceof Refused ? err.message : t("error.unreachable");
+      if (request !== this.#request) return;
+      error = err instanceof Refused ? err.message : t("error.unreachable");
     }
-    setText(this.#note, failed !== "" ? failed : this.#tiles.length === 0 ? t("trail.none") : "");
+    setText(this.#note, error !== "" ? error : this.#tiles.length === 0 ? t("trail.none") : "");
     this.#more.disabled = false;
-    this.#more.hidden = failed === "" && (this.#next === "" || this.#tiles.length >= TILES_MAX);
+    this.#more.hidden = error === "" && (this.#next === "" || this.#tiles.length >= TILES_MAX);
     this.#ring();
   }
 

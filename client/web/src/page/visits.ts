@@ -5,7 +5,7 @@ import type * as feature from "../features/my-tiles/index.ts";
 import { element } from "./dom.ts";
 import { loadFeature } from "./features.ts";
 import { t } from "./i18n.ts";
-import { recall, remember } from "./prefs.ts";
+import { loadObject, saveObject } from "./prefs.ts";
 
 const KEY = "placed.visit";
 /** A shorter absence gets no summary. */
@@ -14,7 +14,7 @@ const AWAY_MS_MIN = 10 * 60_000;
 const SETTLE_MS = 1500;
 
 /** The user who last placed a tile in this browser, and when they last saw the board. */
-const lastVisit = () => recall(KEY, { user: "", atMs: 0 });
+const lastVisit = () => loadObject(KEY, { user: "", atMs: 0 });
 
 export class Visits {
   /** Null until it is first needed. */
@@ -66,7 +66,7 @@ export class Visits {
   }
 
   #record(): void {
-    remember(KEY, { user: this.#user, atMs: Date.now() });
+    saveObject(KEY, { user: this.#user, atMs: Date.now() });
   }
 
   async #load(): Promise<feature.MyTiles> {

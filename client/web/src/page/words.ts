@@ -9,10 +9,10 @@ import type { Settings } from "../protocol/settings.ts";
 
 /** Describes the connection. boardTime is when an outdated board was last live, or "". onLine is navigator.onLine. */
 export function stateWords(s: SessionState, nowMs: number, boardTime: string, onLine = true): string {
-  const old = (state: string) => (boardTime === "" ? state : t("status.asOf", { state, time: boardTime }));
+  const withBoardTime = (state: string) => (boardTime === "" ? state : t("status.asOf", { state, time: boardTime }));
   switch (s.kind) {
     case "connecting":
-      return old(t(onLine ? "status.connecting" : "status.offline"));
+      return withBoardTime(t(onLine ? "status.connecting" : "status.offline"));
     case "loading":
       return t("status.loading");
     case "catchingUp":
@@ -20,10 +20,10 @@ export function stateWords(s: SessionState, nowMs: number, boardTime: string, on
     case "live":
       return t("status.live");
     case "waiting":
-      if (!onLine) return old(t("status.offline"));
-      return old(t("status.waiting", { s: Math.max(1, Math.ceil((s.untilMs - nowMs) / 1000)) }));
+      if (!onLine) return withBoardTime(t("status.offline"));
+      return withBoardTime(t("status.waiting", { s: Math.max(1, Math.ceil((s.untilMs - nowMs) / 1000)) }));
     case "parked":
-      return old(t("status.parked"));
+      return withBoardTime(t("status.parked"));
     case "stopped":
       return t("status.stopped");
   }
@@ -33,13 +33,13 @@ export function stateWords(s: SessionState, nowMs: number, boardTime: string, on
 export function refusalWords(code: Refusal, leftMs: number): string {
   if (code === "early" || code === "unsettled") return t(`refusal.${code}`);
   if (code === Code.cooldown && leftMs > 0) return t("refusal.wait", { clock: clockText(leftMs) });
-  return sentence(code);
+  return refusalSentence(code);
 }
 
 /** Everything that decides whether the player may place now. */
-export interface Standing {
+export interface PlayerState {
   readonly signedIn: boolean;
-  readonly connected: boolean; // see knowsStanding
+  readonly connected: boolean; // see knowsPlayerState
   readonly frozen: boolean;
   readonly paused?: boolean;
   readonly opensInMs: number; // until a frozen board opens; 0: not known
@@ -56,22 +56,22 @@ export interface TimerWords {
 }
 
 /** Reports whether the session is connected and past the Hello. */
-export function isLinked(s: SessionState): boolean {
+export function isConnected(s: SessionState): boolean {
   return s.kind === "loading" || s.kind === "catchingUp" || s.kind === "live";
 }
 
 /** Reports whether the page knows when the user ("" if signed out) may place. A parked page keeps counting down. */
-export function knowsStanding(s: SessionState, user: string, cooldownKnown: boolean): boolean {
-  return cooldownKnown ? isLinked(s) || s.kind === "parked" : isLinked(s) && user === "";
+export function knowsPlayerState(s: SessionState, user: string, cooldownKnown: boolean): boolean {
+  return cooldownKnown ? isConnected(s) || s.kind === "parked" : isConnected(s) && user === "";
 }
 
 /** Reports whether the user may place once the cooldown ends. Only then is its end announced. */
-export function mayPlace(s: Standing, wallMs: number): boolean {
+export function mayPlace(s: PlayerState, wallMs: number): boolean {
   return s.signedIn && !s.frozen && s.bannedUntilMs <= wallMs;
 }
 
 /** The end time of a permanent ban. */
-const BAN_WITHOUT_END_MS = 2 ** 53 - 1;
+const PERMANENT_BAN_MS = 2 ** 53 - 1;
 
 /** A user's ban. */
 export interface Ban {
@@ -80,27 +80,27 @@ export interface Ban {
 }
 
 /** Returns the banner that says why placing is blocked, or when the board opens or closes. That happens in plannedInMs; left counts it down. */
-export function bannerWords(s: Settings, ban: Ban, turnInMs: number, wallMs: number): { readonly text: string; readonly left: string } {
+export function bannerWords(s: Settings, ban: Ban, plannedInMs: number, wallMs: number): { readonly text: string; readonly left: string } {
   if (s.loading) return { text: t("banner.loading"), left: "" };
   if (ban.untilMs > wallMs) {
-    const end = ban.untilMs >= BAN_WITHOUT_END_MS ? t("refusal.banned") : t("banner.banned", { time: momentWords(ban.untilMs, wallMs) });
+    const end = ban.untilMs >= PERMANENT_BAN_MS ? t("refusal.banned") : t("banner.banned", { time: momentWords(ban.untilMs, wallMs) });
     return { text: ban.reason === "" ? end : `${end} ${t("banner.reason", { reason: ban.reason })}`, left: "" };
   }
-  if (turnInMs === 0) return { text: s.frozen ? t(s.paused ? "banner.paused" : "banner.frozen") : "", left: "" };
+  if (plannedInMs === 0) return { text: s.frozen ? t(s.paused ? "banner.paused" : "banner.frozen") : "", left: "" };
   const time = momentWords(s.frozen ? s.opensMs : s.closesMs, wallMs);
-  return { text: t(s.frozen ? "banner.opens" : "banner.closes", { time }), left: t("banner.in", { left: leftWords(turnInMs) }) };
+  return { text: t(s.frozen ? "banner.opens" : "banner.closes", { time }), left: t("banner.in", { left: leftWords(plannedInMs) }) };
 }
 
 /** What the timer shows. wallMs is the time of day. */
-export function timerWords(s: Standing, wallMs: number): TimerWords {
+export function timerWords(s: PlayerState, wallMs: number): TimerWords {
   const clock = s.leftMs > 0 ? clockText(s.leftMs) : "";
   if (s.pending === "sent") return { state: "sending", text: t("timer.sent"), clock };
   if (s.pending === "charged") return { state: "sending", text: t("timer.charged"), clock };
   if (!s.connected && s.leftMs === 0) return { state: "unknown", text: t("timer.unknown"), clock };
   if (!s.signedIn) return { state: "signedOut", text: t("timer.signedOut"), clock: "" };
   if (s.bannedUntilMs > wallMs) {
-    const endless = s.bannedUntilMs >= BAN_WITHOUT_END_MS;
-    const text = endless ? t("timer.banned") : t("timer.bannedUntil", { time: momentWords(s.bannedUntilMs, wallMs) });
+    const permanent = s.bannedUntilMs >= PERMANENT_BAN_MS;
+    const text = permanent ? t("timer.banned") : t("timer.bannedUntil", { time: momentWords(s.bannedUntilMs, wallMs) });
     return { state: "banned", text, clock };
   }
   if (s.leftMs > 0) return { state: "waiting", text: t(s.armed ? "timer.armed" : "timer.waiting", { clock }), clock };
@@ -113,12 +113,12 @@ export function timerWords(s: Standing, wallMs: number): TimerWords {
 }
 
 /** Seconds left at which the timer is spoken; it stays silent between them. */
-const SPOKEN_S = [60, 10];
+const ANNOUNCE_AT_S = [60, 10];
 
 /** Returns what a screen reader announces when the cooldown drops from beforeMs to leftMs, or "". */
-export function timerSpoken(beforeMs: number, leftMs: number): string {
+export function timerAnnouncement(beforeMs: number, leftMs: number): string {
   if (beforeMs > 0 && leftMs <= 0) return t("timer.spokenReady");
-  const passed = SPOKEN_S.find((s) => beforeMs > s * 1000 && leftMs <= s * 1000);
+  const passed = ANNOUNCE_AT_S.find((s) => beforeMs > s * 1000 && leftMs <= s * 1000);
   return passed === undefined ? "" : t("timer.spoken", { n: passed });
 }
 
@@ -187,11 +187,11 @@ export interface ProblemDocument {
  * title and detail, leaving out a one-word detail, which is meant for programs.
  */
 export function problemWords({ title, detail, code }: ProblemDocument): string {
-  const own = spoken() === "en" || typeof code !== "string" ? "" : textOf(`problem.${code}`) || refusalOf(code);
-  if (own !== "") return own;
-  const said = [title, detail].filter((s): s is string => typeof s === "string" && s !== "");
-  if (typeof detail === "string" && said.length === 2 && !detail.trim().includes(" ")) said.pop();
-  return said.map((s) => s[0]!.toUpperCase() + s.slice(1)).map((s) => (/[.!?:]$/.test(s) ? s : `${s}.`)).join(" ");
+  const translated = spoken() === "en" || typeof code !== "string" ? "" : textOf(`problem.${code}`) || refusalOf(code);
+  if (translated !== "") return translated;
+  const parts = [title, detail].filter((s): s is string => typeof s === "string" && s !== "");
+  if (typeof detail === "string" && parts.length === 2 && !detail.trim().includes(" ")) parts.pop();
+  return parts.map((s) => s[0]!.toUpperCase() + s.slice(1)).map((s) => (/[.!?:]$/.test(s) ? s : `${s}.`)).join(" ");
 }
 
 /** The title of the tab. */
@@ -209,7 +209,7 @@ export function onlineWords(people: number): string {
 }
 
 /** The sentence for a refusal. */
-export function sentence(code: number): string {
+export function refusalSentence(code: number): string {
   return t(`refusal.${CODE_NAMES[code] ?? "unknown"}`);
 }
 

@@ -17,14 +17,14 @@ const PINCH_PER_PX = 0.01;
 
 /** Returns the factor for a click on a distant board. Equal steps lead to ZOOM_CLOSE. */
 export function clickZoom(zoom: number): number {
-  const whole = ZOOM_CLOSE / zoom;
-  return whole <= CLICK_FACTOR_MAX ? whole : whole ** (1 / Math.ceil(Math.log(whole) / Math.log(CLICK_FACTOR_MAX)));
+  const total = ZOOM_CLOSE / zoom;
+  return total <= CLICK_FACTOR_MAX ? total : total ** (1 / Math.ceil(Math.log(total) / Math.log(CLICK_FACTOR_MAX)));
 }
 
 /** Returns the factor for a wheel event that comes pauseMs after the previous one. Browsers report a pinch as a wheel event with Ctrl. */
 export function wheelZoom(deltaPx: number, pauseMs: number, ctrl: boolean): { factor: number; notch: boolean } {
   const [size, direction] = [Math.abs(deltaPx), -Math.sign(deltaPx)];
   if (size >= NOTCH_PX_MIN && pauseMs >= NOTCH_PAUSE_MS) return { factor: ZOOM_STEP ** direction, notch: true };
-  const most = ctrl ? ZOOM_STEP : SWIPE_FACTOR_PER_S ** (pauseMs / 1000);
-  return { factor: Math.min(most, Math.exp(size * (ctrl ? PINCH_PER_PX : SWIPE_PER_PX))) ** direction, notch: false };
+  const max = ctrl ? ZOOM_STEP : SWIPE_FACTOR_PER_S ** (pauseMs / 1000);
+  return { factor: Math.min(max, Math.exp(size * (ctrl ? PINCH_PER_PX : SWIPE_PER_PX))) ** direction, notch: false };
 }

@@ -81,7 +81,7 @@ export function sameRect(a: ChunkRect, b: ChunkRect): boolean {
 }
 
 /** The intersection of a and b. It is empty if they do not overlap. */
-export function rectWithin(a: ChunkRect, b: ChunkRect): ChunkRect {
+export function intersect(a: ChunkRect, b: ChunkRect): ChunkRect {
   const col = Math.max(a.col, b.col);
   const row = Math.max(a.row, b.row);
   const cols = Math.max(0, Math.min(a.col + a.cols, b.col + b.cols) - col);

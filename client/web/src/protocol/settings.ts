@@ -30,18 +30,18 @@ export interface Settings {
   readonly loading: boolean; // an import or a restore fills the board: no placements yet
 }
 
-function whole(v: unknown, least: number, most: number, what: string): number {
-  if (typeof v !== "number" || !Number.isInteger(v) || v < least || v > most) throw new Error(`settings: invalid ${what}`);
+function integer(v: unknown, min: number, max: number, what: string): number {
+  if (typeof v !== "number" || !Number.isInteger(v) || v < min || v > max) throw new Error(`settings: invalid ${what}`);
   return v;
 }
 
 function paletteEntry(v: unknown): PaletteEntry {
   const e = v as Record<string, unknown>;
-  return { name: String(e["name"] ?? ""), rgb: whole(e["rgb"], 0, 0xffffff, "colour"), closed: e["closed"] === true };
+  return { name: String(e["name"] ?? ""), rgb: integer(e["rgb"], 0, 0xffffff, "colour"), closed: e["closed"] === true };
 }
 
 function area(v: unknown): Area {
-  const field = (name: string) => whole((v as Record<string, unknown>)[name], 0, SIDE_MAX, "protected area");
+  const field = (name: string) => integer((v as Record<string, unknown>)[name], 0, SIDE_MAX, "protected area");
   return { x: field("x"), y: field("y"), width: field("width"), height: field("height") };
 }
 
@@ -52,15 +52,15 @@ export function parseSettings(json: unknown): Settings {
   const palette = s["palette"];
   if (!Array.isArray(palette) || palette.length < 1 || palette.length > 256) throw new Error("settings: invalid palette");
   return {
-    version: whole(s["version"], 0, Number.MAX_SAFE_INTEGER, "version"),
-    width: whole(s["width"], 1, SIDE_MAX, "width"),
-    height: whole(s["height"], 1, SIDE_MAX, "height"),
+    version: integer(s["version"], 0, Number.MAX_SAFE_INTEGER, "version"),
+    width: integer(s["width"], 1, SIDE_MAX, "width"),
+    height: integer(s["height"], 1, SIDE_MAX, "height"),
     palette: palette.map(paletteEntry),
-    cooldownMs: whole(s["cooldown_ms"], 0, Number.MAX_SAFE_INTEGER, "cooldown"),
+    cooldownMs: integer(s["cooldown_ms"], 0, Number.MAX_SAFE_INTEGER, "cooldown"),
     frozen: s["frozen"] === true,
     paused: s["paused"] === true,
-    opensMs: s["frozen"] === true ? whole(s["opens_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "opening") : 0,
-    closesMs: s["frozen"] === true ? 0 : whole(s["closes_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "closing"),
+    opensMs: s["frozen"] === true ? integer(s["opens_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "opening") : 0,
+    closesMs: s["frozen"] === true ? 0 : integer(s["closes_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "closing"),
     protected: Array.isArray(s["protected"]) ? s["protected"].map(area) : [],
     announcement: typeof s["announcement"] === "string" ? s["announcement"] : "",
     loading: s["state"] === "loading",

@@ -167,7 +167,7 @@ export class Malformed extends Error {
 }
 
 /** Thrown for the hello of a node that speaks another version: this page is out of date. */
-export class OtherVersion extends Malformed {
+export class VersionMismatch extends Malformed {
   override name = "OtherVersion";
 }
 
@@ -242,20 +242,20 @@ const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 class Reader {
   readonly #b: Uint8Array;
-  #at = 0;
+  #offset = 0;
 
   constructor(b: Uint8Array) {
     this.#b = b;
   }
 
-  get left(): number {
-    return this.#b.length - this.#at;
+  get remaining(): number {
+    return this.#b.length - this.#offset;
   }
 
   byte(): number {
-    const v = this.#b[this.#at];
+    const v = this.#b[this.#offset];
     if (v === undefined) throw new Malformed("unexpected end of message");
-    this.#at++;
+    this.#offset++;
     return v;
   }
 
@@ -302,14 +302,14 @@ class Reader {
   /** How many entries follow, each of at least bytesMin bytes. */
   count(bytesMin: number): number {
     const n = this.varint();
-    if (n > this.left / bytesMin) throw new Malformed("count exceeds the message length");
+    if (n > this.remaining / bytesMin) throw new Malformed("count exceeds the message length");
     return n;
   }
 
   take(n: number): Uint8Array {
-    if (n > this.left) throw new Malformed("unexpected end of message");
-    this.#at += n;
-    return this.#b.subarray(this.#at - n, this.#at);
+    if (n > this.remaining) throw new Malformed("unexpected end of message");
+    this.#offset += n;
+    return this.#b.subarray(this.#offset - n, this.#offset);
   }
 
   text(bytesMax = Infinity): string {
@@ -372,7 +372,7 @@ export function unpackImage(image: Uint8Array, wide: boolean): Uint8Array {
 export function decodeServer(b: Uint8Array): ServerMessage {
   const r = new Reader(b);
   const m = decodeMessage(r);
-  if (r.left > 0) throw new Malformed("trailing bytes");
+  if (r.remaining > 0) throw new Malformed("trailing bytes");
   return m;
 }
 
@@ -408,7 +408,7 @@ function decodeMessage(r: Reader): ServerMessage {
 }
 
 function decodeHello(r: Reader): Hello {
-  if (r.varint() !== PROTOCOL) throw new OtherVersion("unsupported protocol version");
+  if (r.varint() !== PROTOCOL) throw new VersionMismatch("unsupported protocol version");
   const epoch = r.word();
   const incarnation = r.word();
   const tick = r.varint();
@@ -460,7 +460,7 @@ function decodeChunkHashes(r: Reader): ChunkHash[] {
 function decodeSections(r: Reader, repair: boolean): Section[] {
   const sections: Section[] = [];
   let chunk = -1;
-  while (r.left > 0) {
+  while (r.remaining > 0) {
     const head = r.varint();
     chunk = r.chunkAfter(chunk, Math.floor(head / 2));
     if (head % 2 === 1) sections.push(decodeExtended(r, chunk, repair));
@@ -498,7 +498,7 @@ function decodeExtended(r: Reader, chunk: number, repair: boolean): Section {
 
 function decodeTiles(r: Reader, n: number, wide: boolean): number[] {
   const size = wide ? 3 : 2;
-  if (n > r.left / size) throw new Malformed("unexpected end of message");
+  if (n > r.remaining / size) throw new Malformed("unexpected end of message");
   const tiles: number[] = new Array(n); // exact size, to limit garbage under load
   for (let i = 0; i < n; i++) {
     const v = r.u16();
@@ -526,7 +526,7 @@ export function decodeBoard(b: Uint8Array): BoardBody {
     throw new Malformed("invalid board size");
   }
   const n = r.u32();
-  if (r.left !== n * (10 + (wide ? CHUNK_TILES : CHUNK_TILES / 2))) {
+  if (r.remaining !== n * (10 + (wide ? CHUNK_TILES : CHUNK_TILES / 2))) {
     throw new Malformed("board length does not match its chunk count");
   }
   const chunks = [];

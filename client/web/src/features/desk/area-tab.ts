@@ -3,12 +3,12 @@
 import { h, t, userWords } from "../../app.js";
 import type { Point } from "../../protocol/grid.ts";
 import { pickArea } from "./area-picker.ts";
-import { askBan, banText } from "./bans.ts";
+import { confirmBan, banText } from "./bans.ts";
 import type { Desk } from "./desk.ts";
-import { askRollback, BEGINNING_MS } from "./rollback.ts";
+import { confirmRollback, BEGINNING_MS } from "./rollback.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import type { Painter, Rect } from "./types.ts";
-import { duration, field, hint, keyed, list, moment, rectText, row, select, stack, type Child, type Part } from "./widgets.ts";
+import { duration, field, hint, keyed, list, timeText, rectText, row, select, stack, type Child, type Part } from "./widgets.ts";
 
 /** The server refuses a job with more users. */
 const USERS_MAX = 50;
@@ -21,12 +21,12 @@ function periodSelect(): HTMLSelectElement {
 const sinceOf = (desk: Desk, period: HTMLSelectElement) => Math.max(BEGINNING_MS, desk.nowMs - Number(period.value));
 
 /** Asks how far back to go, then previews the roll-back of one user on the whole board. */
-export function askUserRollback(desk: Desk, user: string): void {
+export function confirmUserRollback(desk: Desk, user: string): void {
   const period = periodSelect();
   desk.openStep({
     title: t("desk.rollbackTitle", { users: userWords(user) }),
     body: [hint(t("desk.wholeBoard")), field(t("desk.period"), period)],
-    action: { label: t("desk.preview"), run: () => askRollback(desk, { users: [user], rect: undefined, since_ms: sinceOf(desk, period) }) },
+    action: { label: t("desk.preview"), run: () => confirmRollback(desk, { users: [user], rect: undefined, since_ms: sinceOf(desk, period) }) },
   });
 }
 
@@ -98,16 +98,16 @@ function painterList(desk: Desk, people: readonly Painter[], remembered: Set<str
     remembered.clear();
     for (const user of users) remembered.add(user);
     if (users.length > USERS_MAX) return [h("p", { class: "desk-warning", role: "alert" }, t("desk.tooMany", { n: USERS_MAX }))];
-    if (users.length === 0) return [row(desk.button(`${t("desk.rollbackAll")}…`, () => askRollback(desk, { users, rect, since_ms: sinceMs })))];
-    const rollback = () => askRollback(desk, { users, rect: everywhere.checked ? undefined : rect, since_ms: sinceMs });
+    if (users.length === 0) return [row(desk.button(`${t("desk.rollbackAll")}…`, () => confirmRollback(desk, { users, rect, since_ms: sinceMs })))];
+    const rollback = () => confirmRollback(desk, { users, rect: everywhere.checked ? undefined : rect, since_ms: sinceMs });
     return [
       h("label", { class: "desk-check" }, everywhere, t("desk.everywhere")),
-      row(desk.button(`${t("desk.ban")}…`, () => askBan(desk, users)), desk.button(`${t("desk.rollback")} (${users.length})…`, rollback, "main")),
+      row(desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, users)), desk.button(`${t("desk.rollback")} (${users.length})…`, rollback, "main")),
     ];
   });
   actions.update();
   const items = people.map((p, i) => {
-    const times = [...new Set([p.first_ms, p.last_ms].map(moment))].join("–");
+    const times = [...new Set([p.first_ms, p.last_ms].map(timeText))].join("–");
     const text = h("span", { class: "desk-text" },
       h("strong", {}, userWords(p.user)),
       h("span", { class: "desk-hint" }, `${t("desk.visible", { tiles: p.tiles, all: p.placements })} · ${times}`),

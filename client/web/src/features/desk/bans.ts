@@ -5,7 +5,7 @@ import type { Desk } from "./desk.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import type { Ban } from "./types.ts";
-import { duration, field, hint, item, list, moment, names, question, section, select, stack, type Part } from "./widgets.ts";
+import { duration, field, hint, item, list, timeText, names, question, section, select, stack, type Part } from "./widgets.ts";
 
 const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
 /** A ban that ends after this time is permanent. */
@@ -13,7 +13,7 @@ const PERMANENT_MS = Date.UTC(3000, 0);
 /** At three bytes a character, this is the longest reason that the server accepts. */
 const REASON_CHARS_MAX = 99;
 
-export const banText = (untilMs: number) => (untilMs > PERMANENT_MS ? t("desk.bannedForGood") : t("desk.bannedUntil", { time: moment(untilMs) }));
+export const banText = (untilMs: number) => (untilMs > PERMANENT_MS ? t("desk.bannedForGood") : t("desk.bannedUntil", { time: timeText(untilMs) }));
 
 /** The fields for a ban's length and reason. An optional ban starts as "No ban". */
 export class BanForm {
@@ -67,16 +67,16 @@ export class BanForm {
   }
 }
 
-export function askBan(desk: Desk, users: readonly string[]): void {
+export function confirmBan(desk: Desk, users: readonly string[]): void {
   const form = new BanForm(desk, users, false);
   const run = async () => {
     await form.run();
-    desk.say("good", form.outcome);
+    desk.showNotice("good", form.outcome);
   };
   desk.openStep({
     title: question(t("desk.banTitle", { users: names(users) })),
     body: [hint(t("desk.banEffect")), form.element],
-    action: { label: t("desk.ban"), look: "danger", run },
+    action: { label: t("desk.ban"), variant: "danger", run },
   });
 }
 
@@ -84,7 +84,7 @@ export function liftButton(desk: Desk, user: string): HTMLElement {
   const run = async () => {
     // The server drops the trailing space. Without it, the browser would read the name ".." as a path.
     await desk.server.send("DELETE", `bans/${encodeURIComponent(`${user} `)}`);
-    desk.say("good", t("desk.saved"));
+    desk.showNotice("good", t("desk.saved"));
   };
   const label = t("desk.lift");
   return desk.button(label, () => desk.openStep({ title: question(label), body: [t("desk.liftEffect", { user: userWords(user) })], action: { label, run } }));

@@ -7,7 +7,7 @@ import type { Settings, SettingsChange } from "./types.ts";
 import { hint, question, stack, type Child } from "./widgets.ts";
 import type { PageParts } from "../../page/features.ts";
 
-type Look = "" | "main" | "danger";
+type Variant = "" | "main" | "danger";
 
 /** A question or a result that takes the place of the tabs. */
 export interface Step {
@@ -15,7 +15,7 @@ export interface Step {
   readonly body: readonly Child[];
   readonly marks?: Marks;
   /** The step closes when run succeeds, and stays for another try when it throws. */
-  readonly action?: { readonly label: string; readonly look?: Look; run(): unknown };
+  readonly action?: { readonly label: string; readonly variant?: Variant; run(): unknown };
   onClose?(): void;
 }
 
@@ -56,7 +56,7 @@ export class Desk {
   }
 
   /** Shows an outcome until the next action starts. */
-  say(tone: "good" | "bad" | "busy", text: string, ...controls: Child[]): void {
+  showNotice(tone: "good" | "bad" | "busy", text: string, ...controls: Child[]): void {
     this.notice.dataset["tone"] = tone;
     const dismiss = h("button", { type: "button", class: "close", "aria-label": t("desk.dismiss"), click: () => this.notice.replaceChildren() }, "×");
     this.notice.replaceChildren(h("p", {}, text), ...controls, dismiss);
@@ -69,8 +69,8 @@ export class Desk {
   }
 
   /** A button that ignores presses while its work runs, and shows what the work throws. */
-  button(label: string, work: () => unknown, look: Look = ""): HTMLButtonElement {
-    const button = h("button", { type: "button", class: `desk-button ${look}` }, label);
+  button(label: string, work: () => unknown, variant: Variant = ""): HTMLButtonElement {
+    const button = h("button", { type: "button", class: `desk-button ${variant}` }, label);
     button.addEventListener("click", async (e) => {
       e.preventDefault();
       // The second half of a double click would hit whatever the first half brought up.
@@ -82,7 +82,7 @@ export class Desk {
         await work();
       } catch (err) {
         if (codeOf(err) === "stale") this.closeStep();
-        this.say("bad", messageOf(err));
+        this.showNotice("bad", messageOf(err));
       }
       button.removeAttribute("aria-disabled");
     });
@@ -90,8 +90,8 @@ export class Desk {
   }
 
   /** A button that submits its form once the fields are valid. */
-  submit(label: string, work: () => unknown, look: Look = "main"): HTMLButtonElement {
-    return Object.assign(this.button(label, work, look), { type: "submit" });
+  submit(label: string, work: () => unknown, variant: Variant = "main"): HTMLButtonElement {
+    return Object.assign(this.button(label, work, variant), { type: "submit" });
   }
 
   /** An element that fills itself with an answer of the server, or offers another try. */
@@ -124,7 +124,7 @@ export class Desk {
     const title = h("h2", { tabindex: -1 }, step.title);
     this.stepHolder.replaceChildren(h("form", { submit: (e) => e.preventDefault() },
       h("div", { class: "desk-scroll desk-stack", tabindex: 0 }, title, ...step.body),
-      h("div", { class: "desk-row desk-foot" }, cancel, action ? this.submit(action.label, run, action.look) : ""),
+      h("div", { class: "desk-row desk-foot" }, cancel, action ? this.submit(action.label, run, action.variant) : ""),
     ));
     this.onChange();
     title.focus();
@@ -142,7 +142,7 @@ export class Desk {
   /** Changes the settings and says so. seen are the settings that the moderator saw when deciding. */
   async save(change: SettingsChange, seen = this.settings): Promise<void> {
     await this.server.changeSettings(seen, change);
-    this.say("good", t("desk.saved"));
+    this.showNotice("good", t("desk.saved"));
   }
 
   /** Explains what a change of the settings will do, and makes it once the moderator agrees. */

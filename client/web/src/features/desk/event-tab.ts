@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import { plannedText } from "./log-tab.ts";
 import { MINUTE_MS, nextClosing, nextOpening, planAt, unplan } from "./schedule.ts";
 import type { Rect } from "./types.ts";
-import { duration, durationSelect, field, group, hint, item, list, moment, numberInput, rectText, row, section, select, type Child, type Part } from "./widgets.ts";
+import { duration, durationSelect, field, group, hint, item, list, timeText, numberInput, rectText, row, section, select, type Child, type Part } from "./widgets.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 
 // The server refuses a longer announcement.
@@ -24,7 +24,7 @@ export function eventTab(desk: Desk): Part {
   const areas = section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected);
   if (!desk.isHost) return group(areas);
   return group(
-    section(t("desk.schedule"), () => turns(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
+    section(t("desk.schedule"), () => plannedToggles(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
     section(t("desk.announcement"), () => s().announcement || t("desk.none"), () => announcement(desk), () => [s().announcement, s().announcement_until_ms]),
     areas,
     section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
@@ -34,10 +34,10 @@ export function eventTab(desk: Desk): Part {
   );
 }
 
-const turns = (desk: Desk) => (desk.settings.plan ?? []).filter((p) => p.patch.frozen !== undefined);
+const plannedToggles = (desk: Desk) => (desk.settings.plan ?? []).filter((p) => p.patch.frozen !== undefined);
 
 function schedule(desk: Desk): Child[] {
-  const items = turns(desk).map((p) => {
+  const items = plannedToggles(desk).map((p) => {
     const remove = () => desk.confirm(t("desk.remove"), t("desk.unplanEffect", { what: plannedText(p) }), unplan([p]));
     return item(plannedText(p), [], desk.button(t("desk.remove"), remove));
   });
@@ -55,7 +55,7 @@ function timeForm(desk: Desk, closes: boolean): HTMLElement {
     if (!(atMs > desk.nowMs)) throw new Refused(t("desk.past"), "");
     const wrongOrder = closes ? desk.settings.frozen && opening && atMs <= opening.at_ms : closing && atMs >= closing.at_ms;
     if (wrongOrder) throw new Refused(t("desk.order"), "");
-    const when = { time: moment(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) };
+    const when = { time: timeText(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) };
     const change = planAt(desk.settings, closes, atMs);
     time.value = value; // if the host cancels, the new time must not look saved
     if (closes) desk.confirm(t("desk.plan"), t("desk.closingEffect", when), change);
@@ -73,7 +73,7 @@ function announcement(desk: Desk): Child[] {
     text.setCustomValidity(new Blob([text.value]).size > ANNOUNCEMENT_BYTES_MAX ? t("desk.tooLong") : "");
   });
   const length = select([
-    ...(untilMs ? [["same", t("desk.until", { time: moment(untilMs) })] as const] : []),
+    ...(untilMs ? [["same", t("desk.until", { time: timeText(untilMs) })] as const] : []),
     [0, t("desk.untilRemoved")],
     ...[2, 10, 60].map((minutes) => [minutes * MINUTE_MS, duration(minutes * MINUTE_MS)] as const),
   ]);
@@ -127,13 +127,13 @@ function downloads(desk: Desk): Child[] {
   const scale = (px: number) => Math.max(1, Math.floor(px / Math.max(desk.settings.width, desk.settings.height)));
   // The file is saved only when all of it has arrived, so a broken backup never looks like a good one.
   const button = (label: string, method: string, path: string) => desk.button(label, async () => {
-    desk.say("busy", t("desk.preparing"));
+    desk.showNotice("busy", t("desk.preparing"));
     const r = await desk.server.fetch(path, { method });
     const name = /filename="?([^";]+)/.exec(r.headers.get("Content-Disposition") ?? "")?.[1] ?? "placed";
     const href = URL.createObjectURL(await r.blob());
     h("a", { href, download: name }).click();
     setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEEP_MS);
-    desk.say("good", t("desk.downloaded", { name }));
+    desk.showNotice("good", t("desk.downloaded", { name }));
   });
   const picture = button(t("desk.picture"), "GET", `export?format=png&scale=${scale(PICTURE_PX)}`);
   const film = button(t("desk.film"), "GET", `export?format=gif&scale=${scale(FILM_PX)}`);

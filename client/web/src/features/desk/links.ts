@@ -27,9 +27,9 @@ async function qrCode(link: string): Promise<HTMLElement> {
     return (await r.json()) as { size: number; path: string };
   });
   const canvas = h("canvas", { class: "desk-qr", role: "img", "aria-label": t("desk.qr"), width: size * MODULE_PX, height: size * MODULE_PX });
-  const pen = canvas.getContext("2d")!;
-  pen.scale(MODULE_PX, MODULE_PX);
-  pen.fill(new Path2D(path));
+  const ctx = canvas.getContext("2d")!;
+  ctx.scale(MODULE_PX, MODULE_PX);
+  ctx.fill(new Path2D(path));
   return canvas;
 }
 
@@ -38,7 +38,7 @@ export function linkView(desk: Desk, link: string): Child[] {
   const copy = () => {
     text.select();
     // navigator.clipboard does not exist on plain HTTP, which is usual on a Wi-Fi.
-    if (document.execCommand("copy")) desk.say("good", t("desk.copied"));
+    if (document.execCommand("copy")) desk.showNotice("good", t("desk.copied"));
   };
   const code = stack();
   qrCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));

@@ -5,7 +5,7 @@ import { banText, liftButton } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { scopeText, undoButton } from "./rollback.ts";
 import type { LogEntry, Planned, Settings } from "./types.ts";
-import { duration, item, keyed, list, moment, names, stack, type Child, type Part } from "./widgets.ts";
+import { duration, item, keyed, list, timeText, names, stack, type Child, type Part } from "./widgets.ts";
 
 /** A page of this length may be followed by an older one. */
 const PAGE_ENTRIES = 100;
@@ -25,7 +25,7 @@ function logItem(desk: Desk, e: LogEntry): HTMLElement {
     e.ban?.until_ms ? banText(e.ban.until_ms) : "",
     e.ban?.reason ? `“${e.ban.reason}”` : "",
     e.why ?? "",
-    `${e.by} · ${moment(e.at_ms)}`,
+    `${e.by} · ${timeText(e.at_ms)}`,
   ];
   return item(title(e), lines, control);
 }
@@ -50,7 +50,7 @@ function changesText(e: LogEntry): string {
   return Object.keys(changes).map((key) => settingText(key, changes, !paused)).filter(Boolean).join(" · ");
 }
 
-export const plannedText = (p: Planned) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${moment(p.at_ms)}`;
+export const plannedText = (p: Planned) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${timeText(p.at_ms)}`;
 
 /** Describes the new value of one setting. Those that only operators can change appear under their JSON names. */
 function settingText(key: string, s: Partial<Settings>, closes: boolean): string {
@@ -59,7 +59,7 @@ function settingText(key: string, s: Partial<Settings>, closes: boolean): string
     case "frozen":
       return !s.frozen ? t("desk.did.open") : closes ? t("desk.did.close") : t("desk.did.pause");
     case "plan":
-      return labelled(t("desk.schedule"), s.plan?.map((p) => (p.patch.frozen === undefined ? moment(p.at_ms) : plannedText(p))).join(", "));
+      return labelled(t("desk.schedule"), s.plan?.map((p) => (p.patch.frozen === undefined ? timeText(p.at_ms) : plannedText(p))).join(", "));
     case "protected":
       return labelled(t("desk.protected"), s.protected?.length);
     case "announcement":
@@ -67,7 +67,7 @@ function settingText(key: string, s: Partial<Settings>, closes: boolean): string
     case "height":
       return labelled(t(`desk.${key}`), s[key]);
     case "announcement_until_ms":
-      return s[key] ? t("desk.until", { time: moment(s[key]) }) : "";
+      return s[key] ? t("desk.until", { time: timeText(s[key]) }) : "";
     case "cooldown_ms":
       return labelled(t("desk.cooldown"), duration(s[key] ?? 0));
     case "newcomer_wait_ms":

@@ -7,7 +7,7 @@ import type { Rect } from "./types.ts";
 /** The closest zoom at which a rectangle is brought into view, px per tile. */
 const FRAME_ZOOM_MAX = 24;
 /** How much of the viewport such a rectangle fills. */
-const FRAME_SHARE = 0.6;
+const FRAME_FRACTION = 0.6;
 const HANDLE_RADIUS_PX = 9;
 const LINE_COLOUR = "#2458d6";
 
@@ -44,7 +44,7 @@ export class Overlay {
   /** Moves the camera so that the whole rectangle shows. */
   frame(r: Rect): void {
     const { clientWidth, clientHeight } = this.#stage.canvas;
-    const zoom = Math.min(FRAME_ZOOM_MAX, FRAME_SHARE * Math.min(clientWidth / r.width, clientHeight / r.height));
+    const zoom = Math.min(FRAME_ZOOM_MAX, FRAME_FRACTION * Math.min(clientWidth / r.width, clientHeight / r.height));
     this.#stage.goTo({ x: r.x + r.width / 2, y: r.y + r.height / 2, zoom });
   }
 
@@ -53,29 +53,29 @@ export class Overlay {
     const { width, height } = this.#stage.renderer.scene.device;
     const { area, handles, picture } = this.#marks;
     Object.assign(this.canvas, { width, height }); // also clears it
-    const pen = this.canvas.getContext("2d")!;
+    const ctx = this.canvas.getContext("2d")!;
     const box = (r: Rect) => {
       const [left, top] = [sight.deviceX(r.x), sight.deviceY(r.y)];
       return [left, top, sight.deviceX(r.x + r.width) - left, sight.deviceY(r.y + r.height) - top] as const;
     };
-    pen.imageSmoothingEnabled = false;
-    if (picture) pen.drawImage(picture.image, ...box(picture.rect));
+    ctx.imageSmoothingEnabled = false;
+    if (picture) ctx.drawImage(picture.image, ...box(picture.rect));
     if (!area) return;
-    pen.rect(0, 0, width, height);
-    pen.rect(...box(area));
-    pen.fillStyle = "rgb(10 14 22 / .28)";
-    pen.fill("evenodd");
+    ctx.rect(0, 0, width, height);
+    ctx.rect(...box(area));
+    ctx.fillStyle = "rgb(10 14 22 / .28)";
+    ctx.fill("evenodd");
     for (const [strokeStyle, px] of [["#fff", 4], [LINE_COLOUR, 2]] as const) {
-      Object.assign(pen, { strokeStyle, lineWidth: px * ratio }).strokeRect(...box(area));
+      Object.assign(ctx, { strokeStyle, lineWidth: px * ratio }).strokeRect(...box(area));
     }
     if (!handles) return;
-    pen.fillStyle = "#fff";
+    ctx.fillStyle = "#fff";
     for (const x of [area.x, area.x + area.width]) {
       for (const y of [area.y, area.y + area.height]) {
-        pen.beginPath();
-        pen.arc(sight.deviceX(x), sight.deviceY(y), HANDLE_RADIUS_PX * ratio, 0, 2 * Math.PI);
-        pen.fill();
-        pen.stroke();
+        ctx.beginPath();
+        ctx.arc(sight.deviceX(x), sight.deviceY(y), HANDLE_RADIUS_PX * ratio, 0, 2 * Math.PI);
+        ctx.fill();
+        ctx.stroke();
       }
     }
   }

@@ -1,8 +1,8 @@
 // The desk's frame: a column beside the board, or a sheet below it on a phone.
 
 import { element, h, setText, t } from "../../app.js";
-import { AreaTab, askUserRollback } from "./area-tab.ts";
-import { askBan } from "./bans.ts";
+import { AreaTab, confirmUserRollback } from "./area-tab.ts";
+import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { eventTab } from "./event-tab.ts";
 import { logTab } from "./log-tab.ts";
@@ -52,8 +52,8 @@ export class Panel {
     const toggle = () => this.setOpen(!this.isOpen);
     this.#opener = h("button", { type: "button", id: "desk-open", class: "pill", "aria-expanded": "false", click: toggle }, t("desk.title"), this.#badges[1]);
     this.#cardButtons = [
-      this.#cardButton(t("desk.rollback"), (user) => askUserRollback(desk, user)),
-      this.#cardButton(t("desk.ban"), (user) => askBan(desk, [user])),
+      this.#cardButton(t("desk.rollback"), (user) => confirmUserRollback(desk, user)),
+      this.#cardButton(t("desk.ban"), (user) => confirmBan(desk, [user])),
       Object.assign(desk.button(t("desk.whoPainted"), () => this.#showPainters()), { id: "tile-painters" }),
     ];
     element("account", HTMLElement).before(this.#opener);
@@ -117,14 +117,14 @@ export class Panel {
   }
 
   /** A button on a tile's card that acts on the tile's painter. */
-  #cardButton(label: string, ask: (user: string) => void): HTMLElement {
+  #cardButton(label: string, action: (user: string) => void): HTMLElement {
     return this.#desk.button(`${label}…`, () => {
       const { placing } = this.#desk.page;
       const user = placing.placer;
       if (user === "") return;
       placing.select(null);
       this.setOpen(true);
-      ask(user);
+      action(user);
     });
   }
 

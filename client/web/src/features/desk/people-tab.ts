@@ -39,10 +39,10 @@ export function peopleTab(desk: Desk): Part {
 }
 
 /** A button that explains its effect, and posts a request once the host agrees. */
-function askButton(desk: Desk, label: string, effect: string, path: string, body: object): HTMLElement {
+function confirmButton(desk: Desk, label: string, effect: string, path: string, body: object): HTMLElement {
   const run = async () => {
     await desk.server.send("POST", path, body);
-    desk.say("good", t("desk.saved"));
+    desk.showNotice("good", t("desk.saved"));
   };
   return desk.button(`${label}…`, () => desk.openStep({ title: question(label), body: [h("p", {}, effect)], action: { label, run } }));
 }
@@ -53,7 +53,7 @@ function moderators(desk: Desk, all: Invite[]): Child[] {
   const isMe = (name = "") => name.toLowerCase() === desk.page.session.user.toLowerCase();
   const items = all.filter((m) => m.name).map((m) => item(m.name!, [t(`desk.role.${m.role}`)],
     linkButton(desk, m),
-    isMe(m.name) ? "" : askButton(desk, t("desk.remove"), t("desk.unroleEffect", { user: m.name! }), "moderators", { name: m.name, role: "" }),
+    isMe(m.name) ? "" : confirmButton(desk, t("desk.remove"), t("desk.unroleEffect", { user: m.name! }), "moderators", { name: m.name, role: "" }),
   ));
   const name = h("input", { required: true, maxlength: 48, autocomplete: "off" });
   const role = select(["moderator", "host"].map((r) => [r, t(`desk.role.${r}`)]));
@@ -75,7 +75,7 @@ async function addModerator(desk: Desk, name: string, role: string): Promise<voi
     desk.closeStep();
     desk.changed();
     if (entry.link) showPersonalLink(desk, entry);
-    else desk.say("good", t("desk.roleGiven", { user: name }));
+    else desk.showNotice("good", t("desk.roleGiven", { user: name }));
   };
   try {
     await add();
@@ -100,13 +100,13 @@ function invites(desk: Desk, all: Invite[]): Child[] {
     const made = await desk.server.send<Invite[]>("POST", "invites", { count: count.valueAsNumber });
     desk.changed();
     if (made.length === 1) showPersonalLink(desk, made[0]!);
-    else desk.say("good", t("desk.did.invite", { target: made.length }), desk.button(t("desk.print"), () => printCards(desk, made)));
+    else desk.showNotice("good", t("desk.did.invite", { target: made.length }), desk.button(t("desk.print"), () => printCards(desk, made)));
   };
   const items = list([]);
   const more = hint(t("desk.moreInvites", { n: LISTED_MAX }));
   const filter = () => {
     const found = valid.filter((i) => inviteName(i).toLowerCase().includes(search.value.toLowerCase()));
-    const revoke = (i: Invite) => askButton(desk, t("desk.revoke"), t("desk.revokeEffect", { user: inviteName(i) }), "invites/revoke", { invites: [i.id] });
+    const revoke = (i: Invite) => confirmButton(desk, t("desk.revoke"), t("desk.revokeEffect", { user: inviteName(i) }), "invites/revoke", { invites: [i.id] });
     items.replaceChildren(...found.slice(0, LISTED_MAX).map((i) => item(inviteName(i), [], linkButton(desk, i), revoke(i))));
     more.hidden = found.length <= LISTED_MAX;
   };
@@ -122,11 +122,11 @@ function invites(desk: Desk, all: Invite[]): Child[] {
 }
 
 function roomCode(desk: Desk, { code }: Room): Child[] {
-  const remove = code && askButton(desk, t("desk.remove"), t("desk.roomOff"), "room", { on: false });
+  const remove = code && confirmButton(desk, t("desk.remove"), t("desk.roomOff"), "room", { on: false });
   return [
     h("p", { class: "desk-code" }, code),
     hint(code ? t("desk.roomOn") : t("desk.roomOff")),
-    row(remove, askButton(desk, t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
+    row(remove, confirmButton(desk, t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
   ];
 }
 

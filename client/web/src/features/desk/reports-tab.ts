@@ -1,8 +1,8 @@
 // The tab "Reports": what players have reported, newest first.
 
 import { agoWords, t, userWords } from "../../app.js";
-import { askUserRollback } from "./area-tab.ts";
-import { askBan } from "./bans.ts";
+import { confirmUserRollback } from "./area-tab.ts";
+import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import type { Report } from "./types.ts";
 import { hint, item, keyed, list, row, stack, type Part } from "./widgets.ts";
@@ -34,8 +34,8 @@ function reportItem(desk: Desk, r: Report): HTMLElement {
   const at = `(${x}, ${y})`;
   const reported = `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`;
   // The tile may have another painter by now, so these buttons act on the reported one.
-  const rollback = desk.button(`${t("desk.rollback")}…`, () => askUserRollback(desk, r.user));
-  const ban = desk.button(`${t("desk.ban")}…`, () => askBan(desk, [r.user]));
+  const rollback = desk.button(`${t("desk.rollback")}…`, () => confirmUserRollback(desk, r.user));
+  const ban = desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user]));
   return item(
     r.reason === "other" ? t("desk.report.else") : t(`desk.report.${r.reason}`),
     [t("desk.paintedBy", { at, user: userWords(r.user) }), reported, r.text ? `“${r.text}”` : ""],

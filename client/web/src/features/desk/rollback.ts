@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import type { Marks } from "./overlay.ts";
 import { delay, messageOf } from "./server.ts";
 import type { Job, Rect, RollbackPlan } from "./types.ts";
-import { hint, moment, names, question, rectText, type Child } from "./widgets.ts";
+import { hint, timeText, names, question, rectText, type Child } from "./widgets.ts";
 
 /** The earliest time that the server accepts. */
 export const BEGINNING_MS = 1;
@@ -27,28 +27,28 @@ const isWholeBoard = ({ settings }: Desk, rect: Rect) => rect.width === settings
 export function scopeText(desk: Desk, { rect, since_ms, undoes }: Job): string {
   const where = isWholeBoard(desk, rect) ? t("desk.wholeBoard") : rectText(rect);
   if (!since_ms || undoes) return where;
-  return `${where} · ${since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: moment(since_ms) })}`;
+  return `${where} · ${since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: timeText(since_ms) })}`;
 }
 
 /** Previews a roll-back. All users go into one job, so one undo restores everything. */
-export function askRollback(desk: Desk, selection: Selection): Promise<void> {
+export function confirmRollback(desk: Desk, selection: Selection): Promise<void> {
   const { users } = selection;
-  if (users.length === 0) return ask(desk, selection, t("desk.rollbackAll"), h("p", { class: "desk-warning" }, t("desk.allEffect")));
+  if (users.length === 0) return preview(desk, selection, t("desk.rollbackAll"), h("p", { class: "desk-warning" }, t("desk.allEffect")));
   const bans = new BanForm(desk, users, true);
-  return ask(desk, selection, t("desk.rollbackTitle", { users: names(users) }), bans.element, bans);
+  return preview(desk, selection, t("desk.rollbackTitle", { users: names(users) }), bans.element, bans);
 }
 
 export function undoButton(desk: Desk, job: string, label = t("desk.undo")): HTMLElement {
-  return desk.button(label, () => ask(desk, { undo: job }, label, hint(t("desk.undoEffect"))));
+  return desk.button(label, () => preview(desk, { undo: job }, label, hint(t("desk.undoEffect"))));
 }
 
 const dryRun = (desk: Desk, request: Request) => desk.server.send<RollbackPlan>("POST", "rollback", { ...request, dry_run: true });
 
-async function ask(desk: Desk, request: Request, title: string, extra: Child, bans?: BanForm): Promise<void> {
+async function preview(desk: Desk, request: Request, title: string, extra: Child, bans?: BanForm): Promise<void> {
   const plan = await dryRun(desk, request);
   // An undo matters even if no tile changes now: two roll-backs may cover the same tiles, and both have to be undone.
   const undoes = "undo" in request;
-  if (plan.tiles === 0 && !undoes) return desk.say("busy", t("desk.nothing"));
+  if (plan.tiles === 0 && !undoes) return desk.showNotice("busy", t("desk.nothing"));
   const image = plan.png ? await createImageBitmap(new Blob([Uint8Array.from(atob(plan.png), (c) => c.charCodeAt(0))])) : undefined;
   const marks: Marks = { area: plan.job.rect, picture: image && { rect: plan.picture, image } };
   const outside = !undoes && request.users.length > 0 && !isWholeBoard(desk, plan.job.rect) ? t("desk.outsideStays") : "";
@@ -59,11 +59,11 @@ async function ask(desk: Desk, request: Request, title: string, extra: Child, ba
     const job = await start(desk, request, plan.job).catch((err) => {
       throw new Refused(`${banned} ${t("desk.rollbackFailed")} ${messageOf(err)}`, "");
     });
-    if (job === null) return desk.say("busy", `${t("desk.nothing")} ${banned}`);
+    if (job === null) return desk.showNotice("busy", `${t("desk.nothing")} ${banned}`);
     const { placed } = await finish(desk, job);
     const kept = placed < plan.tiles ? t("desk.kept", { n: plan.tiles - placed }) : "";
     const done = undoes ? t("desk.undone", { n: placed }) : t("desk.rolledBack", { n: placed });
-    desk.say("good", `${done} ${kept} ${outside} ${banned}`, undoButton(desk, job.id, banned ? t("desk.undoKeepBans") : t("desk.undo")));
+    desk.showNotice("good", `${done} ${kept} ${outside} ${banned}`, undoButton(desk, job.id, banned ? t("desk.undoKeepBans") : t("desk.undo")));
   };
   desk.page.placing.select(null);
   desk.openStep({
@@ -74,7 +74,7 @@ async function ask(desk: Desk, request: Request, title: string, extra: Child, ba
       extra,
     ],
     marks,
-    action: { label: undoes ? t("desk.undo") : t("desk.rollback"), look: "danger", run },
+    action: { label: undoes ? t("desk.undo") : t("desk.rollback"), variant: "danger", run },
     onClose: () => listening.abort(),
   });
   desk.overlay.frame((image && changedRect(desk, plan.picture, image)) ?? plan.job.rect);
@@ -92,7 +92,7 @@ async function start(desk: Desk, request: Request, planned: Job): Promise<Job | 
 
 /** Waits for the end of a job. The server finishes it even if this page goes away. */
 async function finish(desk: Desk, job: Job): Promise<Job> {
-  desk.say("busy", t("desk.running"));
+  desk.showNotice("busy", t("desk.running"));
   while (!job.done) {
     await delay(JOB_POLL_MS);
     const jobs = await desk.server.get<Job[]>("jobs").catch(() => []);
@@ -124,9 +124,9 @@ function beforeAfter(desk: Desk, marks: Marks, signal: AbortSignal): HTMLElement
 /** Returns the smallest rectangle around the tiles in which the preview differs from the live board. */
 function changedRect(desk: Desk, rect: Rect, image: ImageBitmap): Rect | undefined {
   const { board, settings } = desk.page.session;
-  const pen = h("canvas", { width: rect.width, height: rect.height }).getContext("2d")!;
-  pen.drawImage(image, 0, 0);
-  const pixels = new DataView(pen.getImageData(0, 0, rect.width, rect.height).data.buffer);
+  const ctx = h("canvas", { width: rect.width, height: rect.height }).getContext("2d")!;
+  ctx.drawImage(image, 0, 0);
+  const pixels = new DataView(ctx.getImageData(0, 0, rect.width, rect.height).data.buffer);
   let [left, top, right, bottom] = [Infinity, Infinity, -1, -1];
   for (let y = rect.y, offset = 0; y < rect.y + rect.height; y++) {
     for (let x = rect.x; x < rect.x + rect.width; x++, offset += 4) {

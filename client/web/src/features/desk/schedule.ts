@@ -31,7 +31,7 @@ export function openNow(s: Settings): SettingsChange {
 }
 
 /** Reports whether a change that was made from seen would overwrite what somebody else has changed since. */
-export function collides(change: SettingsChange, seen: Settings, current: Settings): boolean {
+export function conflicts(change: SettingsChange, seen: Settings, current: Settings): boolean {
   const differ = (a: unknown, b: unknown) => JSON.stringify(a || null) !== JSON.stringify(b || null); // the server omits zero values
   if (change.plan_remove !== undefined && differ(seen.plan, current.plan)) return true;
   const patch = change.patch ?? {};

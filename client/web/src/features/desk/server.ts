@@ -1,7 +1,7 @@
 // The desk's requests, and the summary that it polls.
 
 import { problem, Refused, t, url } from "../../app.js";
-import { collides } from "./schedule.ts";
+import { conflicts } from "./schedule.ts";
 import type { Settings, SettingsChange, Summary } from "./types.ts";
 
 /** A request fails after this long. Downloads have no limit. */
@@ -21,8 +21,8 @@ export class Server {
   onSummary = () => {};
   /** Called with the server's explanation when the user has lost the role or the sign-in. */
   onLockedOut = (_why: string) => {};
-  #asked = 0; // counts requests for the summary
-  #answered = 0; // the newest of them that has been answered
+  #lastRequest = 0; // counts requests for the summary
+  #lastReply = 0; // the newest of them that has been answered
 
   /** Sends a request to a route below /api/v1/desk. Throws Refused with a sentence for the moderator. */
   async fetch(path: string, init: RequestInit): Promise<Response> {
@@ -53,10 +53,10 @@ export class Server {
 
   /** Fetches the summary. It never throws: reachable tells whether it worked. */
   async refresh(): Promise<void> {
-    const asked = ++this.#asked;
+    const request = ++this.#lastRequest;
     const summary = await this.get<Summary>("").catch(() => null);
-    if (asked < this.#answered) return;
-    this.#answered = asked;
+    if (request < this.#lastReply) return;
+    this.#lastReply = request;
     this.reachable = summary !== null;
     this.summary = summary ?? this.summary;
     if (this.summary !== undefined) this.onSummary();
@@ -67,7 +67,7 @@ export class Server {
     try {
       await retryOn("conflict", async () => {
         const current = await this.get<Settings>("settings");
-        if (collides(change, seen, current)) throw new Refused(t("desk.stale", { user: current.by }), "stale");
+        if (conflicts(change, seen, current)) throw new Refused(t("desk.stale", { user: current.by }), "stale");
         await this.send("PUT", "settings", { base: current.version, ...change });
       });
     } finally {

@@ -4,7 +4,7 @@ import { h, leftWords, Refused, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
 import { closeNow, MINUTE_MS, nextClosing, openNow, planAt } from "./schedule.ts";
 import { messageOf } from "./server.ts";
-import { hint, keyed, moment, row, type Child, type Part } from "./widgets.ts";
+import { hint, keyed, timeText, row, type Child, type Part } from "./widgets.ts";
 
 const EXTENSION_MS = 10 * MINUTE_MS;
 
@@ -37,7 +37,7 @@ function nextText(desk: Desk): string {
   const s = desk.settings;
   const next = (s.plan ?? []).find((p) => p.patch.frozen === true || (s.frozen && p.patch.frozen === false));
   if (!next) return s.frozen ? t("desk.noOpening") : t("desk.noClosing");
-  const when = { time: moment(next.at_ms), left: leftWords(Math.max(MINUTE_MS, next.at_ms - desk.nowMs)) };
+  const when = { time: timeText(next.at_ms), left: leftWords(Math.max(MINUTE_MS, next.at_ms - desk.nowMs)) };
   return next.patch.frozen ? t("desk.closes", when) : t("desk.opens", when);
 }
 
@@ -59,21 +59,21 @@ async function extend(desk: Desk, fromMs: number): Promise<void> {
   const opening = desk.settings.plan?.find((p) => p.patch.frozen === false && p.at_ms >= fromMs);
   if (opening && opening.at_ms <= toMs) throw new Refused(t("desk.order"), "");
   await desk.server.changeSettings(desk.settings, planAt(desk.settings, true, toMs));
-  desk.say("good", t("desk.extendDone", { from: moment(fromMs), to: moment(toMs) }));
+  desk.showNotice("good", t("desk.extendDone", { from: timeText(fromMs), to: timeText(toMs) }));
 }
 
 async function resume(desk: Desk): Promise<void> {
   await desk.server.changeSettings(desk.settings, desk.isHost ? openNow(desk.settings) : { patch: { frozen: false } });
-  desk.say("good", t("desk.resumeDone"));
+  desk.showNotice("good", t("desk.resumeDone"));
 }
 
 /** Pauses without asking: it is urgent, and Resume takes it back. */
 async function pause(desk: Desk): Promise<void> {
-  desk.say("busy", t("desk.pausing"));
+  desk.showNotice("busy", t("desk.pausing"));
   try {
     await desk.server.changeSettings(desk.settings, { patch: { frozen: true, paused: true } });
   } catch (err) {
     if (!desk.settings.frozen) throw new Refused(`${t("desk.pauseFailed")} ${messageOf(err)}`, "");
   }
-  desk.say("good", t("desk.pauseDone"));
+  desk.showNotice("good", t("desk.pauseDone"));
 }

@@ -5,7 +5,7 @@ import type { Point } from "../../protocol/grid.ts";
 import { sentWhole } from "../../protocol/settings.ts";
 import { Loader } from "./loader.ts";
 import { drawMap, extentOf } from "./map.ts";
-import type { Fate, OwnTile } from "./tally.ts";
+import type { TileState, OwnTile } from "./tally.ts";
 import texts from "./texts.json";
 import type { PageParts } from "../../page/features.ts";
 
@@ -119,8 +119,8 @@ export class MyTiles {
     this.render();
   }
 
-  #with(fate: Fate): OwnTile[] {
-    return this.#tiles.filter((tile) => tile.fate === fate);
+  #with(state: TileState): OwnTile[] {
+    return this.#tiles.filter((tile) => tile.state === state);
   }
 
   #summaryLines(): HTMLElement[] {
@@ -145,9 +145,9 @@ export class MyTiles {
     const picture = drawMap(this.#tiles, (colour) => this.#host.palette.css(colour));
     const map = h("button", { type: "button", id: "mine-map", "aria-label": t("mine.map"), title: t("mine.map"), click: () => this.#showAll() }, picture);
     const counts = h("dl", {}, h("dt", {}, this.#loader?.partial ? t("mine.recent") : t("mine.placed")), h("dd", {}, String(this.#tiles.length)));
-    for (const fate of ["standing", "lost", "unchecked"] as const) {
-      const { length } = this.#with(fate);
-      if (length > 0 || fate !== "unchecked") counts.append(h("dt", {}, t(`mine.${fate}`)), h("dd", { class: fate }, String(length)));
+    for (const state of ["standing", "lost", "unchecked"] as const) {
+      const { length } = this.#with(state);
+      if (length > 0 || state !== "unchecked") counts.append(h("dt", {}, t(`mine.${state}`)), h("dd", { class: state }, String(length)));
     }
     return [h("div", { class: "overview" }, map, counts), h("ol", {}, ...this.#tiles.map((tile) => this.#item(tile))), status];
   }
@@ -155,8 +155,8 @@ export class MyTiles {
   #item(tile: OwnTile): HTMLElement {
     const { palette } = this.#host;
     const what = h("span", { class: "what" }, `(${tile.x}, ${tile.y}) ${palette.name(tile.colour)}`, h("span", {}, agoWords(Date.now() - tile.atMs)));
-    const fate = h("small", { class: tile.fate }, t(`mine.${tile.fate}`));
-    return h("li", {}, h("button", { type: "button", click: () => this.#visit(tile) }, palette.chip(tile.colour), what, fate));
+    const state = h("small", { class: tile.state }, t(`mine.${tile.state}`));
+    return h("li", {}, h("button", { type: "button", click: () => this.#visit(tile) }, palette.chip(tile.colour), what, state));
   }
 
   #actions(): HTMLElement[] {

@@ -16,25 +16,25 @@ export function extentOf(tiles: readonly Point[]): Point & { side: number } {
 
 export function drawMap(tiles: readonly OwnTile[], css: (colour: number) => string): HTMLCanvasElement {
   const canvas = Object.assign(document.createElement("canvas"), { width: SIDE, height: SIDE });
-  const pen = canvas.getContext("2d")!;
+  const ctx = canvas.getContext("2d")!;
   const extent = extentOf(tiles);
   const scale = SIDE / extent.side;
   const dot = Math.max(DOT_MIN, scale - 2);
-  pen.lineWidth = 3;
-  pen.strokeStyle = "#1b2230";
+  ctx.lineWidth = 3;
+  ctx.strokeStyle = "#1b2230";
   for (const tile of tiles) {
     const x = SIDE / 2 + (tile.x + 0.5 - extent.x) * scale;
     const y = SIDE / 2 + (tile.y + 0.5 - extent.y) * scale;
-    if (tile.fate === "lost") {
+    if (tile.state === "lost") {
       for (const slope of [1, -1]) {
-        pen.moveTo(x - dot / 3, y - (slope * dot) / 3);
-        pen.lineTo(x + dot / 3, y + (slope * dot) / 3);
+        ctx.moveTo(x - dot / 3, y - (slope * dot) / 3);
+        ctx.lineTo(x + dot / 3, y + (slope * dot) / 3);
       }
     } else {
-      pen.fillStyle = css(tile.colour);
-      pen.fillRect(x - dot / 2, y - dot / 2, dot, dot);
+      ctx.fillStyle = css(tile.colour);
+      ctx.fillRect(x - dot / 2, y - dot / 2, dot, dot);
     }
   }
-  pen.stroke();
+  ctx.stroke();
   return canvas;
 }

@@ -3,10 +3,10 @@
 import type { UserTile } from "../../page/api.ts";
 
 /** A tile is standing while it has the colour that the player gave it, whoever placed that colour last. */
-export type Fate = "standing" | "lost" | "unchecked";
+export type TileState = "standing" | "lost" | "unchecked";
 
 export interface OwnTile extends UserTile {
-  readonly fate: Fate;
+  readonly state: TileState;
 }
 
 /** Returns each tile once, with its newest placement. Placements come newest first. colourAt returns null for an unknown tile. */
@@ -16,7 +16,7 @@ export function tally(placements: readonly UserTile[], colourAt: (x: number, y: 
     const key = `${p.x},${p.y}`;
     if (tiles.has(key)) continue;
     const colour = colourAt(p.x, p.y);
-    tiles.set(key, { ...p, fate: colour === null ? "unchecked" : colour === p.colour ? "standing" : "lost" });
+    tiles.set(key, { ...p, state: colour === null ? "unchecked" : colour === p.colour ? "standing" : "lost" });
   }
   return [...tiles.values()];
 }

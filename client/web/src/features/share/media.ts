@@ -1,7 +1,7 @@
 // Makes the files that players share: a picture of a spot, and a film of how it was painted.
 
 import { fetchPastBoard, fetchPastSpan, h, Refused, t } from "../../app.js";
-import { StillBoard } from "../../engine/past.ts";
+import { Snapshot } from "../../engine/past.ts";
 import { word } from "../../page/colours.ts";
 import type { RemoteSession } from "../../page/remote.ts";
 import { stopsOf } from "../../page/replay.ts";
@@ -30,13 +30,13 @@ export async function makePicture(tiles: Uint8Array, spot: Spot, palette: readon
   const pixels = new Uint32Array(image.data.buffer);
   const words = palette.map(word);
   resize(tiles, spot, size).forEach((colour, i) => (pixels[i] = words[colour] ?? 0));
-  const pen = h("canvas", { width: size.width, height: size.height + CAPTION_PX }).getContext("2d")!;
-  pen.putImageData(image, 0, 0);
-  pen.fillStyle = "#14171c";
-  pen.fillRect(0, size.height, size.width, CAPTION_PX);
-  Object.assign(pen, { fillStyle: "#edf0f5", font: `600 ${CAPTION_PX / 2}px system-ui, sans-serif`, textAlign: "center", textBaseline: "middle" });
-  pen.fillText(caption, size.width / 2, size.height + CAPTION_PX / 2, size.width - CAPTION_PX);
-  const blob = await new Promise<Blob | null>((resolve) => pen.canvas.toBlob(resolve));
+  const ctx = h("canvas", { width: size.width, height: size.height + CAPTION_PX }).getContext("2d")!;
+  ctx.putImageData(image, 0, 0);
+  ctx.fillStyle = "#14171c";
+  ctx.fillRect(0, size.height, size.width, CAPTION_PX);
+  Object.assign(ctx, { fillStyle: "#edf0f5", font: `600 ${CAPTION_PX / 2}px system-ui, sans-serif`, textAlign: "center", textBaseline: "middle" });
+  ctx.fillText(caption, size.width / 2, size.height + CAPTION_PX / 2, size.width - CAPTION_PX);
+  const blob = await new Promise<Blob | null>((resolve) => ctx.canvas.toBlob(resolve));
   if (blob === null) throw new Error(t("share.failed"));
   return blob;
 }
@@ -50,8 +50,8 @@ export async function makeFilm(
   while (times.length > SNAPSHOTS_MAX) times = times.filter((_, i) => i % 2 === 0);
   const snapshots: Uint8Array[] = [];
   for (const atMs of times) {
-    const past = new StillBoard();
-    past.take(await retrying(() => fetchPastBoard(session.epoch!, atMs), signal));
+    const past = new Snapshot();
+    past.replace(await retrying(() => fetchPastBoard(session.epoch!, atMs), signal));
     progress(snapshots.push(cut(past, spot)) / times.length / 2);
   }
   const now = cut(session.board, spot);

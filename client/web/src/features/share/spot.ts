@@ -1,6 +1,6 @@
 // Cuts the spot in view out of a board, and makes a time-lapse from several such cuts. Uses no DOM.
 
-import type { Picture } from "../../engine/past.ts";
+import type { BoardView } from "../../engine/past.ts";
 import type { Size } from "../../engine/scene.ts";
 import type { Viewport } from "../../engine/viewport.ts";
 import { CHUNK_SIZE, type ChunkRect, type Point } from "../../protocol/grid.ts";
@@ -24,7 +24,7 @@ export function spotInView({ view, width, height }: Viewport, board: Size, scope
 }
 
 /** Returns the spot's colours, row by row. */
-export function cut(board: Picture, { x, y, width, height }: Spot): Uint8Array {
+export function cut(board: BoardView, { x, y, width, height }: Spot): Uint8Array {
   return new Uint8Array(width * height).map((_, i) => board.colourAt(x + (i % width), y + Math.floor(i / width)));
 }
 
@@ -52,10 +52,10 @@ export function resize(tiles: Uint8Array, from: Size, to: Size): Uint8Array {
 export function* timeLapse(snapshots: readonly Uint8Array[], count: number): Generator<Uint8Array> {
   const keys = snapshots.filter((tiles, k) => k === 0 || tiles.some((colour, i) => colour !== snapshots[k - 1]![i]));
   if (keys.length < 2) return;
-  const turns = Float64Array.from(keys[0]!, Math.random);
+  const thresholds = Float64Array.from(keys[0]!, Math.random);
   for (let frame = 0; frame < count; frame++) {
     const at = (frame * (keys.length - 1)) / (count - 1);
-    const [before, after, share] = [keys[Math.floor(at)]!, keys[Math.ceil(at)]!, at % 1];
-    yield before.map((colour, i) => (turns[i]! < share ? after[i]! : colour));
+    const [before, after, progress] = [keys[Math.floor(at)]!, keys[Math.ceil(at)]!, at % 1];
+    yield before.map((colour, i) => (thresholds[i]! < progress ? after[i]! : colour));
   }
 }

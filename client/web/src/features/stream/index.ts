@@ -51,7 +51,7 @@ export function startStream(page: PageParts): void {
   page.stage.renderer.scene.grid = false;
   page.stage.measure();
   page.stage.moved();
-  if (viewOfLink(location.href) === null) void direct(page, 0);
+  if (viewOfLink(location.href) === null) void nextShot(page, 0);
 }
 
 /** Returns the address for the audience, or "" if only this machine can reach it. The preview's URL respects --public-url. */
@@ -62,7 +62,7 @@ function joinAddress(): string {
 }
 
 /** Takes one shot and schedules the next: a close-up of where people paint, or the whole board. */
-async function direct(page: PageParts, closeUps: number): Promise<void> {
+async function nextShot(page: PageParts, closeUps: number): Promise<void> {
   const { session, stage } = page;
   const { camera, renderer } = stage;
   const settings = renderer.settings!;
@@ -74,5 +74,5 @@ async function direct(page: PageParts, closeUps: number): Promise<void> {
   if (spot !== null) camera.flyTo({ ...spot, zoom }, performance.now(), flightMs);
   else if (!waiting) camera.flyToFit(performance.now(), flightMs);
   stage.moved();
-  setTimeout(() => void direct(page, spot === null ? 0 : closeUps + 1), waiting ? TICK_MS : SHOT_MS);
+  setTimeout(() => void nextShot(page, spot === null ? 0 : closeUps + 1), waiting ? TICK_MS : SHOT_MS);
 }

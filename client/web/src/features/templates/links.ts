@@ -40,10 +40,10 @@ export function cutName(name: string): string {
   return [...name.trim()].slice(0, NAME_CHARS_MAX).join("");
 }
 
-/** Reports whether a link's template is in the list already, as `kept`. */
-export function sameTemplate(kept: Spec, linked: Spec): boolean {
-  if (kept.x !== linked.x || kept.y !== linked.y) return false;
-  return kept.from === linked.src || (kept.src === linked.src && kept.width === linked.width);
+/** Reports whether a link's template is in the list already, as `existing`. */
+export function sameTemplate(existing: Spec, linked: Spec): boolean {
+  if (existing.x !== linked.x || existing.y !== linked.y) return false;
+  return existing.from === linked.src || (existing.src === linked.src && existing.width === linked.width);
 }
 
 /** Returns the valid templates in a link's query and fragment. Each further `template` parameter starts another one. */

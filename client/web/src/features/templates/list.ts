@@ -6,7 +6,7 @@ import { chunkOf, type Point, clamp } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { mayLoad, readSpec, sameTemplate, type Spec } from "./links.ts";
 import { heightAt, loadImage, scaleImage } from "./picture.ts";
-import { NO_COLOUR, Template, type Painted } from "./template.ts";
+import { NO_COLOUR, Template, type TemplateBoard } from "./template.ts";
 
 const KEY = "placed.templates";
 /** Older versions kept a single template here. It moves into the list. */
@@ -72,7 +72,7 @@ export class TemplateList {
   }
 
   /** Returns the live board as one template sees it right now. */
-  boardFor(entry: Visible): Painted {
+  boardFor(entry: Visible): TemplateBoard {
     const session = this.#session;
     const above = this.visible.slice(0, this.visible.indexOf(entry)).filter((e) => e.template.overlaps(entry.template));
     let [lastChunk, known] = [-1, false];

@@ -35,17 +35,17 @@ export function scaleImage(image: HTMLImageElement, width: number): ImageData {
 
 function readPixels(image: HTMLImageElement, width: number): ImageData {
   const height = heightAt(image, width);
-  const pen = h("canvas", { width, height: height + 1 }).getContext("2d", { willReadFrequently: true });
-  if (pen === null) throw new Error(t("template.broken"));
-  pen.imageSmoothingEnabled = width < image.width;
-  pen.imageSmoothingQuality = "high";
-  pen.drawImage(image, 0, 0, width, height);
+  const ctx = h("canvas", { width, height: height + 1 }).getContext("2d", { willReadFrequently: true });
+  if (ctx === null) throw new Error(t("template.broken"));
+  ctx.imageSmoothingEnabled = width < image.width;
+  ctx.imageSmoothingQuality = "high";
+  ctx.drawImage(image, 0, 0, width, height);
   // Browsers that resist fingerprinting return false pixels. The extra row detects that.
-  pen.fillStyle = "#123456";
-  pen.fillRect(0, height, 1, 1);
-  const [r, g, b] = pen.getImageData(0, height, 1, 1).data;
+  ctx.fillStyle = "#123456";
+  ctx.fillRect(0, height, 1, 1);
+  const [r, g, b] = ctx.getImageData(0, height, 1, 1).data;
   if (r !== 0x12 || g !== 0x34 || b !== 0x56) throw new Error(t("template.hidden"));
-  return pen.getImageData(0, 0, width, height);
+  return ctx.getImageData(0, 0, width, height);
 }
 
 /** Draws a template in the palette. With `only`, tiles of other colours stay transparent. */

@@ -12,7 +12,7 @@ const ALPHA_MIN = 128;
 const TILE_MS_MIN = 2000;
 
 /** The board that a template is compared with. */
-export interface Painted extends Size {
+export interface TemplateBoard extends Size {
   /** Returns null where the page does not follow the board. */
   colourAt(x: number, y: number): number | null;
   /** Reports whether a template higher in the list decides this tile. */
@@ -128,12 +128,12 @@ export class Template {
   }
 
   /** Reports whether a tile inside the template is wrong, or has never been seen. */
-  needs(board: Painted, tile: Point): boolean {
+  needs(board: TemplateBoard, tile: Point): boolean {
     return (this.#compare(board, this.indexOf(tile)) ?? RIGHT) !== RIGHT;
   }
 
   /** Counts up to `most` more tiles. Returns true when that completes the count and updates `progress`. */
-  count(board: Painted, most: number): boolean {
+  count(board: TemplateBoard, most: number): boolean {
     const counts = this.#counts;
     for (const end = Math.min(this.tiles.length, this.#counted + most); this.#counted < end; this.#counted++) {
       const state = this.#compare(board, this.#counted);
@@ -151,7 +151,7 @@ export class Template {
   }
 
   /** Returns the first wrong tile that `accept` takes, starting at an index and wrapping around. It falls back to an unseen tile. */
-  nextWrong(board: Painted, from: number, accept: (tile: Mark) => boolean): Mark | null {
+  nextWrong(board: TemplateBoard, from: number, accept: (tile: Mark) => boolean): Mark | null {
     let unseen: Mark | null = null;
     for (let n = 0; n < this.tiles.length; n++) {
       const i = (from + n) % this.tiles.length;
@@ -171,7 +171,7 @@ export class Template {
   }
 
   /** Returns the state of tile i, or null if it is transparent, covered or off the board. */
-  #compare(board: Painted, i: number): number | null {
+  #compare(board: TemplateBoard, i: number): number | null {
     const wanted = this.tiles[i]!;
     const x = this.#x + (i % this.width);
     const y = this.#y + Math.floor(i / this.width);
