@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { checkDialog, signedInAs, waitDialogText } from "./account.mjs";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, waitReady, ignoreFaults } from "./harness.mjs";
+import { adminApi, check, DESKTOP, ignoreFaults, open, PHONE, waitReady } from "./harness.mjs";
 
 async function visit(page, provider, answer) {
   await page.getByRole("link", { name: `Sign in with ${provider}` }).click();

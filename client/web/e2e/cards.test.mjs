@@ -1,8 +1,11 @@
 // The tile card, queued placements, camera moves and links. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { adminApi, assertNoOverlap, api, check, coords, DESKTOP, goTo, open, PHONE, placeAs, waitReady, RED, settings, shot, waitIdle, tapUntil, text, WAIT, waitPixel } from "./harness.mjs";
-import { pixelArt, fromMenu } from "./panels.mjs";
+import {
+  adminApi, api, assertNoOverlap, check, coords, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil, text, WAIT,
+  waitIdle, waitPixel, waitReady,
+} from "./harness.mjs";
+import { fromMenu, pixelArt } from "./panels.mjs";
 
 /** Records all announcements for screen readers from now on. */
 const recordAnnouncements = (page) => page.evaluate(() => {

@@ -1,9 +1,9 @@
 // What a returning player sees, and what that costs the node. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, BLUE, check, faults, waitLive, open, placeAs, RED, settings, WAIT, waitPixel, suite } from "./harness.mjs";
+import { api, BLUE, check, faults, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel } from "./harness.mjs";
+import { fromMenu, pixelArt } from "./panels.mjs";
 import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
-import { pixelArt, fromMenu } from "./panels.mjs";
 
 const NAME = "W".repeat(32); // the widest name
 let page;

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { confirmStep, coloursOf, entry, checkDesk, closePages, press, section, waitVisible, openWithRole, fetchSettings, tab, withLink } from "./desk.mjs";
-import { adminApi, check, control, DESKTOP, open, PHONE, placeAs, settings, suite, ignoreFaults } from "./harness.mjs";
+import { checkDesk, closePages, coloursOf, confirmStep, entry, fetchSettings, openWithRole, press, section, tab, waitVisible, withLink } from "./desk.mjs";
+import { adminApi, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite } from "./harness.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
 const PHONE_ON_EDGE = { ...PHONE, deviceScaleFactor: 1, url: process.env.PLACED_EDGE_URL };

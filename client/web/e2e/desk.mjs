@@ -1,7 +1,7 @@
 // Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
-import { assertAccessible, adminApi, api, open, shot, waitIdle, suite } from "./harness.mjs";
+import { adminApi, api, assertAccessible, open, shot, suite, waitIdle } from "./harness.mjs";
 
 const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
 export const fetchSettings = () => adminApi("settings", "GET");

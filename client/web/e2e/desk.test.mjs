@@ -2,8 +2,11 @@
 // desk_test.go lets a crowd paint everywhere except from (96, 47) to (116, 60).
 
 import assert from "node:assert/strict";
-import { confirmStep, coloursOf, drag, entry, checkDesk, isPhone, closePages, lookAt, press, section, waitVisible, openWithRole, fetchSettings, tab, tilesOf, touch } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, placeAs, tapUntil, suite } from "./harness.mjs";
+import {
+  checkDesk, closePages, coloursOf, confirmStep, drag, entry, fetchSettings, isPhone, lookAt, openWithRole, press, section, tab,
+  tilesOf, touch, waitVisible,
+} from "./desk.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, tapUntil } from "./harness.mjs";
 
 const REASON = "Leave <b>other</b> pictures alone";
 

@@ -1,11 +1,11 @@
 // Measures the page and prints a table (`make web-figures`). Times are CPU time of the main thread, taken from Chromium's trace, so
 // other load on the machine matters little. The CPU is throttled to a quarter of its speed.
 
+import { test } from "node:test";
 import { chromium } from "playwright-core";
-import { startFakeNode } from "./node.mjs";
+import { startFakeNode } from "./fake-node.mjs";
 import { BROWSER_ARGS, DESKTOP, goTo, open, placeAs } from "./harness.mjs";
 import { waitPainted, workerOf } from "./picture.mjs";
-import { test } from "node:test";
 
 const { PLACED_URL, PLACED_CHROMIUM } = process.env;
 const RATE = 5000; // placements a second

@@ -1,8 +1,8 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, goTo, open, placeAs, waitReady, settings, shot, tapUntil, WAIT, suite } from "./harness.mjs";
-import { MOUSE, onEveryScreen, resize, waitText, TOUCH } from "./screens.mjs";
+import { api, check, goTo, open, placeAs, settings, shot, suite, tapUntil, WAIT, waitReady } from "./harness.mjs";
+import { MOUSE, onEveryScreen, resize, TOUCH, waitText } from "./screens.mjs";
 
 let phone;
 

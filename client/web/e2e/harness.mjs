@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
-import { waitPainted, pixel, installPixelReader } from "./picture.mjs";
+import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
 import { tokens } from "./server.mjs";
 
 export { pixel };

@@ -1,7 +1,7 @@
 // Tiles that wait before they are sent: the time to undo, and the queue for the cooldown. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, control, goTo, waitLive, open, waitReady, settings, WAIT, suite } from "./harness.mjs";
+import { api, check, control, goTo, open, settings, suite, WAIT, waitLive, waitReady } from "./harness.mjs";
 import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, ignoreFaults, waitLive, open, shot, text, WAIT } from "./harness.mjs";
+import { adminApi, check, DESKTOP, ignoreFaults, open, shot, text, WAIT, waitLive } from "./harness.mjs";
 
 const named = (page, name) => page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
 

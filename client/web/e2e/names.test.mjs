@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { checkDialog, signedInAs, submit, waitDialogText } from "./account.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, settings, WAIT, WIFI, ignoreFaults } from "./harness.mjs";
+import { adminApi, check, DESKTOP, ignoreFaults, open, PHONE, settings, WAIT, WIFI } from "./harness.mjs";
 
 check("a name belongs to its first taker, on a second device too, and the host keeps it", async () => {
   const desktop = await open({ ...DESKTOP, ...WIFI }, "Ann");

@@ -1,7 +1,10 @@
 // Viewing and placing, on a desktop and on a phone. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { adminApi, assertNoOverlap, api, BLUE, check, control, coords, DESKTOP, waitCanvasSize, zoomInAt, goTo, waitLive, open, PHONE, pixel, placeAs, waitReady, RED, settings, shot, waitIdle, tapUntil, text, WAIT, waitPixel, WHITE, suite, zoomOf } from "./harness.mjs";
+import {
+  adminApi, api, assertNoOverlap, BLUE, check, control, coords, DESKTOP, goTo, open, PHONE, pixel, placeAs, RED, settings, shot,
+  suite, tapUntil, text, WAIT, waitCanvasSize, waitIdle, waitLive, waitPixel, waitReady, WHITE, zoomInAt, zoomOf,
+} from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
 
 let desktop;

@@ -20,7 +20,7 @@ const (
 // TestPageInChromium runs each script against its own server. The scripts say what they check.
 func TestPageInChromium(t *testing.T) {
 	t.Parallel()
-	for _, script := range []string{"people.test.mjs", "cards.test.mjs", "ways.test.mjs", "page.test.mjs", "storm.test.mjs", "past.test.mjs", "away.test.mjs", "touch.test.mjs"} {
+	for _, script := range []string{"people.test.mjs", "cards.test.mjs", "browser-settings.test.mjs", "page.test.mjs", "storm.test.mjs", "history.test.mjs", "offline.test.mjs", "touch.test.mjs"} {
 		t.Run(strings.TrimSuffix(script, ".test.mjs"), func(t *testing.T) {
 			t.Parallel()
 			runScript(t, startServer(t, cooldown), script, t.ArtifactDir())

@@ -1,7 +1,7 @@
 // Helpers of the template and sharing tests: pictures to work with, and a check of a panel on every screen.
 
 import assert from "node:assert/strict";
-import { assertAccessible, waitCanvasSize, shot, WAIT } from "./harness.mjs";
+import { assertAccessible, shot, WAIT, waitCanvasSize } from "./harness.mjs";
 
 export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true };
 export const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };

@@ -2,9 +2,12 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { assertAccessible, adminApi, assertNoOverlap, api, check, DESKTOP, goTo, waitLive, open, PHONE, placeAs, waitReady, settings, shot, waitIdle, tapUntil, text, WAIT, waitPixel, WIFI, RED } from "./harness.mjs";
-import { injectScript } from "./picture.mjs";
+import {
+  adminApi, api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil,
+  text, WAIT, waitIdle, waitLive, waitPixel, waitReady, WIFI,
+} from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
+import { injectScript } from "./picture.mjs";
 
 const spoken = (page, pattern) => page.waitForFunction((p) => new RegExp(p).test(document.getElementById("spoken").textContent), pattern, WAIT);
 

@@ -5,7 +5,7 @@ import { createHmac } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
-import { pixel, installPixelReader } from "./picture.mjs";
+import { installPixelReader, pixel } from "./picture.mjs";
 
 const { PLACED_URL, PLACED_CHROMIUM, PLACED_EMBED_URL, PLACED_FOREIGN_URL, PLACED_JWT_SECRET, PLACED_ARTIFACTS } = process.env;
 const WAIT = { timeout: 30_000 };

@@ -2,8 +2,8 @@
 // share sheet, permission prompt or install prompt, so the tests record the page's calls to them.
 
 import assert from "node:assert/strict";
-import { assertNoOverlap, BLUE, check, waitLive, open, placeAs, waitReady, RED, settings, WAIT, waitPixel, WHITE, WIFI, suite } from "./harness.mjs";
-import { CLIPBOARD, assertFits, fromMenu, checkPanelOnEveryScreen, waitExactText, setLanguage, TOUCH } from "./panels.mjs";
+import { assertNoOverlap, BLUE, check, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady, WHITE, WIFI } from "./harness.mjs";
+import { assertFits, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, setLanguage, TOUCH, waitExactText } from "./panels.mjs";
 
 const { PLACED_URL } = process.env;
 const HEART = [".rr.rr.", "rrrrrrr", "rrrrrrr", ".rrrrr.", "..rrr..", "...r..."];

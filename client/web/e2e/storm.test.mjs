@@ -2,8 +2,8 @@
 // figures.mjs measures times. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, open, PHONE, waitIdle, WAIT } from "./harness.mjs";
-import { startFakeNode } from "./node.mjs";
+import { startFakeNode } from "./fake-node.mjs";
+import { check, open, PHONE, WAIT, waitIdle } from "./harness.mjs";
 import { workerOf } from "./picture.mjs";
 
 const RATE = 5000;

@@ -1,8 +1,11 @@
 // Templates, on a board without a cooldown. All checks share one page, which has a mouse, a keyboard and a touch screen.
 
 import assert from "node:assert/strict";
-import { assertNoOverlap, api, BLUE, check, DESKTOP, waitLive, open, placeAs, waitReady, RED, settings, shot, waitIdle, WAIT, waitPixel, suite } from "./harness.mjs";
-import { pixelArt, CLIPBOARD, assertFits, fromMenu, checkPanelOnEveryScreen, photo, waitExactText, setLanguage, TOUCH } from "./panels.mjs";
+import {
+  api, assertNoOverlap, BLUE, check, DESKTOP, open, placeAs, RED, settings, shot, suite, WAIT, waitIdle, waitLive, waitPixel,
+  waitReady,
+} from "./harness.mjs";
+import { assertFits, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, photo, pixelArt, setLanguage, TOUCH, waitExactText } from "./panels.mjs";
 
 const DONE = "100 % · all tiles are right";
 const FACE = ["bbbyyyybbb", "byyyyyyyyb", "byyyyyyyyb", "yyykyykyyy", "yyykyykyyy", "yyyyyyyyyy", "yyryyyyryy", "byyrrrryyb", "byyyyyyyyb", "bbbyyyybbb"];

@@ -1,7 +1,7 @@
 // With real touch events, a tap selects a tile and only the card's button places it. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { assertNoOverlap, check, goTo, open, PHONE, waitReady, settings, shot, WAIT } from "./harness.mjs";
+import { assertNoOverlap, check, goTo, open, PHONE, settings, shot, WAIT, waitReady } from "./harness.mjs";
 
 const SCREENS = { "a phone": [390, 844], "a phone on its side": [844, 390], "a small phone": [320, 568], "a small phone on its side": [568, 320] };
 

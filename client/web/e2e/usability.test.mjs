@@ -1,7 +1,7 @@
 // Zooming, protected areas, the heat map and small screens. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, coords, goTo, open, placeAs, waitReady, settings, shot, waitIdle, tapUntil, WAIT, WHITE, zoomOf } from "./harness.mjs";
+import { api, check, coords, goTo, open, placeAs, settings, shot, tapUntil, WAIT, waitIdle, waitReady, WHITE, zoomOf } from "./harness.mjs";
 import { assertFits, setLanguage } from "./panels.mjs";
 import { MOUSE, onEveryScreen, resize, waitText } from "./screens.mjs";
 

@@ -1,8 +1,8 @@
 // The entry point of both the page and the engine's worker. Sharing one file keeps their versions equal, and the browser downloads it
 // only once. Begin reading with page/main.ts or engine/engine.ts.
 
-import { openPage } from "./page/main.ts";
 import { runWorker, type WorkerScope } from "./engine/start-engine.ts";
+import { openPage } from "./page/main.ts";
 
 // What features may import from the running page (page/features.ts). Open pages load the features of a newer server, so only add to
 // this list. For the same reason, never rename a method or field of the page that a feature uses.

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Backlog, FRAME_COST_MAX, PAINT_MS_MAX, divideBudget, SINGLE_TILES_MAX } from "../src/engine/backlog.ts";
-import { chunkID, SIDE_MAX, boardChunks } from "../src/protocol/grid.ts";
+import { Backlog, divideBudget, FRAME_COST_MAX, PAINT_MS_MAX, SINGLE_TILES_MAX } from "../src/engine/backlog.ts";
+import { boardChunks, chunkID, SIDE_MAX } from "../src/protocol/grid.ts";
 
 const FRAME_MS = 16;
 const TICK_MS = 100;

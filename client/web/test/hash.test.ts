@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { unpackImage } from "../src/protocol/bytes.ts";
 import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, wordText } from "../src/protocol/hash.ts";
-import { unpackImage } from "../src/protocol/wire.ts";
 import { bytesOf, testdata } from "./support.ts";
 
 interface Vector {

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Board } from "../src/engine/board.ts";
-import { CHUNK_TILES, chunkID, rectChunks, type ChunkRect } from "../src/protocol/grid.ts";
-import { allChunksOf, Mirror, ChangeTracker, runsOf } from "../src/engine/mirror.ts";
+import { allChunksOf, ChangeTracker, Mirror, runsOf } from "../src/engine/mirror.ts";
 import type { Chunks, Runs } from "../src/engine/worker-messages.ts";
+import { CHUNK_TILES, chunkID, rectChunks, type ChunkRect } from "../src/protocol/grid.ts";
 import type { Section } from "../src/protocol/wire.ts";
 import { seeded } from "./support.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Overview, OVERVIEW_EVERY_MS } from "../src/page/overview.ts";
-import { TestClock, flushPromises } from "./support.ts";
+import { flushPromises, TestClock } from "./support.ts";
 
 test("the overview retries after a failure, refreshes only while visible, and drops late images", async () => {
   const clock = new TestClock();

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CHUNK_TILES, chunkID } from "../src/protocol/grid.ts";
 import type { Call, Report, Status } from "../src/engine/worker-messages.ts";
 import { RemoteSession } from "../src/page/remote.ts";
+import { CHUNK_TILES, chunkID } from "../src/protocol/grid.ts";
 import { TestClock } from "./support.ts";
 
 const SCOPE = { col: 0, row: 0, cols: 2, rows: 1 };

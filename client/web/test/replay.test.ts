@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Snapshot } from "../src/engine/past.ts";
-import { RETRY_MS, PLAY_MS, Replay, SEEK_PAUSE_MS, stopsOf, type Failure } from "../src/page/replay.ts";
+import { Snapshot } from "../src/engine/snapshot.ts";
+import { PLAY_MS, Replay, RETRY_MS, SEEK_PAUSE_MS, stopsOf, type Failure } from "../src/page/replay.ts";
 import type { BoardBody } from "../src/protocol/wire.ts";
-import { TestClock, flushPromises } from "./support.ts";
+import { flushPromises, TestClock } from "./support.ts";
 
 const HOUR = 3_600_000;
 const BEGIN = Date.UTC(2017, 2, 31, 12, 0, 5);

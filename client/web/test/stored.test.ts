@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Snapshot } from "../src/engine/past.ts";
+import { Snapshot } from "../src/engine/snapshot.ts";
+import { loadBoard, packBoard, storeBoard, unpackBoard } from "../src/page/stored.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
-import { packBoard, storeBoard, loadBoard, unpackBoard } from "../src/page/stored.ts";
 
 const SETTINGS = parseSettings({
   version: 9, width: 120, height: 60, cooldown_ms: 7, frozen: true, announcement: "a\nb", state: "open",

@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Malformed, unpackImage } from "../src/protocol/bytes.ts";
 import type { ChunkRect } from "../src/protocol/grid.ts";
 import type { Word } from "../src/protocol/hash.ts";
-import { decodeBoard, decodeServer, encodeClient, Malformed, unpackImage, type ClientMessage, type Section } from "../src/protocol/wire.ts";
+import { decodeBoard, decodeServer, encodeClient, type ClientMessage, type Section } from "../src/protocol/wire.ts";
 import { bytesOf, testdata, wordOf } from "./support.ts";
 
 interface Golden {

@@ -2,11 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import de from "../lang/de.json";
 import en from "../lang/en.json";
-import { setLanguage } from "../src/page/i18n.ts";
-import { Code } from "../src/protocol/refusals.ts";
 import type { SessionState } from "../src/engine/session-deps.ts";
+import { setLanguage } from "../src/page/i18n.ts";
+import {
+  agoWords, bannerWords, knowsPlayerState, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalSentence,
+  refusalWords, stateWords, tileWords, timerAnnouncement, timerWords, titleWords, userWords, type PlayerState,
+} from "../src/page/words.ts";
+import { Code } from "../src/protocol/refusals.ts";
 import { parseSettings, type Settings } from "../src/protocol/settings.ts";
-import { agoWords, bannerWords, knowsPlayerState, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerAnnouncement, userWords, type PlayerState, refusalSentence } from "../src/page/words.ts";
 import { refusals } from "./support.ts";
 
 test("every refusal of package board has the same code and name here, and a sentence", () => {

@@ -1,11 +1,11 @@
 // Verifies the page's board against the hashes in the node's heartbeats. On a mismatch it requests chunk hashes, one rectangle at a
 // time. Chunks that differ are marked as behind, so the session repairs them.
 
-import type { Board } from "./board.ts";
 import type { ChunkRect } from "../protocol/grid.ts";
 import { sameWord } from "../protocol/hash.ts";
-import type { Timers } from "./timers.ts";
 import { HASHES_CHUNKS_MAX, type ChunkHashes, type Heartbeat } from "../protocol/wire.ts";
+import type { Board } from "./board.ts";
+import type { Timers } from "./timers.ts";
 
 const HASH_START_MS = 200; // lets the painter draw the first picture
 const HASH_PAUSE_MS = 30;

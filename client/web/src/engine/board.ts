@@ -7,8 +7,8 @@
 // (applied < sent): frames only advance `sent` until a repair fills the gap. It is ahead (applied > sent) when the board fetched over
 // HTTP is newer than the frames, which are skipped until they catch up.
 
-import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, intersect, tileIndex, tileOrigin, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
-import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, sameWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
+import { CHUNK_SIZE, CHUNK_TILES, chunkOf, intersect, NO_CHUNKS, rectHas, tileIndex, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
+import { sameWord, sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
 import type { BoardBody, ChunkAt, ChunkHash, Frame, Section, Tiles } from "../protocol/wire.ts";
 
 /** The most tiles buffered while the board downloads. Later frames only advance `sent`, and repairs fill the gap. */

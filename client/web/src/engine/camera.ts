@@ -1,8 +1,8 @@
 // The camera pans and zooms the viewport (viewport.ts). Zoom is px per tile. At rest the zoom is "crisp": a tile covers a whole
 // number of device pixels, so that all tiles look the same size.
 
-import { Viewport, type View } from "./viewport.ts";
 import { clamp } from "../protocol/grid.ts";
+import { Viewport, type View } from "./viewport.ts";
 
 /** The maximum zoom, px per tile. */
 export const ZOOM_MAX = 64;

@@ -1,17 +1,17 @@
 // The engine combines the session with the painter that draws its board. It runs in a worker where possible (start-engine.ts). The page
 // sends it commands and receives reports of tiles, events and session status.
 
-import { fetchBoard, setBaseURL } from "./http.ts";
-import { browserClock } from "./clock.ts";
 import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
-import { connect } from "./link.ts";
-import { LOUPE_REACH } from "./scene.ts";
+import type { AnyCanvas } from "./canvas.ts";
+import { browserClock } from "./clock.ts";
+import { connect } from "./connection.ts";
+import { fetchBoard, setBaseURL } from "./http.ts";
 import { ChangeTracker } from "./mirror.ts";
-import type { Answer, Call, EngineEvent, Command, Report, Status } from "./worker-messages.ts";
 import { Painter } from "./painter.ts";
+import { LOUPE_REACH } from "./scene.ts";
 import { Session } from "./session.ts";
 import { chunksToFollow } from "./subscription.ts";
-import type { AnyCanvas } from "./canvas.ts";
+import type { Answer, Call, Command, EngineEvent, Report, Status } from "./worker-messages.ts";
 
 /** The longest delay of the page's copy of the board. Changes near the selected tile or the cursor are sent at once. */
 const SYNC_MS = 1000;

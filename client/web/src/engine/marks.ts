@@ -1,10 +1,10 @@
 // Draws the marks over the tiles: the grid, symbols for colour-blind players, rings and pending tiles.
 
-import { ZOOM_AIM } from "./camera.ts";
 import type { Point } from "../protocol/grid.ts";
-import type { BoardView } from "./past.ts";
-import { COLOUR_KEYS, type Mark, type Scene, type Size } from "./scene.ts";
+import { ZOOM_AIM } from "./camera.ts";
 import type { Context2D } from "./canvas.ts";
+import { COLOUR_KEYS, type Mark, type Scene, type Size } from "./scene.ts";
+import type { BoardView } from "./snapshot.ts";
 import type { Viewport } from "./viewport.ts";
 
 /** From this zoom on symbols are legible, px per tile. */

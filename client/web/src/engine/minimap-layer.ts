@@ -2,9 +2,9 @@
 // second.
 
 import { CHUNK_SIZE, chunkOf } from "../protocol/grid.ts";
-import type { BoardView } from "./past.ts";
-import type { Scene } from "./scene.ts";
 import { contextOf, type AnyCanvas } from "./canvas.ts";
+import type { Scene } from "./scene.ts";
+import type { BoardView } from "./snapshot.ts";
 
 const REFRESH_MS = 250;
 

@@ -1,9 +1,9 @@
 // Mirrors a board between the engine and the page, and tracks the changes that are not sent yet.
 
 import { CHUNK_TILES, chunkOf, NO_CHUNKS, rectChunks, sameRect, tileIndex } from "../protocol/grid.ts";
-import type { Chunks, Runs } from "./worker-messages.ts";
-import type { BoardView } from "./past.ts";
 import type { Tiles } from "../protocol/wire.ts";
+import type { BoardView } from "./snapshot.ts";
+import type { Chunks, Runs } from "./worker-messages.ts";
 
 /** A copy of a board, updated by messages. */
 export class Mirror implements BoardView {

@@ -2,12 +2,12 @@
 // pixels average their tiles. Only changes are repainted, within a budget per frame (backlog.ts). A reduced chunk is first sampled, so
 // that it appears quickly, and averaged later.
 
-import { Backlog, FRAME_COST_MAX, divideBudget } from "./backlog.ts";
-import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, intersect, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
-import type { BoardView } from "./past.ts";
-import type { Colours } from "./scene.ts";
-import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
+import { CHUNK_SIZE, CHUNK_TILES, chunkCol, chunkRow, CHUNKS_SIDE_MAX, intersect, NO_CHUNKS, rectChunks, rectHas, type ChunkRect } from "../protocol/grid.ts";
 import type { Tiles } from "../protocol/wire.ts";
+import { Backlog, divideBudget, FRAME_COST_MAX } from "./backlog.ts";
+import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "./canvas.ts";
+import type { Colours } from "./scene.ts";
+import type { BoardView } from "./snapshot.ts";
 
 const PAGE_CHUNKS = 5; // along a side
 export const PAGE_SIZE = PAGE_CHUNKS * CHUNK_SIZE; // tiles

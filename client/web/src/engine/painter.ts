@@ -1,23 +1,23 @@
 // Draws a scene (scene.ts) on the viewport's canvas: background, overview, tiles (pages.ts), heat map, templates and marks (marks.ts).
 // Positions snap to device pixels to avoid seams and blur. It runs in a worker or on the main thread.
 
-import { HeatLayer } from "./heat-layer.ts";
+import { CHUNK_SIZE, intersect, NO_CHUNKS, rectHas, sameRect, type ChunkRect } from "../protocol/grid.ts";
+import type { Tiles } from "../protocol/wire.ts";
 import { ZOOM_AIM } from "./camera.ts";
+import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "./canvas.ts";
 import { browserClock } from "./clock.ts";
-import { CHUNK_SIZE, rectHas, intersect, sameRect, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
+import { HeatLayer } from "./heat-layer.ts";
 import { Heat, HEAT_CELL } from "./heat.ts";
-import { drawTarget, TemplateLayer } from "./template-layer.ts";
 import { drawGrid, drawMarks, drawRings, drawSymbols } from "./marks.ts";
+import { MinimapLayer } from "./minimap-layer.ts";
 import { Mirror } from "./mirror.ts";
-import type { Chunks, Drawing } from "./worker-messages.ts";
-import { Pages, pagesWith, PAGE_SIZE, reductionFor, type Reduction } from "./pages.ts";
-import type { BoardView } from "./past.ts";
+import { PAGE_SIZE, Pages, pagesWith, reductionFor, type Reduction } from "./pages.ts";
 import { ProtectedLayer } from "./protected-layer.ts";
 import { emptyScene, type Scene, type Size } from "./scene.ts";
-import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
+import type { BoardView } from "./snapshot.ts";
+import { drawTarget, TemplateLayer } from "./template-layer.ts";
 import { Viewport } from "./viewport.ts";
-import { MinimapLayer } from "./minimap-layer.ts";
-import type { Tiles } from "../protocol/wire.ts";
+import type { Chunks, Drawing } from "./worker-messages.ts";
 
 /** Darkens the board under the heat map, which would otherwise look like more tiles. */
 const HEAT_SHADE = "rgba(10,14,30,.78)";

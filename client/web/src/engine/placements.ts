@@ -1,13 +1,13 @@
 // Follows the user's placements to their final answer. One tile at a time may wait ("armed") for the cooldown and for the time to undo.
 // A sent tile is retried with the same turn and nonce, so it counts once.
 
-import { Cooldown } from "./cooldown.ts";
-import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
 import { Code, isTransient, type Refusal } from "../protocol/refusals.ts";
 import { isProtected, type Settings } from "../protocol/settings.ts";
-import type { Timers } from "./timers.ts";
 import type * as wire from "../protocol/wire.ts";
-import type { Armed, PlaceResult, SessionEvents, SessionDeps } from "./session-deps.ts";
+import { Cooldown } from "./cooldown.ts";
+import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
+import type { Armed, PlaceResult, SessionDeps, SessionEvents } from "./session-deps.ts";
+import type { Timers } from "./timers.ts";
 
 const BUSY_RETRIES_MAX = 3;
 export const NOTICE_RETRY_MS_MIN = 500;

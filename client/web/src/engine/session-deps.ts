@@ -1,11 +1,11 @@
 // The session's dependencies and events, as interfaces that tests can implement.
 
-import type { Clock } from "./clock.ts";
 import type { Word } from "../protocol/hash.ts";
-import type { Pending } from "./pending.ts";
+import type { Refusal } from "../protocol/refusals.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
-import type { Refusal } from "../protocol/refusals.ts";
+import type { Clock } from "./clock.ts";
+import type { Pending } from "./pending.ts";
 
 /** A placement that is not sent yet. It waits for the cooldown and for the player's time to undo. */
 export interface Armed {

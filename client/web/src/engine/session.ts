@@ -2,16 +2,16 @@
 // repairs chunks that fall behind, and keeps the board across reconnects. It delegates to placements.ts and audit.ts. engine.ts supplies
 // its dependencies (session-deps.ts).
 
-import { Refused } from "./http.ts";
+import { boardChunks, clamp, intersect, NO_CHUNKS, rectHas, sameRect, type ChunkRect } from "../protocol/grid.ts";
+import { sameWord, type Word } from "../protocol/hash.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
+import * as wire from "../protocol/wire.ts";
 import { Audit } from "./audit.ts";
 import { Board } from "./board.ts";
-import { boardChunks, rectHas, intersect, sameRect, type ChunkRect, NO_CHUNKS, clamp } from "../protocol/grid.ts";
-import { sameWord, type Word } from "../protocol/hash.ts";
+import { Refused } from "./http.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
-import { sentWhole, type Settings } from "../protocol/settings.ts";
-import { Timers } from "./timers.ts";
-import * as wire from "../protocol/wire.ts";
 import type { Connection, SessionDeps, SessionEvents, SessionState } from "./session-deps.ts";
+import { Timers } from "./timers.ts";
 
 // Waits, in milliseconds.
 const HELLO_MS_MAX = 15_000;

@@ -1,6 +1,6 @@
 // Chooses the chunks to subscribe to on a board that is too large to load whole.
 
-import { CHUNK_SIZE, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
+import { CHUNK_SIZE, NO_CHUNKS, type ChunkRect } from "../protocol/grid.ts";
 import { SUBSCRIBE_CHUNKS_MAX } from "../protocol/wire.ts";
 import type { Scene } from "./scene.ts";
 

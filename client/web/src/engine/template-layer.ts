@@ -1,6 +1,6 @@
 // Draws templates over the board: whole, or as a dot on each tile so that the board shows around it.
 
-import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
+import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "./canvas.ts";
 import type { Scene } from "./scene.ts";
 import type { Viewport } from "./viewport.ts";
 

@@ -2,11 +2,11 @@
 
 import type { ChunkRect, Point } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
+import type { Refusal } from "../protocol/refusals.ts";
+import type { Settings } from "../protocol/settings.ts";
 import type { Pending } from "./pending.ts";
 import type { Mark, Scene } from "./scene.ts";
-import type { Settings } from "../protocol/settings.ts";
 import type { Armed, PlaceResult, SessionState } from "./session-deps.ts";
-import type { Refusal } from "../protocol/refusals.ts";
 
 /** Whole chunks of a board. tiles holds the colours of ids, concatenated. blank lists chunks that have no data. */
 export interface Chunks {

@@ -1,10 +1,10 @@
 // The page's requests over HTTP.
 
 import { Refused, url } from "../engine/http.ts";
-import { type Word, wordText } from "../protocol/hash.ts";
+import { wordText, type Word } from "../protocol/hash.ts";
+import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
 import { t } from "./i18n.ts";
 import type { PastSpan } from "./replay.ts";
-import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
 import { problemWords, type ProblemDocument } from "./words.ts";
 
 /** Who placed a tile, and when. */

@@ -1,16 +1,17 @@
 // Connects the menu to the optional tools: minimap, heat map, following the action, links, saving a picture and the ready alert.
 
-import type * as share from "../features/share/index.ts";
-import type * as stream from "../features/stream/index.ts";
-import { addressAt, isStream, linkTo, randomTile, viewOfLink } from "./address.ts";
-import { fetchOverview } from "./api.ts";
-import { ReadyAlert } from "./ready-alert.ts";
 import { ZOOM_CLOSE } from "../engine/camera.ts";
 import { browserClock } from "../engine/clock.ts";
+import { url } from "../engine/http.ts";
+import type * as share from "../features/share/index.ts";
+import type * as stream from "../features/stream/index.ts";
+import type { Point } from "../protocol/grid.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
+import { addressAt, isStream, linkTo, randomTile, viewOfLink } from "./address.ts";
+import { fetchOverview } from "./api.ts";
 import { copyLink } from "./copy.ts";
 import { element } from "./dom.ts";
 import { loadFeature, type PageParts } from "./features.ts";
-import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import { loadChosenLanguage } from "./language.ts";
 import { Menu } from "./menu.ts";
@@ -19,13 +20,12 @@ import { Offers } from "./offers.ts";
 import { Overview } from "./overview.ts";
 import type { Palette } from "./palette.ts";
 import { savePrefs, type Prefs } from "./prefs.ts";
+import { ReadyAlert } from "./ready-alert.ts";
 import type { RemoteSession } from "./remote.ts";
 import { download, saveBoard } from "./save.ts";
-import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
 import { TemplateLoader } from "./template-loader.ts";
 import type { UI } from "./ui.ts";
-import { url } from "../engine/http.ts";
 
 /** The URL is updated once the view has been still for one whole interval of this length. */
 const ADDRESS_PAUSE_MS = 250;

@@ -7,9 +7,9 @@ import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { viewOfLink } from "./address.ts";
 import { pointAt } from "./callout.ts";
 import { element } from "./dom.ts";
+import type { PageParts } from "./features.ts";
 import { usesTouch } from "./input.ts";
 import { mostDetailed, nearestFreeTile, type Detail } from "./suggestions.ts";
-import type { PageParts } from "./features.ts";
 
 /** The page watches live placements this long before it chooses a spot. */
 const WATCH_MS = 1000;

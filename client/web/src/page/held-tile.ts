@@ -2,9 +2,9 @@
 
 import { pointAt } from "./callout.ts";
 import { element } from "./dom.ts";
+import type { PageParts } from "./features.ts";
 import { t } from "./i18n.ts";
 import { loadObject, saveObject } from "./prefs.ts";
-import type { PageParts } from "./features.ts";
 
 const KEY = "placed.unsent";
 

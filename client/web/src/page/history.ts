@@ -1,15 +1,15 @@
 // The history bar: a time slider, play and pause, and a button back to the live board.
 
-import { Refused } from "../engine/http.ts";
-import { fetchPastBoard, fetchPastSpan } from "./api.ts";
 import { browserClock } from "../engine/clock.ts";
-import { element, setText } from "./dom.ts";
+import { Refused } from "../engine/http.ts";
+import { Snapshot } from "../engine/snapshot.ts";
 import { ZERO_WORD } from "../protocol/hash.ts";
+import type { Settings } from "../protocol/settings.ts";
+import { fetchPastBoard, fetchPastSpan } from "./api.ts";
+import { element, setText } from "./dom.ts";
 import { spoken, t } from "./i18n.ts";
-import { Snapshot } from "../engine/past.ts";
 import type { RemoteSession } from "./remote.ts";
 import { Replay, SPEEDS, type Failure } from "./replay.ts";
-import type { Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
 import type { UI } from "./ui.ts";
 

@@ -1,6 +1,6 @@
 // Selects the language: the user's choice, or else the browser's first supported one.
 
-import { matchLanguage, LANGUAGES, loadLanguage, spoken, type Language } from "./i18n.ts";
+import { LANGUAGES, loadLanguage, matchLanguage, spoken, type Language } from "./i18n.ts";
 
 /** Loads the chosen language ("" for the browser's) and sets the document's lang. On failure, the current language stays. */
 export async function loadChosenLanguage(chosen: string): Promise<void> {

@@ -1,38 +1,38 @@
 // Creates the parts of the page, and routes the session's events and the player's input to them.
 
+import { browserClock } from "../engine/clock.ts";
+import type { SessionState } from "../engine/session-deps.ts";
+import { startEngine } from "../engine/start-engine.ts";
+import type { EngineEvent } from "../engine/worker-messages.ts";
+import type { Point } from "../protocol/grid.ts";
+import { Code, type Refusal } from "../protocol/refusals.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Account } from "./account.ts";
 import { fetchConfig } from "./api.ts";
-import { browserClock } from "../engine/clock.ts";
 import { Countdowns } from "./countdowns.ts";
 import { element, translate } from "./dom.ts";
 import { Extras } from "./extras.ts";
-import type { Point } from "../protocol/grid.ts";
+import type { PageParts } from "./features.ts";
 import { FirstView } from "./first-view.ts";
 import { HeldTile } from "./held-tile.ts";
 import { History } from "./history.ts";
 import { t } from "./i18n.ts";
 import type { Key } from "./keys.ts";
-import type { EngineEvent } from "../engine/worker-messages.ts";
-import { Moderation } from "./moderation.ts";
-import { Palette } from "./palette.ts";
-import { Placing } from "./placing.ts";
 import { loadChosenLanguage } from "./language.ts";
+import { Moderation } from "./moderation.ts";
 import { NextStep } from "./next-step.ts";
 import { OfflineBoard } from "./offline-board.ts";
+import { Palette } from "./palette.ts";
+import { Placing } from "./placing.ts";
 import { loadPrefs, type Prefs } from "./prefs.ts";
 import { Presence, watch } from "./presence.ts";
-import { Code, type Refusal } from "../protocol/refusals.ts";
 import { RemoteSession } from "./remote.ts";
 import { Renderer } from "./renderer.ts";
-import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Stage } from "./stage.ts";
-import { startEngine } from "../engine/start-engine.ts";
-import { UserHistory } from "./user-history.ts";
 import { UI } from "./ui.ts";
+import { UserHistory } from "./user-history.ts";
 import { Visits } from "./visits.ts";
 import { isConnected, momentWords, refusalWords, stateWords } from "./words.ts";
-import type { SessionState } from "../engine/session-deps.ts";
-import type { PageParts } from "./features.ts";
 
 class Page {
   readonly #session: RemoteSession;

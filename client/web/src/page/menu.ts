@@ -1,10 +1,10 @@
 // The menu dialog. It edits the preferences (prefs.ts) and reports the actions that the user picks.
 
+import type { Point } from "../protocol/grid.ts";
 import { parseTile } from "./address.ts";
 import { COLOUR_MODES, type ColourMode } from "./colours.ts";
 import { element, h } from "./dom.ts";
-import type { Point } from "../protocol/grid.ts";
-import { LANGUAGES, LANGUAGE_NAMES, t } from "./i18n.ts";
+import { LANGUAGE_NAMES, LANGUAGES, t } from "./i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./prefs.ts";
 
 export interface MenuEvents {

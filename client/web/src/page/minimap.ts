@@ -2,8 +2,8 @@
 // the menu. The engine draws its image (minimap-layer.ts).
 
 import type { Camera } from "../engine/camera.ts";
-import { element } from "./dom.ts";
 import type { Scene } from "../engine/scene.ts";
+import { element } from "./dom.ts";
 
 /** The longer side, px. */
 const SIDE_PX = 132;

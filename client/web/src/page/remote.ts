@@ -3,14 +3,14 @@
 
 import type { Clock } from "../engine/clock.ts";
 import { Cooldown } from "../engine/cooldown.ts";
+import { Mirror, runsOf } from "../engine/mirror.ts";
+import type { Pending } from "../engine/pending.ts";
+import type { Armed, PlaceResult, SessionState } from "../engine/session-deps.ts";
+import type { Answer, Call, EngineEvent, Report, Status } from "../engine/worker-messages.ts";
 import { rectHas, type Point } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
-import { Mirror, runsOf } from "../engine/mirror.ts";
-import type { Answer, Call, EngineEvent, Report, Status } from "../engine/worker-messages.ts";
-import type { Pending } from "../engine/pending.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { Tiles } from "../protocol/wire.ts";
-import type { Armed, PlaceResult, SessionState } from "../engine/session-deps.ts";
 
 /** Smaller cooldown differences are ignored, so that a delayed report cannot restart a finished cooldown. */
 const TOLERANCE_MS = 100;

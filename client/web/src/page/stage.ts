@@ -2,13 +2,13 @@
 // nothing moves.
 
 import { Camera, ZOOM_AIM } from "../engine/camera.ts";
-import { element } from "./dom.ts";
+import type { View } from "../engine/viewport.ts";
 import type { Point } from "../protocol/grid.ts";
+import type { Settings } from "../protocol/settings.ts";
+import { element } from "./dom.ts";
 import { Input, type Tap } from "./input.ts";
 import type { Key } from "./keys.ts";
 import type { Renderer } from "./renderer.ts";
-import type { Settings } from "../protocol/settings.ts";
-import type { View } from "../engine/viewport.ts";
 import { ZOOM_STEP } from "./zoom.ts";
 
 const FLIGHT_MS = 220;

@@ -1,9 +1,9 @@
 // The card that lists one user's placements, newest first, and outlines them on the board.
 
 import { Refused } from "../engine/http.ts";
-import { fetchUserHistory, type UserTile } from "./api.ts";
-import { element, setText, h } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
+import { fetchUserHistory, type UserTile } from "./api.ts";
+import { element, h, setText } from "./dom.ts";
 import { t } from "./i18n.ts";
 import type { Palette } from "./palette.ts";
 import type { Stage } from "./stage.ts";

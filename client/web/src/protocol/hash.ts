@@ -1,7 +1,7 @@
 // The hashes that verify a board, with the formulas of board/hash.go. A 64-bit value is two unsigned 32-bit halves, which avoids BigInt
 // and keeps a tile at a few multiplications.
 
-import { tileOrigin, CHUNK_SIZE } from "./grid.ts";
+import { CHUNK_SIZE, tileOrigin } from "./grid.ts";
 
 /** A 64-bit word as two unsigned 32-bit halves: hashes, epochs, incarnations and nonces. */
 export interface Word {

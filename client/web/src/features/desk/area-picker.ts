@@ -1,7 +1,7 @@
 // Choosing a rectangle: one finger or the mouse draws it, its corners adjust it, and four fields serve the keyboard.
 
 import { h, t } from "../../app.js";
-import { type Point, clamp } from "../../protocol/grid.ts";
+import { clamp, type Point } from "../../protocol/grid.ts";
 import type { Desk } from "./desk.ts";
 import type { Marks } from "./overlay.ts";
 import type { Rect } from "./types.ts";

@@ -3,12 +3,12 @@
 import { h, t, userWords } from "../../app.js";
 import type { Point } from "../../protocol/grid.ts";
 import { pickArea } from "./area-picker.ts";
-import { confirmBan, banText } from "./bans.ts";
+import { banText, confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
-import { confirmRollback, BEGINNING_MS } from "./rollback.ts";
+import { BEGINNING_MS, confirmRollback } from "./rollback.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import type { Painter, Rect } from "./types.ts";
-import { duration, field, hint, keyed, list, timeText, rectText, row, select, stack, type Child, type Part } from "./widgets.ts";
+import { duration, field, hint, keyed, list, rectText, row, select, stack, timeText, type Child, type Part } from "./widgets.ts";
 
 /** The server refuses a job with more users. */
 const USERS_MAX = 50;

@@ -5,7 +5,7 @@ import type { Desk } from "./desk.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import type { Ban } from "./types.ts";
-import { duration, field, hint, item, list, timeText, names, question, section, select, stack, type Part } from "./widgets.ts";
+import { duration, field, hint, item, list, names, question, section, select, stack, timeText, type Part } from "./widgets.ts";
 
 const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
 /** A ban that ends after this time is permanent. */

@@ -1,11 +1,11 @@
 // What every tool uses: buttons that report failures, the notice, and the step that asks before anything changes.
 
 import { h, t } from "../../app.js";
+import type { PageParts } from "../../page/features.ts";
 import type { Marks, Overlay } from "./overlay.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
 import type { Settings, SettingsChange } from "./types.ts";
 import { hint, question, stack, type Child } from "./widgets.ts";
-import type { PageParts } from "../../page/features.ts";
 
 type Variant = "" | "main" | "danger";
 

@@ -1,13 +1,16 @@
 // The tab "Event": schedule, announcement, protected areas, cooldown, size, downloads and health. Moderators get only the areas.
 
 import { h, Refused, setText, t } from "../../app.js";
+import { SIDE_MAX } from "../../protocol/grid.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
 import { plannedText } from "./log-tab.ts";
 import { MINUTE_MS, nextClosing, nextOpening, planAt, unplan } from "./schedule.ts";
 import type { Rect } from "./types.ts";
-import { duration, durationSelect, field, group, hint, item, list, timeText, numberInput, rectText, row, section, select, type Child, type Part } from "./widgets.ts";
-import { SIDE_MAX } from "../../protocol/grid.ts";
+import {
+  duration, durationSelect, field, group, hint, item, list, numberInput, rectText, row, section, select, timeText, type Child,
+  type Part,
+} from "./widgets.ts";
 
 // The server refuses a longer announcement.
 const ANNOUNCEMENT_BYTES_MAX = 500;

@@ -1,12 +1,12 @@
 // The desk: the tools of moderators and hosts, beside the live board. Begin with desk.ts and panel.ts; each tab has its own file.
 
 import { addTexts, h, spoken, t } from "../../app.js";
+import type { PageParts } from "../../page/features.ts";
 import { Desk } from "./desk.ts";
 import { Overlay } from "./overlay.ts";
 import { Panel } from "./panel.ts";
 import { Server } from "./server.ts";
 import texts from "./texts.json";
-import type { PageParts } from "../../page/features.ts";
 
 addTexts(texts);
 

@@ -5,7 +5,7 @@ import { banText, liftButton } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { scopeText, undoButton } from "./rollback.ts";
 import type { LogEntry, Planned, Settings } from "./types.ts";
-import { duration, item, keyed, list, timeText, names, stack, type Child, type Part } from "./widgets.ts";
+import { duration, item, keyed, list, names, stack, timeText, type Child, type Part } from "./widgets.ts";
 
 /** A page of this length may be followed by an older one. */
 const PAGE_ENTRIES = 100;

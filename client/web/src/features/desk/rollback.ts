@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import type { Marks } from "./overlay.ts";
 import { delay, messageOf } from "./server.ts";
 import type { Job, Rect, RollbackPlan } from "./types.ts";
-import { hint, timeText, names, question, rectText, type Child } from "./widgets.ts";
+import { hint, names, question, rectText, timeText, type Child } from "./widgets.ts";
 
 /** The earliest time that the server accepts. */
 export const BEGINNING_MS = 1;

@@ -4,7 +4,7 @@ import { h, leftWords, Refused, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
 import { closeNow, MINUTE_MS, nextClosing, openNow, planAt } from "./schedule.ts";
 import { messageOf } from "./server.ts";
-import { hint, keyed, timeText, row, type Child, type Part } from "./widgets.ts";
+import { hint, keyed, row, timeText, type Child, type Part } from "./widgets.ts";
 
 const EXTENSION_MS = 10 * MINUTE_MS;
 

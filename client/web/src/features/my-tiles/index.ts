@@ -1,13 +1,13 @@
 // One card with two views. "Welcome back" sums up what became of the player's tiles. "My tiles" lists and maps them.
 
 import { addTexts, agoWords, element, h, Refused, t } from "../../app.js";
+import type { PageParts } from "../../page/features.ts";
 import type { Point } from "../../protocol/grid.ts";
 import { sentWhole } from "../../protocol/settings.ts";
 import { Loader } from "./loader.ts";
 import { drawMap, extentOf } from "./map.ts";
-import type { TileState, OwnTile } from "./tally.ts";
+import type { OwnTile, TileState } from "./tally.ts";
 import texts from "./texts.json";
-import type { PageParts } from "../../page/features.ts";
 
 addTexts(texts);
 

@@ -3,8 +3,8 @@
 import { fetchUserHistory, url } from "../../app.js";
 import type { UserTile } from "../../page/api.ts";
 import type { RemoteSession } from "../../page/remote.ts";
-import { chunkCol, chunkOf, chunkRow, CHUNK_TILES, tileIndex } from "../../protocol/grid.ts";
-import { unpackImage } from "../../protocol/wire.ts";
+import { unpackImage } from "../../protocol/bytes.ts";
+import { CHUNK_TILES, chunkCol, chunkOf, chunkRow, tileIndex } from "../../protocol/grid.ts";
 import { tally, type OwnTile } from "./tally.ts";
 
 /** The node's largest page. Each placement costs it one read. */

@@ -2,12 +2,12 @@
 
 import { addTexts, copyLink, h, openSheet, t } from "../../app.js";
 import { linkTo } from "../../page/address.ts";
+import type { PageParts } from "../../page/features.ts";
 import { download } from "../../page/save.ts";
 import { sentWhole } from "../../protocol/settings.ts";
 import { makeFilm, makePicture } from "./media.ts";
 import { cut, spotInView } from "./spot.ts";
 import texts from "./texts.json";
-import type { PageParts } from "../../page/features.ts";
 
 addTexts(texts);
 

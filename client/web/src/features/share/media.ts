@@ -1,7 +1,7 @@
 // Makes the files that players share: a picture of a spot, and a film of how it was painted.
 
 import { fetchPastBoard, fetchPastSpan, h, Refused, t } from "../../app.js";
-import { Snapshot } from "../../engine/past.ts";
+import { Snapshot } from "../../engine/snapshot.ts";
 import { word } from "../../page/colours.ts";
 import type { RemoteSession } from "../../page/remote.ts";
 import { stopsOf } from "../../page/replay.ts";

@@ -1,7 +1,7 @@
 // Cuts the spot in view out of a board, and makes a time-lapse from several such cuts. Uses no DOM.
 
-import type { BoardView } from "../../engine/past.ts";
 import type { Size } from "../../engine/scene.ts";
+import type { BoardView } from "../../engine/snapshot.ts";
 import type { Viewport } from "../../engine/viewport.ts";
 import { CHUNK_SIZE, type ChunkRect, type Point } from "../../protocol/grid.ts";
 

@@ -2,8 +2,8 @@
 
 import { addTexts, element, h, setText, spoken, translate } from "../../app.js";
 import { randomTile, viewOfLink } from "../../page/address.ts";
-import texts from "./texts.json";
 import type { PageParts } from "../../page/features.ts";
+import texts from "./texts.json";
 
 addTexts(texts);
 

@@ -1,11 +1,11 @@
 // The bar above the palette: progress, the choice of one colour, and the button that paints.
 
 import { element, h, numberText, openSheet, setText, t, translate } from "../../app.js";
+import type { PageParts } from "../../page/features.ts";
 import type { TemplateGuide } from "./guide.ts";
 import type { TemplateList } from "./list.ts";
 import { percentOf } from "./template.ts";
 import { nameOf, progressWords } from "./widgets.ts";
-import type { PageParts } from "../../page/features.ts";
 
 export class Bar {
   readonly #page: PageParts;

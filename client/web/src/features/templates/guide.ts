@@ -3,13 +3,13 @@
 import { t } from "../../app.js";
 import { unsettledOf } from "../../engine/pending.ts";
 import type { Mark } from "../../engine/scene.ts";
+import type { PageParts } from "../../page/features.ts";
 import type { Guide } from "../../page/placing.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
 import { isProtected } from "../../protocol/settings.ts";
 import type { TemplateList, Visible } from "./list.ts";
 import { NO_COLOUR } from "./template.ts";
 import { onScreen, showTile } from "./view.ts";
-import type { PageParts } from "../../page/features.ts";
 
 /** In a larger template each player starts at a random tile, so that a group does not place the same one. */
 const IN_ORDER_TILES_MAX = 256;

@@ -2,6 +2,7 @@
 
 import { addTexts, copyLink, t } from "../../app.js";
 import { linkTo, viewOfLink } from "../../page/address.ts";
+import type { PageParts } from "../../page/features.ts";
 import type { Point } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { Bar } from "./bar.ts";
@@ -16,7 +17,6 @@ import { percentOf, type Template } from "./template.ts";
 import texts from "./texts.json";
 import { showArea } from "./view.ts";
 import { nameOf } from "./widgets.ts";
-import type { PageParts } from "../../page/features.ts";
 
 addTexts(texts);
 

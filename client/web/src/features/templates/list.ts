@@ -2,7 +2,7 @@
 
 import { t } from "../../app.js";
 import type { RemoteSession } from "../../page/remote.ts";
-import { chunkOf, type Point, clamp } from "../../protocol/grid.ts";
+import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { mayLoad, readSpec, sameTemplate, type Spec } from "./links.ts";
 import { heightAt, loadImage, scaleImage } from "./picture.ts";

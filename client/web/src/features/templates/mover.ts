@@ -3,7 +3,7 @@
 import { element, h, setText, t } from "../../app.js";
 import { keyOf } from "../../page/keys.ts";
 import type { Stage } from "../../page/stage.ts";
-import { type Point, clamp } from "../../protocol/grid.ts";
+import { clamp, type Point } from "../../protocol/grid.ts";
 import type { TemplateList, Visible } from "./list.ts";
 import { onScreen } from "./view.ts";
 import { button } from "./widgets.ts";

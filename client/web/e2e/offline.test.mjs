@@ -1,7 +1,7 @@
 // The page while the server or the network is down. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, control, DESKTOP, goTo, waitLive, open, placeAs, RED, shot, text, WAIT, waitAsync, waitPixel, suite } from "./harness.mjs";
+import { check, control, DESKTOP, goTo, open, placeAs, RED, shot, suite, text, WAIT, waitAsync, waitLive, waitPixel } from "./harness.mjs";
 
 check("an offline page shows the board's age, and recovers by itself", async () => {
   const page = await open(DESKTOP, "");

@@ -1,13 +1,11 @@
-// What eyes get: colours as they are shown, heat, choices that are remembered, the bell of one tab.
+// Colour modes, reduced pages and the heat map.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayRing } from "../src/page/ready-alert.ts";
-import { COLOUR_MODES, css, display, isLight, simulate, word } from "../src/page/colours.ts";
-import { chunkID } from "../src/protocol/grid.ts";
 import { Heat } from "../src/engine/heat.ts";
 import { reductionFor } from "../src/engine/pages.ts";
-import { DEFAULT_PREFS, holdMs, loadPrefs } from "../src/page/prefs.ts";
+import { COLOUR_MODES, css, display, isLight, simulate, word } from "../src/page/colours.ts";
+import { chunkID } from "../src/protocol/grid.ts";
 
 const RED = 0xe50000;
 const GREEN = 0x02be01;
@@ -56,32 +54,4 @@ test("heat rises with placements and decays, and hottest prefers nearby cells", 
   assert.deepEqual(heat.hottest({ x: 0, y: 0 }, 16_000), { x: 5, y: 5 });
   heat.each(10 * 60_000, () => assert.fail("everything is cold by then"));
   assert.equal(heat.hottest({ x: 0, y: 0 }, 10 * 60_000), null);
-});
-
-test("stored preferences are loaded, and invalid ones get their defaults", () => {
-  const parsePrefs = (stored: string | null) => {
-    Object.defineProperty(globalThis, "localStorage", { configurable: true, value: { getItem: () => stored } });
-    return loadPrefs();
-  };
-  assert.deepEqual(parsePrefs(null), DEFAULT_PREFS);
-  assert.deepEqual(parsePrefs("{"), DEFAULT_PREFS);
-  assert.deepEqual(parsePrefs('{"grid":false,"heat":"yes","colours":"pink","holdS":1e9,"other":1}'), { ...DEFAULT_PREFS, grid: false });
-  assert.deepEqual(parsePrefs(JSON.stringify({ ...DEFAULT_PREFS, colours: "tritan" })).colours, "tritan");
-});
-
-test("only one of several tabs rings", () => {
-  const storage = new Map<string, string>();
-  const tabs = { getItem: (k: string) => storage.get(k) ?? null, setItem: (k: string, v: string) => void storage.set(k, v) };
-  assert.equal(mayRing(tabs, 100_000), true);
-  assert.equal(mayRing(tabs, 100_200), false);
-  assert.equal(mayRing(tabs, 110_000), true, "the next cooldown's end");
-  assert.equal(mayRing(tabs, 50_000), true, "somebody set the clock back");
-  const refusing = { getItem: () => null, setItem: () => { throw new Error("full"); } };
-  assert.equal(mayRing(refusing, 100_000), true);
-});
-
-test("by default, tiles are held only where a mistake costs a long wait", () => {
-  assert.deepEqual([0, 9999, 10_000].map((cooldownMs) => holdMs({ ...DEFAULT_PREFS, hasPlaced: true }, cooldownMs)), [0, 0, 3000]);
-  assert.equal(holdMs(DEFAULT_PREFS, 10_000), 0, "the first tile is sent at once");
-  assert.equal(holdMs({ ...DEFAULT_PREFS, holdS: 5 }, 0), 5000);
 });

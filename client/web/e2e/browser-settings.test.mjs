@@ -3,7 +3,10 @@
 
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
-import { assertAccessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, waitLive, open, pixel, placeAs, waitReady, RED, settings, shot, waitIdle, text, WAIT, waitPixel } from "./harness.mjs";
+import {
+  assertAccessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, open, pixel, placeAs, RED, settings, shot, text, WAIT,
+  waitIdle, waitLive, waitPixel, waitReady,
+} from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  assertAccessible, assertNoOverlap, BLUE, check, DESKTOP, goTo, waitLive, open, PHONE, pixel, placeAs, shot, waitIdle, text, WAIT, waitPixel, WHITE,
-  suite,
+  assertAccessible, assertNoOverlap, BLUE, check, DESKTOP, goTo, open, PHONE, pixel, placeAs, shot, suite, text, WAIT, waitIdle,
+  waitLive, waitPixel, WHITE,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
 

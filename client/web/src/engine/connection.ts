@@ -1,7 +1,7 @@
 // Wraps a websocket for the session. It encodes and decodes messages, and reports closing at most once.
 
+import { decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch } from "../protocol/wire.ts";
 import { socketURL } from "./http.ts";
-import { decodeServer, encodeClient, VersionMismatch, SUBPROTOCOL } from "../protocol/wire.ts";
 import type { Connection, ConnectionEvents } from "./session-deps.ts";
 
 const CLOSE_NORMAL = 1000;
