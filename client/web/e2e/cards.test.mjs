@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, assertNoOverlap, check, coords, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil, text, WAIT,
-  waitIdle, waitPixel, waitReady,
+  adminApi, api, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil,
+  text, WAIT, waitIdle, waitPixel, waitReady,
 } from "./harness.mjs";
 import { fromMenu, pixelArt } from "./panels.mjs";
 
@@ -101,8 +101,10 @@ check("the end of the cooldown is not announced on a frozen board", async () => 
   await recordAnnouncements(page);
   await placeAs("patient", 240, 740, 5);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
+  const cooldownEnd = Date.now() + COOLDOWN_MS + 250; // the page checks it every 250 ms
   await settings({ frozen: true });
   await page.waitForSelector('#timer[data-state="frozen"]', WAIT);
+  await page.waitForFunction((end) => Date.now() > end, cooldownEnd, WAIT);
   assert.deepEqual(await page.evaluate(() => window.announced_.filter((words) => /ready/.test(words))), []);
   await settings({ frozen: false });
   await page.context().close();

@@ -62,7 +62,7 @@ test("the timer shows why the user cannot place yet", () => {
   assert.equal(state({}), "ready");
   assert.equal(state({ leftMs: 1 }), "waiting");
   assert.equal(state({ frozen: true }), "frozen");
-  assert.equal(state({ frozen: true, leftMs: 1 }), "waiting");
+  assert.equal(state({ frozen: true, leftMs: 1 }), "frozen", "a closed board shows no countdown");
   assert.equal(state({ signedIn: false }), "signedOut");
   assert.equal(state({ connected: false }), "unknown");
   assert.equal(state({ connected: false, signedIn: false }), "unknown");

@@ -103,12 +103,12 @@ export function timerWords(s: PlayerState, wallMs: number): TimerWords {
     const text = permanent ? t("timer.banned") : t("timer.bannedUntil", { time: momentWords(s.bannedUntilMs, wallMs) });
     return { state: "banned", text, clock };
   }
-  if (s.leftMs > 0) return { state: "waiting", text: t(s.armed ? "timer.armed" : "timer.waiting", { clock }), clock };
-  if (s.armed) return { state: "sending", text: t("timer.sent"), clock };
   if (s.frozen) {
     const text = s.opensInMs > 0 ? t("timer.opens", { left: leftWords(s.opensInMs) }) : t(s.paused ? "timer.paused" : "timer.frozen");
     return { state: "frozen", text, clock };
   }
+  if (s.leftMs > 0) return { state: "waiting", text: t(s.armed ? "timer.armed" : "timer.waiting", { clock }), clock };
+  if (s.armed) return { state: "sending", text: t("timer.sent"), clock };
   return { state: "ready", text: t("timer.ready"), clock };
 }
 
