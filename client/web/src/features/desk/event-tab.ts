@@ -64,7 +64,7 @@ function timeForm(desk: Desk, closes: boolean): HTMLElement {
     if (closes) desk.confirm(t("desk.plan"), t("desk.closingEffect", when), change);
     else desk.confirm(t("desk.plan"), t("desk.openingEffect", when), { ...change, patch: { frozen: true } });
   };
-  return h("form", { class: "desk-inline" }, field(closes ? t("desk.closing") : t("desk.opening"), time), desk.submit(`${t("desk.plan")}…`, plan, ""));
+  return h("form", { class: "desk-inline" }, field(closes ? t("desk.closing") : t("desk.opening"), time), desk.submit(t("desk.plan"), plan, ""));
 }
 
 function announcement(desk: Desk): Child[] {
