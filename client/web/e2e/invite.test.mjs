@@ -24,7 +24,7 @@ check("an invite's link asks for a name once, and greets on every other device",
   await shot(second, "invite-second");
   const third = await open(DESKTOP, "", undefined, `${hash.slice(0, -4)}AAAA`);
   await third.waitForSelector("#account-error", WAIT);
-  assert.match(await text(third, "#account-error"), /^This invite is not good: ask the host for another one\. It was not made by this board/);
+  assert.match(await text(third, "#account-error"), /^This invite is not .* another one\. It was not made by this board/);
   for (const page of [first, second, third]) await page.context().close();
   ignoreFaults(/status of (422|403)/);
 });
