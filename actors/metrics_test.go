@@ -20,7 +20,7 @@ func TestResendsAreCounted(t *testing.T) {
 		}
 		st.SetScript(func(c mem.Call) mem.Outcome {
 			if c.Op == mem.OpCommit && c.Partition.Class == store.ClassBlock {
-				return mem.UnknownNot()
+				return mem.UnknownDropped()
 			}
 			return mem.Normal()
 		})

@@ -64,7 +64,7 @@ func (s *System) eachNotReady(visit func(reason notReady, text string)) {
 	}
 	if health.Err != nil {
 		report(reasonStoreFails, "store: %v", health.Err)
-	} else if health.Tight {
+	} else if health.LowSpace {
 		report(reasonDiskFull, "store: only %d MiB are free: new placements are refused", health.FreeBytes>>20)
 	}
 	clockWrong := s.clockWrong.Load()

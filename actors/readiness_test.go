@@ -48,7 +48,7 @@ func TestReadyMetrics(t *testing.T) {
 			}
 		}
 		want("a node that serves", 1)
-		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
+		core.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
 		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
 		want("a nearly full disk", 0, "space")
 		core.SetHealth(store.Health{Err: errors.New("away")})

@@ -121,8 +121,8 @@ func (k *checker) shardApplied(c *store.Commit) {
 	if err != nil {
 		w.fail("I2", "%v: %v", c.Partition, err)
 	}
-	if len(state.Open) > user.ShardUnconfirmedMax {
-		w.fail("I7", "%v: %d pending placements in the head", c.Partition, len(state.Open))
+	if len(state.Outbox) > user.ShardUnconfirmedMax {
+		w.fail("I7", "%v: %d pending placements in the head", c.Partition, len(state.Outbox))
 	}
 	if state.LastAtMs < seen.state.LastAtMs || c.Head.Owner.SettingsVersion < seen.version {
 		w.fail("I1", "%v: time or settings went back", c.Partition)
@@ -199,8 +199,8 @@ func (k *checker) minCooldown(a, b uint64) int64 {
 func (k *checker) outbox(c *store.Commit, seen *shardModel, state *store.ShardState, rows map[board.UserID]store.UserRow) {
 	w := k.w
 	inOutbox, users := map[board.Ticket]bool{}, map[board.UserID]bool{}
-	for i := range state.Open {
-		entry := state.Open[i]
+	for i := range state.Outbox {
+		entry := state.Outbox[i]
 		if entry.Kind == board.KindUser && users[entry.User] {
 			w.fail("I3", "%v: two pending placements of %s", c.Partition, entry.User)
 		}
@@ -230,7 +230,7 @@ func (k *checker) outbox(c *store.Commit, seen *shardModel, state *store.ShardSt
 			w.fail("I1", "%v: placement %+v is refused by its own settings: %v", c.Partition, entry, code)
 		}
 	}
-	for _, entry := range seen.state.Open {
+	for _, entry := range seen.state.Outbox {
 		if _, ok := k.placed[placementKey{entry.User, entry.Turn, entry.Nonce}]; !ok && !inOutbox[entry.Ticket] {
 			w.fail("I2", "%v: removed from the outbox before it was applied: %+v", c.Partition, entry)
 		}

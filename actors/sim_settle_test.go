@@ -144,7 +144,7 @@ func (w *world) unsettled() string {
 		}
 	}
 	for index, s := range w.check.shards {
-		if len(s.state.Open) > 0 {
+		if len(s.state.Outbox) > 0 {
 			return store.Shard(index).String() + " has pending placements"
 		}
 	}

@@ -134,12 +134,12 @@ func (s *storeIO) loadRows(ctx context.Context, p store.Partition, head store.He
 	if err != nil {
 		return nil // the core reports it
 	}
-	for i := range state.Open {
-		row, err := store.ReadUserRow(ctx, s.store, state.Open[i].User)
+	for i := range state.Outbox {
+		row, err := store.ReadUserRow(ctx, s.store, state.Outbox[i].User)
 		if err != nil {
 			return err
 		}
-		loaded.Rows[state.Open[i].User] = row
+		loaded.Rows[state.Outbox[i].User] = row
 	}
 	return nil
 }

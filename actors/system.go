@@ -51,8 +51,8 @@ const (
 	healthMs     = 1000 // how often the node checks the store's health
 	loadsMax     = 16   // concurrent block loads and snapshot writes; more wait
 	drainPollMs  = 20   // how often a draining node counts its pending placements
-	// OpenWait is how long Status and Drain wait for the shards to count their placements.
-	OpenWait = time.Second
+	// ShardCountTimeout is how long Status and Drain wait for the shards to count their placements.
+	ShardCountTimeout = time.Second
 )
 
 // subscribersDefault is the number of subscribers, unless there are more processors. An answer waits while its subscriber writes a frame. With
@@ -283,7 +283,7 @@ func (s *System) checkHealth() {
 	switch {
 	case s.draining.Load() && !s.OthersServe():
 		code = board.CodeDraining
-	case h.Err != nil || h.Tight:
+	case h.Err != nil || h.LowSpace:
 		code = board.CodeStore
 	}
 	s.state.mu.Lock()
@@ -291,8 +291,8 @@ func (s *System) checkHealth() {
 	s.state.health = h
 	s.refusal.Store(uint32(code)) // under the lock, so that readiness and refusals change together
 	s.state.mu.Unlock()
-	if (before.Err == nil) != (h.Err == nil) || before.Tight != h.Tight {
-		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "tight", h.Tight, "error", h.Err)
+	if (before.Err == nil) != (h.Err == nil) || before.LowSpace != h.LowSpace {
+		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "tight", h.LowSpace, "error", h.Err)
 	}
 }
 

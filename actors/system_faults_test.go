@@ -51,7 +51,7 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 
 func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 	for name, outcome := range map[string]mem.Outcome{
-		"applied": mem.UnknownApplied(), "not applied": mem.UnknownNot(), "late": mem.AppliedLate(2), "conflict": mem.Conflict(nil),
+		"applied": mem.UnknownApplied(), "not applied": mem.UnknownDropped(), "late": mem.AppliedLate(2), "conflict": mem.Conflict(nil),
 	} {
 		t.Run(name, func(t *testing.T) {
 			st := mem.New()
@@ -93,7 +93,7 @@ func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 	core := mem.NewCore()
 	withNode(t, mem.Open(core), noCooldown, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
-		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
+		core.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
 		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
 		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {

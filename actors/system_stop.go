@@ -46,14 +46,14 @@ func (s *System) Stop(ctx context.Context) {
 	s.process.shutdown(slices.Concat(slices.Collect(maps.Values(r.allRegions())), r.shards, r.subscribers, []*actor.PID{r.feed, r.settings}))
 }
 
-// unfinishedPlacements counts the unfinished placements of all shards. It takes at most OpenWait.
+// unfinishedPlacements counts the unfinished placements of all shards. It takes at most ShardCountTimeout.
 func (s *System) unfinishedPlacements() int {
 	answers := make(chan int, len(s.router.shards))
 	for shard := range s.router.shards {
 		s.env.Send(s.router.shards[shard], getUnfinished{func(n int) { offer(answers, n) }})
 	}
 	total := 0
-	timeout := time.After(OpenWait)
+	timeout := time.After(ShardCountTimeout)
 	for answered := range s.router.shards {
 		select {
 		case n := <-answers:

@@ -67,7 +67,7 @@ func (t *timeline) update(ctx context.Context) error {
 
 // saveTail stores the tail as the next checkpoint, and reports whether the store took it.
 func (t *timeline) saveTail(ctx context.Context) bool {
-	if t.store.Health(ctx).Tight {
+	if t.store.Health(ctx).LowSpace {
 		return false // accepted placements need the space that is left
 	}
 	applied, err := store.Append(ctx, t.store, store.Checkpoints(t.block), uint64(len(t.segments)+1), t.tail.AppendTo(nil))

@@ -165,8 +165,8 @@ func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
 		if state.LastAtMs <= atMs && !idle {
 			return false, nil
 		}
-		for i := range state.Open {
-			if state.Open[i].AtMs <= atMs {
+		for i := range state.Outbox {
+			if state.Outbox[i].AtMs <= atMs {
 				return false, nil
 			}
 		}

@@ -241,7 +241,7 @@ func TestMutualTLS(t *testing.T) {
 // TestIntermediateCertificates: nodes accept certificates of an intermediate authority.
 func TestIntermediateCertificates(t *testing.T) {
 	root := newAuthority(t)
-	cert, key := root.Below().Sign("node", "placed")
+	cert, key := root.Intermediate().Sign("node", "placed")
 	chained, err := LoadTLS(cert, key, root.File, "placed")
 	if err != nil {
 		t.Fatal(err)

@@ -87,7 +87,7 @@ func TestLostConflict(t *testing.T) {
 // TestUnknownOutcomes: after a commit with an unknown outcome, the invite is created exactly once.
 func TestUnknownOutcomes(t *testing.T) {
 	for name, outcome := range map[string]mem.Outcome{
-		"applied, answer lost": mem.UnknownApplied(), "not applied": mem.UnknownNot(), "applied later": mem.AppliedLate(1),
+		"applied, answer lost": mem.UnknownApplied(), "not applied": mem.UnknownDropped(), "applied later": mem.AppliedLate(1),
 	} {
 		st := mem.New()
 		s := open(t, st)
@@ -111,7 +111,7 @@ func TestStoreUnavailable(t *testing.T) {
 	if list, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, store.ErrFull) || list != nil {
 		t.Errorf("got %v, %v; want ErrFull", list, err)
 	}
-	scriptCommits(st, math.MaxInt64, mem.UnknownNot())
+	scriptCommits(st, math.MaxInt64, mem.UnknownDropped())
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if list, err := s.CreateInvites(ctx, board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, board.ErrUnknown) || list != nil {
@@ -128,7 +128,7 @@ func TestStoreUnavailable(t *testing.T) {
 func TestQueueIsBounded(t *testing.T) {
 	st := mem.New()
 	s := open(t, st)
-	scriptCommits(st, math.MaxInt64, mem.UnknownNot())
+	scriptCommits(st, math.MaxInt64, mem.UnknownDropped())
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	var refused, unknown atomic.Int64

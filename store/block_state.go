@@ -63,8 +63,8 @@ func (s *BlockState) Shard(shard uint8) *ShardTickets {
 	return t
 }
 
-// Raise lifts the low-water mark and forgets the tickets below it; a lower commit changes nothing.
-func (t *ShardTickets) Raise(commit uint64) {
+// RaiseLowWater lifts the low-water mark and forgets the tickets below it; a lower commit changes nothing.
+func (t *ShardTickets) RaiseLowWater(commit uint64) {
 	if commit <= t.LowWater {
 		return
 	}
@@ -78,7 +78,7 @@ func (s *BlockState) Apply(version uint64, c *BlockCommit) error {
 		return fmt.Errorf("store: journal entry %d after %d: %w", version, s.Version, ErrCorrupt)
 	}
 	for _, mark := range c.LowWaters {
-		s.Shard(mark.Shard).Raise(mark.Commit)
+		s.Shard(mark.Shard).RaiseLowWater(mark.Commit)
 	}
 	for i := range c.Placements {
 		p := &c.Placements[i]

@@ -21,8 +21,8 @@ func (p Partition) Valid() bool {
 	return false
 }
 
-// Journal reports whether the partition keeps every commit's row forever instead of rows replaced by key.
-func (p Partition) Journal() bool {
+// IsJournal reports whether the partition keeps every commit's row forever instead of rows replaced by key.
+func (p Partition) IsJournal() bool {
 	return p.Class >= ClassBlock && p.Class <= ClassBanIndex
 }
 
@@ -47,9 +47,9 @@ func (c *Commit) problem() string {
 		return fmt.Sprintf("owner's address of %d bytes, at most %d", len(c.Head.Owner.Address), OwnerAddressMax)
 	case len(c.Head.State) > HeadStateBytesMax:
 		return fmt.Sprintf("state of %d bytes, at most %d", len(c.Head.State), HeadStateBytesMax)
-	case c.Partition.Journal() && len(c.Head.State) != 0:
+	case c.Partition.IsJournal() && len(c.Head.State) != 0:
 		return "state in a journal's head"
-	case c.Partition.Journal() && (len(c.Rows) != 1 || c.Rows[0].Key != ""):
+	case c.Partition.IsJournal() && (len(c.Rows) != 1 || c.Rows[0].Key != ""):
 		return "a journal takes exactly one row without a key"
 	case len(c.Rows) > CommitRowsMax:
 		return fmt.Sprintf("%d rows, at most %d", len(c.Rows), CommitRowsMax)
@@ -61,7 +61,7 @@ func (c *Commit) problem() string {
 	if bytes > CommitRowBytesMax {
 		return fmt.Sprintf("rows of %d bytes, at most %d", bytes, CommitRowBytesMax)
 	}
-	if c.Partition.Journal() {
+	if c.Partition.IsJournal() {
 		return ""
 	}
 	return keyProblem(c.Rows)

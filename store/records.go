@@ -71,7 +71,7 @@ type Pending struct {
 // ShardState is what a shard keeps in its head: its clock and its outbox.
 type ShardState struct {
 	LastAtMs int64     // the latest timestamp that the shard has assigned
-	Open     []Pending // the outbox, sorted by ticket
+	Outbox   []Pending // the outbox, sorted by ticket
 }
 
 // BlockCommit is one row of a block's journal.
@@ -129,9 +129,9 @@ func DecodeUserRow(b []byte) (UserRow, error) {
 func (s *ShardState) AppendTo(b []byte) []byte {
 	b = append(b, recordVersion)
 	b = binary.AppendVarint(b, s.LastAtMs)
-	b = binary.AppendUvarint(b, uint64(len(s.Open)))
-	for i := range s.Open {
-		c := &s.Open[i]
+	b = binary.AppendUvarint(b, uint64(len(s.Outbox)))
+	for i := range s.Outbox {
+		c := &s.Outbox[i]
 		b = append(b, byte(c.Colour), byte(c.Kind))
 		b = binary.AppendUvarint(b, c.Ticket.Commit)
 		b = binary.AppendUvarint(b, uint64(c.Ticket.Index))
@@ -162,7 +162,7 @@ func DecodeShardState(shard int, b []byte) (ShardState, error) {
 		c.User, c.Turn, c.Nonce, c.At = d.user(), d.uvarint(), d.fixed64(), d.point()
 		c.AtMs, c.SettingsVersion, c.Node = s.LastAtMs-d.varint(), d.uvarint(), d.fixed64()
 		c.UserPrevious = d.entry()
-		s.Open = append(s.Open, c)
+		s.Outbox = append(s.Outbox, c)
 	}
 	return s, d.end()
 }

@@ -117,7 +117,7 @@ func TestRecordsRoundTrip(t *testing.T) {
 	t.Run("ShardState", func(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			shard := rapid.IntRange(0, board.Shards-1).Draw(t, "shard")
-			want := store.ShardState{LastAtMs: rapid.Int64().Draw(t, "last"), Open: drawSlice(t, 8, func(t *rapid.T) store.Pending { return drawPending(t, shard) })}
+			want := store.ShardState{LastAtMs: rapid.Int64().Draw(t, "last"), Outbox: drawSlice(t, 8, func(t *rapid.T) store.Pending { return drawPending(t, shard) })}
 			if got, err := store.DecodeShardState(shard, want.AppendTo(nil)); err != nil || !reflect.DeepEqual(got, want) {
 				t.Fatalf("got %+v, %v, want %+v", got, err, want)
 			}
@@ -160,7 +160,7 @@ func examples() map[string]example {
 	}
 	banned := row
 	banned.BanNote = &store.BanNote{By: "operator", Why: "spam", AtMs: 1_700_000_000_001}
-	state := store.ShardState{LastAtMs: 1_700_000_000_000, Open: []store.Pending{{
+	state := store.ShardState{LastAtMs: 1_700_000_000_000, Outbox: []store.Pending{{
 		Ticket: board.Ticket{Shard: 3, Commit: 70_000, Index: 300}, User: "ada", Turn: 2, Nonce: 8, At: board.Point{X: 5, Y: 6}, Colour: 1, AtMs: 1_699_999_999_000, Node: 1,
 		UserPrevious: board.Entry{Block: 300, Version: 3},
 	}}}
@@ -271,7 +271,7 @@ func TestShardStateFitsTheHead(t *testing.T) {
 	const outboxMax, tenYearsMs = 512, 10 * 366 * 24 * 3600 * 1000
 	s := store.ShardState{LastAtMs: 1 << 45}
 	for range outboxMax {
-		s.Open = append(s.Open, store.Pending{
+		s.Outbox = append(s.Outbox, store.Pending{
 			Ticket: board.Ticket{Shard: 64, Commit: 1<<42 - 1, Index: math.MaxUint16}, User: board.UserID(strings.Repeat("u", board.UserBytesMax)),
 			Turn: 1<<28 - 1, Nonce: math.MaxUint64, At: board.Point{X: board.SideMax - 1, Y: board.SideMax - 1}, Colour: 255,
 			Kind: board.KindImport, AtMs: s.LastAtMs - tenYearsMs, SettingsVersion: 1 << 28, Node: math.MaxUint64,
@@ -282,8 +282,8 @@ func TestShardStateFitsTheHead(t *testing.T) {
 	if len(b) > store.HeadStateBytesMax {
 		t.Fatalf("%d pending placements take %d bytes, a head's state may have %d", outboxMax, len(b), store.HeadStateBytesMax)
 	}
-	if got, err := store.DecodeShardState(64, b); err != nil || len(got.Open) != outboxMax {
-		t.Fatalf("got %d placements, %v, want %d", len(got.Open), err, outboxMax)
+	if got, err := store.DecodeShardState(64, b); err != nil || len(got.Outbox) != outboxMax {
+		t.Fatalf("got %d placements, %v, want %d", len(got.Outbox), err, outboxMax)
 	}
 }
 

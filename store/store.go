@@ -170,7 +170,7 @@ type Snapshot struct {
 // Health describes whether a store accepts writes.
 type Health struct {
 	FreeBytes uint64 // left for the store's data; 0 when not known
-	Tight     bool   // space is low: new placements are refused, but those in an outbox are still written
+	LowSpace  bool   // space is low: new placements are refused, but those in an outbox are still written
 	Err       error  // why writes cannot succeed at the moment, or nil
 }
 

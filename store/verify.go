@@ -166,7 +166,7 @@ func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, com
 		v.compareServed(served, &commit.Placements[i], state)
 	}
 	for _, l := range commit.LowWaters {
-		state.Shard(l.Shard).Raise(l.Commit)
+		state.Shard(l.Shard).RaiseLowWater(l.Commit)
 	}
 	state.Version = version
 	return true

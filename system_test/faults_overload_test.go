@@ -81,7 +81,7 @@ func overload(tr *trial) {
 }
 
 // samplePending samples the number of pending placements on each node. A sample is unreliable if a shard changes owners or does not answer
-// within actors.OpenWait.
+// within actors.ShardCountTimeout.
 func (tr *trial) samplePending() {
 	tr.t.Helper()
 	for range overloadTries {
@@ -91,7 +91,7 @@ func (tr *trial) samplePending() {
 			for _, n := range tr.cluster.nodes {
 				start := time.Now()
 				pending := n.status().OpenCharges
-				if time.Since(start) >= actors.OpenWait {
+				if time.Since(start) >= actors.ShardCountTimeout {
 					late++
 					continue
 				}

@@ -183,11 +183,11 @@ func TestOpenAPINoticesDrift(t *testing.T) {
 		"a problem as a success": func(res *http.Response) []byte { res.StatusCode = 404; return good.body },
 	} {
 		res := &http.Response{StatusCode: good.StatusCode, Header: good.Header.Clone()}
-		if err := apidoc.CheckAnswer(operation, res, change(res)); err == nil {
+		if err := apidoc.CheckResponse(operation, res, change(res)); err == nil {
 			t.Errorf("%s passes", name)
 		}
 	}
-	if err := apidoc.CheckAnswer(operation, good.Response, good.body); err != nil {
+	if err := apidoc.CheckResponse(operation, good.Response, good.body); err != nil {
 		t.Error(err)
 	}
 }
@@ -207,7 +207,7 @@ func (h *harness) checkDocumented(req *http.Request, sent string, res response) 
 	if operation == nil {
 		return // reported by TestOpenAPIHasEveryRoute
 	}
-	if err := apidoc.CheckAnswer(operation, res.Response, res.body); err != nil {
+	if err := apidoc.CheckResponse(operation, res.Response, res.body); err != nil {
 		h.t.Errorf("%s %s: the response does not match docs/openapi.yaml: %v\n%d %.500s", req.Method, req.URL, err, res.StatusCode, res.body)
 	}
 	if operation.RequestBody == nil || res.StatusCode >= 300 {

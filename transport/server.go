@@ -37,7 +37,7 @@ type Server struct {
 	adminAPI *admin.API
 	desk     *desk.Desk
 
-	certificate *reload.Kept[*tls.Certificate] // nil for plain HTTP
+	certificate *reload.Value[*tls.Certificate] // nil for plain HTTP
 
 	routes      *routes
 	adminMux    *routes // of the operators' listener

@@ -243,16 +243,16 @@ func (d *reader) placements() any {
 	}
 	state, err := store.DecodeShardState(m.Shard, d.b)
 	d.b = nil
-	if err != nil || len(state.Open) > user.ShardUnconfirmedMax {
+	if err != nil || len(state.Outbox) > user.ShardUnconfirmedMax {
 		d.fail()
 		return nil
 	}
-	for i := range state.Open {
-		if state.Open[i].At.Block() != m.Block {
+	for i := range state.Outbox {
+		if state.Outbox[i].At.Block() != m.Block {
 			d.fail()
 		}
 	}
-	m.Placements = state.Open
+	m.Placements = state.Outbox
 	return m
 }
 

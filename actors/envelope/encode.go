@@ -210,7 +210,7 @@ func (e *writer) placements(m region.ApplyPlacements) {
 	e.uint(m.SettingsVersion)
 	e.flag(m.Forwarded)
 	e.text(m.From)
-	state := store.ShardState{Open: m.Placements}
+	state := store.ShardState{Outbox: m.Placements}
 	if len(m.Placements) > 0 {
 		state.LastAtMs = m.Placements[0].AtMs
 	}

@@ -194,7 +194,7 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 	}
 	tickets := b.state.Shard(uint8(m.Shard))
 	if m.LowWater > tickets.LowWater {
-		tickets.Raise(m.LowWater)
+		tickets.RaiseLowWater(m.LowWater)
 		b.lowWaters[uint8(m.Shard)] = m.LowWater
 	}
 	var results []user.ConfirmedTicket

@@ -48,7 +48,7 @@ func (f *shardFixture) load(effects []ShardEffect) []ShardEffect {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	for _, c := range state.Open {
+	for _, c := range state.Outbox {
 		loaded.Rows[c.User] = f.row(c.User)
 	}
 	return f.send(loaded)
@@ -116,7 +116,7 @@ func (f *shardFixture) outbox() []store.Pending {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return state.Open
+	return state.Outbox
 }
 
 // sentTo returns the messages that the effects send to a user.

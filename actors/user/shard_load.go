@@ -38,8 +38,8 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	if err := s.jobs.load(m.Jobs); err != nil {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
-	for i := range state.Open {
-		entry := &outboxEntry{Pending: state.Open[i], state: entryRecorded, recordedAtMs: wallMs}
+	for i := range state.Outbox {
+		entry := &outboxEntry{Pending: state.Outbox[i], state: entryRecorded, recordedAtMs: wallMs}
 		entry.ban = m.Rows[entry.User].Ban
 		s.unconfirmed++
 		s.outboxOf(entry.At.Block()).unconfirmed++

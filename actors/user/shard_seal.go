@@ -166,14 +166,14 @@ const pendingSizeHint = 80
 
 // state encodes the new outbox: the entries that stay, then the new ones.
 func (b *shardBuilder) state() []byte {
-	state := store.ShardState{LastAtMs: b.sealed.atMs, Open: make([]store.Pending, 0, len(b.s.outbox)+len(b.sealed.placements))}
+	state := store.ShardState{LastAtMs: b.sealed.atMs, Outbox: make([]store.Pending, 0, len(b.s.outbox)+len(b.sealed.placements))}
 	for _, entry := range b.s.outbox {
 		if entry.state != entryRemoving {
-			state.Open = append(state.Open, entry.Pending)
+			state.Outbox = append(state.Outbox, entry.Pending)
 		}
 	}
 	for _, entry := range b.sealed.placements {
-		state.Open = append(state.Open, entry.Pending)
+		state.Outbox = append(state.Outbox, entry.Pending)
 	}
-	return state.AppendTo(make([]byte, 0, (len(state.Open)+1)*pendingSizeHint))
+	return state.AppendTo(make([]byte, 0, (len(state.Outbox)+1)*pendingSizeHint))
 }

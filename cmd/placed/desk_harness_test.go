@@ -165,7 +165,7 @@ func (v visitor) send(method, path, body string) reply {
 		v.t.Error(err)
 	}
 	if operation := apiDocument(v.t).Operation(method + " " + req.URL.Path); operation != nil {
-		if err := apidoc.CheckAnswer(operation, res, r.body); err != nil {
+		if err := apidoc.CheckResponse(operation, res, r.body); err != nil {
 			v.t.Errorf("%s: the response differs from docs/openapi.yaml: %v", r.request, err)
 		}
 	}

@@ -35,7 +35,7 @@ func (m *maintenance) Backup(ctx context.Context, w io.Writer) error {
 
 // asRefusal wraps an error in board.ErrRefused if the store refused the operation without changing anything.
 func asRefusal(err error) error {
-	if errors.Is(err, backup.ErrUnable) || errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) {
+	if errors.Is(err, backup.ErrUnsupported) || errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) {
 		return fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
 	return err

@@ -33,7 +33,7 @@ func (s Source) Load() ([]*Provider, error) {
 }
 
 // Watch reads the providers, and again whenever the file changes. reloaded gets the result of each later attempt.
-func (s Source) Watch(reloaded func(error)) (*reload.Kept[[]*Provider], error) {
+func (s Source) Watch(reloaded func(error)) (*reload.Value[[]*Provider], error) {
 	if s.File == "" {
 		return reload.Open(s.Load, reloaded)
 	}

@@ -50,8 +50,8 @@ func (d *Document) Operation(pattern string) *openapi3.Operation {
 	return item.GetOperation(method)
 }
 
-// CheckAnswer validates a response against its operation.
-func CheckAnswer(operation *openapi3.Operation, res *http.Response, body []byte) error {
+// CheckResponse validates a response against its operation.
+func CheckResponse(operation *openapi3.Operation, res *http.Response, body []byte) error {
 	documented := operation.Responses.Status(res.StatusCode)
 	if documented == nil {
 		documented = operation.Responses.Default()

@@ -92,7 +92,7 @@ func readKeyFile(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return textfile.Unmark(content)
+	return textfile.DecodeBOM(content)
 }
 
 // parsePublic reads a public key, or that of a certificate.

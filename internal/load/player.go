@@ -185,7 +185,7 @@ func (p *player) accepted(a *attempt, o board.PlaceOutcome, now time.Duration) {
 	p.settle(a)
 	if m.event.Act == measure.ActRetry {
 		turn := o.Turn
-		time.AfterFunc(p.draws.Up(lateRetryMax), func() { p.retryLate(turn, a) })
+		time.AfterFunc(p.draws.Duration(lateRetryMax), func() { p.retryLate(turn, a) })
 	}
 }
 

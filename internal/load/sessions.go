@@ -123,7 +123,7 @@ func (s *Sessions) Churn(ctx context.Context) (churned, failed int64) {
 	var workers sync.WaitGroup
 	for _, d := range s.doublers {
 		workers.Go(func() {
-			for round := 1; Sleep(ctx, d.draws.Up(churnPauseMax)) == nil; round++ {
+			for round := 1; Sleep(ctx, d.draws.Duration(churnPauseMax)) == nil; round++ {
 				if round%churnDropEvery == 0 {
 					// Never drop the first connection, which carries retries and their answers.
 					d.sessions[1+int(d.draws.Uint64()%uint64(len(d.sessions)-1))].Drop()

@@ -140,8 +140,8 @@ func (d *Draws) Event(at time.Duration, user int) Event {
 // Uint64 draws a number, for a nonce.
 func (d *Draws) Uint64() uint64 { return d.rng.Uint64() }
 
-// Up returns a random duration in [0, most).
-func (d *Draws) Up(limit time.Duration) time.Duration {
+// Duration returns a random duration in [0, most).
+func (d *Draws) Duration(limit time.Duration) time.Duration {
 	return time.Duration(d.rng.Int64N(int64(max(1, limit))))
 }
 

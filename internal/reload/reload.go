@@ -16,8 +16,8 @@ import (
 // Every is the minimum time between two checks of the files.
 const Every = time.Second
 
-// Kept caches a value that was loaded from files. Its methods may be called from many goroutines.
-type Kept[T any] struct {
+// Value caches a value that was loaded from files. Its methods may be called from many goroutines.
+type Value[T any] struct {
 	value atomic.Pointer[T]
 	next  atomic.Int64 // Unix ns of the next check
 
@@ -31,8 +31,8 @@ type Kept[T any] struct {
 
 // Open loads the first value, or returns the error. onReload is called with nil after each reload. After a failed one
 // it is called with the error, once for each state of the files.
-func Open[T any](load func() (T, error), onReload func(error), paths ...string) (*Kept[T], error) {
-	k := &Kept[T]{paths: paths, load: load, onReload: onReload}
+func Open[T any](load func() (T, error), onReload func(error), paths ...string) (*Value[T], error) {
+	k := &Value[T]{paths: paths, load: load, onReload: onReload}
 	seen, err := k.stat()
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func Open[T any](load func() (T, error), onReload func(error), paths ...string) 
 }
 
 // Get returns the latest good value. It first checks the files if a check is due.
-func (k *Kept[T]) Get() T {
+func (k *Value[T]) Get() T {
 	if time.Now().UnixNano() >= k.next.Load() && k.mu.TryLock() {
 		k.check()
 		k.next.Store(time.Now().Add(Every).UnixNano())
@@ -58,7 +58,7 @@ func (k *Kept[T]) Get() T {
 }
 
 // check reloads the value if the files have changed. The caller holds k.mu.
-func (k *Kept[T]) check() {
+func (k *Value[T]) check() {
 	now, err := k.stat() // before loading, so that the next check notices concurrent changes
 	if err == nil && sameFiles(now, k.seen) {
 		k.failed = nil
@@ -80,7 +80,7 @@ func (k *Kept[T]) check() {
 	k.onReload(nil)
 }
 
-func (k *Kept[T]) stat() ([]fs.FileInfo, error) {
+func (k *Value[T]) stat() ([]fs.FileInfo, error) {
 	var all []fs.FileInfo
 	for _, path := range k.paths {
 		info, err := os.Stat(path)

@@ -10,7 +10,7 @@ import (
 )
 
 // expire makes the next Get check the files.
-func expire[T any](k *Kept[T]) { k.next.Store(0) }
+func expire[T any](k *Value[T]) { k.next.Store(0) }
 
 func write(t *testing.T, path, content string) {
 	t.Helper()

@@ -37,9 +37,9 @@ func NewAuthority(t testing.TB, dir string) *Authority {
 	return a
 }
 
-// Below creates an intermediate CA, in between.pem and between.key. Its certificates include the chain, so trusting the
+// Intermediate creates an intermediate CA, in between.pem and between.key. Its certificates include the chain, so trusting the
 // root is enough.
-func (a *Authority) Below() *Authority {
+func (a *Authority) Intermediate() *Authority {
 	a.t.Helper()
 	b := &Authority{Dir: a.Dir, File: filepath.Join(a.Dir, "between.pem"), t: a.t}
 	b.cert, b.key = a.sign("between", &x509.Certificate{

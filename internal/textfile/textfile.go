@@ -111,9 +111,9 @@ func ReadFile(path string) ([]byte, Encoding, error) {
 	return text, r.Encoding(), nil
 }
 
-// Unmark decodes a key or password that a program on Windows has saved with a byte order mark. It returns other content as it is,
+// DecodeBOM decodes a key or password that a program on Windows has saved with a byte order mark. It returns other content as it is,
 // because a secret may have any bytes.
-func Unmark(content []byte) ([]byte, error) {
+func DecodeBOM(content []byte) ([]byte, error) {
 	utf8 := bytes.HasPrefix(content, []byte("\xef\xbb\xbf"))
 	utf16 := len(content) >= 4 && (string(content[:2]) == "\xff\xfe" && content[3] == 0 || string(content[:2]) == "\xfe\xff" && content[2] == 0)
 	if !utf8 && !utf16 {
@@ -122,13 +122,13 @@ func Unmark(content []byte) ([]byte, error) {
 	return io.ReadAll(NewReader(bytes.NewReader(content)))
 }
 
-// ReadSecret returns the content of a file with a key, token or password, decoded by Unmark.
+// ReadSecret returns the content of a file with a key, token or password, decoded by DecodeBOM.
 func ReadSecret(path string) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	if content, err = Unmark(content); err != nil {
+	if content, err = DecodeBOM(content); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return content, nil

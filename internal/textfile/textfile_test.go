@@ -135,7 +135,7 @@ func TestUnmark(t *testing.T) {
 		"key": "key", "\xef\xbb\xbfkey\r\n": "key\n", "\xff\xfek\x00e\x00y\x00": "key", "\xfe\xff\x00k\x00e\x00y": "key",
 		"\xff\xfe\x01\x02\x03": "\xff\xfe\x01\x02\x03", "\xff\xfe": "\xff\xfe", "a\r\nb\x00\xe9": "a\r\nb\x00\xe9", "": "", // secrets of any bytes
 	} {
-		if got, err := Unmark([]byte(content)); err != nil || string(got) != want {
+		if got, err := DecodeBOM([]byte(content)); err != nil || string(got) != want {
 			t.Errorf("%q: %q, %v; want %q", content, got, err, want)
 		}
 	}

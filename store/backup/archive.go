@@ -74,15 +74,15 @@ func (m *Manifest) At() time.Time { return time.UnixMilli(m.AtMs).UTC() }
 // ErrDamaged means that a file is truncated, modified, or not an archive at all.
 var ErrDamaged = errors.New("damaged archive")
 
-// ErrUnable means that placed cannot back up this kind of store.
-var ErrUnable = errors.New("placed can back up only its embedded store; for Cassandra use its own tools (docs/cluster.md)")
+// ErrUnsupported means that placed cannot back up this kind of store.
+var ErrUnsupported = errors.New("placed can back up only its embedded store; for Cassandra use its own tools (docs/cluster.md)")
 
 // Write writes the current board into an archive while placements continue. If the store has no checkpoints, it writes
-// nothing and returns an error that wraps ErrUnable.
+// nothing and returns an error that wraps ErrUnsupported.
 func Write(ctx context.Context, w io.Writer, st store.Store, version string) (err error) {
 	c, ok := st.(store.Checkpointer)
 	if !ok {
-		return fmt.Errorf("backup: this board is kept in %s: %w", st.Capabilities().Name, ErrUnable)
+		return fmt.Errorf("backup: this board is kept in %s: %w", st.Capabilities().Name, ErrUnsupported)
 	}
 	meta, err := st.Meta(ctx)
 	if err != nil {

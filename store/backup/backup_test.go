@@ -122,9 +122,9 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	if exists(other.Board()) {
-		t.Error("the board is there before Settle")
+		t.Error("the board is there before ApplyStaged")
 	}
-	if settled, err := other.Settle(discardLog); err != nil || settled.Replaced != "" {
+	if settled, err := other.ApplyStaged(discardLog); err != nil || settled.Replaced != "" {
 		t.Fatalf("settle: %+v, %v", settled, err)
 	}
 	restored := mustOpen(t, other.Board())
@@ -211,7 +211,7 @@ func TestInterruptedRestores(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 2 { // the second call must change nothing
-			if _, err := dataDir.Settle(discardLog); err != nil {
+			if _, err := dataDir.ApplyStaged(discardLog); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
@@ -234,8 +234,8 @@ func TestBackupErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := Write(t.Context(), &out, st, "test"); !errors.Is(err, ErrUnable) || out.Len() > 0 || !strings.Contains(err.Error(), "mem") {
-		t.Errorf("memory store: got %v and %d bytes, want ErrUnable and no output", err, out.Len())
+	if err := Write(t.Context(), &out, st, "test"); !errors.Is(err, ErrUnsupported) || out.Len() > 0 || !strings.Contains(err.Error(), "mem") {
+		t.Errorf("memory store: got %v and %d bytes, want ErrUnsupported and no output", err, out.Len())
 	}
 	p := newBoard(t, filepath.Join(t.TempDir(), "board"))
 	_, release, err := p.Checkpoint(t.Context())
@@ -279,14 +279,14 @@ func TestBoardInUseIsNotReplaced(t *testing.T) {
 	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := dataDir.Settle(discardLog); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.ApplyStaged(discardLog); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("replacing an open board: got %v, want ErrLocked", err)
 	}
 	if n := checkJournal(t, st); n != 1 {
 		t.Errorf("got %d commits, want 1", n)
 	}
 	mustClose(t, st)
-	if settled, err := dataDir.Settle(discardLog); err != nil || settled.Replaced == "" {
+	if settled, err := dataDir.ApplyStaged(discardLog); err != nil || settled.Replaced == "" {
 		t.Errorf("got %+v, %v, want a replaced board", settled, err)
 	}
 }

@@ -72,7 +72,7 @@ func readEvents(t testing.TB, st store.Store) string {
 }
 
 // restoreOver restores an archive of one board over another one, and opens the result.
-func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *slog.Logger, damage func(DataDir)) (*pebble.Store, Settled) {
+func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *slog.Logger, damage func(DataDir)) (*pebble.Store, Replacement) {
 	t.Helper()
 	st := newBoard(t, filepath.Join(t.TempDir(), "board"))
 	archived(st)
@@ -89,7 +89,7 @@ func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *sl
 	if _, err := dataDir.Restore(t.Context(), &archive, Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	settled, err := dataDir.Settle(log)
+	settled, err := dataDir.ApplyStaged(log)
 	if err != nil || settled.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
 	}
@@ -211,7 +211,7 @@ func TestInterruptedCarryOver(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if settled, err := dataDir.Settle(discardLog); err != nil || settled.Replaced == "" {
+	if settled, err := dataDir.ApplyStaged(discardLog); err != nil || settled.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
 	}
 	st = mustOpen(t, dataDir.Board())

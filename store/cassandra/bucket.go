@@ -26,7 +26,7 @@ type progress struct {
 
 // recordConfirmed records a version that the journal has certainly reached.
 func (s *Store) recordConfirmed(p store.Partition, version uint64) {
-	if !p.Journal() || version == 0 {
+	if !p.IsJournal() || version == 0 {
 		return
 	}
 	s.mu.Lock()
@@ -68,7 +68,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 	if !p.Valid() {
 		return store.Head{}, fmt.Errorf("cassandra: head of %s: %w", p, store.ErrInvalid)
 	}
-	if !p.Journal() {
+	if !p.IsJournal() {
 		return s.readHead(ctx, p, shardHead, int(p.Index))
 	}
 	h, err := s.searchHead(ctx, p)

@@ -43,7 +43,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 
 func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, error) {
 	p, version := c.Partition, c.Head.Version
-	if p.Journal() && s.opensBucket(version) {
+	if p.IsJournal() && s.opensBucket(version) {
 		switch head, open, err := s.mayOpenBucket(ctx, p, version); {
 		case err != nil:
 			return store.Result{}, err
@@ -93,7 +93,7 @@ func (s *Store) batch(ctx context.Context, c *store.Commit) *gocql.Batch {
 	b := s.session.NewBatch(gocql.LoggedBatch).WithContext(ctx).SerialConsistency(s.serial).DefaultTimestamp(false)
 	version := int64(c.Head.Version)
 	head := appendHead(nil, &c.Head)
-	if c.Partition.Journal() {
+	if c.Partition.IsJournal() {
 		name, bucket := c.Partition.String(), s.bucket(c.Head.Version)
 		if s.opensBucket(c.Head.Version) {
 			b.Query(s.cql(journalFirst), version, head, name, bucket)
@@ -126,7 +126,7 @@ func notNull(b []byte) []byte {
 // refusalColumns is the number of columns after [applied] in the result of a rejected batch: the primary key and
 // head_version.
 func refusalColumns(p store.Partition) int {
-	if p.Journal() {
+	if p.IsJournal() {
 		return 4
 	}
 	return 3

@@ -45,7 +45,7 @@ type rivalOwners struct {
 }
 
 func (o *rivalOwners) commit(version, attempt uint64) *store.Commit {
-	if o.p.Journal() {
+	if o.p.IsJournal() {
 		return blockCommit(board.BlockID(o.p.Index), version, attempt)
 	}
 	value := fmt.Appendf(nil, "%d by %d", version, attempt)
@@ -152,7 +152,7 @@ func (o *rivalOwners) check(t *testing.T, s *Store) {
 func (o *rivalOwners) stored(t *testing.T, s *Store) map[uint64]string {
 	t.Helper()
 	out := map[uint64]string{}
-	if o.p.Journal() {
+	if o.p.IsJournal() {
 		for e, err := range s.Journal(t.Context(), o.p, 1) {
 			if err != nil {
 				t.Fatal(err)

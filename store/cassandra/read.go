@@ -24,7 +24,7 @@ const (
 
 // Row implements store.Store.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	if !p.Valid() || p.Journal() {
+	if !p.Valid() || p.IsJournal() {
 		return nil, fmt.Errorf("cassandra: row of %s: %w", p, store.ErrInvalid)
 	}
 	var value []byte
@@ -35,7 +35,7 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 // Rows implements store.Store.
 func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
-		if !p.Valid() || p.Journal() {
+		if !p.Valid() || p.IsJournal() {
 			yield(store.Row{}, fmt.Errorf("cassandra: rows of %s: %w", p, store.ErrInvalid))
 			return
 		}
@@ -72,7 +72,7 @@ func (s *Store) shardPage(ctx context.Context, p store.Partition, after string) 
 // Journal implements store.Store.
 func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
-		if !p.Valid() || !p.Journal() {
+		if !p.Valid() || !p.IsJournal() {
 			yield(store.JournalEntry{}, fmt.Errorf("cassandra: journal of %s: %w", p, store.ErrInvalid))
 			return
 		}

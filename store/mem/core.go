@@ -67,7 +67,7 @@ func (c *Core) Commit(commit *store.Commit) store.Result {
 	}
 	c.partitions[commit.Partition] = p
 	p.head = commit.Head.Clone()
-	if commit.Partition.Journal() {
+	if commit.Partition.IsJournal() {
 		p.journal = append(p.journal, slices.Clone(commit.Rows[0].Value))
 	} else {
 		for _, r := range commit.Rows {

@@ -14,7 +14,7 @@ import (
 
 func commit(p store.Partition, version, attempt uint64) *store.Commit {
 	c := &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: attempt}}
-	if p.Journal() {
+	if p.IsJournal() {
 		c.Rows = []store.Row{{Value: []byte{byte(version), byte(attempt)}}}
 	} else {
 		c.Head.State = []byte{byte(attempt)}
@@ -72,7 +72,7 @@ func TestUnknownApplied(t *testing.T) {
 
 func TestUnknownNot(t *testing.T) {
 	s, p := mem.New(), store.Shard(3)
-	s.SetScript(script(mem.Refuse(store.ErrFull), mem.UnknownNot(), mem.Fail(errors.New("unreachable"))))
+	s.SetScript(script(mem.Refuse(store.ErrFull), mem.UnknownDropped(), mem.Fail(errors.New("unreachable"))))
 	if _, err := s.Commit(t.Context(), commit(p, 1, 7)); !errors.Is(err, store.ErrFull) || errors.Is(err, store.ErrUnknown) {
 		t.Fatalf("got %v, want ErrFull alone", err)
 	}
@@ -142,8 +142,8 @@ func TestReadsFail(t *testing.T) {
 			t.Fatalf("rows: %v", err)
 		}
 	}
-	s.Core().SetHealth(store.Health{FreeBytes: 1, Tight: true})
-	if h := s.Health(t.Context()); !h.Tight || h.FreeBytes != 1 {
+	s.Core().SetHealth(store.Health{FreeBytes: 1, LowSpace: true})
+	if h := s.Health(t.Context()); !h.LowSpace || h.FreeBytes != 1 {
 		t.Fatalf("got health %+v, want what SetHealth set", h)
 	}
 }

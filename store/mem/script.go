@@ -61,8 +61,8 @@ func Normal() Outcome { return Outcome{} }
 // UnknownApplied attempts the commit, then returns store.ErrUnknown whatever the result.
 func UnknownApplied() Outcome { return Outcome{kind: unknownApplied} }
 
-// UnknownNot drops the commit and returns store.ErrUnknown.
-func UnknownNot() Outcome { return Outcome{kind: unknownNot} }
+// UnknownDropped drops the commit and returns store.ErrUnknown.
+func UnknownDropped() Outcome { return Outcome{kind: unknownNot} }
 
 // AppliedLate returns store.ErrUnknown at once and attempts the commit later. It arrives after n more commits of the
 // same Store, right before the next one.

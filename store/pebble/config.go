@@ -15,7 +15,7 @@ type Config struct {
 	FS            vfs.FS       // the file system; vfs.Default outside of tests
 	CacheBytes    int64        // of the engine's block cache
 	MemTableBytes int64        // written data held in memory before it goes to a table; the engine holds up to memTables such buffers
-	MinFreeBytes  int64        // below this much free space, Health reports Tight and the engine stops compacting
+	MinFreeBytes  int64        // below this much free space, Health reports LowSpace and the engine stops compacting
 	Logger        *slog.Logger // gets the engine's events at level debug, and its warnings and errors
 	Exit          func(int)    // called with 1 when the store cannot continue; os.Exit outside of tests
 }

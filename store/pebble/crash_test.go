@@ -144,7 +144,7 @@ func checkPartition(s *Store, p store.Partition, h store.Head) error {
 	if want := ledgerCommit(p, h.Version).Head; h.Version > 0 && fmt.Sprint(h) != fmt.Sprint(want) {
 		return fmt.Errorf("got head %+v, want %+v", h, want)
 	}
-	if p.Journal() {
+	if p.IsJournal() {
 		return checkJournal(s, p, h.Version)
 	}
 	return checkRows(s, p, h.Version)

@@ -174,7 +174,7 @@ func testCommit(p store.Partition, version, attempt uint64, padding int) *store.
 		value = append(value, byte(x>>56))
 	}
 	c := &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: attempt, Owner: store.Owner{Address: "n1", Incarnation: attempt}}}
-	if p.Journal() {
+	if p.IsJournal() {
 		c.Rows = []store.Row{{Value: value}}
 		return c
 	}

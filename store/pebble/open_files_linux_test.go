@@ -43,7 +43,7 @@ func TestRealFileLimit(t *testing.T) {
 		}
 	}()
 	await(t, "a write to lack a descriptor", s.guard.blocked)
-	if h := s.Health(t.Context()); h.Err == nil || h.Tight {
+	if h := s.Health(t.Context()); h.Err == nil || h.LowSpace {
 		t.Fatalf("health %+v, want an error that is not about space", h)
 	}
 	_, err := s.Commit(t.Context(), testCommit(store.Shard(1), 1, 1, 0))

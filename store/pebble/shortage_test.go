@@ -55,7 +55,7 @@ func TestLowSpaceIsReported(t *testing.T) {
 		lowSpace bool
 	}{{1 << 40, false}, {c.MinFreeBytes, false}, {c.MinFreeBytes - 1, true}, {1, true}, {c.MinFreeBytes + 1, false}} {
 		disk.setFree(uint64(step.free))
-		if h := s.Health(t.Context()); h.Tight != step.lowSpace || h.FreeBytes != uint64(step.free) || h.Err != nil {
+		if h := s.Health(t.Context()); h.LowSpace != step.lowSpace || h.FreeBytes != uint64(step.free) || h.Err != nil {
 			t.Fatalf("%d bytes free: health %+v, want tight %t", step.free, h, step.lowSpace)
 		}
 		v := mustHead(t, s, store.Shard(0)).Version + 1
@@ -94,7 +94,7 @@ func testShortage(t *testing.T, cause syscall.Errno, space bool, wantText, wantL
 	await(t, "the disk to be full", s.guard.blocked)
 	cancel()
 	wantUnknown(t, <-done)
-	if h := s.Health(t.Context()); h.Err == nil || errors.Is(h.Err, store.ErrFull) != space || h.Tight != space ||
+	if h := s.Health(t.Context()); h.Err == nil || errors.Is(h.Err, store.ErrFull) != space || h.LowSpace != space ||
 		!strings.Contains(h.Err.Error(), "data") || !strings.Contains(h.Err.Error(), wantText) {
 		t.Fatalf("got health %+v, want an error with %q", h, wantText)
 	}
@@ -111,7 +111,7 @@ func testShortage(t *testing.T, cause syscall.Errno, space bool, wantText, wantL
 	}
 	mustCommit(t, s, testCommit(p, 3, 3, 0))
 	mustCommit(t, s, testCommit(store.Shard(1), 1, 1, 0))
-	if h := s.Health(t.Context()); h.Err != nil || h.Tight {
+	if h := s.Health(t.Context()); h.Err != nil || h.LowSpace {
 		t.Fatalf("got health %+v, want a healthy store", h)
 	}
 	if got := lines.String(); strings.Count(got, `msg="`+wantLog+":") != 1 || strings.Count(got, "accepts writes again") != 1 {

@@ -313,11 +313,11 @@ func (s *Store) readHead(p store.Partition) (store.Head, error) {
 // Health reports how much space is left, and why commits wait.
 func (s *Store) Health(context.Context) store.Health {
 	free, known := s.guard.free()
-	h := store.Health{FreeBytes: free, Tight: known && free < uint64(s.config.MinFreeBytes), Err: s.guard.shortageError()}
+	h := store.Health{FreeBytes: free, LowSpace: known && free < uint64(s.config.MinFreeBytes), Err: s.guard.shortageError()}
 	if s.hasFailed() {
 		h.Err = errFailed
 	}
-	h.Tight = h.Tight || errors.Is(h.Err, store.ErrFull)
+	h.LowSpace = h.LowSpace || errors.Is(h.Err, store.ErrFull)
 	return h
 }
 

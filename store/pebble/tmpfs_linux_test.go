@@ -43,7 +43,7 @@ func TestRealFullDisk(t *testing.T) {
 		}
 		return err
 	}
-	for !s.Health(t.Context()).Tight {
+	for !s.Health(t.Context()).LowSpace {
 		if err := commit(); err != nil {
 			t.Fatalf("with space left: %v", err)
 		}
@@ -70,7 +70,7 @@ func TestRealFullDisk(t *testing.T) {
 		}
 	}()
 	await(t, "the disk to be full", s.guard.blocked)
-	if h := s.Health(t.Context()); !errors.Is(h.Err, store.ErrFull) || !h.Tight {
+	if h := s.Health(t.Context()); !errors.Is(h.Err, store.ErrFull) || !h.LowSpace {
 		t.Fatalf("got health %+v, want ErrFull", h)
 	}
 	if _, err := s.Commit(t.Context(), testCommit(store.Shard(0), 1, 1, 0)); !errors.Is(err, store.ErrFull) {

@@ -61,7 +61,7 @@ type reply struct {
 	Blocks    []board.BlockID
 	Snapshot  store.Snapshot
 	FreeBytes uint64
-	Tight     bool
+	Tight     bool // Health.LowSpace; gob sends the field name, so it cannot change
 }
 
 // sentinels are the errors that errors.Is still finds at the other end. Replies contain their indexes, so add new ones at the end.

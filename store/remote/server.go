@@ -97,7 +97,7 @@ func (s *Server) run(ctx context.Context, q *request) (r reply, err error) {
 		r.Snapshot, err = s.store.Snapshot(ctx, q.Block, q.Version)
 	case methodHealth:
 		health := s.store.Health(ctx)
-		r.FreeBytes, r.Tight, err = health.FreeBytes, health.Tight, health.Err
+		r.FreeBytes, r.Tight, err = health.FreeBytes, health.LowSpace, health.Err
 	default:
 		err = fmt.Errorf("remote: unknown method %d: %w", q.Method, store.ErrInvalid)
 	}

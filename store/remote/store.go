@@ -164,7 +164,7 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64
 // Health implements store.Store.
 func (s *Store) Health(ctx context.Context) store.Health {
 	r, err := s.call(ctx, request{Method: methodHealth})
-	return store.Health{FreeBytes: r.FreeBytes, Tight: r.Tight, Err: err}
+	return store.Health{FreeBytes: r.FreeBytes, LowSpace: r.Tight, Err: err}
 }
 
 // Capabilities implements store.Store.

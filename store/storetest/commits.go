@@ -50,7 +50,7 @@ func testCreate(t *testing.T, o Opener) {
 	if c.Name == "" || c.Slots < 1 {
 		t.Fatalf("got capabilities %+v, want a name and at least one slot", c)
 	}
-	if h := s.Health(t.Context()); h.Err != nil || h.Tight {
+	if h := s.Health(t.Context()); h.Err != nil || h.LowSpace {
 		t.Fatalf("got health %+v, want a healthy store", h)
 	}
 }

@@ -176,7 +176,7 @@ func testModel(t *testing.T, o Opener) {
 			if err != nil || got.Applied != want.Applied || (!want.Applied && !equalHead(got.Head, want.Head)) {
 				t.Fatalf("step %d: commit %d of %s: got %+v, %v, want %+v", step, c.Head.Version, p, got, err, want)
 			}
-		case n < 75 && p.Journal():
+		case n < 75 && p.IsJournal():
 			from := uint64(r.IntN(int(model.Head(p).Version) + 3))
 			if got, want := journal(t, s, p, from), model.Journal(p, from); !equalJournal(got, want) {
 				t.Fatalf("step %d: journal of %s from %d: got %v, want %v", step, p, from, got, want)
@@ -212,7 +212,7 @@ func randomCommit(r *rand.Rand, p store.Partition, version uint64) *store.Commit
 		v = 1 + r.Uint64N(version+3)
 	}
 	c := &store.Commit{Partition: p, Head: store.Head{Version: v, Attempt: 1 + r.Uint64N(math.MaxInt64), Owner: store.Owner{Address: "n1", Incarnation: r.Uint64()}}}
-	if p.Journal() {
+	if p.IsJournal() {
 		c.Rows = []store.Row{{Value: randomBytes(r, 1+r.IntN(60))}}
 		return c
 	}

@@ -71,9 +71,9 @@ type Deps struct {
 	Entries   Entries
 	Claims    Claims
 	Links     Links
-	PublicURL func() string                      // the page's address, without a slash at the end
-	Providers *reload.Kept[[]*accounts.Provider] // only in mode Accounts
-	Tokens    identity.Verifier                  // only in mode JWT
+	PublicURL func() string                       // the page's address, without a slash at the end
+	Providers *reload.Value[[]*accounts.Provider] // only in mode Accounts
+	Tokens    identity.Verifier                   // only in mode JWT
 	Peers     *limit.Peers
 	Problems  *problem.Writer
 	Log       *slog.Logger

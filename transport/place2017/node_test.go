@@ -220,7 +220,7 @@ func (b *bot) checkDocumented(r *http.Request, res *http.Response, body []byte) 
 	if operation == nil || !slices.Contains(operation.Tags, "2017") {
 		return // another method, or a route of another API
 	}
-	if err := apidoc.CheckAnswer(operation, res, body); err != nil {
+	if err := apidoc.CheckResponse(operation, res, body); err != nil {
 		b.t.Errorf("%s %s: the response does not match docs/openapi.yaml: %v\n%d %.300s", r.Method, r.URL, err, res.StatusCode, body)
 	}
 }

@@ -80,7 +80,7 @@ func parseSynonyms(table string) map[string]string {
 // closestFlag returns the best suggestion for an unknown flag, or "". Names have no leading hyphens.
 func closestFlag(name string, flags []string) string {
 	similar := spelling.Closest(name, flags)
-	if len(similar) > 0 && spelling.Difference(name, similar[0]) < spelling.Begin {
+	if len(similar) > 0 && spelling.Difference(name, similar[0]) < spelling.PrefixMatch {
 		return similar[0]
 	}
 	for suggestion := range strings.FieldsSeq(flagSynonyms[strings.ToLower(name)]) {

@@ -154,7 +154,7 @@ func (c commandNode) suggestCommand(word string) string {
 			}
 		}
 		collect(group)
-		if similar := spelling.Closest(word, names); len(similar) > 0 && spelling.Difference(word, similar[0]) < spelling.Within {
+		if similar := spelling.Closest(word, names); len(similar) > 0 && spelling.Difference(word, similar[0]) < spelling.SubstringMatch {
 			return ". Did you mean: " + lines[similar[0]]
 		}
 	}

@@ -62,7 +62,7 @@ func Open(dir string, log *slog.Logger) (_ *Store, err error) {
 			err = errors.Join(err, lock.Close())
 		}
 	}()
-	settled, err := dataDir.Settle(log)
+	settled, err := dataDir.ApplyStaged(log)
 	if err != nil {
 		return nil, err
 	}

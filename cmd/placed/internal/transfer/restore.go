@@ -45,7 +45,7 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	}
 	defer lock.Close()
 	log := slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	if _, err := dir.Settle(log); err != nil {
+	if _, err := dir.ApplyStaged(log); err != nil {
 		return err
 	}
 	confirmReplace := func(m *backup.Manifest) error {
@@ -66,7 +66,7 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	if err != nil {
 		return err
 	}
-	settled, err := dir.Settle(log)
+	settled, err := dir.ApplyStaged(log)
 	if err != nil {
 		return err
 	}
