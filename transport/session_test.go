@@ -2,6 +2,7 @@ package transport
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,7 +123,8 @@ func TestFragments(t *testing.T) {
 	h := start(t, nil)
 	r := h.rawDial()
 	r.Write(frame(0x02, []byte{1}))
-	r.Write(frame(0x89, []byte("p")))
+	longestPing := strings.Repeat("p", 125) // it must fit into the session's read buffer
+	r.Write(frame(0x89, []byte(longestPing)))
 	r.Write(frame(0x80, []byte{1}))
 	for {
 		op, payload, err := r.readFrame()
@@ -130,7 +132,7 @@ func TestFragments(t *testing.T) {
 			t.Fatal(err)
 		}
 		if op == opPong {
-			if string(payload) != "p" {
+			if string(payload) != longestPing {
 				t.Errorf("pong %q", payload)
 			}
 			break
