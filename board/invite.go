@@ -63,7 +63,7 @@ var (
 	// ErrInviteUnknown means that there is no such invite.
 	ErrInviteUnknown = errors.New("there is no such invite")
 	// ErrInviteRevoked means that the invite was revoked.
-	ErrInviteRevoked = errors.New("the invite was taken back")
+	ErrInviteRevoked = errors.New("the invite was revoked")
 	// ErrInviteExpired means that the invite has expired.
 	ErrInviteExpired = errors.New("the invite has expired")
 	// ErrNameNeeded means that the invite has no name yet and none was chosen.

@@ -85,7 +85,7 @@ func (c Code) String() string { return c.Refusal().Label }
 // Errors of operators' requests, shared by all layers.
 var (
 	// ErrConflict means that a change was based on an outdated version of the settings.
-	ErrConflict = errors.New("settings were changed since: read them again")
+	ErrConflict = errors.New("settings have changed in the meantime: read them again")
 	// ErrRefused is wrapped by refusals: nothing has changed, and the rest of the message says why.
 	ErrRefused = errors.New("refused")
 	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.

@@ -55,7 +55,7 @@ func TestKilledImportResumes(t *testing.T) {
 	if code := n.awaitExit(stopTimeout); code != 1 || !n.logged("has not ended") {
 		t.Fatalf("serving a partly imported board: code %d, %s", code, n.stderr.String())
 	}
-	if out := n.run("import", "--data-dir", n.dir, path); !strings.Contains(out, "went on with an interrupted import") {
+	if out := n.run("import", "--data-dir", n.dir, path); !strings.Contains(out, "resumed an interrupted import") {
 		t.Errorf("got output %q, want a resumed import", out)
 	}
 	n.start()

@@ -68,7 +68,7 @@ func TestInvites(t *testing.T) {
 	if _, err := api.UseInvite(ctx, created[1].Link, ""); statusOf(err) != http.StatusForbidden {
 		t.Errorf("revoked link: got %v, want 403", err)
 	}
-	if _, err := client.Dial(ctx, s.board, client.Options{Token: bobToken}); err == nil || !strings.Contains(err.Error(), "taken back") {
+	if _, err := client.Dial(ctx, s.board, client.Options{Token: bobToken}); err == nil || !strings.Contains(err.Error(), "revoked") {
 		t.Errorf("revoked user's token: got %v, want a refusal", err)
 	}
 	if r := s.ctl("invite", "revoke", created[3].Link); r.code != 0 || !strings.Contains(r.stdout, created[3].ID) {

@@ -38,7 +38,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		{append(ctl, "settings", "set", "--cooldown", "2d"), "a cooldown of 48 hours"},
 		{append(ctl, "settings", "set", "--width", "300", "--base", "7"), "placed ctl settings get"},
 		{append(ctl, "settings", "set", "--protect", "1,2"), "X,Y,WIDTH,HEIGHT"},
-		{append(ctl, "settings", "set", "--announcement-until", "2h"), "give one too"},
+		{append(ctl, "settings", "set", "--announcement-until", "2h"), "needs an announcement"},
 		{append(ctl, "settings", "plan", "remove", "9"), "nothing is planned"},
 		{append(ctl, "clear", "5000,5000,5,5"), "does not lie on the board"},
 		{append(ctl, "rollback", "--undo", "17", "--yes"), `there is no job "17"`},

@@ -49,7 +49,7 @@ func TestWrongUsage(t *testing.T) {
 		{"serve --store cassandra --cassandra-user ann", "PLACED_CASSANDRA_PASSWORD"},
 		{"serve --store cassandra --cassandra-password-file /nowhere", "--cassandra-user"},
 		{"serve --store cassandra --cassandra-user ann --cassandra-password-file /dev/null", "empty"},
-		{"serve --store cassandra --cassandra-cert cert", "belong together"},
+		{"serve --store cassandra --cassandra-cert cert", "must be given together"},
 		{"serve --store cassandra --cassandra-server-name db", "TLS is off"},
 		{"serve --cassandra-password secret", "--cassandra-password"},
 		{"serve --auth password", "--auth"},

@@ -114,7 +114,7 @@ func (c *Config) problem() string {
 	case c.Username == "" && c.Password != "":
 		return "a password without a user name"
 	case (c.TLSCertFile == "") != (c.TLSKeyFile == ""):
-		return "a TLS certificate and its key belong together"
+		return "a TLS certificate and its key must be given together"
 	case !c.TLS && c.TLSCAFile+c.TLSCertFile+c.TLSServerName != "":
 		return "TLS settings are given, but TLS is off"
 	}

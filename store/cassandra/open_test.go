@@ -197,7 +197,7 @@ func TestInvalidConfig(t *testing.T) {
 		{`consistency "ONE"`, func(c *Config) { c.Consistency = "ONE" }},
 		{`serial consistency "QUORUM"`, func(c *Config) { c.SerialConsistency = "QUORUM" }},
 		{"password without", func(c *Config) { c.Password = "secret" }},
-		{"belong together", func(c *Config) { c.TLS, c.TLSCertFile = true, "cert" }},
+		{"must be given together", func(c *Config) { c.TLS, c.TLSCertFile = true, "cert" }},
 		{"TLS is off", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = "cert", "key" }},
 	} {
 		cfg := DefaultConfig()

@@ -20,7 +20,7 @@ test("every refusal of package board has the same code and name here, and a sent
 });
 
 test("an error message is the title, followed by the detail if that is a phrase", () => {
-  const title = "This invite is not good: ask the host for another one.";
+  const title = "This invite is not valid. Ask the host for another one.";
   assert.equal(problemWords({ title, detail: "it is not complete" }), `${title} It is not complete.`);
   assert.equal(problemWords({ title, detail: "anon-" }), title);
   assert.equal(problemWords({ title }), title);
@@ -29,7 +29,7 @@ test("an error message is the title, followed by the detail if that is a phrase"
 });
 
 test("an error message is translated by its code", () => {
-  const title = "Names that begin like that are given by the server only.";
+  const title = "That name is reserved. Choose another one.";
   assert.equal(problemWords({ title, code: "user_reserved" }), title);
   setLanguage("de", de);
   try {

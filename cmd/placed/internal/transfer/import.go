@@ -95,7 +95,7 @@ func (c *ImportCommand) Run(ctx context.Context, s *cli.Streams) (err error) {
 
 func (c *ImportCommand) printReport(s *cli.Streams, report *archive.ImportReport, took time.Duration) {
 	if report.Resumed {
-		fmt.Fprintln(s.Out, "went on with an interrupted import of the same files")
+		fmt.Fprintln(s.Out, "resumed an interrupted import of the same files")
 	}
 	for _, duplicate := range report.Copies {
 		fmt.Fprintf(s.Out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
