@@ -11,8 +11,8 @@ import (
 const (
 	// clockJumpMs is how far the wall clock may run ahead of the monotonic clock between two readings.
 	clockJumpMs = 1000
-	// ClockStayMs is how long a wall clock that jumped ahead must stay there before shards trust it again.
-	ClockStayMs = 60_000
+	// ClockSettleMs is how long a wall clock that jumped ahead must stay there before shards trust it again.
+	ClockSettleMs = 60_000
 )
 
 // Clock is where the actors get the time from. It is injected, so that tests can set it.
@@ -34,7 +34,7 @@ func (c *SystemClock) Read() (wallMs, monoMs int64) {
 }
 
 // clockGuard notices when the wall clock jumps ahead of the monotonic clock. Shards then commit nothing until the clock has stayed there for
-// ClockStayMs, or is set back. A clock that jumps back needs no guard, because a shard never uses a time before its latest one.
+// ClockSettleMs, or is set back. A clock that jumps back needs no guard, because a shard never uses a time before its latest one.
 type clockGuard struct {
 	clock Clock
 
@@ -77,7 +77,7 @@ func (g *clockGuard) now() (int64, bool) {
 		g.trusted, g.offset = true, offset
 	case offset-g.jumpOffset > clockJumpMs: // it jumped again
 		g.jumpOffset, g.sinceMs = offset, mono
-	case mono-g.sinceMs >= ClockStayMs:
+	case mono-g.sinceMs >= ClockSettleMs:
 		g.trusted, g.offset = true, offset
 	}
 	g.steady.Store(noOffset)

@@ -31,7 +31,7 @@ type Peer struct {
 	Address     string
 	Incarnation uint64
 	Serving     bool // owns its share
-	Cut         bool // owns nothing, because it reaches too few of the others
+	Isolated    bool // owns nothing, because it reaches too few of the others
 	Edge        bool // never owns anything
 }
 

@@ -20,7 +20,7 @@ const (
 	reasonClockJumped      notReady = "leapt"      // the wall clock jumped ahead and is not trusted yet
 	reasonClockOff         notReady = "clock"      // the clock differs from the other nodes' clocks
 	reasonStoreUnreachable notReady = "store_here" // the store fails here, but works for other nodes
-	reasonCutOff           notReady = "cut"        // messages do not get through to enough of the others
+	reasonIsolated         notReady = "cut"        // messages do not get through to enough of the others
 	reasonNonMember        notReady = "stranger"   // a node outside the cluster writes to the board
 	reasonDraining         notReady = "draining"
 )
@@ -28,7 +28,7 @@ const (
 // notReadyReasons lists every reason.
 var notReadyReasons = []notReady{
 	reasonBlocksLoading, reasonShardsLoading, reasonStoreFails, reasonDiskFull, reasonClockJumped,
-	reasonClockOff, reasonStoreUnreachable, reasonCutOff, reasonNonMember, reasonDraining,
+	reasonClockOff, reasonStoreUnreachable, reasonIsolated, reasonNonMember, reasonDraining,
 }
 
 // Readiness reports whether the node can serve: its shards and blocks are loaded, its clock is trusted, and the store accepts writes.
@@ -80,7 +80,7 @@ func (s *System) eachNotReady(visit func(reason notReady, text string)) {
 		report(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")
 	}
 	if s.isCutOff() {
-		report(reasonCutOff, "messages reach too few of the other nodes: this node owns nothing")
+		report(reasonIsolated, "messages reach too few of the other nodes: this node owns nothing")
 	}
 	if _, mono := s.config.Clock.Read(); s.nonMemberAtMs.Load() != 0 && mono-s.nonMemberAtMs.Load() < nonMemberMs {
 		report(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberAddress.Load())

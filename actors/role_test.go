@@ -61,8 +61,8 @@ func TestOwnerKeepsServing(t *testing.T) {
 	})
 }
 
-// TestOwnerObeysUnannouncedSettings: a freeze counts even if the edge that committed it can no longer announce it.
-func TestOwnerObeysUnannouncedSettings(t *testing.T) {
+// TestOwnerAppliesUnannouncedSettings: a freeze counts even if the edge that committed it can no longer announce it.
+func TestOwnerAppliesUnannouncedSettings(t *testing.T) {
 	withEdge(t, func(t *testing.T, owner, edge *member) {
 		edge.net.locked(func() { edge.net.unreachable = true })
 		next := edge.node.Settings().Settings

@@ -99,5 +99,5 @@ func (s *System) checkStore() bool {
 
 // isCutOff reports whether this node can reach too few of the other nodes.
 func (s *System) isCutOff() bool {
-	return s.config.Network != nil && slices.ContainsFunc(s.config.Network.Peers(), func(p Peer) bool { return p.Address == s.node.Address && p.Cut })
+	return s.config.Network != nil && slices.ContainsFunc(s.config.Network.Peers(), func(p Peer) bool { return p.Address == s.node.Address && p.Isolated })
 }

@@ -157,8 +157,8 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 			clear(a.parked)
 		case user.TellNextOwner:
 			sys.router.tellNextOwner(a.index)
-		case user.ShardObeys:
-			sys.recordShardObeys(e)
+		case user.SettingsApplied:
+			sys.recordShardSettings(e)
 		case user.NeedChunk:
 			if sys.blocksLoading() > 0 {
 				continue // the feed would report a chunk that is still loading as empty; the core retries

@@ -182,9 +182,9 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	w.fail("ban", "row of %s: banned until %d after %d, which nobody asked for", userID, row.BannedUntilMs, old.BannedUntilMs)
 }
 
-// hadBan reports whether a commit may have written the ban without a visible change: it was there already, or another ban in the same commit
+// mayHaveWrittenBan reports whether a commit may have written the ban without a visible change: it was there already, or another ban in the same commit
 // replaced it.
-func (k *checker) hadBan(b *simBan) bool { return k.written[b.user] > b.writesBefore }
+func (k *checker) mayHaveWrittenBan(b *simBan) bool { return k.written[b.user] > b.writesBefore }
 
 // minCooldown returns the smallest cooldown of the settings versions from a to b (I1).
 func (k *checker) minCooldown(a, b uint64) int64 {

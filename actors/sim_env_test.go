@@ -129,7 +129,7 @@ func (a *simActor) receive(m any) {
 	w.running = outer
 	w.check.handled(a)
 	a.stopPoisoned()
-	if request, ok := m.(user.RequestPlacement); ok && w.happens(w.scenario.staleRequest) {
+	if request, ok := m.(user.RequestPlacement); ok && w.faultHappens(w.scenario.staleRequest) {
 		w.repeatAfterReload(a, request)
 	}
 }

@@ -44,7 +44,7 @@ func (w *world) faults() {
 		p  float64
 		do func(*simNode)
 	}{
-		{o.crash, w.crashOne},
+		{o.crashActor, w.crashOne},
 		{o.crashNode, w.crashNode},
 		{o.wrongView, w.giveWrongView},
 		{o.cut, w.cut},
@@ -62,11 +62,11 @@ func (w *world) faults() {
 		{o.outage, func(*simNode) { w.storeDown, w.storeUpAtMs = true, w.nowMs+w.between(50, 3000) }},
 		{o.stall, func(*simNode) { w.stallSome() }},
 		{o.reconnect, func(*simNode) { w.reconnectSome() }},
-		{o.retire, w.retireSome},
+		{o.retireRegions, w.retireSome},
 		{o.health, w.changeHealth},
 		{0.05, w.pollSettings},
 	} {
-		if w.happens(f.p) && n.up && !n.isPaused() {
+		if w.faultHappens(f.p) && n.up && !n.isPaused() {
 			f.do(n)
 		}
 	}

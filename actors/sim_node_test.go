@@ -44,7 +44,7 @@ var simMetrics = newMetrics(prometheus.NewRegistry())
 
 func newSimNode(w *world, index int) *simNode {
 	n := &simNode{w: w, index: index, node: Node{ID: uint64(100 + index), Address: fmt.Sprintf("node%d", index), Shared: true}}
-	if w.happens(w.scenario.skewedClock) {
+	if w.faultHappens(w.scenario.skewedClock) {
 		n.skewMs = w.between(-20_000, 20_000)
 	}
 	return n

@@ -82,7 +82,7 @@ func (w *world) ban() {
 // banAnswered checks that an accepted ban was durable.
 func (w *world) banAnswered(a feed.Answered) {
 	b := w.bans[a.Session-simBanSession]
-	if a.Outcome.Verdict == board.VerdictAccepted && !b.applied && !w.check.hadBan(b) {
+	if a.Outcome.Verdict == board.VerdictAccepted && !b.applied && !w.check.mayHaveWrittenBan(b) {
 		w.fail("I8", "ban of %s until %d answered, but not durable", b.user, b.untilMs)
 	}
 }

@@ -164,7 +164,7 @@ func (w *world) unsettled() string {
 // unfinished describes the unfinished work of a shard and its users.
 func (w *world) unfinished(a *simActor) string {
 	s := a.shell.(*shardActor)
-	version, loaded := s.core.Obeys(a.n.wallMs())
+	version, loaded := s.core.AppliedSettings(a.n.wallMs())
 	switch owned := w.shardOwner(s.index) == a.n; {
 	case !owned && loaded:
 		return "still runs although another node owns it"

@@ -64,16 +64,16 @@ func (s simStore) Commit(_ context.Context, c *store.Commit) (store.Result, erro
 	}
 	switch {
 	case w.storeDown:
-	case w.happens(w.scenario.storeUnknown):
+	case w.faultHappens(w.scenario.storeUnknown):
 		if w.chance(0.5) {
 			w.after(w.delay(), "commit arrives, the answer is lost", func() { w.apply(c) })
 		}
-	case w.happens(w.scenario.storeLate):
+	case w.faultHappens(w.scenario.storeLate):
 		w.after(w.between(200, 5000), "commit arrives late", func() { w.apply(c) })
 	default:
 		var r store.Result
 		w.after(w.storeDelay(), "commit arrives", func() {
-			if c.Partition.Class != store.ClassSettings && w.happens(w.scenario.storeRival) {
+			if c.Partition.Class != store.ClassSettings && w.faultHappens(w.scenario.storeRival) {
 				w.apply(w.rival(c.Partition))
 			}
 			r = w.apply(c)
@@ -107,7 +107,7 @@ func (w *world) rival(p store.Partition) *store.Commit {
 }
 
 func (w *world) storeDelay() int64 {
-	if w.happens(w.scenario.storeSlow) {
+	if w.faultHappens(w.scenario.storeSlow) {
 		return w.between(20, 2000)
 	}
 	return w.between(0, 6)
@@ -121,7 +121,7 @@ func roundTrip[T any](n *simNode, what string, call func() (T, error)) (result T
 	}
 	planning.Unlock()
 	n.sleep(w.storeDelay(), what)
-	if w.storeDown || w.happens(w.scenario.storeFail) {
+	if w.storeDown || w.faultHappens(w.scenario.storeFail) {
 		n.sleep(w.delay(), "store fails")
 		return result, errInjected
 	}
@@ -154,10 +154,10 @@ func (s simStore) PutSnapshot(_ context.Context, id board.BlockID, snapshot stor
 	w.check.snapshot(id, snapshot)
 	t, err := w.task, errInjected
 	w.after(w.storeDelay(), "snapshot arrives", func() {
-		if !w.storeDown && !w.happens(w.scenario.storeFail) {
+		if !w.storeDown && !w.faultHappens(w.scenario.storeFail) {
 			err = nil
 			w.core.PutSnapshot(id, snapshot)
-			if w.happens(0.1) {
+			if w.faultHappens(0.1) {
 				w.core.CorruptSnapshot(id, snapshot.Version)
 			}
 		}

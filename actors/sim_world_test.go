@@ -48,10 +48,10 @@ type scenario struct {
 	storeUnknown, storeLate, storeRival, storeSlow, storeFail float64
 
 	// Probabilities per step. world.faults shows what they trigger.
-	wrongView, cut, drain, pause, outage           float64
-	crash, crashNode, crashFeed, reload, retire    float64
-	settings, ban, job, idle, snapshot             float64
-	stall, reconnect, clockShift, timeJump, health float64
+	wrongView, cut, drain, pause, outage                    float64
+	crashActor, crashNode, crashFeed, reload, retireRegions float64
+	settings, ban, job, idle, snapshot                      float64
+	stall, reconnect, clockShift, timeJump, health          float64
 
 	skewedClock  float64 // per node: its clock is seconds off
 	slowActor    float64 // per actor: it rarely gets to run
@@ -116,7 +116,7 @@ type mailbox struct {
 func (w *world) newMailbox(n *simNode, name string, receive func(any)) *mailbox {
 	w.mailboxes++
 	b := &mailbox{number: w.mailboxes, w: w, n: n, name: name, receive: receive}
-	if w.happens(w.scenario.slowActor) {
+	if w.faultHappens(w.scenario.slowActor) {
 		b.slow = 0.8 + 0.19*w.rand.Float64()
 	}
 	return b
@@ -182,8 +182,8 @@ func (w *world) fail(invariant, format string, args ...any) {
 	panic(simFailure{invariant, fmt.Sprintf(format, args...)})
 }
 
-// happens reports whether a fault with this probability happens now: never once the world is quiet.
-func (w *world) happens(p float64) bool { return !w.quiet && p > 0 && w.rand.Float64() < p }
+// faultHappens reports whether a fault with this probability happens now: never once the world is quiet.
+func (w *world) faultHappens(p float64) bool { return !w.quiet && p > 0 && w.rand.Float64() < p }
 
 func (w *world) chance(p float64) bool { return w.rand.Float64() < p }
 
@@ -201,9 +201,9 @@ func (w *world) delay() int64 {
 		return 0 // any delay would last a whole step of the quiet phase, and look like clock skew
 	case w.chance(0.6):
 		return w.between(0, 5)
-	case w.happens(w.scenario.late):
+	case w.faultHappens(w.scenario.late):
 		return w.between(100, 4000)
-	case w.happens(w.scenario.veryLate):
+	case w.faultHappens(w.scenario.veryLate):
 		return w.between(4000, 40_000)
 	}
 	return w.between(0, 60)
@@ -211,12 +211,12 @@ func (w *world) delay() int64 {
 
 // send carries a message that may cross nodes: it may be lost, repeated, delayed, and overtaken by others.
 func (w *world) send(what string, deliver func()) {
-	if w.happens(w.scenario.lose) {
+	if w.faultHappens(w.scenario.lose) {
 		w.log("lost: %s", what)
 		return
 	}
 	w.after(w.delay(), what, deliver)
-	if w.happens(w.scenario.repeat) {
+	if w.faultHappens(w.scenario.repeat) {
 		w.after(w.delay(), what, deliver)
 	}
 }
@@ -258,7 +258,7 @@ func (w *world) run() {
 
 func (w *world) passTime() {
 	switch {
-	case w.happens(w.scenario.timeJump):
+	case w.faultHappens(w.scenario.timeJump):
 		w.nowMs += w.between(500, 15_000)
 	case w.chance(0.5):
 		w.nowMs += w.between(1, 20)
@@ -268,7 +268,7 @@ func (w *world) passTime() {
 // work lets one actor handle a message, or one event happen.
 func (w *world) work() {
 	if n := len(w.ready); n > 0 && w.chance(0.7) {
-		if i := w.rand.IntN(n); !w.happens(w.ready[i].slow) && (w.ready[i].n == nil || !w.ready[i].n.isPaused()) {
+		if i := w.rand.IntN(n); !w.faultHappens(w.ready[i].slow) && (w.ready[i].n == nil || !w.ready[i].n.isPaused()) {
 			w.deliverFrom(i)
 		}
 		return
@@ -360,10 +360,10 @@ func (w *world) drawScenario() scenario {
 		crowd: w.rand.IntN(6), speed: []int{5, 15, 40}[w.rand.IntN(3)],
 		wrongView: p(0.03), cut: p(0.004), drain: p(0.004), pause: p(0.006), skewedClock: p(0.2),
 		storeUnknown: p(0.2), storeLate: p(0.2), storeRival: p(0.03), storeSlow: p(0.3), storeFail: p(0.1), outage: p(0.004),
-		crash: p(0.02), crashNode: p(0.004), crashFeed: p(0.003),
+		crashActor: p(0.02), crashNode: p(0.004), crashFeed: p(0.003),
 		reload: p(0.01), clockShift: p(0.01), settings: p(0.02), ban: p(0.01),
 		job: p(0.005), idle: p(0.05), snapshot: p(0.02),
-		stall: p(0.05), reconnect: p(0.02), timeJump: p(0.02), staleRequest: p(0.5), retire: p(0.02), health: p(0.01), slowActor: p(0.4),
+		stall: p(0.05), reconnect: p(0.02), timeJump: p(0.02), staleRequest: p(0.5), retireRegions: p(0.02), health: p(0.01), slowActor: p(0.4),
 	}
 }
 

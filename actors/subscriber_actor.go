@@ -61,7 +61,7 @@ func (a *subscriberActor) start() {
 	}
 	a.core = feed.NewSubscriber(a.index, a.sys.node, feed.NodeHello{Epoch: a.sys.meta.Epoch, Incarnation: a.sys.node.Incarnation},
 		a.sys.router.rules.Load(), a.sys.config.SubscriberCrowd)
-	a.sys.router.toFeed(feed.GetTable{Subscriber: a.index})
+	a.sys.router.toFeed(feed.GetSequences{Subscriber: a.index})
 }
 
 func (a *subscriberActor) execute(effects []feed.SubscriberEffect) {

@@ -135,7 +135,7 @@ type System struct {
 type systemState struct {
 	mu                sync.Mutex             // guards the fields below
 	missingBlocks     map[board.BlockID]bool // blocks with placements that the feed has not received yet
-	shardSettings     [board.Shards]uint64   // the settings version that each shard obeys
+	shardSettings     [board.Shards]uint64   // the settings version that each shard uses
 	pendingUnderOlder [board.Shards]int      // pending placements under older settings
 	health            store.Health
 }
@@ -304,7 +304,7 @@ func (s *System) reportProblem(what string, err error) {
 	s.log.Error("stored data could not be used", "what", what, "error", err)
 }
 
-func (s *System) recordShardObeys(e user.ShardObeys) {
+func (s *System) recordShardSettings(e user.SettingsApplied) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	s.state.shardSettings[e.Shard], s.state.pendingUnderOlder[e.Shard] = e.Version, e.PendingUnderOlder

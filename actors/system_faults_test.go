@@ -115,7 +115,7 @@ func TestClockJumps(t *testing.T) {
 		if n.Readiness().Ready {
 			t.Error("ready with a clock that is not trusted")
 		}
-		<-time.After(ClockStayMs * time.Millisecond)
+		<-time.After(ClockSettleMs * time.Millisecond)
 		n.waitFor("trusted again", func() bool { return n.Readiness().Ready })
 		n.wantAccepted(n.place("bob", 1, 2, 1, 1))
 		clock.shift(-30 * 60_000) // back: cooldowns stretch, never shrink

@@ -21,7 +21,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/bench/baseline"
-	"github.com/placed-board/placed/internal/collect"
+	"github.com/placed-board/placed/internal/gctune"
 	"github.com/placed-board/placed/internal/measure"
 )
 
@@ -56,7 +56,7 @@ func usageError(err error) error { return fmt.Errorf("%w: %w", errUsage, err) }
 
 func main() {
 	// Garbage collections delay the generator, and the server's latencies would show it.
-	go collect.Pace(context.Background(), collect.Config{Interval: 20 * time.Second, HeadroomMax: 1 << 30})
+	go gctune.Pace(context.Background(), gctune.Config{Interval: 20 * time.Second, HeadroomMax: 1 << 30})
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))

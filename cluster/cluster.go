@@ -25,7 +25,7 @@ type Cluster struct {
 	keyring      *memberlist.Keyring
 
 	state          atomic.Uint32 // the State that SetState has set
-	cut            atomic.Bool   // this node reaches too few members to own anything
+	isolated       atomic.Bool   // this node reaches too few members to own anything
 	view           atomic.Pointer[View]
 	membersChanged chan struct{}              // capacity 1: triggers updateView
 	dropLogs       map[string]*rateLimitedLog // by reason; never changed
@@ -115,8 +115,8 @@ func (c *Cluster) ownState() State {
 	switch {
 	case s != Draining && c.config.EdgeOf != "":
 		return Edge
-	case s == Serving && c.cut.Load():
-		return Cut
+	case s == Serving && c.isolated.Load():
+		return Isolated
 	}
 	return s
 }
@@ -219,7 +219,7 @@ func (c *Cluster) reportView(v *View) {
 		c.metrics.members.WithLabelValues(state.String()).Set(float64(counts[state]))
 	}
 	c.config.Logger.Info("members changed", "view", v.Number,
-		"serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Cut], "edges", counts[Edge])
+		"serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Isolated], "edges", counts[Edge])
 }
 
 // detectPauses notices that the process did not run for a while, because it was stopped or its machine was suspended or overloaded.

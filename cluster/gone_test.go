@@ -67,9 +67,9 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	}
 }
 
-// TestClosedConnectionIsNotLost: if a connection that this node has closed were reported as lost, that would close its successor too. A
+// TestLocalCloseIsNoFailure: if a connection that this node has closed were reported as lost, that would close its successor too. A
 // busy node would then reconnect in a loop and lose messages.
-func TestClosedConnectionIsNotLost(t *testing.T) {
+func TestLocalCloseIsNoFailure(t *testing.T) {
 	var log logBuffer
 	a := startWith(t, log.attach)
 	b := startNode(t, a.GossipAddress())

@@ -19,7 +19,7 @@ func (c *Cluster) sendHeartbeats() {
 		c.linksMu.Lock()
 		now := time.Now()
 		faults := c.links.faults(now)
-		cut := c.soleOwner() == "" && c.links.cut(now, v)
+		isolated := c.soleOwner() == "" && c.links.isolated(now, v)
 		c.linksMu.Unlock()
 		c.reroute()
 		heartbeat := appendFaults(nil, faults)
@@ -28,8 +28,8 @@ func (c *Cluster) sendHeartbeats() {
 				p.sendHeartbeat(heartbeat)
 			}
 		}
-		if c.cut.Swap(cut) != cut {
-			c.config.Logger.Warn("connectivity to the other nodes changed", "sufficient", !cut, "faulty_links", len(faults))
+		if c.isolated.Swap(isolated) != isolated {
+			c.config.Logger.Warn("connectivity to the other nodes changed", "sufficient", !isolated, "faulty_links", len(faults))
 			c.announceState(c.ctx)
 		}
 	}

@@ -106,14 +106,14 @@ func (l *links) route(now time.Time, member string) string {
 	return ""
 }
 
-// cut reports whether this node should own nothing, because it reaches fewer than half of the serving members. With exactly half, the side
+// isolated reports whether this node should own nothing, because it reaches fewer than half of the serving members. With exactly half, the side
 // with the first address continues. If no node reaches enough members, the first one continues alone.
-func (l *links) cut(now time.Time, v *View) bool {
+func (l *links) isolated(now time.Time, v *View) bool {
 	count, reached, withFirst, othersServe := 0, 0, false, false
 	first := ""
 	for i := range v.Members {
 		m := &v.Members[i]
-		if m.State != Serving && m.State != Cut && m.Address != l.self {
+		if m.State != Serving && m.State != Isolated && m.Address != l.self {
 			continue
 		}
 		count++

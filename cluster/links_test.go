@@ -46,8 +46,8 @@ func (m *mesh) advance(d time.Duration) {
 		}
 		next := NewView(m.view.Number+1, slices.Clone(m.view.Members))
 		for i := range next.Members {
-			if next.Members[i].State = Serving; m.nodes[next.Members[i].Address].cut(m.now, m.view) {
-				next.Members[i].State = Cut
+			if next.Members[i].State = Serving; m.nodes[next.Members[i].Address].isolated(m.now, m.view) {
+				next.Members[i].State = Isolated
 			}
 		}
 		m.view = next // by gossip, which is not cut

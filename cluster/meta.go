@@ -14,12 +14,12 @@ const (
 	Joining  State = iota // started, not serving yet
 	Serving               // owns a share of the keys
 	Draining              // hands over its keys before it leaves
-	Cut                   // cut off: owns nothing, because it reaches too few of the others
+	Isolated              // cut off: owns nothing, because it reaches too few of the others
 	Edge                  // never serves (Config.EdgeOf)
 )
 
 // States lists every state.
-var States = []State{Joining, Serving, Draining, Cut, Edge}
+var States = []State{Joining, Serving, Draining, Isolated, Edge}
 
 // String returns the state's name, as metrics and operators see it.
 func (s State) String() string {
@@ -30,7 +30,7 @@ func (s State) String() string {
 		return "serving"
 	case Draining:
 		return "draining"
-	case Cut:
+	case Isolated:
 		return "cut"
 	case Edge:
 		return "edge"

@@ -13,11 +13,11 @@ const actionsMax = 1000
 func (s *Service) Actions() []board.Action {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return slices.Clone(s.book.actions)
+	return slices.Clone(s.registry.actions)
 }
 
 // recordAction remembers an applied event, if it is an action.
-func (b *Book) recordAction(e *event) {
+func (reg *Registry) recordAction(e *event) {
 	a := board.Action{AtMs: e.AtMs, By: e.By, Why: e.Why, Count: len(e.IDs), Role: e.Role}
 	switch {
 	case e.Kind == kindRole || e.Role != board.RoleNone:
@@ -34,7 +34,7 @@ func (b *Book) recordAction(e *event) {
 		return
 	}
 	if len(e.IDs) > 0 {
-		a.Name = b.byID[e.IDs[0]].Name
+		a.Name = reg.byID[e.IDs[0]].Name
 	}
-	b.actions = appendLatest(b.actions, a, actionsMax)
+	reg.actions = appendLatest(reg.actions, a, actionsMax)
 }

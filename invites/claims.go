@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// claimsMax is the size of the book at which claims are refused. The rest of CountMax stays free for invites and moderators.
+	// claimsMax is the size of the registry at which claims are refused. The rest of CountMax stays free for invites and moderators.
 	claimsMax = CountMax - 1000
 	// claimRetryMs is how long a claim can be retried after a lost response.
 	claimRetryMs = 10 * 60 * 1000
@@ -20,8 +20,8 @@ const (
 func (s *Service) ClaimName(ctx context.Context, c board.Claim) (board.Invite, error) {
 	c.ID = cmp.Or(c.ID, randomHex(idBytes))
 	var id string
-	err := s.submitAsGuest(ctx, func(b *Book, nowMs int64) (e *event, err error) {
-		id, e, err = b.claim(&c, nowMs)
+	err := s.submitAsGuest(ctx, func(reg *Registry, nowMs int64) (e *event, err error) {
+		id, e, err = reg.claim(&c, nowMs)
 		return e, err
 	})
 	if err != nil {
@@ -31,23 +31,23 @@ func (s *Service) ClaimName(ctx context.Context, c board.Claim) (board.Invite, e
 }
 
 // claim returns the ID of the claimant's entry, and the event that creates it unless it exists.
-func (b *Book) claim(c *board.Claim, nowMs int64) (string, *event, error) {
-	if entry := b.byAccount[c.Account]; entry != nil {
-		return entry.ID, nil, b.check(entry, nowMs)
+func (reg *Registry) claim(c *board.Claim, nowMs int64) (string, *event, error) {
+	if entry := reg.byAccount[c.Account]; entry != nil {
+		return entry.ID, nil, reg.check(entry, nowMs)
 	}
-	if entry := b.byUser[c.Name]; entry != nil && b.hasPassword(entry, c.Password) {
-		return entry.ID, nil, b.check(entry, nowMs)
+	if entry := reg.byUser[c.Name]; entry != nil && reg.hasPassword(entry, c.Password) {
+		return entry.ID, nil, reg.check(entry, nowMs)
 	}
-	if entry := b.byID[c.ID]; entry != nil {
+	if entry := reg.byID[c.ID]; entry != nil {
 		if entry.Name != c.Name || entry.Role != board.RoleNone || nowMs > entry.UsedMs+claimRetryMs {
 			return "", nil, fmt.Errorf("%w: you have already chosen the name %q", board.ErrRefused, entry.Name)
 		}
-		return entry.ID, nil, b.check(entry, nowMs)
+		return entry.ID, nil, reg.check(entry, nowMs)
 	}
-	if err := b.checkFree(c.Name); err != nil {
+	if err := reg.checkFree(c.Name); err != nil {
 		return "", nil, err
 	}
-	if len(b.list) >= claimsMax {
+	if len(reg.list) >= claimsMax {
 		return "", nil, fmt.Errorf("%w: this board has no room for more names", board.ErrInvitesFull)
 	}
 	return c.ID, &event{
@@ -56,6 +56,6 @@ func (b *Book) claim(c *board.Claim, nowMs int64) (string, *event, error) {
 	}, nil
 }
 
-func (b *Book) hasPassword(entry *board.Invite, hash string) bool {
-	return hash != "" && subtle.ConstantTimeCompare([]byte(b.passwords[entry.ID]), []byte(hash)) == 1
+func (reg *Registry) hasPassword(entry *board.Invite, hash string) bool {
+	return hash != "" && subtle.ConstantTimeCompare([]byte(reg.passwords[entry.ID]), []byte(hash)) == 1
 }

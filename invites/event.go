@@ -57,7 +57,7 @@ type event struct {
 	Ban    *board.Ban    `json:"ban,omitempty"`    // banned
 }
 
-// creates reports whether the event adds entries to the book.
+// creates reports whether the event adds entries to the registry.
 func (e *event) creates() bool {
 	return e.Kind == kindMade || e.Kind == kindClaimed || e.Kind == kindHosted
 }

@@ -18,7 +18,7 @@ func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]b
 	for i := range ids {
 		ids[i] = randomHex(idBytes)
 	}
-	err := s.submit(ctx, func(b *Book, nowMs int64) (*event, error) { return b.createInvites(&r, ids, nowMs) })
+	err := s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(&r, ids, nowMs) })
 	if err != nil {
 		return nil, err
 	}
@@ -28,11 +28,11 @@ func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]b
 // UseInvite returns the entry of a link. An invite without a name gets the given one at its first use.
 func (s *Service) UseInvite(ctx context.Context, id string, name board.UserID) (board.Invite, error) {
 	s.mu.RLock()
-	e, err := s.book.use(id, name, time.Now().UnixMilli())
+	e, err := s.registry.use(id, name, time.Now().UnixMilli())
 	s.mu.RUnlock()
 	maybeStale := errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrNameNeeded) // another node may have newer events
 	if (err == nil && e != nil) || (maybeStale && s.cfg.Store.Capabilities().Shared) {
-		err = s.submitAsGuest(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.use(id, name, nowMs) }))
+		err = s.submitAsGuest(ctx, s.afterReading(func(reg *Registry, nowMs int64) (*event, error) { return reg.use(id, name, nowMs) }))
 	}
 	if err != nil {
 		return board.Invite{}, err
@@ -43,8 +43,8 @@ func (s *Service) UseInvite(ctx context.Context, id string, name board.UserID) (
 // RevokeInvites revokes all of the named invites or none, and returns those that were valid until now.
 func (s *Service) RevokeInvites(ctx context.Context, names []string, by, why string) ([]board.Invite, error) {
 	var ids []string
-	err := s.submit(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
-		e, err := b.revoke(names, by, why, nowMs)
+	err := s.submit(ctx, s.afterReading(func(reg *Registry, nowMs int64) (*event, error) {
+		e, err := reg.revoke(names, by, why, nowMs)
 		ids = nil // another node may have revoked them since the last attempt
 		if e != nil {
 			ids = e.IDs
@@ -61,21 +61,21 @@ func (s *Service) RevokeInvites(ctx context.Context, names []string, by, why str
 func (s *Service) ListInvites() []board.Invite {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	list := make([]board.Invite, 0, len(s.book.list))
-	for _, invite := range s.book.list {
+	list := make([]board.Invite, 0, len(s.registry.list))
+	for _, invite := range s.registry.list {
 		list = append(list, *invite)
 	}
 	return list
 }
 
 // createInvites returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
-func (b *Book) createInvites(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
-	if err := b.checkCapacity(len(ids)); err != nil {
+func (reg *Registry) createInvites(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
+	if err := reg.checkCapacity(len(ids)); err != nil {
 		return nil, err
 	}
 	requested := names.NewIndex()
 	for _, name := range r.Names {
-		owned := slices.DeleteFunc(b.names.Like(name), func(other board.UserID) bool { return !b.validInMode(b.byUser[other]) })
+		owned := slices.DeleteFunc(reg.names.Like(name), func(other board.UserID) bool { return !reg.validInMode(reg.byUser[other]) })
 		if like := append(owned, requested.Like(name)...); len(like) > 0 {
 			return nil, nameTakenError(name, like)
 		}
@@ -85,9 +85,9 @@ func (b *Book) createInvites(r *board.InviteRequest, ids []string, nowMs int64) 
 }
 
 // use returns the event for a use of the link, or nil if the link was used before.
-func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
-	invite := b.byID[id]
-	if err := b.check(invite, nowMs); err != nil {
+func (reg *Registry) use(id string, name board.UserID, nowMs int64) (*event, error) {
+	invite := reg.byID[id]
+	if err := reg.check(invite, nowMs); err != nil {
 		return nil, err
 	}
 	switch {
@@ -98,7 +98,7 @@ func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
 	case name == "":
 		return nil, board.ErrNameNeeded
 	default:
-		if err := b.checkFree(name); err != nil {
+		if err := reg.checkFree(name); err != nil {
 			return nil, err
 		}
 	}
@@ -106,10 +106,10 @@ func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
 }
 
 // revoke returns the event that revokes invites, named by ID or by user, or nil if all of them are revoked already.
-func (b *Book) revoke(wanted []string, by, why string, nowMs int64) (*event, error) {
+func (reg *Registry) revoke(wanted []string, by, why string, nowMs int64) (*event, error) {
 	e := &event{Kind: kindRevoked, AtMs: nowMs, By: by, Why: why}
 	for _, name := range wanted {
-		invite, err := b.find(name)
+		invite, err := reg.find(name)
 		if err != nil {
 			return nil, err
 		}
@@ -125,16 +125,16 @@ func (b *Book) revoke(wanted []string, by, why string, nowMs int64) (*event, err
 
 // find returns the invite that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter;
 // a name that only looks like another guest's is refused, because it may be a typo.
-func (b *Book) find(name string) (*board.Invite, error) {
+func (reg *Registry) find(name string) (*board.Invite, error) {
 	user := board.UserID(name)
-	if invite := cmp.Or(b.byID[name], b.byUser[user]); invite != nil {
+	if invite := cmp.Or(reg.byID[name], reg.byUser[user]); invite != nil {
 		return invite, nil
 	}
-	like := b.names.Like(user)
+	like := reg.names.Like(user)
 	same := slices.DeleteFunc(slices.Clone(like), func(other board.UserID) bool { return foldName(other) != foldName(user) })
 	switch {
 	case len(same) == 1:
-		return b.byUser[same[0]], nil
+		return reg.byUser[same[0]], nil
 	case len(like) > 0:
 		return nil, fmt.Errorf("%w: %q; did you mean one of these? %q", board.ErrInviteUnknown, name, like)
 	}

@@ -12,33 +12,33 @@ import (
 func (s *Service) CheckFree(name board.UserID) error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.book.checkFree(name)
+	return s.registry.checkFree(name)
 }
 
-// Has reports whether the book has an entry with this ID, valid or not. It reads only memory.
+// Has reports whether the registry has an entry with this ID, valid or not. It reads only memory.
 func (s *Service) Has(id string) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.book.byID[id] != nil
+	return s.registry.byID[id] != nil
 }
 
 // Moved reports whether a host has ever moved the name to a new link. It reads only memory.
 func (s *Service) Moved(name board.UserID) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.book.moved[name]
+	return s.registry.moved[name]
 }
 
 // Owner returns the entry that owns exactly this name. It reads only memory. The error is board.ErrInviteUnknown if there is none;
 // an entry that is no longer valid comes with ErrInviteRevoked or ErrInviteExpired.
 func (s *Service) Owner(name board.UserID) (board.Invite, error) {
-	return s.lookUpInMemory(func(b *Book) *board.Invite { return b.byUser[name] })
+	return s.lookUpInMemory(func(reg *Registry) *board.Invite { return reg.byUser[name] })
 }
 
 // Entry returns the used entry with this ID. Errors are those of Owner, or the store's.
 func (s *Service) Entry(ctx context.Context, id string) (board.Invite, error) {
-	return s.lookUp(ctx, func(b *Book) *board.Invite {
-		if entry := b.byID[id]; entry != nil && entry.Name != "" {
+	return s.lookUp(ctx, func(reg *Registry) *board.Invite {
+		if entry := reg.byID[id]; entry != nil && entry.Name != "" {
 			return entry
 		}
 		return nil
@@ -47,13 +47,13 @@ func (s *Service) Entry(ctx context.Context, id string) (board.Invite, error) {
 
 // ByAccount returns the entry of an account. Errors are those of Entry.
 func (s *Service) ByAccount(ctx context.Context, account string) (board.Invite, error) {
-	return s.lookUp(ctx, func(b *Book) *board.Invite { return b.byAccount[account] })
+	return s.lookUp(ctx, func(reg *Registry) *board.Invite { return reg.byAccount[account] })
 }
 
 // ByPassword returns the entry that claimed the name with this password hash. It reads only memory. Errors are those of Owner.
 func (s *Service) ByPassword(name board.UserID, hash string) (board.Invite, error) {
-	return s.lookUpInMemory(func(b *Book) *board.Invite {
-		if entry := b.byUser[name]; entry != nil && b.hasPassword(entry, hash) {
+	return s.lookUpInMemory(func(reg *Registry) *board.Invite {
+		if entry := reg.byUser[name]; entry != nil && reg.hasPassword(entry, hash) {
 			return entry
 		}
 		return nil
@@ -62,18 +62,18 @@ func (s *Service) ByPassword(name board.UserID, hash string) (board.Invite, erro
 
 // CheckUser returns nil if the name has a valid entry. Errors are those of Entry.
 func (s *Service) CheckUser(ctx context.Context, user board.UserID) error {
-	_, err := s.lookUp(ctx, func(b *Book) *board.Invite { return b.byUser[user] })
+	_, err := s.lookUp(ctx, func(reg *Registry) *board.Invite { return reg.byUser[user] })
 	return err
 }
 
-// lookUp searches the book, and rereads a shared store on a miss: another node may have made the entry a moment ago.
-func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (board.Invite, error) {
+// lookUp searches the registry, and rereads a shared store on a miss: another node may have made the entry a moment ago.
+func (s *Service) lookUp(ctx context.Context, find func(*Registry) *board.Invite) (board.Invite, error) {
 	entry, err := s.lookUpInMemory(find)
 	if !errors.Is(err, board.ErrInviteUnknown) || !s.cfg.Store.Capabilities().Shared {
 		return entry, err
 	}
-	err = s.submitAsGuest(ctx, func(b *Book, _ int64) (_ *event, err error) {
-		if find(b) == nil {
+	err = s.submitAsGuest(ctx, func(reg *Registry, _ int64) (_ *event, err error) {
+		if find(reg) == nil {
 			_, err = s.read(s.ctx, nil)
 		}
 		return nil, err
@@ -85,19 +85,19 @@ func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (b
 }
 
 // lookUpInMemory returns a copy of the entry that find picks, and an error unless it is valid.
-func (s *Service) lookUpInMemory(find func(*Book) *board.Invite) (board.Invite, error) {
+func (s *Service) lookUpInMemory(find func(*Registry) *board.Invite) (board.Invite, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	entry := find(s.book)
+	entry := find(s.registry)
 	if entry == nil {
 		return board.Invite{}, board.ErrInviteUnknown
 	}
-	return *entry, s.book.check(entry, time.Now().UnixMilli())
+	return *entry, s.registry.check(entry, time.Now().UnixMilli())
 }
 
 // copies returns copies of the entries with the IDs.
 func (s *Service) copies(ids []string) []board.Invite {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.book.invites(ids)
+	return s.registry.invites(ids)
 }

@@ -25,7 +25,7 @@ const (
 	reportMergeTiles = 20
 )
 
-// reports is the part of the book that holds players' reports.
+// reports is the part of the registry that holds players' reports.
 type reports struct {
 	// epoch is the board's. The journal survives a reset, but reports about the old tiles are ignored.
 	epoch   uint64
@@ -119,7 +119,7 @@ func (r *reports) settle(id string, state board.ReportState, by string, nowMs in
 func (s *Service) AddReport(ctx context.Context, report board.Report) error {
 	report.ID = randomHex(idBytes)
 	s.mu.RLock()
-	e, err := s.book.reports.add(report, time.Now().UnixMilli())
+	e, err := s.registry.reports.add(report, time.Now().UnixMilli())
 	s.mu.RUnlock()
 	if e == nil {
 		return err // most of a flood ends here, without queuing
@@ -127,14 +127,14 @@ func (s *Service) AddReport(ctx context.Context, report board.Report) error {
 	if len(s.guests) >= reportsQueuedMax {
 		return board.ErrInvitesBusy
 	}
-	return s.submitAsGuest(ctx, func(b *Book, nowMs int64) (*event, error) { return b.reports.add(report, nowMs) })
+	return s.submitAsGuest(ctx, func(reg *Registry, nowMs int64) (*event, error) { return reg.reports.add(report, nowMs) })
 }
 
 // SettleReport closes an open report and returns it. If somebody else was first, the error wraps board.ErrRefused and names them.
 func (s *Service) SettleReport(ctx context.Context, id string, state board.ReportState, by string) (board.Report, error) {
 	var e *event
-	err := s.submit(ctx, s.afterReading(func(b *Book, nowMs int64) (_ *event, err error) {
-		e, err = b.reports.settle(id, state, by, nowMs)
+	err := s.submit(ctx, s.afterReading(func(reg *Registry, nowMs int64) (_ *event, err error) {
+		e, err = reg.reports.settle(id, state, by, nowMs)
 		return e, err
 	}))
 	if err != nil {
@@ -147,8 +147,8 @@ func (s *Service) SettleReport(ctx context.Context, id string, state board.Repor
 func (s *Service) Reports() []board.Report {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	list := append([]board.Report{}, s.book.reports.handled...)
-	for _, open := range s.book.reports.open {
+	list := append([]board.Report{}, s.registry.reports.handled...)
+	for _, open := range s.registry.reports.open {
 		list = append(list, open.Report)
 	}
 	slices.Reverse(list)

@@ -53,13 +53,13 @@ type Service struct {
 	stopped chan struct{}
 
 	mu        sync.RWMutex // guards the fields below; only the service's goroutine changes them
-	book      *Book
+	registry  *Registry
 	onRevoked []watcher
 	onRoles   []watcher
 }
 
 // decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
-type decision func(b *Book, nowMs int64) (*event, error)
+type decision func(reg *Registry, nowMs int64) (*event, error)
 
 // change is a decision that waits in a queue.
 type change struct {
@@ -70,10 +70,10 @@ type change struct {
 // Open reads all invites and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{
-		cfg: cfg, book: NewBook(), stopped: make(chan struct{}),
+		cfg: cfg, registry: NewRegistry(), stopped: make(chan struct{}),
 		queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax),
 	}
-	s.book.signIn, s.book.reports.epoch = cfg.SignIn, cfg.Epoch
+	s.registry.signIn, s.registry.reports.epoch = cfg.SignIn, cfg.Epoch
 	if _, err := s.read(ctx, nil); err != nil {
 		return nil, err
 	}
@@ -122,21 +122,21 @@ func (s *Service) submit(ctx context.Context, decide decision) error {
 
 // submitAsGuest is submit for changes that anybody may request. It is dropped if the caller stops waiting before its turn.
 func (s *Service) submitAsGuest(ctx context.Context, decide decision) error {
-	return s.enqueue(ctx, s.guests, func(b *Book, nowMs int64) (*event, error) {
+	return s.enqueue(ctx, s.guests, func(reg *Registry, nowMs int64) (*event, error) {
 		if ctx.Err() != nil {
 			return nil, board.ErrInvitesBusy
 		}
-		return decide(b, nowMs)
+		return decide(reg, nowMs)
 	})
 }
 
-// afterReading reads other nodes' events before it decides. Without that, a refusal could be based on an outdated book.
+// afterReading reads other nodes' events before it decides. Without that, a refusal could be based on an outdated registry.
 func (s *Service) afterReading(decide decision) decision {
-	return func(b *Book, nowMs int64) (*event, error) {
+	return func(reg *Registry, nowMs int64) (*event, error) {
 		if _, err := s.read(s.ctx, nil); err != nil {
 			return nil, err
 		}
-		return decide(b, nowMs)
+		return decide(reg, nowMs)
 	}
 }
 
@@ -161,11 +161,11 @@ func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decis
 // execute decides, commits, and decides again when another node's event came first.
 func (s *Service) execute(c change) error {
 	for {
-		e, err := c.decide(s.book, time.Now().UnixMilli())
+		e, err := c.decide(s.registry, time.Now().UnixMilli())
 		if err != nil || e == nil {
 			return err
 		}
-		if err := s.book.validate(e); err != nil { // no node could read past such an event
+		if err := s.registry.validate(e); err != nil { // no node could read past such an event
 			return fmt.Errorf("invites: invalid event: %w", err)
 		}
 		e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
@@ -185,7 +185,7 @@ func (s *Service) execute(c change) error {
 func (s *Service) commit(value []byte) (bool, error) {
 	commit := &store.Commit{
 		Partition: store.Invites(), Rows: []store.Row{{Value: value}},
-		Head: store.Head{Version: s.book.version + 1, Attempt: randomAttempt(), Owner: s.cfg.Owner},
+		Head: store.Head{Version: s.registry.version + 1, Attempt: randomAttempt(), Owner: s.cfg.Owner},
 	}
 	pause := retryMin
 	maybeApplied := false // the commit may have been applied, or may yet be
@@ -222,7 +222,7 @@ func (s *Service) commit(value []byte) (bool, error) {
 func (s *Service) read(ctx context.Context, value []byte) (committed bool, err error) {
 	var signedOut, reassigned []board.UserID
 	defer func() { s.notify(signedOut, reassigned) }() // also after an error: no later read returns these events again
-	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.book.version+1) {
+	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.registry.version+1) {
 		if err != nil {
 			return committed, fmt.Errorf("invites: read: %w", err)
 		}
@@ -231,14 +231,14 @@ func (s *Service) read(ctx context.Context, value []byte) (committed bool, err e
 			return committed, err
 		}
 		s.mu.Lock()
-		revoked, err := s.book.apply(entry.Version, e)
+		revoked, err := s.registry.apply(entry.Version, e)
 		s.mu.Unlock()
 		if err != nil {
 			return committed, err
 		}
 		signedOut = append(signedOut, revoked...)
 		if e.Kind == kindRole || (e.External && e.Role != board.RoleNone) {
-			reassigned = append(reassigned, s.book.byID[e.IDs[0]].Name)
+			reassigned = append(reassigned, s.registry.byID[e.IDs[0]].Name)
 		}
 		committed = committed || bytes.Equal(entry.Value, value)
 	}
@@ -257,7 +257,7 @@ func randomAttempt() uint64 {
 	return max(binary.LittleEndian.Uint64(b[:]), 1) // 0 means no attempt
 }
 
-// FirstSignIn returns the sign-in mode in which the book's first event was written, or "" for an empty book.
+// FirstSignIn returns the sign-in mode in which the registry's first event was written, or "" for an empty registry.
 func FirstSignIn(ctx context.Context, st store.Store) (string, error) {
 	for entry, err := range st.Journal(ctx, store.Invites(), 1) {
 		if err != nil {

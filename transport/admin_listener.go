@@ -15,6 +15,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -47,7 +48,7 @@ func (s *Server) adminHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		closeUnlessUpgraded(w, r)
-		w.Header().Set("Cache-Control", problem.CacheNone)
+		w.Header().Set("Cache-Control", httpjson.CacheNone)
 		if p := s.checkAdmin(r); p != nil {
 			s.metrics.adminCalls[adminDenied].Inc()
 			s.problems.Write(w, p)
@@ -86,7 +87,7 @@ func (s *Server) checkAdmin(r *http.Request) *problem.Problem {
 		s.warnOfPlainToken(r, addr)
 		return nil
 	}
-	if wait, ok := s.peers.TakeAdminFailure(addr, time.Now()); !ok {
+	if wait, ok := s.clients.TakeAdminFailure(addr, time.Now()); !ok {
 		return problem.Rate(wait)
 	}
 	s.log.Warn("a request to the operators' listener without the right token", "address", addr, "path", r.URL.Path)
@@ -107,6 +108,6 @@ func (s *Server) status(ctx context.Context) board.Status {
 		status.Readiness.Ready = false
 		status.Readiness.Reasons = append(slices.Clone(status.Readiness.Reasons), "draining")
 	}
-	status.Warnings = s.peers.Warnings()
+	status.Warnings = s.clients.Warnings()
 	return status
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -104,7 +105,7 @@ func TestVerify(t *testing.T) {
 	}
 	res = h.admin("POST", "/admin/v1/verify", "")
 	var line admin.VerifyLine
-	if p := problem.StrictJSON(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
+	if p := httpjson.DecodeStrict(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
 		t.Errorf("got %s", res.body)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/internal/counters"
-	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/desk"
@@ -19,23 +19,23 @@ func (s *Server) assemble() error {
 	set := &counters.Set{Registry: deps.Registry}
 	s.metrics = newMetrics(set, s.certificateExpiry)
 	s.problems = problem.NewWriter(s.log, set)
-	s.peers = limit.NewPeers(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
+	s.clients = limit.NewClients(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
 
 	if err := s.assembleAuth(set); err != nil {
 		return fmt.Errorf("transport: %w", err)
 	}
 	s.sessions = ws.New(sessionConfig(cfg), ws.Deps{
-		Sessions: deps.Sessions, Peers: s.peers, Metrics: set,
+		Sessions: deps.Sessions, Clients: s.clients, Metrics: set,
 		Loaded: deps.Board.Loaded, Draining: s.draining.Load, RefusesPlacements: s.refusesPlacements,
 	})
 	s.adminAPI = admin.New(admin.Deps{
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
-		Invites: deps.Invites, Roles: deps.Invites, Moderation: deps.Invites, Auth: s.auth, Problems: s.problems, Log: s.log,
+		Invites: deps.Registry, Roles: deps.Registry, Moderation: deps.Registry, Auth: s.auth, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: responseTimeout,
 	})
 	s.desk = desk.New(desk.Deps{
-		Admin: s.adminAPI, Auth: s.auth, Peers: s.peers, Problems: s.problems,
-		Board: deps.Board, History: deps.History, Users: deps.Placer, Audit: deps.Admin, Records: deps.Invites,
+		Admin: s.adminAPI, Auth: s.auth, Clients: s.clients, Problems: s.problems,
+		Board: deps.Board, History: deps.History, Users: deps.Placer, Audit: deps.Admin, Records: deps.Registry,
 		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.ReadTimeout,
 	})
 	if err := set.Err(); err != nil {
@@ -45,14 +45,14 @@ func (s *Server) assemble() error {
 }
 
 func (s *Server) assembleAuth(set *counters.Set) (err error) {
-	book := s.deps.Invites
+	registry := s.deps.Registry
 	deps := auth.Deps{
 		Users: s.deps.Admin, Status: s.deps.Placer, Board: s.deps.Board, PublicURL: s.publicURL,
-		Owners: book, Entries: book, Claims: book, Links: book,
-		Peers: s.peers, Problems: s.problems, Log: s.log, Metrics: set,
+		Owners: registry, Entries: registry, Claims: registry, Links: registry,
+		Clients: s.clients, Problems: s.problems, Log: s.log, Metrics: set,
 	}
 	if s.cfg.Auth == auth.JWT {
-		deps.Tokens, err = outside.NewJWT(s.cfg.JWT, s.onReload(reloadKeys))
+		deps.Tokens, err = identity.NewJWT(s.cfg.JWT, s.onReload(reloadKeys))
 	}
 	if s.cfg.Auth == auth.Accounts {
 		deps.Providers, err = s.cfg.Accounts.Watch(s.onReload(reloadAccounts))

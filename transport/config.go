@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/accounts"
-	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/transport/auth"
 )
 
@@ -36,7 +36,7 @@ type Config struct {
 	// AuthRecheck is the longest session with auth.Proxy. The client then reconnects, and the proxy authenticates it again.
 	AuthRecheck time.Duration
 	// JWT says which tokens are valid, with auth.JWT. Its secret is never logged.
-	JWT outside.Config
+	JWT identity.Config
 	// Accounts lists the providers, with auth.Accounts.
 	Accounts accounts.Source
 	// JWTCookie is a cookie of the identity provider that holds its token, with auth.JWT; "" for none.

@@ -43,8 +43,8 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// Book is the registry of names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
-type Book interface {
+// Registry is the registry of names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
+type Registry interface {
 	auth.Owners
 	auth.Entries
 	auth.Claims
@@ -69,7 +69,7 @@ type Deps struct {
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
 	History     History
 	Past        Past
-	Invites     Book
+	Registry    Registry
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter
 	Log         *slog.Logger

@@ -70,7 +70,7 @@ func TestDrain(t *testing.T) {
 	}
 }
 
-// TestDrainBounded drains with peers that answer nothing: it ends with its context.
+// TestDrainBounded drains with clients that answer nothing: it ends with its context.
 func TestDrainBounded(t *testing.T) {
 	const longWait = time.Minute // far above the context's timeout, even on a slow machine
 	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.Linger = longWait, longWait })

@@ -10,7 +10,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/placed-board/placed/board"
-	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -33,8 +33,8 @@ func newJWT(t testing.TB, user string, ttl time.Duration) string {
 // startJWT is start with an identity provider.
 func startJWT(t *testing.T, change func(*Config)) *harness {
 	t.Helper()
-	cfg := outside.DefaultConfig()
-	cfg.Algorithm, cfg.Secret, cfg.Issuer, cfg.Audience, cfg.Leeway = outside.HS256, providerSecret, "provider", "board", 0
+	cfg := identity.DefaultConfig()
+	cfg.Algorithm, cfg.Secret, cfg.Issuer, cfg.Audience, cfg.Leeway = identity.HS256, providerSecret, "provider", "board", 0
 	return start(t, func(c *Config) {
 		c.Auth, c.JWT = auth.JWT, cfg
 		if change != nil {
@@ -86,10 +86,10 @@ func TestInvalidJWTs(t *testing.T) {
 	invited := auth.NewSigner(testKey, auth.Invite).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	for name, c := range map[string]struct{ token, reason string }{
 		"expired":          {newJWT(t, "Zoë", -time.Minute), "expired"},
-		"cut":              {newJWT(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
+		"cut":              {newJWT(t, "Zoë", time.Hour)[:60], string(identity.ReasonMalformed)},
 		"forged":           {newJWT(t, "Zoë", time.Hour) + "A", "forged"},
-		"huge":             {strings.Repeat("a.", outside.TokenBytesMax/2+1), string(outside.ReasonLong)},
-		"reserved name":    {newJWT(t, "anon-x", time.Hour), string(outside.ReasonUser)},
+		"huge":             {strings.Repeat("a.", identity.TokenBytesMax/2+1), string(identity.ReasonLong)},
+		"reserved name":    {newJWT(t, "anon-x", time.Hour), string(identity.ReasonUser)},
 		"from open mode":   {open, "forged"},
 		"from invite mode": {invited, "forged"},
 	} {

@@ -22,6 +22,7 @@ import (
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/place2017"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -79,7 +80,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	}
 	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &logBuffer{}
 	deps := Deps{
-		Invites:  openBook(t, mem.New(), cfg.Auth),
+		Registry: openRegistry(t, mem.New(), cfg.Auth),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
 		History: fake, Past: fake, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: fake, Registry: reg,
 		Log: slog.New(slog.NewTextHandler(logs, nil)),
@@ -245,7 +246,7 @@ func (h *harness) cookieOf(token string) string {
 func tryNew(cfg Config) error {
 	fake := newFakeSystem()
 	_, err := New(cfg, Deps{
-		Invites:  new(invites.Service),
+		Registry: new(invites.Service),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
 		History: fake, Past: fake, Maintenance: fake, Registry: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 	})
@@ -261,15 +262,15 @@ func (h *harness) admin(method, path, body string, header ...string) response {
 
 const contentJSON = "Content-Type: application/json"
 
-// openBook opens the invites service on a store.
-func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
+// openRegistry opens the invites service on a store.
+func openRegistry(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
 	t.Helper()
-	book, err := invites.Open(t.Context(), invites.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
+	registry, err := invites.Open(t.Context(), invites.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(book.Close)
-	return book
+	t.Cleanup(registry.Close)
+	return registry
 }
 
 const contentForm = "Content-Type: application/x-www-form-urlencoded"
@@ -286,10 +287,10 @@ func wantProblem(t *testing.T, name string, res response, status int, code strin
 	if got := res.Header.Get("Content-Type"); got != "application/problem+json" {
 		t.Errorf("%s: content type %q", name, got)
 	}
-	if got := res.Header.Get("Cache-Control"); got != problem.CacheNone {
+	if got := res.Header.Get("Cache-Control"); got != httpjson.CacheNone {
 		t.Errorf("%s: cache control %q", name, got)
 	}
-	if fault := problem.StrictJSON(res.body, &p); fault != nil {
+	if fault := httpjson.DecodeStrict(res.body, &p); fault != nil {
 		t.Errorf("%s: %s: %s", name, fault.Detail, res.body)
 	}
 	if p.Code != code || p.Status != res.StatusCode || p.Title == "" || !strings.HasSuffix(p.Type, ":"+p.Code) {

@@ -130,14 +130,14 @@ func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Du
 		return "", false, 0
 	}
 	h.s.metrics.adminCalls[adminDenied].Inc()
-	if wait, ok := h.s.peers.TakeAdminFailure(h.s.peers.Of(r).Addr, time.Now()); !ok {
+	if wait, ok := h.s.clients.TakeAdminFailure(h.s.clients.Of(r).Addr, time.Now()); !ok {
 		return "", false, wait
 	}
 	why := "a request to the 2017 API came with a wrong admin token"
 	if h.s.cfg.AdminListen == "" {
 		why = "a request to the 2017 API came with a token, but no admin token is valid without an operators' listener (--admin-listen)"
 	}
-	h.s.log.Warn(why, "address", h.s.peers.Of(r).Addr, "path", r.URL.Path)
+	h.s.log.Warn(why, "address", h.s.clients.Of(r).Addr, "path", r.URL.Path)
 	return "", false, 0
 }
 

@@ -149,7 +149,7 @@ func TestAConferenceBehindOneAddress(t *testing.T) {
 				b.connect(t, addr.String())
 			}
 			for range requests - 2 {
-				b.peers.TakeRequest(nil, &http.Request{RemoteAddr: addr.String() + ":1"})
+				b.clients.TakeRequest(nil, &http.Request{RemoteAddr: addr.String() + ":1"})
 			}
 			<-time.After(10 * time.Second / people)
 		}
@@ -266,13 +266,13 @@ func TestRefusalsAreCountedAndLogged(t *testing.T) {
 					t.Errorf("%v counted and %d lines, want 1 and 1: %s", n, lines(), b.logs)
 				}
 				for range 3 {
-					b.peers.TurnAway(limit, 1, nil)
+					b.clients.RecordRefusal(limit, 1, nil)
 				}
 				if lines() != 1 {
 					t.Errorf("%d lines within a minute", lines())
 				}
 				<-time.After(time.Minute)
-				b.peers.TurnAway(limit, 1, nil)
+				b.clients.RecordRefusal(limit, 1, nil)
 				if lines() != 2 || !strings.Contains(b.logs.String(), "times=4") {
 					t.Errorf("%d lines after a minute: %s", lines(), b.logs)
 				}
@@ -291,7 +291,7 @@ func (fullListener) Accept() (net.Conn, error) {
 // TestFileLimitWarning: net/http only waits and tries again when it cannot accept a connection.
 func TestFileLimitWarning(t *testing.T) {
 	h := newHarness(t, nil, nil)
-	ln := h.peers.Listener(fullListener{})
+	ln := h.clients.Listener(fullListener{})
 	if _, err := ln.Accept(); !errors.Is(err, syscall.EMFILE) {
 		t.Fatal(err)
 	}

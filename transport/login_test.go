@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -35,7 +36,7 @@ func (h *harness) me(header ...string) (meResponse, int) {
 	var got meResponse
 	res := h.do("GET", "/api/v1/me", "", header...)
 	json.Unmarshal(res.body, &got)
-	if res.Header.Get("Cache-Control") != problem.CacheNone {
+	if res.Header.Get("Cache-Control") != httpjson.CacheNone {
 		h.t.Errorf("me may be cached: %q", res.Header.Get("Cache-Control"))
 	}
 	return got, res.StatusCode
@@ -185,10 +186,10 @@ func TestSignInQuota(t *testing.T) {
 	if _, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.bearer("ann"))); cookie.Value == "" {
 		t.Error("a signed-in user got no cookie")
 	}
-	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
+	if h.clients.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
 		t.Error("another address of the range is not limited")
 	}
-	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.1.1:1"}) != nil {
+	if h.clients.TakeSignIn(&http.Request{RemoteAddr: "127.0.1.1:1"}) != nil {
 		t.Error("another range is limited")
 	}
 }

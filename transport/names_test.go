@@ -15,14 +15,14 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// startNamed starts a node of a board that keeps names. Nodes with the same core share the book.
+// startNamed starts a node of a board that keeps names. Nodes with the same core share the registry.
 func startNamed(t *testing.T, core *mem.Core, mode auth.Mode, change func(*Config)) *harness {
 	t.Helper()
 	h := startWith(t, func(cfg *Config) {
 		if cfg.Auth = mode; change != nil {
 			change(cfg)
 		}
-	}, func(deps *Deps) { deps.Invites = openBook(t, mem.Open(core), mode) })
+	}, func(deps *Deps) { deps.Registry = openRegistry(t, mem.Open(core), mode) })
 	h.patchSettings(`"keep_names":true`)
 	return h
 }

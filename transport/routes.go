@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -101,9 +102,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	r = s.peers.Resolve(r)
+	r = s.clients.Resolve(r)
 	if r.URL.Path != livezPath && r.URL.Path != readyzPath { // health checks are not rate-limited
-		if p := s.peers.TakeRequest(w, r); p != nil {
+		if p := s.clients.TakeRequest(w, r); p != nil {
 			s.refuse(w, r, p)
 			return
 		}
@@ -173,7 +174,7 @@ func (s *Server) readContext(r *http.Request) (context.Context, context.CancelFu
 }
 
 func (s *Server) getLivez(w http.ResponseWriter, _ *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, map[string]bool{"live": true})
+	httpjson.Write(w, http.StatusOK, map[string]bool{"live": true})
 }
 
 // getReadyz answers 200 while the node serves placements and is not draining, else 503; both say why.
@@ -188,5 +189,5 @@ func (s *Server) getReadyz(w http.ResponseWriter, _ *http.Request) {
 	if !ready.Ready {
 		status = http.StatusServiceUnavailable
 	}
-	problem.WriteJSON(w, status, ready)
+	httpjson.Write(w, status, ready)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/desk"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
@@ -140,7 +141,7 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	details.User = desk.PublicName(details.Kind, details.User)
-	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", details)
+	httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", details)
 }
 
 func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
@@ -171,7 +172,7 @@ type configResponse struct {
 func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) {
 	record := s.deps.Board.Settings()
 	settings := record.Public()
-	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", configResponse{
+	httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", configResponse{
 		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: ws.Subprotocol,
 		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Whole: settings.Whole(), ChunkSize: board.ChunkSize, Online: s.deps.Board.Online(),
 		Accounts: s.auth.Providers(), Room: s.auth.RoomCode() != "", KeepNames: record.KeepNames,

@@ -16,6 +16,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -220,7 +221,7 @@ func TestConfig(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Version = "v9" })
 	res := h.do("GET", "/api/v1/config", "", h.bearer("zoe-7"))
 	var got configResponse
-	if p := problem.StrictJSON(res.body, &got); p != nil {
+	if p := httpjson.DecodeStrict(res.body, &got); p != nil {
 		t.Fatal(p.Detail)
 	}
 	if got.Epoch != "0123456789abcdef" || got.Settings.Width != 1000 || len(got.Settings.Palette) != 16 || got.Version != "v9" ||

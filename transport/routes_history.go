@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/desk"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -86,7 +87,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject st
 		}
 		cache = cacheForever
 	}
-	if p := s.peers.TakeCost(r, historyCost); p != nil {
+	if p := s.clients.TakeCost(r, historyCost); p != nil {
 		s.problems.Write(w, p)
 		return
 	}
@@ -106,7 +107,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject st
 		if !next.End() {
 			page.Next = encodePageToken(next, epoch, subject)
 		}
-		problem.WriteCachedJSON(w, http.StatusOK, cache, page)
+		httpjson.WriteCached(w, http.StatusOK, cache, page)
 	}
 }
 

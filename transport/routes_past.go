@@ -182,7 +182,7 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 
 // servePast serves a cached response or computes it. etag is used only for responses that can never change.
 func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCache, key pastKey, etag, mediaType string, compute computeFunc) {
-	if p := s.peers.TakeCost(r, pastCost); p != nil {
+	if p := s.clients.TakeCost(r, pastCost); p != nil {
 		s.problems.Write(w, p)
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -94,7 +95,7 @@ func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (b
 		return board.PlaceRequest{}, problem.New(problem.Key, "")
 	}
 	var body placementRequest
-	if p := problem.ReadJSON(w, r, placementBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, placementBytesMax, &body); p != nil {
 		return board.PlaceRequest{}, p
 	}
 	if body.X == nil || body.Y == nil || body.Colour == nil {
@@ -143,7 +144,7 @@ func (s *Server) writeOutcome(w http.ResponseWriter, o board.PlaceOutcome) {
 			response.Col, response.Row, response.Sequence = &col, &row, o.Sequence
 			status = http.StatusOK
 		}
-		problem.WriteJSON(w, status, response)
+		httpjson.Write(w, status, response)
 	case board.VerdictRefused:
 		s.problems.Write(w, refusedProblem(o))
 	default: // board.VerdictUnknown

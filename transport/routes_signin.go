@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -44,7 +45,7 @@ func (s *Server) getMe(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if who.User == "" {
-		problem.WriteJSON(w, http.StatusOK, meResponse{})
+		httpjson.Write(w, http.StatusOK, meResponse{})
 		return
 	}
 	ctx, cancel := s.readContext(r)
@@ -54,7 +55,7 @@ func (s *Server) getMe(w http.ResponseWriter, r *http.Request) {
 		s.problems.WriteStoreError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, meResponse{
+	httpjson.Write(w, http.StatusOK, meResponse{
 		User: who.User, Anonymous: who.Anonymous, Role: who.Role, Turn: status.Turn,
 		WaitMs: max(status.WaitMs, s.auth.NewcomerWaitMs(who, time.Now())), BannedUntilMs: status.BannedUntil, Reason: status.BanReason,
 	})
@@ -87,16 +88,16 @@ func (s *Server) postLoginForm(w http.ResponseWriter, r *http.Request) {
 // writeLogin answers a sign-in by name. A form gets the fields of the 2017 API, and other requests get those of both APIs.
 func (s *Server) writeLogin(w http.ResponseWriter, r *http.Request, in auth.SignedIn) {
 	if s.legacy == nil {
-		problem.WriteJSON(w, http.StatusOK, in)
+		httpjson.Write(w, http.StatusOK, in)
 		return
 	}
 	s.auth.SetCookie2017(w, r, in.Token)
 	answer := s.legacy.SignIn(in.User, in.Token, "")
 	if s.isForm2017(r) {
-		problem.WriteJSON(w, http.StatusOK, formLoginResponse{answer})
+		httpjson.Write(w, http.StatusOK, formLoginResponse{answer})
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, loginResponse{in, answer})
+	httpjson.Write(w, http.StatusOK, loginResponse{in, answer})
 }
 
 // failLogin answers a refused sign-in. A form gets the 2017 format.
@@ -108,6 +109,6 @@ func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem.Pr
 		s.failLegacy(w, p)
 	default:
 		s.problems.Count(p.Code)
-		problem.WriteJSON(w, http.StatusOK, formLoginResponse{s.legacy.SignIn("", "", p.Title)})
+		httpjson.Write(w, http.StatusOK, formLoginResponse{s.legacy.SignIn("", "", p.Title)})
 	}
 }

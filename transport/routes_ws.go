@@ -40,7 +40,7 @@ func (s *Server) sessionUser(who auth.Identity) ws.User {
 		user.WaitMs = func(now time.Time) int64 { return s.auth.NewcomerWaitMs(who, now) }
 	}
 	if s.cfg.Auth == auth.Proxy {
-		user.Recheck = s.cfg.AuthRecheck
+		user.MaxAge = s.cfg.AuthRecheck
 	}
 	return user
 }

@@ -31,7 +31,7 @@ type Server struct {
 	metrics *metrics
 
 	problems *problem.Writer
-	peers    *limit.Peers
+	clients  *limit.Clients
 	auth     *auth.Authenticator
 	sessions *ws.Server
 	adminAPI *admin.API
@@ -71,7 +71,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil ||
-		deps.Invites == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
+		deps.Registry == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, origins: map[string]bool{}}
@@ -101,8 +101,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	s.routes, s.adminMux = s.publicRoutes(), s.adminRoutes()
-	deps.Invites.WatchRevoked(s.sessions.SignOut)
-	deps.Invites.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
+	deps.Registry.WatchRevoked(s.sessions.SignOut)
+	deps.Registry.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
 
 	s.public = s.newHTTPServer(s)
 	s.public.WriteTimeout = responseTimeout
@@ -221,7 +221,7 @@ func (s *Server) Serve(ln net.Listener) error {
 	s.mu.Lock()
 	s.publicLn = ln
 	s.mu.Unlock()
-	return ignoreClosed(s.public.Serve(s.publicTLS(s.peers.Listener(ln))))
+	return ignoreClosed(s.public.Serve(s.publicTLS(s.clients.Listener(ln))))
 }
 
 func ignoreClosed(err error) error {

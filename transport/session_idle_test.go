@@ -91,13 +91,13 @@ func TestLinger(t *testing.T) {
 func TestIdleSessions(t *testing.T) {
 	const sessions = 1000
 	h := start(t, nil)
-	peers := make([]*rawConn, sessions)
+	clients := make([]*rawConn, sessions)
 	before := measure()
-	for i := range peers {
+	for i := range clients {
 		r := h.rawDial()
 		r.br = nil // the peer's memory is not the point
 		r.Write(frame(0x82, []byte{1, 1}))
-		peers[i] = r
+		clients[i] = r
 	}
 	h.awaitMessages(sessions)
 	eventually(t, "the upgrades' goroutines are gone", func() bool { return runtime.NumGoroutine() < before.goroutines+sessions+20 })
@@ -114,7 +114,7 @@ func TestIdleSessions(t *testing.T) {
 	if total := (heap + stack) / sessions; total > 6*1024 {
 		t.Errorf("%.0f bytes of heap and stack per session", total)
 	}
-	runtime.KeepAlive(peers)
+	runtime.KeepAlive(clients)
 }
 
 type memory struct {

@@ -88,7 +88,7 @@ func (s *Server) guestURL(r *http.Request) string {
 // secure reports whether the client uses TLS, to this node or to a proxy. It only chooses the scheme of links, so it also trusts a
 // proxy on this machine that is not in Config.TrustedProxies.
 func (s *Server) secure(r *http.Request) bool {
-	peer := s.peers.Of(r)
+	peer := s.clients.Of(r)
 	local := !peer.Proxied() && peer.Addr.IsLoopback() && strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https")
 	return r.TLS != nil || peer.HTTPS || local
 }
@@ -98,7 +98,7 @@ func (s *Server) pageURL(r *http.Request) string {
 	switch {
 	case s.cfg.PublicURL != "":
 		return strings.TrimRight(s.cfg.PublicURL, "/")
-	case r.TLS != nil || s.peers.Of(r).HTTPS:
+	case r.TLS != nil || s.clients.Of(r).HTTPS:
 		return "https://" + r.Host + s.cfg.BasePath
 	default:
 		return "http://" + r.Host + s.cfg.BasePath

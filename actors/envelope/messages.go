@@ -34,7 +34,7 @@ type NodeStatus struct {
 	Blocks            []feed.BlockCount // placement counts of blocks that the sender owns
 }
 
-// ShardStatus reports which settings a shard obeys.
+// ShardStatus reports which settings a shard uses.
 type ShardStatus struct {
 	Shard             int
 	Version           uint64

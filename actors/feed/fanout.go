@@ -11,9 +11,9 @@ const (
 	// framesPerWrite is how many frames the feed makes while a subscriber waits. Fewer would add delay, and more would add bytes.
 	framesPerWrite = 8
 
-	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about latePolls polls.
-	pollLateMs = 5
-	latePolls  = 200
+	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about averageWindow polls.
+	pollLateMs    = 5
+	averageWindow = 200
 	// Slots are spaced by a multiple of the time that they take: spacingIdle, plus spacingLate times the share of late polls.
 	spacingIdle = 2
 	spacingLate = 20
@@ -52,7 +52,7 @@ func (f *Fanout) Poll(nowMs int64) bool {
 	if f.polledMs != 0 && nowMs-f.polledMs > PollMs+pollLateMs {
 		late = 1
 	}
-	f.lateShare += (late - f.lateShare) / latePolls
+	f.lateShare += (late - f.lateShare) / averageWindow
 	f.polledMs = nowMs
 
 	tickMs := int64(TickMs)

@@ -90,9 +90,9 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		f.emit(ToSubscriber{m.Subscriber, RepairReply{Session: m.Session, RepairID: m.RepairID, Chunks: m.Chunks, Sealed: sealed}})
 	case GetResume:
 		f.emit(ToSubscriber{m.Subscriber, f.resume(m)})
-	case GetTable:
+	case GetSequences:
 		table, hashes := f.table()
-		f.emit(ToSubscriber{m.Subscriber, TableReply{Tick: f.tick, Rules: f.rules, Table: table, Hashes: hashes}})
+		f.emit(ToSubscriber{m.Subscriber, SequencesReply{Tick: f.tick, Rules: f.rules, Table: table, Hashes: hashes}})
 	case GetColour:
 		f.emit(ToSubscriber{m.Subscriber, f.withColour(m.Answered)})
 	case GetBody:
@@ -176,7 +176,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 	defer f.tellWatchers()
 	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return cmp.Compare(a.id, b.id) })
 	sections := make([]wire.Section, 0, len(f.dirty))
-	marks := make([]ChunkMark, 0, len(f.dirty))
+	marks := make([]ChunkVersion, 0, len(f.dirty))
 	for _, c := range f.dirty {
 		before, hash := c.sequence, c.hash
 		section := c.apply()
@@ -190,7 +190,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 		f.hashes.Tiles ^= hash ^ c.hash
 		f.hashes.Sequences ^= board.SequenceHash(c.id, before) ^ board.SequenceHash(c.id, c.sequence)
 		sections = append(sections, section)
-		marks = append(marks, ChunkMark{Chunk: c.id, Before: before, Sequence: c.sequence, TilesHash: c.hash})
+		marks = append(marks, ChunkVersion{Chunk: c.id, Before: before, Sequence: c.sequence, TilesHash: c.hash})
 	}
 	f.dirty = f.dirty[:0]
 	if len(sections) == 0 {
@@ -231,8 +231,8 @@ func (f *Feed) tellWatchers() {
 }
 
 // table returns the sequence of every used chunk inside the board, in order, and the hashes of the board.
-func (f *Feed) table() ([]ChunkMark, board.Hashes) {
-	var table []ChunkMark
+func (f *Feed) table() ([]ChunkVersion, board.Hashes) {
+	var table []ChunkVersion
 	var hashes board.Hashes
 	for id, c := range f.chunks {
 		if c.sequence == 0 || !f.rules.Settings().HasChunk(id) {
@@ -240,16 +240,16 @@ func (f *Feed) table() ([]ChunkMark, board.Hashes) {
 		}
 		hashes.Tiles ^= c.hash
 		hashes.Sequences ^= board.SequenceHash(id, c.sequence)
-		table = append(table, ChunkMark{Chunk: id, Before: c.sequence, Sequence: c.sequence, TilesHash: c.hash})
+		table = append(table, ChunkVersion{Chunk: id, Before: c.sequence, Sequence: c.sequence, TilesHash: c.hash})
 	}
-	slices.SortFunc(table, func(a, b ChunkMark) int { return cmp.Compare(a.Chunk, b.Chunk) })
+	slices.SortFunc(table, func(a, b ChunkVersion) int { return cmp.Compare(a.Chunk, b.Chunk) })
 	return table, hashes
 }
 
 // applySettings applies new settings from the next frame on.
 func (f *Feed) applySettings() {
 	f.rules, f.next = f.next, nil
-	var table []ChunkMark
+	var table []ChunkVersion
 	table, f.hashes = f.table()
 	sealed := wire.SealServer(&wire.SettingsChanged{Tick: f.tick, Settings: f.rules.Record.Public()})
 	f.ring, f.ringBytes = nil, 0 // a client that missed the change cannot resume, and starts like a new one

@@ -46,8 +46,8 @@ type GetResume struct {
 	Tick       uint64
 }
 
-// GetTable asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer: TableReply.
-type GetTable struct{ Subscriber int }
+// GetSequences asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer: SequencesReply.
+type GetSequences struct{ Subscriber int }
 
 // GetColour asks the feed to add the tile's current colour to a refusal. From: a subscriber. Answer: Answered.
 type GetColour struct {
@@ -72,7 +72,7 @@ func (Tick) feedMessage()                {}
 func (SettingsChanged) feedMessage()     {}
 func (GetRepair) feedMessage()           {}
 func (GetResume) feedMessage()           {}
-func (GetTable) feedMessage()            {}
+func (GetSequences) feedMessage()        {}
 func (GetColour) feedMessage()           {}
 func (GetBody) feedMessage()             {}
 func (GetTiles) feedMessage()            {}

@@ -220,8 +220,8 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 	if b := body(t, f); len(b.Chunks) != 2 || b.Chunks[1].Sequence != 2 || b.Epoch != 77 || b.Incarnation != 88 {
 		t.Fatalf("body %+v, want both chunks", b)
 	}
-	m := coretest.One[ToSubscriber](t, f.send(GetTable{Subscriber: 3}))
-	if table := m.Message.(TableReply); m.Subscriber != 3 || !slices.Equal(table.Table, got.Table) || table.Hashes != got.Hashes || table.Rules != f.rules {
+	m := coretest.One[ToSubscriber](t, f.send(GetSequences{Subscriber: 3}))
+	if table := m.Message.(SequencesReply); m.Subscriber != 3 || !slices.Equal(table.Table, got.Table) || table.Hashes != got.Hashes || table.Rules != f.rules {
 		t.Errorf("got %+v, want the table of %+v", table, got)
 	}
 	older := coretest.Rules(nil, nil)

@@ -180,7 +180,7 @@ type subscriberFixture struct {
 func newSubscriberFixture(t *testing.T) *subscriberFixture {
 	f := &subscriberFixture{feedFixture: *newFeedFixture(t)}
 	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, SubscriberCrowd)
-	f.toFeed(GetTable{})
+	f.toFeed(GetSequences{})
 	return f
 }
 

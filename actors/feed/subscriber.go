@@ -40,11 +40,11 @@ type Subscriber struct {
 	hello            NodeHello
 	rules            *partition.Rules
 	ready            bool  // the sequences of all chunks have arrived
-	tableRequestedMs int64 // when GetTable was last retried
+	tableRequestedMs int64 // when GetSequences was last retried
 	tick             uint64
 	hashes           board.Hashes
-	table            map[board.ChunkID]ChunkMark // every chunk on the board that has placements
-	wholeBase        wire.Sealed                 // table as a wire.Base; nil until a session needs it
+	table            map[board.ChunkID]ChunkVersion // every chunk on the board that has placements
+	wholeBase        wire.Sealed                    // table as a wire.Base; nil until a session needs it
 	sessions         map[wire.SessionID]*session
 	order            []*session // the same sessions, in the order of writing
 	firstSession     int        // where a round of writes begins; it rotates, so that nobody is always last
@@ -58,12 +58,12 @@ type Subscriber struct {
 	out              []SubscriberEffect
 }
 
-// NewSubscriber returns the core of the subscriber with the given index on its node. The caller must send GetTable to the feed.
-// Subscriptions wait until TableReply or SettingsPublished has brought the sequence of every chunk.
+// NewSubscriber returns the core of the subscriber with the given index on its node. The caller must send GetSequences to the feed.
+// Subscriptions wait until SequencesReply or SettingsPublished has brought the sequence of every chunk.
 func NewSubscriber(index int, node partition.Node, hello NodeHello, rules *partition.Rules, crowd int) *Subscriber {
 	return &Subscriber{
 		index: index, node: node, hello: hello, rules: rules, crowd: crowd,
-		table: map[board.ChunkID]ChunkMark{}, sessions: map[wire.SessionID]*session{}, joined: map[span]wire.Sealed{},
+		table: map[board.ChunkID]ChunkVersion{}, sessions: map[wire.SessionID]*session{}, joined: map[span]wire.Sealed{},
 	}
 }
 
@@ -86,7 +86,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		s.settingsPublished(wallMs, m)
 	case WriteSlotGranted:
 		s.writeBacklog(wallMs)
-	case TableReply:
+	case SequencesReply:
 		s.start(wallMs, m)
 	case RepairReply:
 		s.sendRepair(wallMs, m)
@@ -113,7 +113,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 func (s *Subscriber) emit(e SubscriberEffect) { s.out = append(s.out, e) }
 
 // start stores the sequence of every chunk, and lets waiting sessions begin.
-func (s *Subscriber) start(wallMs int64, m TableReply) {
+func (s *Subscriber) start(wallMs int64, m SequencesReply) {
 	s.writeBacklog(wallMs)
 	s.setTable(m)
 	s.eachSession(func(sess *session) {
@@ -123,11 +123,11 @@ func (s *Subscriber) start(wallMs int64, m TableReply) {
 	})
 }
 
-func (s *Subscriber) setTable(m TableReply) {
+func (s *Subscriber) setTable(m SequencesReply) {
 	s.ready = true
 	s.tick, s.rules, s.hashes = m.Tick, m.Rules, m.Hashes
 	s.wholeBase = nil
-	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
+	s.table = make(map[board.ChunkID]ChunkVersion, len(m.Table))
 	for _, mark := range m.Table {
 		s.table[mark.Chunk] = mark
 	}
@@ -296,13 +296,13 @@ func (s *Subscriber) eachSession(visit func(*session)) {
 
 // settingsPublished applies new settings to the following frames.
 func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
-	var added []ChunkMark
+	var added []ChunkVersion
 	for _, mark := range m.Table {
 		if _, ok := s.table[mark.Chunk]; !ok {
 			added = append(added, mark)
 		}
 	}
-	s.setTable(TableReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
+	s.setTable(SequencesReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
 	s.addToBacklog(wallMs, update{settings: &m, added: added})
 }
 
@@ -310,7 +310,7 @@ func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
 func (s *Subscriber) onTick(wallMs int64) {
 	if !s.ready && partition.Elapsed(wallMs, s.tableRequestedMs, feedTimeoutMs) {
 		s.tableRequestedMs = wallMs
-		s.emit(ToFeed{GetTable{Subscriber: s.index}})
+		s.emit(ToFeed{GetSequences{Subscriber: s.index}})
 	}
 	s.registerDue(wallMs)
 	var shared wire.Sealed

@@ -19,7 +19,7 @@ const backlogMax = 64
 type update struct {
 	frame    FramePublished
 	settings *SettingsPublished
-	added    []ChunkMark // chunks that the settings add to the board
+	added    []ChunkVersion // chunks that the settings add to the board
 }
 
 // span names consecutive frames of the backlog, and says whether a heartbeat follows them.

@@ -34,12 +34,12 @@ type FramePublished struct {
 	Tick     uint64
 	Whole    wire.Sealed    // for sessions of the whole board
 	Sections []wire.Section // for sessions that follow a part of the board
-	Marks    []ChunkMark    // the chunks of the frame, ascending
+	Marks    []ChunkVersion // the chunks of the frame, ascending
 	Hashes   board.Hashes   // the hashes of the whole board after the frame
 }
 
-// ChunkMark describes a chunk before and after a frame.
-type ChunkMark struct {
+// ChunkVersion describes a chunk before and after a frame.
+type ChunkVersion struct {
 	Chunk     board.ChunkID
 	Before    uint64 // sequence before the frame
 	Sequence  uint64 // sequence after the frame
@@ -51,15 +51,15 @@ type SettingsPublished struct {
 	Tick   uint64
 	Rules  *partition.Rules
 	Sealed wire.Sealed
-	Table  []ChunkMark // every chunk on the new board that has placements
+	Table  []ChunkVersion // every chunk on the new board that has placements
 	Hashes board.Hashes
 }
 
-// TableReply answers GetTable. From: the feed.
-type TableReply struct {
+// SequencesReply answers GetSequences. From: the feed.
+type SequencesReply struct {
 	Tick   uint64
 	Rules  *partition.Rules
-	Table  []ChunkMark
+	Table  []ChunkVersion
 	Hashes board.Hashes
 }
 
@@ -107,7 +107,7 @@ func (SessionClosed) subscriberMessage()     {}
 func (FromClient) subscriberMessage()        {}
 func (FramePublished) subscriberMessage()    {}
 func (SettingsPublished) subscriberMessage() {}
-func (TableReply) subscriberMessage()        {}
+func (SequencesReply) subscriberMessage()    {}
 func (RepairReply) subscriberMessage()       {}
 func (ResumeReply) subscriberMessage()       {}
 func (Answered) subscriberMessage()          {}

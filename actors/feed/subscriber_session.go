@@ -88,7 +88,7 @@ func (s *Subscriber) sealBase(sess *session) wire.Sealed {
 }
 
 // markMissed records the chunks of a skipped frame, with the sequences that the client has.
-func (sess *session) markMissed(marks []ChunkMark) {
+func (sess *session) markMissed(marks []ChunkVersion) {
 	for _, mark := range marks {
 		if !sess.follows(mark.Chunk) {
 			continue

@@ -53,23 +53,23 @@ type Shard struct {
 	loadAtMs       int64 // earliest time of the next load
 	conflict       partition.Conflict
 
-	headCheck     partition.HeadCheck
-	reportAgain   bool                          // send ShardObeys again after the next commit
-	obeyedVersion uint64                        // settings version of the committed head
-	lastAtMs      int64                         // time of the newest commit
-	queue         []*outboxEntry                // placements that wait for a commit
-	outbox        []*outboxEntry                // the committed outbox, in ticket order
-	users         map[board.UserID]*outboxEntry // the newest entry of each user
-	blocks        map[board.BlockID]*blockOutbox
-	rowRequests   []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
-	reads         map[board.UserID]*rowChanges // users whose rows are being read
-	bans          []RequestBan
-	sealed        sealedChanges
-	unconfirmed   int   // placements that are queued, in a commit, or pending
-	removals      int   // applied placements that are still in the outbox
-	removeAtMs    int64 // when the shard commits just to remove them
-	jobs          jobs  // empty except in the ops shard
-	out           []ShardEffect
+	headCheck       partition.HeadCheck
+	reportAgain     bool                          // send SettingsApplied again after the next commit
+	appliedSettings uint64                        // settings version of the committed head
+	lastAtMs        int64                         // time of the newest commit
+	queue           []*outboxEntry                // placements that wait for a commit
+	outbox          []*outboxEntry                // the committed outbox, in ticket order
+	users           map[board.UserID]*outboxEntry // the newest entry of each user
+	blocks          map[board.BlockID]*blockOutbox
+	rowRequests     []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
+	reads           map[board.UserID]*rowChanges // users whose rows are being read
+	bans            []RequestBan
+	sealed          sealedChanges
+	unconfirmed     int   // placements that are queued, in a commit, or pending
+	removals        int   // applied placements that are still in the outbox
+	removeAtMs      int64 // when the shard commits just to remove them
+	jobs            jobs  // empty except in the ops shard
+	out             []ShardEffect
 }
 
 // sealedChanges is what the commit in flight will change.
@@ -95,7 +95,7 @@ func NewShard(index int, node partition.Node, rules *partition.Rules, random fun
 func (s *Shard) reset() {
 	s.commits.Reset()
 	s.loaded, s.loading = false, false
-	s.obeyedVersion, s.lastAtMs = 0, 0
+	s.appliedSettings, s.lastAtMs = 0, 0
 	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedChanges{}
 	s.unconfirmed, s.removals, s.removeAtMs = 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
@@ -234,7 +234,7 @@ func (s *Shard) hasWork(wallMs int64) bool {
 		return s.removals > 0 // the next owner should find an empty outbox
 	}
 	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemoveMs)
-	newSettings := s.obeyedVersion != s.rules.Version()
+	newSettings := s.appliedSettings != s.rules.Version()
 	return removalsDue || newSettings || s.jobs.changed() || s.headCheck.Due(wallMs)
 }
 
@@ -321,7 +321,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 	b.addRemovals()
 	b.addPlacements()
 	b.addJobs()
-	if b.empty() && !s.headCheck.Due(wallMs) && s.obeyedVersion == s.rules.Version() {
+	if b.empty() && !s.headCheck.Due(wallMs) && s.appliedSettings == s.rules.Version() {
 		s.emit(DropShardSlot{}) // every placement was refused at the last check
 		return
 	}
@@ -342,8 +342,8 @@ func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 // committed updates the state after the store has accepted the commit.
 func (s *Shard) committed(wallMs int64) {
 	sealed := s.sealed
-	newSettings := sealed.settingsVersion != s.obeyedVersion
-	s.lastAtMs, s.obeyedVersion = sealed.atMs, sealed.settingsVersion
+	newSettings := sealed.settingsVersion != s.appliedSettings
+	s.lastAtMs, s.appliedSettings = sealed.atMs, sealed.settingsVersion
 	s.headCheck.Committed(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {
@@ -367,7 +367,7 @@ func (s *Shard) committed(wallMs int64) {
 		s.emit(TellUsers{SettingsChanged{Rules: s.rules}})
 	}
 	if newSettings || s.reportAgain {
-		s.reportObeyed()
+		s.reportSettings()
 	}
 }
 
@@ -380,14 +380,14 @@ func (s *Shard) applyBan(ban RequestBan) {
 	}
 }
 
-// reportObeyed tells the node which settings the shard obeys, and how many pending placements were recorded under older ones.
-func (s *Shard) reportObeyed() {
+// reportSettings tells the node which settings the shard uses, and how many pending placements were recorded under older ones.
+func (s *Shard) reportSettings() {
 	older := 0
 	for _, entry := range s.outbox {
-		if entry.state == entryRecorded && entry.SettingsVersion < s.obeyedVersion {
+		if entry.state == entryRecorded && entry.SettingsVersion < s.appliedSettings {
 			older++
 		}
 	}
 	s.reportAgain = older > 0
-	s.emit(ShardObeys{Shard: s.index, Version: s.obeyedVersion, PendingUnderOlder: older})
+	s.emit(SettingsApplied{Shard: s.index, Version: s.appliedSettings, PendingUnderOlder: older})
 }

@@ -24,7 +24,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	case m.Owned && s.ownedElsewhere:
 		s.ownedElsewhere = false
 		if s.loaded {
-			s.reportObeyed() // replaces the previous owner's report
+			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
 			if m.Handover && partition.Elapsed(wallMs, s.ownerLeftAtMs, handoverMs) {

@@ -41,7 +41,7 @@ func TestShardBecomesOwnedWhileServing(t *testing.T) {
 	f := newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
 	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{})) // it waits for the placement
-	coretest.One[ShardObeys](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true}))
+	coretest.One[SettingsApplied](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true}))
 }
 
 // TestShardEmptiesOutboxBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users

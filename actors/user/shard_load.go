@@ -34,7 +34,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	s.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	s.conflict.Loaded()
 	s.commits.Version = m.Head.Version
-	s.obeyedVersion, s.lastAtMs = m.Head.Owner.SettingsVersion, state.LastAtMs
+	s.appliedSettings, s.lastAtMs = m.Head.Owner.SettingsVersion, state.LastAtMs
 	if err := s.jobs.load(m.Jobs); err != nil {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
@@ -55,7 +55,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	}
 	s.rowRequests = nil
 	s.sendPlacements(wallMs, slices.Clone(s.outbox))
-	s.reportObeyed()
+	s.reportSettings()
 }
 
 // rowRequest is a request of a user actor for its row.
@@ -128,8 +128,8 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 			recorded, *row = entry, rowOf(entry)
 		}
 	}
-	loaded.Pending = recorded != nil && recorded.state == entryRecorded
-	if row.Turn > 0 && row.Sequence == 0 && !loaded.Pending {
+	loaded.InOutbox = recorded != nil && recorded.state == entryRecorded
+	if row.Turn > 0 && row.Sequence == 0 && !loaded.InOutbox {
 		s.reload(wallMs) // the row has a pending placement that this outbox lacks, so another owner has committed
 		return
 	}

@@ -53,7 +53,7 @@ type ConfirmedTicket struct {
 	BelowLowWater bool   // the block has applied the ticket and forgotten it since, so Sequence and Version are not known
 }
 
-// SettingsChanged contains newer settings. From: the settings actor. The shard passes it on to its users once it obeys these settings.
+// SettingsChanged contains newer settings. From: the settings actor. The shard passes it on to its users once it uses these settings.
 type SettingsChanged struct{ Rules *partition.Rules }
 
 // HealthChanged says whether the shard must refuse new placements, and why. From: the node's health check.
@@ -120,8 +120,8 @@ type ForwardToOwner struct {
 	Message Message
 }
 
-// ShardObeys reports the settings version of the shard's last commit. Operators use it to see when a change is active everywhere.
-type ShardObeys struct {
+// SettingsApplied reports the settings version of the shard's last commit. Operators use it to see when a change is active everywhere.
+type SettingsApplied struct {
 	Shard   int
 	Version uint64
 	// PendingUnderOlder counts pending placements that were recorded under older settings.
@@ -166,7 +166,7 @@ func (TakeShardSlot) shardEffect()      {}
 func (MakeShardCommit) shardEffect()    {}
 func (DropShardSlot) shardEffect()      {}
 func (ForwardToOwner) shardEffect()     {}
-func (ShardObeys) shardEffect()         {}
+func (SettingsApplied) shardEffect()    {}
 func (NeedChunk) shardEffect()          {}
 func (NeedRollbackPlan) shardEffect()   {}
 

@@ -58,7 +58,7 @@ type RowLoaded struct {
 	Generation uint64
 	Instance   uint64         // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
 	Row        store.UserRow  // zero for a new user; includes bans that are being recorded
-	Pending    bool           // the row's placement is recorded, but not on the board yet
+	InOutbox   bool           // the row's placement is recorded, but not on the board yet
 	Unrecorded *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
 	Failed     bool           // the store could not be read; the shard tries again
 	Rules      *partition.Rules

@@ -264,7 +264,7 @@ func (n *node) Peers() []actors.Peer {
 	for _, m := range v.Members {
 		cached.peers = append(cached.peers, actors.Peer{
 			Address: m.Address, Incarnation: m.Incarnation,
-			Serving: m.State == cluster.Serving, Cut: m.State == cluster.Cut, Edge: m.State == cluster.Edge,
+			Serving: m.State == cluster.Serving, Isolated: m.State == cluster.Isolated, Edge: m.State == cluster.Edge,
 		})
 	}
 	n.peers.Store(cached)

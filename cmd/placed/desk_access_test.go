@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/httpjson"
 )
 
 // deskRoute is a row of the table in docs/moderation.md.
@@ -61,7 +61,7 @@ func TestDeskRoutesAndRoles(t *testing.T) {
 			} else if !slices.Contains([]int{200, 400, 409}, r.status) { // the handler may reject the empty request
 				t.Errorf("%s as %s: %d %s", r.request, role, r.status, r.body)
 			}
-			if r.header.Get("Cache-Control") != problem.CacheNone || r.header.Get("Access-Control-Allow-Origin") != "" {
+			if r.header.Get("Cache-Control") != httpjson.CacheNone || r.header.Get("Access-Control-Allow-Origin") != "" {
 				t.Errorf("%s: others may read the response: %v", r.request, r.header)
 			}
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
-	"github.com/placed-board/placed/internal/collect"
+	"github.com/placed-board/placed/internal/gctune"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
@@ -68,7 +68,7 @@ type serveCommand struct {
 
 // Run serves until SIGTERM or an interrupt, then shuts down gracefully.
 func (c *serveCommand) Run(ctx context.Context, s *cli.Streams) error {
-	go collect.Pace(ctx, collect.DefaultConfig())
+	go gctune.Pace(ctx, gctune.DefaultConfig())
 	for {
 		restart, err := c.runOnce(ctx, s)
 		if errors.Is(err, errOwnerUnreachable) {

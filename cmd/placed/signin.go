@@ -136,7 +136,7 @@ func (f *publicFlags) openSignIn(ctx context.Context, m *maintenance, node actor
 	if err != nil {
 		return noop, err
 	}
-	deps.Invites = service
+	deps.Registry = service
 	return service.Close, nil
 }
 

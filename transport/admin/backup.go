@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -58,7 +59,7 @@ type resetRequest struct {
 
 func (a *API) postReset(w http.ResponseWriter, r *http.Request) {
 	var body resetRequest
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}

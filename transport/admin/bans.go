@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -26,12 +27,12 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) {
 		a.problems.WriteError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, append([]board.Ban{}, bans...))
+	httpjson.Write(w, http.StatusOK, append([]board.Ban{}, bans...))
 }
 
 func (a *API) postBan(w http.ResponseWriter, r *http.Request) {
 	var body banRequest
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -91,7 +92,7 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, until
 		return
 	}
 	a.recordBan(r, ban)
-	problem.WriteJSON(w, http.StatusOK, map[string]any{"user": user, "until_ms": untilMs})
+	httpjson.Write(w, http.StatusOK, map[string]any{"user": user, "until_ms": untilMs})
 }
 
 // recordBan adds a ban that was made at the desk to the log. If that fails, the log still shows the ban until the user's next one.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -81,7 +82,7 @@ func checkMayChange(r *http.Request, change *settingsChange, plan []board.Planne
 
 func checkMayPatch(role board.Role, patch json.RawMessage) *problem.Problem {
 	var fields map[string]json.RawMessage
-	if p := problem.StrictJSON(patch, &fields); p != nil {
+	if p := httpjson.DecodeStrict(patch, &fields); p != nil {
 		return p
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {

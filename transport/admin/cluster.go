@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/httpjson"
 )
 
 // ClusterInfo describes the nodes of the board.
@@ -19,7 +19,7 @@ type ClusterInfo interface {
 }
 
 func (a *API) getCluster(w http.ResponseWriter, r *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.deps.ClusterInfo.Cluster(r.Context()))
+	httpjson.Write(w, http.StatusOK, a.deps.ClusterInfo.Cluster(r.Context()))
 }
 
 // errNoRegions says that the node's feed did not answer.
@@ -31,7 +31,7 @@ func (a *API) getRegions(w http.ResponseWriter, r *http.Request) {
 		a.problems.WriteStoreError(w, r, errNoRegions)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, regions)
+	httpjson.Write(w, http.StatusOK, regions)
 }
 
 // postDrain asks the process to hand over its share, close its sessions and exit.
@@ -42,11 +42,11 @@ func (a *API) postDrain(w http.ResponseWriter, r *http.Request) {
 	}
 	a.log.Info("an operator requested a drain", "operator", r.Header.Get(operatorHeader))
 	a.deps.Drain()
-	problem.WriteJSON(w, http.StatusAccepted, struct {
+	httpjson.Write(w, http.StatusAccepted, struct {
 		Draining bool `json:"draining"`
 	}{true})
 }
 
 func (a *API) getStatus(w http.ResponseWriter, r *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.deps.Status(r.Context()))
+	httpjson.Write(w, http.StatusOK, a.deps.Status(r.Context()))
 }

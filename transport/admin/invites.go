@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -36,7 +37,7 @@ func (a *API) withInvites(handler http.HandlerFunc) http.HandlerFunc {
 // postInvites answers POST /admin/v1/invites with 201 and the new links. It creates all invites or none.
 func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
 	var body createInvitesRequest
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -51,7 +52,7 @@ func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("invites made", "count", len(created), "by", request.By, "why", request.Why)
-	problem.WriteJSON(w, http.StatusCreated, a.invitations(r, created))
+	httpjson.Write(w, http.StatusCreated, a.invitations(r, created))
 }
 
 func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, *problem.Problem) {
@@ -83,7 +84,7 @@ func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, *p
 }
 
 func (a *API) getInvites(w http.ResponseWriter, r *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Invites.ListInvites()))
+	httpjson.Write(w, http.StatusOK, a.invitations(r, a.deps.Invites.ListInvites()))
 }
 
 // revokeRequest is the body of POST /admin/v1/invites/revoke.
@@ -97,7 +98,7 @@ type revokeRequest struct {
 // Their sessions close immediately on this node, and within a second on others.
 func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
 	var body revokeRequest
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -128,7 +129,7 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("invites revoked", "count", len(revoked), "by", by, "why", why)
-	problem.WriteJSON(w, http.StatusOK, a.invitations(r, revoked))
+	httpjson.Write(w, http.StatusOK, a.invitations(r, revoked))
 }
 
 // Invitation is an invite with its link, for operators.

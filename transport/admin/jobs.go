@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -33,7 +34,7 @@ type RollbackPreview struct {
 // postRollback answers a dry run with 200 and what would happen; else it starts the job and answers 202 with it.
 func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 	var body rollbackRequest
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -64,7 +65,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 			a.searchFailed(w, r, err)
 			return
 		}
-		problem.WriteJSON(w, http.StatusOK, response)
+		httpjson.Write(w, http.StatusOK, response)
 		return
 	}
 	job, err := a.deps.Operations.Rollback(r.Context(), job)
@@ -74,7 +75,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 	}
 	a.log.Info("rolling back", "job", job.ID, "users", job.Users.Users(), "rect", job.Rect, "since_ms", job.SinceMs, "undoes", job.Undoes,
 		"by", job.By, "why", job.Why)
-	problem.WriteJSON(w, http.StatusAccepted, job)
+	httpjson.Write(w, http.StatusAccepted, job)
 }
 
 // job validates the request and returns its job.
@@ -144,7 +145,7 @@ type clearRequest struct {
 // postClear answers a dry run with 200 and what would happen; else it starts a job that clears a rectangle, and answers 202 with it.
 func (a *API) postClear(w http.ResponseWriter, r *http.Request) {
 	var body clearRequest
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -162,7 +163,7 @@ func (a *API) postClear(w http.ResponseWriter, r *http.Request) {
 			a.problems.WriteError(w, r, err)
 			return
 		}
-		problem.WriteJSON(w, http.StatusOK, plan)
+		httpjson.Write(w, http.StatusOK, plan)
 		return
 	}
 	job, err := a.deps.Operations.Clear(r.Context(), *body.Rect, by, why)
@@ -171,7 +172,7 @@ func (a *API) postClear(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("clearing", "job", job.ID, "rect", *body.Rect, "by", by, "why", why)
-	problem.WriteJSON(w, http.StatusAccepted, job)
+	httpjson.Write(w, http.StatusAccepted, job)
 }
 
 func (a *API) getJobs(w http.ResponseWriter, r *http.Request) {
@@ -180,5 +181,5 @@ func (a *API) getJobs(w http.ResponseWriter, r *http.Request) {
 		a.problems.WriteError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, append([]board.Job{}, jobs...))
+	httpjson.Write(w, http.StatusOK, append([]board.Job{}, jobs...))
 }

@@ -6,12 +6,13 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 // getModerators answers GET /admin/v1/moderators.
 func (a *API) getModerators(w http.ResponseWriter, r *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Roles.Moderators()))
+	httpjson.Write(w, http.StatusOK, a.invitations(r, a.deps.Roles.Moderators()))
 }
 
 // postModerator answers POST /admin/v1/moderators with the entry of the name. Other nodes follow within a second.
@@ -27,11 +28,11 @@ func (a *API) postModerator(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
-	problem.WriteJSON(w, http.StatusOK, a.invitations(r, []board.Invite{entry})[0])
+	httpjson.Write(w, http.StatusOK, a.invitations(r, []board.Invite{entry})[0])
 }
 
 func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.RoleRequest, p *problem.Problem) {
-	if p = problem.ReadJSON(w, r, BodyBytesMax, &q); p != nil {
+	if p = httpjson.Read(w, r, BodyBytesMax, &q); p != nil {
 		return q, p
 	}
 	if _, err := a.deps.Roles.Owner(q.Name); err != nil { // an owner's name may have an older spelling

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -38,7 +39,7 @@ func (a *API) getPainters(w http.ResponseWriter, r *http.Request) {
 		a.searchFailed(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, painters)
+	httpjson.Write(w, http.StatusOK, painters)
 }
 
 // searchFailed answers a failed read of a rectangle's history.

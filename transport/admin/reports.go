@@ -4,11 +4,12 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 func (a *API) getReports(w http.ResponseWriter, _ *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.deps.Moderation.Reports())
+	httpjson.Write(w, http.StatusOK, a.deps.Moderation.Reports())
 }
 
 // settleReport answers POST /admin/v1/reports/{id} with the closed report, or 409 if it is not open.
@@ -17,7 +18,7 @@ func (a *API) settleReport(w http.ResponseWriter, r *http.Request) {
 		State board.ReportState `json:"state"`
 		By    string            `json:"by"`
 	}
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -34,5 +35,5 @@ func (a *API) settleReport(w http.ResponseWriter, r *http.Request) {
 		a.problems.WriteError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, report)
+	httpjson.Write(w, http.StatusOK, report)
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -19,7 +20,7 @@ func (a *API) getRoom(w http.ResponseWriter, _ *http.Request) {
 	if code := a.deps.Auth.RoomCode(); code != "" {
 		response = roomResponse{Code: code[:len(code)/2] + "-" + code[len(code)/2:], Link: response.Link + auth.RoomMark + code}
 	}
-	problem.WriteJSON(w, http.StatusOK, response)
+	httpjson.Write(w, http.StatusOK, response)
 }
 
 // postRoom answers POST /admin/v1/room: it makes a new code or turns it off. People who are signed in stay.
@@ -29,7 +30,7 @@ func (a *API) postRoom(w http.ResponseWriter, r *http.Request) {
 		By  string `json:"by"`
 		Why string `json:"why"`
 	}
-	p := problem.ReadJSON(w, r, BodyBytesMax, &body)
+	p := httpjson.Read(w, r, BodyBytesMax, &body)
 	switch {
 	case p != nil:
 	case body.On == nil:

@@ -12,11 +12,12 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 func (a *API) getSettings(w http.ResponseWriter, _ *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.deps.Board.Settings())
+	httpjson.Write(w, http.StatusOK, a.deps.Board.Settings())
 }
 
 func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) {
@@ -25,7 +26,7 @@ func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) {
 		a.problems.WriteError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, append([]board.SettingsRecord{}, history...))
+	httpjson.Write(w, http.StatusOK, append([]board.SettingsRecord{}, history...))
 }
 
 // settingsChange is the body of PUT /admin/v1/settings: all settings or a patch, and additions to and removals from the plan.
@@ -62,7 +63,7 @@ type planAdd struct {
 // Invalid settings get 422 with every fault.
 func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 	var change settingsChange
-	if p := problem.ReadJSON(w, r, BodyBytesMax, &change); p != nil {
+	if p := httpjson.Read(w, r, BodyBytesMax, &change); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
@@ -97,7 +98,7 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 		a.changeFailed(w, r, &next, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, record)
+	httpjson.Write(w, http.StatusOK, record)
 }
 
 func (a *API) failConflict(w http.ResponseWriter) {
@@ -154,7 +155,7 @@ func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.
 		SignIn: current.SignIn, KeepNames: current.KeepNames, NewcomerWaitMs: current.NewcomerWaitMs, ConnectionsPerAddress: current.ConnectionsPerAddress,
 		RequestsPerSecond: current.RequestsPerSecond, SignInsPerHour: current.SignInsPerHour, Paused: current.Paused,
 	}
-	if p := problem.StrictJSON(b, &whole); p != nil {
+	if p := httpjson.DecodeStrict(b, &whole); p != nil {
 		return whole, p
 	}
 	if whole.State == "" {
@@ -179,7 +180,7 @@ func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.
 func settingsPatch(b []byte) (board.SettingsPatch, *problem.Problem) {
 	var patch board.SettingsPatch
 	var named map[string]json.RawMessage
-	if p := problem.StrictJSON(b, &named); p != nil {
+	if p := httpjson.DecodeStrict(b, &named); p != nil {
 		return patch, p
 	}
 	for name, value := range named {
@@ -187,7 +188,7 @@ func settingsPatch(b []byte) (board.SettingsPatch, *problem.Problem) {
 			return patch, problem.New(problem.BadRequest, fmt.Sprintf("%q cannot be null", name))
 		}
 	}
-	return patch, problem.StrictJSON(b, &patch)
+	return patch, httpjson.DecodeStrict(b, &patch)
 }
 
 // changePlan takes changes off the plan and puts new ones on it.

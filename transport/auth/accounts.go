@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -74,7 +75,7 @@ func (a *Authenticator) withProvider(step func(http.ResponseWriter, *http.Reques
 			if strings.HasPrefix(next, "#") {
 				next = a.cfg.BasePath + "/" + next
 			}
-			w.Header().Set("Cache-Control", problem.CacheNone)
+			w.Header().Set("Cache-Control", httpjson.CacheNone)
 			w.Header().Set("Location", next)
 			w.WriteHeader(http.StatusSeeOther)
 			return
@@ -111,7 +112,7 @@ func (a *Authenticator) getAccountCallback(w http.ResponseWriter, r *http.Reques
 	switch {
 	case query.Get("error") == "access_denied":
 		return fragmentDenied
-	case a.deps.Peers.TakeSignIn(r) != nil: // also bounds the calls that one network can cause at the provider
+	case a.deps.Clients.TakeSignIn(r) != nil: // also bounds the calls that one network can cause at the provider
 		return fragmentBusy
 	case query.Get("code") == "":
 		return a.providerFailed(provider, fmt.Errorf("it sent no code, but the error %q", query.Get("error")))
@@ -151,7 +152,7 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 	var body struct {
 		Name string `json:"name"`
 	}
-	if p := problem.ReadJSON(w, r, bodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, bodyBytesMax, &body); p != nil {
 		return Identity{}, p
 	}
 	account := a.step(r, stepAccount)

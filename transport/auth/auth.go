@@ -74,7 +74,7 @@ type Deps struct {
 	PublicURL func() string                       // the page's address, without a slash at the end
 	Providers *reload.Value[[]*accounts.Provider] // only in mode Accounts
 	Tokens    identity.Verifier                   // only in mode JWT
-	Peers     *limit.Peers
+	Clients   *limit.Clients
 	Problems  *problem.Writer
 	Log       *slog.Logger
 	Metrics   *counters.Set

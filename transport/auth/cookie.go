@@ -19,7 +19,7 @@ const cookie2017 = "reddit_session"
 // cookie returns the session cookie. maxAge is in seconds: 0 lasts until the browser closes, and a negative value deletes it.
 // The cookie is Secure if the client uses TLS, to this node or to a trusted proxy.
 func (a *Authenticator) cookie(r *http.Request, token string, maxAge int) *http.Cookie {
-	secure := a.cfg.SecureCookies || r.TLS != nil || a.deps.Peers.Of(r).HTTPS
+	secure := a.cfg.SecureCookies || r.TLS != nil || a.deps.Clients.Of(r).HTTPS
 	c := &http.Cookie{
 		Name: a.signer.cookie, Value: token, Path: a.cfg.BasePath + "/", MaxAge: maxAge,
 		HttpOnly: true, Secure: secure, SameSite: http.SameSiteLaxMode,

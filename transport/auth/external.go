@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// In the modes JWT and Proxy, another system signs people in and tells this board their names. The book of names holds only their roles.
+// In the modes JWT and Proxy, another system signs people in and tells this board their names. The registry of names holds only their roles.
 
 // byJWT verifies a JWT of the identity provider and returns its user.
 func (a *Authenticator) byJWT(r *http.Request, token string, by Source) (Identity, *problem.Problem) {
@@ -63,7 +63,7 @@ func (a *Authenticator) byJWTCookie(r *http.Request) (Identity, bool) {
 // forges it, or a proxy is missing in TrustedProxies.
 func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, *problem.Problem) {
 	values := r.Header.Values(a.cfg.AuthHeader)
-	trusted := a.deps.Peers.Of(r).Proxied()
+	trusted := a.deps.Clients.Of(r).Proxied()
 	switch {
 	case len(values) == 0 || (len(values) == 1 && values[0] == "" && trusted):
 		return Identity{}, nil

@@ -125,7 +125,7 @@ func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error
 	return a.checkOwner(token)
 }
 
-// checkOwner checks a signed identity against the name's owner in the book of names, and adds the current role. It does no I/O.
+// checkOwner checks a signed identity against the name's owner in the registry of names, and adds the current role. It does no I/O.
 func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
 	owner, err := a.deps.Owners.Owner(who.User)
 	switch {

@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/qr"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -92,7 +93,7 @@ func (a *Authenticator) HostCode() string {
 // postInvite answers POST /api/v1/invite. The first use of a link without a name binds it to one. Every use signs that name in.
 func (a *Authenticator) postInvite(w http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
 	var body inviteRequest
-	if p := problem.ReadJSON(w, r, bodyBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, bodyBytesMax, &body); p != nil {
 		return Identity{}, p
 	}
 	id, ok := a.signer.InviteOf(body.Invite)
@@ -130,7 +131,7 @@ func (a *Authenticator) postLink(w http.ResponseWriter, r *http.Request) {
 	if who.entry != "" {
 		link = a.Link(who.entry)
 	}
-	problem.WriteJSON(w, http.StatusOK, map[string]any{"user": who.User, "anonymous": who.Anonymous, "link": link})
+	httpjson.Write(w, http.StatusOK, map[string]any{"user": who.User, "anonymous": who.Anonymous, "link": link})
 }
 
 // postQR answers POST /api/v1/qr, so that the page can show links as QR codes without an encoder of its own.
@@ -140,7 +141,7 @@ func (a *Authenticator) postQR(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, map[string]any{"size": code.Size(), "path": code.Path()})
+	httpjson.Write(w, http.StatusOK, map[string]any{"size": code.Size(), "path": code.Path()})
 }
 
 func (a *Authenticator) readQR(w http.ResponseWriter, r *http.Request) (qr.Code, *problem.Problem) {
@@ -150,7 +151,7 @@ func (a *Authenticator) readQR(w http.ResponseWriter, r *http.Request) (qr.Code,
 	var body struct {
 		Text string `json:"text"`
 	}
-	if p := cmp.Or(a.deps.Peers.TakeCost(r, qrCost), problem.ReadJSON(w, r, bodyBytesMax, &body)); p != nil {
+	if p := cmp.Or(a.deps.Clients.TakeCost(r, qrCost), httpjson.Read(w, r, bodyBytesMax, &body)); p != nil {
 		return qr.Code{}, p
 	}
 	if len(body.Text) > qrBytesMax {
@@ -168,7 +169,7 @@ func invalidInvite(err error) bool {
 	return errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrInviteRevoked) || errors.Is(err, board.ErrInviteExpired)
 }
 
-// WriteInviteError answers a request that failed with an error of the book of names.
+// WriteInviteError answers a request that failed with an error of the registry of names.
 func (a *Authenticator) WriteInviteError(w http.ResponseWriter, r *http.Request, err error) {
 	if p := a.refusal(err); p != nil {
 		a.problems.Write(w, p)
@@ -177,7 +178,7 @@ func (a *Authenticator) WriteInviteError(w http.ResponseWriter, r *http.Request,
 	a.problems.WriteError(w, r, err)
 }
 
-// inviteProblem returns what somebody who signs in is told about an error of the book of names.
+// inviteProblem returns what somebody who signs in is told about an error of the registry of names.
 func (a *Authenticator) inviteProblem(err error) *problem.Problem {
 	if p := a.refusal(err); p != nil {
 		return p
@@ -191,7 +192,7 @@ func (a *Authenticator) inviteProblem(err error) *problem.Problem {
 	return p
 }
 
-// refusal returns the problem for a request that the book of names refused, or nil if the store failed.
+// refusal returns the problem for a request that the registry of names refused, or nil if the store failed.
 func (a *Authenticator) refusal(err error) *problem.Problem {
 	switch {
 	case invalidInvite(err):

@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -31,7 +32,7 @@ func (a *Authenticator) signIn(kind string, identify func(http.ResponseWriter, *
 			return
 		}
 		a.metrics.signIns[kind].Inc()
-		problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))
+		httpjson.Write(w, http.StatusOK, a.issue(w, r, who))
 	}
 }
 
@@ -58,7 +59,7 @@ func (a *Authenticator) newAnonymous(r *http.Request) (Identity, *problem.Proble
 	rand.Read(b[:])
 	who, p := a.admit(r, board.UserID(names.AnonymousPrefix+strings.ToLower(base32.StdEncoding.EncodeToString(b[:]))))
 	if p == nil {
-		p = a.deps.Peers.TakeSignIn(r)
+		p = a.deps.Clients.TakeSignIn(r)
 	}
 	if p != nil {
 		return Identity{}, p
@@ -81,7 +82,7 @@ func (a *Authenticator) postAnonymous(w http.ResponseWriter, r *http.Request) {
 	if who.Anonymous || !who.nameOnly() { // a name-only token may carry somebody else's name, so it is never renewed
 		who.Expires = time.Time{}
 	}
-	problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))
+	httpjson.Write(w, http.StatusOK, a.issue(w, r, who))
 }
 
 // Welcome gives a new anonymous identity to a browser that opens the page without one, and returns its user. It returns "" for
@@ -116,6 +117,6 @@ func opensPage(r *http.Request) bool {
 // postLogout answers POST /api/logout. The server stores no tokens, so it only deletes the cookies.
 func (a *Authenticator) postLogout(w http.ResponseWriter, r *http.Request) {
 	a.dropCookies(w, r)
-	w.Header().Set("Cache-Control", problem.CacheNone)
+	w.Header().Set("Cache-Control", httpjson.CacheNone)
 	w.WriteHeader(http.StatusNoContent)
 }

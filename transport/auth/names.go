@@ -87,7 +87,7 @@ func (a *Authenticator) rename(r *http.Request, current Identity, user board.Use
 		who, p = a.admit(r, user)
 	}
 	if p == nil && !replaces {
-		p = a.deps.Peers.TakeSignIn(r)
+		p = a.deps.Clients.TakeSignIn(r)
 	}
 	return who, p
 }
@@ -117,13 +117,13 @@ func (a *Authenticator) hasChosenName(anonymous board.UserID) bool {
 // isUnlimitedBot reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
 // Such programs use free names without claiming them. That is no privilege, so a wrong guess behind a proxy does no harm to others.
 func (a *Authenticator) isUnlimitedBot(r *http.Request) bool {
-	peer := a.deps.Peers.Of(r)
+	peer := a.deps.Clients.Of(r)
 	return peer.Unlimited && r.Header.Get("Origin") == "" && (peer.Proxied() || r.Header.Get("X-Forwarded-For") == "")
 }
 
 // byPassword signs in the owner of a name. Every attempt counts against the sign-in quota, which bounds guessing.
 func (a *Authenticator) byPassword(r *http.Request, user board.UserID, password string) (Identity, *problem.Problem) {
-	if p := a.deps.Peers.TakeSignIn(r); p != nil {
+	if p := a.deps.Clients.TakeSignIn(r); p != nil {
 		return Identity{}, p
 	}
 	entry, err := a.deps.Entries.ByPassword(user, a.hashPassword(user, password))

@@ -28,7 +28,7 @@ var roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
 
 // RoomCode returns the eight letters that newcomers need, or "" if they need none.
 func (a *Authenticator) RoomCode() string {
-	seed := a.deps.Claims.Room()
+	seed := a.deps.Claims.RoomSeed()
 	if seed == "" || !a.cfg.Mode.HasNewcomers() {
 		return ""
 	}

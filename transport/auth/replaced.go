@@ -14,7 +14,7 @@ import (
 const replacedMax = 65_536
 
 // replacedSet remembers anonymous identities whose owners chose a name without claiming it.
-// The book of names records those who claimed one.
+// The registry of names records those who claimed one.
 type replacedSet struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}

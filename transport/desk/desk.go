@@ -58,7 +58,7 @@ type Records interface {
 type Deps struct {
 	Admin    *admin.API
 	Auth     *auth.Authenticator
-	Peers    *limit.Peers
+	Clients  *limit.Clients
 	Problems *problem.Writer
 	Board    Board
 	History  History

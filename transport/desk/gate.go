@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -17,7 +18,7 @@ const lookupTimeout = time.Second
 // gate runs next only for people with the needed role, under their name and within the timeout.
 func (d *Desk) gate(needed board.Role, timeout time.Duration, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", problem.CacheNone)
+		w.Header().Set("Cache-Control", httpjson.CacheNone)
 		w.Header().Set("Cross-Origin-Resource-Policy", "same-origin")
 		caller, p := d.authorize(r, needed)
 		if p != nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -50,7 +51,7 @@ func (d *Desk) getLog(w http.ResponseWriter, r *http.Request) {
 		d.problems.WriteError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, page(entries, cmp.Or(beforeMs, math.MaxInt64)))
+	httpjson.Write(w, http.StatusOK, page(entries, cmp.Or(beforeMs, math.MaxInt64)))
 }
 
 // readLog returns the entries of all sources, those of each source oldest first.

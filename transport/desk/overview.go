@@ -6,7 +6,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
-	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/httpjson"
 )
 
 // Overview is the answer to GET /api/v1/desk/, which an open desk polls.
@@ -49,7 +49,7 @@ func (d *Desk) getOverview(w http.ResponseWriter, r *http.Request) {
 			o.JobsRunning++
 		}
 	}
-	problem.WriteJSON(w, http.StatusOK, o)
+	httpjson.Write(w, http.StatusOK, o)
 }
 
 // freeze says who froze the board and why, as of one version of the settings.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -41,7 +42,7 @@ func (d *Desk) postReport(w http.ResponseWriter, r *http.Request) {
 		d.problems.WriteError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusAccepted, struct{}{})
+	httpjson.Write(w, http.StatusAccepted, struct{}{})
 }
 
 // readReport checks the sender and the body.
@@ -53,7 +54,7 @@ func (d *Desk) readReport(w http.ResponseWriter, r *http.Request) (board.Report,
 	if who.User == "" {
 		return board.Report{}, problem.New(problem.Token, "sign in to report a tile")
 	}
-	if p := d.deps.Peers.TakeCost(r, reportCost); p != nil {
+	if p := d.deps.Clients.TakeCost(r, reportCost); p != nil {
 		return board.Report{}, p
 	}
 	var body struct {
@@ -62,7 +63,7 @@ func (d *Desk) readReport(w http.ResponseWriter, r *http.Request) (board.Report,
 		Reason string `json:"reason"`
 		Text   string `json:"text"`
 	}
-	if p := problem.ReadJSON(w, r, reportBytesMax, &body); p != nil {
+	if p := httpjson.Read(w, r, reportBytesMax, &body); p != nil {
 		return board.Report{}, p
 	}
 	settings := d.deps.Board.Settings()

@@ -12,25 +12,25 @@ import (
 )
 
 // Listener wraps ln, so that its connections count against the limit of their address.
-func (l *Peers) Listener(ln net.Listener) net.Listener { return &peerListener{Listener: ln, peers: l} }
+func (l *Clients) Listener(ln net.Listener) net.Listener { return &listener{Listener: ln, clients: l} }
 
-// peerListener counts connections by address. A connection above the limit gets an answer that says so. Above twice the limit, it is closed
+// listener counts connections by address. A connection above the limit gets an answer that says so. Above twice the limit, it is closed
 // at once.
-type peerListener struct {
+type listener struct {
 	net.Listener
-	peers *Peers
+	clients *Clients
 }
 
 // Accept returns the next connection as a *Conn.
-func (ln *peerListener) Accept() (net.Conn, error) {
-	l := ln.peers
+func (ln *listener) Accept() (net.Conn, error) {
+	l := ln.clients
 	for {
 		nc, err := ln.Listener.Accept()
 		if err != nil {
 			l.refusalLog.acceptFailed(err)
 			return nil, err
 		}
-		c := &Conn{Conn: nc, peers: l, Addr: AddressOf(nc.RemoteAddr())}
+		c := &Conn{Conn: nc, clients: l, Addr: AddressOf(nc.RemoteAddr())}
 		if c.Unlimited = l.exempt(c.Addr); c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
 			return c, nil // a proxy's clients are counted separately: see forwarded.go
 		}
@@ -56,8 +56,8 @@ func AddressOf(a net.Addr) netip.Addr {
 // or a wrapper listens.
 type Conn struct {
 	net.Conn
-	peers     *Peers
-	entry     atomic.Pointer[peer] // nil when it is not counted
+	clients   *Clients
+	entry     atomic.Pointer[client] // nil when it is not counted
 	Addr      netip.Addr
 	Unlimited bool
 	overLimit bool // above ConnectionsPerAddress when it came
@@ -77,7 +77,7 @@ func (c *Conn) Close() error {
 
 func (c *Conn) release() {
 	if entry := c.entry.Swap(nil); entry != nil {
-		c.peers.addresses.release(entry, time.Now())
+		c.clients.addresses.release(entry, time.Now())
 	}
 }
 
@@ -89,14 +89,14 @@ func (c *Conn) CloseWrite() error {
 	return c.Close()
 }
 
-type peerConnKey struct{}
+type connKey struct{}
 
 // ConnContext is the http.Server hook that lets handlers find the connection.
 func ConnContext(ctx context.Context, nc net.Conn) context.Context {
 	for {
 		switch c := nc.(type) {
 		case *Conn:
-			return context.WithValue(ctx, peerConnKey{}, c)
+			return context.WithValue(ctx, connKey{}, c)
 		case interface{ NetConn() net.Conn }: // *tls.Conn
 			nc = c.NetConn()
 		default:
@@ -106,11 +106,11 @@ func ConnContext(ctx context.Context, nc net.Conn) context.Context {
 }
 
 // Of returns the connection of a request, or a stand-in with the client's address behind a trusted proxy.
-func (l *Peers) Of(r *http.Request) *Conn {
-	if c, ok := r.Context().Value(peerConnKey{}).(*Conn); ok {
+func (l *Clients) Of(r *http.Request) *Conn {
+	if c, ok := r.Context().Value(connKey{}).(*Conn); ok {
 		return c
 	}
-	c := &Conn{peers: l}
+	c := &Conn{clients: l}
 	if ap, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
 		c.Addr = ap.Addr().Unmap()
 	}

@@ -33,7 +33,7 @@ const (
 )
 
 // Resolve returns the request with its true address, if a trusted proxy reports one. Of then returns that address.
-func (l *Peers) Resolve(r *http.Request) *http.Request {
+func (l *Clients) Resolve(r *http.Request) *http.Request {
 	values := r.Header[forwardedFor]
 	peer := l.Of(r)
 	if !contains(l.cfg.TrustedProxies, peer.Addr) {
@@ -46,15 +46,15 @@ func (l *Peers) Resolve(r *http.Request) *http.Request {
 	addr, result := clientOf(peer.Addr, values, l.cfg.TrustedProxies)
 	l.forwarded[result].Inc()
 	client := &Conn{
-		Conn: peer.Conn, peers: l, Addr: addr, Unlimited: l.exempt(addr), proxy: peer,
+		Conn: peer.Conn, clients: l, Addr: addr, Unlimited: l.exempt(addr), proxy: peer,
 		HTTPS: strings.EqualFold(r.Header.Get(forwardedProto), "https"),
 	}
 	l.detectProxy(r, client)
-	return r.WithContext(context.WithValue(r.Context(), peerConnKey{}, client))
+	return r.WithContext(context.WithValue(r.Context(), connKey{}, client))
 }
 
 // detectProxy warns about a proxy that hides its clients' addresses. They all share its limits, or have none if it is unlimited.
-func (l *Peers) detectProxy(r *http.Request, client *Conn) {
+func (l *Clients) detectProxy(r *http.Request, client *Conn) {
 	switch {
 	case client.Unlimited:
 		if l.proxyHidesClients.Load() {
@@ -78,7 +78,7 @@ const noLimitsAdvice = "no limits apply to people who come through a proxy on th
 	"let it send X-Forwarded-For, and start placed with --trusted-proxies and the proxy's address"
 
 // warnNoLimits logs noLimitsAdvice once.
-func (l *Peers) warnNoLimits(addr netip.Addr) {
+func (l *Clients) warnNoLimits(addr netip.Addr) {
 	if !l.proxyHidesClients.Swap(true) {
 		l.log.Warn(noLimitsAdvice, "address", addr)
 	}
@@ -110,9 +110,9 @@ func namesOtherHost(r *http.Request, client *Conn) bool {
 // LocalPagesMax is how many pages may be open on this machine before the node suspects a local proxy.
 const LocalPagesMax = 8
 
-// CheckLocalPages warns if more pages are connected from this machine than one person would open. That reveals a proxy which also
+// WarnOfHiddenProxy warns if more pages are connected from this machine than one person would open. That reveals a proxy which also
 // rewrites the Host header. After the warning, count is no longer called.
-func (l *Peers) CheckLocalPages(from netip.Addr, count func() int) {
+func (l *Clients) WarnOfHiddenProxy(from netip.Addr, count func() int) {
 	if !l.proxyHidesClients.Load() && count() > LocalPagesMax {
 		l.warnNoLimits(from)
 	}
@@ -172,7 +172,7 @@ func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
 
 // Admit counts a websocket behind a proxy as a connection of its client's address. It returns false if that address has too many.
 // The count lasts until the proxy's connection closes, which it also does after a failed upgrade.
-func (l *Peers) Admit(from *Conn) bool {
+func (l *Clients) Admit(from *Conn) bool {
 	if from.proxy == nil || from.Unlimited {
 		return true
 	}

@@ -55,13 +55,13 @@ func newRefusalLog(log *slog.Logger, set *counters.Set) *refusalLog {
 	}
 }
 
-// TurnAway counts and logs a refusal by a limit that another package enforces. who is an address, a user or nil.
-func (l *Peers) TurnAway(limit string, allowed int, who any) {
+// RecordRefusal counts and logs a refusal by a limit that another package enforces. who is an address, a user or nil.
+func (l *Clients) RecordRefusal(limit string, allowed int, who any) {
 	l.refusalLog.record(limit, allowed, who)
 }
 
 // Warnings returns advice for operators about limits that refused people recently, or that a proxy has disabled.
-func (l *Peers) Warnings() []string {
+func (l *Clients) Warnings() []string {
 	warnings := l.refusalLog.recentWarnings()
 	if l.proxyHidesClients.Load() {
 		warnings = append(warnings, noLimitsAdvice)

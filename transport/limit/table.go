@@ -6,58 +6,58 @@ import (
 	"time"
 )
 
-// peer is what one address (or prefix) has used up. Guarded by the table's mutex.
-type peer struct {
+// client is what one address (or prefix) has used up. Guarded by the table's mutex.
+type client struct {
 	key    netip.Prefix
 	conns  int
 	tokens Bucket
 }
 
-// peerTable is a bounded table of peers. An idle peer with a full bucket can be evicted. If no entry can be evicted, new peers
-// share one: the table stays bounded, and every peer stays limited.
-type peerTable struct {
-	peersMax int
-	window   time.Duration // time to refill an empty bucket
+// clientTable is a bounded table of clients. An idle client with a full bucket can be evicted. If no entry can be evicted, new clients
+// share one: the table stays bounded, and every client stays limited.
+type clientTable struct {
+	clientsMax int
+	window     time.Duration // time to refill an empty bucket
 
 	mu       sync.Mutex // guards the fields below
 	limit    int        // tokens of a bucket
-	peers    map[netip.Prefix]*peer
-	overflow peer
+	clients  map[netip.Prefix]*client
+	overflow client
 }
 
 // sweepMax is how many entries of a full table are checked to find room for a new one.
 const sweepMax = 64
 
-func newPeerTable(peersMax int, window time.Duration) *peerTable {
-	return &peerTable{peersMax: peersMax, window: window, peers: map[netip.Prefix]*peer{}}
+func newClientTable(clientsMax int, window time.Duration) *clientTable {
+	return &clientTable{clientsMax: clientsMax, window: window, clients: map[netip.Prefix]*client{}}
 }
 
 // get returns the entry of key. The caller holds mu.
-func (t *peerTable) get(key netip.Prefix, now time.Time) *peer {
-	if p, ok := t.peers[key]; ok {
+func (t *clientTable) get(key netip.Prefix, now time.Time) *client {
+	if p, ok := t.clients[key]; ok {
 		return p
 	}
-	if len(t.peers) >= t.peersMax {
+	if len(t.clients) >= t.clientsMax {
 		checked := 0
-		for k, p := range t.peers { // in random order
+		for k, p := range t.clients { // in random order
 			if p.conns == 0 && p.tokens.full(now) {
-				delete(t.peers, k)
+				delete(t.clients, k)
 			}
 			if checked++; checked == sweepMax {
 				break
 			}
 		}
-		if len(t.peers) >= t.peersMax {
+		if len(t.clients) >= t.clientsMax {
 			return &t.overflow
 		}
 	}
-	p := &peer{key: key}
-	t.peers[key] = p
+	p := &client{key: key}
+	t.clients[key] = p
 	return p
 }
 
-// take takes cost tokens of a peer that gets limit tokens in each window.
-func (t *peerTable) take(key netip.Prefix, now time.Time, cost, limit int) (time.Duration, bool) {
+// take takes cost tokens of a client that gets limit tokens in each window.
+func (t *clientTable) take(key netip.Prefix, now time.Time, cost, limit int) (time.Duration, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if limit != t.limit {
@@ -66,10 +66,10 @@ func (t *peerTable) take(key netip.Prefix, now time.Time, cost, limit int) (time
 	return t.get(key, now).tokens.Take(now, cost, t.window/time.Duration(limit), limit)
 }
 
-// setLimit resizes all buckets. Each peer keeps its count of used tokens, so a higher limit helps at once. The caller holds mu.
-func (t *peerTable) setLimit(limit int, now time.Time) {
+// setLimit resizes all buckets. Each client keeps its count of used tokens, so a higher limit helps at once. The caller holds mu.
+func (t *clientTable) setLimit(limit int, now time.Time) {
 	scale := float64(t.limit) / float64(limit)
-	for _, p := range t.peers {
+	for _, p := range t.clients {
 		p.tokens.stretch(now, scale, t.window)
 	}
 	t.overflow.tokens.stretch(now, scale, t.window)
@@ -77,7 +77,7 @@ func (t *peerTable) setLimit(limit int, now time.Time) {
 }
 
 // connect counts a connection and returns the entry to release and how many connections it has now.
-func (t *peerTable) connect(key netip.Prefix, now time.Time) (*peer, int) {
+func (t *clientTable) connect(key netip.Prefix, now time.Time) (*client, int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	p := t.get(key, now)
@@ -85,11 +85,11 @@ func (t *peerTable) connect(key netip.Prefix, now time.Time) (*peer, int) {
 	return p, p.conns
 }
 
-func (t *peerTable) release(p *peer, now time.Time) {
+func (t *clientTable) release(p *client, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	p.conns--
-	if p != &t.overflow && p.conns == 0 && p.tokens.full(now) && t.peers[p.key] == p {
-		delete(t.peers, p.key)
+	if p != &t.overflow && p.conns == 0 && p.tokens.full(now) && t.clients[p.key] == p {
+		delete(t.clients, p.key)
 	}
 }

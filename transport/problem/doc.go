@@ -1,4 +1,4 @@
-// Package problem writes the error responses of all HTTP routes (RFC 9457), and reads and writes their JSON bodies.
+// Package problem writes the error responses of all HTTP routes (RFC 9457).
 //
 // Begin with the table of codes in problem.go.
 package problem

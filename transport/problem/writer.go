@@ -39,7 +39,7 @@ func (pw *Writer) Write(w http.ResponseWriter, p *Problem) {
 	for _, name := range []string{"ETag", "Vary", "Content-Disposition", "Content-Encoding", "Content-Length", "Last-Modified"} {
 		h.Del(name)
 	}
-	h.Set("Cache-Control", CacheNone)
+	h.Set("Cache-Control", "private, no-store")
 	h.Set("Content-Type", "application/problem+json")
 	if p.RetryAfterMs > 0 {
 		h.Set("Retry-After", strconv.FormatInt((p.RetryAfterMs+999)/1000, 10))

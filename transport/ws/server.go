@@ -46,7 +46,7 @@ type Sessions interface {
 // Deps are the dependencies of a Server.
 type Deps struct {
 	Sessions Sessions
-	Peers    *limit.Peers
+	Clients  *limit.Clients
 	Metrics  *counters.Set
 
 	Loaded            func() bool // whether the board is loaded; sessions are refused until then
@@ -144,7 +144,7 @@ func (s *Server) addSession(session *session) bool {
 	}
 	s.mu.Unlock()
 	if full {
-		s.deps.Peers.TurnAway(limit.Sessions, s.cfg.SessionsMax, nil)
+		s.deps.Clients.RecordRefusal(limit.Sessions, s.cfg.SessionsMax, nil)
 	}
 	return !full
 }

@@ -12,8 +12,8 @@ import (
 
 func TestSessionsMaxIsExact(t *testing.T) {
 	set := &counters.Set{Registry: prometheus.NewRegistry()}
-	peers := limit.NewPeers(limit.Config{}, nil, nil, slog.New(slog.DiscardHandler), set)
-	s := New(Config{SessionsMax: 1}, Deps{Peers: peers, Metrics: set})
+	clients := limit.NewClients(limit.Config{}, nil, nil, slog.New(slog.DiscardHandler), set)
+	s := New(Config{SessionsMax: 1}, Deps{Clients: clients, Metrics: set})
 	if !s.addSession(&session{}) || s.addSession(&session{}) {
 		t.Errorf("%d sessions, want 1", s.Count())
 	}

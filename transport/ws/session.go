@@ -82,8 +82,8 @@ func (s *session) start(ws *websocket.Conn) {
 	if s.server.deps.Draining() { // Drain may have started during the upgrade and missed this session
 		s.Close(wire.CloseRestart, "this server is going down")
 	}
-	if s.user.Recheck > 0 {
-		s.recheck(s.user.Recheck)
+	if s.user.MaxAge > 0 {
+		s.recheck(s.user.MaxAge)
 	}
 	go s.read()
 }
@@ -194,7 +194,7 @@ func (s *session) handle(b []byte) {
 	switch {
 	case !within:
 		s.metrics.bad[badRate].Inc()
-		s.server.deps.Peers.TurnAway(limit.Messages, s.cfg.MessagesPerSecond, s.user.ID)
+		s.server.deps.Clients.RecordRefusal(limit.Messages, s.cfg.MessagesPerSecond, s.user.ID)
 		wait := s.messageInterval().Milliseconds() + 1
 		if isPlace {
 			s.refuse(place, board.CodeRate, wait)

@@ -45,8 +45,8 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(con
 	if p := s.checkCapacity(); p != nil {
 		return p
 	}
-	from := s.deps.Peers.Of(r)
-	if !s.deps.Peers.Admit(from) {
+	from := s.deps.Clients.Of(r)
+	if !s.deps.Clients.Admit(from) {
 		return problem.New(problem.Connections, "")
 	}
 	session := &legacySession{session: session{server: s, legacy: true, unlimited: from.Unlimited}, leave: leave}

@@ -25,8 +25,8 @@ type User struct {
 	SignedOut func(now time.Time) bool
 	// WaitMs returns how long a newcomer still waits before the first tile, and must not block. It is nil for everybody else.
 	WaitMs func(now time.Time) int64
-	// Recheck is the time within which the client has to reconnect; 0 for never.
-	Recheck time.Duration
+	// MaxAge is the time within which the client has to reconnect; 0 for never.
+	MaxAge time.Duration
 }
 
 // CheckUpgrade runs the checks that do not depend on the user: protocol, readiness and the session limit.
@@ -49,7 +49,7 @@ func (s *Server) checkCapacity() *problem.Problem {
 		return problem.Refusal(board.CodeLoading, 0)
 	}
 	if s.Count() >= s.cfg.SessionsMax { // addSession checks again
-		s.deps.Peers.TurnAway(limit.Sessions, s.cfg.SessionsMax, nil)
+		s.deps.Clients.RecordRefusal(limit.Sessions, s.cfg.SessionsMax, nil)
 		return problem.Refusal(board.CodeBusy, 0)
 	}
 	return nil
@@ -59,8 +59,8 @@ func (s *Server) checkCapacity() *problem.Problem {
 //
 // A new goroutine reads the session, because the handler's goroutine has a grown stack and holds the buffers of net/http.
 func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) *problem.Problem {
-	from := s.deps.Peers.Of(r)
-	if !s.deps.Peers.Admit(from) {
+	from := s.deps.Clients.Of(r)
+	if !s.deps.Clients.Admit(from) {
 		return problem.New(problem.Connections, "")
 	}
 	session := &session{server: s, user: user, unlimited: from.Unlimited}
@@ -79,7 +79,7 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) *probl
 	s.metrics.connects[connectOK].Inc()
 	session.start(ws)
 	if session.local {
-		s.deps.Peers.CheckLocalPages(from.Addr, s.localPages)
+		s.deps.Clients.WarnOfHiddenProxy(from.Addr, s.localPages)
 	}
 	return nil
 }

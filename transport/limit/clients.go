@@ -27,8 +27,8 @@ type Config struct {
 	SessionsMax           int
 }
 
-// Peers tracks what each client address has used. It is safe for concurrent use.
-type Peers struct {
+// Clients tracks what each client address has used. It is safe for concurrent use.
+type Clients struct {
 	cfg        Config
 	settings   func() board.SettingsRecord // the newest
 	problems   *problem.Writer
@@ -36,9 +36,9 @@ type Peers struct {
 	forwarded  map[string]prometheus.Counter
 	refusalLog *refusalLog
 
-	addresses *peerTable // record IPv4 address or IPv6 /64: connections and requests
-	signIns   *peerTable // record IPv4 /24 or IPv6 /48: identities
-	failures  *peerTable // record address: wrong admin tokens
+	addresses *clientTable // record IPv4 address or IPv6 /64: connections and requests
+	signIns   *clientTable // record IPv4 /24 or IPv6 /48: identities
+	failures  *clientTable // record address: wrong admin tokens
 
 	forwardOnce       sync.Once   // the warning about X-Forwarded-For from a limited address
 	proxyHidesClients atomic.Bool // a proxy on this machine hides its clients' addresses
@@ -47,31 +47,31 @@ type Peers struct {
 // addressesMin is the least number of addresses that the tables hold.
 const addressesMin = 65_536
 
-// NewPeers returns empty tables and adds their metrics to set. Limits in the live settings override those in cfg.
-func NewPeers(cfg Config, settings func() board.SettingsRecord, problems *problem.Writer, log *slog.Logger, set *counters.Set) *Peers {
+// NewClients returns empty tables and adds their metrics to set. Limits in the live settings override those in cfg.
+func NewClients(cfg Config, settings func() board.SettingsRecord, problems *problem.Writer, log *slog.Logger, set *counters.Set) *Clients {
 	addressesMax := max(addressesMin, 2*cfg.SessionsMax) // each session may come from an address of its own
-	return &Peers{
+	return &Clients{
 		cfg: cfg, settings: settings, problems: problems, log: log,
 		forwarded: set.Vec("placed_forwarded_requests_total", "Requests of trusted proxies and requests with X-Forwarded-For, by how the header was used.", "result",
 			forwardedUsed, forwardedClaimed, forwardedMalformed, forwardedNone, forwardedUntrusted),
 		refusalLog: newRefusalLog(log, set),
-		addresses:  newPeerTable(addressesMax, time.Second),
-		signIns:    newPeerTable(addressesMax, time.Hour),
-		failures:   newPeerTable(addressesMax, time.Minute),
+		addresses:  newClientTable(addressesMax, time.Second),
+		signIns:    newClientTable(addressesMax, time.Hour),
+		failures:   newClientTable(addressesMax, time.Minute),
 	}
 }
 
 // The limits that apply now: those of the settings, which operators change live, else those of this node's flags.
 
-func (l *Peers) connectionsPerAddress() int {
+func (l *Clients) connectionsPerAddress() int {
 	return cmp.Or(l.settings().ConnectionsPerAddress, l.cfg.ConnectionsPerAddress)
 }
 
-func (l *Peers) requestsPerSecond() int {
+func (l *Clients) requestsPerSecond() int {
 	return cmp.Or(l.settings().RequestsPerSecond, l.cfg.RequestsPerSecond)
 }
 
-func (l *Peers) signInsPerHour() int {
+func (l *Clients) signInsPerHour() int {
 	return cmp.Or(l.settings().SignInsPerHour, l.cfg.SignInsPerHour)
 }
 
@@ -90,17 +90,17 @@ func prefixOf(addr netip.Addr, bits4, bits6 int) netip.Prefix {
 	}
 	p, err := addr.Prefix(bits)
 	if err != nil {
-		return netip.Prefix{} // no address at all: all such peers share one entry
+		return netip.Prefix{} // no address at all: all such clients share one entry
 	}
 	return p
 }
 
-func (l *Peers) exempt(addr netip.Addr) bool {
+func (l *Clients) exempt(addr netip.Addr) bool {
 	return contains(l.cfg.Unlimited, addr)
 }
 
 // connect counts a connection and returns the entry to release later. above is 0 within the limit, 1 above it, and 2 above twice the limit.
-func (l *Peers) connect(addr netip.Addr, now time.Time) (entry *peer, above int) {
+func (l *Clients) connect(addr netip.Addr, now time.Time) (entry *client, above int) {
 	entry, open := l.addresses.connect(prefixOf(addr, addressBits4, addressBits6), now)
 	limit := l.connectionsPerAddress()
 	if open <= limit {
@@ -114,35 +114,35 @@ func (l *Peers) connect(addr netip.Addr, now time.Time) (entry *peer, above int)
 }
 
 // TakeRequest counts a request against the limit of its address.
-func (l *Peers) TakeRequest(w http.ResponseWriter, r *http.Request) *problem.Problem {
-	peer := l.Of(r)
-	if peer.Unlimited {
+func (l *Clients) TakeRequest(w http.ResponseWriter, r *http.Request) *problem.Problem {
+	client := l.Of(r)
+	if client.Unlimited {
 		return nil
 	}
-	if peer.overLimit {
+	if client.overLimit {
 		w.Header().Set("Connection", "close")
 		return problem.New(problem.Connections, "")
 	}
-	if wait, ok := l.takeRequests(peer.Addr, time.Now(), 1); !ok {
+	if wait, ok := l.takeRequests(client.Addr, time.Now(), 1); !ok {
 		return problem.Rate(wait)
 	}
 	return nil
 }
 
 // TakeCost counts an expensive request against the limit of its address. TakeRequest has already counted one.
-func (l *Peers) TakeCost(r *http.Request, cost int) *problem.Problem {
-	peer := l.Of(r)
-	if peer.Unlimited {
+func (l *Clients) TakeCost(r *http.Request, cost int) *problem.Problem {
+	client := l.Of(r)
+	if client.Unlimited {
 		return nil
 	}
-	if wait, ok := l.takeRequests(peer.Addr, time.Now(), cost-1); !ok {
+	if wait, ok := l.takeRequests(client.Addr, time.Now(), cost-1); !ok {
 		return problem.Rate(wait)
 	}
 	return nil
 }
 
 // TakeSignIn counts a new identity against the address's quota.
-func (l *Peers) TakeSignIn(r *http.Request) *problem.Problem {
+func (l *Clients) TakeSignIn(r *http.Request) *problem.Problem {
 	wait, ok := l.takeSignIn(l.Of(r).Addr, time.Now())
 	if ok {
 		return nil
@@ -162,7 +162,7 @@ func roundUp(wait time.Duration) time.Duration {
 }
 
 // takeRequests takes cost tokens from an address. The cost is capped at one second's worth.
-func (l *Peers) takeRequests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
+func (l *Clients) takeRequests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
 	perSecond := l.requestsPerSecond()
 	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, min(cost, perSecond), perSecond)
 	if !ok {
@@ -172,7 +172,7 @@ func (l *Peers) takeRequests(addr netip.Addr, now time.Time, cost int) (time.Dur
 }
 
 // takeSignIn takes one identity from the address's quota.
-func (l *Peers) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
+func (l *Clients) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	if l.exempt(addr) {
 		return 0, true
 	}
@@ -188,6 +188,6 @@ func (l *Peers) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, bool)
 const AdminFailuresPerMinute = 10
 
 // TakeAdminFailure counts a wrong admin token, even from an unlimited address. Above the limit it returns the wait and false.
-func (l *Peers) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
+func (l *Clients) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	return l.failures.take(prefixOf(addr, addressBits4, addressBits6), now, 1, AdminFailuresPerMinute)
 }

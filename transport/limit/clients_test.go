@@ -43,16 +43,16 @@ func TestBucket(t *testing.T) {
 	}
 }
 
-// TestPeerTableBounded fills the table: it never grows beyond its bound, makes room for newcomers, and limits them when it
+// TestClientTableBounded fills the table: it never grows beyond its bound, makes room for newcomers, and limits them when it
 // cannot.
-func TestPeerTableBounded(t *testing.T) {
-	const peersMax, window, burst = 100, 2 * time.Second, 2
-	table := newPeerTable(peersMax, window)
+func TestClientTableBounded(t *testing.T) {
+	const clientsMax, window, burst = 100, 2 * time.Second, 2
+	table := newClientTable(clientsMax, window)
 	now := time.Unix(1000, 0)
 	prefix := func(i int) netip.Prefix {
 		return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}), 32)
 	}
-	for i := range peersMax {
+	for i := range clientsMax {
 		if _, ok := table.take(prefix(i), now, 1, burst); !ok {
 			t.Fatalf("newcomer %d refused", i)
 		}
@@ -75,8 +75,8 @@ func TestPeerTableBounded(t *testing.T) {
 		if _, taken := table.take(prefix(2000+i), now, 1, burst); !taken {
 			t.Fatalf("newcomer %d refused though entries are stale", i)
 		}
-		if len(table.peers) > peersMax {
-			t.Fatalf("%d entries", len(table.peers))
+		if len(table.clients) > clientsMax {
+			t.Fatalf("%d entries", len(table.clients))
 		}
 	}
 	p, open := table.connect(prefix(99_999), now)
@@ -87,11 +87,11 @@ func TestPeerTableBounded(t *testing.T) {
 		now = now.Add(time.Minute)
 		table.take(prefix(200_000+i), now, 1, burst)
 	}
-	if table.peers[prefix(99_999)] != p {
+	if table.clients[prefix(99_999)] != p {
 		t.Error("an address with a connection was forgotten")
 	}
 	table.release(p, now)
-	if _, there := table.peers[prefix(99_999)]; there {
+	if _, there := table.clients[prefix(99_999)]; there {
 		t.Error("an address without connections was not evicted")
 	}
 }
@@ -126,7 +126,7 @@ func TestRoundUp(t *testing.T) {
 func TestEverySessionHasAnAddress(t *testing.T) {
 	cfg := Config{ConnectionsPerAddress: 1, SessionsMax: 100_000}
 	settings := func() board.SettingsRecord { return board.SettingsRecord{} }
-	l := NewPeers(cfg, settings, nil, slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()})
+	l := NewClients(cfg, settings, nil, slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()})
 	for i := range cfg.SessionsMax {
 		addr := AddressOf(&net.TCPAddr{IP: net.IPv4(10, byte(i>>16), byte(i>>8), byte(i))})
 		if _, above := l.connect(addr, time.Now()); above != 0 {

@@ -1,9 +1,9 @@
-// Package invites records who owns which name, who has a role, and what players have reported. This registry is called the book.
+// Package invites records who owns which name, who has a role, and what players have reported. This registry is called the registry.
 // An entry (a board.Invite) begins as a host's invite, as a name that a player claims, or as an account at a provider.
 //
-// The book is a journal of events in the store, one conditional commit each (ADR 0014). A node writes version n only after it has read
-// all earlier ones, so a name has one owner even with several nodes. Book is the state after all events; Service commits and reads them.
-// Begin reading at Book.
+// The registry is a journal of events in the store, one conditional commit each (ADR 0014). A node writes version n only after it has read
+// all earlier ones, so a name has one owner even with several nodes. Registry is the state after all events; Service commits and reads them.
+// Begin reading at Registry.
 package invites
 
 import (
@@ -22,8 +22,8 @@ const CountMax = 100_000
 // idBytes is the size of an entry's ID, which is written in hexadecimal.
 const idBytes = 8
 
-// Book is the state after the events up to a version. It does no I/O and reads no clock.
-type Book struct {
+// Registry is the state after the events up to a version. It does no I/O and reads no clock.
+type Registry struct {
 	signIn    string // the node's sign-in mode; it affects decisions, never how events are applied
 	version   uint64
 	list      []*board.Invite // oldest first
@@ -31,7 +31,7 @@ type Book struct {
 	byUser    map[board.UserID]*board.Invite
 	byAccount map[string]*board.Invite
 	passwords map[string]string     // hashes, by entry ID
-	names     *names.Index          // of byUser; old books may have names that look alike
+	names     *names.Index          // of byUser; old registries may have names that look alike
 	moved     map[board.UserID]bool // names that a host has moved to a new link
 	room      string                // the seed of the room code
 	hadHost   bool
@@ -40,53 +40,53 @@ type Book struct {
 	bans      []board.Ban // see RecordBan
 }
 
-// NewBook returns the book before the first event.
-func NewBook() *Book {
-	return &Book{
+// NewRegistry returns the registry before the first event.
+func NewRegistry() *Registry {
+	return &Registry{
 		byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, byAccount: map[string]*board.Invite{},
 		passwords: map[string]string{}, moved: map[board.UserID]bool{}, names: names.NewIndex(),
 		reports: reports{sentMs: map[board.UserID][]int64{}},
 	}
 }
 
-// external reports whether names come from an identity provider or a proxy. The book then holds only their roles.
-func (b *Book) external() bool { return b.signIn == "jwt" || b.signIn == "proxy" }
+// external reports whether names come from an identity provider or a proxy. The registry then holds only their roles.
+func (reg *Registry) external() bool { return reg.signIn == "jwt" || reg.signIn == "proxy" }
 
 // apply applies the next event, and returns the users whose sign-ins it ends. An event that contradicts the state is corrupt, and changes
 // nothing.
-func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
-	if version != b.version+1 {
-		return nil, fmt.Errorf("invites: event %d after %d: %w", version, b.version, store.ErrCorrupt)
+func (reg *Registry) apply(version uint64, e *event) ([]board.UserID, error) {
+	if version != reg.version+1 {
+		return nil, fmt.Errorf("invites: event %d after %d: %w", version, reg.version, store.ErrCorrupt)
 	}
-	if err := b.validate(e); err != nil {
+	if err := reg.validate(e); err != nil {
 		return nil, fmt.Errorf("invites: event %d: %w: %w", version, store.ErrCorrupt, err)
 	}
-	b.version = version
-	b.hadHost = b.hadHost || e.Role == board.RoleHost
+	reg.version = version
+	reg.hadHost = reg.hadHost || e.Role == board.RoleHost
 	switch e.Kind {
 	case kindRoom:
-		b.room = e.Room
+		reg.room = e.Room
 	case kindReported, kindSettled:
-		b.reports.apply(e)
+		reg.reports.apply(e)
 	case kindBanned:
-		b.bans = appendLatest(b.bans, *e.Ban, actionsMax)
+		reg.bans = appendLatest(reg.bans, *e.Ban, actionsMax)
 	}
 	var signedOut []board.UserID
 	for i := range e.IDs {
-		if user := b.applyTo(e, i); user != "" {
+		if user := reg.applyTo(e, i); user != "" {
 			signedOut = append(signedOut, user)
 		}
 	}
-	b.recordAction(e)
+	reg.recordAction(e)
 	return signedOut, nil
 }
 
 // applyTo applies the event to its i-th entry, and returns the user whose sign-ins end, if any.
-func (b *Book) applyTo(e *event, i int) (signedOut board.UserID) {
-	entry := b.byID[e.IDs[i]]
+func (reg *Registry) applyTo(e *event, i int) (signedOut board.UserID) {
+	entry := reg.byID[e.IDs[i]]
 	switch {
 	case entry == nil:
-		entry = b.addEntry(e, e.IDs[i])
+		entry = reg.addEntry(e, e.IDs[i])
 	case e.Kind == kindTaken:
 		entry.UsedMs = e.AtMs
 	case e.Kind == kindRole:
@@ -99,11 +99,11 @@ func (b *Book) applyTo(e *event, i int) (signedOut board.UserID) {
 	if entry.Name != "" || len(e.Names) == 0 {
 		return ""
 	}
-	return b.assignName(entry, e.Names[i], e)
+	return reg.assignName(entry, e.Names[i], e)
 }
 
 // addEntry adds an entry without a name.
-func (b *Book) addEntry(e *event, id string) *board.Invite {
+func (reg *Registry) addEntry(e *event, id string) *board.Invite {
 	entry := &board.Invite{ID: id, AtMs: cmp.Or(e.SinceMs, e.AtMs), By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs, Role: e.Role, WaitMs: e.WaitMs}
 	if e.Kind != kindMade {
 		entry.UsedMs = e.AtMs
@@ -112,45 +112,45 @@ func (b *Book) addEntry(e *event, id string) *board.Invite {
 		entry.SignIn = e.SignIn
 	}
 	if e.Password != "" {
-		b.passwords[id] = e.Password
+		reg.passwords[id] = e.Password
 	}
-	b.list = append(b.list, entry)
-	b.byID[id] = entry
+	reg.list = append(reg.list, entry)
+	reg.byID[id] = entry
 	return entry
 }
 
 // assignName gives an entry its name, and returns the name if another entry loses it. A host's invite and the first host replace an owner.
 // Other events find the name taken only after a restore has joined two journals; then the first owner stays.
-func (b *Book) assignName(entry *board.Invite, name board.UserID, e *event) (signedOut board.UserID) {
+func (reg *Registry) assignName(entry *board.Invite, name board.UserID, e *event) (signedOut board.UserID) {
 	entry.Name = name
-	switch owner := b.byUser[name]; {
-	case owner != nil && e.Kind != kindMade && e.Kind != kindHosted, b.byAccount[e.Account] != nil:
+	switch owner := reg.byUser[name]; {
+	case owner != nil && e.Kind != kindMade && e.Kind != kindHosted, reg.byAccount[e.Account] != nil:
 		entry.RevokedMs = e.AtMs
 		return ""
 	case owner != nil:
-		owner.RevokedMs, b.moved[name] = cmp.Or(owner.RevokedMs, e.AtMs), true
+		owner.RevokedMs, reg.moved[name] = cmp.Or(owner.RevokedMs, e.AtMs), true
 		if owner.ID != e.Replaces {
 			signedOut = name
 			break
 		}
 		// A player has become the first host. Their page reconnects by itself, and their account now maps to the new entry.
-		for account, old := range b.byAccount {
+		for account, old := range reg.byAccount {
 			if old == owner {
-				b.byAccount[account] = entry
+				reg.byAccount[account] = entry
 			}
 		}
 	default:
-		b.names.Add(name)
+		reg.names.Add(name)
 	}
-	b.byUser[name] = entry
+	reg.byUser[name] = entry
 	if e.Account != "" {
-		b.byAccount[e.Account] = entry
+		reg.byAccount[e.Account] = entry
 	}
 	return signedOut
 }
 
-// validate checks that the event is well formed and can be applied to the book.
-func (b *Book) validate(e *event) error {
+// validate checks that the event is well formed and can be applied to the registry.
+func (reg *Registry) validate(e *event) error {
 	switch {
 	case (e.Report != nil) != (e.Kind == kindReported || e.Kind == kindSettled), (e.Ban != nil) != (e.Kind == kindBanned):
 		return fmt.Errorf("%s: a report or ban is missing or misplaced", e.Kind)
@@ -163,7 +163,7 @@ func (b *Book) validate(e *event) error {
 	}
 	for i, id := range e.IDs {
 		// The IDs of claims and of the first host are not random, so joined journals may repeat them. The repeat changes nothing.
-		_, exists := b.byID[id]
+		_, exists := reg.byID[id]
 		duplicate := exists && e.Kind == kindMade || slices.Contains(e.IDs[:i], id)
 		missing := !exists && !e.creates()
 		if duplicate || missing {
@@ -174,24 +174,24 @@ func (b *Book) validate(e *event) error {
 }
 
 // checkCapacity returns an error unless count more entries fit.
-func (b *Book) checkCapacity(count int) error {
-	if len(b.list)+count > CountMax {
-		return fmt.Errorf("%w: %d of %d", board.ErrInvitesFull, len(b.list), CountMax)
+func (reg *Registry) checkCapacity(count int) error {
+	if len(reg.list)+count > CountMax {
+		return fmt.Errorf("%w: %d of %d", board.ErrInvitesFull, len(reg.list), CountMax)
 	}
 	return nil
 }
 
 // checkFree returns an error if the name, or one that looks like it, has an owner.
-func (b *Book) checkFree(name board.UserID) error {
-	if like := b.names.Like(name); len(like) > 0 {
+func (reg *Registry) checkFree(name board.UserID) error {
+	if like := reg.names.Like(name); len(like) > 0 {
 		return nameTakenError(name, like)
 	}
 	return nil
 }
 
 // validInMode reports whether an entry is valid in the node's sign-in mode. A name claimed in open mode gives no access in invite mode.
-func (b *Book) validInMode(entry *board.Invite) bool {
-	return entry.SignIn == b.signIn || entry.SignIn == "" && !b.external()
+func (reg *Registry) validInMode(entry *board.Invite) bool {
+	return entry.SignIn == reg.signIn || entry.SignIn == "" && !reg.external()
 }
 
 // nameTakenError returns the error for a name that equals or resembles the names in like.
@@ -203,7 +203,7 @@ func nameTakenError(name board.UserID, like []board.UserID) error {
 }
 
 // check returns nil for a valid invite, or else the reason why it is invalid. invite may be nil.
-func (b *Book) check(invite *board.Invite, nowMs int64) error {
+func (reg *Registry) check(invite *board.Invite, nowMs int64) error {
 	switch {
 	case invite == nil:
 		return board.ErrInviteUnknown
@@ -211,17 +211,17 @@ func (b *Book) check(invite *board.Invite, nowMs int64) error {
 		return board.ErrInviteRevoked
 	case invite.Expired(nowMs):
 		return board.ErrInviteExpired
-	case !b.validInMode(invite):
+	case !reg.validInMode(invite):
 		return fmt.Errorf("%w: people sign in to this board in another way now", board.ErrInviteExpired)
 	}
 	return nil
 }
 
 // invites returns copies of the entries with the IDs.
-func (b *Book) invites(ids []string) []board.Invite {
+func (reg *Registry) invites(ids []string) []board.Invite {
 	var list []board.Invite
 	for _, id := range ids {
-		list = append(list, *b.byID[id])
+		list = append(list, *reg.byID[id])
 	}
 	return list
 }

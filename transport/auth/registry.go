@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// The book of names has one entry, a board.Invite, for each name that has an owner. Methods that look for an entry return
+// The registry of names has one entry, a board.Invite, for each name that has an owner. Methods that look for an entry return
 // board.ErrInviteUnknown if there is none, and board.ErrInviteRevoked or board.ErrInviteExpired if it is no longer valid.
 
 // Owners says who owns a name. It reads only memory, so every request can be checked against it.
@@ -34,8 +34,8 @@ type Claims interface {
 	CheckFree(name board.UserID) error
 	// ClaimName gives a name to the first person who asks for it.
 	ClaimName(ctx context.Context, c board.Claim) (board.Invite, error)
-	// Room returns the seed of the room code, or "" if newcomers need no code.
-	Room() string
+	// RoomSeed returns the seed of the room code, or "" if newcomers need no code.
+	RoomSeed() string
 }
 
 // Links redeems personal links.

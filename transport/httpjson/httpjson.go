@@ -1,4 +1,5 @@
-package problem
+// Package httpjson reads and writes the JSON bodies of HTTP routes.
+package httpjson
 
 import (
 	"bytes"
@@ -11,17 +12,19 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // CacheNone is the Cache-Control of everything that depends on who asks, or on the moment. Some shared caches ignore "no-store" and obey
 // "private".
 const CacheNone = "private, no-store"
 
-// WriteJSON answers with v, which no cache may keep.
-func WriteJSON(w http.ResponseWriter, status int, v any) { WriteCachedJSON(w, status, CacheNone, v) }
+// Write answers with v, which no cache may keep.
+func Write(w http.ResponseWriter, status int, v any) { WriteCached(w, status, CacheNone, v) }
 
-// WriteCachedJSON answers with v, which caches may keep as cacheControl says.
-func WriteCachedJSON(w http.ResponseWriter, status int, cacheControl string, v any) {
+// WriteCached answers with v, which caches may keep as cacheControl says.
+func WriteCached(w http.ResponseWriter, status int, cacheControl string, v any) {
 	body, err := json.Marshal(v)
 	if err != nil {
 		panic(fmt.Sprintf("transport: JSON of %T: %v", v, err)) // a bug: all response types can be encoded
@@ -34,36 +37,36 @@ func WriteCachedJSON(w http.ResponseWriter, status int, cacheControl string, v a
 	w.Write(append(body, '\n'))
 }
 
-// ReadJSON decodes the whole request body into v: JSON only, at most bytesMax bytes, no unknown field, nothing after it.
-func ReadJSON(w http.ResponseWriter, r *http.Request, bytesMax int64, v any) *Problem {
+// Read decodes the whole request body into v: JSON only, at most bytesMax bytes, no unknown field, nothing after it.
+func Read(w http.ResponseWriter, r *http.Request, bytesMax int64, v any) *problem.Problem {
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return New(MediaType, "")
+		return problem.New(problem.MediaType, "")
 	}
 	if r.Header.Get("Content-Encoding") != "" {
-		return New(MediaType, "an encoded body")
+		return problem.New(problem.MediaType, "an encoded body")
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bytesMax))
 	if err != nil {
 		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-			return New(TooLarge, fmt.Sprintf("more than %d bytes", bytesMax))
+			return problem.New(problem.TooLarge, fmt.Sprintf("more than %d bytes", bytesMax))
 		}
-		return New(BadRequest, "the body ended early")
+		return problem.New(problem.BadRequest, "the body ended early")
 	}
-	return StrictJSON(body, v)
+	return DecodeStrict(body, v)
 }
 
-// StrictJSON decodes all of body into v. It also refuses duplicate and upper-case field names, which encoding/json accepts.
-func StrictJSON(body []byte, v any) *Problem {
+// DecodeStrict decodes all of body into v. It also refuses duplicate and upper-case field names, which encoding/json accepts.
+func DecodeStrict(body []byte, v any) *problem.Problem {
 	if name, why := faultyName(json.NewDecoder(bytes.NewReader(body))); why != "" {
-		return New(BadRequest, fmt.Sprintf("field %q %s", name, why))
+		return problem.New(problem.BadRequest, fmt.Sprintf("field %q %s", name, why))
 	}
 	dec := json.NewDecoder(bytes.NewReader(body))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(v); err != nil {
-		return New(BadRequest, strings.TrimPrefix(err.Error(), "json: "))
+		return problem.New(problem.BadRequest, strings.TrimPrefix(err.Error(), "json: "))
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return New(BadRequest, "something follows the JSON value")
+		return problem.New(problem.BadRequest, "something follows the JSON value")
 	}
 	return nil
 }

@@ -1,9 +1,9 @@
-// Package collect raises GOGC under load, so that garbage collections stay about five seconds apart.
+// Package gctune raises GOGC under load, so that garbage collections stay about five seconds apart.
 //
 // By default, Go collects when the heap has doubled. A node's live heap is small (30 MB), and 5,000 placements a second
 // allocate that much every second. Each collection then slows requests for 20 to 40 ms. This package grows the headroom
 // with the allocation rate, up to a limit, and shrinks it when the load ends.
-package collect
+package gctune
 
 import (
 	"context"
