@@ -15,7 +15,7 @@ const (
 	// CrashAfterBlockCommit: the placement is on the board, but the block has not confirmed it. The shard sends it again,
 	// and the block recognises its ticket.
 	CrashAfterBlockCommit = "after-block-commit"
-	// CrashBeforeRemoval: the placement is on the board and may be answered, but is still in the outbox. The shard sends it again, as above.
+	// CrashBeforeRemoval: the placement is on the board, but still in the outbox. The shard sends it again, as above.
 	CrashBeforeRemoval = "before-removal"
 	// CrashBeforeSettingsCommit: the change of settings is not durable. The old settings stay in force.
 	CrashBeforeSettingsCommit = "before-settings-commit"

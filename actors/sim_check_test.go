@@ -173,7 +173,8 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 		return
 	}
 	if row.BanNote != nil {
-		if b := w.bans[row.BanNote.AtMs-1]; b.user == userID && b.untilMs == row.BannedUntilMs && b.copies > 0 {
+		number := row.BanNote.AtMs // the simulation stores the ban's number there
+		if b := w.bans[number-1]; b.user == userID && b.untilMs == row.BannedUntilMs && b.copies > 0 {
 			b.applied = true
 			b.copies--
 			return
@@ -354,7 +355,7 @@ func (k *checker) diverged(m *simMirror) {
 	k.w.fail("I5", "session %d of %s on %s differs from its node's heartbeat:%s", m.s.id, m.s.c.id, m.s.n.node.Address, what)
 }
 
-// snapshot checks that a snapshot is the state of its version (I6).
+// snapshot checks that a snapshot decodes and has the right version. Its state is compared when the run ends (I6).
 func (k *checker) snapshot(id board.BlockID, s store.Snapshot) {
 	state, err := store.DecodeBlockState(s.Data)
 	if err != nil || state.Version != s.Version {

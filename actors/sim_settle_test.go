@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// simQuietMs and simQuietStepMs limit how long the world may take to settle. That is well above the longest cooldown, ban, clock jump and
+// The world must settle within simQuietMs, in steps of simQuietStepMs. The limit is well above the longest cooldown, ban, clock jump and
 // delay, plus two heartbeats.
 const (
 	simQuietMs     = 120_000
@@ -57,7 +57,7 @@ func (w *world) settle() {
 	w.check.replicas()
 }
 
-// repairNodes restarts all nodes that are down, and gives each the true view and its share.
+// repairNodes restarts all nodes that are down, and gives each the correct list of members.
 func (w *world) repairNodes() {
 	for _, n := range slices.Clone(w.zombies) {
 		n.kill()
@@ -66,9 +66,9 @@ func (w *world) repairNodes() {
 		n.pausedUntilMs, n.cutUntilMs = 0, 0
 		n.boot()
 		n.cancelDrain()
-		n.skewMs = min(max(n.skewMs, -20_000), 120) // a clock that was ahead, or had fallen back further, was set right
+		n.skewMs = min(max(n.skewMs, -20_000), 120) // at most 20 s behind or 120 ms ahead
 		if w.scenario.nodes > 2 {
-			n.skewMs = max(n.skewMs, -120) // otherwise the node owns nothing, or none does
+			n.skewMs = max(n.skewMs, -120) // with more skew, nodes would give up their shards and regions
 		}
 	}
 	for _, n := range w.nodes {

@@ -45,9 +45,13 @@ type scenario struct {
 	lose, repeat, late, veryLate float64
 
 	// Probabilities per call of the store.
-	storeUnknown, storeLate, storeRival, storeSlow, storeFail float64
+	storeUnknown float64 // a commit times out, applied or not
+	storeLate    float64 // a commit times out, and is applied later
+	storeRival   float64 // another owner commits too
+	storeSlow    float64 // the call takes up to 2 s
+	storeFail    float64 // the call returns an error
 
-	// Probabilities per step. world.faults shows what they trigger.
+	// Probabilities per step. world.faults and world.passTime show what they trigger.
 	wrongView, cut, drain, pause, outage                    float64
 	crashActor, crashNode, crashFeed, reload, retireRegions float64
 	settings, ban, job, idle, snapshot                      float64

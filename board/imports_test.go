@@ -8,7 +8,9 @@ import (
 )
 
 func TestImportsOnlyPureStandardPackages(t *testing.T) {
-	pkg, err := build.ImportDir(".", 0)
+	allPlatforms := build.Default
+	allPlatforms.UseAllFiles = true
+	pkg, err := allPlatforms.ImportDir(".", 0)
 	if err != nil || len(pkg.Imports) == 0 {
 		t.Fatalf("found no imports: %v", err)
 	}

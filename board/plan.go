@@ -67,11 +67,12 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 	return PlanStep{Next: next, Change: change}, true
 }
 
-// NextTurn returns the next planned opening or closing of the board, or false if there is none. That is the first valid change in the plan
+// NextTurn is another name for NextOpeningOrClosing, kept for compatibility. It is unrelated to the turns of users.
+func (s *Settings) NextTurn() (PlannedChange, bool) { return s.NextOpeningOrClosing() }
+
+// NextOpeningOrClosing returns the next planned opening or closing, or false if there is none. That is the first valid change in the plan
 // that flips Frozen: it opens a frozen board, or freezes an open one.
-//
-// Read "turn" as "turning point" here. It is unrelated to PlaceOutcome.NextTurn, which numbers a user's placements.
-func (s *Settings) NextTurn() (PlannedChange, bool) {
+func (s *Settings) NextOpeningOrClosing() (PlannedChange, bool) {
 	future := *s
 	for len(future.Plan) > 0 {
 		step, ok := future.Step(future.Plan[0].AtMs)

@@ -149,7 +149,7 @@ func (s *Settings) Public() Settings {
 	public.Plan = nil
 	public.SignIn, public.KeepNames, public.NewcomerWaitMs = "", false, 0
 	public.ConnectionsPerAddress, public.RequestsPerSecond, public.SignInsPerHour = 0, 0, 0
-	flip, _ := s.NextTurn() // the next opening or closing; AtMs is 0 if there is none
+	flip, _ := s.NextOpeningOrClosing() // AtMs is 0 if there is none
 	if s.Frozen {
 		public.OpensMs = flip.AtMs
 	} else {

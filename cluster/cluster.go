@@ -101,7 +101,7 @@ func (c *Cluster) Send(to string, payload []byte) bool { return c.packetWriter.s
 // Reaches reports whether messages get through to a member and back.
 func (c *Cluster) Reaches(member string) bool { return c.route(member) != "" }
 
-// SetState announces this node's state to the others. It returns when the announcement is on its way, or when ctx ends.
+// SetState announces this node's state to the others. It returns when the announcement is on its way, or at ctx's deadline.
 func (c *Cluster) SetState(ctx context.Context, s State) {
 	if State(c.state.Swap(uint32(s))) == s {
 		return

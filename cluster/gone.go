@@ -14,7 +14,7 @@ const (
 	goneTries       = 2                      // refused connections in a row after which a process counts as gone
 	gonePause       = 20 * time.Millisecond  // between them
 	goneDialTimeout = 200 * time.Millisecond // for one connection attempt
-	recoveryTries   = 3                      // successful connections in a row, a ProbeInterval apart, after which it counts as alive again
+	recoveryTries   = 3                      // attempts in a row without a refusal, a ProbeInterval apart, after which gossip decides again
 )
 
 // disconnected starts probing a member after the connection to it has ended.
@@ -50,18 +50,18 @@ func (c *Cluster) probeMember(m Member) {
 	}
 	c.metrics.gone.Inc()
 	c.config.Logger.Info("connections to a member are refused: its process is gone", "node", m.Address)
-	for successes := 0; successes < recoveryTries; {
+	for unrefused := 0; unrefused < recoveryTries; {
 		if !c.sleep(c.config.ProbeInterval) || !c.isGone(m) {
 			return
 		}
 		if c.refusesConnections(m.Address) {
-			successes = 0
+			unrefused = 0
 		} else {
-			successes++
+			unrefused++
 		}
 	}
 	c.setGone(m, false)
-	c.config.Logger.Warn("a member accepts connections again", "node", m.Address)
+	c.config.Logger.Warn("a member no longer refuses connections", "node", m.Address)
 }
 
 // refusesConnections reports whether a connection to an address is refused.

@@ -12,8 +12,7 @@ import (
 const (
 	heartbeatEvery = 500 * time.Millisecond
 	linkTimeout    = 5 * time.Second // without a heartbeat the link is down; a new connection may take over 4 s
-	// heartbeatBacklogMax is how many bytes may wait for a member that gets heartbeats. Behind more, a heartbeat would arrive too late to be
-	// useful.
+	// heartbeatBacklogMax is a queue length in bytes. A member with a longer queue gets no heartbeat, because it would arrive too late.
 	heartbeatBacklogMax = 1 << 16
 )
 
@@ -106,7 +105,7 @@ func (l *links) route(now time.Time, member string) string {
 	return ""
 }
 
-// isolated reports whether this node should own nothing, because it reaches fewer than half of the serving members. With exactly half, the side
+// isolated reports whether this node should own nothing, because it reaches fewer than half of the possible owners. With exactly half, the side
 // with the first address continues. If no node reaches enough members, the first one continues alone.
 func (l *links) isolated(now time.Time, v *View) bool {
 	count, reached, withFirst, othersServe := 0, 0, false, false

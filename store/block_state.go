@@ -63,13 +63,13 @@ func (s *BlockState) Shard(shard uint8) *ShardTickets {
 	return t
 }
 
-// RaiseLowWater lifts the low-water mark and forgets the tickets below it; a lower commit changes nothing.
-func (t *ShardTickets) RaiseLowWater(commit uint64) {
-	if commit <= t.LowWater {
+// RaiseLowWater lifts the low-water mark and forgets the tickets below it; a lower mark changes nothing.
+func (t *ShardTickets) RaiseLowWater(mark uint64) {
+	if mark <= t.LowWater {
 		return
 	}
-	t.LowWater = commit
-	maps.DeleteFunc(t.Seen, func(k SeenTicket, _ SeenPlacement) bool { return k.Commit < commit })
+	t.LowWater = mark
+	maps.DeleteFunc(t.Seen, func(k SeenTicket, _ SeenPlacement) bool { return k.Commit < mark })
 }
 
 // Apply adds one journal entry. It applies every record, because the journal contains no ticket twice.
@@ -104,7 +104,7 @@ func (s *BlockState) Apply(version uint64, c *BlockCommit) error {
 	return nil
 }
 
-// AppendTo appends the encoded state. For each tile it stores how many commits ago the tile was placed, or 0. Equal states have equal bytes.
+// AppendTo appends the encoded state. For each tile it stores its age in commits plus one, or 0 if it was never placed. Equal states have equal bytes.
 func (s *BlockState) AppendTo(b []byte) []byte {
 	b = append(b, recordVersion)
 	b = binary.AppendUvarint(b, s.Version)

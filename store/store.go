@@ -80,7 +80,7 @@ func (p Partition) String() string {
 type Owner struct {
 	Address         string // where the owner's node is reached; at most 128 bytes
 	Incarnation     uint64 // random ID of the owner's process
-	SettingsVersion uint64 // the settings that the commit obeyed
+	SettingsVersion uint64 // the settings under which the commit was made
 }
 
 // Head is the newest state of a partition, which every commit replaces. A partition without commits has the zero Head.
@@ -97,7 +97,7 @@ type Row struct {
 	Value []byte
 }
 
-// Limits of a commit.
+// Limits and version of the storage format.
 const (
 	CommitRowBytesMax = 32 << 10 // the values of all rows of a commit together
 	CommitRowsMax     = 256      // more rows wait for the next commit
@@ -123,9 +123,9 @@ type Result struct {
 	Head    Head // if not Applied, the current head. If it has this commit's Attempt, an earlier send was applied
 }
 
-// NewerFormat returns the error for data of a newer placed. The argument what describes the data, such as "user row of record version".
-func NewerFormat(what string, found, known int) error {
-	return fmt.Errorf("store: %w: %s %d, this placed knows up to %d: start the newer placed", ErrFormat, what, found, known)
+// NewerFormat returns the error for data that a newer release has written. In the message, label precedes the version number.
+func NewerFormat(label string, found, known int) error {
+	return fmt.Errorf("store: %w: %s %d, this placed knows up to %d: start the newer placed", ErrFormat, label, found, known)
 }
 
 // Errors that callers tell apart.
@@ -137,7 +137,7 @@ var (
 	// ErrCorrupt means that stored bytes fail their checksum or do not decode.
 	ErrCorrupt = errors.New("corrupt data")
 	// ErrFormat means that another version of placed wrote the data, in a format that this one does not know.
-	ErrFormat = errors.New("data format is not that of this placed")
+	ErrFormat = errors.New("unsupported data format")
 	// ErrLocked means that another process uses the data.
 	ErrLocked = errors.New("data is in use by another process")
 	// ErrExists means that the board exists already.
@@ -210,7 +210,7 @@ type Store interface {
 	Close() error
 }
 
-// Checkpointer is a Store that can copy all of its data as of one moment.
+// Checkpointer is a Store that can make a consistent copy of itself, for backups. It is unrelated to the checkpoints of blocks.
 type Checkpointer interface {
 	// Checkpoint copies the whole store into a directory. release removes the copy. Only one can exist at a time.
 	Checkpoint(ctx context.Context) (dir string, release func() error, err error)
@@ -224,7 +224,7 @@ type JournalEntry struct {
 
 // Capabilities describes what a store can do.
 type Capabilities struct {
-	Name  string // "pebble", "cassandra", "mem"
+	Name  string // "pebble", "cassandra", "mem" or "remote"
 	Slots int    // the best number of commits in flight, summed over all nodes
 	// Shared is true when several nodes may use the store at once.
 	Shared bool

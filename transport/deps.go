@@ -43,7 +43,7 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// Registry is the registry of names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
+// Registry holds names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
 type Registry interface {
 	auth.Owners
 	auth.Entries

@@ -3,7 +3,8 @@
 //
 // It assembles these packages, each of which imports only those listed before it:
 //
-//   - problem: error responses and JSON bodies
+//   - problem: error responses
+//   - httpjson: JSON bodies
 //   - limit: limits per client address, and trusted proxies
 //   - auth: who a request comes from
 //   - ws: websocket sessions

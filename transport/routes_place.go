@@ -37,6 +37,7 @@ type placementResponse struct {
 	NextTurn uint64 `json:"next_turn,omitempty"`
 }
 
+// A larger request body or Idempotency-Key is refused.
 const (
 	placementBytesMax = 1024
 	keyBytesMax       = 128
@@ -158,7 +159,7 @@ func (s *Server) writeOutcome(w http.ResponseWriter, o board.PlaceOutcome) {
 func refusedProblem(o board.PlaceOutcome) *problem.Problem {
 	p := problem.Refusal(o.Code, o.WaitMs)
 	p.NextTurn = o.NextTurn
-	if o.TrueColour {
+	if o.TrueColour { // o.Colour is the tile's current colour
 		p.TrueColour = &o.Colour
 	}
 	return p

@@ -9,7 +9,9 @@ import (
 
 func TestImportsOnlyBoardAndStandardLibrary(t *testing.T) {
 	const boardPath = "github.com/placed-board/placed/board"
-	pkg, err := build.ImportDir(".", 0)
+	allPlatforms := build.Default
+	allPlatforms.UseAllFiles = true
+	pkg, err := allPlatforms.ImportDir(".", 0)
 	if err != nil || !slices.Contains(pkg.Imports, boardPath) {
 		t.Fatalf("got imports %v, %v; want board among them", pkg.Imports, err)
 	}

@@ -1,10 +1,10 @@
-// Package feed sends committed placements to everybody who watches.
+// Package feed sends committed placements to all viewers.
 //
 // Begin with feed.go: [Feed] keeps the node's copy of the board, and encodes the changes of a tick once. A [Subscriber] writes that frame to its
 // sessions, and later repairs those whose sockets were full. In a crowd, [Fanout] decides when each subscriber may write.
 //
 // Some terms come from the protocol (docs/protocol.md). An image is all tiles of a chunk. A base tells a new session the sequence of every
-// chunk. A sealed message is encoded and ready for the socket.
+// chunk. A [wire.Sealed] is an encoded message, ready for the socket.
 //
 // These cores read no clock. Their only I/O is [wire.Conn], which never blocks. Their shells are actors/feed_actor.go and
 // actors/subscriber_actor.go.

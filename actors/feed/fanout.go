@@ -21,8 +21,8 @@ const (
 
 // Fanout paces the writes to a crowd, so that processors stay free for placements. It is a core of the feed actor.
 //
-// A subscriber with many sessions collects frames and asks for a write slot. Fanout grants the slots in order, with pauses in between. Late
-// polls show that the machine is busy, and lengthen the pauses. Writes then become fewer and larger. That saves time, because a write costs
+// A subscriber with many sessions collects frames and asks for a write slot. Fanout grants the slots in order, with pauses in between. If the
+// timer for Poll fires late, the CPU is busy, and the pauses grow. Writes then become fewer and larger. That saves time, because a write costs
 // nearly the same at any size.
 type Fanout struct {
 	subscribers, writersMax int

@@ -41,7 +41,7 @@ type Feed struct {
 	ring        []ringEntry             // recent frames, for clients that reconnect
 	ringBytes   int
 	sections    []wire.Section     // scratch space for repairs
-	watched     bool               // Watch was called
+	watched     bool               // the 2017 API wants every placement; see Watch
 	placed      []board.PlacedTile // placements since the newest frame, collected only after Watch
 	lost        bool               // placed is incomplete
 	out         []Effect
@@ -203,7 +203,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 	f.emit(ToSubscribers{FramePublished{Tick: f.tick, Whole: sealed, Sections: sections, Marks: marks, Hashes: f.hashes}})
 }
 
-// Watch makes the feed report every placement from now on, by TellWatchers.
+// Watch makes the feed report every placement from now on, by TellWatchers. The 2017 API needs this, because frames name no authors.
 func (f *Feed) Watch() { f.watched = true }
 
 // watchImage reports how an image differs from what watchers know of the chunk. A restarted feed cannot tell, so it reports a loss.

@@ -26,7 +26,7 @@ type chunkCopy struct {
 	isDirty             bool
 }
 
-// apply applies the waiting changes, and returns them as a section of a frame. It picks the smallest form: every placement, the last
+// apply applies the waiting changes, and returns them as a section of a frame. It estimates which form is smallest: every placement, the last
 // colour of each changed tile, or the whole image.
 func (c *chunkCopy) apply() wire.Section {
 	if c.replacement != nil {
@@ -42,10 +42,11 @@ func (c *chunkCopy) apply() wire.Section {
 	c.waiting = c.waiting[:0]
 	c.applyTiles(tiles)
 	section := wire.Section{Chunk: c.id, Kind: wire.SectionRun, Tiles: tiles, Width: widthOf(tiles)}
-	if last := lastColours(tiles); len(last)+2 < len(tiles) {
+	const patchOverheadTiles, bytesPerTile, imageBytes = 2, 2, board.ChunkTiles / 2
+	if last := lastColours(tiles); len(last)+patchOverheadTiles < len(tiles) {
 		section.Kind, section.Tiles, section.Advance = wire.SectionPatch, last, uint64(len(tiles))
 	}
-	if len(section.Tiles)*2 > board.ChunkTiles/2 {
+	if len(section.Tiles)*bytesPerTile > imageBytes {
 		return c.imageSection()
 	}
 	return section

@@ -20,7 +20,7 @@ const (
 	sessionRepliesMax = 16
 	// feedTimeoutMs is how long a session waits for an answer of the feed before it asks again or continues without it.
 	feedTimeoutMs = 1000
-	// SubscriberCrowd is the default number of sessions above which a subscriber waits for write slots and spreads registrations.
+	// SubscriberCrowd is the default number of viewers above which a subscriber paces its writes, and its messages to user actors.
 	SubscriberCrowd = 32
 )
 

@@ -121,7 +121,7 @@ func (s *Subscriber) join(wallMs int64, sess *session, frames span) wire.Sealed 
 	return sealed
 }
 
-// writeSettings sends new settings. It marks chunks that a larger board shows as missing, so that the next repair contains them.
+// writeSettings sends new settings. If the board grew, it marks the added chunks as missed, so that the next repair contains them.
 func (s *Subscriber) writeSettings(sess *session, u *update) {
 	if sess.lagging || s.write(sess, u.settings.Sealed) == wire.WriteBusy {
 		sess.settingsUnsent = true

@@ -90,7 +90,7 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 	})
 }
 
-// Otherwise the feed would make a repair for every session of a crowd, round after round.
+// If a partial write caused a repair, the feed would make one for every session of a crowd, round after round.
 func TestALargeWriteCausesNoRepair(t *testing.T) {
 	f := newCrowdFixture(t)
 	c := f.openViewer(1)

@@ -22,7 +22,7 @@ type session struct {
 	whole          bool                     // the session subscribes to the whole board
 	lagging        bool                     // a message is only partly sent, or frames were skipped
 	settingsUnsent bool                     // the settings changed while the socket was full
-	missed         map[board.ChunkID]uint64 // sequence that the client holds of each chunk that it misses
+	missed         map[board.ChunkID]uint64 // for each outdated chunk, the last sequence that the client has
 	repairID       uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	requestedAtMs  int64                    // when the feed was asked last
 	basesUnsent    int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax

@@ -4,8 +4,8 @@ package partition
 // reach the store, and die before it tells anybody. The interval doubles with each check that finds nothing. Up to half of it is added at
 // random, so that the partitions of a node do not all check at once.
 const (
-	// HeadCheckMs is the first interval, after a partition was loaded. A shard checks by making a commit, which may be empty. After it, late
-	// commits of the previous owner fail.
+	// HeadCheckMs is the first interval, after a partition was loaded. A shard checks by making a commit, which may be empty. That commit
+	// fences off late commits of the previous owner.
 	HeadCheckMs = 5000
 	// HeadCheckMsMax is the longest interval, without the random part.
 	HeadCheckMsMax = 300_000

@@ -253,9 +253,9 @@ func (b *Block) slotGranted(wallMs int64) {
 	placedInCommit := make(map[board.Point]bool, count)
 	for _, entry := range b.queue[:count] {
 		p := b.placement(entry)
-		slot := p.Chunk.Slot()
-		sequences[slot]++
-		p.Sequence += sequences[slot]
+		chunk := p.Chunk.Slot() // the chunk's index in its block
+		sequences[chunk]++
+		p.Sequence += sequences[chunk]
 		if placedInCommit[entry.At] {
 			p.PreviousVersion = version // an earlier record of the same commit
 		}

@@ -12,7 +12,7 @@ import (
 const (
 	// ShardUnconfirmedMax is how many placements of a shard can be unconfirmed: queued, in a commit, or pending. More are refused as busy.
 	ShardUnconfirmedMax = 512
-	// ShardBlockUnconfirmedMax is the same limit for one block.
+	// ShardBlockUnconfirmedMax is how many of those may go to the same block.
 	ShardBlockUnconfirmedMax = 32
 	// shardBlockTicketsMax is how many tickets of a shard a block may have to remember. More placements are refused as busy.
 	shardBlockTicketsMax = 256
@@ -25,7 +25,7 @@ const (
 	// chargedAfterMs is how long a user waits for a recorded placement to reach the board. Then the answer is "charged", which means that the
 	// cooldown has begun. "accepted" follows.
 	chargedAfterMs = 1000
-	// RemoveMs is how long an applied placement stays in the outbox at most. Then the shard commits just to remove it.
+	// RemoveMs is how long an applied placement waits for a commit that removes it from the outbox. Then the shard commits just for that.
 	RemoveMs = 1000
 	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
 	storeRetryMs = 1000
@@ -45,7 +45,7 @@ type Shard struct {
 	refusal    board.Code       // why new placements are refused, or CodeOK
 
 	ownedElsewhere bool  // another node owns the shard, as far as this node knows
-	graceUntilMs   int64 // if ownedElsewhere, the shard still serves until then, because a forwarded message came
+	graceUntilMs   int64 // if ownedElsewhere, keep serving until then: another node still routes requests here
 	leaveByMs      int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
 	ownerLeftAtMs  int64 // when the previous owner reported that it has left
 	loaded         bool

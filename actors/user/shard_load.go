@@ -129,8 +129,9 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		}
 	}
 	loaded.InOutbox = recorded != nil && recorded.state == entryRecorded
-	if row.Turn > 0 && row.Sequence == 0 && !loaded.InOutbox {
-		s.reload(wallMs) // the row has a pending placement that this outbox lacks, so another owner has committed
+	notApplied := row.Turn > 0 && row.Sequence == 0
+	if notApplied && !loaded.InOutbox {
+		s.reload(wallMs) // another owner must have recorded that placement
 		return
 	}
 	row.Ban = s.newestBan(m, changes)

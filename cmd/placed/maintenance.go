@@ -20,7 +20,7 @@ type maintenance struct {
 	store   store.Store
 	system  *actors.System
 	log     *slog.Logger
-	restart chan struct{} // buffered, size 1: the node must restart, with the new board or a new sign-in mode
+	restart chan struct{} // buffered, size 1: the node must restart (see runOnce)
 }
 
 var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)

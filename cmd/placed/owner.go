@@ -133,8 +133,8 @@ func withPortOf(address, other string) string {
 	return address[:strings.LastIndexByte(address, ':')] + other[strings.LastIndexByte(other, ':'):]
 }
 
-// refuseCopy fails if the owner that last used a data directory still serves its board. This process has locked the directory, so it must
-// then be a copy.
+// refuseCopy fails if the owner that last used a data directory still serves its board. This process holds the directory's lock.
+// So a running owner must use another directory, and this one is a copy.
 func refuseCopy(ctx context.Context, addressFile string, epoch uint64, tls *cluster.TLS) error {
 	text, err := os.ReadFile(addressFile)
 	address := strings.TrimSpace(string(text))

@@ -32,7 +32,7 @@ const (
 	drainTimeout     = 10 * time.Second // starts after --drain-notice
 	stopTimeout      = 10 * time.Second // to write snapshots
 	shortStopTimeout = time.Second      // replaces stopTimeout if the drain timed out: a stuck store is unlikely to recover
-	openTimeout      = 60 * time.Second
+	openTimeout      = 60 * time.Second // to open the store; then the start fails
 )
 
 type serveCommand struct {
@@ -81,7 +81,7 @@ func (c *serveCommand) Run(ctx context.Context, s *cli.Streams) error {
 }
 
 // runOnce opens the store, serves until shutdown, and closes the store. restart reports whether the node must start again, because the board
-// was reset or the sign-in mode changed.
+// was reset, the sign-in mode changed, or an edge's owner has changed.
 func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart bool, err error) {
 	log := c.logger(s)
 	initial, err := c.initialSettings()
@@ -116,7 +116,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
 	past := archive.NewPast(st, system.SettingsHistory)
-	if c.role() != actors.RoleEdge { // the owner keeps the checkpoints current
+	if c.role() != actors.RoleEdge { // edges leave the checkpoints of past boards to their owner
 		go past.Run(ctx, log)
 	}
 	deps := transport.Deps{
@@ -140,8 +140,8 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	c.announce(s, server, system, config.Auth)
 	member.announce(s)
 	go c.followAuth(ctx, maintenance, config)
-	if owner, ok := st.(*ownerStore); ok {
-		go owner.followOwner(ctx, member, registry, maintenance.requestRestart)
+	if remote, isEdge := st.(*ownerStore); isEdge {
+		go remote.followOwner(ctx, member, registry, maintenance.requestRestart)
 	}
 	err = c.serve(ctx, server, maintenance)
 	c.keepPorts(server)
@@ -231,7 +231,7 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 	if c.EdgeOf != "" {
 		return asStore(c.openOwnerStore(ctx, log, sessionKey))
 	}
-	shared := c.role() == actors.RoleSoleOwner // edges write invites, too
+	shared := c.role() == actors.RoleSoleOwner // its edges also write invites to this store
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	switch c.Store {

@@ -25,7 +25,7 @@ func TestDrainNotice(t *testing.T) {
 		t.Errorf("code %d: %s", code, s.stderr.String())
 	}
 	if !strings.Contains(s.stderr.String(), "msg=stopping timeout=13s") {
-		t.Errorf("the notice shortens the drain: %s", s.stderr.String())
+		t.Errorf("want timeout=13s (3 s of notice and 10 s of drain), got %s", s.stderr.String())
 	}
 }
 

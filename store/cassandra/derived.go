@@ -18,8 +18,8 @@ import (
 // an old and a new owner to write at the same time.
 const snapshotSlots = 4
 
-// Plain statements leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
-// the later write wins, whatever its version: the other slots still hold two newer ones.
+// Unconditional writes leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
+// the later write wins, whatever its version. That is safe, because writers replace only the oldest slot.
 const (
 	blockInsert = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
 	blockSeen   = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
@@ -30,7 +30,7 @@ const (
 	snapshotWrite    = "INSERT INTO KEYSPACE.snapshots (block, slot, version, data) VALUES (?, ?, ?, ?)"
 )
 
-// registerBlock adds a block to the table blocks before its first commit, so that no block with commits is ever missing from the list.
+// registerBlock adds a block to the "blocks" table before its first commit, so that no block with commits is ever missing from the list.
 func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 	start := time.Now()
 	err := s.query(ctx, blockInsert, boardID, int(b)).Exec()

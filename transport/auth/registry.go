@@ -6,7 +6,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// The registry of names has one entry, a board.Invite, for each name that has an owner. Methods that look for an entry return
+// The registry has an entry for each name that has an owner. Its type is board.Invite, even if nobody invited the owner.
+// Methods that look for an entry return
 // board.ErrInviteUnknown if there is none, and board.ErrInviteRevoked or board.ErrInviteExpired if it is no longer valid.
 
 // Owners says who owns a name. It reads only memory, so every request can be checked against it.

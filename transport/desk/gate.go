@@ -34,7 +34,7 @@ func (d *Desk) gate(needed board.Role, timeout time.Duration, next http.HandlerF
 // authorize returns the caller of a request, or the reason to refuse it.
 func (d *Desk) authorize(r *http.Request, needed board.Role) (admin.Caller, *problem.Problem) {
 	asWrite := *r
-	asWrite.Method = http.MethodPost // Check passes every GET, but other sites must not start searches or downloads either
+	asWrite.Method = http.MethodPost // the origin check allows every GET, but other sites must not start searches or downloads either
 	if d.origins.Check(&asWrite) != nil {
 		return admin.Caller{}, problem.New(problem.Origin, "open the board at its own address to moderate")
 	}

@@ -25,7 +25,7 @@ type User struct {
 	SignedOut func(now time.Time) bool
 	// WaitMs returns how long a newcomer still waits before the first tile, and must not block. It is nil for everybody else.
 	WaitMs func(now time.Time) int64
-	// MaxAge is the time within which the client has to reconnect; 0 for never.
+	// MaxAge limits how long a session lasts before the client must reconnect and authenticate again; 0 for no limit.
 	MaxAge time.Duration
 }
 

@@ -55,7 +55,7 @@ func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) b
 // nextOpening returns the next planned opening, even if the board is open now.
 func nextOpening(s board.Settings) (board.PlannedChange, bool) {
 	s.Frozen = true
-	return s.NextTurn()
+	return s.NextOpeningOrClosing()
 }
 
 // cancelOpening removes the next opening from the plan. Other settings in the same change stay planned.
@@ -76,7 +76,7 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *Command, r *board.
 	if !r.Frozen || !freezing {
 		return
 	}
-	next, ok := r.NextTurn()
+	next, ok := r.NextOpeningOrClosing()
 	if c.FrozenUntil.IsSet() && next.AtMs >= c.FrozenUntil.AfterMs(now) {
 		return // the operator has just asked for this opening
 	}
