@@ -21,7 +21,7 @@ func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job,
 	ticker := time.NewTicker(jobPollEvery)
 	defer ticker.Stop()
 	for !job.Done {
-		jobs, err := a.Jobs(ctx) // fails once ctx has ended
+		jobs, err := a.Jobs(ctx)
 		if err != nil {
 			return job, fmt.Errorf("job %s has started and may still be running (see placed ctl jobs), but waiting for it failed: %w", job.ID, err)
 		}
@@ -30,7 +30,11 @@ func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job,
 			return job, fmt.Errorf("job %s is not listed any more", job.ID)
 		}
 		if job = jobs[i]; !job.Done {
-			<-ticker.C
+			select {
+			case <-ticker.C:
+			case <-ctx.Done():
+				return job, fmt.Errorf("stopped waiting, but job %s is still running (see placed ctl jobs): %w", job.ID, ctx.Err())
+			}
 		}
 	}
 	return job, nil
