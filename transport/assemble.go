@@ -30,12 +30,12 @@ func (s *Server) assemble() error {
 	})
 	s.adminAPI = admin.New(admin.Deps{
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
-		Invites: deps.Registry, Roles: deps.Registry, Moderation: deps.Registry, Auth: s.auth, Problems: s.problems, Log: s.log,
+		Invites: deps.Names, Roles: deps.Names, Moderation: deps.Names, Auth: s.auth, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: responseTimeout,
 	})
 	s.desk = desk.New(desk.Deps{
 		Admin: s.adminAPI, Auth: s.auth, Clients: s.clients, Problems: s.problems,
-		Board: deps.Board, History: deps.History, Users: deps.Placer, Audit: deps.Admin, Records: deps.Registry,
+		Board: deps.Board, History: deps.History, Users: deps.Placer, Audit: deps.Admin, Records: deps.Names,
 		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.ReadTimeout,
 	})
 	if err := set.Err(); err != nil {
@@ -45,7 +45,7 @@ func (s *Server) assemble() error {
 }
 
 func (s *Server) assembleAuth(set *counters.Set) (err error) {
-	registry := s.deps.Registry
+	registry := s.deps.Names
 	deps := auth.Deps{
 		Users: s.deps.Admin, Status: s.deps.Placer, Board: s.deps.Board, PublicURL: s.publicURL,
 		Owners: registry, Entries: registry, Claims: registry, Links: registry,

@@ -43,8 +43,8 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// Registry holds names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
-type Registry interface {
+// NameRegistry holds names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
+type NameRegistry interface {
 	auth.Owners
 	auth.Entries
 	auth.Claims
@@ -69,7 +69,7 @@ type Deps struct {
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
 	History     History
 	Past        Past
-	Registry    Registry
+	Names       NameRegistry
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter
 	Log         *slog.Logger

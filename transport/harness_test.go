@@ -80,7 +80,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	}
 	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &logBuffer{}
 	deps := Deps{
-		Registry: openRegistry(t, mem.New(), cfg.Auth),
+		Names:    openRegistry(t, mem.New(), cfg.Auth),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
 		History: fake, Past: fake, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: fake, Registry: reg,
 		Log: slog.New(slog.NewTextHandler(logs, nil)),
@@ -246,7 +246,7 @@ func (h *harness) cookieOf(token string) string {
 func tryNew(cfg Config) error {
 	fake := newFakeSystem()
 	_, err := New(cfg, Deps{
-		Registry: new(invites.Service),
+		Names:    new(invites.Service),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
 		History: fake, Past: fake, Maintenance: fake, Registry: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 	})

@@ -19,7 +19,7 @@ func startInvites(t *testing.T) (*harness, *mem.Store) {
 	t.Helper()
 	st := mem.Open(mem.NewCore())
 	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = auth.Invite, "https://board.example.org/" },
-		func(deps *Deps) { deps.Registry = openRegistry(t, st, auth.Invite) }), st
+		func(deps *Deps) { deps.Names = openRegistry(t, st, auth.Invite) }), st
 }
 
 // useLink signs in by a personal link and returns the token.
@@ -147,7 +147,7 @@ func TestTokenNeedsValidInvite(t *testing.T) {
 		}
 	}
 	refused("no invite", "Eve", 401, problem.Token)
-	if _, err := h.deps.Registry.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"Bob"}, ExpiresMs: 1}); err != nil {
+	if _, err := h.deps.Names.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"Bob"}, ExpiresMs: 1}); err != nil {
 		t.Fatal(err)
 	}
 	refused("expired", "Bob", 401, problem.Token)

@@ -22,7 +22,7 @@ func startNamed(t *testing.T, core *mem.Core, mode auth.Mode, change func(*Confi
 		if cfg.Auth = mode; change != nil {
 			change(cfg)
 		}
-	}, func(deps *Deps) { deps.Registry = openRegistry(t, mem.Open(core), mode) })
+	}, func(deps *Deps) { deps.Names = openRegistry(t, mem.Open(core), mode) })
 	h.patchSettings(`"keep_names":true`)
 	return h
 }

@@ -71,7 +71,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil ||
-		deps.Registry == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
+		deps.Names == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, origins: map[string]bool{}}
@@ -101,8 +101,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	s.routes, s.adminMux = s.publicRoutes(), s.adminRoutes()
-	deps.Registry.WatchRevoked(s.sessions.SignOut)
-	deps.Registry.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
+	deps.Names.WatchRevoked(s.sessions.SignOut)
+	deps.Names.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
 
 	s.public = s.newHTTPServer(s)
 	s.public.WriteTimeout = responseTimeout

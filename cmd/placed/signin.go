@@ -136,7 +136,7 @@ func (f *publicFlags) openSignIn(ctx context.Context, m *maintenance, node actor
 	if err != nil {
 		return noop, err
 	}
-	deps.Registry = service
+	deps.Names = service
 	return service.Close, nil
 }
 
