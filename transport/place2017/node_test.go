@@ -59,13 +59,13 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	cfg.EmbedOrigins = []string{"https://embed.example"}
 	cfg.AdminToken, cfg.SessionKey, cfg.Web = adminToken, []byte("a-session-key-for-tests-of-32-by"), web.FS()
 	cfg.DrainNotice, cfg.DrainMove, cfg.Linger = 500*time.Millisecond, 100*time.Millisecond, 500*time.Millisecond
-	registry, err := invites.Open(t.Context(), invites.Config{Store: mem.New(), SignIn: string(cfg.Auth), Log: log})
+	names, err := invites.Open(t.Context(), invites.Config{Store: mem.New(), SignIn: string(cfg.Auth), Log: log})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(registry.Close)
+	t.Cleanup(names.Close)
 	server, err := transport.New(cfg, transport.Deps{
-		Registry: registry,
+		Names:    names,
 		Sessions: system, Placer: system, Board: system, Admin: system, History: system, Past: struct{ transport.Past }{}, Maintenance: struct{ admin.Maintenance }{}, Log: log, Registry: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
