@@ -18,7 +18,7 @@ import (
 
 // testNet is a network of Systems in virtual time. It loses and delays messages, and cuts nodes off.
 type testNet struct {
-	store *mem.Core // shared by all nodes
+	store *mem.Data // shared by all nodes
 
 	mu      sync.Mutex // guards the fields below
 	members []*member
@@ -41,7 +41,7 @@ type member struct {
 }
 
 func newTestNet() *testNet {
-	return &testNet{store: mem.NewCore(), random: rand.New(rand.NewPCG(1, 2))}
+	return &testNet{store: mem.NewData(), random: rand.New(rand.NewPCG(1, 2))}
 }
 
 // start adds a node that serves.
@@ -49,7 +49,7 @@ func (n *testNet) start(t *testing.T, address string, change func(*Config)) *mem
 	t.Helper()
 	m := &member{net: n, address: address, incarnation: rand.Uint64()}
 	n.locked(func() { n.members = append(n.members, m) })
-	started := newNode(t, mem.Open(n.store), func(c *Config) {
+	started := newNode(t, mem.NewShared(n.store), func(c *Config) {
 		h := fnv.New64()
 		_, _ = h.Write([]byte(address))
 		c.Node = Node{ID: h.Sum64(), Address: address, Incarnation: m.incarnation, Shared: true}

@@ -31,8 +31,8 @@ func readyNow(t *testing.T, n *node) (ready float64, missing map[string]float64)
 }
 
 func TestReadyMetrics(t *testing.T) {
-	core := mem.NewCore()
-	withNode(t, mem.Open(core), nil, func(n *node) {
+	data := mem.NewData()
+	withNode(t, mem.NewShared(data), nil, func(n *node) {
 		allZero := map[string]float64{}
 		for _, reason := range []string{"blocks", "shards", "store", "space", "leapt", "clock", "store_here", "cut", "stranger", "draining"} {
 			allZero[reason] = 0
@@ -48,13 +48,13 @@ func TestReadyMetrics(t *testing.T) {
 			}
 		}
 		want("a node that serves", 1)
-		core.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
+		data.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
 		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
 		want("a nearly full disk", 0, "space")
-		core.SetHealth(store.Health{Err: errors.New("away")})
+		data.SetHealth(store.Health{Err: errors.New("away")})
 		n.waitFor("the store's error", func() bool { _, missing := readyNow(t, n); return missing["store"] == 1 })
 		want("an unreachable store", 0, "store")
-		core.SetHealth(store.Health{FreeBytes: 1 << 40})
+		data.SetHealth(store.Health{FreeBytes: 1 << 40})
 		n.waitFor("ready", func() bool { return n.Readiness().Ready })
 		n.draining.Store(true)
 		want("a node that drains", 0, "draining")

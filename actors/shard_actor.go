@@ -79,7 +79,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		generation := a.core.Generation()
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, m))
 		if a.core.Generation() != generation && a.sys.winnerIsGone(a.core.Winner()) { // it has lost a conflict to a node that has left
-			a.execute(ctx, wallMs, a.core.ViewChanged(wallMs))
+			a.execute(ctx, wallMs, a.core.StopYielding(wallMs))
 		}
 	}
 }

@@ -322,7 +322,7 @@ func (k *checker) settingsMade(base uint64, r board.SettingsRecord) {
 }
 
 func (k *checker) jobDurable(j *simJob) {
-	if _, ok := k.w.core.Row(store.Shard(board.OpsShard), j.id); !ok {
+	if _, ok := k.w.stored.Row(store.Shard(board.OpsShard), j.id); !ok {
 		k.w.fail("I8", "job %s answered, but not durable", j.id)
 	}
 }

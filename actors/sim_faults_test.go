@@ -276,7 +276,7 @@ func (w *world) retireSome(n *simNode) {
 		r := w.pick(n.regions)
 		n.sys.router.forgetRegion(r.shell.(*regionActor).id)
 		r.mailbox.put(retireRegion{})
-		n.sys.loadOwnedBlocks(w.core.Blocks())
+		n.sys.loadOwnedBlocks(w.stored.Blocks())
 	}
 }
 

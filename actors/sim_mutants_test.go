@@ -81,11 +81,11 @@ var mutants = map[string][]patch{
 
 	// What the actors expect of the network and the store.
 	"packet for an earlier run accepted": {{"sim_net_test.go", "own := n.identity()", "OLD; if MUTANT { p.to.Incarnation = own.Incarnation }"}},
-	"store without a condition": {{"sim_store_test.go", "r := w.core.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
-		c = c.Clone(); c.Head.Version = w.core.Head(c.Partition).Version + 1
+	"store without a condition": {{"sim_store_test.go", "r := w.stored.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
+		c = c.Clone(); c.Head.Version = w.stored.Head(c.Partition).Version + 1
 	}; OLD`}},
-	"ownership by the view instead of the version": {{"sim_store_test.go", "r := w.core.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
-		n, head := w.byAddress(c.Head.Owner.Address), w.core.Head(c.Partition)
+	"ownership by the view instead of the version": {{"sim_store_test.go", "r := w.stored.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
+		n, head := w.byAddress(c.Head.Owner.Address), w.stored.Head(c.Partition)
 		if n.node.Incarnation == c.Head.Owner.Incarnation && head.Attempt != c.Head.Attempt &&
 			n.sys.router.ownership.ShardOwner(int(c.Partition.Index)) == n.node.Address {
 			c = c.Clone(); c.Head.Version = head.Version + 1
@@ -96,7 +96,7 @@ var mutants = map[string][]patch{
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim shows that these seeds pass without one.
 const simMutantSeeds = 3000
 
-// caught matches what report prints for a seed that has failed twice.
+// caught matches the line that the simulation prints once a replay has confirmed a failure.
 var caught = regexp.MustCompile(`seed \d+: (\w+): .*`)
 
 // TestSimMutants breaks one rule at a time, and checks that the simulation notices. All mutants share one build.

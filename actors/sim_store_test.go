@@ -17,7 +17,7 @@ const (
 
 // createBoard makes the first version of the settings.
 func (w *world) createBoard() {
-	w.core.Create(store.Meta{Format: store.FormatVersion, Epoch: simEpoch, Shards: board.UserShards})
+	w.stored.Create(store.Meta{Format: store.FormatVersion, Epoch: simEpoch, Shards: board.UserShards})
 	s := board.DefaultSettings()
 	s.Width, s.Height, s.CooldownMs = simSide, simSide, []int64{0, 50, 400, 2500}[w.rand.IntN(4)]
 	value, err := store.EncodeSettings(board.SettingsRecord{Settings: s, By: "sim", AtMs: w.nowMs})
@@ -32,7 +32,7 @@ func (w *world) createBoard() {
 
 // apply lets a commit arrive at the store.
 func (w *world) apply(c *store.Commit) store.Result {
-	r := w.core.Commit(c)
+	r := w.stored.Commit(c)
 	w.log("store: %v version %d attempt %x by %s: applied %v", c.Partition, c.Head.Version, c.Head.Attempt, c.Head.Owner.Address, r.Applied)
 	if r.Applied {
 		w.check.applied(c)
@@ -102,8 +102,8 @@ func (a *simActor) sealer(p store.Partition) coreInstance {
 // rival commits as an unknown other owner. The commit changes only the version.
 func (w *world) rival(p store.Partition) *store.Commit {
 	n := w.nodes[w.rand.IntN(len(w.nodes))]
-	owner := store.Owner{Address: n.node.Address, Incarnation: 1, SettingsVersion: w.core.Head(p).Owner.SettingsVersion}
-	return w.core.Rival(p, owner, w.rand.Uint64()|1)
+	owner := store.Owner{Address: n.node.Address, Incarnation: 1, SettingsVersion: w.stored.Head(p).Owner.SettingsVersion}
+	return w.stored.Rival(p, owner, w.rand.Uint64()|1)
 }
 
 func (w *world) storeDelay() int64 {
@@ -156,9 +156,9 @@ func (s simStore) PutSnapshot(_ context.Context, id board.BlockID, snapshot stor
 	w.after(w.storeDelay(), "snapshot arrives", func() {
 		if !w.storeDown && !w.faultHappens(w.scenario.storeFail) {
 			err = nil
-			w.core.PutSnapshot(id, snapshot)
+			w.stored.PutSnapshot(id, snapshot)
 			if w.faultHappens(0.1) {
-				w.core.CorruptSnapshot(id, snapshot.Version)
+				w.stored.CorruptSnapshot(id, snapshot.Version)
 			}
 		}
 		s.n.later(0, "store answers", func() { w.resume(t) })
@@ -169,7 +169,7 @@ func (s simStore) PutSnapshot(_ context.Context, id board.BlockID, snapshot stor
 
 // replay rebuilds a block with the product's code.
 func (w *world) replay(id board.BlockID) *store.BlockState {
-	state, _, err := store.ReplayBlock(context.Background(), mem.Open(w.core), id)
+	state, _, err := store.ReplayBlock(context.Background(), mem.NewShared(w.stored), id)
 	if err != nil {
 		w.fail("I6", "replay of block %v: %v", id, err)
 	}

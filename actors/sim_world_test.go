@@ -74,7 +74,7 @@ type world struct {
 	step             int
 	quiet            bool  // faults have stopped
 	lastPlacementsMs int64 // when users make their last placements
-	core             *mem.Core
+	stored           *mem.Data
 	storeDown        bool // the store answers nothing
 	storeUpAtMs      int64
 	nodes            []*simNode
@@ -330,7 +330,7 @@ func runSeed(seed uint64, tracing bool) (result simResult) {
 func newWorld(seed uint64, tracing bool) *world {
 	w := &world{
 		seed: seed, rand: rand.New(rand.NewPCG(seed, 0x706c6163)), tracing: tracing,
-		nowMs: 1_000_000, core: mem.NewCore(),
+		nowMs: 1_000_000, stored: mem.NewData(),
 	}
 	w.scenario = w.drawScenario()
 	w.check = newChecker(w)

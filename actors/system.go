@@ -36,7 +36,7 @@ type Config struct {
 	Metrics     prometheus.Registerer
 	Version     string // the program's version, shown in the status
 	Subscribers int    // subscriber actors, 1 to 1024
-	// SubscriberCrowd is the number of sessions above which a subscriber waits for write slots.
+	// SubscriberCrowd is the number of viewers above which feed.Fanout paces a subscriber's socket writes.
 	SubscriberCrowd int
 	// Board holds the settings of a new board.
 	Board board.Settings
@@ -56,7 +56,7 @@ const (
 )
 
 // subscribersDefault is the number of subscribers, unless there are more processors. An answer waits while its subscriber writes a frame. With
-// 16,000 sessions, each of them writes for about 6 ms.
+// 16,000 sessions on a node, that takes about 6 ms.
 const subscribersDefault = 32
 
 // DefaultConfig returns a Config with every default set.
@@ -102,7 +102,7 @@ type System struct {
 
 	sessions            sessionTable
 	regionInstances     atomic.Uint64 // how many regions were spawned
-	people              people
+	people              people        // counts the people online
 	userProps           *actor.Props
 	instances           atomic.Uint64               // how many user cores were made
 	generations         [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors

@@ -90,16 +90,16 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 }
 
 func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
-	core := mem.NewCore()
-	withNode(t, mem.Open(core), noCooldown, func(n *node) {
+	data := mem.NewData()
+	withNode(t, mem.NewShared(data), noCooldown, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
-		core.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
+		data.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
 		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
 		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {
 			t.Errorf("reasons = %q, want the free space", reasons)
 		}
-		core.SetHealth(store.Health{FreeBytes: 1 << 40})
+		data.SetHealth(store.Health{FreeBytes: 1 << 40})
 		n.waitFor("ready", func() bool { return n.Readiness().Ready })
 		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
 	})

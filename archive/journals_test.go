@@ -35,7 +35,7 @@ func commitEach(t *testing.T, st *mem.Store, placements []board.Placement) {
 	for _, p := range placements {
 		block := store.Block(p.Chunk.Block())
 		value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)
-		if applied, err := store.Append(t.Context(), st, block, st.Core().Head(block).Version+1, value); err != nil || !applied {
+		if applied, err := store.Append(t.Context(), st, block, st.Data().Head(block).Version+1, value); err != nil || !applied {
 			t.Fatalf("commit to %v: applied %v, %v", block, applied, err)
 		}
 	}

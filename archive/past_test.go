@@ -177,7 +177,7 @@ func TestSettledBoards(t *testing.T) {
 		"later placement pending":     {nowMs - 5000, nowMs - 4000, nowMs - 4500, true},
 		"the same millisecond":        {nowMs - 5000, nowMs - 5000, 0, false},
 	} {
-		core := mem.NewCore()
+		core := mem.NewData()
 		for shard := range board.Shards {
 			state := store.ShardState{LastAtMs: c.lastMs}
 			if shard == 7 && c.pendingMs > 0 {
@@ -185,7 +185,7 @@ func TestSettledBoards(t *testing.T) {
 			}
 			core.Commit(&store.Commit{Partition: store.Shard(shard), Head: store.Head{Version: 1, Attempt: 1, State: state.AppendTo(nil)}})
 		}
-		got, err := newTestPast(mem.Open(core), nowMs).BoardAt(t.Context(), c.atMs)
+		got, err := newTestPast(mem.NewShared(core), nowMs).BoardAt(t.Context(), c.atMs)
 		if err != nil || got.Settled != c.want {
 			t.Errorf("%s: settled %v, want %v (%v)", name, got.Settled, c.want, err)
 		}
@@ -199,7 +199,7 @@ func TestWriteCheckpointsCoversEveryBlock(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, at := range []board.Point{{}, {X: 100}, {Y: 100}, {X: 100, Y: 100}} {
-		if n := st.Core().Head(store.Checkpoints(at.Chunk().Block())).Version; n != 1 {
+		if n := st.Data().Head(store.Checkpoints(at.Chunk().Block())).Version; n != 1 {
 			t.Errorf("the block at %v has %d checkpoints, want 1", at, n)
 		}
 	}

@@ -46,7 +46,7 @@ func TestPictureOfALongHistory(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
+			st.Data().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 		}
 		commitEach(t, st, list[placements:]) // after the snapshots
 		c := &countingStore{Store: st}

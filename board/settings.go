@@ -55,7 +55,7 @@ type Settings struct {
 	OpensMs int64 `json:"opens_ms,omitempty"`
 	// ClosesMs is the same for the planned closing of a board that is not frozen.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
-	// Paused changes only what players read while the board is frozen: "paused" instead of "closed".
+	// Paused marks a freeze as temporary: players read "paused" instead of "closed", and moderators may resume.
 	Paused bool `json:"paused,omitempty"`
 
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it at startup. It is "" on older boards.

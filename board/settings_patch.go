@@ -12,7 +12,7 @@ type SettingsPatch struct {
 	Announcement *string        `json:"announcement,omitempty"` // without AnnouncementUntilMs it stays until it is removed
 	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds.
 	AnnouncementUntilMs *int64 `json:"announcement_until_ms,omitempty"`
-	// Paused applies only to a frozen board. A patch that sets Frozen and omits Paused clears Settings.Paused.
+	// Paused marks a freeze as temporary. A patch that sets Frozen and omits Paused clears Settings.Paused.
 	Paused *bool `json:"paused,omitempty"`
 
 	KeepNames      *bool  `json:"keep_names,omitempty"`

@@ -97,7 +97,7 @@ func TestDeadMembersAreRetried(t *testing.T) {
 	address := dying.GossipAddress()
 	dying.close()
 	awaitView(t, a, b, restarted)
-	eventually(t, "gossip to notice the death", func() bool { return !b.recordOf(address).goneAt.IsZero() })
+	eventually(t, "gossip to notice the death", func() bool { return !b.recordOf(address).removedAt.IsZero() })
 	if err := b.joinMissing(t.Context()); err == nil || b.metric(t, "placed_cluster_unreachable", "") != 1 {
 		t.Errorf("the dead member is not reported as unreachable: %v", err)
 	}
@@ -127,7 +127,7 @@ func TestAddressesAreBounded(t *testing.T) {
 		if _, known := a.knownAddresses[address]; !known || len(a.knownAddresses) > knownAddressesMax {
 			t.Fatalf("address %d: known %t, %d in all", i, known, len(a.knownAddresses))
 		}
-		a.knownAddresses[address] = addressRecord{goneAt: now.Add(time.Duration(i)), left: i%2 == 0}
+		a.knownAddresses[address] = addressRecord{removedAt: now.Add(time.Duration(i)), left: i%2 == 0}
 	}
 }
 

@@ -14,7 +14,7 @@ const (
 	goneTries       = 2                      // refused connections in a row after which a process counts as gone
 	gonePause       = 20 * time.Millisecond  // between them
 	goneDialTimeout = 200 * time.Millisecond // for one connection attempt
-	recoveryTries   = 3                      // attempts in a row without a refusal, a ProbeInterval apart, after which gossip decides again
+	recoveryTries   = 3                      // after this many probes in a row are not refused, the member returns to the view
 )
 
 // disconnected starts probing a member after the connection to it has ended.

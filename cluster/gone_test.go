@@ -67,7 +67,7 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	}
 }
 
-// TestLocalCloseIsNoFailure: if a connection that this node has closed were reported as lost, that would close its successor too. A
+// TestLocalCloseIsNoFailure: if a connection that this node has closed were reported as lost, its replacement would be closed too. A
 // busy node would then reconnect in a loop and lose messages.
 func TestLocalCloseIsNoFailure(t *testing.T) {
 	var log logBuffer

@@ -98,8 +98,8 @@ func (c *Cluster) missingAddresses(ctx context.Context) (addresses []string, err
 
 // addressRecord says what became of the last member at a gossip address.
 type addressRecord struct {
-	goneAt time.Time // when the member died or left; zero while it is alive
-	left   bool      // it announced its departure
+	removedAt time.Time // when the member died or left; zero while it is alive
+	left      bool      // it announced its departure
 }
 
 // addressesToRetry returns the addresses of members, and of those that died within retryDeadFor. A dead member may only be disconnected, and may have
@@ -110,7 +110,7 @@ func (c *Cluster) addressesToRetry(now time.Time) (addresses []string) {
 	for address, s := range c.knownAddresses {
 		switch {
 		case s.left:
-		case !s.goneAt.IsZero() && now.Sub(s.goneAt) > retryDeadFor:
+		case !s.removedAt.IsZero() && now.Sub(s.removedAt) > retryDeadFor:
 			delete(c.knownAddresses, address)
 		default:
 			addresses = append(addresses, address)
@@ -131,7 +131,7 @@ func (c *Cluster) rememberAddress(address string) {
 	if _, known := c.knownAddresses[address]; !known && len(c.knownAddresses) >= knownAddressesMax {
 		oldest := ""
 		for a, s := range c.knownAddresses {
-			if !s.goneAt.IsZero() && (oldest == "" || s.goneAt.Before(c.knownAddresses[oldest].goneAt)) {
+			if !s.removedAt.IsZero() && (oldest == "" || s.removedAt.Before(c.knownAddresses[oldest].removedAt)) {
 				oldest = a
 			}
 		}
@@ -187,18 +187,18 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 	}
 }
 
-// removeMember removes a member. memberlist reports members that left and members that died in the same way, but a leaving member announces it
-// before.
+// removeMember removes a member. memberlist reports members that left and members that died in the same way, so a member counts
+// as having left if its last state was Draining.
 func (c *Cluster) removeMember(n *memberlist.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, known := c.knownAddresses[n.Address()]; known {
-		c.knownAddresses[n.Address()] = addressRecord{goneAt: time.Now(), left: c.others[n.Name].State == Draining}
+		c.knownAddresses[n.Address()] = addressRecord{removedAt: time.Now(), left: c.others[n.Name].State == Draining}
 	}
 	delete(c.others, n.Name)
 }
 
-// isIncompatible reports whether a join failed because a node of another board or protocol answered.
+// isIncompatible reports whether a join failed because a node of another board, protocol or owner answered.
 func isIncompatible(err error) bool {
 	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
 }

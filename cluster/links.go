@@ -105,8 +105,8 @@ func (l *links) route(now time.Time, member string) string {
 	return ""
 }
 
-// isolated reports whether this node should own nothing, because it reaches fewer than half of the possible owners. With exactly half, the side
-// with the first address continues. If no node reaches enough members, the first one continues alone.
+// isolated reports whether this node should own nothing, because it reaches fewer than half of the Serving and Isolated members.
+// With exactly half, the side with the lowest address continues. If no node reaches enough, the node with the lowest address continues alone.
 func (l *links) isolated(now time.Time, v *View) bool {
 	count, reached, withFirst, othersServe := 0, 0, false, false
 	first := ""

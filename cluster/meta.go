@@ -31,7 +31,7 @@ func (s State) String() string {
 	case Draining:
 		return "draining"
 	case Isolated:
-		return "cut"
+		return "cut" // the name in metrics, logs and JSON
 	case Edge:
 		return "edge"
 	}

@@ -59,7 +59,7 @@ func (v *View) Owner(key string) string {
 	return owner
 }
 
-// mix is the finaliser of splitmix64. Without it, addresses that differ only in their last digit would get uneven shares.
+// mix is the finaliser of splitmix64. Without it, ranking by XOR would give members uneven shares.
 func mix(x uint64) uint64 {
 	x ^= x >> 30
 	x *= 0xbf58476d1ce4e5b9

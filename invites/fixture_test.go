@@ -21,9 +21,9 @@ func open(t testing.TB, st store.Store) *Service {
 }
 
 // openInMode starts a service with a sign-in mode on a shared store.
-func openInMode(t testing.TB, core *mem.Core, signIn string) *Service {
+func openInMode(t testing.TB, core *mem.Data, signIn string) *Service {
 	t.Helper()
-	return openWith(t, Config{Store: mem.Open(core), SignIn: signIn})
+	return openWith(t, Config{Store: mem.NewShared(core), SignIn: signIn})
 }
 
 func openWith(t testing.TB, cfg Config) *Service {
@@ -92,7 +92,7 @@ func scriptCommits(st *mem.Store, count int64, outcome mem.Outcome) {
 
 // storeWithEvent returns a store whose journal holds one encoded event.
 func storeWithEvent(value []byte) *mem.Store {
-	core := mem.NewCore()
+	core := mem.NewData()
 	core.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: value}}})
-	return mem.Open(core)
+	return mem.NewShared(core)
 }

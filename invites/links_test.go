@@ -115,8 +115,8 @@ func TestExpiredInvite(t *testing.T) {
 
 // TestOneNameOneInvite: guests compete for the same names on several nodes. Each name gets one owner, and each link one name.
 func TestOneNameOneInvite(t *testing.T) {
-	core := mem.NewCore()
-	nodes := []*Service{open(t, mem.Open(core)), open(t, mem.Open(core)), open(t, mem.Open(core))}
+	core := mem.NewData()
+	nodes := []*Service{open(t, mem.NewShared(core)), open(t, mem.NewShared(core)), open(t, mem.NewShared(core))}
 	list := makeInvites(t, nodes[0], board.InviteRequest{Count: 12})
 	var got sync.Map
 	var wg sync.WaitGroup

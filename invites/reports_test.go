@@ -74,9 +74,9 @@ func TestReportsAreBounded(t *testing.T) {
 }
 
 func TestReportsSurviveARestartButNotAReset(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	start := func(epoch uint64) *Service {
-		return openWith(t, Config{Store: mem.Open(core), Epoch: epoch})
+		return openWith(t, Config{Store: mem.NewShared(core), Epoch: epoch})
 	}
 	first := start(1)
 	for _, user := range []board.UserID{"troll", "other"} {

@@ -32,7 +32,7 @@ func setRole(t *testing.T, s *Service, r board.RoleRequest, want error) board.In
 }
 
 func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	var won atomic.Int64
 	var wg sync.WaitGroup
 	for range 3 {
@@ -54,7 +54,7 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 }
 
 func TestRepeatedClaimsGetOneName(t *testing.T) {
-	s := openInMode(t, mem.NewCore(), "open")
+	s := openInMode(t, mem.NewData(), "open")
 	for _, c := range []board.Claim{{ID: "01", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
 		if first, again := claim(t, s, c, nil), claim(t, s, c, nil); first != again {
 			t.Errorf("got %+v, then %+v; want the same entry", first, again)
@@ -70,7 +70,7 @@ func TestRepeatedClaimsGetOneName(t *testing.T) {
 
 // A troll who takes the name of a future moderator must not get the role by accident.
 func TestRoleForANameInUse(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 	troll := claim(t, a, board.Claim{Name: "Ada"}, nil)
 	claim(t, a, board.Claim{Name: "Bob"}, nil)
@@ -91,7 +91,7 @@ func TestRoleForANameInUse(t *testing.T) {
 }
 
 func TestEntriesStayInTheirSignInMode(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	ann := claim(t, openInMode(t, core, "open"), board.Claim{Name: "Ann"}, nil)
 	setRole(t, openInMode(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
 	setRole(t, openInMode(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
@@ -105,13 +105,13 @@ func TestEntriesStayInTheirSignInMode(t *testing.T) {
 	useFails(t, closed, ann.ID, "", board.ErrInviteExpired)
 	makeInvites(t, closed, board.InviteRequest{Names: []board.UserID{"Ann"}})
 	useFails(t, openInMode(t, core, "open"), ann.ID, "", board.ErrInviteRevoked)
-	if mode, err := FirstSignIn(t.Context(), mem.Open(core)); mode != "open" || err != nil {
+	if mode, err := FirstSignIn(t.Context(), mem.NewShared(core)); mode != "open" || err != nil {
 		t.Errorf("FirstSignIn = %q, %v; want open", mode, err)
 	}
 }
 
 func TestOnlyOneFirstHost(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 	for i, s := range []*Service{a, b} {
 		if got, err := s.UseHostLink(t.Context(), "01", "", board.UserID(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
@@ -165,7 +165,7 @@ func TestFirstHostTakesOverAName(t *testing.T) {
 // TestRoleIsGoneWithinASecond uses a fake clock, so a busy machine does not affect the result.
 func TestRoleIsGoneWithinASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		core := mem.NewCore()
+		core := mem.NewData()
 		a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 		setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleModerator}, nil)
 		setRole(t, a, board.RoleRequest{Name: "Ada"}, nil)

@@ -19,8 +19,8 @@ import (
 
 // TestRevocationReachesOtherNodes: a node notices another node's revocation by polling.
 func TestRevocationReachesOtherNodes(t *testing.T) {
-	core := mem.NewCore()
-	here, there := open(t, mem.Open(core)), open(t, mem.Open(core))
+	core := mem.NewData()
+	here, there := open(t, mem.NewShared(core)), open(t, mem.NewShared(core))
 	var notified atomic.Pointer[[]board.UserID]
 	there.WatchRevoked(func(users []board.UserID) { notified.Store(&users) })
 	invite := makeInvites(t, here, board.InviteRequest{Count: 1})[0]
@@ -38,8 +38,8 @@ func TestRevocationReachesOtherNodes(t *testing.T) {
 
 // TestNewInviteWorksOnOtherNodes: a guest who used a link on one node is accepted immediately on another.
 func TestNewInviteWorksOnOtherNodes(t *testing.T) {
-	core := mem.NewCore()
-	here, there := open(t, mem.Open(core)), open(t, mem.Open(core))
+	core := mem.NewData()
+	here, there := open(t, mem.NewShared(core)), open(t, mem.NewShared(core))
 	for i := range 20 {
 		user := board.UserID(fmt.Sprintf("guest %d", i))
 		mustUse(t, here, makeInvites(t, here, board.InviteRequest{Count: 1})[0].ID, user, user)
@@ -50,7 +50,7 @@ func TestNewInviteWorksOnOtherNodes(t *testing.T) {
 	if err := there.CheckUser(t.Context(), "ann"); !errors.Is(err, board.ErrInviteUnknown) {
 		t.Errorf("user without an invite: got %v, want ErrInviteUnknown", err)
 	}
-	failing := mem.Open(core)
+	failing := mem.NewShared(core)
 	isolated := open(t, failing)
 	failing.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(store.ErrBusy) })
 	if err := isolated.CheckUser(t.Context(), "ann"); !errors.Is(err, store.ErrBusy) {
@@ -97,7 +97,7 @@ func TestUnknownOutcomes(t *testing.T) {
 		if list := s.ListInvites(); len(list) != 1 || list[0].Name != "ann" {
 			t.Errorf("%s: got %+v, want only ann's invite", name, list)
 		}
-		if n := len(st.Core().Journal(store.Invites(), 1)); n != 2 {
+		if n := len(st.Data().Journal(store.Invites(), 1)); n != 2 {
 			t.Errorf("%s: got %d events, want 2", name, n)
 		}
 	}

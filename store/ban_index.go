@@ -54,7 +54,7 @@ func appendToBanIndex(ctx context.Context, st Store, users []board.UserID) error
 const banLookupsMax = 2000
 
 // Bans returns the newest ban or pardon of each user who has one. It reads one row for each of them.
-// It reads every user's row only in the first call on a board, and when more than banLookupsMax users are in the index.
+// It reads every user's row only until the index is complete, and when more than banLookupsMax users are in the index.
 func Bans(ctx context.Context, st Store) (map[board.UserID]Ban, error) {
 	users, complete, err := readBanIndex(ctx, st)
 	if err != nil {

@@ -30,8 +30,8 @@ func TestBansComeFromTheIndex(t *testing.T) {
 	st := mem.New()
 	write := func(user board.UserID, untilMs int64) {
 		p, row := store.Shard(user.Shard()), store.UserRow{Ban: store.Ban{BannedUntilMs: untilMs}}
-		head := store.Head{Version: st.Core().Head(p).Version + 1, Attempt: 1}
-		st.Core().Commit(&store.Commit{Partition: p, Head: head, Rows: []store.Row{{Key: string(user), Value: row.AppendTo(nil)}}})
+		head := store.Head{Version: st.Data().Head(p).Version + 1, Attempt: 1}
+		st.Data().Commit(&store.Commit{Partition: p, Head: head, Rows: []store.Row{{Key: string(user), Value: row.AppendTo(nil)}}})
 	}
 	for i := range 5000 {
 		write(board.UserID(fmt.Sprint("player ", i)), 0)

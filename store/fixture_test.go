@@ -39,7 +39,7 @@ func (f *fixture) add(p board.Placement, at board.Point) {
 		f.turns[p.User]++
 		p.Turn = f.turns[p.User]
 		shard := store.Shard(p.User.Shard())
-		p.Ticket = board.Ticket{Shard: uint8(p.User.Shard()), Commit: f.st.Core().Head(shard).Version + 1}
+		p.Ticket = board.Ticket{Shard: uint8(p.User.Shard()), Commit: f.st.Data().Head(shard).Version + 1}
 		row := store.UserRow{Turn: p.Turn, At: at, Colour: p.Colour, AtMs: p.AtMs, Sequence: p.Sequence, Newest: f.newest[p.User]}
 		f.commit(shard, store.Row{Key: string(p.User), Value: row.AppendTo(nil)})
 	}
@@ -48,7 +48,7 @@ func (f *fixture) add(p board.Placement, at board.Point) {
 }
 
 func (f *fixture) commit(p store.Partition, row store.Row) {
-	version := f.st.Core().Head(p).Version + 1
+	version := f.st.Data().Head(p).Version + 1
 	c := &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: version}, Rows: []store.Row{row}}
 	if r, err := f.st.Commit(f.t.Context(), c); err != nil || !r.Applied {
 		f.t.Fatalf("commit %d of %v: %+v, %v", version, p, r, err)
@@ -62,7 +62,7 @@ func (f *fixture) writeSnapshots() {
 		if err != nil {
 			f.t.Fatal(err)
 		}
-		f.st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
+		f.st.Data().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 	}
 }
 

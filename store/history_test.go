@@ -22,7 +22,7 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 		"links to the wrong commit": placement(1, 2, board.Entry{Version: 2}),
 	} {
 		t.Run(name, func(t *testing.T) {
-			core := mem.NewCore()
+			core := mem.NewData()
 			other := placement(2, 0, board.Entry{})
 			other.User, other.Tile = "bob", 9
 			for i, q := range []board.Placement{p, other} {
@@ -32,10 +32,10 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 				})
 			}
 			start := board.NewestIn(board.Entry{Version: 1})
-			if _, _, err := store.TileHistory(t.Context(), mem.Open(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
+			if _, _, err := store.TileHistory(t.Context(), mem.NewShared(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("TileHistory: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
-			if _, _, err := store.UserHistory(t.Context(), mem.Open(core), "ada", start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
+			if _, _, err := store.UserHistory(t.Context(), mem.NewShared(core), "ada", start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("UserHistory: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
 		})
@@ -44,7 +44,7 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 
 // TestHistoryWithinACommit follows a user and a tile through records of one commit, as imports have them.
 func TestHistoryWithinACommit(t *testing.T) {
-	core, at := mem.NewCore(), board.Point{X: 3, Y: 4}
+	core, at := mem.NewData(), board.Point{X: 3, Y: 4}
 	var c store.BlockCommit
 	for i, user := range []board.UserID{"ada", "bob", "ada", "ada"} {
 		p := board.Placement{Chunk: at.Chunk(), Tile: uint16(at.Tile()), Sequence: uint64(i + 1), Kind: board.KindImport, User: user}
@@ -64,9 +64,9 @@ func TestHistoryWithinACommit(t *testing.T) {
 				var found []board.Placement
 				var err error
 				if name == "tile" {
-					found, from, err = store.TileHistory(t.Context(), mem.Open(core), at, from, limit)
+					found, from, err = store.TileHistory(t.Context(), mem.NewShared(core), at, from, limit)
 				} else {
-					found, from, err = store.UserHistory(t.Context(), mem.Open(core), board.UserID(name), from, limit)
+					found, from, err = store.UserHistory(t.Context(), mem.NewShared(core), board.UserID(name), from, limit)
 				}
 				if err != nil {
 					t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 )
 
 // Painters returns who has painted in a rectangle at sinceMs or later, without their bans. It needs all jobs of the board,
-// because a tile that a roll-back has restored belongs to its original painter.
+// because a tile that a rollback has restored belongs to its original painter.
 //
 // It reads the journals of the rectangle's blocks once, from rollbackLateMs before sinceMs.
 func Painters(ctx context.Context, st HistoryReader, jobs []Job, rect board.Rect, sinceMs int64) (board.Painters, error) {

@@ -20,21 +20,21 @@ type UserRow struct {
 	SettingsVersion uint64
 	Node            uint64
 	Sequence        uint64      // of the placement in its chunk; 0 until known
-	Newest          board.Entry // the block's commit with the user's newest placement. While Sequence is 0, the one with the placement before it
+	Newest          board.Entry // the block's commit with the user's newest confirmed placement
 	Ban
 }
 
 // Ban is the newest ban of a user. It is kept after it has ended or was lifted.
 type Ban struct {
 	BannedUntilMs int64    // Unix milliseconds; 0: not banned, or the ban was lifted
-	BanNote       *BanNote // nil if never banned, or banned by a version without notes. Immutable
+	BanNote       *BanNote // nil if never banned, or banned under an older release that stored no notes. Immutable
 }
 
 // BanNote records who imposed or lifted a ban, and why.
 type BanNote struct {
 	By     board.UserID
-	Why    string // the moderators' own note
-	Reason string // what the banned user reads
+	Why    string // private: only moderators see it
+	Reason string // public: the banned user sees it
 	AtMs   int64  // Unix milliseconds
 }
 
@@ -80,7 +80,7 @@ type BlockCommit struct {
 	Placements []board.Placement
 }
 
-// LowWater is a shard's low-water mark: the block has applied all its tickets from earlier commits of that shard.
+// LowWater is a shard's low-water mark: the block has applied every ticket from Shard with a commit number below Commit.
 type LowWater struct {
 	Shard  uint8
 	Commit uint64

@@ -9,9 +9,9 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Bounds of planning a roll-back.
+// Bounds of planning a rollback.
 const (
-	// rollbackLateMs is the longest delay assumed between a placement's timestamp and its journal commit. A roll-back of
+	// rollbackLateMs is the longest delay assumed between a placement's timestamp and its journal commit. A rollback of
 	// all users may miss a placement that was delayed longer.
 	rollbackLateMs = 3600 * 1000
 	// rollbackPageMax is how many commits of a journal are read and held in memory together.
@@ -21,11 +21,11 @@ const (
 	rollbackUserPage = 64
 )
 
-// Rollback computes which tiles a roll-back or an undo has to write: those that the job affects and that show the wrong
-// colour (see rule). A roll-back affects the tiles where it selects a placement. An undo affects the tiles of the job
+// Rollback computes which tiles a rollback or an undo has to write: those that the job affects and that show the wrong
+// colour (see rule). A rollback affects the tiles where it selects a placement. An undo affects the tiles of the job
 // that it undoes.
 //
-// Cost: a roll-back of given users reads each of their placements since SinceMs. A roll-back of all users reads the
+// Cost: a rollback of given users reads each of their placements since SinceMs. A rollback of all users reads the
 // commits that touched the rectangle since then. Both follow each tile's history back to the placement that it will
 // show.
 type Rollback struct {
@@ -47,7 +47,7 @@ type userWalk struct {
 	next    board.HistoryCursor
 }
 
-// HistoryReader is what planning a roll-back needs of a Store.
+// HistoryReader is what planning a rollback needs of a Store.
 type HistoryReader interface {
 	Replayable
 	Blocks(ctx context.Context) ([]board.BlockID, error)

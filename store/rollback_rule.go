@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Job describes an operator's clear, roll-back or undo.
+// Job describes an operator's clear, rollback or undo.
 type Job struct {
 	Number  uint64 // the nonce of its writes
 	Undoes  uint64 // the number of the job that it undoes, 0 for none
@@ -25,14 +25,14 @@ func (j *Job) covers(at board.Point, atMs int64) bool {
 // rule says what tiles show after any sequence of placements and operators' jobs:
 //
 // A tile shows its newest placement that counts, or colour 0 if none does.
-//   - A user's placement and an imported one count unless an active roll-back selects them by rectangle, users and time.
-//   - A clear counts as a placement of colour 0 on every tile of its rectangle, unless an active roll-back of everybody's
-//     placements selects it. It covers all that was there when it wrote the tile. A clear does not write tiles that show
-//     colour 0 already; there it covers what was placed before it began.
-//   - What roll-backs and undos write does not count. These writes only make the board show what this rule says.
+//   - A user's placement and an imported one count unless an active rollback selects them by rectangle, users and time.
+//   - A clear counts as a placement of colour 0 on every tile of its rectangle, unless an active rollback of everybody's
+//     placements selects it. On a tile that it writes, a clear hides all earlier placements. It skips tiles that
+//     already have colour 0, and there hides only placements from before the job's start.
+//   - What rollbacks and undos write does not count. These writes only make the board show what this rule says.
 //   - A job is active unless an active undo names it. So an undo can be undone.
 //
-// The order of roll-backs therefore makes no difference. A placement that two roll-backs select comes back when both are
+// The order of rollbacks therefore makes no difference. A placement that two rollbacks select comes back when both are
 // undone. An operator's write whose job is not known counts as a placement.
 type rule struct {
 	known     map[uint64]bool         // numbers of all jobs
@@ -90,7 +90,7 @@ func (r *rule) counts(p *board.Placement) bool {
 	return job != nil && !r.reverted("", p.Point(), job.AtMs)
 }
 
-// reverted reports whether an active roll-back selects what a user placed on a tile; the user is "" for operators'
+// reverted reports whether an active rollback selects what a user placed on a tile; the user is "" for operators'
 // writes.
 func (r *rule) reverted(user board.UserID, at board.Point, atMs int64) bool {
 	covers := func(j *Job) bool { return j.covers(at, atMs) }
@@ -107,7 +107,7 @@ func (r *rule) cleared(at board.Point, atMs int64) bool {
 	return false
 }
 
-// clearsWithin reports whether a roll-back of everybody's placements selects a clear.
+// clearsWithin reports whether an active clear began within j's time range.
 func (r *rule) clearsWithin(j *Job) bool {
 	for _, c := range r.clears {
 		if c.AtMs >= j.SinceMs && c.AtMs <= j.AtMs {

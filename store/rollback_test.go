@@ -24,7 +24,7 @@ func plan(t *testing.T, st store.HistoryReader, jobs []store.Job, number uint64)
 	return text.String()
 }
 
-// Plans read back past a roll-back's start time, and account for earlier jobs and their writes.
+// Plans read back past a rollback's start time, and account for earlier jobs and their writes.
 func TestRollbackPlans(t *testing.T) {
 	f := newFixture(t)
 	put := func(x int, user board.UserID, colour board.Colour, hour int64) {
@@ -95,7 +95,7 @@ func TestRollbackPlans(t *testing.T) {
 	}
 }
 
-// A roll-back of a user costs in proportion to what the user has placed, however much others have. A roll-back of all users costs in
+// A rollback of a user costs in proportion to what the user has placed, however much others have. A rollback of all users costs in
 // proportion to the placements in its time range.
 func TestRollbackReadsOnlyAffectedHistory(t *testing.T) {
 	reads := func(others, own int, job store.Job) int {

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Change is a tile that a roll-back writes.
+// Change is a tile that a rollback writes.
 type Change struct {
 	At         board.Point
 	Colour     board.Colour // the new colour

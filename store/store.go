@@ -24,7 +24,7 @@ type Class uint8
 
 // The classes of partitions.
 const (
-	ClassShard    Class = 1 // one row per user (in the operators' shard, per job), replaced in place
+	ClassShard    Class = 1 // one row per user (the operators' shard has one per clear or rollback), replaced in place
 	ClassBlock    Class = 2 // a journal: one row per commit, kept forever
 	ClassSettings Class = 3 // a journal of settings versions
 	ClassInvites  Class = 4 // a journal of events about people, such as invites, names, accounts and roles
@@ -210,8 +210,8 @@ type Store interface {
 	Close() error
 }
 
-// Checkpointer is a Store that can make a consistent copy of itself, for backups. It is unrelated to the checkpoints of blocks.
-type Checkpointer interface {
+// BackupSource is a Store that can make a consistent copy of itself, for backups.
+type BackupSource interface {
 	// Checkpoint copies the whole store into a directory. release removes the copy. Only one can exist at a time.
 	Checkpoint(ctx context.Context) (dir string, release func() error, err error)
 }

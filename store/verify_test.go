@@ -81,7 +81,7 @@ func (b *verifyBoard) run(t *testing.T, snapshot *store.Snapshot) board.VerifyRe
 		f.commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
 	}
 	if snapshot != nil {
-		f.st.Core().PutSnapshot(0, *snapshot)
+		f.st.Data().PutSnapshot(0, *snapshot)
 	}
 	report, err := store.Verify(t.Context(), f.st, store.VerifyOptions{
 		BufferBytes: b.bufferBytes,

@@ -22,7 +22,7 @@ type accountUser struct {
 }
 
 func startAccounts(t *testing.T) *accountUser {
-	u, core := &accountUser{t: t, provider: testprovider.Start(t)}, mem.NewCore()
+	u, core := &accountUser{t: t, provider: testprovider.Start(t)}, mem.NewData()
 	for i := range u.nodes {
 		u.nodes[i] = startNamed(t, core, auth.Accounts, func(cfg *Config) {
 			cfg.Accounts.Text, cfg.PublicURL = string(u.provider.Accounts()), "https://board.example.org"

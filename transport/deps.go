@@ -22,7 +22,7 @@ type Placer interface {
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
 }
 
-// BoardReader answers questions about the board. Only Tile may take longer than a memory access.
+// BoardReader answers questions about the board. Only Tile reads the store.
 type BoardReader interface {
 	// BoardBody returns the encoded board (wire.BoardBody) and its tick; nil until the board is loaded. Nobody changes the
 	// bytes after they were returned; a changed board comes in another slice.
@@ -45,7 +45,7 @@ type BoardReader interface {
 
 // NameRegistry holds names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
 type NameRegistry interface {
-	auth.Owners
+	auth.NameOwners
 	auth.Entries
 	auth.Claims
 	auth.Links
@@ -59,7 +59,7 @@ type NameRegistry interface {
 	WatchRoles(f func([]board.UserID))
 }
 
-// Deps are the dependencies of a Server. Drain, Exporter and LegacyAPI are optional.
+// Deps are the dependencies of a Server. ClusterInfo, Drain, Exporter and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
 	Placer      Placer

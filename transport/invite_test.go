@@ -17,7 +17,7 @@ import (
 
 func startInvites(t *testing.T) (*harness, *mem.Store) {
 	t.Helper()
-	st := mem.Open(mem.NewCore())
+	st := mem.NewShared(mem.NewData())
 	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = auth.Invite, "https://board.example.org/" },
 		func(deps *Deps) { deps.Names = openRegistry(t, st, auth.Invite) }), st
 }

@@ -16,13 +16,13 @@ import (
 )
 
 // startNamed starts a node of a board that keeps names. Nodes with the same core share the registry.
-func startNamed(t *testing.T, core *mem.Core, mode auth.Mode, change func(*Config)) *harness {
+func startNamed(t *testing.T, core *mem.Data, mode auth.Mode, change func(*Config)) *harness {
 	t.Helper()
 	h := startWith(t, func(cfg *Config) {
 		if cfg.Auth = mode; change != nil {
 			change(cfg)
 		}
-	}, func(deps *Deps) { deps.Names = openRegistry(t, mem.Open(core), mode) })
+	}, func(deps *Deps) { deps.Names = openRegistry(t, mem.NewShared(core), mode) })
 	h.patchSettings(`"keep_names":true`)
 	return h
 }
@@ -65,7 +65,7 @@ func (h *harness) wantMe(header, want string) {
 }
 
 func TestNobodyElseGetsAnOwnedName(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	h, other := startNamed(t, core, auth.Open, nil), startNamed(t, core, auth.Open, nil)
 	h.authHeader(h.do("POST", "/api/login/Ann", "")) // programs on this machine claim nothing
 	program := h.authHeader(h.do("POST", "/api/login/Ann", ""))
@@ -101,7 +101,7 @@ func TestNobodyElseGetsAnOwnedName(t *testing.T) {
 }
 
 func TestPasswordOf2017ProvesAName(t *testing.T) {
-	h := startNamed(t, mem.NewCore(), auth.Open, func(cfg *Config) { limited(cfg); cfg.SignInsPerHour = 3 })
+	h := startNamed(t, mem.NewData(), auth.Open, func(cfg *Config) { limited(cfg); cfg.SignInsPerHour = 3 })
 	for i, c := range []struct {
 		password string
 		in       bool
@@ -113,7 +113,7 @@ func TestPasswordOf2017ProvesAName(t *testing.T) {
 }
 
 func TestOldTokensBringNoRole(t *testing.T) {
-	h := startNamed(t, mem.NewCore(), auth.Open, nil)
+	h := startNamed(t, mem.NewData(), auth.Open, nil)
 	old, ada := bearerHeader(h.token("Ada")), bearerHeader(h.withRole("Ada", board.RoleHost))
 	h.wantMe(ada, "Ada/host")
 	renewed, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", old))
@@ -133,7 +133,7 @@ func TestOldTokensBringNoRole(t *testing.T) {
 }
 
 func TestChangeOfSignInModeGivesNothingAway(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	open := startNamed(t, core, auth.Open, nil)
 	ann := open.authHeader(open.login("Ann"))
 	link := open.stringField(open.do("POST", "/api/v1/link", "", ann), "link")
@@ -156,7 +156,7 @@ func TestChangeOfSignInModeGivesNothingAway(t *testing.T) {
 }
 
 func TestAnonymousVisitorGetsOneName(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	h, other := startNamed(t, core, auth.Open, nil), startNamed(t, core, auth.Open, nil)
 	h.authHeader(h.login("Ann"))
 	visitor := h.authHeader(h.do("POST", "/api/v1/anonymous", ""))
@@ -181,7 +181,7 @@ func TestAnonymousVisitorGetsOneName(t *testing.T) {
 }
 
 func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
-	h := startNamed(t, mem.NewCore(), auth.Open, nil)
+	h := startNamed(t, mem.NewData(), auth.Open, nil)
 	code := "Placed-Room: " + strings.ToLower(h.stringField(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code"))
 	ann := h.authHeader(h.login("Ann", code))
 	h.admin("POST", "/admin/v1/room", `{"on":true}`)
@@ -207,7 +207,7 @@ func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
 }
 
 func TestNewcomersWaitOnEveryRoute(t *testing.T) {
-	h := startNamed(t, mem.NewCore(), auth.Open, nil)
+	h := startNamed(t, mem.NewData(), auth.Open, nil)
 	place := func(who string) int {
 		return h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, who, contentJSON, "Idempotency-Key: a").StatusCode
 	}

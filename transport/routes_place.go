@@ -89,7 +89,7 @@ func (s *Server) failBanned(ctx context.Context, w http.ResponseWriter, user boa
 	s.problems.Write(w, p)
 }
 
-// readPlacement reads the request; the user is the signed-in one whatever the body says.
+// readPlacement reads the request. The user comes from the sign-in, never from the body.
 func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (board.PlaceRequest, *problem.Problem) {
 	nonce, ok := nonceOf(r.Header.Values("Idempotency-Key"))
 	if !ok {

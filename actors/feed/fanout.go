@@ -14,7 +14,7 @@ const (
 	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about averageWindow polls.
 	pollLateMs    = 5
 	averageWindow = 200
-	// Slots are spaced by a multiple of the time that they take: spacingIdle, plus spacingLate times the share of late polls.
+	// gap between slots = write time * (spacingIdle + spacingLate*lateShare) / writersMax
 	spacingIdle = 2
 	spacingLate = 20
 )

@@ -155,7 +155,7 @@ func (b *Block) Generation() uint64 { return b.generation }
 // Winner returns the address of the node that won the last conflict, or "" once the block is loaded again.
 func (b *Block) Winner() string { return b.conflict.Winner }
 
-// Dropped returns how many placements the block has dropped because its queues were full. Their shards retry them.
+// Dropped returns how many placements the block has dropped, for lack of room or because they were misrouted. Their shards retry them.
 func (b *Block) Dropped() int { return b.dropped }
 
 func (b *Block) emit(e Effect) { b.out = append(b.out, e) }

@@ -19,14 +19,14 @@ const alice = board.UserID("alice")
 type blockFixture struct {
 	t     *testing.T
 	block *Block
-	store *mem.Core
+	store *mem.Data
 	nowMs int64
 	rules *partition.Rules
 	turn  uint64
 }
 
 func newBlockFixture(t *testing.T) *blockFixture {
-	f := &blockFixture{t: t, store: mem.NewCore(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil)}
+	f := &blockFixture{t: t, store: mem.NewData(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil)}
 	f.restart(coretest.NodeA)
 	return f
 }

@@ -20,11 +20,11 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 		return
 	}
 	b.needSettings(m.Head)
-	b.reload(wallMs)
+	b.unload(wallMs)
 }
 
-// reload forgets the state. Placements that are not committed wait until the block is loaded again.
-func (b *Block) reload(wallMs int64) {
+// unload forgets the state. Placements that are not committed wait until the block is loaded again.
+func (b *Block) unload(wallMs int64) {
 	deferred := b.takeQueued()
 	b.generation++
 	b.reset()
@@ -65,10 +65,10 @@ func (b *Block) lostConflict(wallMs int64, head store.Head) {
 		b.conflict.Lost(wallMs, head, b.node.Address, b.random)
 	}
 	b.needSettings(head)
-	b.reload(wallMs)
+	b.unload(wallMs)
 }
 
-// ViewChanged lets a block that yields to another node try again at once, and checks whether a node that has left has committed to it.
+// ViewChanged ends any yielding, so that the block reloads at once, and checks whether a node that has left has committed to it.
 func (b *Block) ViewChanged(wallMs int64) []Effect {
 	b.out = b.out[:0]
 	b.conflict.StopYielding()

@@ -17,7 +17,7 @@ import (
 type writerFixture struct {
 	t       *testing.T
 	writer  *Writer
-	store   *mem.Core
+	store   *mem.Data
 	answers []writerAnswer
 }
 
@@ -27,7 +27,7 @@ type writerAnswer struct {
 }
 
 func newWriterFixture(t *testing.T) *writerFixture {
-	f := &writerFixture{t: t, store: mem.NewCore()}
+	f := &writerFixture{t: t, store: mem.NewData()}
 	rules := coretest.Rules(nil, nil)
 	f.put(rules.Record, 1)
 	f.writer = NewWriter(coretest.NodeA, rules, coretest.Random())

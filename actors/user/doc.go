@@ -12,6 +12,8 @@
 //	applied   is on the board; the client gets "accepted"
 //	removed   has left the outbox, with a later commit
 //
+// In the first three states, a placement is unconfirmed.
+//
 // A user's row is what the store keeps about a user: the last placement and the ban.
 //
 // Both cores take a message and the time, and return effects. They read no clock and do no I/O. Their shells are actors/user_actor.go and

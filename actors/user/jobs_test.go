@@ -18,7 +18,7 @@ import (
 type opsFixture struct {
 	t                 *testing.T
 	shard             *Shard
-	store             *mem.Core
+	store             *mem.Data
 	nowMs             int64
 	rules             *partition.Rules
 	tiles             map[board.Point]board.Colour
@@ -33,7 +33,7 @@ type opsFixture struct {
 }
 
 func newOpsFixture(t *testing.T) *opsFixture {
-	f := &opsFixture{t: t, store: mem.NewCore(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil), tiles: map[board.Point]board.Colour{}, written: map[board.Point]int{}}
+	f := &opsFixture{t: t, store: mem.NewData(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil), tiles: map[board.Point]board.Colour{}, written: map[board.Point]int{}}
 	f.restart()
 	return f
 }

@@ -45,7 +45,7 @@ type Shard struct {
 	refusal    board.Code       // why new placements are refused, or CodeOK
 
 	ownedElsewhere bool  // another node owns the shard, as far as this node knows
-	graceUntilMs   int64 // if ownedElsewhere, keep serving until then: another node still routes requests here
+	graceUntilMs   int64 // end of the grace period in which this node still serves a shard that has moved
 	leaveByMs      int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
 	ownerLeftAtMs  int64 // when the previous owner reported that it has left
 	loaded         bool
@@ -112,7 +112,7 @@ func (s *Shard) Winner() string { return s.conflict.Winner }
 // only lengthen cooldowns.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
-// Unfinished returns how many placements no block has confirmed yet. For a shard that is leaving this node, it adds the confirmed ones that still
+// Unfinished counts what a drain waits for: the unconfirmed placements. For a shard that is leaving this node, it adds the confirmed ones that still
 // have to be removed from the outbox.
 func (s *Shard) Unfinished() int {
 	if s.ownedElsewhere {
@@ -293,7 +293,7 @@ func (s *Shard) healthChanged(refusal board.Code) {
 
 func (e *RequestBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
 
-// requestBan queues a ban. The next commit writes all queued bans, so e.Before is still current when the ban is written.
+// requestBan queues a ban. e.Before is the user's row. It cannot go stale, because the next commit writes all bans before any placement.
 func (s *Shard) requestBan(e RequestBan) {
 	switch {
 	case e.Generation != s.generation: // the user actor gets Reload and answers "unknown"

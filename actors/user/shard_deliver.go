@@ -47,7 +47,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 		}
 		if r.BelowLowWater {
 			// The block knows a low-water mark above a ticket that is pending here, so another owner has committed.
-			s.reload(wallMs)
+			s.unload(wallMs)
 			return
 		}
 		s.confirm(wallMs, part.entries[i], r.Sequence, r.Version)

@@ -16,7 +16,7 @@ import (
 type shardFixture struct {
 	t      *testing.T
 	shard  *Shard
-	store  *mem.Core
+	store  *mem.Data
 	index  int
 	nowMs  int64
 	rules  *partition.Rules
@@ -26,7 +26,7 @@ type shardFixture struct {
 
 func newShardFixture(t *testing.T) *shardFixture {
 	f := &shardFixture{
-		t: t, store: mem.NewCore(), index: alice.Shard(), nowMs: coretest.StartMs, turns: map[board.UserID]uint64{},
+		t: t, store: mem.NewData(), index: alice.Shard(), nowMs: coretest.StartMs, turns: map[board.UserID]uint64{},
 		rules: coretest.Rules(nil, func(s *board.Settings) { s.CooldownMs = 0 }),
 	}
 	f.restart(coretest.NodeA)

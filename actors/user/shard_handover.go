@@ -14,8 +14,8 @@ const (
 	LeaveMs = 1000
 )
 
-// SetOwned handles a membership change, and returns what to do. A shard that leaves this node first records its queue, waits for the blocks,
-// and empties its outbox. Then it forgets everything and tells the next owner, which finds remaining placements in the outbox. If a node has
+// SetOwned handles a membership change, and returns what to do. A shard that leaves this node first records its queue, and tries for up to
+// LeaveMs to empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has
 // died, the shard sends its pending placements again at once, because their regions may have been there.
 func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	s.out = s.out[:0]
@@ -42,9 +42,9 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 		s.headCheck.Restart(wallMs, partition.AcquireMs)
 	}
 	if m.MemberLeft {
-		for _, m := range s.groupByBlock(wallMs, s.pendingPlacements()) {
-			m.Forwarded = true
-			s.emit(SendPlacements{m})
+		for _, delivery := range s.groupByBlock(wallMs, s.pendingPlacements()) {
+			delivery.Forwarded = true // stops a receiver with an older view from forwarding it to the dead node
+			s.emit(SendPlacements{delivery})
 		}
 	}
 	s.advance(wallMs)
@@ -73,12 +73,12 @@ func (s *Shard) shardLeft(wallMs int64) {
 // ProcessPaused makes the shard reload, because the process was paused and other nodes may have taken over.
 func (s *Shard) ProcessPaused(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
-	s.reload(wallMs)
+	s.unload(wallMs)
 	s.advance(wallMs)
 	return s.out
 }
 
-// mayServe reports whether the shard may load and commit on this node.
+// mayServe reports whether the shard belongs to this node, or is in its grace period here.
 func (s *Shard) mayServe(wallMs int64) bool {
 	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
@@ -108,7 +108,7 @@ func (s *Shard) leaveIfDone(wallMs int64) {
 			s.refuseQueued(entry, board.CodeBusy, BusyRetryMs)
 		}
 	}
-	s.reload(wallMs)
+	s.unload(wallMs)
 	s.emit(StopUsers{})
 	s.emit(TellNextOwner{})
 }

@@ -11,19 +11,19 @@ import (
 // forward their requests.
 func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
-	s.SetOwned(coretest.StartMs, OwnerChanged{})
+	s.SetOwned(coretest.StartMs, OwnerChanged{Owned: false})
 	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
 	coretest.None[StopUsers](t, s.FromUser(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
-	coretest.One[StopUsers](t, s.SetOwned(coretest.StartMs+1, OwnerChanged{}))
+	coretest.One[StopUsers](t, s.SetOwned(coretest.StartMs+1, OwnerChanged{Owned: false}))
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+2, OwnerChanged{Owned: true, Handover: true}))
-	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{}))
+	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{Owned: false}))
 }
 
 // TestShardActsAtOnceWhenAMemberLeaves: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
 // older view serve them too.
 func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
-	s.SetOwned(coretest.StartMs, OwnerChanged{})
+	s.SetOwned(coretest.StartMs, OwnerChanged{Owned: false})
 	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, MemberLeft: true}))
 
 	f := newShardFixture(t)
@@ -40,7 +40,7 @@ func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 func TestShardBecomesOwnedWhileServing(t *testing.T) {
 	f := newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
-	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{})) // it waits for the placement
+	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: false})) // it waits for the placement
 	coretest.One[SettingsApplied](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true}))
 }
 
@@ -50,7 +50,7 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 	f := newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
 	f.commit()
-	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{})) // it waits for the placement
+	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: false})) // it waits for the placement
 	coretest.One[TakeShardSlot](t, f.confirm(f.outbox()...))
 	if n := f.shard.Unfinished(); n != 1 {
 		t.Errorf("Unfinished = %d before the removal is committed, want 1", n)
@@ -67,7 +67,7 @@ func TestShardIsHandedOver(t *testing.T) {
 	acquired := OwnerChanged{Owned: true, Handover: true}
 	unowned := func() *Shard {
 		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
-		coretest.One[TellNextOwner](t, s.SetOwned(coretest.StartMs, OwnerChanged{}))
+		coretest.One[TellNextOwner](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: false}))
 		return s
 	}
 	s := unowned()
@@ -84,10 +84,10 @@ func TestShardIsHandedOver(t *testing.T) {
 	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs+1, acquired))
 
 	f := newShardFixture(t)
-	coretest.One[TellNextOwner](t, f.shard.SetOwned(f.nowMs, OwnerChanged{}))
+	coretest.One[TellNextOwner](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: false}))
 	f = newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
-	coretest.None[TellNextOwner](t, f.shard.SetOwned(f.nowMs, OwnerChanged{}))
+	coretest.None[TellNextOwner](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: false}))
 	f.commit()
 	f.confirm(f.outbox()...)
 	coretest.One[TellNextOwner](t, f.commit())

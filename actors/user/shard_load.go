@@ -131,7 +131,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	loaded.InOutbox = recorded != nil && recorded.state == entryRecorded
 	notApplied := row.Turn > 0 && row.Sequence == 0
 	if notApplied && !loaded.InOutbox {
-		s.reload(wallMs) // another owner must have recorded that placement
+		s.unload(wallMs) // our outbox lacks this placement, so another owner has committed
 		return
 	}
 	row.Ban = s.newestBan(m, changes)
@@ -162,12 +162,12 @@ func (s *Shard) newestBan(read RowRead, changes *rowChanges) store.Ban {
 func (s *Shard) lostConflict(wallMs int64, head store.Head) {
 	s.needSettings(head)
 	s.conflict.Lost(wallMs, head, s.node.Address, s.random)
-	s.reload(wallMs)
+	s.unload(wallMs)
 }
 
-// reload forgets everything that may be wrong and starts a new generation. User actors keep running, because stopping them would lose the
+// unload forgets everything that may be wrong and starts a new generation. User actors keep running, because stopping them would lose the
 // messages in their mailboxes.
-func (s *Shard) reload(wallMs int64) {
+func (s *Shard) unload(wallMs int64) {
 	s.generation++
 	s.jobs.answerUnknown()
 	s.reset()
@@ -175,8 +175,8 @@ func (s *Shard) reload(wallMs int64) {
 	s.emit(TellUsers{Reload{Generation: s.generation}})
 }
 
-// ViewChanged lets a shard that yields to another node try again at once.
-func (s *Shard) ViewChanged(wallMs int64) []ShardEffect {
+// StopYielding lets the shard reload at once after a lost commit. The shell calls it if the winner has left the cluster.
+func (s *Shard) StopYielding(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()
 	s.advance(wallMs)

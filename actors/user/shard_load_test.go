@@ -48,7 +48,7 @@ func TestShardYields(t *testing.T) {
 	f = newShardFixture(t)
 	f.request(alice, inBlock(0))
 	f.loseConflict(coretest.NodeB)
-	coretest.One[LoadShard](t, f.shard.ViewChanged(f.nowMs))
+	coretest.One[LoadShard](t, f.shard.StopYielding(f.nowMs))
 
 	f = newShardFixture(t)
 	f.request(alice, inBlock(0))

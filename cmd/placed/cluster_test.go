@@ -18,7 +18,7 @@ import (
 // TestGossipKeysReloadOnSIGHUP rotates the gossip key of two nodes by SIGHUP, in the three steps of docs/cluster.md.
 // They stay connected, and end up with only the new key. A file without keys changes nothing.
 func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
-	dir, core := t.TempDir(), mem.NewCore()
+	dir, core := t.TempDir(), mem.NewData()
 	write := func(file string, keys ...string) string {
 		return writeText(t, filepath.Join(dir, file), strings.Join(keys, "\n")+"\n")
 	}
@@ -32,7 +32,7 @@ func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 		logs = append(logs, log)
 		config := actors.DefaultConfig()
 		config.Node.Incarnation = uint64(len(logs))
-		config.Store, config.Logger, config.Metrics = mem.Open(core), slog.New(slog.NewTextHandler(log, nil)), prometheus.NewRegistry()
+		config.Store, config.Logger, config.Metrics = mem.NewShared(core), slog.New(slog.NewTextHandler(log, nil)), prometheus.NewRegistry()
 		n, err := flags.joinCluster(t.Context(), &config, nil)
 		if err != nil {
 			t.Fatal(err)

@@ -43,7 +43,7 @@ type deskNode struct {
 // startDeskNodes starts a cluster whose board has no cooldown.
 func startDeskNodes(t *testing.T, count int) []*deskNode {
 	t.Helper()
-	core := mem.NewCore()
+	core := mem.NewData()
 	var members []*member
 	var nodes []*deskNode
 	for range count {

@@ -100,7 +100,7 @@ func (c *serveCommand) openOwnerStore(ctx context.Context, log *slog.Logger, ses
 	return o, nil
 }
 
-// awaitOwner waits until the owner answers, so nodes can start in any order. It fails if something else answers.
+// awaitOwner waits until the owner answers, so nodes can start in any order. It fails if the address does not belong to an owner.
 func awaitOwner(ctx context.Context, client *cluster.Client, log *slog.Logger) (ownerInfo, error) {
 	var loggedAt time.Time
 	for rejections := 0; ; {

@@ -53,7 +53,7 @@ type ownerIdentity struct {
 	SessionKey string `json:"session_key"` // a fingerprint
 	Address    string `json:"address"`
 	Epoch      uint64 `json:"epoch,string"`
-	DataDir    uint64 `json:"data_dir,string"` // a hash of the path: a copy has the same epoch, but may lack tiles that edges have seen
+	DataDir    uint64 `json:"data_dir,string"` // a hash of the path, so that edges restart if the owner switches to a copy, which may be older
 }
 
 // boardID identifies the owner's data in requests to its store.

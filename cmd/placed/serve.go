@@ -237,7 +237,7 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 	switch c.Store {
 	case "mem":
 		if shared {
-			return mem.Open(mem.NewCore()), nil
+			return mem.NewShared(mem.NewData()), nil
 		}
 		return mem.New(), nil
 	case "cassandra":

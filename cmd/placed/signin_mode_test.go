@@ -137,7 +137,7 @@ func (m *member) mustResolveAuth(t *testing.T) {
 	}
 }
 
-func startMember(t *testing.T, core *mem.Core, mode string, others ...*member) *member {
+func startMember(t *testing.T, core *mem.Data, mode string, others ...*member) *member {
 	t.Helper()
 	flags := serveCommand{Store: "cassandra", clusterFlags: clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0"}}
 	for _, other := range others {
@@ -145,7 +145,7 @@ func startMember(t *testing.T, core *mem.Core, mode string, others ...*member) *
 	}
 	config := actors.DefaultConfig()
 	config.Node.Incarnation = uint64(len(others) + 1)
-	config.Store, config.Logger, config.Metrics = mem.Open(core), slog.New(slog.DiscardHandler), prometheus.NewRegistry()
+	config.Store, config.Logger, config.Metrics = mem.NewShared(core), slog.New(slog.DiscardHandler), prometheus.NewRegistry()
 	n, err := flags.joinCluster(t.Context(), &config, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -168,7 +168,7 @@ func startMember(t *testing.T, core *mem.Core, mode string, others ...*member) *
 // TestNodesAgreeOnSignInMode: nodes start together and only one has --auth=invite; the others restart to follow it.
 // An old board with invites counts as invite-only.
 func TestNodesAgreeOnSignInMode(t *testing.T) {
-	core := mem.NewCore()
+	core := mem.NewData()
 	members := []*member{startMember(t, core, "")}
 	members = append(members, startMember(t, core, "invite", members...))
 	members = append(members, startMember(t, core, "", members...))
@@ -192,7 +192,7 @@ func TestNodesAgreeOnSignInMode(t *testing.T) {
 		t.Errorf("got history %+v, %v; want at most 3 versions, ending in invite", history, err)
 	}
 
-	old := mem.NewCore()
+	old := mem.NewData()
 	old.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"made","ids":["a"]}`)}}})
 	m := startMember(t, old, "")
 	if m.mustResolveAuth(t); m.config.Auth != auth.Invite || m.system.Settings().Version != 1 {

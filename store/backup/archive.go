@@ -80,7 +80,7 @@ var ErrUnsupported = errors.New("placed can back up only its embedded store; for
 // Write writes the current board into an archive while placements continue. If the store has no checkpoints, it writes
 // nothing and returns an error that wraps ErrUnsupported.
 func Write(ctx context.Context, w io.Writer, st store.Store, version string) (err error) {
-	c, ok := st.(store.Checkpointer)
+	c, ok := st.(store.BackupSource)
 	if !ok {
 		return fmt.Errorf("backup: this board is kept in %s: %w", st.Capabilities().Name, ErrUnsupported)
 	}

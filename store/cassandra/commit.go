@@ -52,7 +52,7 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		}
 	}
 	start := time.Now()
-	applied, err := s.send(s.batch(ctx, c), make([]any, refusalColumns(p))...) // nil skips a column
+	applied, err := s.send(s.batch(ctx, c), make([]any, notAppliedColumns(p))...) // nil skips a column
 	s.metrics.observeCAS(ctx, opCommit, start, applied, err)
 	s.recordCommit(ctx, err)
 	if err != nil {
@@ -123,9 +123,9 @@ func notNull(b []byte) []byte {
 	return b
 }
 
-// refusalColumns is the number of columns after [applied] in the result of a rejected batch: the primary key and
+// notAppliedColumns is the number of columns after [applied] in the result of a rejected batch: the primary key and
 // head_version.
-func refusalColumns(p store.Partition) int {
+func notAppliedColumns(p store.Partition) int {
 	if p.IsJournal() {
 		return 4
 	}

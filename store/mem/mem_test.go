@@ -59,7 +59,7 @@ func wantResult(t *testing.T, s store.Store, c *store.Commit, applied bool, atte
 }
 
 func TestConformance(t *testing.T) {
-	storetest.Run(t, func(*testing.T) storetest.Opener { return storetest.Memory{Core: mem.NewCore()} })
+	storetest.Run(t, func(*testing.T) storetest.Opener { return storetest.Memory{Data: mem.NewData()} })
 }
 
 func TestUnknownApplied(t *testing.T) {
@@ -90,13 +90,13 @@ func TestAppliedLate(t *testing.T) {
 	late.Rows[0].Value[1] = 99 // the store keeps a copy
 	wantHead(t, s, p, 0, 0)
 	wantResult(t, s, commit(p, 1, 8), false, 7) // the late one came first
-	if value, _ := s.Core().Row(p, "ada"); value[1] != 7 {
+	if value, _ := s.Data().Row(p, "ada"); value[1] != 7 {
 		t.Fatalf("got the row of attempt %d, want 7", value[1])
 	}
 	wantUnknown(t, s, commit(p, 2, 9))
 	wantResult(t, s, commit(p, 2, 10), true, 0) // overtakes
 	wantResult(t, s, commit(p, 3, 11), true, 0)
-	if rows := s.Core().Rows(p); len(rows) != 1 || rows[0].Value[1] != 11 {
+	if rows := s.Data().Rows(p); len(rows) != 1 || rows[0].Value[1] != 11 {
 		t.Fatalf("got rows %v, want one of attempt 11", rows)
 	}
 }
@@ -142,7 +142,7 @@ func TestReadsFail(t *testing.T) {
 			t.Fatalf("rows: %v", err)
 		}
 	}
-	s.Core().SetHealth(store.Health{FreeBytes: 1, LowSpace: true})
+	s.Data().SetHealth(store.Health{FreeBytes: 1, LowSpace: true})
 	if h := s.Health(t.Context()); !h.LowSpace || h.FreeBytes != 1 {
 		t.Fatalf("got health %+v, want what SetHealth set", h)
 	}
@@ -153,9 +153,9 @@ func TestCancelledScanReportsTheError(t *testing.T) {
 	s := mem.New()
 	rows := commit(store.Shard(0), 1, 1)
 	rows.Rows = append(rows.Rows, store.Row{Key: "bob"})
-	s.Core().Commit(rows)
-	s.Core().Commit(commit(store.Block(0), 1, 1))
-	s.Core().Commit(commit(store.Block(0), 2, 2))
+	s.Data().Commit(rows)
+	s.Data().Commit(commit(store.Block(0), 1, 1))
+	s.Data().Commit(commit(store.Block(0), 2, 2))
 
 	var rowsErr, journalErr error
 	rowsCtx, cancelRows := context.WithCancel(t.Context())

@@ -69,7 +69,7 @@ func UnknownDropped() Outcome { return Outcome{kind: unknownNot} }
 func AppliedLate(n int) Outcome { return Outcome{kind: appliedLate, after: n} }
 
 // Conflict first applies another owner's commit, so that the call conflicts. A nil rival stands for a commit by RivalOwner
-// that only advances the version (see Core.Rival).
+// that only advances the version (see Data.Rival).
 func Conflict(rival *store.Commit) Outcome { return Outcome{kind: conflict, rival: rival} }
 
 // Fail returns err. A commit is dropped, and its error also wraps store.ErrUnknown.

@@ -16,9 +16,9 @@ import (
 // slots is the number of concurrent commits that Capabilities reports, the same as for Pebble.
 const slots = 32
 
-// Store is a store.Store over a Core.
+// Store is a store.Store over a Data.
 type Store struct {
-	core   *Core
+	data   *Data
 	shared bool
 	script atomic.Pointer[Script]
 	calls  atomic.Uint64
@@ -36,13 +36,13 @@ type lateCommit struct {
 var _ store.Store = (*Store)(nil)
 
 // New returns an empty Store for a single node.
-func New() *Store { return &Store{core: NewCore()} }
+func New() *Store { return &Store{data: NewData()} }
 
-// Open returns a Store over data that other Stores may use too, like the nodes of a cluster.
-func Open(core *Core) *Store { return &Store{core: core, shared: true} }
+// NewShared returns a Store over data that other Stores may use too, like the nodes of a cluster.
+func NewShared(data *Data) *Store { return &Store{data: data, shared: true} }
 
-// Core returns the Store's data.
-func (s *Store) Core() *Core { return s.core }
+// Data returns the Store's data.
+func (s *Store) Data() *Data { return s.data }
 
 // SetScript replaces the script; nil injects no faults.
 func (s *Store) SetScript(script Script) { s.script.Store(&script) }
@@ -62,7 +62,7 @@ func (s *Store) begin(ctx context.Context, c Call) (Outcome, error) {
 	}
 	o := (*script)(c)
 	if o.kind == conflict && o.rival == nil {
-		o.rival = s.core.Rival(c.Partition, RivalOwner, number|rivalAttempt)
+		o.rival = s.data.Rival(c.Partition, RivalOwner, number|rivalAttempt)
 	}
 	return o, nil
 }
@@ -117,7 +117,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	unknown := fmt.Errorf("mem: commit %d of %s: %w", c.Head.Version, c.Partition, store.ErrUnknown)
 	switch o.kind {
 	case unknownApplied:
-		s.core.Commit(c)
+		s.data.Commit(c)
 		return store.Result{}, unknown
 	case unknownNot:
 		return store.Result{}, unknown
@@ -129,10 +129,10 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		s.postpone(c, o.after)
 		return store.Result{}, unknown
 	case conflict:
-		s.core.Commit(o.rival)
+		s.data.Commit(o.rival)
 	case normal:
 	}
-	r := s.core.Commit(c)
+	r := s.data.Commit(c)
 	r.Head = r.Head.Clone()
 	return r, nil
 }
@@ -159,7 +159,7 @@ func (s *Store) applyLateCommits() {
 	}
 	s.mu.Unlock()
 	for _, c := range due {
-		s.core.Commit(c)
+		s.data.Commit(c)
 	}
 }
 
@@ -168,7 +168,7 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 	if err := s.runScript(ctx, Call{Op: OpMeta}); err != nil {
 		return store.Meta{}, err
 	}
-	m, ok := s.core.Meta()
+	m, ok := s.data.Meta()
 	if !ok {
 		return store.Meta{}, fmt.Errorf("mem: board: %w", store.ErrNotFound)
 	}
@@ -180,7 +180,7 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	if err := s.runScript(ctx, Call{Op: OpCreate}); err != nil {
 		return err
 	}
-	if !s.core.Create(m) {
+	if !s.data.Create(m) {
 		return fmt.Errorf("mem: %w", store.ErrExists)
 	}
 	return nil
@@ -191,7 +191,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 	if err := s.runScript(ctx, Call{Op: OpHead, Partition: p}); err != nil {
 		return store.Head{}, err
 	}
-	return s.core.Head(p).Clone(), nil
+	return s.data.Head(p).Clone(), nil
 }
 
 // Row returns a shard's row, or store.ErrNotFound.
@@ -199,7 +199,7 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 	if err := s.runScript(ctx, Call{Op: OpRow, Partition: p}); err != nil {
 		return nil, err
 	}
-	v, ok := s.core.Row(p, key)
+	v, ok := s.data.Row(p, key)
 	if !ok {
 		return nil, fmt.Errorf("mem: row %q of %s: %w", key, p, store.ErrNotFound)
 	}
@@ -213,7 +213,7 @@ func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row
 			yield(store.Row{}, err)
 			return
 		}
-		for _, r := range s.core.Rows(p) {
+		for _, r := range s.data.Rows(p) {
 			r.Value = slices.Clone(r.Value)
 			if err := ctx.Err(); !yield(r, err) || err != nil {
 				return
@@ -229,7 +229,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 			yield(store.JournalEntry{}, err)
 			return
 		}
-		for _, e := range s.core.Journal(p, from) {
+		for _, e := range s.data.Journal(p, from) {
 			e.Value = slices.Clone(e.Value)
 			if err := ctx.Err(); !yield(e, err) || err != nil {
 				return
@@ -243,7 +243,7 @@ func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 	if err := s.runScript(ctx, Call{Op: OpBlocks}); err != nil {
 		return nil, err
 	}
-	return s.core.Blocks(), nil
+	return s.data.Blocks(), nil
 }
 
 // PutSnapshot stores a block's snapshot.
@@ -254,7 +254,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if err := s.runScript(ctx, Call{Op: OpPutSnapshot, Partition: store.Block(b)}); err != nil {
 		return err
 	}
-	s.core.PutSnapshot(b, snap)
+	s.data.PutSnapshot(b, snap)
 	return nil
 }
 
@@ -263,7 +263,7 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64
 	if err := s.runScript(ctx, Call{Op: OpSnapshot, Partition: store.Block(b)}); err != nil {
 		return store.Snapshot{}, err
 	}
-	snap, ok := s.core.Snapshot(b, maxVersion)
+	snap, ok := s.data.Snapshot(b, maxVersion)
 	if !ok {
 		return store.Snapshot{}, fmt.Errorf("mem: snapshot of %s: %w", store.Block(b), store.ErrNotFound)
 	}
@@ -271,15 +271,15 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64
 	return snap, nil
 }
 
-// Health returns what Core.SetHealth set.
-func (s *Store) Health(context.Context) store.Health { return s.core.Health() }
+// Health returns what Data.SetHealth set.
+func (s *Store) Health(context.Context) store.Health { return s.data.Health() }
 
 // Capabilities reports a Store made by Open as shared, and one made by New as not.
 func (s *Store) Capabilities() store.Capabilities {
 	return store.Capabilities{Name: "mem", Slots: slots, Shared: s.shared}
 }
 
-// Close makes later calls return store.ErrClosed. The Core keeps its content.
+// Close makes later calls return store.ErrClosed. The Data keeps its content.
 func (s *Store) Close() error {
 	s.closed.Store(true)
 	return nil

@@ -61,7 +61,7 @@ type partition struct {
 
 var (
 	_ store.Store        = (*Store)(nil)
-	_ store.Checkpointer = (*Store)(nil)
+	_ store.BackupSource = (*Store)(nil)
 )
 
 // Open opens the store in c.Dir, or makes a fresh one there. Errors: store.ErrLocked when another process uses it,

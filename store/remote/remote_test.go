@@ -22,12 +22,12 @@ func connect(st store.Store) (*Store, *Server) {
 type opener struct{ storetest.Memory }
 
 func (o opener) Open(testing.TB) store.Store {
-	s, _ := connect(mem.Open(o.Core))
+	s, _ := connect(mem.NewShared(o.Data))
 	return s
 }
 
 func TestConformance(t *testing.T) {
-	storetest.Run(t, func(*testing.T) storetest.Opener { return opener{storetest.Memory{Core: mem.NewCore()}} })
+	storetest.Run(t, func(*testing.T) storetest.Opener { return opener{storetest.Memory{Data: mem.NewData()}} })
 }
 
 // largeCommit returns a commit with one row of the largest size.
@@ -41,11 +41,11 @@ func largeCommit(p store.Partition, version int, key string) *store.Commit {
 // TestRowsOfSeveralPages: paging must neither skip nor repeat rows, or a large board's ban list would be wrong.
 func TestRowsOfSeveralPages(t *testing.T) {
 	const rows = 3 * rowsPageBytes / store.CommitRowBytesMax
-	core := mem.NewCore()
+	core := mem.NewData()
 	for i := range rows {
 		core.Commit(largeCommit(store.Shard(0), i+1, fmt.Sprintf("%04d", i)))
 	}
-	s, _ := connect(mem.Open(core))
+	s, _ := connect(mem.NewShared(core))
 	read := 0
 	for row, err := range s.Rows(t.Context(), store.Shard(0)) {
 		if err != nil || row.Key != fmt.Sprintf("%04d", read) {
@@ -61,11 +61,11 @@ func TestRowsOfSeveralPages(t *testing.T) {
 // TestGrowingJournalEnds: a scan ignores later commits. Otherwise an export would never finish while people place.
 func TestGrowingJournalEnds(t *testing.T) {
 	const entries = 9
-	core := mem.NewCore()
+	core := mem.NewData()
 	for i := range entries {
 		core.Commit(largeCommit(store.Block(0), i+1, ""))
 	}
-	s, _ := connect(mem.Open(core))
+	s, _ := connect(mem.NewShared(core))
 	read := 0
 	for entry, err := range s.Journal(t.Context(), store.Block(0), 1) {
 		if read++; err != nil || entry.Version != uint64(read) || read > entries {
@@ -98,8 +98,8 @@ func TestCommitWithoutReply(t *testing.T) {
 
 // TestReplacedBoard: a change that was meant for the board before a reset must not reach the new one.
 func TestReplacedBoard(t *testing.T) {
-	core := mem.NewCore()
-	_, server := connect(mem.Open(core))
+	core := mem.NewData()
+	_, server := connect(mem.NewShared(core))
 	_, err := New("old board", server.Handle).Commit(t.Context(), largeCommit(store.Settings(), 1, ""))
 	if version := core.Head(store.Settings()).Version; !errors.Is(err, store.ErrClosed) || version != 0 {
 		t.Errorf("got %v and version %d, want ErrClosed and 0", err, version)

@@ -153,10 +153,10 @@ func testNoAliasing(t *testing.T, o Opener) {
 	}
 }
 
-// testModel makes random calls and compares every result with that of a mem.Core.
+// testModel makes random calls and compares every result with that of a mem.Data.
 func testModel(t *testing.T, o Opener) {
 	const steps = 400
-	model := mem.NewCore()
+	model := mem.NewData()
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 1))

@@ -25,14 +25,14 @@ type Opener interface {
 }
 
 // Memory is the Opener of package mem.
-type Memory struct{ Core *mem.Core }
+type Memory struct{ Data *mem.Data }
 
 // Open implements Opener.
-func (m Memory) Open(testing.TB) store.Store { return mem.Open(m.Core) }
+func (m Memory) Open(testing.TB) store.Store { return mem.NewShared(m.Data) }
 
 // CorruptSnapshot implements Opener.
 func (m Memory) CorruptSnapshot(t testing.TB, b board.BlockID, version uint64) {
-	if !m.Core.CorruptSnapshot(b, version) {
+	if !m.Data.CorruptSnapshot(b, version) {
 		t.Fatalf("no snapshot %d of block %d", version, b)
 	}
 }

@@ -67,7 +67,7 @@ type Deps struct {
 	Users     Users
 	Status    Status
 	Board     Board
-	Owners    Owners
+	Owners    NameOwners
 	Entries   Entries
 	Claims    Claims
 	Links     Links

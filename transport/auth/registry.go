@@ -10,8 +10,8 @@ import (
 // Methods that look for an entry return
 // board.ErrInviteUnknown if there is none, and board.ErrInviteRevoked or board.ErrInviteExpired if it is no longer valid.
 
-// Owners says who owns a name. It reads only memory, so every request can be checked against it.
-type Owners interface {
+// NameOwners says who owns a name. It reads only memory, so every request can be checked against it.
+type NameOwners interface {
 	// Owner returns the entry that owns exactly this name.
 	Owner(name board.UserID) (board.Invite, error)
 	// Moved reports whether a host has ever moved the name to a new link.

@@ -107,7 +107,7 @@ func (s *session) read() {
 	}
 }
 
-// resetStackAfter is the gap between messages above which each one gets a new goroutine. A busier session gets one at its next pong.
+// resetStackAfter limits how often a session replaces its goroutine. If messages come faster than this, it waits for the next pong to do so.
 const resetStackAfter = time.Second
 
 // shouldResetStack reports whether a new goroutine should take over after this pong or message.
@@ -155,7 +155,7 @@ func (s *session) readMessage() error {
 		return err
 	}
 	if !s.open() {
-		return nil // lingering
+		return nil // we have closed the session: ignore messages until the client closes too
 	}
 	if kind != websocket.BinaryMessage {
 		s.metrics.bad[badText].Inc()
@@ -219,8 +219,8 @@ func (s *session) handle(b []byte) {
 	}
 }
 
-// refuse refuses a placement that never reaches the user's shard. The refusal is valid only for this copy; another one may still be accepted
-// (I3).
+// refuse refuses a placement that never reaches the user's shard. This refuses only one message. The same placement, sent earlier or
+// later, may still be accepted (I3).
 func (s *session) refuse(m *wire.Place, code board.Code, waitMs int64) {
 	s.Send(wire.SealServer(&wire.Placed{PlaceOutcome: board.PlaceOutcome{
 		Verdict: board.VerdictRefused, Code: code, Turn: m.Turn, Nonce: m.Nonce, At: board.Point{X: m.X, Y: m.Y}, WaitMs: waitMs,

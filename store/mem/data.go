@@ -1,8 +1,8 @@
 // Package mem keeps a board in memory, for tests and for trying things out.
 //
-// Core holds the data. It is synchronous and uses no goroutines, clock or randomness, so a simulation can call it
-// directly and decide when each commit arrives. Store implements store.Store on a Core. Its Script injects faults per
-// call: unknown outcomes, late commits, conflicts and delays. Several Stores on one Core behave like cluster nodes that
+// Data holds the data. It is synchronous and uses no goroutines, clock or randomness, so a simulation can call it
+// directly and decide when each commit arrives. Store implements store.Store on a Data. Its Script injects faults per
+// call: unknown outcomes, late commits, conflicts and delays. Several Stores on one Data behave like cluster nodes that
 // share a store.
 package mem
 
@@ -21,9 +21,9 @@ import (
 // snapshotsKept is how many snapshots of a block are kept: the newest ones.
 const snapshotsKept = 2
 
-// Core is the content of a store. Its methods may be called from many goroutines; each takes effect at once. What they
-// return is shared with the Core and must not be changed.
-type Core struct {
+// Data is the content of a store. Its methods may be called from many goroutines; each takes effect at once. What they
+// return is shared with the Data and must not be changed.
+type Data struct {
 	mu         sync.Mutex // guards everything below
 	meta       *store.Meta
 	partitions map[store.Partition]*partition
@@ -46,13 +46,13 @@ func (s *snapshot) valid() bool { return crc32.Checksum(s.Data, castagnoli) == s
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// NewCore returns an empty Core.
-func NewCore() *Core {
-	return &Core{partitions: map[store.Partition]*partition{}, snapshots: map[board.BlockID][]snapshot{}}
+// NewData returns an empty Data.
+func NewData() *Data {
+	return &Data{partitions: map[store.Partition]*partition{}, snapshots: map[board.BlockID][]snapshot{}}
 }
 
 // Commit applies a copy of the commit if the partition is at the preceding version. It panics if the commit is invalid.
-func (c *Core) Commit(commit *store.Commit) store.Result {
+func (c *Data) Commit(commit *store.Commit) store.Result {
 	if err := commit.Validate(); err != nil {
 		panic(err)
 	}
@@ -78,7 +78,7 @@ func (c *Core) Commit(commit *store.Commit) store.Result {
 }
 
 // Head returns the partition's head, the zero Head when it has no commit.
-func (c *Core) Head(p store.Partition) store.Head {
+func (c *Data) Head(p store.Partition) store.Head {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if part := c.partitions[p]; part != nil {
@@ -88,7 +88,7 @@ func (c *Core) Head(p store.Partition) store.Head {
 }
 
 // Row returns a shard's row; ok is false when there is none.
-func (c *Core) Row(p store.Partition, key string) (value []byte, ok bool) {
+func (c *Data) Row(p store.Partition, key string) (value []byte, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if part := c.partitions[p]; part != nil {
@@ -98,7 +98,7 @@ func (c *Core) Row(p store.Partition, key string) (value []byte, ok bool) {
 }
 
 // Rows returns a shard's rows by ascending key.
-func (c *Core) Rows(p store.Partition) []store.Row {
+func (c *Data) Rows(p store.Partition) []store.Row {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	part := c.partitions[p]
@@ -113,7 +113,7 @@ func (c *Core) Rows(p store.Partition) []store.Row {
 }
 
 // Journal returns a journal's commits with versions >= from, ascending and without gap.
-func (c *Core) Journal(p store.Partition, from uint64) []store.JournalEntry {
+func (c *Data) Journal(p store.Partition, from uint64) []store.JournalEntry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	part := c.partitions[p]
@@ -129,7 +129,7 @@ func (c *Core) Journal(p store.Partition, from uint64) []store.JournalEntry {
 }
 
 // Blocks returns the blocks that have a commit, in ascending order.
-func (c *Core) Blocks() []board.BlockID {
+func (c *Data) Blocks() []board.BlockID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var out []board.BlockID
@@ -144,7 +144,7 @@ func (c *Core) Blocks() []board.BlockID {
 
 // PutSnapshot stores a block's snapshot and keeps the two newest that are not corrupt. It panics if the snapshot is
 // invalid.
-func (c *Core) PutSnapshot(b board.BlockID, s store.Snapshot) {
+func (c *Data) PutSnapshot(b board.BlockID, s store.Snapshot) {
 	if err := s.Validate(); err != nil {
 		panic(err)
 	}
@@ -161,7 +161,7 @@ func (c *Core) PutSnapshot(b board.BlockID, s store.Snapshot) {
 }
 
 // Snapshot returns the block's newest valid snapshot with a version <= maxVersion; ok is false when there is none.
-func (c *Core) Snapshot(b board.BlockID, maxVersion uint64) (s store.Snapshot, ok bool) {
+func (c *Data) Snapshot(b board.BlockID, maxVersion uint64) (s store.Snapshot, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, k := range slices.Backward(c.snapshots[b]) {
@@ -174,7 +174,7 @@ func (c *Core) Snapshot(b board.BlockID, maxVersion uint64) (s store.Snapshot, o
 
 // CorruptSnapshot flips a bit of the block's snapshot of that version, so that its checksum fails. It reports whether
 // there is such a snapshot.
-func (c *Core) CorruptSnapshot(b board.BlockID, version uint64) bool {
+func (c *Data) CorruptSnapshot(b board.BlockID, version uint64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range c.snapshots[b] {
@@ -194,7 +194,7 @@ func (c *Core) CorruptSnapshot(b board.BlockID, version uint64) bool {
 }
 
 // Meta returns the board's description; ok is false before Create.
-func (c *Core) Meta() (m store.Meta, ok bool) {
+func (c *Data) Meta() (m store.Meta, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.meta == nil {
@@ -204,7 +204,7 @@ func (c *Core) Meta() (m store.Meta, ok bool) {
 }
 
 // Create writes the board's description; it reports false when there is one already.
-func (c *Core) Create(m store.Meta) bool {
+func (c *Data) Create(m store.Meta) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.meta != nil {
@@ -215,14 +215,14 @@ func (c *Core) Create(m store.Meta) bool {
 }
 
 // SetHealth sets what Health returns from now on.
-func (c *Core) SetHealth(h store.Health) {
+func (c *Data) SetHealth(h store.Health) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.health = h
 }
 
 // Health returns what SetHealth set last.
-func (c *Core) Health() store.Health {
+func (c *Data) Health() store.Health {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.health
@@ -230,7 +230,7 @@ func (c *Core) Health() store.Health {
 
 // Rival returns a commit by another owner that only advances the partition's version. A shard keeps its state, and a
 // block gets an entry without placements. Settings and invites repeat their newest entry.
-func (c *Core) Rival(p store.Partition, owner store.Owner, attempt uint64) *store.Commit {
+func (c *Data) Rival(p store.Partition, owner store.Owner, attempt uint64) *store.Commit {
 	head := c.Head(p)
 	out := &store.Commit{Partition: p, Head: store.Head{Version: head.Version + 1, Attempt: attempt, Owner: owner, State: head.State}}
 	switch p.Class {
