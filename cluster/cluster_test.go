@@ -81,8 +81,16 @@ func TestDeadMembersAreRetried(t *testing.T) {
 	leaving := startWith(t, func(c *Config) { c.GossipListen, c.Join = gossip, []string{a.GossipAddress()} })
 	dying := startNode(t, a.GossipAddress())
 	awaitView(t, a, b, leaving, dying)
+	leaving.SetState(t.Context(), Draining)
+	for _, n := range []*testNode{a, b} {
+		eventually(t, "the drain to be announced", func() bool {
+			m := n.View().Member(leaving.Address())
+			return m != nil && m.State == Draining
+		})
+	}
 	leaving.Leave()
 	awaitView(t, a, b, dying)
+	eventually(t, "gossip to report the leave", func() bool { return a.recordOf(gossip).left && b.recordOf(gossip).left })
 	for what, n := range map[string]*testNode{"listed in Config.Join": a, "not listed": b} {
 		if err := n.joinMissing(t.Context()); err != nil {
 			t.Errorf("%s: the member that left is reported as unreachable: %v", what, err)
