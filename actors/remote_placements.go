@@ -52,8 +52,8 @@ func (t *remotePlacements) forget(id wire.SessionID) {
 	delete(stripe.acceptedTurn, id)
 }
 
-// answered records an answer and returns the one that the client gets. A client must never see a refusal of a placement that takes effect
-// (I3). So a doubtful refusal becomes "unknown", and the client retries.
+// answered records an answer and returns the one that the client gets. If another copy of the placement may take effect, a refusal
+// would mislead the client (I3). So it becomes "unknown", and the client retries.
 func (t *remotePlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()

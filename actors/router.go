@@ -64,7 +64,7 @@ func (r *router) toUser(userID board.UserID, message user.Message) {
 	r.toShard(userID.Shard(), user.Addressed{User: userID, Message: message})
 }
 
-// send sends a message to another node, and reports whether it may arrive. Most callers ignore that, because they retry anyway. Failures are
+// send sends a message to another node. It returns false if the message was certainly not sent. Most callers ignore that, because they retry anyway. Failures are
 // counted by kind, the type of the receiving actor.
 func (r *router) send(to, kind string, message any) bool {
 	if r.network != nil && r.network.Send(to, envelope.Encode(message)) {

@@ -19,7 +19,7 @@ import (
 type patch struct{ file, old, new string }
 
 // fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot cause it.
-var fullCommits = patch{"user/shard_seal.go", "b.s.removals == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
+var fullCommits = patch{"user/commit_builder.go", "b.s.removals == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
 
 // mutants are bugs that the simulation must catch.
 var mutants = map[string][]patch{
@@ -29,9 +29,9 @@ var mutants = map[string][]patch{
 		"user/user.go", "u.emit(RequestPlacement{",
 		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
 	}},
-	"checks not repeated at sealing": {{"user/shard_seal.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
-	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "entry.previous != nil", "!MUTANT && OLD"}},
-	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
+	"checks not repeated at sealing": {{"user/commit_builder.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
+	"removal over a newer placement": {fullCommits, {"user/commit_builder.go", "entry.previous != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":     {{"user/commit_builder.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
 	"shard clock runs backwards":     {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
 	"stale row used":                 {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
 	"stale generation accepted": {
@@ -45,9 +45,9 @@ var mutants = map[string][]patch{
 		{"user/user.go", "p.answeredCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
 	"removed while the placement is under way": {{"user/shard_deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
-	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, part.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
+	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, outbox.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
 	"low-water mark from uncommitted state": {
-		{"user/shard_outbox.go", "return part.entries[0].Ticket.Commit", "for _, entry := range part.entries { if MUTANT && entry.state == entryRecorded { return entry.Ticket.Commit } }; OLD"},
+		{"user/shard_outbox.go", "return outbox.entries[0].Ticket.Commit", "for _, entry := range outbox.entries { if MUTANT && entry.state == entryRecorded { return entry.Ticket.Commit } }; OLD"},
 		{"user/shard_deliver.go", "if r.BelowLowWater {", "OLD if MUTANT { continue }"},
 	},
 	"shard kept although another node owns it": {{"user/shard_handover.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},

@@ -85,7 +85,7 @@ func TestSim(t *testing.T) {
 	t.Logf("%d seeds, %d placements", seeds, placements)
 }
 
-// TestSimEndedProcess ends a process while a placement is on its way to the user's shard: nobody handles it any more.
+// TestSimEndedProcess checks that a killed simulated node handles no queued messages.
 func TestSimEndedProcess(t *testing.T) {
 	for _, ends := range []bool{false, true} {
 		w := newWorld(1, false)

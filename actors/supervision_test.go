@@ -15,6 +15,7 @@ import (
 func TestActorsAlwaysRestart(t *testing.T) {
 	withNode(t, mem.New(), nil, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+		// These messages have a nil Reply function, so the actor panics.
 		for kind, crash := range map[string]func(){
 			"shard": func() { n.router.toShard(board.UserID("alice").Shard(), user.GetJobs{}) },
 			"feed":  func() { n.router.toFeed(feed.GetBody{}) },

@@ -55,8 +55,8 @@ const (
 	ShardCountTimeout = time.Second
 )
 
-// subscribersDefault is the number of subscribers, unless there are more processors. An answer waits while its subscriber writes a frame. With
-// 16,000 sessions on a node, that takes about 6 ms.
+// subscribersDefault is the number of subscribers, unless there are more processors. More subscribers have fewer sessions each, so
+// answers wait less behind the writes of a frame: about 6 ms with 16,000 sessions on a node.
 const subscribersDefault = 32
 
 // DefaultConfig returns a Config with every default set.

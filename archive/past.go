@@ -21,7 +21,7 @@ const (
 // Store is the part of a store that Past needs. Past writes only checkpoints.
 type Store interface {
 	Journals
-	store.Committer
+	store.CommitWriter
 	Health(ctx context.Context) store.Health
 }
 

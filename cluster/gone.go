@@ -33,7 +33,7 @@ func (c *Cluster) disconnected(address string) {
 	c.running.Go(func() { c.probeMember(*m) })
 }
 
-// probeMember removes a member from the view while its machine refuses connections, or until a new process of that member appears.
+// probeMember keeps a member that refuses connections out of the view, until it stops refusing or restarts.
 func (c *Cluster) probeMember(m Member) {
 	defer func() {
 		c.mu.Lock()

@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// Gossip knows who is alive, but not whether messages get through: their port may be blocked, or one link of three may be broken. So every
-// node also sends heartbeats over the message connections. Each heartbeat lists the members to which the sender has no link.
+// Gossip knows who is alive, but not whether messages get through. The message port may be blocked, or A and B may both reach C but not each
+// other. So every node also sends heartbeats over the message connections.
+// Each heartbeat lists the members to which the sender has no link.
 const (
 	heartbeatEvery = 500 * time.Millisecond
 	linkTimeout    = 5 * time.Second // without a heartbeat the link is down; a new connection may take over 4 s
@@ -107,6 +108,7 @@ func (l *links) route(now time.Time, member string) string {
 
 // isolated reports whether this node should own nothing, because it reaches fewer than half of the Serving and Isolated members.
 // With exactly half, the side with the lowest address continues. If no node reaches enough, the node with the lowest address continues alone.
+// This is no quorum: only members that gossip still sees count, so after a full split both sides serve.
 func (l *links) isolated(now time.Time, v *View) bool {
 	count, reached, withFirst, othersServe := 0, 0, false, false
 	first := ""

@@ -22,8 +22,8 @@ func (s *Service) Has(id string) bool {
 	return s.registry.byID[id] != nil
 }
 
-// Moved reports whether a host has ever moved the name to a new link. It reads only memory.
-func (s *Service) Moved(name board.UserID) bool {
+// LinkReplaced reports whether a host has ever moved the name to a new link. It reads only memory.
+func (s *Service) LinkReplaced(name board.UserID) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.registry.moved[name]

@@ -8,7 +8,7 @@ import (
 
 // Job describes an operator's clear, rollback or undo.
 type Job struct {
-	Number  uint64 // the nonce of its writes
+	Number  uint64 // identifies the job; its placements carry it in their Nonce field
 	Undoes  uint64 // the number of the job that it undoes, 0 for none
 	Clears  bool   // true for a clear; false for a roll-back or an undo
 	Rect    board.Rect
@@ -27,8 +27,8 @@ func (j *Job) covers(at board.Point, atMs int64) bool {
 // A tile shows its newest placement that counts, or colour 0 if none does.
 //   - A user's placement and an imported one count unless an active rollback selects them by rectangle, users and time.
 //   - A clear counts as a placement of colour 0 on every tile of its rectangle, unless an active rollback of everybody's
-//     placements selects it. On a tile that it writes, a clear hides all earlier placements. It skips tiles that
-//     already have colour 0, and there hides only placements from before the job's start.
+//     placements selects it. On a tile that it writes, a clear hides all earlier placements. It writes no record for a tile
+//     that already has colour 0. Such a tile counts as cleared at the job's start.
 //   - What rollbacks and undos write does not count. These writes only make the board show what this rule says.
 //   - A job is active unless an active undo names it. So an undo can be undone.
 //
@@ -97,7 +97,7 @@ func (r *rule) reverted(user board.UserID, at board.Point, atMs int64) bool {
 	return slices.ContainsFunc(r.rollbacks[""], covers) || user != "" && slices.ContainsFunc(r.rollbacks[user], covers)
 }
 
-// cleared reports whether a clear that counts began after something was placed on a tile.
+// cleared reports whether the tile was cleared at or after atMs, by a clear that was neither undone nor rolled back.
 func (r *rule) cleared(at board.Point, atMs int64) bool {
 	for _, c := range r.clears {
 		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.reverted("", at, c.AtMs) {

@@ -103,7 +103,7 @@ const (
 	CommitRowsMax     = 256      // more rows wait for the next commit
 	RowKeyBytesMax    = 128
 	HeadStateBytesMax = 512 * 112 // a full outbox of a shard
-	BucketCommits     = 4096      // commits of a journal in one partition of Cassandra
+	BucketCommits     = 4096      // the Cassandra store splits a journal into buckets of this many commits
 	OwnerAddressMax   = 128
 	SnapshotBytesMax  = 1 << 20
 	FormatVersion     = 2 // version of the storage format; a store with another one is refused
@@ -212,8 +212,8 @@ type Store interface {
 
 // BackupSource is a Store that can make a consistent copy of itself, for backups.
 type BackupSource interface {
-	// Checkpoint copies the whole store into a directory. release removes the copy. Only one can exist at a time.
-	Checkpoint(ctx context.Context) (dir string, release func() error, err error)
+	// CopyForBackup copies the whole store into a directory. release removes the copy. Only one can exist at a time.
+	CopyForBackup(ctx context.Context) (dir string, release func() error, err error)
 }
 
 // JournalEntry is one commit of a journal.

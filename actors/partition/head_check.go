@@ -4,14 +4,14 @@ package partition
 // reach the store, and die before it tells anybody. The interval doubles with each check that finds nothing. Up to half of it is added at
 // random, so that the partitions of a node do not all check at once.
 const (
-	// HeadCheckMs is the first interval, after a partition was loaded. A shard checks by making a commit, which may be empty. That commit
-	// fences off late commits of the previous owner.
+	// HeadCheckMs is the first interval, after a partition was loaded.
 	HeadCheckMs = 5000
 	// HeadCheckMsMax is the longest interval, without the random part.
 	HeadCheckMsMax = 300_000
 )
 
-// HeadCheck schedules checks for commits by other nodes. The cores of Shard and Block have one.
+// HeadCheck schedules checks for commits by other nodes. A block checks by reading its head. A shard checks by making a commit,
+// which may be empty. That also fences off late commits of the previous owner.
 type HeadCheck struct {
 	random func() uint64
 	atMs   int64

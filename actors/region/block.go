@@ -11,10 +11,10 @@ import (
 
 // Bounds of a block.
 const (
-	// blockQueueMax is how many placements of a block can wait for a commit. More are dropped and counted, and their shards retry them. The
-	// limits of the shards allow no more than this.
+	// blockQueueMax is how many placements of a block can wait for a commit. It is the sum of the shards' limits, so it should never overflow.
+	// Any excess is dropped and counted, and the shards retry it.
 	blockQueueMax = board.Shards * user.ShardBlockUnconfirmedMax
-	// blockDeferredMax is how many messages of shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
+	// blockDeferredMax is how many messages from shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
 	// A new owner gets several from each shard: those that the previous owner forwards, and new ones.
 	blockDeferredMax = 4 * board.Shards
 	// blockTileRequestsMax is how many GetTile requests can wait until a block is loaded. More are answered with OK set to false.
@@ -103,7 +103,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 		b.snapshotDone(wallMs, m)
 	case EnsureLoaded:
 		if b.loaded { // otherwise the block publishes once it has loaded
-			b.publishImages("")
+			b.publishImages(thisNode)
 			b.emit(CheckHead{Block: b.id, Generation: b.generation})
 		}
 	case HeadChecked:

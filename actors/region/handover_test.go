@@ -35,8 +35,8 @@ func TestBlockYields(t *testing.T) {
 	coretest.One[LoadBlock](t, f.block.Tick(f.nowMs+partition.YieldMsMax))
 }
 
-// TestBlockMovesUnderLoad lets the previous owner commit once more, because it does not know yet that the block has moved. The new owner
-// reloads at once, and applies its queued placements without a resend.
+// TestBlockMovesUnderLoad lets the previous owner commit once more, because it does not know yet that the block has moved. That commit has
+// older settings, so the new owner does not yield. It reloads at once, and applies its queued placements without a resend.
 func TestBlockMovesUnderLoad(t *testing.T) {
 	f := newBlockFixture(t)
 	f.block.SetRules(coretest.Rules(f.rules, nil))
@@ -86,13 +86,13 @@ func TestBlockRetires(t *testing.T) {
 		t.Errorf("got %+v, want one delivery that is still marked as forwarded", deliveries)
 	}
 
-	// A retired block answers waiting tile requests as not known, and passes placements on.
+	// A retired block answers waiting tile requests with a failure, and passes placements on.
 	loading := NewBlock(0, coretest.NodeA, f.block.rules, coretest.Random())
-	var known []TileState
-	loading.Receive(f.nowMs, GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
+	var replies []TileState
+	loading.Receive(f.nowMs, GetTile{At: tile, Reply: func(k TileState) { replies = append(replies, k) }})
 	loading.Receive(f.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
-	if deliveries, _ := loading.Retire(); len(deliveries) != 1 || len(known) != 1 || known[0].OK {
-		t.Errorf("got %+v and %+v, want one failed tile request and one delivery", known, deliveries)
+	if deliveries, _ := loading.Retire(); len(deliveries) != 1 || len(replies) != 1 || replies[0].OK {
+		t.Errorf("got %+v and %+v, want one failed tile request and one delivery", replies, deliveries)
 	}
 }
 

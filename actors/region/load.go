@@ -25,7 +25,7 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 		b.changedAtMs = max(wallMs, 1)
 	}
 	b.sinceSnapshot = int(b.state.Version - b.snapshotVersion) // each commit has at least one placement
-	b.publishImages("")
+	b.publishImages(thisNode)
 	for _, t := range b.tileRequests {
 		t.Reply(b.tile(t.At))
 	}
@@ -44,7 +44,10 @@ func (b *Block) needSettings(head store.Head) {
 	}
 }
 
-// publishImages sends the chunks to the feed of the node at the given address; "" is this node.
+// thisNode stands for the address of the local node.
+const thisNode = ""
+
+// publishImages sends the chunks to the feed of the node at the given address.
 func (b *Block) publishImages(to string) {
 	b.emit(PublishImages{To: to, Message: ImagesOf(b.id, b.state)})
 }

@@ -8,11 +8,12 @@
 //
 //	queued    waits for the shard's next commit, and can still be refused
 //	sealed    is part of the commit in flight
-//	recorded  is in the committed outbox, and pending until its block confirms it; after a second, the client gets "charged"
+//	recorded  is in the committed outbox; if that lasts over a second, the client gets "charged"
 //	applied   is on the board; the client gets "accepted"
-//	removed   has left the outbox, with a later commit
+//	removing  is being removed from the outbox by a later commit
+//	removed   has left the outbox
 //
-// In the first three states, a placement is unconfirmed.
+// "Pending" is another word for recorded. "Unconfirmed" means queued, sealed or recorded.
 //
 // A user's row is what the store keeps about a user: the last placement and the ban.
 //

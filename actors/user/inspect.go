@@ -22,10 +22,10 @@ func (u *User) Check() error {
 // Check returns an error if the shard exceeds a bound (I7), or its counts do not add up.
 func (s *Shard) Check() error {
 	unconfirmed := 0
-	for id, part := range s.blocks {
-		unconfirmed += part.unconfirmed
-		if part.unconfirmed > ShardBlockUnconfirmedMax || len(part.ticketVersions) > shardBlockTicketsMax {
-			return fmt.Errorf("block %v has %d placements and %d tickets", id, part.unconfirmed, len(part.ticketVersions))
+	for id, outbox := range s.blocks {
+		unconfirmed += outbox.unconfirmed
+		if outbox.unconfirmed > ShardBlockUnconfirmedMax || len(outbox.ticketVersions) > shardBlockTicketsMax {
+			return fmt.Errorf("block %v has %d placements and %d tickets", id, outbox.unconfirmed, len(outbox.ticketVersions))
 		}
 	}
 	if unconfirmed != s.unconfirmed || unconfirmed > ShardUnconfirmedMax || len(s.bans) > shardBansMax {

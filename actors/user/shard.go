@@ -121,7 +121,7 @@ func (s *Shard) Unfinished() int {
 	return s.unconfirmed
 }
 
-// Receive handles a message of the shard itself at wall time wallMs (Unix milliseconds) and returns what to do. The result
+// Receive handles a message addressed to the shard itself at wall time wallMs (Unix milliseconds) and returns what to do. The result
 // is valid until the next call.
 func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 	s.out = s.out[:0]
@@ -293,7 +293,7 @@ func (s *Shard) healthChanged(refusal board.Code) {
 
 func (e *RequestBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
 
-// requestBan queues a ban. e.Before is the user's row. It cannot go stale, because the next commit writes all bans before any placement.
+// requestBan queues a ban. A commit writes bans before placements, so no queued placement can change the row e.Before first.
 func (s *Shard) requestBan(e RequestBan) {
 	switch {
 	case e.Generation != s.generation: // the user actor gets Reload and answers "unknown"
@@ -316,7 +316,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 		s.emit(DropShardSlot{})
 		return
 	}
-	b := newShardBuilder(s, s.Now(wallMs))
+	b := newCommitBuilder(s, s.Now(wallMs))
 	b.addBans()
 	b.addRemovals()
 	b.addPlacements()

@@ -36,13 +36,13 @@ func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery
 
 // placementsConfirmed handles the answer of a block: these placements are on the board.
 func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
-	part := s.blocks[m.Block]
-	if !s.loaded || part == nil {
+	outbox := s.blocks[m.Block]
+	if !s.loaded || outbox == nil {
 		return
 	}
 	for _, r := range m.Results {
-		i := slices.IndexFunc(part.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
-		if i < 0 || part.entries[i].state != entryRecorded {
+		i := slices.IndexFunc(outbox.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
+		if i < 0 || outbox.entries[i].state != entryRecorded {
 			continue // a duplicate answer
 		}
 		if r.BelowLowWater {
@@ -50,7 +50,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 			s.unload(wallMs)
 			return
 		}
-		s.confirm(wallMs, part.entries[i], r.Sequence, r.Version)
+		s.confirm(wallMs, outbox.entries[i], r.Sequence, r.Version)
 	}
 }
 
@@ -69,7 +69,7 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 	}
 }
 
-// tick retries failed reads, resends unconfirmed placements, and tells users about delays.
+// tick retries failed reads, resends recorded placements, and tells users about delays.
 func (s *Shard) tick(wallMs int64) {
 	if !s.loaded {
 		return
@@ -102,7 +102,7 @@ func (s *Shard) tellUnknown(wallMs int64) {
 		for _, entry := range waiting {
 			if entry.Kind == board.KindUser && !entry.answeredUnknown && partition.Elapsed(wallMs, entry.requestedAtMs, unknownAfterMs) {
 				entry.answeredUnknown = true
-				s.tell(entry.User, OutcomeUnknown{Turn: entry.Turn})
+				s.tell(entry.User, CommitDelayed{Turn: entry.Turn})
 			}
 		}
 	}

@@ -19,7 +19,8 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{Owned: false}))
 }
 
-// TestShardActsAtOnceWhenAMemberLeaves: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
+// TestShardActsAtOnceWhenAMemberLeaves: a newly owned shard loads at once, and a loaded one resends its pending placements.
+// It marks them as forwarded, so that nodes with an
 // older view serve them too.
 func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())

@@ -65,8 +65,8 @@ type rowRequest struct {
 	failed   bool   // an earlier read has failed
 }
 
-// rowReadFailed handles a failed read of a user's row. It retries once without telling the user, because the next try goes to another node of the
-// store.
+// rowReadFailed handles a failed read of a user's row. The user actor is not told of the first failure, unless the store is down:
+// the retry goes to another replica and usually succeeds.
 func (s *Shard) rowReadFailed(request *rowRequest) {
 	if request.failed || s.refusal == board.CodeStore {
 		s.tell(request.user, RowLoaded{Generation: s.generation, Instance: request.instance, Failed: true, Rules: s.rules})
@@ -137,7 +137,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	row.Ban = s.newestBan(m, changes)
 	s.tell(m.User, loaded)
 	if loaded.Unrecorded != nil && latest.answeredUnknown {
-		s.tell(m.User, OutcomeUnknown{Turn: latest.Turn})
+		s.tell(m.User, CommitDelayed{Turn: latest.Turn})
 	}
 	if recorded != nil && recorded.answeredCharged {
 		s.tell(m.User, PlacementDelayed{Turn: recorded.Turn, Rules: s.rules})

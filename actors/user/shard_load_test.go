@@ -83,23 +83,23 @@ func TestShardReportsUnknownOutcomes(t *testing.T) {
 	f.nowMs += 1000
 	f.request(bob, inBlock(0))
 	f.nowMs += unknownAfterMs - 1001
-	coretest.None[OutcomeUnknown](t, sentTo(alice, f.send(ShardTick{})))
+	coretest.None[CommitDelayed](t, sentTo(alice, f.send(ShardTick{})))
 	f.nowMs++
 	effects := f.send(ShardTick{})
-	if m := coretest.One[OutcomeUnknown](t, sentTo(alice, effects)); m.Turn != 1 {
+	if m := coretest.One[CommitDelayed](t, sentTo(alice, effects)); m.Turn != 1 {
 		t.Fatalf("got %+v, want turn 1", m)
 	}
-	coretest.None[OutcomeUnknown](t, sentTo(bob, effects))
+	coretest.None[CommitDelayed](t, sentTo(bob, effects))
 	read := coretest.One[ReadRow](t, f.fromUser(RequestRow{User: alice, Generation: f.shard.Generation()}))
 	effects = f.send(RowRead{Generation: read.Generation, User: alice})
 	if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Unrecorded == nil {
 		t.Fatalf("a new actor of the user got %+v, want the unrecorded placement", m)
 	}
-	coretest.One[OutcomeUnknown](t, sentTo(alice, effects))
+	coretest.One[CommitDelayed](t, sentTo(alice, effects))
 	f.nowMs += 1000
 	effects = f.send(ShardTick{})
-	coretest.One[OutcomeUnknown](t, sentTo(bob, effects)) // still queued
-	coretest.None[OutcomeUnknown](t, sentTo(alice, effects))
+	coretest.One[CommitDelayed](t, sentTo(bob, effects)) // still queued
+	coretest.None[CommitDelayed](t, sentTo(alice, effects))
 	coretest.One[PlacementRecorded](t, sentTo(alice, f.apply(c)))
 }
 

@@ -52,8 +52,8 @@ func (o *blockOutbox) empty() bool {
 
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
-	part := s.blocks[b]
-	blockHasRoom := part == nil || part.unconfirmed < ShardBlockUnconfirmedMax && len(part.ticketVersions)+part.unconfirmed < shardBlockTicketsMax
+	outbox := s.blocks[b]
+	blockHasRoom := outbox == nil || outbox.unconfirmed < ShardBlockUnconfirmedMax && len(outbox.ticketVersions)+outbox.unconfirmed < shardBlockTicketsMax
 	return s.unconfirmed < ShardUnconfirmedMax && blockHasRoom
 }
 
@@ -68,30 +68,30 @@ func (s *Shard) enqueue(entry *outboxEntry) {
 }
 
 func (s *Shard) outboxOf(b board.BlockID) *blockOutbox {
-	part := s.blocks[b]
-	if part == nil {
-		part = new(blockOutbox)
-		s.blocks[b] = part
+	outbox := s.blocks[b]
+	if outbox == nil {
+		outbox = new(blockOutbox)
+		s.blocks[b] = outbox
 	}
-	return part
+	return outbox
 }
 
 // release stops counting a confirmed or refused placement against the shard's limits.
 func (s *Shard) release(entry *outboxEntry) {
 	s.unconfirmed--
 	b := entry.At.Block()
-	part := s.blocks[b]
-	part.unconfirmed--
-	if part.empty() {
+	outbox := s.blocks[b]
+	outbox.unconfirmed--
+	if outbox.empty() {
 		delete(s.blocks, b)
 	}
 }
 
 func (s *Shard) addToOutbox(entry *outboxEntry) {
 	s.outbox = append(s.outbox, entry)
-	part := s.outboxOf(entry.At.Block())
-	part.entries = append(part.entries, entry)
-	part.ticketVersions = append(part.ticketVersions, entry.Ticket.Commit)
+	outbox := s.outboxOf(entry.At.Block())
+	outbox.entries = append(outbox.entries, entry)
+	outbox.ticketVersions = append(outbox.ticketVersions, entry.Ticket.Commit)
 }
 
 // dropRemoved forgets entries that a commit has removed from the outbox, and raises the low-water marks of their blocks.
@@ -103,11 +103,11 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.outbox = slices.DeleteFunc(s.outbox, removed)
 	for _, entry := range removals {
 		b := entry.At.Block()
-		if part := s.blocks[b]; part != nil {
-			part.entries = slices.DeleteFunc(part.entries, removed)
+		if outbox := s.blocks[b]; outbox != nil {
+			outbox.entries = slices.DeleteFunc(outbox.entries, removed)
 			lowWater := s.lowWater(b)
-			part.ticketVersions = slices.DeleteFunc(part.ticketVersions, func(commit uint64) bool { return commit < lowWater })
-			if part.empty() {
+			outbox.ticketVersions = slices.DeleteFunc(outbox.ticketVersions, func(commit uint64) bool { return commit < lowWater })
+			if outbox.empty() {
 				delete(s.blocks, b)
 			}
 		}
@@ -124,12 +124,12 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.removals -= len(removals)
 }
 
-// lowWater returns the shard version of the block's oldest ticket in the committed outbox, or the next commit if there is none. All older tickets
+// lowWater returns the commit number of the oldest outbox ticket for block b, or the next commit number if there is none. All older tickets
 // are on the board. A confirmed ticket counts until its removal is committed: after a crash the shard sends it again, and the block must
 // still remember it.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
-	if part := s.blocks[b]; part != nil && len(part.entries) > 0 {
-		return part.entries[0].Ticket.Commit
+	if outbox := s.blocks[b]; outbox != nil && len(outbox.entries) > 0 {
+		return outbox.entries[0].Ticket.Commit
 	}
 	return s.commits.Version + 1
 }

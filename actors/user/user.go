@@ -89,7 +89,7 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 		u.placementRecorded(m)
 	case PlacementApplied:
 		u.placementApplied(wallMs, m)
-	case OutcomeUnknown:
+	case CommitDelayed:
 		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.answeredUnknown {
 			p.answeredUnknown = true
 			u.answerAll(p.unknown())

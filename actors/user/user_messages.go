@@ -82,9 +82,9 @@ type PlacementApplied struct {
 	Rules    *partition.Rules
 }
 
-// OutcomeUnknown says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
+// CommitDelayed says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
 // the shard.
-type OutcomeUnknown struct{ Turn uint64 }
+type CommitDelayed struct{ Turn uint64 }
 
 // PlacementDelayed says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
 type PlacementDelayed struct {
@@ -124,7 +124,7 @@ func (RowLoaded) userMessage()         {}
 func (PlacementRejected) userMessage() {}
 func (PlacementRecorded) userMessage() {}
 func (PlacementApplied) userMessage()  {}
-func (OutcomeUnknown) userMessage()    {}
+func (CommitDelayed) userMessage()     {}
 func (PlacementDelayed) userMessage()  {}
 func (BanWritten) userMessage()        {}
 func (BanRefused) userMessage()        {}

@@ -233,15 +233,15 @@ func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 func TestUserAnswersUnknown(t *testing.T) {
 	f := loadedFixture(t, store.UserRow{})
 	request := coretest.One[RequestPlacement](t, f.place(1, 1, 11))
-	if o := wantAnswer(t, f.send(OutcomeUnknown{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
+	if o := wantAnswer(t, f.send(CommitDelayed{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
 		t.Errorf("got %+v, want the turn, nonce and tile of the request", o)
 	}
-	coretest.None[Answer](t, f.send(OutcomeUnknown{Turn: 1}))
+	coretest.None[Answer](t, f.send(CommitDelayed{Turn: 1}))
 	wantAnswer(t, f.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
 	wantAnswer(t, f.place(3, 1, 12), 3, board.VerdictRefused, board.CodeBusy)
 	f.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: request.At, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}})
 	coretest.None[Answer](t, f.place(4, 1, 11))
-	coretest.None[Answer](t, f.send(OutcomeUnknown{Turn: 1})) // too late: it is durable
+	coretest.None[Answer](t, f.send(CommitDelayed{Turn: 1})) // too late: it is durable
 	placed := f.send(PlacementApplied{Turn: 1, Sequence: 3, Rules: f.rules})
 	for _, session := range []int{1, 2, 4} {
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)

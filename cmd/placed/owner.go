@@ -134,7 +134,7 @@ func withPortOf(address, other string) string {
 }
 
 // refuseCopy fails if the owner that last used a data directory still serves its board. This process holds the directory's lock.
-// So a running owner must use another directory, and this one is a copy.
+// So an owner that still answers is running from another directory, and ours is a copy.
 func refuseCopy(ctx context.Context, addressFile string, epoch uint64, tls *cluster.TLS) error {
 	text, err := os.ReadFile(addressFile)
 	address := strings.TrimSpace(string(text))

@@ -51,7 +51,7 @@ type serveCommand struct {
 	Cooldown   time.Duration `default:"5m" group:"For a new board only:" help:"Wait between a user's placements, 0 to 24h."`
 	RegionSize int           `default:"100" group:"For a new board only:" help:"Side length of a region in tiles, a multiple of 100."`
 
-	Unlimited             []ipPrefix `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes to which no limit applies."`
+	Unlimited             []ipPrefix `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes that are exempt from rate and connection limits."`
 	ConnectionsPerAddress int        `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
 	RequestsPerSecond     int        `default:"1000" group:"Limits:" help:"Maximum HTTP request rate per address. The live settings can override it."`
 	SignInsPerHour        int        `default:"500" group:"Limits:" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48. The live settings can override it."`
@@ -81,7 +81,7 @@ func (c *serveCommand) Run(ctx context.Context, s *cli.Streams) error {
 }
 
 // runOnce opens the store, serves until shutdown, and closes the store. restart reports whether the node must start again, because the board
-// was reset, the sign-in mode changed, or an edge's owner has changed.
+// was reset, the sign-in mode changed, or this is an edge and the node with the store has another board now.
 func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart bool, err error) {
 	log := c.logger(s)
 	initial, err := c.initialSettings()
@@ -124,8 +124,8 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 		Past: past, Maintenance: maintenance, Exporter: transfer.NewExporter(st, system), Log: log, Registry: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
-	closeInvites, err := c.openSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)
-	defer closeInvites()
+	closeRegistry, err := c.setUpSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)
+	defer closeRegistry()
 	var server *transport.Server
 	if err == nil {
 		server, err = transport.New(config, deps)

@@ -123,8 +123,8 @@ func (f *publicFlags) applyAccounts(config *transport.Config) error {
 	return nil
 }
 
-// openSignIn sets the sign-in mode and opens the invites service, which records who owns each name. The returned function closes it.
-func (f *publicFlags) openSignIn(ctx context.Context, m *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
+// setUpSignIn sets the sign-in mode and opens the invites service, which records who owns each name. The returned function closes it.
+func (f *publicFlags) setUpSignIn(ctx context.Context, m *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
 	noop := func() {}
 	if err := f.resolveAuth(ctx, m, config); err != nil {
 		return noop, err

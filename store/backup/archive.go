@@ -92,7 +92,7 @@ func Write(ctx context.Context, w io.Writer, st store.Store, version string) (er
 		Format: Format, Version: version, Store: st.Capabilities().Name, StoreFormat: meta.Format,
 		Epoch: fmt.Sprintf("%016x", meta.Epoch), AtMs: time.Now().UnixMilli(),
 	}
-	dir, release, err := c.Checkpoint(ctx)
+	dir, release, err := c.CopyForBackup(ctx)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}

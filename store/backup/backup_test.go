@@ -238,7 +238,7 @@ func TestBackupErrors(t *testing.T) {
 		t.Errorf("memory store: got %v and %d bytes, want ErrUnsupported and no output", err, out.Len())
 	}
 	p := newBoard(t, filepath.Join(t.TempDir(), "board"))
-	_, release, err := p.Checkpoint(t.Context())
+	_, release, err := p.CopyForBackup(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

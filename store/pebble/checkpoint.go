@@ -15,9 +15,9 @@ import (
 // hard-linked instead of copied.
 const checkpointSuffix = ".checkpoint"
 
-// Checkpoint implements store.BackupSource. It includes every commit acknowledged before the call. Commits continue
+// CopyForBackup implements store.BackupSource. It includes every commit acknowledged before the call. Commits continue
 // meanwhile; tables that the engine replaces keep their space until release. Only one checkpoint can exist at a time.
-func (s *Store) Checkpoint(ctx context.Context) (dir string, release func() error, err error) {
+func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() error, err error) {
 	if err := s.begin(ctx); err != nil {
 		return "", nil, err
 	}

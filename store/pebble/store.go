@@ -44,7 +44,7 @@ type Store struct {
 	calls       sync.WaitGroup // running calls, and commits that outlive their call
 
 	metaMu       sync.Mutex     // held by Meta, Create and Renew
-	checkpointMu sync.Mutex     // held from Checkpoint to its release
+	checkpointMu sync.Mutex     // held from CopyForBackup to its release
 	partitions   sync.Map       // store.Partition -> *partition
 	snapshots    [64]sync.Mutex // striped by block ID
 }

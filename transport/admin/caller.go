@@ -97,7 +97,7 @@ func checkMayPatch(role board.Role, patch json.RawMessage) *problem.Problem {
 }
 
 // checkMayOpenOrClose lets only hosts and operators open or close the board.
-// Closed means frozen and not paused. Moderators may not turn closed into paused either, because they could then resume.
+// A frozen board is either paused or closed. Moderators may not turn closed into paused, because they could then resume.
 func checkMayOpenOrClose(r *http.Request, current, next *board.Settings) *problem.Problem {
 	caller, ok := CallerOf(r)
 	switch {

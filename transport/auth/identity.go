@@ -18,16 +18,16 @@ type Identity struct {
 	Expires   time.Time  // when it ends; zero: not known
 	Role      board.Role // at the time of the request
 
-	entry   string // the ID of the entry by which the user owns the name; "" if they do not
+	entry   string // ID of the name's entry in the name registry; "" if the user does not own the name
 	sinceMs int64  // when the user arrived, in Unix milliseconds
-	waitMs  int64  // the newcomers' wait at that time
+	waitMs  int64  // delay before a new user's first placement, as configured at sinceMs
 
 	// formerAnonymous is set, and User is empty, if the token belongs to an anonymous visitor who has since chosen a name.
 	// Such a token can only retry that choice, in case the response was lost.
 	formerAnonymous board.UserID
 }
 
-// nameOnly reports whether the token has a name but no entry or arrival time, like all tokens of versions without roles.
+// nameOnly reports whether the token has a name but no entry or arrival time, as in tokens from releases before roles existed.
 // It does not prove who owns the name. It stays valid until it expires, but grants no role and no personal link.
 func (who Identity) nameOnly() bool { return who.entry == "" && who.sinceMs == 0 }
 
@@ -51,7 +51,7 @@ const (
 	ByProxy
 )
 
-// Identify returns the user of a request. A bearer token wins over a cookie. An invalid token is an error, never an anonymous request.
+// Identify returns the user of a request. A bearer token wins over a cookie. An invalid bearer token or board cookie is an error, never an anonymous request.
 func (a *Authenticator) Identify(r *http.Request) (Identity, *problem.Problem) {
 	if a.cfg.Mode == Proxy {
 		return a.byProxyHeader(r)
@@ -138,7 +138,7 @@ func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
 		return who, nil
 	case err != nil:
 		return Identity{}, err
-	case who.nameOnly() && !a.deps.Owners.Moved(who.User):
+	case who.nameOnly() && !a.deps.Owners.LinkReplaced(who.User):
 		return who, nil
 	case who.entry != owner.ID:
 		return Identity{}, board.ErrNameTaken

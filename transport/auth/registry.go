@@ -14,8 +14,8 @@ import (
 type NameOwners interface {
 	// Owner returns the entry that owns exactly this name.
 	Owner(name board.UserID) (board.Invite, error)
-	// Moved reports whether a host has ever moved the name to a new link.
-	Moved(name board.UserID) bool
+	// LinkReplaced reports whether a host has ever moved the name to a new link.
+	LinkReplaced(name board.UserID) bool
 	// Has reports whether an entry with this ID exists, valid or not.
 	Has(id string) bool
 }

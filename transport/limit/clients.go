@@ -36,15 +36,15 @@ type Clients struct {
 	forwarded  map[string]prometheus.Counter
 	refusalLog *refusalLog
 
-	addresses *clientTable // record IPv4 address or IPv6 /64: connections and requests
-	signIns   *clientTable // record IPv4 /24 or IPv6 /48: identities
-	failures  *clientTable // record address: wrong admin tokens
+	addresses *clientTable // keyed by IPv4 address or IPv6 /64: connections and requests
+	signIns   *clientTable // keyed by IPv4 /24 or IPv6 /48: identities
+	failures  *clientTable // keyed by address: wrong admin tokens
 
 	forwardOnce       sync.Once   // the warning about X-Forwarded-For from a limited address
 	proxyHidesClients atomic.Bool // a proxy on this machine hides its clients' addresses
 }
 
-// addressesMin is the least number of addresses that the tables hold.
+// addressesMin is the minimum capacity of each table.
 const addressesMin = 65_536
 
 // NewClients returns empty tables and adds their metrics to set. Limits in the live settings override those in cfg.
@@ -99,18 +99,27 @@ func (l *Clients) exempt(addr netip.Addr) bool {
 	return contains(l.cfg.Unlimited, addr)
 }
 
-// connect counts a connection and returns the entry to release later. above is 0 within the limit, 1 above it, and 2 above twice the limit.
-func (l *Clients) connect(addr netip.Addr, now time.Time) (entry *client, above int) {
+// usage compares the connections of an address with its limit.
+type usage int
+
+const (
+	withinLimit usage = iota
+	overLimit
+	overTwiceLimit
+)
+
+// connect counts a connection and returns the entry to release later.
+func (l *Clients) connect(addr netip.Addr, now time.Time) (*client, usage) {
 	entry, open := l.addresses.connect(prefixOf(addr, addressBits4, addressBits6), now)
 	limit := l.connectionsPerAddress()
 	if open <= limit {
-		return entry, 0
+		return entry, withinLimit
 	}
 	l.refusalLog.record(Connections, limit, addr)
 	if open <= 2*limit {
-		return entry, 1
+		return entry, overLimit
 	}
-	return entry, 2
+	return entry, overTwiceLimit
 }
 
 // TakeRequest counts a request against the limit of its address.

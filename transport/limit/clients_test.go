@@ -129,7 +129,7 @@ func TestEverySessionHasAnAddress(t *testing.T) {
 	l := NewClients(cfg, settings, nil, slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()})
 	for i := range cfg.SessionsMax {
 		addr := AddressOf(&net.TCPAddr{IP: net.IPv4(10, byte(i>>16), byte(i>>8), byte(i))})
-		if _, above := l.connect(addr, time.Now()); above != 0 {
+		if _, used := l.connect(addr, time.Now()); used != withinLimit {
 			t.Fatalf("session %d, the only one of its address, is turned away", i)
 		}
 	}

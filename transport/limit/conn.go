@@ -34,9 +34,9 @@ func (ln *listener) Accept() (net.Conn, error) {
 		if c.Unlimited = l.exempt(c.Addr); c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
 			return c, nil // a proxy's clients are counted separately: see forwarded.go
 		}
-		entry, above := l.connect(c.Addr, time.Now())
+		entry, used := l.connect(c.Addr, time.Now())
 		c.entry.Store(entry)
-		if c.overLimit = above > 0; above < 2 {
+		if c.overLimit = used != withinLimit; used != overTwiceLimit {
 			return c, nil
 		}
 		l.problems.Count(problem.Connections)

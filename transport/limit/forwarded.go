@@ -177,8 +177,8 @@ func (l *Clients) Admit(from *Conn) bool {
 		return true
 	}
 	now := time.Now()
-	entry, above := l.connect(from.Addr, now)
-	if above > 0 {
+	entry, used := l.connect(from.Addr, now)
+	if used != withinLimit {
 		l.addresses.release(entry, now)
 		return false
 	}

@@ -40,7 +40,7 @@ const refusalLogEvery = time.Minute
 // refusalLog counts refusals by limit, and logs each limit at most once per refusalLogEvery.
 type refusalLog struct {
 	log     *slog.Logger
-	counter map[string]prometheus.Counter // record limit
+	counter map[string]prometheus.Counter // keyed by limit
 
 	mu       sync.Mutex // guards the fields below
 	loggedAt map[string]time.Time

@@ -26,14 +26,14 @@ import (
 // needs only a few KiB.
 type session struct {
 	conn
-	server      *Server
-	ws          *websocket.Conn
-	br          *bufio.Reader // gorilla's
-	id          wire.SessionID
-	user        User
-	stopRecheck func() // nil unless recheck has started its timers
-	legacy      bool   // of the 2017 API (session2017.go)
-	local       bool   // a page on this machine, exempt from limits
+	server          *Server
+	ws              *websocket.Conn
+	br              *bufio.Reader // gorilla's
+	id              wire.SessionID
+	user            User
+	cancelReconnect func() // nil unless scheduleReconnect has started its timers
+	legacy          bool   // of the 2017 API (session2017.go)
+	local           bool   // a page on this machine, exempt from limits
 
 	// Only the reading goroutine uses the fields below.
 	unlimited  bool
@@ -83,7 +83,7 @@ func (s *session) start(ws *websocket.Conn) {
 		s.Close(wire.CloseRestart, "this server is going down")
 	}
 	if s.user.MaxAge > 0 {
-		s.recheck(s.user.MaxAge)
+		s.scheduleReconnect(s.user.MaxAge)
 	}
 	go s.read()
 }
@@ -139,8 +139,8 @@ func (s *session) wait() (pong bool, err error) {
 // end closes the session after a read error and unregisters it.
 func (s *session) end(err error) {
 	code := s.readFailed(err)
-	if s.stopRecheck != nil {
-		s.stopRecheck()
+	if s.cancelReconnect != nil {
+		s.cancelReconnect()
 	}
 	s.shut()
 	s.server.metrics.closed(s.endedWith(code))

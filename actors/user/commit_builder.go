@@ -5,9 +5,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// shardBuilder builds one commit of a shard from bans, removals, placements and jobs, in this order. A commit has at most one row for each
+// commitBuilder builds one commit of a shard from bans, removals, placements and jobs, in this order. A commit has at most one row for each
 // user; a later row replaces an earlier one.
-type shardBuilder struct {
+type commitBuilder struct {
 	s        *Shard
 	sealed   sealedChanges
 	rows     []store.Row
@@ -16,15 +16,15 @@ type shardBuilder struct {
 	bans     map[board.UserID]store.Ban // the bans that this commit writes
 }
 
-func newShardBuilder(s *Shard, atMs int64) *shardBuilder {
+func newCommitBuilder(s *Shard, atMs int64) *commitBuilder {
 	rows := min(s.removals+len(s.queue)+len(s.bans), store.CommitRowsMax)
-	return &shardBuilder{
+	return &commitBuilder{
 		s: s, sealed: sealedChanges{atMs: atMs, settingsVersion: s.rules.Version()}, rows: make([]store.Row, 0, rows), rowIndex: make(map[string]int, rows),
 	}
 }
 
 // addRow adds a row to the commit, or returns false if the commit is full.
-func (b *shardBuilder) addRow(key string, value []byte) bool {
+func (b *commitBuilder) addRow(key string, value []byte) bool {
 	size := len(key) + len(value)
 	if i, ok := b.rowIndex[key]; ok {
 		b.bytes += len(value) - len(b.rows[i].Value)
@@ -46,7 +46,7 @@ const rowSizeHint = 80
 func encodeRow(row *store.UserRow) []byte { return row.AppendTo(make([]byte, 0, rowSizeHint)) }
 
 // ban returns the newest ban of a user, including those in this commit.
-func (b *shardBuilder) ban(user board.UserID, known store.Ban) store.Ban {
+func (b *commitBuilder) ban(user board.UserID, known store.Ban) store.Ban {
 	if ban, ok := b.bans[user]; ok {
 		return ban
 	}
@@ -54,7 +54,7 @@ func (b *shardBuilder) ban(user board.UserID, known store.Ban) store.Ban {
 }
 
 // addBans adds the rows of banned users. Each contains the user's newest recorded placement too.
-func (b *shardBuilder) addBans() {
+func (b *commitBuilder) addBans() {
 	for _, ban := range b.s.bans {
 		if b.bans == nil {
 			b.bans = map[board.UserID]store.Ban{}
@@ -73,7 +73,7 @@ func (b *shardBuilder) addBans() {
 }
 
 // addRemovals removes applied placements from the outbox, and writes their sequences into the rows of their users.
-func (b *shardBuilder) addRemovals() {
+func (b *commitBuilder) addRemovals() {
 	if b.s.removals == 0 {
 		return
 	}
@@ -94,7 +94,7 @@ func (b *shardBuilder) addRemovals() {
 }
 
 // addJobs adds the rows of operators' jobs, with their progress up to this commit.
-func (b *shardBuilder) addJobs() {
+func (b *commitBuilder) addJobs() {
 	for _, j := range b.s.jobs.all {
 		if !j.isDirty {
 			continue
@@ -109,7 +109,7 @@ func (b *shardBuilder) addJobs() {
 
 // addPlacements checks the queued placements again, and gives them tickets and the time of the commit, as long as there is room. A placement
 // waits until the user's previous one is being removed from the outbox, so that the removal cannot overwrite the row of a newer placement.
-func (b *shardBuilder) addPlacements() {
+func (b *commitBuilder) addPlacements() {
 	s := b.s
 	version := s.commits.Version + 1
 	for len(s.queue) > 0 && s.refusal == board.CodeOK {
@@ -148,7 +148,7 @@ func (b *shardBuilder) addPlacements() {
 }
 
 // check repeats the checks of settings, ban and cooldown. After the commit, nothing can refuse the placement.
-func (b *shardBuilder) check(entry *outboxEntry) (board.Code, int64) {
+func (b *commitBuilder) check(entry *outboxEntry) (board.Code, int64) {
 	if code := b.s.rules.Settings().CheckPlacement(entry.At, entry.Colour); code != board.CodeOK {
 		return code, 0
 	}
@@ -157,7 +157,7 @@ func (b *shardBuilder) check(entry *outboxEntry) (board.Code, int64) {
 	return checkRow(b.sealed.atMs, &row, b.s.rules, b.s.node)
 }
 
-func (b *shardBuilder) empty() bool {
+func (b *commitBuilder) empty() bool {
 	return len(b.rows) == 0 && len(b.sealed.removals) == 0 && len(b.sealed.placements) == 0
 }
 
@@ -165,7 +165,7 @@ func (b *shardBuilder) empty() bool {
 const pendingSizeHint = 80
 
 // state encodes the new outbox: the entries that stay, then the new ones.
-func (b *shardBuilder) state() []byte {
+func (b *commitBuilder) state() []byte {
 	state := store.ShardState{LastAtMs: b.sealed.atMs, Outbox: make([]store.Pending, 0, len(b.s.outbox)+len(b.sealed.placements))}
 	for _, entry := range b.s.outbox {
 		if entry.state != entryRemoving {
