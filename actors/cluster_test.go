@@ -116,7 +116,7 @@ func TestClusterRegionComesBack(t *testing.T) {
 	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
 		slow := func(call mem.Call) mem.Outcome {
 			if call.Op == mem.OpCommit && call.Partition.Class == store.ClassBlock {
-				return mem.Normal().After(3 * partition.AcquireMs * time.Millisecond)
+				return mem.Normal().After(3 * partition.LateCommitWaitMs * time.Millisecond)
 			}
 			return mem.Normal()
 		}
@@ -128,7 +128,7 @@ func TestClusterRegionComesBack(t *testing.T) {
 			for _, m := range c.nodes {
 				m.node.Paused(10 * time.Second)
 			}
-			<-time.After(2 * partition.AcquireMs * time.Millisecond)
+			<-time.After(2 * partition.LateCommitWaitMs * time.Millisecond)
 		}
 		for _, m := range c.nodes {
 			m.node.store.(*mem.Store).SetScript(func(mem.Call) mem.Outcome { return mem.Normal() })

@@ -7,7 +7,7 @@ import (
 
 // Bounds of the dispatcher.
 const (
-	// WorkersMax is how many idle goroutines wait for actors to run.
+	// WorkersMax is how many idle goroutines wait for actors to run. Further ones exit.
 	WorkersMax = 256
 	// actorThroughput is how many messages an actor handles before it lets others run.
 	actorThroughput = 300

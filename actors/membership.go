@@ -139,7 +139,7 @@ func (s *System) takeOver(memberLeft bool) {
 	if s.config.Role != RolePeer {
 		return
 	}
-	if !memberLeft && !s.env.Sleep(partition.AcquireMs*time.Millisecond) {
+	if !memberLeft && !s.env.Sleep(partition.LateCommitWaitMs*time.Millisecond) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)

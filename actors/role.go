@@ -16,8 +16,8 @@ type Role uint8
 const (
 	// RolePeer owns a share of the board, and gives it up while its clock is wrong or only the other nodes reach the store.
 	RolePeer Role = iota
-	// RoleSoleOwner has the store inside its process. It always owns everything, because no other node could take over.
-	RoleSoleOwner
+	// RoleOwnerWithEdges has the store inside its process. It always owns everything, because no other node could take over.
+	RoleOwnerWithEdges
 	// RoleEdge owns nothing. It holds sessions and a copy of the board, and forwards placements to the owner.
 	RoleEdge
 )

@@ -21,7 +21,9 @@ func (e edgeNetwork) Serve(bool) { e.Network.Serve(false) }
 func withEdge(t *testing.T, test func(t *testing.T, owner, edge *member)) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
-		owner := net.start(t, "owner", func(c *Config) { c.Role, c.Node.Shared, c.Store = RoleSoleOwner, false, &failingStore{Store: c.Store} })
+		owner := net.start(t, "owner", func(c *Config) {
+			c.Role, c.Node.Shared, c.Store = RoleOwnerWithEdges, false, &failingStore{Store: c.Store}
+		})
 		edge := net.start(t, "edge", func(c *Config) {
 			c.Role, c.Store, c.Network = RoleEdge, owner.node.StoreForEdges(), edgeNetwork{c.Network}
 		})

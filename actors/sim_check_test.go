@@ -280,7 +280,7 @@ func (k *checker) placement(in board.Entry, full *store.BlockState, previous map
 		w.fail("I2", "placement %+v differs from its outbox entry: %+v", p, entry)
 	}
 	want := previous[p.Point()]
-	if chunk := full.Chunks[p.Chunk.Slot()]; want == 0 && chunk != nil {
+	if chunk := full.Chunks[p.Chunk.IndexInBlock()]; want == 0 && chunk != nil {
 		want = chunk.Versions.At(int(p.Tile))
 	}
 	if p.PreviousVersion != want {

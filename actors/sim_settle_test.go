@@ -265,8 +265,8 @@ func (k *checker) replicas() {
 		for _, s := range c.sessions {
 			s.mirror.each(func(id board.ChunkID, have *simChunk) {
 				want := &store.ChunkState{}
-				if full := k.blocks[id.Block()]; full != nil && full.Chunks[id.Slot()] != nil {
-					want = full.Chunks[id.Slot()]
+				if full := k.blocks[id.Block()]; full != nil && full.Chunks[id.IndexInBlock()] != nil {
+					want = full.Chunks[id.IndexInBlock()]
 				}
 				if have.held != want.Sequence || have.tiles != want.Tiles {
 					w.fail("I5", "session %d of %s on %s: chunk %v is at sequence %d (position %d, tick %d of %d), the journal at %d", s.id, c.id,

@@ -2,16 +2,16 @@ package actors
 
 import "sync"
 
-// slots is a semaphore that never blocks. It limits how many commits of a node are in flight (I7). A partition seals its commit only when it
-// gets a slot. So commits grow under load, and a single placement does not wait.
+// slots is a semaphore that never blocks. It limits how many store calls of a node are in flight (I7). A partition seals its commit only when it
+// gets a slot. Under load, placements collect meanwhile and share that commit. On an idle node, the slot comes at once.
 type slots struct {
 	mu      sync.Mutex // guards the fields below
 	limit   int
 	taken   int
-	waiting []func() // callbacks of take, oldest first; at most one per partition
+	waiting []func() // callbacks of take, oldest first
 }
 
-// SlotsMin is the least number of slots of a node, however many nodes share the store.
+// SlotsMin is the smallest share that a node gets when several nodes divide the store's slots.
 const SlotsMin = 4
 
 func newSlots(limit int) *slots { return &slots{limit: limit} }

@@ -10,11 +10,11 @@ import (
 
 // Limits of restarts.
 const (
-	// After a panic, an actor restarts at once. After more than restartsMax panics within restartsWithinMs, it waits for restartPauseMs
+	// After a panic, an actor restarts at once. After more than restartsBeforePause panics within restartsWithinMs, it waits for restartPauseMs
 	// first.
-	restartsMax      = 10
-	restartsWithinMs = 10_000
-	restartPauseMs   = 1000
+	restartsBeforePause = 10
+	restartsWithinMs    = 10_000
+	restartPauseMs      = 1000
 )
 
 // supervision restarts an actor after a panic, with a fresh core that loads from the store. It never stops an actor for good, because
@@ -24,7 +24,7 @@ type supervision struct{ log *slog.Logger }
 // HandleFailure implements actor.SupervisorStrategy.
 func (s supervision) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, _ any) {
 	stats.Fail()
-	crashLoop := stats.NumberOfFailures(restartsWithinMs*time.Millisecond) > restartsMax
+	crashLoop := stats.NumberOfFailures(restartsWithinMs*time.Millisecond) > restartsBeforePause
 	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "again_and_again", crashLoop)
 	if crashLoop {
 		stats.Reset()

@@ -21,7 +21,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 			"feed":  func() { n.router.toFeed(feed.GetBody{}) },
 		} {
 			before := n.counter("placed_actor_restarts_total", kind)
-			const panics = restartsMax + 2
+			const panics = restartsBeforePause + 2
 			for range panics {
 				crash()
 			}

@@ -104,7 +104,7 @@ type System struct {
 	regionInstances     atomic.Uint64 // how many regions were spawned
 	people              people        // counts the people online
 	userProps           *actor.Props
-	instances           atomic.Uint64               // how many user cores were made
+	userInstances       atomic.Uint64               // how many user cores were made
 	generations         [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
 	users               atomic.Int64                // user actors alive
 	blocks              atomic.Int64                // blocks of the running regions
@@ -225,9 +225,9 @@ func (s *System) spawn(processors int) {
 
 // spawnRegion starts a region under a new name, because a region with the same ID may still be waiting for its last commit.
 func (s *System) spawnRegion(id board.RegionID) *actor.PID {
-	slots := new(int)
+	slotsRequested := new(int) // outside the actor, so that the count survives a restart
 	name := fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1))
-	return s.env.Spawn(name, func() actor.Actor { return newRegionActor(id, s, slots) })
+	return s.env.Spawn(name, func() actor.Actor { return newRegionActor(id, s, slotsRequested) })
 }
 
 // startTimers starts the timers of the actors.

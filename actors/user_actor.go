@@ -25,7 +25,7 @@ func (a *userActor) Receive(ctx actor.Context) {
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		shard, userID := userOf(ctx.Self().GetId())
-		a.core = user.New(userID, a.sys.node, a.sys.generations[shard].Load(), a.sys.instances.Add(1))
+		a.core = user.New(userID, a.sys.node, a.sys.generations[shard].Load(), a.sys.userInstances.Add(1))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("user").Inc()
 		shard, _ := userOf(ctx.Self().GetId())

@@ -16,7 +16,7 @@ import (
 // checkpointStep is the number of placements between two checkpoints of a block. A checkpoint takes 10 KB of the store and 32 bytes of memory.
 const checkpointStep = 2048
 
-// blockChunks are the chunks of a block by slot.
+// blockChunks are the chunks of a block by index in the block.
 type blockChunks = [board.BlockChunks]*board.PastChunk
 
 // timeline finds past states of one block. It starts from a stored checkpoint and replays a few commits.
@@ -36,7 +36,9 @@ func newTimeline(st Store, b board.BlockID, step int) *timeline {
 	return t
 }
 
-func (t *timeline) startSegment() { t.tail.EarliestMs, t.tail.LateMs, t.inTail = math.MaxInt64, 0, 0 }
+func (t *timeline) startSegment() {
+	t.tail.EarliestMs, t.tail.MaxDelayMs, t.inTail = math.MaxInt64, 0, 0
+}
 
 // update reads the block's new commits and stores the checkpoints that are due.
 // If the store does not take a checkpoint, the tail grows: answers stay correct, but take longer.
@@ -53,7 +55,7 @@ func (t *timeline) update(ctx context.Context) error {
 			p := &commit.Placements[i]
 			t.tail.EarliestMs = min(t.tail.EarliestMs, p.AtMs)
 			t.tail.LatestMs = max(t.tail.LatestMs, p.AtMs)
-			t.tail.LateMs = max(t.tail.LateMs, t.tail.LatestMs-p.AtMs)
+			t.tail.MaxDelayMs = max(t.tail.MaxDelayMs, t.tail.LatestMs-p.AtMs)
 			paint(&t.tail.Chunks, p)
 		}
 		t.tail.Version = commit.Version
@@ -154,7 +156,7 @@ func (t *timeline) replay(ctx context.Context, chunks *blockChunks, from uint64,
 			switch p := &commit.Placements[i]; {
 			case p.AtMs <= atMs:
 				paint(chunks, p)
-			case p.AtMs-s.LateMs > atMs:
+			case p.AtMs-s.MaxDelayMs > atMs:
 				return nil // the rest of the segment is later too
 			}
 		}
@@ -163,10 +165,10 @@ func (t *timeline) replay(ctx context.Context, chunks *blockChunks, from uint64,
 }
 
 func paint(chunks *blockChunks, p *board.Placement) {
-	c := chunks[p.Chunk.Slot()]
+	c := chunks[p.Chunk.IndexInBlock()]
 	if c == nil {
 		c = &board.PastChunk{Chunk: p.Chunk, Tiles: new(board.Tiles)}
-		chunks[p.Chunk.Slot()] = c
+		chunks[p.Chunk.IndexInBlock()] = c
 	}
 	c.Sequence, c.Tiles[p.Tile] = p.Sequence, p.Colour
 }

@@ -167,10 +167,10 @@ func (l *loader) place(b *blockBuilder, r *record) {
 	}
 	l.newest[r.user()] = board.Entry{Block: b.id, Version: version}
 	b.bloom[r.user()/64%64] |= 1 << (r.user() % 64)
-	chunk := b.state.Chunks[p.Chunk.Slot()]
+	chunk := b.state.Chunks[p.Chunk.IndexInBlock()]
 	if chunk == nil {
 		chunk = new(store.ChunkState)
-		b.state.Chunks[p.Chunk.Slot()] = chunk
+		b.state.Chunks[p.Chunk.IndexInBlock()] = chunk
 	}
 	chunk.Sequence++
 	p.Sequence, p.PreviousVersion = chunk.Sequence, chunk.Versions.At(int(p.Tile))

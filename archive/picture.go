@@ -91,12 +91,12 @@ func BoardNow(ctx context.Context, j Journals, r board.Rect) (*Picture, error) {
 		if err != nil {
 			return nil, fmt.Errorf("archive: %w", err)
 		}
-		for slot, c := range state.Chunks {
+		for chunkIndex, c := range state.Chunks {
 			if c == nil {
 				continue
 			}
 			for tile, colour := range c.Tiles {
-				out.Set(b.Chunk(slot).Point(tile), colour)
+				out.Set(b.Chunk(chunkIndex).Point(tile), colour)
 			}
 		}
 	}

@@ -53,8 +53,11 @@ func (c ChunkID) Block() BlockID {
 	return NewBlockID(c.Col()/chunksPerBlockSide, c.Row()/chunksPerBlockSide)
 }
 
-// Slot returns the chunk's index in its block, 0..3, row by row.
-func (c ChunkID) Slot() int {
+// Slot is another name for IndexInBlock, kept for compatibility.
+func (c ChunkID) Slot() int { return c.IndexInBlock() }
+
+// IndexInBlock returns the chunk's index in its block, 0..3, row by row.
+func (c ChunkID) IndexInBlock() int {
 	return (c.Row()%chunksPerBlockSide)*chunksPerBlockSide + c.Col()%chunksPerBlockSide
 }
 
@@ -76,7 +79,7 @@ func (b BlockID) Valid() bool { return b.Col() < SideMax/BlockSize && b.Row() < 
 // Origin returns the block's upper left tile.
 func (b BlockID) Origin() Point { return Point{b.Col() * BlockSize, b.Row() * BlockSize} }
 
-// Chunks returns the block's chunks in the order of their slots.
+// Chunks returns the block's chunks row by row.
 func (b BlockID) Chunks() [BlockChunks]ChunkID {
 	var out [BlockChunks]ChunkID
 	for slot := range out {
@@ -85,7 +88,7 @@ func (b BlockID) Chunks() [BlockChunks]ChunkID {
 	return out
 }
 
-// Chunk returns the chunk of the block in the given slot, 0..3.
+// Chunk returns the chunk of the block whose IndexInBlock is slot.
 func (b BlockID) Chunk(slot int) ChunkID {
 	return NewChunkID(b.Col()*chunksPerBlockSide+slot%chunksPerBlockSide, b.Row()*chunksPerBlockSide+slot/chunksPerBlockSide)
 }

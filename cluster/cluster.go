@@ -219,7 +219,7 @@ func (c *Cluster) reportView(v *View) {
 		c.metrics.members.WithLabelValues(state.String()).Set(float64(counts[state]))
 	}
 	c.config.Logger.Info("members changed", "view", v.Number,
-		"serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Isolated], "edges", counts[Edge])
+		"serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], Isolated.String(), counts[Isolated], "edges", counts[Edge])
 }
 
 // detectPauses notices that the process did not run for a while, because it was stopped or its machine was suspended or overloaded.

@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Config holds the settings of a node's membership. Fields without a default must be set.
+// Config holds the settings of a node's membership.
 type Config struct {
 	GossipListen string // host:port, UDP and TCP; port 0 takes a free one
 	RemoteListen string // host:port of messages between nodes
@@ -30,7 +30,7 @@ type Config struct {
 
 	// SoleOwner says that only this node can own keys. It accepts no members but its edges.
 	SoleOwner bool
-	// EdgeOf is the address of the sole owner, if this node is an edge. An edge never owns a key. Only Cluster.Join reconnects it.
+	// EdgeOf is the address of the sole owner, if this node is an edge. An edge never owns a key. It does not rejoin by itself: call Cluster.Join.
 	EdgeOf string
 
 	// Keys encrypt gossip. Each has 16, 24 or 32 bytes. The first one encrypts, all of them decrypt. Without keys, gossip is not encrypted.
@@ -83,7 +83,7 @@ const (
 	joinLogEvery      = 30 * time.Second       // between log lines about failed joins
 	messageBytesMax   = 64 << 20               // size of one gRPC message
 	writerBatch       = 4                      // packets per gRPC message
-	writerQueue       = 64                     // packets that a new connection has room for without growing; PeerBytesMax bounds it
+	writerQueue       = 64                     // initial capacity of a send queue, in packets; it can grow to PeerBytesMax
 	keepaliveEvery    = 5 * time.Second        // between pings on an idle connection
 	keepaliveTimeout  = 3 * time.Second        // an unanswered ping closes the connection after this time
 	gossipToDeadFor   = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it

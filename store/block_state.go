@@ -82,10 +82,10 @@ func (s *BlockState) Apply(version uint64, c *BlockCommit) error {
 	}
 	for i := range c.Placements {
 		p := &c.Placements[i]
-		chunk := s.Chunks[p.Chunk.Slot()]
+		chunk := s.Chunks[p.Chunk.IndexInBlock()]
 		if chunk == nil {
 			chunk = new(ChunkState)
-			s.Chunks[p.Chunk.Slot()] = chunk
+			s.Chunks[p.Chunk.IndexInBlock()] = chunk
 		}
 		if p.Sequence != chunk.Sequence+1 {
 			return fmt.Errorf("store: chunk %d: sequence %d after %d: %w", p.Chunk, p.Sequence, chunk.Sequence, ErrCorrupt)
@@ -159,8 +159,8 @@ func DecodeBlockState(b []byte) (*BlockState, error) {
 	d.version("block state")
 	s := NewBlockState()
 	s.Version = d.uvarint()
-	for slot := range s.Chunks {
-		s.Chunks[slot] = d.chunkState(s.Version)
+	for chunkIndex := range s.Chunks {
+		s.Chunks[chunkIndex] = d.chunkState(s.Version)
 	}
 	for n := int(d.upTo(board.Shards)); n > 0 && d.err == nil; n-- {
 		t := s.Shard(d.shard())

@@ -98,7 +98,7 @@ func checkState(t *rapid.T, s *store.BlockState, journal []store.BlockCommit) {
 		}
 	}
 	for chunk, tiles := range last {
-		got := s.Chunks[chunk.Slot()]
+		got := s.Chunks[chunk.IndexInBlock()]
 		for tile, p := range tiles {
 			if got.Tiles[tile] != p.Colour || got.Versions.At(int(tile)) != versions[chunk][tile] {
 				t.Fatalf("chunk %d tile %d: colour %d version %d, want %d and %d", chunk, tile, got.Tiles[tile], got.Versions.At(int(tile)), p.Colour, versions[chunk][tile])

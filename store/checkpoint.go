@@ -12,19 +12,19 @@ type Segment struct {
 	Version    uint64 // of the segment's last commit
 	EarliestMs int64  // the earliest placement in the segment
 	LatestMs   int64  // the latest placement in the segment or before it
-	LateMs     int64  // how far out of order a placement in the segment is, at most
+	MaxDelayMs int64  // how far out of order a placement in the segment is, at most
 }
 
 // Checkpoint is one row of the journal Checkpoints: a segment, and the block's tiles at its end.
 type Checkpoint struct {
 	Segment
-	Chunks [board.BlockChunks]*board.PastChunk // by slot; nil for a chunk without placements
+	Chunks [board.BlockChunks]*board.PastChunk // by index in the block; nil for a chunk without placements
 }
 
 // AppendTo appends the encoded checkpoint to b.
 func (c *Checkpoint) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(append(b, recordVersion), c.Version)
-	for _, ms := range []int64{c.EarliestMs, c.LatestMs, c.LateMs} {
+	for _, ms := range []int64{c.EarliestMs, c.LatestMs, c.MaxDelayMs} {
 		b = binary.AppendVarint(b, ms)
 	}
 	for _, chunk := range c.Chunks {
@@ -42,7 +42,7 @@ func (c *Checkpoint) AppendTo(b []byte) []byte {
 
 func (d *decoder) segment() Segment {
 	d.version("checkpoint")
-	return Segment{Version: d.uvarint(), EarliestMs: d.varint(), LatestMs: d.varint(), LateMs: d.varint()}
+	return Segment{Version: d.uvarint(), EarliestMs: d.varint(), LatestMs: d.varint(), MaxDelayMs: d.varint()}
 }
 
 // DecodeSegment decodes only the segment of a checkpoint. An error wraps ErrCorrupt or ErrFormat.
@@ -56,7 +56,7 @@ func DecodeSegment(b []byte) (Segment, error) {
 func DecodeCheckpoint(block board.BlockID, b []byte) (Checkpoint, error) {
 	d := decoder{b: b}
 	c := Checkpoint{Segment: d.segment()}
-	for slot := range c.Chunks {
+	for chunkIndex := range c.Chunks {
 		sequence := d.uvarint()
 		if sequence == 0 {
 			continue
@@ -65,7 +65,7 @@ func DecodeCheckpoint(block board.BlockID, b []byte) (Checkpoint, error) {
 		for i := range tiles {
 			tiles[i] = board.Colour(d.byte())
 		}
-		c.Chunks[slot] = &board.PastChunk{Chunk: block.Chunk(slot), Sequence: sequence, Tiles: tiles}
+		c.Chunks[chunkIndex] = &board.PastChunk{Chunk: block.Chunk(chunkIndex), Sequence: sequence, Tiles: tiles}
 	}
 	return c, d.end()
 }

@@ -198,11 +198,11 @@ func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.Block
 		blank = r.job.Clears || rule.clearsWithin(r.job)
 	}
 	tiles := map[board.Point]*tile{}
-	for slot, chunk := range state.Chunks {
+	for chunkIndex, chunk := range state.Chunks {
 		if chunk == nil {
 			continue
 		}
-		id := b.Chunk(slot)
+		id := b.Chunk(chunkIndex)
 		placed := r.tiles[id]
 		for i, version := range chunk.Versions.Placed() {
 			affected := placed.contains(i)

@@ -27,8 +27,8 @@ func (j *Job) covers(at board.Point, atMs int64) bool {
 // A tile shows its newest placement that counts, or colour 0 if none does.
 //   - A user's placement and an imported one count unless an active rollback selects them by rectangle, users and time.
 //   - A clear counts as a placement of colour 0 on every tile of its rectangle, unless an active rollback of everybody's
-//     placements selects it. On a tile that it writes, a clear hides all earlier placements. It writes no record for a tile
-//     that already has colour 0. Such a tile counts as cleared at the job's start.
+//     placements selects it. On each tile, the clear takes effect at its journal record. A tile that already had
+//     colour 0 has no such record, so the job's start time is used.
 //   - What rollbacks and undos write does not count. These writes only make the board show what this rule says.
 //   - A job is active unless an active undo names it. So an undo can be undone.
 //

@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// EncodeSettings encodes one version for the settings journal, as JSON, including fields that only newer nodes know. It
+// EncodeSettings encodes one version for the settings journal, as JSON. It preserves unknown fields that a newer release wrote. It
 // fails if the result exceeds CommitRowBytesMax.
 func EncodeSettings(r board.SettingsRecord) ([]byte, error) {
 	b, err := r.Stored()

@@ -27,7 +27,7 @@ const (
 	ClassShard    Class = 1 // one row per user (the operators' shard has one per clear or rollback), replaced in place
 	ClassBlock    Class = 2 // a journal: one row per commit, kept forever
 	ClassSettings Class = 3 // a journal of settings versions
-	ClassInvites  Class = 4 // a journal of events about people, such as invites, names, accounts and roles
+	ClassInvites  Class = 4 // a journal of invites, and of names, roles and reports too, such as invites, names, accounts and roles
 
 	ClassCheckpoints Class = 5 // a journal of a block's past states, derived from the block's journal
 	ClassBanIndex    Class = 6 // a journal of the users who may have a ban
@@ -97,12 +97,12 @@ type Row struct {
 	Value []byte
 }
 
-// Limits and version of the storage format.
+// Limits and version of the storage format. A store refuses a write that exceeds a limit.
 const (
 	CommitRowBytesMax = 32 << 10 // the values of all rows of a commit together
 	CommitRowsMax     = 256      // more rows wait for the next commit
 	RowKeyBytesMax    = 128
-	HeadStateBytesMax = 512 * 112 // a full outbox of a shard
+	HeadStateBytesMax = 512 * 112 // a full outbox: 512 entries of about 112 bytes
 	BucketCommits     = 4096      // the Cassandra store splits a journal into buckets of this many commits
 	OwnerAddressMax   = 128
 	SnapshotBytesMax  = 1 << 20
@@ -190,7 +190,7 @@ type Store interface {
 	Head(ctx context.Context, p Partition) (Head, error)
 	// Row returns a shard's row, linearizable with commits, or ErrNotFound.
 	Row(ctx context.Context, p Partition, key string) ([]byte, error)
-	// Rows yields a shard's rows by ascending key. Each page is consistent, the whole is not.
+	// Rows yields a shard's rows by ascending key. The scan may see commits that are made while it runs.
 	Rows(ctx context.Context, p Partition) iter.Seq2[Row, error]
 	// Journal yields a journal's commits with versions >= from, ascending and without gap, up to the newest at the call.
 	Journal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error]

@@ -115,9 +115,9 @@ func (v *verifier) checkBlock(ctx context.Context, b board.BlockID) error {
 	if snapshot != nil {
 		v.addViolation("I6", "%v: the snapshot of version %d is ahead of the journal's %d", Block(b), snapshot.Version, state.Version)
 	}
-	for slot, s := range served {
+	for chunkIndex, s := range served {
 		if s.waiting {
-			v.addViolation("I5", "chunk %d: served at sequence %d, which the journal does not reach", b.Chunk(slot), s.sequence)
+			v.addViolation("I5", "chunk %d: served at sequence %d, which the journal does not reach", b.Chunk(chunkIndex), s.sequence)
 		}
 	}
 	return nil
@@ -133,7 +133,7 @@ func (v *verifier) checkLinks(state *BlockState, version uint64, commit *BlockCo
 	for i := range commit.Placements {
 		p := &commit.Placements[i]
 		want := uint64(0)
-		if c := state.Chunks[p.Chunk.Slot()]; c != nil {
+		if c := state.Chunks[p.Chunk.IndexInBlock()]; c != nil {
 			want = c.Versions.At(int(p.Tile))
 		}
 		if inCommit[tileKey{p.Chunk, p.Tile}] {
@@ -198,21 +198,21 @@ func (v *verifier) readServed(b board.BlockID) *servedChunks {
 	if v.options.Served == nil {
 		return &out
 	}
-	for slot := range out {
-		sequence, tiles, ok := v.options.Served(b.Chunk(slot))
-		out[slot] = servedChunk{waiting: ok && sequence > 0, sequence: sequence, tiles: tiles}
+	for chunkIndex := range out {
+		sequence, tiles, ok := v.options.Served(b.Chunk(chunkIndex))
+		out[chunkIndex] = servedChunk{waiting: ok && sequence > 0, sequence: sequence, tiles: tiles}
 	}
 	return &out
 }
 
 // compareServed compares a chunk with what was served once the replay reaches that sequence.
 func (v *verifier) compareServed(served *servedChunks, p *board.Placement, state *BlockState) {
-	s := &served[p.Chunk.Slot()]
+	s := &served[p.Chunk.IndexInBlock()]
 	if !s.waiting || s.sequence != p.Sequence {
 		return
 	}
 	s.waiting = false
-	if s.tiles == nil || *s.tiles != state.Chunks[p.Chunk.Slot()].Tiles {
+	if s.tiles == nil || *s.tiles != state.Chunks[p.Chunk.IndexInBlock()].Tiles {
 		v.addViolation("I5", "chunk %d: what is served differs from the journal at sequence %d", p.Chunk, p.Sequence)
 	}
 }
@@ -239,10 +239,10 @@ func (v *verifier) readSnapshot(ctx context.Context, b board.BlockID) (*BlockSta
 
 // compareSnapshot compares the chunks. It ignores low-water marks and tickets, because messages can raise the marks before a commit does.
 func (v *verifier) compareSnapshot(b board.BlockID, snapshot, replayed *BlockState) {
-	for slot := range snapshot.Chunks {
-		x, y := snapshot.Chunks[slot], replayed.Chunks[slot]
+	for chunkIndex := range snapshot.Chunks {
+		x, y := snapshot.Chunks[chunkIndex], replayed.Chunks[chunkIndex]
 		if (x == nil) != (y == nil) || x != nil && !x.Equal(y) {
-			v.addViolation("I6", "%v: the snapshot of version %d differs from the journal in chunk %d", Block(b), snapshot.Version, b.Chunk(slot))
+			v.addViolation("I6", "%v: the snapshot of version %d differs from the journal in chunk %d", Block(b), snapshot.Version, b.Chunk(chunkIndex))
 		}
 	}
 }

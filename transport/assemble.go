@@ -36,7 +36,7 @@ func (s *Server) assemble() error {
 	s.desk = desk.New(desk.Deps{
 		Admin: s.adminAPI, Auth: s.auth, Clients: s.clients, Problems: s.problems,
 		Board: deps.Board, History: deps.History, Users: deps.Placer, Audit: deps.Admin, Records: deps.Names,
-		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.ReadTimeout,
+		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.QueryTimeout,
 	})
 	if err := set.Err(); err != nil {
 		return fmt.Errorf("transport: register metrics: %w", err)
@@ -81,7 +81,7 @@ func authConfig(cfg *Config) auth.Config {
 		SecureCookies: cfg.SecureCookies,
 		BasePath:      cfg.BasePath,
 		EmbedOrigins:  cfg.EmbedOrigins,
-		ReadTimeout:   cfg.ReadTimeout,
+		ReadTimeout:   cfg.QueryTimeout,
 	}
 }
 

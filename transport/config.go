@@ -93,7 +93,7 @@ type Config struct {
 
 	RequestTimeout time.Duration // to read a whole request
 	PlaceTimeout   time.Duration // of a placement by POST; then the answer is "unknown"
-	ReadTimeout    time.Duration // of a query, such as a tile or a user's status
+	QueryTimeout   time.Duration // of a query, such as a tile or a user's status
 
 	// RenderEvery is the minimum time between renderings of the board as gzip or PNG.
 	RenderEvery time.Duration
@@ -142,7 +142,7 @@ func DefaultConfig() Config {
 
 		RequestTimeout: 10 * time.Second,
 		PlaceTimeout:   5 * time.Second,
-		ReadTimeout:    5 * time.Second,
+		QueryTimeout:   5 * time.Second,
 
 		RenderEvery: time.Second,
 		DrainMove:   3 * time.Second,
@@ -216,7 +216,7 @@ func (c *Config) validateDurations(fail func(format string, a ...any)) {
 		{"linger", c.Linger},
 		{"request timeout", c.RequestTimeout},
 		{"place timeout", c.PlaceTimeout},
-		{"read timeout", c.ReadTimeout},
+		{"read timeout", c.QueryTimeout},
 		{"render every", c.RenderEvery},
 	} {
 		if v.d <= 0 {

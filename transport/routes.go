@@ -170,7 +170,7 @@ func (h *headerRecorder) Write(p []byte) (int, error) {
 
 // readContext applies ReadTimeout to a query.
 func (s *Server) readContext(r *http.Request) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(r.Context(), s.cfg.ReadTimeout)
+	return context.WithTimeout(r.Context(), s.cfg.QueryTimeout)
 }
 
 func (s *Server) getLivez(w http.ResponseWriter, _ *http.Request) {

@@ -126,7 +126,7 @@ func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
 		MaxHeaderBytes:    headerBytesMax,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 
-		DisableGeneralOptionsHandler: true, // it would answer an upgrade request and keep the connection
+		DisableGeneralOptionsHandler: true, // otherwise net/http answers "OPTIONS *" itself, bypassing closeUnlessUpgraded
 	}
 }
 

@@ -236,7 +236,7 @@ func (e *writer) published(m *feed.PlacementsPublished) {
 	e.count(len(m.Tiles))
 	for i := range m.Tiles {
 		t := &m.Tiles[i]
-		e.b = append(e.b, byte(t.Chunk.Slot()), byte(t.Colour), byte(t.Kind), byte(t.Tile), byte(t.Tile>>8))
+		e.b = append(e.b, byte(t.Chunk.IndexInBlock()), byte(t.Colour), byte(t.Kind), byte(t.Tile), byte(t.Tile>>8))
 		e.uint(t.Sequence)
 		e.text(string(t.User))
 	}
@@ -251,7 +251,7 @@ func (e *writer) images(m feed.BlockImages) {
 		if c.Tiles.Max() > 15 {
 			width = board.Width8
 		}
-		e.b = append(e.b, byte(c.Chunk.Slot()), byte(width))
+		e.b = append(e.b, byte(c.Chunk.IndexInBlock()), byte(width))
 		e.uint(c.Sequence)
 		e.b = c.Tiles.AppendImage(slices.Grow(e.b, width.ImageBytes()), width)
 	}

@@ -11,7 +11,7 @@ const (
 )
 
 // HeadCheck schedules checks for commits by other nodes. A block checks by reading its head. A shard checks by making a commit,
-// which may be empty. That also fences off late commits of the previous owner.
+// which may be empty. That takes the next version, so a delayed commit of the previous owner can no longer succeed.
 type HeadCheck struct {
 	random func() uint64
 	atMs   int64

@@ -4,8 +4,8 @@ package partition
 const (
 	// LoadRetryMs is how long a core waits after a failed read before it reads again.
 	LoadRetryMs = 200
-	// AcquireMs is the time that a previous owner gets to finish its commit, before a region loads or a shard checks its head.
-	AcquireMs = 200
+	// LateCommitWaitMs is the time that a previous owner gets to finish its commit, before a region loads or a shard checks its head.
+	LateCommitWaitMs = 200
 	// ForwardedGraceMs is how long a node serves a shard or region that it does not own, after it got a forwarded message for it. The sender
 	// believes that this node is the owner.
 	ForwardedGraceMs = 2000

@@ -253,7 +253,7 @@ func (b *Block) slotGranted(wallMs int64) {
 	placedInCommit := make(map[board.Point]bool, count)
 	for _, entry := range b.queue[:count] {
 		p := b.placement(entry)
-		chunk := p.Chunk.Slot() // the chunk's index in its block
+		chunk := p.Chunk.IndexInBlock()
 		sequences[chunk]++
 		p.Sequence += sequences[chunk]
 		if placedInCommit[entry.At] {
@@ -275,7 +275,7 @@ func (b *Block) placement(entry *queueEntry) board.Placement {
 		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,
 		AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion, Node: entry.Node, Ticket: entry.Ticket, UserPrevious: entry.UserPrevious,
 	}
-	if c := b.state.Chunks[p.Chunk.Slot()]; c != nil {
+	if c := b.state.Chunks[p.Chunk.IndexInBlock()]; c != nil {
 		p.Sequence, p.PreviousVersion = c.Sequence, c.Versions.At(int(p.Tile))
 	}
 	return p
@@ -338,7 +338,7 @@ func publishedTiles(placements []board.Placement) []PublishedTile {
 }
 
 func (b *Block) tile(p board.Point) TileState {
-	c := b.state.Chunks[p.Chunk().Slot()]
+	c := b.state.Chunks[p.Chunk().IndexInBlock()]
 	if c == nil {
 		return TileState{OK: true}
 	}

@@ -61,7 +61,7 @@ func (b *Block) takeQueued() []ApplyPlacements {
 
 // lostConflict handles a conflict: another node has committed the version that this one tried to make.
 func (b *Block) lostConflict(wallMs int64, head store.Head) {
-	if head.Owner.SettingsVersion >= b.rules.Version() { // never yield to a winner with outdated settings: it may still use the old region size (ADR 0017) (ADR 0017)
+	if head.Owner.SettingsVersion >= b.rules.Version() { // yield only if the winner has current settings; otherwise it may still use the old region size (ADR 0017)
 		b.conflict.Lost(wallMs, head, b.node.Address, b.random)
 	}
 	b.needSettings(head)

@@ -55,10 +55,10 @@ func (b *Block) publishImages(to string) {
 // ImagesOf returns the chunks of a block's state.
 func ImagesOf(b board.BlockID, state *store.BlockState) Images {
 	images := Images{Block: b, Version: state.Version}
-	for slot, c := range state.Chunks {
+	for chunkIndex, c := range state.Chunks {
 		if c != nil {
 			tiles := c.Tiles
-			images.Chunks = append(images.Chunks, ChunkImage{Chunk: b.Chunk(slot), Sequence: c.Sequence, Tiles: &tiles})
+			images.Chunks = append(images.Chunks, ChunkImage{Chunk: b.Chunk(chunkIndex), Sequence: c.Sequence, Tiles: &tiles})
 		}
 	}
 	return images

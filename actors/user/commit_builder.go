@@ -108,7 +108,7 @@ func (b *commitBuilder) addJobs() {
 }
 
 // addPlacements checks the queued placements again, and gives them tickets and the time of the commit, as long as there is room. A placement
-// waits until the user's previous one is being removed from the outbox, so that the removal cannot overwrite the row of a newer placement.
+// is committed with or after the removal of the user's previous one. Otherwise that removal would overwrite the newer row.
 func (b *commitBuilder) addPlacements() {
 	s := b.s
 	version := s.commits.Version + 1

@@ -24,8 +24,8 @@ func (s *Shard) Check() error {
 	unconfirmed := 0
 	for id, outbox := range s.blocks {
 		unconfirmed += outbox.unconfirmed
-		if outbox.unconfirmed > ShardBlockUnconfirmedMax || len(outbox.ticketVersions) > shardBlockTicketsMax {
-			return fmt.Errorf("block %v has %d placements and %d tickets", id, outbox.unconfirmed, len(outbox.ticketVersions))
+		if outbox.unconfirmed > ShardBlockUnconfirmedMax || len(outbox.ticketCommits) > shardBlockTicketsMax {
+			return fmt.Errorf("block %v has %d placements and %d tickets", id, outbox.unconfirmed, len(outbox.ticketCommits))
 		}
 	}
 	if unconfirmed != s.unconfirmed || unconfirmed > ShardUnconfirmedMax || len(s.bans) > shardBansMax {

@@ -108,7 +108,7 @@ func (s *Shard) Generation() uint64 { return s.generation }
 // Winner returns the address of the node that won the last conflict, or "" once the shard is loaded again.
 func (s *Shard) Winner() string { return s.conflict.Winner }
 
-// Now returns the shard's clock: the wall clock, but never less than the latest time that the shard has used. So a clock that jumps back can
+// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So a clock that jumps back can
 // only lengthen cooldowns.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
@@ -293,7 +293,7 @@ func (s *Shard) healthChanged(refusal board.Code) {
 
 func (e *RequestBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
 
-// requestBan queues a ban. A commit writes bans before placements, so no queued placement can change the row e.Before first.
+// requestBan queues a ban. The user's row in e.Before is still current when the ban is written, because a commit writes bans before placements.
 func (s *Shard) requestBan(e RequestBan) {
 	switch {
 	case e.Generation != s.generation: // the user actor gets Reload and answers "unknown"

@@ -14,7 +14,7 @@ const (
 	LeaveMs = 1000
 )
 
-// SetOwned handles a membership change, and returns what to do. A shard that leaves this node first records its queue, and tries for up to
+// SetOwned handles a membership change, and returns what to do. A shard that leaves this node first commits its queued placements, and tries for up to
 // LeaveMs to empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has
 // died, the shard sends its pending placements again at once, because their regions may have been there.
 func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
@@ -39,7 +39,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 		s.leaveIfDone(wallMs)
 	case m.Owned && s.loaded:
 		// A node that has left may have owned this shard too. A commit finds out whether it has recorded placements.
-		s.headCheck.Restart(wallMs, partition.AcquireMs)
+		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)
 	}
 	if m.MemberLeft {
 		for _, delivery := range s.groupByBlock(wallMs, s.pendingPlacements()) {

@@ -106,7 +106,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	if m.Failed {
 		retry := rowRequest{m.User, changes.instance, changes.failed}
 		s.rowReadFailed(&retry)
-		s.rowRequests = append(s.rowRequests, retry) // at the next tick
+		s.rowRequests = append(s.rowRequests, retry) // at the next ShardTick
 		return
 	}
 	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Rules: s.rules}
@@ -128,9 +128,9 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 			recorded, *row = entry, rowOf(entry)
 		}
 	}
-	loaded.InOutbox = recorded != nil && recorded.state == entryRecorded
+	loaded.AwaitsBlock = recorded != nil && recorded.state == entryRecorded
 	notApplied := row.Turn > 0 && row.Sequence == 0
-	if notApplied && !loaded.InOutbox {
+	if notApplied && !loaded.AwaitsBlock {
 		s.unload(wallMs) // our outbox lacks this placement, so another owner has committed
 		return
 	}

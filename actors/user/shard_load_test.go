@@ -226,7 +226,7 @@ func TestShardSendsCurrentRows(t *testing.T) {
 		e, row := read(t, f), f.row(alice)
 		f.confirm(f.outbox()...)
 		f.commitRemovals()
-		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(f, e, row))); m.Row.Sequence != 1 || m.InOutbox {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(f, e, row))); m.Row.Sequence != 1 || m.AwaitsBlock {
 			t.Fatalf("loaded %+v, want an applied placement", m)
 		}
 	})
@@ -238,7 +238,7 @@ func TestShardSendsCurrentRows(t *testing.T) {
 		f.nowMs += chargedAfterMs
 		f.send(ShardTick{})
 		effects := answer(f, e, store.UserRow{})
-		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Row != f.row(alice) || !m.InOutbox {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Row != f.row(alice) || !m.AwaitsBlock {
 			t.Fatalf("loaded %+v, want the stored row, pending", m)
 		}
 		coretest.One[PlacementDelayed](t, sentTo(alice, effects))
@@ -248,7 +248,7 @@ func TestShardSendsCurrentRows(t *testing.T) {
 		f.request(alice, inBlock(0))
 		f.store.Commit(f.seal()) // the answer is not here yet
 		m := coretest.Only[RowLoaded](sentTo(alice, answer(f, read(t, f), f.row(alice))))
-		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].InOutbox || m[0].Unrecorded == nil || m[0].Unrecorded.Turn != 1 {
+		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].AwaitsBlock || m[0].Unrecorded == nil || m[0].Unrecorded.Turn != 1 {
 			t.Fatalf("loaded %+v, want the old row, with turn 1 unrecorded", m)
 		}
 	})

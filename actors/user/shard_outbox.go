@@ -41,19 +41,19 @@ const (
 
 // blockOutbox is the part of a shard's outbox that goes to one block.
 type blockOutbox struct {
-	unconfirmed    int            // placements that the block has not confirmed, including queued ones
-	entries        []*outboxEntry // the block's entries in the committed outbox, in ticket order
-	ticketVersions []uint64       // the shard version of each ticket that the block has to remember
+	unconfirmed   int            // placements that the block has not confirmed, including queued ones
+	entries       []*outboxEntry // the block's entries in the committed outbox, in ticket order
+	ticketCommits []uint64       // the commit number of each ticket that the block has to remember
 }
 
 func (o *blockOutbox) empty() bool {
-	return o.unconfirmed == 0 && len(o.entries) == 0 && len(o.ticketVersions) == 0
+	return o.unconfirmed == 0 && len(o.entries) == 0 && len(o.ticketCommits) == 0
 }
 
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
 	outbox := s.blocks[b]
-	blockHasRoom := outbox == nil || outbox.unconfirmed < ShardBlockUnconfirmedMax && len(outbox.ticketVersions)+outbox.unconfirmed < shardBlockTicketsMax
+	blockHasRoom := outbox == nil || outbox.unconfirmed < ShardBlockUnconfirmedMax && len(outbox.ticketCommits)+outbox.unconfirmed < shardBlockTicketsMax
 	return s.unconfirmed < ShardUnconfirmedMax && blockHasRoom
 }
 
@@ -91,7 +91,7 @@ func (s *Shard) addToOutbox(entry *outboxEntry) {
 	s.outbox = append(s.outbox, entry)
 	outbox := s.outboxOf(entry.At.Block())
 	outbox.entries = append(outbox.entries, entry)
-	outbox.ticketVersions = append(outbox.ticketVersions, entry.Ticket.Commit)
+	outbox.ticketCommits = append(outbox.ticketCommits, entry.Ticket.Commit)
 }
 
 // dropRemoved forgets entries that a commit has removed from the outbox, and raises the low-water marks of their blocks.
@@ -106,7 +106,7 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 		if outbox := s.blocks[b]; outbox != nil {
 			outbox.entries = slices.DeleteFunc(outbox.entries, removed)
 			lowWater := s.lowWater(b)
-			outbox.ticketVersions = slices.DeleteFunc(outbox.ticketVersions, func(commit uint64) bool { return commit < lowWater })
+			outbox.ticketCommits = slices.DeleteFunc(outbox.ticketCommits, func(commit uint64) bool { return commit < lowWater })
 			if outbox.empty() {
 				delete(s.blocks, b)
 			}

@@ -51,7 +51,7 @@ func TestShardLimits(t *testing.T) {
 		f.commit() // stays pending and holds the low-water mark down
 		for i := range shardBlockTicketsMax {
 			if refused := coretest.Only[PlacementRejected](sentTo(nthUser(i), f.request(nthUser(i), inBlock(0)))); len(refused) > 0 {
-				if tickets := len(f.shard.blocks[0].ticketVersions); i < 200 || tickets+1 > shardBlockTicketsMax {
+				if tickets := len(f.shard.blocks[0].ticketCommits); i < 200 || tickets+1 > shardBlockTicketsMax {
 					t.Fatalf("refused with %d tickets", tickets)
 				}
 				f.confirm(f.outbox()...)

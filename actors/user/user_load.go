@@ -51,7 +51,7 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 	}
 	u.rowRequested, u.loaded, u.row = false, true, m.Row
 	switch p := m.Unrecorded; {
-	case m.InOutbox:
+	case m.AwaitsBlock:
 		u.placing = placingOf(&u.row)
 	case p != nil:
 		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}

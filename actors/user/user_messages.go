@@ -55,13 +55,13 @@ type SetBan struct {
 
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
 type RowLoaded struct {
-	Generation uint64
-	Instance   uint64         // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
-	Row        store.UserRow  // zero for a new user; includes bans that are being recorded
-	InOutbox   bool           // the row's placement is recorded, but not on the board yet
-	Unrecorded *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
-	Failed     bool           // the store could not be read; the shard tries again
-	Rules      *partition.Rules
+	Generation  uint64
+	Instance    uint64         // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
+	Row         store.UserRow  // zero for a new user; includes bans that are being recorded
+	AwaitsBlock bool           // the row's placement is recorded, but not on the board yet
+	Unrecorded  *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
+	Failed      bool           // the store could not be read; the shard tries again
+	Rules       *partition.Rules
 }
 
 // PlacementRejected says that the shard refused the placement. From: the shard.

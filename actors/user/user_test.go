@@ -213,7 +213,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 		t.Fatalf("a row of an earlier generation caused %+v, want nothing", e)
 	}
 	row := store.UserRow{Turn: 1, Nonce: 11, At: board.Point{X: 5, Y: 6}, Colour: 3, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}
-	effects = f.send(RowLoaded{Generation: 8, Row: row, InOutbox: true, Rules: f.rules})
+	effects = f.send(RowLoaded{Generation: 8, Row: row, AwaitsBlock: true, Rules: f.rules})
 	coretest.None[Answer](t, effects)
 	wantAnswer(t, f.send(PlacementApplied{Turn: 1, Sequence: 4, Rules: f.rules}), 3, board.VerdictAccepted, board.CodeOK)
 }

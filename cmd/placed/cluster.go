@@ -71,7 +71,7 @@ func (c *serveCommand) role() actors.Role {
 	case c.EdgeOf != "":
 		return actors.RoleEdge
 	case c.GossipListen != "" && c.Store != "cassandra":
-		return actors.RoleSoleOwner
+		return actors.RoleOwnerWithEdges
 	}
 	return actors.RolePeer
 }
@@ -96,7 +96,7 @@ func (c *serveCommand) joinCluster(ctx context.Context, a *actors.Config, sessio
 	switch n.role {
 	case actors.RolePeer:
 		n.Cluster, err = cluster.Start(ctx, config)
-	case actors.RoleSoleOwner:
+	case actors.RoleOwnerWithEdges:
 		err = c.startOwner(ctx, n, config, meta.Epoch, sessionKey)
 	case actors.RoleEdge:
 		err = a.Store.(*ownerStore).startEdge(ctx, n, config)
@@ -226,14 +226,14 @@ func (n *node) announce(s *cli.Streams) {
 		return
 	}
 	fmt.Fprintf(s.Out, "  cluster    gossip %s, messages %s, %d members (placed ctl cluster status)\n", n.GossipAddress(), n.Address(), len(n.Peers()))
-	if n.role == actors.RoleSoleOwner {
+	if n.role == actors.RoleOwnerWithEdges {
 		fmt.Fprintf(s.Out, "  edges      placed --edge-of %s\n", n.Address())
 	}
 }
 
 // Owner implements actors.Network.
 func (n *node) Owner(key string) string {
-	if n.role == actors.RoleSoleOwner {
+	if n.role == actors.RoleOwnerWithEdges {
 		return n.Address() // even while it drains, so that its pending placements land
 	}
 	return n.View().Owner(key)

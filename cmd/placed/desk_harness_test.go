@@ -70,8 +70,8 @@ func serveMember(t *testing.T, m *member) *deskNode {
 		Sessions: m.system, Placer: m.system, Board: m.system, Admin: m.system, ClusterInfo: m.system, History: m.system,
 		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: transfer.NewExporter(m.store, m.system), Log: m.log, Registry: prometheus.NewRegistry(),
 	}
-	closeRegistry, err := m.setUpSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
-	t.Cleanup(closeRegistry)
+	closeNames, err := m.setUpSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
+	t.Cleanup(closeNames)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -204,7 +204,7 @@ func (n *node) stayJoined(info *ownerInfo) error {
 		return nil
 	}
 	err := n.Join(info.Gossip)
-	if err == nil && owner != nil { // the actors may see no change of ownership, but the owner has forgotten their sessions
+	if err == nil && owner != nil { // the owner has forgotten this edge's sessions, even if our view is unchanged
 		n.system.Load().Rejoined()
 	}
 	return err

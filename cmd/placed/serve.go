@@ -32,7 +32,7 @@ const (
 	drainTimeout     = 10 * time.Second // starts after --drain-notice
 	stopTimeout      = 10 * time.Second // to write snapshots
 	shortStopTimeout = time.Second      // replaces stopTimeout if the drain timed out: a stuck store is unlikely to recover
-	openTimeout      = 60 * time.Second // to open the store; then the start fails
+	openTimeout      = 60 * time.Second // to open the store; then the start fails. Edges wait without a limit
 )
 
 type serveCommand struct {
@@ -116,7 +116,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
 	past := archive.NewPast(st, system.SettingsHistory)
-	if c.role() != actors.RoleEdge { // edges leave the checkpoints of past boards to their owner
+	if c.role() != actors.RoleEdge { // only the node with the store writes checkpoints
 		go past.Run(ctx, log)
 	}
 	deps := transport.Deps{
@@ -124,8 +124,8 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 		Past: past, Maintenance: maintenance, Exporter: transfer.NewExporter(st, system), Log: log, Registry: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
-	closeRegistry, err := c.setUpSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)
-	defer closeRegistry()
+	closeNames, err := c.setUpSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)
+	defer closeNames()
 	var server *transport.Server
 	if err == nil {
 		server, err = transport.New(config, deps)
@@ -139,7 +139,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	}
 	c.announce(s, server, system, config.Auth)
 	member.announce(s)
-	go c.followAuth(ctx, maintenance, config)
+	go c.restartOnAuthChange(ctx, maintenance, config)
 	if remote, isEdge := st.(*ownerStore); isEdge {
 		go remote.followOwner(ctx, member, registry, maintenance.requestRestart)
 	}
@@ -231,7 +231,7 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 	if c.EdgeOf != "" {
 		return asStore(c.openOwnerStore(ctx, log, sessionKey))
 	}
-	shared := c.role() == actors.RoleSoleOwner // its edges also write invites to this store
+	shared := c.role() == actors.RoleOwnerWithEdges // its edges also write invites to this store
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	switch c.Store {

@@ -191,9 +191,9 @@ func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (s
 	return cmp.Or(mode, string(auth.Open)), err
 }
 
-// followAuth restarts the node after another node was started with another --auth. A node that lacks the flags for the new mode logs an
+// restartOnAuthChange restarts the node after another node was started with another --auth. A node that lacks the flags for the new mode logs an
 // error and keeps the old one.
-func (f *publicFlags) followAuth(ctx context.Context, m *maintenance, config transport.Config) {
+func (f *publicFlags) restartOnAuthChange(ctx context.Context, m *maintenance, config transport.Config) {
 	ticker := time.NewTicker(authPollEvery)
 	defer ticker.Stop()
 	served := string(config.Auth)

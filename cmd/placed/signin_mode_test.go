@@ -181,7 +181,7 @@ func TestNodesAgreeOnSignInMode(t *testing.T) {
 		if m.config.Auth == auth.Invite {
 			continue
 		}
-		go m.followAuth(t.Context(), m.maintenance, m.config)
+		go m.restartOnAuthChange(t.Context(), m.maintenance, m.config)
 		await(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
 		if m.mustResolveAuth(t); m.config.Auth != auth.Invite {
 			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)

@@ -23,13 +23,13 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	cfg := freshSchema(t)
 	s, other := smallBuckets(t, cfg), smallBuckets(t, cfg)
 	b := board.NewBlockID(1, 1)
-	wantConflict(t, other, blockCommit(b, 4, 90), 0, 0) // nothing there at all
+	wantNotApplied(t, other, blockCommit(b, 4, 90), 0, 0) // nothing there at all
 	mustApply(t, s, blockCommit(b, 1, 1))
 	mustApply(t, s, blockCommit(b, 2, 2))
-	wantConflict(t, other, blockCommit(b, 4, 91), 2, 2)
-	wantConflict(t, other, blockCommit(b, 7, 92), 2, 2) // even when it skips a bucket
-	wantConflict(t, s, blockCommit(b, 4, 93), 2, 2)     // the writer of the first two commits is refused too
-	wantConflict(t, s, blockCommit(b, 5, 94), 2, 2)     // the middle of a bucket that does not exist
+	wantNotApplied(t, other, blockCommit(b, 4, 91), 2, 2)
+	wantNotApplied(t, other, blockCommit(b, 7, 92), 2, 2) // even when it skips a bucket
+	wantNotApplied(t, s, blockCommit(b, 4, 93), 2, 2)     // the writer of the first two commits is refused too
+	wantNotApplied(t, s, blockCommit(b, 5, 94), 2, 2)     // the middle of a bucket that does not exist
 	session := rawSession(t, cfg)
 	var rows int
 	if err := session.Query("SELECT COUNT(*) FROM journals").WithContext(t.Context()).Scan(&rows); err != nil || rows != 2 {
@@ -37,14 +37,14 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	}
 	mustApply(t, s, blockCommit(b, 3, 3))
 	mustApply(t, other, blockCommit(b, 4, 4)) // this process learns of the full bucket by a read
-	wantConflict(t, s, blockCommit(b, 4, 95), 4, 4)
-	wantConflict(t, s, blockCommit(b, 3, 96), 4, 4) // an owner that lags by a bucket gets the newest head
-	wantConflict(t, s, blockCommit(b, 1, 97), 4, 4)
-	wantConflict(t, s, blockCommit(b, 7, 98), 4, 4)
+	wantNotApplied(t, s, blockCommit(b, 4, 95), 4, 4)
+	wantNotApplied(t, s, blockCommit(b, 3, 96), 4, 4) // an owner that lags by a bucket gets the newest head
+	wantNotApplied(t, s, blockCommit(b, 1, 97), 4, 4)
+	wantNotApplied(t, s, blockCommit(b, 7, 98), 4, 4)
 	for v := uint64(5); v <= 13; v++ {
 		mustApply(t, s, blockCommit(b, v, v))
 	}
-	wantConflict(t, other, blockCommit(b, 4, 4), 13, 13) // its own commit again, long overtaken
+	wantNotApplied(t, other, blockCommit(b, 4, 4), 13, 13) // its own commit again, long overtaken
 	wantEntries(t, other, b, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13)
 }
 
@@ -86,7 +86,7 @@ func TestSnapshotIsOnlyAHint(t *testing.T) {
 	if got := other.progress(store.Block(b)); got != (progress{confirmed: 0, hint: 6}) {
 		t.Fatalf("got %+v, want hint 6 and nothing confirmed", got)
 	}
-	wantConflict(t, other, blockCommit(b, 7, 70), 1, 1)
+	wantNotApplied(t, other, blockCommit(b, 7, 70), 1, 1)
 	mustApply(t, other, blockCommit(b, 2, 2))
 }
 
@@ -99,7 +99,7 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 	b, uncommitted := board.NewBlockID(3, 1), board.NewBlockID(4, 1)
 	mustExecCAS(t, session, "UPDATE journals SET head_version = 1, head = ? WHERE journal = ? AND bucket = 0 IF head_version = null",
 		appendHead(nil, &store.Head{Attempt: 5}), store.Block(b).String())
-	wantConflict(t, s, blockCommit(b, 1, 6), 1, 5)
+	wantNotApplied(t, s, blockCommit(b, 1, 6), 1, 5)
 	if err := s.registerBlock(t.Context(), uncommitted); err != nil { // as if a process had died between the two steps
 		t.Fatal(err)
 	}

@@ -61,7 +61,7 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	if applied {
 		s.recordConfirmed(p, version)
 		if p.Class == store.ClassBlock && version == 1 {
-			s.markSeen(ctx, board.BlockID(p.Index))
+			s.markHasCommits(ctx, board.BlockID(p.Index))
 		}
 		return store.Result{Applied: true}, nil
 	}

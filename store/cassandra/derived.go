@@ -19,7 +19,7 @@ import (
 const snapshotSlots = 4
 
 // Unconditional writes leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
-// the later write wins, whatever its version. That is safe, because writers replace only the oldest slot.
+// the later write wins, whatever its version. That is safe, because writers replace only the oldest snapshot, or one of the same version.
 const (
 	blockInsert = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
 	blockSeen   = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
@@ -41,8 +41,8 @@ func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 	return err
 }
 
-// markSeen notes that a listed block has a commit. A failure does no harm: Blocks then reads the block's head.
-func (s *Store) markSeen(ctx context.Context, b board.BlockID) {
+// markHasCommits notes that a listed block has a commit. A failure does no harm: Blocks then reads the block's head.
+func (s *Store) markHasCommits(ctx context.Context, b board.BlockID) {
 	start := time.Now()
 	err := s.query(ctx, blockSeen, boardID, int(b)).Exec()
 	s.metrics.observe(ctx, opTouchBlock, start, err)
@@ -73,7 +73,7 @@ func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 			return nil, err
 		}
 		if h.Version > 0 {
-			s.markSeen(ctx, b)
+			s.markHasCommits(ctx, b)
 			blocks = append(blocks, b)
 		}
 	}

@@ -175,8 +175,8 @@ func mustApply(t testing.TB, s *Store, c *store.Commit) {
 	}
 }
 
-// wantConflict sends a commit and wants it refused with the head of that version and attempt.
-func wantConflict(t testing.TB, s *Store, c *store.Commit, version, attempt uint64) {
+// wantNotApplied sends a commit and wants it refused with the head of that version and attempt.
+func wantNotApplied(t testing.TB, s *Store, c *store.Commit, version, attempt uint64) {
 	t.Helper()
 	r, _, err := commitWithRetry(t.Context(), s, c)
 	if err != nil || r.Applied || r.Head.Version != version || r.Head.Attempt != attempt {

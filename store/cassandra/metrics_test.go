@@ -53,7 +53,7 @@ func TestRequestsAreCounted(t *testing.T) {
 		t.Errorf("got %v successful meta reads, want 1: not found counts as success", got)
 	}
 	mustApply(t, s, shardCommit(1, 1, 1, store.Row{Key: "ada", Value: []byte("1")}))
-	wantConflict(t, s, shardCommit(1, 1, 2), 1, 1)
+	wantNotApplied(t, s, shardCommit(1, 1, 2), 1, 1)
 	if _, err := s.Row(t.Context(), store.Shard(1), "bob"); !errors.Is(err, store.ErrNotFound) {
 		t.Fatal(err)
 	}

@@ -39,7 +39,7 @@ func TestLateCommitIsFound(t *testing.T) {
 		h, err := direct.Head(t.Context(), late.Partition)
 		return err == nil && h.Version == 2 && h.Attempt == 20
 	})
-	wantConflict(t, slow, late, 2, 20) // the retry finds its own attempt in the head
+	wantNotApplied(t, slow, late, 2, 20) // the retry finds its own attempt in the head
 	wantEntries(t, direct, b, 10, 20)
 }
 
@@ -57,8 +57,8 @@ func TestLateCommitIsFenced(t *testing.T) {
 	mustApply(t, direct, blockCommit(b, 2, 30))
 	mustApply(t, direct, shardCommit(3, 2, 30, store.Row{Key: "ada", Value: []byte("30")}))
 	p.Release(testproxy.ToServer)
-	wantConflict(t, slow, blockCommit(b, 2, 20), 2, 30)
-	wantConflict(t, slow, shardCommit(3, 2, 20, store.Row{Key: "ada", Value: []byte("20")}), 2, 30)
+	wantNotApplied(t, slow, blockCommit(b, 2, 20), 2, 30)
+	wantNotApplied(t, slow, shardCommit(3, 2, 20, store.Row{Key: "ada", Value: []byte("20")}), 2, 30)
 	mustApply(t, direct, blockCommit(b, 3, 31))
 	wantEntries(t, direct, b, 10, 30, 31)
 	if v, err := direct.Row(t.Context(), store.Shard(3), "ada"); err != nil || string(v) != "30" {
@@ -96,7 +96,7 @@ func TestLostReply(t *testing.T) {
 			wantUnknown(t, slow, blockCommit(b, 2, 20))
 		}
 		p.Release(testproxy.ToClient)
-		wantConflict(t, slow, blockCommit(b, 2, 20), 2, 20) // the retry finds its own attempt in the head
+		wantNotApplied(t, slow, blockCommit(b, 2, 20), 2, 20) // the retry finds its own attempt in the head
 		wantEntries(t, slow, b, 10, 20)
 	}
 }

@@ -14,7 +14,7 @@
 // FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own format}. It is
 // written before anything else. The file is named FORMAT.first until the first start succeeds. It is checked before anything else is opened.
 // Open upgrades an old engine format, after it has written the new one to FORMAT. LOCK is locked by the process that uses the directory. All
-// other files are the engine's. The sibling directory DIR.checkpoint holds a checkpoint while somebody reads it.
+// other files are the engine's. The sibling directory DIR.checkpoint holds the temporary copy for a backup.
 //
 // # Keys
 //

@@ -29,7 +29,7 @@ func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) {
 	httpjson.Write(w, http.StatusOK, append([]board.SettingsRecord{}, history...))
 }
 
-// settingsChange is the body of PUT /admin/v1/settings: all settings or a patch, and additions to and removals from the plan.
+// settingsChange is the body of PUT /admin/v1/settings: all settings, or a patch. It may also add or cancel planned changes.
 type settingsChange struct {
 	Base       *uint64         `json:"base"` // the version that the change was made from
 	Settings   json.RawMessage `json:"settings"`
@@ -162,7 +162,7 @@ func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.
 		whole.State = current.State
 	}
 	if whole.State != current.State {
-		return whole, problem.New(problem.BadRequest, "the state is not changed here")
+		return whole, problem.New(problem.BadRequest, "the field state is read-only")
 	}
 	if whole.SignIn != current.SignIn {
 		return whole, problem.New(problem.BadRequest, "sign_in is not changed here: start the nodes with another --auth")

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// session is one websocket connection, with one reading goroutine and no queue. It reads into pooled buffers, so an idle session
+// session is one websocket connection, with one reading goroutine and no input queue. It reads into pooled buffers, so an idle session
 // needs only a few KiB.
 type session struct {
 	conn
@@ -33,10 +33,10 @@ type session struct {
 	user            User
 	cancelReconnect func() // nil unless scheduleReconnect has started its timers
 	legacy          bool   // of the 2017 API (session2017.go)
-	local           bool   // a page on this machine, exempt from limits
+	local           bool   // a browser on this machine; very many of them suggest a hidden proxy
 
 	// Only the reading goroutine uses the fields below.
-	unlimited  bool
+	unlimited  bool         // exempt from the message rate
 	stackGrown bool         // the stack may be larger than it has to be
 	malformed  int          // undecodable messages so far
 	messageAt  time.Time    // when the last message came
