@@ -23,11 +23,15 @@ func newCommitBuilder(s *Shard, atMs int64) *commitBuilder {
 	}
 }
 
-// addRow adds a row to the commit, or returns false if the commit is full.
+// addRow adds or replaces a row of the commit. It returns false if the row does not fit.
 func (b *commitBuilder) addRow(key string, value []byte) bool {
 	size := len(key) + len(value)
 	if i, ok := b.rowIndex[key]; ok {
-		b.bytes += len(value) - len(b.rows[i].Value)
+		growth := len(value) - len(b.rows[i].Value)
+		if b.bytes+growth > store.CommitRowBytesMax {
+			return false
+		}
+		b.bytes += growth
 		b.rows[i].Value = value
 		return true
 	}
@@ -67,7 +71,7 @@ func (b *commitBuilder) addBans() {
 			}
 		}
 		row.Ban = ban.ban()
-		b.addRow(string(ban.User), encodeRow(&row))
+		b.addRow(string(ban.User), encodeRow(&row)) // bans come first, and shardBansMax of them always fit
 	}
 	b.sealed.bans, b.s.bans = b.s.bans, nil
 }

@@ -1,0 +1,24 @@
+package user
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/store"
+)
+
+// A placement can replace the row of a removal in the same commit. If that made the commit too large, the store would refuse all of it.
+func TestReplacedRowMustFitTheCommit(t *testing.T) {
+	b := &commitBuilder{rowIndex: map[string]int{}}
+	const room = store.CommitRowBytesMax - len("alice")
+	for _, c := range []struct {
+		size int
+		fits bool
+	}{{room - 1, true}, {room, true}, {store.CommitRowBytesMax + 1, false}} {
+		if got := b.addRow("alice", make([]byte, c.size)); got != c.fits {
+			t.Errorf("adding a row of %d bytes: got %t, want %t", c.size, got, c.fits)
+		}
+	}
+	if len(b.rows) != 1 || len(b.rows[0].Value) != room {
+		t.Errorf("got %d rows, the first of %d bytes; want one of %d", len(b.rows), len(b.rows[0].Value), room)
+	}
+}
