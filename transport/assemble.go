@@ -81,7 +81,7 @@ func authConfig(cfg *Config) auth.Config {
 		SecureCookies: cfg.SecureCookies,
 		BasePath:      cfg.BasePath,
 		EmbedOrigins:  cfg.EmbedOrigins,
-		ReadTimeout:   cfg.QueryTimeout,
+		QueryTimeout:  cfg.QueryTimeout,
 	}
 }
 

@@ -168,7 +168,7 @@ func (h *headerRecorder) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// readContext applies ReadTimeout to a query.
+// readContext applies QueryTimeout to a query.
 func (s *Server) readContext(r *http.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(r.Context(), s.cfg.QueryTimeout)
 }

@@ -95,8 +95,8 @@ func (s *Shard) readRow(request rowRequest) {
 	changes.failed = changes.failed || request.failed
 }
 
-// rowRead combines the row from the store with the changes since the read began, and sends the result to the user actor. Later messages to
-// the user build on it.
+// rowRead combines the row from the store with the changes since the read began, and sends the result to the user actor.
+// That actor applies later messages as updates to this row.
 func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	changes := s.reads[m.User]
 	if m.Generation != s.generation || !s.loaded || changes == nil {

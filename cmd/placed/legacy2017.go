@@ -12,7 +12,7 @@ import (
 func legacyAPI(config transport.Config, system *actors.System, registry *prometheus.Registry) func(*transport.LegacyHost) (transport.LegacyAPI, error) {
 	return func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 		legacy := place2017.DefaultConfig()
-		legacy.Key, legacy.PlaceTimeout, legacy.ReadTimeout = config.SessionKey, config.PlaceTimeout, config.QueryTimeout
+		legacy.Key, legacy.PlaceTimeout, legacy.QueryTimeout = config.SessionKey, config.PlaceTimeout, config.QueryTimeout
 		return place2017.New(legacy, place2017.Deps{
 			Host: host, Board: system, Placer: system, Clearer: system, Watcher: system, Registry: registry,
 		})

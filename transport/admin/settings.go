@@ -165,7 +165,7 @@ func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.
 		return whole, problem.New(problem.BadRequest, "the field state is read-only")
 	}
 	if whole.SignIn != current.SignIn {
-		return whole, problem.New(problem.BadRequest, "sign_in is not changed here: start the nodes with another --auth")
+		return whole, problem.New(problem.BadRequest, "sign_in is read-only: start the nodes with another --auth")
 	}
 	sameID := func(a, b board.PlannedChange) bool { return a.ID == b.ID }
 	if whole.Plan != nil && !slices.EqualFunc(whole.Plan, current.Plan, sameID) {

@@ -42,7 +42,7 @@ type Config struct {
 	SecureCookies bool
 	BasePath      string
 	EmbedOrigins  []string
-	ReadTimeout   time.Duration
+	QueryTimeout  time.Duration
 }
 
 // Users looks up the users of the board.
@@ -140,5 +140,5 @@ func (a *Authenticator) onlyIf(offered bool, handler http.HandlerFunc) http.Hand
 
 // readContext bounds a read from the store.
 func (a *Authenticator) readContext(r *http.Request) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(r.Context(), a.cfg.ReadTimeout)
+	return context.WithTimeout(r.Context(), a.cfg.QueryTimeout)
 }

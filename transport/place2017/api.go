@@ -82,7 +82,7 @@ type Host interface {
 type Config struct {
 	Key          []byte        // signs modhashes and websocket addresses, at least KeyBytesMin bytes; all nodes of a board share it
 	PlaceTimeout time.Duration // of a placement and of a rectangle
-	ReadTimeout  time.Duration // of a query
+	QueryTimeout time.Duration // of a query
 }
 
 // KeyBytesMin is the shortest key.
@@ -90,7 +90,7 @@ const KeyBytesMin = 32
 
 // DefaultConfig returns the defaults; Key has none.
 func DefaultConfig() Config {
-	return Config{PlaceTimeout: 5 * time.Second, ReadTimeout: 5 * time.Second}
+	return Config{PlaceTimeout: 5 * time.Second, QueryTimeout: 5 * time.Second}
 }
 
 // Validate reports all invalid values in one error.
@@ -99,7 +99,7 @@ func (c *Config) Validate() error {
 	if len(c.Key) < KeyBytesMin {
 		errs = append(errs, fmt.Errorf("place2017: the key is shorter than %d bytes", KeyBytesMin))
 	}
-	if c.PlaceTimeout <= 0 || c.ReadTimeout <= 0 {
+	if c.PlaceTimeout <= 0 || c.QueryTimeout <= 0 {
 		errs = append(errs, errors.New("place2017: timeouts must be positive"))
 	}
 	return errors.Join(errs...)
@@ -159,7 +159,7 @@ func (api *LegacyAPI) Routes() map[string]http.HandlerFunc {
 // Refresh tells every page of 2017 to reload.
 func (api *LegacyAPI) Refresh() { api.hub.refresh() }
 
-// readContext applies ReadTimeout to a query.
+// readContext applies QueryTimeout to a query.
 func (api *LegacyAPI) readContext(r *http.Request) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(r.Context(), api.cfg.ReadTimeout)
+	return context.WithTimeout(r.Context(), api.cfg.QueryTimeout)
 }
