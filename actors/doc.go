@@ -1,4 +1,4 @@
-// Package actors runs the board: it decides who may place, puts placements in order, and sends them to everybody who watches.
+// Package actors runs the board: it decides who may place, puts placements in order, and sends them to all viewers.
 //
 // Each actor has two parts. Its core is a plain struct that takes a message and the time, and returns effects. Its shell is a thin
 // protoactor actor that delivers messages to the core and carries out the effects. The shells are here, the cores in subpackages:
@@ -12,6 +12,8 @@
 //
 // Read them in this order, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
 // transport asks. The router (router.go) knows on which node an actor runs. A placement enters at [System.Receive].
+//
+// A query carries a Reply function, which the core calls directly.
 //
 // No actor waits for another one or for the store: answers arrive as messages. Two actors for the same shard or block cannot break the board,
 // because the store accepts only one of their commits. The simulation (sim_world_test.go) checks this with the real shells and cores.

@@ -34,9 +34,9 @@ func (r *router) publish(m feed.PlacementsPublished) {
 	r.toFeed(m)
 }
 
-// publishImages sends the chunks of a block to the feed that asked, or to this node's. The other nodes learn from the next status how many
+// publishChunks sends the chunks of a block to the feed that asked, or to this node's. The other nodes learn from the next status how many
 // placements there are, and fetch what they lack.
-func (r *router) publishImages(e region.PublishImages) {
+func (r *router) publishChunks(e region.PublishChunks) {
 	if e.To != "" && e.To != r.node.Address {
 		r.send(e.To, "feed", feed.BlockImages(e.Message))
 		return

@@ -166,8 +166,8 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 			})
 		case region.Publish:
 			sys.router.publish(feed.PlacementsPublished(e.Message))
-		case region.PublishImages:
-			sys.router.publishImages(e)
+		case region.PublishChunks:
+			sys.router.publishChunks(e)
 		case region.NeedSettings:
 			sys.needSettings(e.Version)
 		case region.WriteSnapshot:

@@ -37,7 +37,7 @@ func (s *System) Deliver(from string, data []byte) {
 		s.receivePlacements(m)
 	case user.PlacementsConfirmed:
 		r.env.Send(r.shards[m.Shard], m)
-	case user.ShardLeft:
+	case user.ShardReleased:
 		r.env.Send(r.shards[m.Shard], m)
 	case envelope.PublishedBatches:
 		for _, batch := range m.Batches {

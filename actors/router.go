@@ -64,8 +64,8 @@ func (r *router) toUser(userID board.UserID, message user.Message) {
 	r.toShard(userID.Shard(), user.Addressed{User: userID, Message: message})
 }
 
-// send sends a message to another node. It returns false if the message was certainly not sent. Most callers ignore that, because they retry anyway. Failures are
-// counted by kind, the type of the receiving actor.
+// send sends a message to another node. It returns false if the message was certainly not sent. Most callers ignore that, because they retry
+// anyway. Failures are counted by kind, the type of the receiving actor.
 func (r *router) send(to, kind string, message any) bool {
 	if r.network != nil && r.network.Send(to, envelope.Encode(message)) {
 		return true
@@ -116,7 +116,7 @@ func (r *router) ownsShard(shard int) bool { return r.ownership.ShardOwner(shard
 // tellNextOwner tells the current owner of a shard that this node has left it.
 func (r *router) tellNextOwner(shard int) {
 	if owner := r.ownership.ShardOwner(shard); owner != r.node.Address && r.ownership.Alive(owner) {
-		r.send(owner, "shard", user.ShardLeft{Shard: shard})
+		r.send(owner, "shard", user.ShardReleased{Shard: shard})
 	}
 }
 

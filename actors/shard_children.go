@@ -65,14 +65,14 @@ func (a *shardActor) sweepIdle(ctx actor.Context, wallMs int64) {
 	a.sweptMs = wallMs
 	for _, c := range a.users {
 		if wallMs-c.usedMs >= userIdleMs {
-			ctx.Send(c.pid, user.GetIdle{Messages: c.messages, Rules: a.sys.router.rules.Load()})
+			ctx.Send(c.pid, user.CheckIdle{MessageCount: c.messages, Rules: a.sys.router.rules.Load()})
 		}
 	}
 }
 
 // stopIfIdle stops a user actor that is idle, unless a message has been sent to it since it was asked.
 func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
-	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.Messages {
+	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.MessageCount {
 		if len(m.Sessions) > 0 {
 			a.parked[m.User] = m.Sessions
 		}

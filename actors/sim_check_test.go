@@ -166,8 +166,8 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	if row.Sequence == 0 && row.Turn > 0 {
 		newest.turn--
 	}
-	if want := k.entries[newest]; row.Newest != want {
-		w.fail("I6", "row of %s: turn %d, newest placement in %+v, want %+v", userID, row.Turn, row.Newest, want)
+	if want := k.entries[newest]; row.LastApplied != want {
+		w.fail("I6", "row of %s: turn %d, newest placement in %+v, want %+v", userID, row.Turn, row.LastApplied, want)
 	}
 	if row.BannedUntilMs == old.BannedUntilMs {
 		return

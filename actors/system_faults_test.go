@@ -25,7 +25,7 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 			kind string
 			do   func()
 		}{
-			{"user", func() { n.router.toUser("alice", user.GetIdle{}) }},
+			{"user", func() { n.router.toUser("alice", user.CheckIdle{}) }},
 			{"shard", func() { n.router.toShard(shard, user.GetJobs{}) }},
 			{"region", func() { n.router.toBlock(block, region.GetTile{}) }},
 			{"feed", func() { n.router.toFeed(feed.GetBody{}) }},

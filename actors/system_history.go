@@ -34,7 +34,7 @@ func (s *System) UserHistory(ctx context.Context, user board.UserID, from board.
 		if err != nil {
 			return nil, from, s.historyErr("user_history", partition, err)
 		}
-		from = board.NewestIn(row.Newest)
+		from = board.NewestIn(row.LastApplied)
 	}
 	found, next, err := store.UserHistory(ctx, s.store, user, from, limit)
 	return historyItems(found), next, s.historyErr("user_history", partition, err)

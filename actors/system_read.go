@@ -75,7 +75,7 @@ func (s *System) blocksLoading() int {
 // recordFrame records the tick and the settings of the newest frame. New settings can change the body without a new tick.
 func (s *System) recordFrame(f *feed.Feed) {
 	s.feedSettingsVersion.Store(f.SettingsVersion())
-	s.tick.Store(f.Tick())
+	s.tick.Store(f.FrameNumber())
 }
 
 // chunk returns a chunk as the feed has it.

@@ -123,7 +123,7 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 		n.waitFor("the session receives the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
-		n.router.toUser("alice", user.GetIdle{}) // panics: no rules
+		n.router.toUser("alice", user.CheckIdle{}) // panics: no rules
 		n.waitFor("the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
 		<-time.After(time.Minute)
 		n.wantAccepted(n.place("alice", 2, 6, 3, 4))

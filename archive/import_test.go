@@ -151,7 +151,7 @@ func walkHistories(t *testing.T, st store.Store, rows []string) {
 			t.Fatal(err)
 		}
 		var got []string
-		for at := board.NewestIn(row.Newest); !at.End() && len(got) <= len(want); {
+		for at := board.NewestIn(row.LastApplied); !at.End() && len(got) <= len(want); {
 			var page []board.Placement
 			if page, at, err = store.UserHistory(t.Context(), st, user, at, 7); err != nil {
 				t.Fatal(err)

@@ -261,7 +261,7 @@ func (l *loader) writeUserRows() error {
 func (l *loader) userCommit(shard int, version uint64, users []uint32) *store.Commit {
 	c := &store.Commit{Partition: store.Shard(shard), Head: importHead(version, 1)}
 	for _, number := range users {
-		row := store.UserRow{Newest: l.newest[number]}
+		row := store.UserRow{LastApplied: l.newest[number]}
 		c.Rows = append(c.Rows, store.Row{Key: string(l.im.users[number]), Value: row.AppendTo(nil)})
 	}
 	return c

@@ -23,7 +23,7 @@ type State string
 
 // The states of a board.
 const (
-	StateOpen    State = "open"
+	StateOpen    State = "open"    // the board is fully loaded; it may still be frozen
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 )
 

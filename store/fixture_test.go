@@ -40,7 +40,7 @@ func (f *fixture) add(p board.Placement, at board.Point) {
 		p.Turn = f.turns[p.User]
 		shard := store.Shard(p.User.Shard())
 		p.Ticket = board.Ticket{Shard: uint8(p.User.Shard()), Commit: f.st.Data().Head(shard).Version + 1}
-		row := store.UserRow{Turn: p.Turn, At: at, Colour: p.Colour, AtMs: p.AtMs, Sequence: p.Sequence, Newest: f.newest[p.User]}
+		row := store.UserRow{Turn: p.Turn, At: at, Colour: p.Colour, AtMs: p.AtMs, Sequence: p.Sequence, LastApplied: f.newest[p.User]}
 		f.commit(shard, store.Row{Key: string(p.User), Value: row.AppendTo(nil)})
 	}
 	commit := store.BlockCommit{Placements: []board.Placement{p}}

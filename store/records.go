@@ -20,7 +20,7 @@ type UserRow struct {
 	SettingsVersion uint64
 	Node            uint64
 	Sequence        uint64      // of the placement in its chunk; 0 until known
-	Newest          board.Entry // the block's commit with the user's newest confirmed placement
+	LastApplied     board.Entry // the block's commit with the user's newest confirmed placement
 	Ban
 }
 
@@ -96,7 +96,7 @@ func (r *UserRow) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, r.SettingsVersion)
 	b = binary.LittleEndian.AppendUint64(b, r.Node)
 	b = binary.AppendUvarint(b, r.Sequence)
-	b = appendEntry(b, r.Newest)
+	b = appendEntry(b, r.LastApplied)
 	b = binary.AppendVarint(b, r.BannedUntilMs)
 	n := r.BanNote
 	if n == nil {
@@ -113,7 +113,7 @@ func DecodeUserRow(b []byte) (UserRow, error) {
 	d.version("user row")
 	r := UserRow{Colour: board.Colour(d.byte()), Turn: d.uvarint(), Nonce: d.fixed64(), At: d.point()}
 	r.AtMs, r.SettingsVersion, r.Node = d.varint(), d.uvarint(), d.fixed64()
-	r.Sequence, r.Newest, r.BannedUntilMs = d.uvarint(), d.entry(), d.varint()
+	r.Sequence, r.LastApplied, r.BannedUntilMs = d.uvarint(), d.entry(), d.varint()
 	switch hasNote := d.byte(); hasNote {
 	case 0:
 	case 1:

@@ -38,7 +38,7 @@ func drawUserRow(t *rapid.T) store.UserRow {
 		Turn: rapid.Uint64().Draw(t, "turn"), Nonce: rapid.Uint64().Draw(t, "nonce"), At: drawPoint(t),
 		Colour: board.Colour(rapid.Byte().Draw(t, "colour")), AtMs: rapid.Int64().Draw(t, "at"),
 		SettingsVersion: rapid.Uint64().Draw(t, "settings"), Node: rapid.Uint64().Draw(t, "node"),
-		Sequence: rapid.Uint64().Draw(t, "sequence"), Newest: drawEntry(t), Ban: drawBan(t),
+		Sequence: rapid.Uint64().Draw(t, "sequence"), LastApplied: drawEntry(t), Ban: drawBan(t),
 	}
 }
 
@@ -156,7 +156,7 @@ type example struct {
 func examples() map[string]example {
 	row := store.UserRow{
 		Turn: 300, Nonce: 7, At: board.Point{X: 999, Y: 1}, Colour: 5, AtMs: 1_700_000_000_000, SettingsVersion: 3, Node: 9,
-		Sequence: 44, Newest: board.Entry{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1},
+		Sequence: 44, LastApplied: board.Entry{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1},
 	}
 	banned := row
 	banned.BanNote = &store.BanNote{By: "operator", Why: "spam", AtMs: 1_700_000_000_001}
@@ -235,7 +235,7 @@ func TestRecordsOutOfRange(t *testing.T) {
 			t.Errorf("%s: got %+v, %v, want ErrCorrupt", name, c, err)
 		}
 	}
-	row := store.UserRow{Newest: board.Entry{Block: board.NewBlockID(100, 0), Version: 1}}
+	row := store.UserRow{LastApplied: board.Entry{Block: board.NewBlockID(100, 0), Version: 1}}
 	if got, err := store.DecodeUserRow(row.AppendTo(nil)); !errors.Is(err, store.ErrCorrupt) {
 		t.Errorf("an entry of a block beyond every board: got %+v, %v, want ErrCorrupt", got, err)
 	}

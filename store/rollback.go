@@ -129,7 +129,7 @@ func (r *Rollback) readUsers(ctx context.Context, st HistoryReader) error {
 			if row.Turn > 0 {
 				r.add(row.At, row.AtMs)
 			}
-			w.started, w.next = true, board.NewestIn(row.Newest)
+			w.started, w.next = true, board.NewestIn(row.LastApplied)
 		}
 		found, next, err := UserHistory(ctx, st, w.user, w.next, rollbackUserPage)
 		if err != nil {

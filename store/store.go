@@ -27,7 +27,7 @@ const (
 	ClassShard    Class = 1 // one row per user (the operators' shard has one per clear or rollback), replaced in place
 	ClassBlock    Class = 2 // a journal: one row per commit, kept forever
 	ClassSettings Class = 3 // a journal of settings versions
-	ClassInvites  Class = 4 // a journal of invites, and of names, roles and reports too, such as invites, names, accounts and roles
+	ClassInvites  Class = 4 // a journal of invites, names, accounts, roles and reports
 
 	ClassCheckpoints Class = 5 // a journal of a block's past states, derived from the block's journal
 	ClassBanIndex    Class = 6 // a journal of the users who may have a ban

@@ -65,7 +65,7 @@ func (v *verifier) compareChain(user board.UserID, r *UserRow, u *userState) {
 	if r.Turn != newest.turn || c.turns != newest.turn {
 		return // the user has placed since, or check has reported missing turns
 	}
-	key := keyOf(r.Newest)
+	key := keyOf(r.LastApplied)
 	if r.Turn > 0 && r.Sequence == 0 { // on the board but still in the outbox: the row links to the previous placement
 		if key != newest.previous {
 			v.addViolation("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)

@@ -47,14 +47,14 @@ func (b *verifyBoard) add(user board.UserID, turn uint64, at board.Point, colour
 	b.placements = append(b.placements, board.Placement{
 		Chunk: chunk, Sequence: b.sequences[chunk], Tile: uint16(at.Tile()), Colour: colour, User: user, Turn: turn, Nonce: turn * 7,
 		AtMs: atMs, SettingsVersion: version, Ticket: board.Ticket{Shard: uint8(user.Shard()), Commit: uint64(len(b.placements) + 1)},
-		PreviousVersion: previous, UserPrevious: b.rows[user].Newest,
+		PreviousVersion: previous, UserPrevious: b.rows[user].LastApplied,
 	})
 	tiles := b.served[chunk]
 	tiles[at.Tile()] = colour
 	b.served[chunk] = tiles
 	b.rows[user] = store.UserRow{
 		Turn: turn, Nonce: turn * 7, At: at, Colour: colour, AtMs: atMs, SettingsVersion: version, Sequence: b.sequences[chunk],
-		Newest: board.Entry{Block: chunk.Block(), Version: b.version(len(b.placements) - 1)},
+		LastApplied: board.Entry{Block: chunk.Block(), Version: b.version(len(b.placements) - 1)},
 	}
 }
 
@@ -122,8 +122,8 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 		"served ahead":       {want: "I5 served", damage: func(b *verifyBoard) { b.sequences[0] = 9 }},
 		"history chain":      {want: "I6 previous", damage: func(b *verifyBoard) { b.placements[1].PreviousVersion = 0 }},
 		"user's chain":       {want: "I6 the user's placement before", damage: func(b *verifyBoard) { b.placements[1].UserPrevious.Version = 7 }},
-		"first one linked":   {want: "I6 walk back", damage: func(b *verifyBoard) { b.placements[0].UserPrevious = b.rows["bob"].Newest }},
-		"row's chain":        {want: "I6 walk back", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Newest.Version = 1; b.rows["alice"] = r }},
+		"first one linked":   {want: "I6 walk back", damage: func(b *verifyBoard) { b.placements[0].UserPrevious = b.rows["bob"].LastApplied }},
+		"row's chain":        {want: "I6 walk back", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.LastApplied.Version = 1; b.rows["alice"] = r }},
 		"pending row's link": {want: "I6 placement before turn", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Sequence = 0; b.rows["alice"] = r }},
 		"clear in a chain":   {want: "I6 kind clear", damage: func(b *verifyBoard) { b.placements[1].Kind = board.KindClear }},
 		"row behind":         {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Turn = 1; b.rows["alice"] = r }},
@@ -166,7 +166,7 @@ func importInto(b *verifyBoard) {
 		p.Kind, p.Turn, p.Nonce, p.Ticket = board.KindImport, 0, 0, board.Ticket{}
 	}
 	for user, row := range b.rows {
-		b.rows[user] = store.UserRow{Newest: row.Newest}
+		b.rows[user] = store.UserRow{LastApplied: row.LastApplied}
 	}
 	b.add("alice", 1, board.Point{X: 4, Y: 4}, 5, 10_000, 1)
 }
@@ -184,7 +184,7 @@ func TestVerifyFollowsImports(t *testing.T) {
 			delete(b.rows, "bob")
 		}, 0},
 		"one is lost":  {func(b *verifyBoard) { b.placements[2].UserPrevious = board.Entry{} }, 1},
-		"wrong newest": {func(b *verifyBoard) { b.rows["bob"] = store.UserRow{Newest: board.Entry{Version: 1}} }, 1},
+		"wrong newest": {func(b *verifyBoard) { b.rows["bob"] = store.UserRow{LastApplied: board.Entry{Version: 1}} }, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newVerifyBoard()
@@ -237,7 +237,7 @@ func TestVerifyFindsCycles(t *testing.T) {
 	}
 	commit(here.Block(), place(here, 1, board.Entry{}), place(here, 2, second))
 	commit(there.Block(), place(there, 1, first))
-	row := store.UserRow{Newest: first}
+	row := store.UserRow{LastApplied: first}
 	f.commit(store.Shard(board.UserID("ada").Shard()), store.Row{Key: "ada", Value: row.AppendTo(nil)})
 	report, err := store.Verify(t.Context(), f.st, store.VerifyOptions{Settings: crowdSettings})
 	if err != nil || report.Count != 1 || !strings.Contains(report.Violations[0].What, "between them") {

@@ -47,7 +47,7 @@ func (d *reader) message(kind messageKind) any {
 	case kindConfirmed:
 		return d.confirmed()
 	case kindShardLeft:
-		return user.ShardLeft{Shard: d.shard()}
+		return user.ShardReleased{Shard: d.shard()}
 	case kindPublished:
 		m := PublishedBatches{}
 		for n := d.count(); n > 0 && !d.bad; n-- {

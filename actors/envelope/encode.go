@@ -55,7 +55,7 @@ func Encode(message any) []byte {
 	case user.PlacementsConfirmed:
 		e.kind(kindConfirmed)
 		e.confirmed(m)
-	case user.ShardLeft:
+	case user.ShardReleased:
 		e.kind(kindShardLeft)
 		e.uint(uint64(m.Shard))
 	case PublishedBatches:

@@ -65,7 +65,7 @@ func envelopeCases() map[string]any {
 		"images": feed.BlockImages{Block: tile.Block(), Version: 3, Chunks: []region.ChunkImage{
 			{Chunk: tile.Block().Chunk(0), Sequence: 9, Tiles: &narrow}, {Chunk: chunk, Sequence: 10, Tiles: &wide},
 		}},
-		"left": user.ShardLeft{Shard: 64},
+		"left": user.ShardReleased{Shard: 64},
 		"pull": region.PullBlock{Block: tile.Block(), From: "h:1"},
 		"node": NodeStatus{
 			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, PendingPlacements: 10,

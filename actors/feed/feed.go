@@ -22,7 +22,7 @@ const (
 	imagesRetryMs = 500
 )
 
-// Feed holds the node's copy of the board and makes one frame a tick. It is the core of the feed actor.
+// Feed holds the node's copy of the board and makes at most one frame a tick. It is the core of the feed actor.
 //
 // Regions send PlacementsPublished. Feed applies them at the next tick, encodes the changes once, and gives the frame to all subscribers. If
 // a message is missing, it drops the later placements of that chunk and asks the region for an image.
@@ -64,8 +64,8 @@ func New(epoch, incarnation, tick uint64, rules *partition.Rules) *Feed {
 	return f
 }
 
-// Tick returns the number of the newest frame.
-func (f *Feed) Tick() uint64 { return f.tick }
+// FrameNumber returns the number of the newest frame.
+func (f *Feed) FrameNumber() uint64 { return f.tick }
 
 // SettingsVersion returns the version of the settings that frames follow.
 func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
@@ -153,7 +153,7 @@ func (f *Feed) blockImages(m BlockImages) {
 		if image.Sequence <= c.received {
 			continue
 		}
-		f.watchImage(c, image.Tiles)
+		f.recordImageChanges(c, image.Tiles)
 		c.replacement, c.replacementSequence = image.Tiles, image.Sequence
 		c.received, c.waiting = image.Sequence, c.waiting[:0]
 		f.markDirty(c)
@@ -176,7 +176,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 	defer f.tellWatchers()
 	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return cmp.Compare(a.id, b.id) })
 	sections := make([]wire.Section, 0, len(f.dirty))
-	marks := make([]ChunkVersion, 0, len(f.dirty))
+	versions := make([]ChunkVersion, 0, len(f.dirty))
 	for _, c := range f.dirty {
 		before, hash := c.sequence, c.hash
 		section := c.apply()
@@ -190,7 +190,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 		f.hashes.Tiles ^= hash ^ c.hash
 		f.hashes.Sequences ^= board.SequenceHash(c.id, before) ^ board.SequenceHash(c.id, c.sequence)
 		sections = append(sections, section)
-		marks = append(marks, ChunkVersion{Chunk: c.id, Before: before, Sequence: c.sequence, TilesHash: c.hash})
+		versions = append(versions, ChunkVersion{Chunk: c.id, Before: before, Sequence: c.sequence, TilesHash: c.hash})
 	}
 	f.dirty = f.dirty[:0]
 	if len(sections) == 0 {
@@ -200,14 +200,14 @@ func (f *Feed) makeFrame(wallMs int64) {
 	sealed := wire.SealServer(&wire.Frame{Tick: f.tick, Sections: sections})
 	f.ring = append(f.ring, ringEntry{atMs: wallMs, sealed: sealed})
 	f.ringBytes += len(sealed)
-	f.emit(ToSubscribers{FramePublished{Tick: f.tick, Whole: sealed, Sections: sections, Marks: marks, Hashes: f.hashes}})
+	f.emit(ToSubscribers{FramePublished{Tick: f.tick, Whole: sealed, Sections: sections, Versions: versions, Hashes: f.hashes}})
 }
 
 // Watch makes the feed report every placement from now on, by TellWatchers. The 2017 API needs this, because frames name no authors.
 func (f *Feed) Watch() { f.watched = true }
 
-// watchImage reports how an image differs from what watchers know of the chunk. A restarted feed cannot tell, so it reports a loss.
-func (f *Feed) watchImage(c *chunkCopy, image *board.Tiles) {
+// recordImageChanges lists the tiles that an image changes, for the 2017 API. A restarted feed cannot tell, so it reports a loss.
+func (f *Feed) recordImageChanges(c *chunkCopy, image *board.Tiles) {
 	switch {
 	case !f.watched:
 		return

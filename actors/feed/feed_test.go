@@ -78,7 +78,7 @@ func TestFeedChoosesTheSection(t *testing.T) {
 		})
 	}
 	f := newFeedFixture(t)
-	if f.tick() != nil || f.feed.Tick() != 0 {
+	if f.tick() != nil || f.feed.FrameNumber() != 0 {
 		t.Error("a tick without changes made a frame")
 	}
 }
@@ -177,8 +177,8 @@ func TestFeedRestarts(t *testing.T) {
 	f.feed = New(77, 88, 41, f.rules)
 	f.publish(chunk0, 1, tile(5, 1))
 	s := f.tick()
-	if f.feed.Tick() != 42 || len(s) != 1 || s[0].Kind != wire.SectionSet || s[0].Sequence != 1 {
-		t.Fatalf("tick %d, sections %+v; want tick 42 and one image", f.feed.Tick(), s)
+	if f.feed.FrameNumber() != 42 || len(s) != 1 || s[0].Kind != wire.SectionSet || s[0].Sequence != 1 {
+		t.Fatalf("tick %d, sections %+v; want tick 42 and one image", f.feed.FrameNumber(), s)
 	}
 	if f.resume(41).OK || !f.resume(42).OK {
 		t.Error("want a resume only from ticks after the restart")

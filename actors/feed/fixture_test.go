@@ -50,8 +50,8 @@ func (f *feedFixture) tick() []wire.Section {
 	for _, e := range coretest.Only[ToSubscribers](f.tickEffects()) {
 		if m, ok := e.Message.(FramePublished); ok {
 			frame := decode[*wire.Frame](f.t, m.Whole)
-			if frame.Tick != m.Tick || len(m.Marks) != len(frame.Sections) {
-				f.t.Fatalf("frame %d has %d sections, its message says %d and %d", frame.Tick, len(frame.Sections), m.Tick, len(m.Marks))
+			if frame.Tick != m.Tick || len(m.Versions) != len(frame.Sections) {
+				f.t.Fatalf("frame %d has %d sections, its message says %d and %d", frame.Tick, len(frame.Sections), m.Tick, len(m.Versions))
 			}
 			return frame.Sections
 		}

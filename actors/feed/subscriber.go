@@ -128,8 +128,8 @@ func (s *Subscriber) setTable(m SequencesReply) {
 	s.tick, s.rules, s.hashes = m.Tick, m.Rules, m.Hashes
 	s.wholeBase = nil
 	s.table = make(map[board.ChunkID]ChunkVersion, len(m.Table))
-	for _, mark := range m.Table {
-		s.table[mark.Chunk] = mark
+	for _, version := range m.Table {
+		s.table[version.Chunk] = version
 	}
 }
 
@@ -264,9 +264,9 @@ func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
 func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	h := &wire.ChunkHashes{Tick: s.tick}
 	view := session{chunks: r}
-	for id, mark := range s.table {
+	for id, version := range s.table {
 		if view.follows(id) && len(h.Chunks) < wire.HashesChunksMax {
-			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: mark.Sequence, Tiles: mark.TilesHash})
+			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: version.Sequence, Tiles: version.TilesHash})
 		}
 	}
 	slices.SortFunc(h.Chunks, func(p, q wire.ChunkHash) int { return cmp.Compare(p.Chunk, q.Chunk) })
@@ -276,8 +276,8 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 // framePublished updates the table and queues a new frame for the sessions.
 func (s *Subscriber) framePublished(wallMs int64, m FramePublished) {
 	s.tick, s.hashes, s.wholeBase = m.Tick, m.Hashes, nil
-	for _, mark := range m.Marks {
-		s.table[mark.Chunk] = mark
+	for _, version := range m.Versions {
+		s.table[version.Chunk] = version
 	}
 	s.addToBacklog(wallMs, update{frame: m})
 }
@@ -297,9 +297,9 @@ func (s *Subscriber) eachSession(visit func(*session)) {
 // settingsPublished applies new settings to the following frames.
 func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
 	var added []ChunkVersion
-	for _, mark := range m.Table {
-		if _, ok := s.table[mark.Chunk]; !ok {
-			added = append(added, mark)
+	for _, version := range m.Table {
+		if _, ok := s.table[version.Chunk]; !ok {
+			added = append(added, version)
 		}
 	}
 	s.setTable(SequencesReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
@@ -345,10 +345,10 @@ func (s *Subscriber) heartbeat(wallMs int64, h board.Hashes) wire.Sealed {
 
 func (s *Subscriber) partHashes(sess *session) board.Hashes {
 	var h board.Hashes
-	for id, mark := range s.table {
+	for id, version := range s.table {
 		if sess.follows(id) {
-			h.Tiles ^= mark.TilesHash
-			h.Sequences ^= board.SequenceHash(id, mark.Sequence)
+			h.Tiles ^= version.TilesHash
+			h.Sequences ^= board.SequenceHash(id, version.Sequence)
 		}
 	}
 	return h

@@ -99,7 +99,7 @@ func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
 		}
 	}
 	for _, u := range s.backlog[frames.from:frames.to] {
-		sess.markMissed(u.frame.Marks)
+		sess.markMissed(u.frame.Versions)
 	}
 }
 
@@ -129,9 +129,9 @@ func (s *Subscriber) writeSettings(sess *session, u *update) {
 	if sess.state != sessionLive || sess.whole && !u.settings.Rules.Settings().Whole() {
 		return
 	}
-	for _, mark := range u.added {
-		if sess.follows(mark.Chunk) {
-			sess.markRequested([]wire.ChunkAt{{Chunk: mark.Chunk}})
+	for _, version := range u.added {
+		if sess.follows(version.Chunk) {
+			sess.markRequested([]wire.ChunkAt{{Chunk: version.Chunk}})
 			s.markLagging(sess)
 		}
 	}

@@ -34,7 +34,7 @@ type FramePublished struct {
 	Tick     uint64
 	Whole    wire.Sealed    // for sessions of the whole board
 	Sections []wire.Section // for sessions that follow a part of the board
-	Marks    []ChunkVersion // the chunks of the frame, ascending
+	Versions []ChunkVersion // the chunks of the frame, ascending
 	Hashes   board.Hashes   // the hashes of the whole board after the frame
 }
 

@@ -74,9 +74,9 @@ func (s *Subscriber) sealBase(sess *session) wire.Sealed {
 		return s.wholeBase
 	}
 	b := wire.Base{Tick: s.tick}
-	for id, mark := range s.table {
+	for id, version := range s.table {
 		if sess.follows(id) {
-			b.Chunks = append(b.Chunks, wire.ChunkAt{Chunk: id, Sequence: mark.Sequence})
+			b.Chunks = append(b.Chunks, wire.ChunkAt{Chunk: id, Sequence: version.Sequence})
 		}
 	}
 	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return cmp.Compare(p.Chunk, q.Chunk) })
@@ -88,16 +88,16 @@ func (s *Subscriber) sealBase(sess *session) wire.Sealed {
 }
 
 // markMissed records the chunks of a skipped frame, with the sequences that the client has.
-func (sess *session) markMissed(marks []ChunkVersion) {
-	for _, mark := range marks {
-		if !sess.follows(mark.Chunk) {
+func (sess *session) markMissed(versions []ChunkVersion) {
+	for _, version := range versions {
+		if !sess.follows(version.Chunk) {
 			continue
 		}
 		if sess.missed == nil {
 			sess.missed = map[board.ChunkID]uint64{}
 		}
-		if _, ok := sess.missed[mark.Chunk]; !ok {
-			sess.missed[mark.Chunk] = mark.Before
+		if _, ok := sess.missed[version.Chunk]; !ok {
+			sess.missed[version.Chunk] = version.Before
 		}
 	}
 }

@@ -16,8 +16,8 @@ type Conflict struct {
 	untilMs int64  // until when this node yields
 }
 
-// Lost records a conflict with the owner of head. If the winner has our own address, its commit dates from before our restart, and we do not yield. random returns
-// jitter.
+// Lost records a conflict with the owner of head. If the winner has our own address, its commit dates from before our restart, and we do not
+// yield. random returns jitter.
 func (c *Conflict) Lost(wallMs int64, head store.Head, self string, random func() uint64) {
 	if head.Owner.Address == self {
 		return

@@ -22,10 +22,10 @@ type HeadCheck struct {
 // NewHeadCheck returns a schedule that takes its jitter from random.
 func NewHeadCheck(random func() uint64) HeadCheck { return HeadCheck{random: random} }
 
-// Restart schedules the next check after firstMs, because the partition was loaded or the membership changed.
-func (h *HeadCheck) Restart(wallMs, firstMs int64) {
+// Restart schedules the next check after firstDelayMs, because the partition was loaded or the membership changed.
+func (h *HeadCheck) Restart(wallMs, firstDelayMs int64) {
 	h.waitMs, h.off = HeadCheckMs, false
-	h.after(wallMs, firstMs)
+	h.after(wallMs, firstDelayMs)
 }
 
 // Reschedule schedules the next check after the same interval.

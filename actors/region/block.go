@@ -103,14 +103,14 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 		b.snapshotDone(wallMs, m)
 	case EnsureLoaded:
 		if b.loaded { // otherwise the block publishes once it has loaded
-			b.publishImages(thisNode)
+			b.publishChunks(thisNode)
 			b.emit(CheckHead{Block: b.id, Generation: b.generation})
 		}
 	case HeadChecked:
 		b.headChecked(wallMs, m)
 	case PullBlock:
 		if b.loaded {
-			b.publishImages(m.From)
+			b.publishChunks(m.From)
 		}
 	case GetTile:
 		if b.loaded {
@@ -269,7 +269,7 @@ func (b *Block) slotGranted(wallMs int64) {
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
-// placement returns the journal record of an entry, with the current sequence of its chunk.
+// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one; the caller adds the offset.
 func (b *Block) placement(entry *queueEntry) board.Placement {
 	p := board.Placement{
 		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,

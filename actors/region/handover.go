@@ -68,7 +68,7 @@ func (b *Block) lostConflict(wallMs int64, head store.Head) {
 	b.unload(wallMs)
 }
 
-// ViewChanged ends any yielding, so that the block reloads at once, and checks whether a node that has left has committed to it.
+// ViewChanged ends any yielding, so that the block reloads at once, and schedules a head check, because a departed node may have committed.
 func (b *Block) ViewChanged(wallMs int64) []Effect {
 	b.out = b.out[:0]
 	b.conflict.StopYielding()

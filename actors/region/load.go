@@ -25,7 +25,7 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 		b.changedAtMs = max(wallMs, 1)
 	}
 	b.sinceSnapshot = int(b.state.Version - b.snapshotVersion) // each commit has at least one placement
-	b.publishImages(thisNode)
+	b.publishChunks(thisNode)
 	for _, t := range b.tileRequests {
 		t.Reply(b.tile(t.At))
 	}
@@ -37,7 +37,7 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 	}
 }
 
-// needSettings asks for newer settings if the head names some.
+// needSettings requests the settings if the head's settings version is newer than ours.
 func (b *Block) needSettings(head store.Head) {
 	if version := head.Owner.SettingsVersion; version > b.rules.Version() {
 		b.emit(NeedSettings{Version: version})
@@ -47,9 +47,9 @@ func (b *Block) needSettings(head store.Head) {
 // thisNode stands for the address of the local node.
 const thisNode = ""
 
-// publishImages sends the chunks to the feed of the node at the given address.
-func (b *Block) publishImages(to string) {
-	b.emit(PublishImages{To: to, Message: ImagesOf(b.id, b.state)})
+// publishChunks sends the chunks to the feed of the node at the given address.
+func (b *Block) publishChunks(to string) {
+	b.emit(PublishChunks{To: to, Message: ImagesOf(b.id, b.state)})
 }
 
 // ImagesOf returns the chunks of a block's state.

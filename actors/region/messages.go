@@ -127,8 +127,8 @@ type DropSlot struct{}
 // Publish sends committed placements to the feed.
 type Publish struct{ Message Committed }
 
-// PublishImages sends a block's chunks to the feed of the node that asked, or to this node's if To is "".
-type PublishImages struct {
+// PublishChunks sends a block's chunks to the feed of the node that asked, or to this node's if To is "".
+type PublishChunks struct {
 	To      string
 	Message Images
 }
@@ -156,7 +156,7 @@ func (TakeSlot) regionEffect()          {}
 func (MakeCommit) regionEffect()        {}
 func (DropSlot) regionEffect()          {}
 func (Publish) regionEffect()           {}
-func (PublishImages) regionEffect()     {}
+func (PublishChunks) regionEffect()     {}
 func (WriteSnapshot) regionEffect()     {}
 func (ForwardPlacements) regionEffect() {}
 

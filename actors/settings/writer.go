@@ -26,7 +26,7 @@ type Writer struct {
 	step    *board.PlanStep      // the planned change that is being committed, or nil
 	nowMs   int64                // the newest time that is trusted
 	reading bool                 // ReadVersions has no answer yet
-	readFor uint64               // the last Change.Base that was newer than our version; it causes only one read
+	readFor uint64               // the Change.Base for which we have reread the store, so that a nonexistent Base cannot cause endless reads
 	out     []Effect
 	answers []Effect // appended to out at the end
 }

@@ -141,7 +141,7 @@ func (b *commitBuilder) addPlacements() {
 			}
 		}
 		if entry.job != nil {
-			entry.job.sealed, entry.job.isDirty = entry.cursor, true
+			entry.job.sealedCursor, entry.job.isDirty = entry.cursor, true
 			entry.job.queued--
 			entry.job.pending++
 		}

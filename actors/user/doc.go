@@ -13,7 +13,7 @@
 //	removing  is being removed from the outbox by a later commit
 //	removed   has left the outbox
 //
-// A placement is unconfirmed until it is applied. Counts of pending placements include only the recorded ones.
+// Unconfirmed means queued, sealed or recorded. Pending means recorded but not yet applied.
 //
 // A user's row is what the store keeps about a user: the last placement and the ban.
 //

@@ -76,7 +76,7 @@ type job struct {
 	board.Job
 	number       uint64        // identifies the job; its placements carry it as their nonce
 	at           cursor        // the next tile to queue
-	sealed       cursor        // the tile after the last sealed placement; the job's row stores it
+	sealedCursor cursor        // the tile after the last sealed placement; the job's row stores it
 	made         int           // placements made so far
 	queued       int           // placements that are not in a commit yet
 	pending      int           // placements that are in a commit, but not on the board yet
@@ -99,7 +99,7 @@ type storedJob struct {
 }
 
 func (j *job) encode() []byte {
-	b, err := json.Marshal(storedJob{Job: j.view(), Cursor: j.sealed, Number: j.number, Undoes: j.undoes})
+	b, err := json.Marshal(storedJob{Job: j.view(), Cursor: j.sealedCursor, Number: j.number, Undoes: j.undoes})
 	if err != nil {
 		panic(fmt.Sprintf("actors: encode job: %v", err)) // plain values only
 	}
@@ -136,7 +136,7 @@ func (l *jobs) load(rows []store.Row) error {
 			continue
 		}
 		fillUsers(&s.Job)
-		l.all = append(l.all, &job{Job: s.Job, number: s.Number, undoes: s.Undoes, at: s.Cursor, sealed: s.Cursor, made: s.Charged})
+		l.all = append(l.all, &job{Job: s.Job, number: s.Number, undoes: s.Undoes, at: s.Cursor, sealedCursor: s.Cursor, made: s.Charged})
 	}
 	slices.SortFunc(l.all, func(a, b *job) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	for _, j := range l.all {

@@ -66,7 +66,7 @@ func (j *job) walk(s *Shard, wallMs int64) {
 		chunk, ok := j.chunk(j.at.Chunk)
 		if !ok {
 			if j.queued == 0 && j.pending == 0 {
-				j.Done, j.sealed, j.isDirty = true, j.at, true
+				j.Done, j.sealedCursor, j.isDirty = true, j.at, true
 			}
 			return
 		}

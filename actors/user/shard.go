@@ -142,8 +142,8 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 		}
 	case HealthChanged:
 		s.healthChanged(m.Refusal)
-	case ShardLeft:
-		s.shardLeft(wallMs)
+	case ShardReleased:
+		s.previousOwnerReleased(wallMs)
 	case ChunkRead:
 		s.jobs.chunkRead(wallMs, m)
 	case ChunkPlanned:
@@ -257,7 +257,7 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
 		s.enqueue(&outboxEntry{rowBefore: e.Before, ban: e.Before.Ban, requestedAtMs: wallMs, Pending: store.Pending{
-			User: e.User, Turn: e.Turn, Nonce: e.Nonce, At: e.At, Colour: e.Colour, Kind: board.KindUser, UserPrevious: e.Before.Newest,
+			User: e.User, Turn: e.Turn, Nonce: e.Nonce, At: e.At, Colour: e.Colour, Kind: board.KindUser, UserPrevious: e.Before.LastApplied,
 		}})
 	}
 }
@@ -293,7 +293,7 @@ func (s *Shard) healthChanged(refusal board.Code) {
 
 func (e *RequestBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
 
-// requestBan queues a ban. The user's row in e.Before is still current when the ban is written, because a commit writes bans before placements.
+// requestBan queues a ban. commitBuilder.addBans writes it in the next commit.
 func (s *Shard) requestBan(e RequestBan) {
 	switch {
 	case e.Generation != s.generation: // the user actor gets Reload and answers "unknown"

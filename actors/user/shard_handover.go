@@ -38,7 +38,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 		}
 		s.leaveIfDone(wallMs)
 	case m.Owned && s.loaded:
-		// A node that has left may have owned this shard too. A commit finds out whether it has recorded placements.
+		// A node that has left may have owned this shard too. Commit soon: if that node wrote here, we get a conflict and reload.
 		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)
 	}
 	if m.MemberLeft {
@@ -62,8 +62,8 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 	return pending
 }
 
-// shardLeft ends the wait for the previous owner. Its message may arrive before the membership change.
-func (s *Shard) shardLeft(wallMs int64) {
+// previousOwnerReleased ends the wait for the previous owner. Its message may arrive before the membership change.
+func (s *Shard) previousOwnerReleased(wallMs int64) {
 	s.ownerLeftAtMs = wallMs
 	if !s.loaded && !s.loading && !s.ownedElsewhere {
 		s.loadAtMs = wallMs
@@ -113,7 +113,7 @@ func (s *Shard) leaveIfDone(wallMs int64) {
 	s.emit(TellNextOwner{})
 }
 
-// needSettings asks for newer settings if the head names some.
+// needSettings requests the settings if the head's settings version is newer than ours.
 func (s *Shard) needSettings(head store.Head) {
 	if version := head.Owner.SettingsVersion; version > s.rules.Version() {
 		s.emit(ShardNeedsSettings{Version: version})

@@ -62,7 +62,7 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 	}
 }
 
-// TestShardIsHandedOver: the new owner loads once it has both ShardLeft and the new view, in either order. Without ShardLeft, it loads after
+// TestShardIsHandedOver: the new owner loads once it has both ShardReleased and the new view, in either order. Without ShardReleased, it loads after
 // handoverMs.
 func TestShardIsHandedOver(t *testing.T) {
 	acquired := OwnerChanged{Owned: true, Handover: true}
@@ -78,10 +78,10 @@ func TestShardIsHandedOver(t *testing.T) {
 
 	s = unowned()
 	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, acquired))
-	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+1, ShardLeft{Shard: alice.Shard()}))
+	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+1, ShardReleased{Shard: alice.Shard()}))
 
 	s = unowned()
-	coretest.None[LoadShard](t, s.Receive(coretest.StartMs, ShardLeft{Shard: alice.Shard()}))
+	coretest.None[LoadShard](t, s.Receive(coretest.StartMs, ShardReleased{Shard: alice.Shard()}))
 	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs+1, acquired))
 
 	f := newShardFixture(t)

@@ -62,10 +62,10 @@ type HealthChanged struct{ Refusal board.Code } // CodeOK, CodeStore, CodeClock,
 // ShardTick reports that time has passed. From: the shard's timer.
 type ShardTick struct{}
 
-// ShardLeft says that the previous owner has left the shard and has no commit in flight. From: that node. It may get lost.
-type ShardLeft struct{ Shard int }
+// ShardReleased says that the previous owner has left the shard and has no commit in flight. From: that node. It may get lost.
+type ShardReleased struct{ Shard int }
 
-func (ShardLeft) shardMessage()           {}
+func (ShardReleased) shardMessage()       {}
 func (ShardLoaded) shardMessage()         {}
 func (RowRead) shardMessage()             {}
 func (ShardSlotGranted) shardMessage()    {}
@@ -134,7 +134,7 @@ type ShardNeedsSettings struct{ Version uint64 }
 // StopUsers stops the user actors of the shard after their current messages. They run on another node from now on.
 type StopUsers struct{}
 
-// TellNextOwner sends ShardLeft to the current owner of the shard.
+// TellNextOwner sends ShardReleased to the current owner of the shard.
 type TellNextOwner struct{}
 
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.

@@ -17,7 +17,7 @@ type outboxEntry struct {
 	ban             store.Ban     // the user's ban, which every write of the row must keep
 	state           entryState
 	sequence        uint64 // the placement's number in its chunk; 0 until the block has confirmed it
-	version         uint64 // commit of the block's journal with the placement
+	version         uint64 // version of the block commit that contains this placement
 	sentAtMs        int64  // when it was last sent to its block
 	requestedAtMs   int64  // when the user actor asked for it; unknownAfterMs counts from here
 	answeredUnknown bool   // the user was told "unknown"
@@ -142,6 +142,6 @@ func rowOf(entry *outboxEntry) store.UserRow {
 	}
 	return store.UserRow{
 		Turn: entry.Turn, Nonce: entry.Nonce, At: entry.At, Colour: entry.Colour, AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion,
-		Node: entry.Node, Sequence: entry.sequence, Newest: newest, Ban: entry.ban,
+		Node: entry.Node, Sequence: entry.sequence, LastApplied: newest, Ban: entry.ban,
 	}
 }

@@ -12,7 +12,7 @@ import (
 const (
 	// waitingMax is how many requests can wait for the user's row. More are refused as busy.
 	waitingMax = 8
-	// retriesMax is how many retries of one placement can wait for its answer. More are refused as busy.
+	// retriesMax is how many sessions can wait for the answer to one placement. More are refused as busy.
 	retriesMax = 32
 	// SessionsMax is how many sessions of a user get status updates. Beyond that, the oldest one is dropped.
 	SessionsMax = 64
@@ -109,9 +109,9 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 		}
 	case Reload:
 		u.reload(m.Generation)
-	case GetIdle:
+	case CheckIdle:
 		idle := !u.Busy() && !u.rowRequested && (!u.loaded || u.waitMs(wallMs, m.Rules) == 0)
-		u.emit(IdleReply{User: u.id, Messages: m.Messages, Idle: idle, Sessions: slices.Clone(u.sessions)})
+		u.emit(IdleReply{User: u.id, MessageCount: m.MessageCount, Idle: idle, Sessions: slices.Clone(u.sessions)})
 	}
 	return u.out
 }
@@ -168,7 +168,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
-	// A second owner may have accepted this very turn. With an outdated row, its retry would look like a wrong turn or a running cooldown.
+	// A second owner may have accepted this very turn. If our row is outdated, the client's retry would look like a wrong turn or a running cooldown.
 	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
 	if needsFreshRow && u.rereadBeforeRefusing(m) {
 		return
@@ -287,7 +287,7 @@ func (u *User) placementApplied(wallMs int64, m PlacementApplied) {
 	if !u.loaded || u.row.Turn != m.Turn {
 		return
 	}
-	u.row.Sequence, u.row.Newest = m.Sequence, board.Entry{Block: u.row.At.Block(), Version: m.Version}
+	u.row.Sequence, u.row.LastApplied = m.Sequence, board.Entry{Block: u.row.At.Block(), Version: m.Version}
 	p := u.placing
 	if p == nil || p.turn != m.Turn {
 		return

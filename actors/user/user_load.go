@@ -28,7 +28,7 @@ func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
 		return false
 	}
 	if u.placing != nil || len(u.bans) > 0 {
-		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs)) // a conflict of the commit in flight will make the shard reload
+		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs)) // no reread is needed: if our row is outdated, the unfinished commit will conflict, and the shard reloads
 		return true
 	}
 	u.loaded = false

@@ -110,10 +110,10 @@ type BanRefused struct {
 // Reload says that the shard has reloaded, so everything that the user actor knows may be wrong.
 type Reload struct{ Generation uint64 }
 
-// GetIdle asks whether the user actor could be stopped. Answer: IdleReply.
-type GetIdle struct {
-	Messages uint64 // how many messages the shard has sent to this user actor
-	Rules    *partition.Rules
+// CheckIdle asks whether the user actor could be stopped. Answer: IdleReply.
+type CheckIdle struct {
+	MessageCount uint64 // how many messages the shard has sent to this user actor
+	Rules        *partition.Rules
 }
 
 func (PlaceTile) userMessage()         {}
@@ -130,7 +130,7 @@ func (BanWritten) userMessage()        {}
 func (BanRefused) userMessage()        {}
 func (SettingsChanged) userMessage()   {}
 func (Reload) userMessage()            {}
-func (GetIdle) userMessage()           {}
+func (CheckIdle) userMessage()         {}
 
 // Effect is an action that a user core asks its shell to carry out.
 //
@@ -177,13 +177,13 @@ type RequestBan struct {
 	Before     store.UserRow
 }
 
-// IdleReply answers GetIdle. If Idle is set and no message has followed, the shard stops the actor. It keeps the sessions for the user's next
+// IdleReply answers CheckIdle. If Idle is set and no message has followed, the shard stops the actor. It keeps the sessions for the user's next
 // actor. To: the shard.
 type IdleReply struct {
-	User     board.UserID
-	Messages uint64
-	Idle     bool
-	Sessions []SessionRef
+	User         board.UserID
+	MessageCount uint64
+	Idle         bool
+	Sessions     []SessionRef
 }
 
 func (Answer) userEffect()           {}

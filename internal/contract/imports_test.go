@@ -74,7 +74,7 @@ func TestImportsGoDown(t *testing.T) {
 }
 
 // impure matches what no core may import: other modules such as protoactor, clocks, locks, randomness and I/O.
-var impure = regexp.MustCompile(`\.|^(time|context|sync|math/rand|crypto/rand|os|net|log)\b`)
+var impure = regexp.MustCompile(`\.|^(time|context|sync|math/rand|crypto/rand|os|syscall|net|log)\b`)
 
 // The simulation can replay a seed only while the cores depend on nothing but their arguments.
 func TestCoresImportOnlyLowerCores(t *testing.T) {

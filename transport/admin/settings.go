@@ -127,7 +127,7 @@ func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) 
 	var p *problem.Problem
 	switch {
 	case change.Settings != nil:
-		next, p = wholeSettings(current, change.Settings)
+		next, p = decodeReplacement(current, change.Settings)
 	case change.Patch != nil:
 		var patch board.SettingsPatch
 		patch, p = settingsPatch(change.Patch)
@@ -149,8 +149,8 @@ func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) 
 	return next, nil
 }
 
-// wholeSettings decodes all settings. A field that older clients do not know stays as it is when it is left out.
-func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.Problem) {
+// decodeReplacement decodes a request that replaces all settings. A field that older clients do not know stays as it is when it is left out.
+func decodeReplacement(current *board.Settings, b []byte) (board.Settings, *problem.Problem) {
 	whole := board.Settings{
 		SignIn: current.SignIn, KeepNames: current.KeepNames, NewcomerWaitMs: current.NewcomerWaitMs, ConnectionsPerAddress: current.ConnectionsPerAddress,
 		RequestsPerSecond: current.RequestsPerSecond, SignInsPerHour: current.SignInsPerHour, Paused: current.Paused,

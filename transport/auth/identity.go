@@ -51,7 +51,8 @@ const (
 	ByProxy
 )
 
-// Identify returns the user of a request. A bearer token wins over a cookie. An invalid bearer token or board cookie is an error, never an anonymous request.
+// Identify returns the user of a request. A bearer token wins over a cookie. An invalid bearer token or board cookie is an error, never an
+// anonymous request.
 func (a *Authenticator) Identify(r *http.Request) (Identity, *problem.Problem) {
 	if a.cfg.Mode == Proxy {
 		return a.byProxyHeader(r)

@@ -7,8 +7,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// scheduleReconnect makes the client reconnect before maxAge has passed, so that the sign-in proxy authenticates it again. Otherwise a user whom the proxy has
-// signed out could keep placing. The moment is random, to spread reconnects. A session that stays is closed.
+// scheduleReconnect makes the client reconnect before maxAge has passed, so that the sign-in proxy authenticates it again. Otherwise a user whom
+// the proxy has signed out could keep placing. The moment is random, to spread reconnects. A session that stays is closed.
 func (s *session) scheduleReconnect(maxAge time.Duration) {
 	within := maxAge / 10
 	after := maxAge/2 + rand.N(maxAge/2-within)

@@ -74,7 +74,7 @@ func fillStore(ctx context.Context, st store.Store, c Config) error {
 	}
 	shards := make([][]store.Row, board.UserShards)
 	for i, newest := range f.newest {
-		if row := (store.UserRow{Newest: newest}); newest.Version > 0 {
+		if row := (store.UserRow{LastApplied: newest}); newest.Version > 0 {
 			shard := userName(i).Shard()
 			shards[shard] = append(shards[shard], store.Row{Key: string(userName(i)), Value: row.AppendTo(nil)})
 		}
