@@ -21,7 +21,7 @@ type checker struct {
 	blocks     map[board.BlockID]*store.BlockState // full replay of the journals
 	shards     map[int]*shardModel
 	requests   map[uint64]*simRequest // by nonce
-	recorded   map[placementKey]store.Pending
+	recorded   map[placementKey]store.OutboxRecord
 	placed     map[placementKey]board.Placement
 	tickets    map[board.Ticket]bool
 	newest     map[board.UserID]board.Placement
@@ -64,7 +64,7 @@ type shardModel struct {
 func newChecker(w *world) *checker {
 	return &checker{
 		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardModel{},
-		requests: map[uint64]*simRequest{}, recorded: map[placementKey]store.Pending{}, placed: map[placementKey]board.Placement{},
+		requests: map[uint64]*simRequest{}, recorded: map[placementKey]store.OutboxRecord{}, placed: map[placementKey]board.Placement{},
 		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, entries: map[userTurn]board.Entry{}, sealers: map[uint64]coreInstance{},
 		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{},
 	}

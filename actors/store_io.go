@@ -101,7 +101,7 @@ func (s *storeIO) commitUntilKnown(c *store.Commit) (store.Result, bool) {
 	}
 }
 
-// loadShard reads a shard's head and the rows of the users of its pending placements.
+// loadShard reads a shard's head and the rows of the users in its outbox.
 func (s *storeIO) loadShard(index int, generation uint64) user.ShardLoaded {
 	loaded := user.ShardLoaded{Generation: generation, Rows: map[board.UserID]store.UserRow{}}
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)

@@ -181,7 +181,7 @@ func TestSettledBoards(t *testing.T) {
 		for shard := range board.Shards {
 			state := store.ShardState{LastAtMs: c.lastMs}
 			if shard == 7 && c.pendingMs > 0 {
-				state.Outbox = append(state.Outbox, store.Pending{Ticket: board.Ticket{Shard: 7, Commit: 1}, User: "u", AtMs: c.pendingMs})
+				state.Outbox = append(state.Outbox, store.OutboxRecord{Ticket: board.Ticket{Shard: 7, Commit: 1}, User: "u", AtMs: c.pendingMs})
 			}
 			core.Commit(&store.Commit{Partition: store.Shard(shard), Head: store.Head{Version: 1, Attempt: 1, State: state.AppendTo(nil)}})
 		}

@@ -142,8 +142,8 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	return CodeOK
 }
 
-// Public returns the settings that everybody may see. It omits the sign-in rules, the limits per address, and the plan, which names operators.
-// It reveals only the time of the next planned opening or closing.
+// Public returns the settings that everybody may see. It omits the sign-in rules, the limits per address, and the plan, which contains
+// operators' names. Of the plan, it reveals only the time of the next planned opening or closing.
 func (s *Settings) Public() Settings {
 	public := *s
 	public.Plan = nil

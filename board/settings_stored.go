@@ -82,7 +82,7 @@ func toDocument(v any) (document, error) {
 }
 
 // merge is a three-way merge of JSON values. stored is the original, base is stored without its unknown fields, and edited is base after a
-// change. The result is stored with that change. A modified list element counts as new, so it loses its unknown fields.
+// change. It applies that change to the stored document. A modified list element counts as new, so it loses its unknown fields.
 func merge(stored, base, edited any) any {
 	if reflect.DeepEqual(base, edited) {
 		return stored

@@ -53,8 +53,8 @@ func (n *BanNote) Texts() string {
 // SetTexts sets Why and Reason from what Texts returned.
 func (n *BanNote) SetTexts(texts string) { n.Why, n.Reason, _ = strings.Cut(texts, reasonSeparator) }
 
-// Pending is an entry of an outbox: a placement that is recorded and on its way to the board.
-type Pending struct {
+// OutboxRecord is what an outbox stores about a placement.
+type OutboxRecord struct {
 	Ticket          board.Ticket
 	User            board.UserID
 	Turn            uint64
@@ -70,8 +70,8 @@ type Pending struct {
 
 // ShardState is what a shard keeps in its head: its clock and its outbox.
 type ShardState struct {
-	LastAtMs int64     // the latest timestamp that the shard has assigned
-	Outbox   []Pending // the outbox, sorted by ticket
+	LastAtMs int64          // the latest timestamp that the shard has assigned
+	Outbox   []OutboxRecord // the outbox, sorted by ticket
 }
 
 // BlockCommit is one row of a block's journal.
@@ -157,7 +157,7 @@ func DecodeShardState(shard int, b []byte) (ShardState, error) {
 	s := ShardState{LastAtMs: d.varint()}
 	n := int(d.upTo(1 << 16))
 	for i := 0; i < n && d.err == nil; i++ {
-		c := Pending{Colour: board.Colour(d.byte()), Kind: board.Kind(d.byte())}
+		c := OutboxRecord{Colour: board.Colour(d.byte()), Kind: board.Kind(d.byte())}
 		c.Ticket = board.Ticket{Shard: uint8(shard), Commit: d.uvarint(), Index: uint16(d.upTo(math.MaxUint16))}
 		c.User, c.Turn, c.Nonce, c.At = d.user(), d.uvarint(), d.fixed64(), d.point()
 		c.AtMs, c.SettingsVersion, c.Node = s.LastAtMs-d.varint(), d.uvarint(), d.fixed64()

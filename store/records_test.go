@@ -64,8 +64,8 @@ func TestOlderNodesKeepReasons(t *testing.T) {
 	}
 }
 
-func drawPending(t *rapid.T, shard int) store.Pending {
-	return store.Pending{
+func drawPending(t *rapid.T, shard int) store.OutboxRecord {
+	return store.OutboxRecord{
 		Ticket: board.Ticket{Shard: uint8(shard), Commit: rapid.Uint64().Draw(t, "commit"), Index: rapid.Uint16().Draw(t, "index")},
 		User:   drawUser(t), Turn: rapid.Uint64().Draw(t, "turn"), Nonce: rapid.Uint64().Draw(t, "nonce"), At: drawPoint(t),
 		Colour: board.Colour(rapid.Byte().Draw(t, "colour")), Kind: board.Kind(rapid.Uint8Range(0, uint8(board.KindImport)).Draw(t, "kind")),
@@ -117,7 +117,7 @@ func TestRecordsRoundTrip(t *testing.T) {
 	t.Run("ShardState", func(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			shard := rapid.IntRange(0, board.Shards-1).Draw(t, "shard")
-			want := store.ShardState{LastAtMs: rapid.Int64().Draw(t, "last"), Outbox: drawSlice(t, 8, func(t *rapid.T) store.Pending { return drawPending(t, shard) })}
+			want := store.ShardState{LastAtMs: rapid.Int64().Draw(t, "last"), Outbox: drawSlice(t, 8, func(t *rapid.T) store.OutboxRecord { return drawPending(t, shard) })}
 			if got, err := store.DecodeShardState(shard, want.AppendTo(nil)); err != nil || !reflect.DeepEqual(got, want) {
 				t.Fatalf("got %+v, %v, want %+v", got, err, want)
 			}
@@ -160,7 +160,7 @@ func examples() map[string]example {
 	}
 	banned := row
 	banned.BanNote = &store.BanNote{By: "operator", Why: "spam", AtMs: 1_700_000_000_001}
-	state := store.ShardState{LastAtMs: 1_700_000_000_000, Outbox: []store.Pending{{
+	state := store.ShardState{LastAtMs: 1_700_000_000_000, Outbox: []store.OutboxRecord{{
 		Ticket: board.Ticket{Shard: 3, Commit: 70_000, Index: 300}, User: "ada", Turn: 2, Nonce: 8, At: board.Point{X: 5, Y: 6}, Colour: 1, AtMs: 1_699_999_999_000, Node: 1,
 		UserPrevious: board.Entry{Block: 300, Version: 3},
 	}}}
@@ -271,7 +271,7 @@ func TestShardStateFitsTheHead(t *testing.T) {
 	const outboxMax, tenYearsMs = 512, 10 * 366 * 24 * 3600 * 1000
 	s := store.ShardState{LastAtMs: 1 << 45}
 	for range outboxMax {
-		s.Outbox = append(s.Outbox, store.Pending{
+		s.Outbox = append(s.Outbox, store.OutboxRecord{
 			Ticket: board.Ticket{Shard: 64, Commit: 1<<42 - 1, Index: math.MaxUint16}, User: board.UserID(strings.Repeat("u", board.UserBytesMax)),
 			Turn: 1<<28 - 1, Nonce: math.MaxUint64, At: board.Point{X: board.SideMax - 1, Y: board.SideMax - 1}, Colour: 255,
 			Kind: board.KindImport, AtMs: s.LastAtMs - tenYearsMs, SettingsVersion: 1 << 28, Node: math.MaxUint64,

@@ -28,8 +28,8 @@ func envelopeCases() map[string]any {
 	chunk := tile.Block().Chunk(1)
 	var narrow, wide board.Tiles
 	narrow[7], wide[2499] = 15, 200
-	pending := func(shard uint8, commit uint64, at board.Point) store.Pending {
-		return store.Pending{
+	pending := func(shard uint8, commit uint64, at board.Point) store.OutboxRecord {
+		return store.OutboxRecord{
 			Ticket: board.Ticket{Shard: shard, Commit: commit, Index: 3}, User: "ann", Turn: 9, Nonce: 1 << 60, At: at, Colour: 4,
 			Kind: board.KindUser, AtMs: 1_700_000_000_000, SettingsVersion: 2, Node: 77, UserPrevious: board.Entry{Block: 1, Version: 5},
 		}
@@ -54,7 +54,7 @@ func envelopeCases() map[string]any {
 			Verdict: board.VerdictRefused, Code: 200, At: tile, WaitMs: 9,
 		}}},
 		"status":  ToSession{To: 5, Message: feed.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, WaitMs: 9, BannedUntil: 1}}},
-		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", Forwarded: true, Placements: []store.Pending{pending(64, 8, tile), pending(64, 9, tile)}},
+		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", Forwarded: true, Placements: []store.OutboxRecord{pending(64, 8, tile), pending(64, 9, tile)}},
 		"placed": user.PlacementsConfirmed{Shard: 5, Block: tile.Block(), Results: []user.ConfirmedTicket{
 			{Ticket: board.Ticket{Shard: 5, Commit: 8, Index: 1}, Sequence: 300, Version: 7}, {Ticket: board.Ticket{Shard: 5, Commit: 9}, BelowLowWater: true},
 		}},

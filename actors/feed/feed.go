@@ -31,7 +31,7 @@ type Feed struct {
 	incarnation uint64
 	rules       *partition.Rules
 	next        *partition.Rules // newer settings that apply from the next frame on, or nil
-	tick        uint64
+	frameNumber uint64
 	resumable   uint64 // the oldest tick that a client may resume from
 	restarted   bool   // an earlier feed of this process has sent frames, so clients may be ahead of this one
 	chunks      map[board.ChunkID]*chunkCopy
@@ -55,7 +55,7 @@ type ringEntry struct {
 // New returns the core of a feed with an empty board. After a restart of the actor, tick is the number of the last frame; otherwise it is 0.
 func New(epoch, incarnation, tick uint64, rules *partition.Rules) *Feed {
 	f := &Feed{
-		epoch: epoch, incarnation: incarnation, tick: tick, rules: rules, restarted: tick > 0,
+		epoch: epoch, incarnation: incarnation, frameNumber: tick, rules: rules, restarted: tick > 0,
 		chunks: map[board.ChunkID]*chunkCopy{}, gaps: map[board.BlockID]int64{},
 	}
 	if f.restarted {
@@ -65,7 +65,7 @@ func New(epoch, incarnation, tick uint64, rules *partition.Rules) *Feed {
 }
 
 // FrameNumber returns the number of the newest frame.
-func (f *Feed) FrameNumber() uint64 { return f.tick }
+func (f *Feed) FrameNumber() uint64 { return f.frameNumber }
 
 // SettingsVersion returns the version of the settings that frames follow.
 func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
@@ -92,7 +92,7 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		f.emit(ToSubscriber{m.Subscriber, f.resume(m)})
 	case GetSequences:
 		table, hashes := f.table()
-		f.emit(ToSubscriber{m.Subscriber, SequencesReply{Tick: f.tick, Rules: f.rules, Table: table, Hashes: hashes}})
+		f.emit(ToSubscriber{m.Subscriber, SequencesReply{Tick: f.frameNumber, Rules: f.rules, Table: table, Hashes: hashes}})
 	case GetColour:
 		f.emit(ToSubscriber{m.Subscriber, f.withColour(m.Answered)})
 	case GetBody:
@@ -196,11 +196,11 @@ func (f *Feed) makeFrame(wallMs int64) {
 	if len(sections) == 0 {
 		return
 	}
-	f.tick++
-	sealed := wire.SealServer(&wire.Frame{Tick: f.tick, Sections: sections})
+	f.frameNumber++
+	sealed := wire.SealServer(&wire.Frame{Tick: f.frameNumber, Sections: sections})
 	f.ring = append(f.ring, ringEntry{atMs: wallMs, sealed: sealed})
 	f.ringBytes += len(sealed)
-	f.emit(ToSubscribers{FramePublished{Tick: f.tick, Whole: sealed, Sections: sections, Versions: versions, Hashes: f.hashes}})
+	f.emit(ToSubscribers{FramePublished{Tick: f.frameNumber, Whole: sealed, Sections: sections, Versions: versions, Hashes: f.hashes}})
 }
 
 // Watch makes the feed report every placement from now on, by TellWatchers. The 2017 API needs this, because frames name no authors.
@@ -251,10 +251,10 @@ func (f *Feed) applySettings() {
 	f.rules, f.next = f.next, nil
 	var table []ChunkVersion
 	table, f.hashes = f.table()
-	sealed := wire.SealServer(&wire.SettingsChanged{Tick: f.tick, Settings: f.rules.Record.Public()})
+	sealed := wire.SealServer(&wire.SettingsChanged{Tick: f.frameNumber, Settings: f.rules.Record.Public()})
 	f.ring, f.ringBytes = nil, 0 // a client that missed the change cannot resume, and starts like a new one
-	f.resumable = f.tick + 1
-	f.emit(ToSubscribers{SettingsPublished{Tick: f.tick, Rules: f.rules, Sealed: sealed, Table: table, Hashes: f.hashes}})
+	f.resumable = f.frameNumber + 1
+	f.emit(ToSubscribers{SettingsPublished{Tick: f.frameNumber, Rules: f.rules, Sealed: sealed, Table: table, Hashes: f.hashes}})
 }
 
 func (f *Feed) trimRing(wallMs int64) {

@@ -13,9 +13,9 @@ import (
 
 // resume returns the frames after a tick, if the ring still holds all of them.
 func (f *Feed) resume(m GetResume) ResumeReply {
-	r := ResumeReply{Session: m.Session, Tick: f.tick}
-	missed := f.tick - m.Tick
-	if m.Tick > f.tick || m.Tick < f.resumable || missed > uint64(len(f.ring)) {
+	r := ResumeReply{Session: m.Session, Tick: f.frameNumber}
+	missed := f.frameNumber - m.Tick
+	if m.Tick > f.frameNumber || m.Tick < f.resumable || missed > uint64(len(f.ring)) {
 		return r
 	}
 	r.OK = true
@@ -51,7 +51,7 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
 	if len(sections) == 0 {
 		return nil
 	}
-	return wire.SealServer(&wire.Frame{Tick: f.tick, Repair: true, Sections: sections})
+	return wire.SealServer(&wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections})
 }
 
 // withColour adds the current colour of the tile to a refusal.
@@ -72,7 +72,7 @@ func (f *Feed) withColour(a Answered) Answered {
 func (f *Feed) body() PublishedBody {
 	s := f.rules.Settings()
 	b := wire.BoardBody{
-		Epoch: f.epoch, Incarnation: f.incarnation, Tick: f.tick, Width: s.Width, Height: s.Height, ColourWidth: s.ColourWidth(),
+		Epoch: f.epoch, Incarnation: f.incarnation, Tick: f.frameNumber, Width: s.Width, Height: s.Height, ColourWidth: s.ColourWidth(),
 	}
 	for id, c := range f.chunks {
 		if c.sequence == 0 || !s.HasChunk(id) {
@@ -86,7 +86,7 @@ func (f *Feed) body() PublishedBody {
 		b.Chunks = append(b.Chunks, wire.BodyChunk{Chunk: id, Sequence: c.sequence, Image: image})
 	}
 	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return cmp.Compare(x.Chunk, y.Chunk) })
-	return PublishedBody{Tick: f.tick, Body: wire.AppendBoard(nil, &b)}
+	return PublishedBody{Tick: f.frameNumber, Body: wire.AppendBoard(nil, &b)}
 }
 
 // latestImage returns a chunk with everything received, waiting placements included.

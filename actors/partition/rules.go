@@ -34,5 +34,5 @@ type Node struct {
 	ID          uint64 // a hash of the node's address; stored with every placement
 	Address     string // where other nodes reach this one
 	Incarnation uint64 // random ID of this process
-	Shared      bool   // other nodes may serve the same board
+	Shared      bool   // other nodes may commit to the same store
 }

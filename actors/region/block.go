@@ -63,7 +63,7 @@ type Block struct {
 
 // queueEntry is a placement that the block has received but not committed yet.
 type queueEntry struct {
-	store.Pending
+	store.OutboxRecord
 	from      string // address of the node that gets the confirmation
 	forwarded bool
 }
@@ -215,7 +215,7 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 			b.dropped++
 			continue
 		}
-		entry := &queueEntry{Pending: p, from: m.From, forwarded: m.Forwarded}
+		entry := &queueEntry{OutboxRecord: p, from: m.From, forwarded: m.Forwarded}
 		b.queue = append(b.queue, entry)
 		b.byTicket[p.Ticket] = entry
 	}
@@ -249,13 +249,13 @@ func (b *Block) slotGranted(wallMs int64) {
 	}
 	clear(b.lowWaters)
 	version := b.commits.Version + 1
-	var sequences [board.BlockChunks]uint64
+	var countInChunk [board.BlockChunks]uint64
 	placedInCommit := make(map[board.Point]bool, count)
 	for _, entry := range b.queue[:count] {
 		p := b.placement(entry)
 		chunk := p.Chunk.IndexInBlock()
-		sequences[chunk]++
-		p.Sequence += sequences[chunk]
+		countInChunk[chunk]++
+		p.Sequence += countInChunk[chunk]
 		if placedInCommit[entry.At] {
 			p.PreviousVersion = version // an earlier record of the same commit
 		}
@@ -269,7 +269,7 @@ func (b *Block) slotGranted(wallMs int64) {
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
-// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one; the caller adds the offset.
+// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one; the caller counts on from there.
 func (b *Block) placement(entry *queueEntry) board.Placement {
 	p := board.Placement{
 		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,

@@ -57,15 +57,15 @@ func (f *blockFixture) send(m Message) []Effect {
 }
 
 // pending returns a placement that shard 7 has recorded in the given commit.
-func (f *blockFixture) pending(commit uint64, index int, at board.Point, colour board.Colour) store.Pending {
+func (f *blockFixture) pending(commit uint64, index int, at board.Point, colour board.Colour) store.OutboxRecord {
 	f.turn++
-	return store.Pending{
+	return store.OutboxRecord{
 		Ticket: board.Ticket{Shard: 7, Commit: commit, Index: uint16(index)}, User: alice, Turn: f.turn, Nonce: f.turn, At: at, Colour: colour,
 		AtMs: f.nowMs, SettingsVersion: 1, Node: 1,
 	}
 }
 
-func (f *blockFixture) place(lowWater uint64, placements ...store.Pending) []Effect {
+func (f *blockFixture) place(lowWater uint64, placements ...store.OutboxRecord) []Effect {
 	return f.send(ApplyPlacements{Shard: 7, LowWater: lowWater, Placements: placements, From: coretest.NodeB.Address})
 }
 
@@ -160,7 +160,7 @@ func TestBlockCommitStaysInItsBounds(t *testing.T) {
 	f := newBlockFixture(t)
 	long := board.UserID(strings.Repeat("x", board.UserBytesMax))
 	for commit := range uint64(40) {
-		var placements []store.Pending
+		var placements []store.OutboxRecord
 		for i := range 10 {
 			c := f.pending(1<<40+commit, i, tile, 1)
 			c.User, c.Nonce, c.Node = long, 1<<63, 1<<63+commit
@@ -180,7 +180,7 @@ func TestBlockCommitStaysInItsBounds(t *testing.T) {
 		}
 		sum += n
 	}
-	var many []store.Pending
+	var many []store.OutboxRecord
 	for i := range blockQueueMax + 10 {
 		many = append(many, f.pending(1<<41, i, tile, 1))
 	}
@@ -193,7 +193,7 @@ func TestBlockCommitStaysInItsBounds(t *testing.T) {
 
 func TestBlockSnapshots(t *testing.T) {
 	place := func(f *blockFixture, n int) []Effect {
-		var placements []store.Pending
+		var placements []store.OutboxRecord
 		for i := range n {
 			placements = append(placements, f.pending(f.turn+1, i, tile, board.Colour(i%16)))
 		}

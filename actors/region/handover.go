@@ -9,8 +9,8 @@ import (
 
 // What a block does when another node may have committed to it: after a conflict, after a membership change, and when its region stops.
 
-// headChecked reloads the block if another node has committed to it. That node may not have published its placements here. With a commit in
-// flight it does nothing, because that commit will end in a conflict.
+// headChecked reloads the block if another node has committed to it. That node may not have published its placements here. The check is skipped
+// while our own commit is in flight, because that commit will reveal any conflict.
 func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 	if m.Failed || m.Generation != b.generation || !b.loaded || b.commits.InFlight != nil {
 		return
@@ -37,7 +37,7 @@ func (b *Block) unload(wallMs int64) {
 	b.deferred = deferred
 }
 
-// takeQueued removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
+// takeQueued removes and returns the queued placements, grouped by shard. These messages carry no low-water marks; each shard's next delivery does.
 func (b *Block) takeQueued() []ApplyPlacements {
 	deliveries, waiting := b.deferred, b.queue // only one of the two is in use at a time
 	if b.commits.InFlight == nil {
@@ -53,7 +53,7 @@ func (b *Block) takeQueued() []ApplyPlacements {
 			i = len(deliveries)
 			deliveries = append(deliveries, ApplyPlacements{Shard: shard, Block: b.id, From: entry.from, Forwarded: entry.forwarded})
 		}
-		deliveries[i].Placements = append(deliveries[i].Placements, entry.Pending)
+		deliveries[i].Placements = append(deliveries[i].Placements, entry.OutboxRecord)
 	}
 	b.queue, b.deferred = nil, nil
 	return deliveries
@@ -68,7 +68,7 @@ func (b *Block) lostConflict(wallMs int64, head store.Head) {
 	b.unload(wallMs)
 }
 
-// ViewChanged ends any yielding, so that the block reloads at once, and schedules a head check, because a departed node may have committed.
+// ViewChanged ends any yielding, so that an unloaded block loads at once, and schedules a head check, because a departed node may have committed.
 func (b *Block) ViewChanged(wallMs int64) []Effect {
 	b.out = b.out[:0]
 	b.conflict.StopYielding()

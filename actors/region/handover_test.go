@@ -19,7 +19,7 @@ func TestBlockYields(t *testing.T) {
 		return f.apply(c)
 	}
 	coretest.None[LoadBlock](t, lose(coretest.NodeB))
-	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{f.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
+	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.OutboxRecord{f.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
 	forward := coretest.One[ForwardPlacements](t, f.send(m))
 	if forward.Address != coretest.NodeB.Address || !forward.Message.Forwarded || len(forward.Message.Placements) != 1 {
 		t.Fatalf("forwarded %+v, want one marked placement to node B", forward)
@@ -81,7 +81,7 @@ func TestBlockRetires(t *testing.T) {
 	coretest.One[AnswerShard](t, f.apply(c))
 	retire(false)
 	coretest.One[DropSlot](t, f.send(SlotGranted{}))
-	f.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{second}, From: coretest.NodeB.Address, Forwarded: true})
+	f.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.OutboxRecord{second}, From: coretest.NodeB.Address, Forwarded: true})
 	if deliveries, _ := f.block.Retire(); len(deliveries) != 1 || !deliveries[0].Forwarded {
 		t.Errorf("got %+v, want one delivery that is still marked as forwarded", deliveries)
 	}
@@ -90,7 +90,7 @@ func TestBlockRetires(t *testing.T) {
 	loading := NewBlock(0, coretest.NodeA, f.block.rules, coretest.Random())
 	var replies []TileState
 	loading.Receive(f.nowMs, GetTile{At: tile, Reply: func(k TileState) { replies = append(replies, k) }})
-	loading.Receive(f.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
+	loading.Receive(f.nowMs, ApplyPlacements{Placements: []store.OutboxRecord{first}})
 	if deliveries, _ := loading.Retire(); len(deliveries) != 1 || len(replies) != 1 || replies[0].OK {
 		t.Errorf("got %+v and %+v, want one failed tile request and one delivery", replies, deliveries)
 	}

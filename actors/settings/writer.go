@@ -120,7 +120,7 @@ func (w *Writer) answerIfApplied(r board.SettingsRecord) {
 func (w *Writer) advance(wallMs int64) {
 	for w.commits.InFlight == nil && !w.reading && len(w.waiting) > 0 {
 		m := w.waiting[0]
-		if m.Base > w.rules.Version() && m.Base != w.readFor { // made on another node
+		if m.Base > w.rules.Version() && m.Base != w.readFor { // another node may have committed that version
 			w.readFor = m.Base
 			w.readNewer()
 			return

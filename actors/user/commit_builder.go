@@ -64,7 +64,7 @@ func (b *commitBuilder) addBans() {
 			b.bans = map[board.UserID]store.Ban{}
 		}
 		b.bans[ban.User] = ban.ban()
-		row := ban.Before
+		row := ban.RowBefore
 		for _, entry := range b.s.outbox {
 			if entry.User == ban.User && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
 				row = rowOf(entry)
@@ -168,16 +168,16 @@ func (b *commitBuilder) empty() bool {
 // pendingSizeHint is enough for nearly every entry of an outbox.
 const pendingSizeHint = 80
 
-// state encodes the new outbox: the entries that stay, then the new ones.
-func (b *commitBuilder) state() []byte {
-	state := store.ShardState{LastAtMs: b.sealed.atMs, Outbox: make([]store.Pending, 0, len(b.s.outbox)+len(b.sealed.placements))}
+// encodeState encodes the new outbox: the entries that stay, then the new ones.
+func (b *commitBuilder) encodeState() []byte {
+	state := store.ShardState{LastAtMs: b.sealed.atMs, Outbox: make([]store.OutboxRecord, 0, len(b.s.outbox)+len(b.sealed.placements))}
 	for _, entry := range b.s.outbox {
 		if entry.state != entryRemoving {
-			state.Outbox = append(state.Outbox, entry.Pending)
+			state.Outbox = append(state.Outbox, entry.OutboxRecord)
 		}
 	}
 	for _, entry := range b.sealed.placements {
-		state.Outbox = append(state.Outbox, entry.Pending)
+		state.Outbox = append(state.Outbox, entry.OutboxRecord)
 	}
 	return state.AppendTo(make([]byte, 0, (len(state.Outbox)+1)*pendingSizeHint))
 }

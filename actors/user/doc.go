@@ -8,7 +8,7 @@
 //
 //	queued    waits for the shard's next commit, and can still be refused
 //	sealed    is part of the commit in flight
-//	recorded  is in the committed outbox; if that lasts over a second, the client gets "charged"
+//	recorded  is in the committed outbox; if it is not on the board a second later, the client gets "charged"
 //	applied   is on the board; the client gets "accepted"
 //	removing  is being removed from the outbox by a later commit
 //	removed   has left the outbox

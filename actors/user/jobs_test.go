@@ -23,9 +23,9 @@ type opsFixture struct {
 	rules             *partition.Rules
 	tiles             map[board.Point]board.Colour
 	written           map[board.Point]int
-	applied           []store.Pending // placements that are on the board
-	loseConfirmations bool            // PlacementsConfirmed is lost
-	loseDeliveries    bool            // Delivery is lost
+	applied           []store.OutboxRecord // placements that are on the board
+	loseConfirmations bool                 // PlacementsConfirmed is lost
+	loseDeliveries    bool                 // Delivery is lost
 	commits           int
 	stopAt            int // crash after this many commits; 0: never
 	answers           []error

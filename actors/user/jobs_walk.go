@@ -115,7 +115,7 @@ func (j *job) enqueueTiles(s *Shard, chunk board.ChunkID) bool {
 		j.made++
 		j.queued++
 		j.at.Tile = int(t.Tile) + 1
-		s.enqueue(&outboxEntry{job: j, cursor: j.at, Pending: store.Pending{
+		s.enqueue(&outboxEntry{job: j, cursor: j.at, OutboxRecord: store.OutboxRecord{
 			User: board.UserID(j.By), Turn: uint64(j.made), Nonce: j.number, At: p, Colour: t.Colour, Kind: kind,
 		}})
 	}

@@ -25,7 +25,7 @@ const (
 	// chargedAfterMs is how long a user waits for a recorded placement to reach the board. Then the answer is "charged", which means that the
 	// cooldown has begun. "accepted" follows.
 	chargedAfterMs = 1000
-	// RemoveMs is how long an applied placement waits for a commit that removes it from the outbox. Then the shard commits just for that.
+	// RemoveMs is how long a removal from the outbox waits to join a commit. If none comes, the shard makes one.
 	RemoveMs = 1000
 	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
 	storeRetryMs = 1000
@@ -54,7 +54,7 @@ type Shard struct {
 	conflict       partition.Conflict
 
 	headCheck       partition.HeadCheck
-	reportAgain     bool                          // send SettingsApplied again after the next commit
+	reportAgain     bool                          // the last SettingsApplied counted pending placements, so the next commit sends an update
 	appliedSettings uint64                        // settings version of the committed head
 	lastAtMs        int64                         // time of the newest commit
 	queue           []*outboxEntry                // placements that wait for a commit
@@ -108,8 +108,8 @@ func (s *Shard) Generation() uint64 { return s.generation }
 // Winner returns the address of the node that won the last conflict, or "" once the shard is loaded again.
 func (s *Shard) Winner() string { return s.conflict.Winner }
 
-// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So a clock that jumps back can
-// only lengthen cooldowns.
+// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So a clock that jumps back never shortens a
+// running cooldown.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
 // Unfinished counts what a drain waits for: the unconfirmed placements. For a shard that is leaving this node, it adds the confirmed ones that still
@@ -256,8 +256,8 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	case !s.hasRoom(e.At.Block()):
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
-		s.enqueue(&outboxEntry{rowBefore: e.Before, ban: e.Before.Ban, requestedAtMs: wallMs, Pending: store.Pending{
-			User: e.User, Turn: e.Turn, Nonce: e.Nonce, At: e.At, Colour: e.Colour, Kind: board.KindUser, UserPrevious: e.Before.LastApplied,
+		s.enqueue(&outboxEntry{rowBefore: e.RowBefore, ban: e.RowBefore.Ban, requestedAtMs: wallMs, OutboxRecord: store.OutboxRecord{
+			User: e.User, Turn: e.Turn, Nonce: e.Nonce, At: e.At, Colour: e.Colour, Kind: board.KindUser, UserPrevious: e.RowBefore.LastApplied,
 		}})
 	}
 }
@@ -326,7 +326,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 		return
 	}
 	s.sealed = b.sealed
-	s.emit(MakeShardCommit{Commit: s.commits.Seal(s.rules.Version(), b.state(), b.rows), Removes: len(b.sealed.removals) > 0})
+	s.emit(MakeShardCommit{Commit: s.commits.Seal(s.rules.Version(), b.encodeState(), b.rows), Removes: len(b.sealed.removals) > 0})
 }
 
 func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {

@@ -22,7 +22,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 			LastApplied: board.Entry{Block: board.NewBlockID(99, 99), Version: math.MaxUint64},
 		}
 		note := &store.BanNote{By: user, Why: strings.Repeat("w", board.WhyBytesMax), AtMs: math.MinInt64}
-		f.fromUser(RequestBan{User: user, Generation: f.shard.Generation(), UntilMs: math.MinInt64, Note: note, To: ref(i + 1), Before: largest})
+		f.fromUser(RequestBan{User: user, Generation: f.shard.Generation(), UntilMs: math.MinInt64, Note: note, To: ref(i + 1), RowBefore: largest})
 	}
 	effects := f.commit()
 	for i := range shardBansMax {
@@ -36,7 +36,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 func TestShardWritesBans(t *testing.T) {
 	f := newShardFixture(t)
 	ban := func(user board.UserID, untilMs int64) []ShardEffect {
-		return f.fromUser(RequestBan{User: user, Generation: f.shard.Generation(), UntilMs: untilMs, To: ref(int(untilMs)), Before: f.row(user)})
+		return f.fromUser(RequestBan{User: user, Generation: f.shard.Generation(), UntilMs: untilMs, To: ref(int(untilMs)), RowBefore: f.row(user)})
 	}
 	for i := range shardBansMax {
 		ban(nthUser(i), int64(i+1))

@@ -29,7 +29,7 @@ func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery
 				Shard: s.index, Block: b, LowWater: s.lowWater(b), SettingsVersion: s.rules.Version(), From: s.node.Address,
 			})
 		}
-		messages[i].Placements = append(messages[i].Placements, entry.Pending)
+		messages[i].Placements = append(messages[i].Placements, entry.OutboxRecord)
 	}
 	return messages
 }
@@ -90,7 +90,7 @@ func (s *Shard) tick(wallMs int64) {
 		}
 		if !entry.answeredCharged && partition.Elapsed(wallMs, entry.recordedAtMs, chargedAfterMs) && entry.Kind == board.KindUser {
 			entry.answeredCharged = true
-			s.tell(entry.User, PlacementDelayed{Turn: entry.Turn, Rules: s.rules})
+			s.tell(entry.User, ApplyDelayed{Turn: entry.Turn, Rules: s.rules})
 		}
 	}
 	s.sendPlacements(wallMs, resend)
@@ -102,7 +102,7 @@ func (s *Shard) tellUnknown(wallMs int64) {
 		for _, entry := range waiting {
 			if entry.Kind == board.KindUser && !entry.answeredUnknown && partition.Elapsed(wallMs, entry.requestedAtMs, unknownAfterMs) {
 				entry.answeredUnknown = true
-				s.tell(entry.User, CommitDelayed{Turn: entry.Turn})
+				s.tell(entry.User, RecordDelayed{Turn: entry.Turn})
 			}
 		}
 	}

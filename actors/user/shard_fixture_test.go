@@ -72,7 +72,7 @@ func (f *shardFixture) fromUser(e Effect) []ShardEffect {
 func (f *shardFixture) request(user board.UserID, at board.Point) []ShardEffect {
 	f.turns[user]++
 	return f.fromUser(RequestPlacement{
-		User: user, Generation: f.shard.Generation(), Turn: f.turns[user], Nonce: f.turns[user], At: at, Colour: 1, Before: f.row(user),
+		User: user, Generation: f.shard.Generation(), Turn: f.turns[user], Nonce: f.turns[user], At: at, Colour: 1, RowBefore: f.row(user),
 	})
 }
 
@@ -102,7 +102,7 @@ func (f *shardFixture) apply(c *store.Commit) []ShardEffect {
 }
 
 // confirm tells the shard that placements are on the board.
-func (f *shardFixture) confirm(placements ...store.Pending) []ShardEffect {
+func (f *shardFixture) confirm(placements ...store.OutboxRecord) []ShardEffect {
 	m := PlacementsConfirmed{Shard: f.index, Block: placements[0].At.Block()}
 	for i, c := range placements {
 		m.Results = append(m.Results, ConfirmedTicket{Ticket: c.Ticket, Sequence: uint64(i + 1)})
@@ -111,7 +111,7 @@ func (f *shardFixture) confirm(placements ...store.Pending) []ShardEffect {
 }
 
 // outbox returns the outbox as the store has it.
-func (f *shardFixture) outbox() []store.Pending {
+func (f *shardFixture) outbox() []store.OutboxRecord {
 	state, err := store.DecodeShardState(f.index, f.store.Head(store.Shard(f.index)).State)
 	if err != nil {
 		f.t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// handoverMs is how long the new owner of a shard waits for the old one to leave it. It is more than LeaveMs, because two owners at once
+	// handoverMs is how long the new owner of a shard waits for the old one to release it. This wait exceeds LeaveMs, because two owners at once
 	// would take the shard from each other, and users would hear "busy" and "unknown".
 	handoverMs = 1500
 	// LeaveMs is how long a shard waits for its pending placements before it leaves this node, so that users get their answers.

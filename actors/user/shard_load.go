@@ -39,7 +39,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
 	for i := range state.Outbox {
-		entry := &outboxEntry{Pending: state.Outbox[i], state: entryRecorded, recordedAtMs: wallMs}
+		entry := &outboxEntry{OutboxRecord: state.Outbox[i], state: entryRecorded, recordedAtMs: wallMs}
 		entry.ban = m.Rows[entry.User].Ban
 		s.unconfirmed++
 		s.outboxOf(entry.At.Block()).unconfirmed++
@@ -65,8 +65,8 @@ type rowRequest struct {
 	failed   bool   // an earlier read has failed
 }
 
-// rowReadFailed handles a failed read of a user's row. The user actor is not told of the first failure, unless the store is down:
-// the retry goes to another replica and usually succeeds.
+// rowReadFailed handles a failed read of a user's row. The first failure is retried silently, because another replica usually answers. If the
+// store is down, the user actor is told at once.
 func (s *Shard) rowReadFailed(request *rowRequest) {
 	if request.failed || s.refusal == board.CodeStore {
 		s.tell(request.user, RowLoaded{Generation: s.generation, Instance: request.instance, Failed: true, Rules: s.rules})
@@ -114,7 +114,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	// The row that was read can be ahead of the shard, or behind it.
 	latest := s.users[m.User]
 	if latest != nil && latest.state < entryRecorded {
-		loaded.Unrecorded = &latest.Pending
+		loaded.Unrecorded = &latest.OutboxRecord
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
 			*row = latest.rowBefore // the store shows the commit in flight already
 		}
@@ -137,10 +137,10 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	row.Ban = s.newestBan(m, changes)
 	s.tell(m.User, loaded)
 	if loaded.Unrecorded != nil && latest.answeredUnknown {
-		s.tell(m.User, CommitDelayed{Turn: latest.Turn})
+		s.tell(m.User, RecordDelayed{Turn: latest.Turn})
 	}
 	if recorded != nil && recorded.answeredCharged {
-		s.tell(m.User, PlacementDelayed{Turn: recorded.Turn, Rules: s.rules})
+		s.tell(m.User, ApplyDelayed{Turn: recorded.Turn, Rules: s.rules})
 	}
 }
 

@@ -175,7 +175,7 @@ type Delivery struct {
 	Shard           int
 	Block           board.BlockID
 	LowWater        uint64 // the low-water mark: all older tickets of the shard for the block are on the board
-	Placements      []store.Pending
+	Placements      []store.OutboxRecord
 	SettingsVersion uint64
 	From            string // address of the shard's node
 	Forwarded       bool   // the receiver must not forward it again, even if it does not own the block

@@ -12,8 +12,8 @@ import (
 const (
 	// waitingMax is how many requests can wait for the user's row. More are refused as busy.
 	waitingMax = 8
-	// retriesMax is how many sessions can wait for the answer to one placement. More are refused as busy.
-	retriesMax = 32
+	// waitersMax is how many sessions can wait for the answer to one placement. More are refused as busy.
+	waitersMax = 32
 	// SessionsMax is how many sessions of a user get status updates. Beyond that, the oldest one is dropped.
 	SessionsMax = 64
 	// MaxClockSkewMs is how much longer a cooldown lasts if another node recorded the placement, because the clocks of nodes differ.
@@ -89,12 +89,12 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 		u.placementRecorded(m)
 	case PlacementApplied:
 		u.placementApplied(wallMs, m)
-	case CommitDelayed:
+	case RecordDelayed:
 		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.answeredUnknown {
 			p.answeredUnknown = true
 			u.answerAll(p.unknown())
 		}
-	case PlacementDelayed:
+	case ApplyDelayed:
 		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.answeredCharged {
 			p.answeredCharged = true
 			u.answerAll(u.chargedOutcome(wallMs, m.Rules))
@@ -179,7 +179,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	}
 	u.placing = &placing{turn: u.nextTurn(), nonce: r.Nonce, at: r.At, colour: r.Colour, waiters: []SessionRef{m.ReplyTo}}
 	u.emit(RequestPlacement{
-		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, Before: u.row,
+		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, RowBefore: u.row,
 	})
 }
 
@@ -248,7 +248,7 @@ func (u *User) joinPlacing(wallMs int64, m PlaceTile) {
 	}
 	switch {
 	case slices.Contains(p.waiters, m.ReplyTo):
-	case len(p.waiters) >= retriesMax:
+	case len(p.waiters) >= waitersMax:
 		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs))
 	default:
 		p.waiters = append(p.waiters, m.ReplyTo)

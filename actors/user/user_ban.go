@@ -25,7 +25,7 @@ func (u *User) requestBans() {
 	for i := range u.bans {
 		if b := &u.bans[i]; !b.requested {
 			b.requested = true
-			u.emit(RequestBan{User: u.id, Generation: u.generation, UntilMs: b.ban.BannedUntilMs, Note: b.ban.BanNote, To: b.to, Before: u.row})
+			u.emit(RequestBan{User: u.id, Generation: u.generation, UntilMs: b.ban.BannedUntilMs, Note: b.ban.BanNote, To: b.to, RowBefore: u.row})
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (f *userFixture) recorded(session int, turn, nonce uint64) store.UserRow {
 	request := coretest.One[RequestPlacement](f.t, f.place(session, turn, nonce))
 	row := store.UserRow{
 		Turn: request.Turn, Nonce: request.Nonce, At: request.At, Colour: request.Colour, AtMs: f.nowMs, SettingsVersion: f.rules.Version(), Node: coretest.NodeA.ID,
-		Ban: request.Before.Ban,
+		Ban: request.RowBefore.Ban,
 	}
 	f.send(PlacementRecorded{Row: row})
 	return row

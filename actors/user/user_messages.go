@@ -56,11 +56,11 @@ type SetBan struct {
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
 type RowLoaded struct {
 	Generation  uint64
-	Instance    uint64         // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
-	Row         store.UserRow  // zero for a new user; includes bans that are being recorded
-	AwaitsBlock bool           // the row's placement is recorded, but not on the board yet
-	Unrecorded  *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
-	Failed      bool           // the store could not be read; the shard tries again
+	Instance    uint64              // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
+	Row         store.UserRow       // zero for a new user; includes bans that are being recorded
+	AwaitsBlock bool                // the row's placement is recorded, but not on the board yet
+	Unrecorded  *store.OutboxRecord // a newer placement that an earlier actor of this user asked for, not recorded yet
+	Failed      bool                // the store could not be read; the shard tries again
 	Rules       *partition.Rules
 }
 
@@ -82,12 +82,12 @@ type PlacementApplied struct {
 	Rules    *partition.Rules
 }
 
-// CommitDelayed says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
+// RecordDelayed says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
 // the shard.
-type CommitDelayed struct{ Turn uint64 }
+type RecordDelayed struct{ Turn uint64 }
 
-// PlacementDelayed says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
-type PlacementDelayed struct {
+// ApplyDelayed says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
+type ApplyDelayed struct {
 	Turn  uint64
 	Rules *partition.Rules
 }
@@ -124,8 +124,8 @@ func (RowLoaded) userMessage()         {}
 func (PlacementRejected) userMessage() {}
 func (PlacementRecorded) userMessage() {}
 func (PlacementApplied) userMessage()  {}
-func (CommitDelayed) userMessage()     {}
-func (PlacementDelayed) userMessage()  {}
+func (RecordDelayed) userMessage()     {}
+func (ApplyDelayed) userMessage()      {}
 func (BanWritten) userMessage()        {}
 func (BanRefused) userMessage()        {}
 func (SettingsChanged) userMessage()   {}
@@ -164,7 +164,7 @@ type RequestPlacement struct {
 	Nonce      uint64
 	At         board.Point
 	Colour     board.Colour
-	Before     store.UserRow
+	RowBefore  store.UserRow
 }
 
 // RequestBan asks the shard to record a ban. To: the shard.
@@ -174,7 +174,7 @@ type RequestBan struct {
 	UntilMs    int64
 	Note       *store.BanNote
 	To         SessionRef // who waits for it
-	Before     store.UserRow
+	RowBefore  store.UserRow
 }
 
 // IdleReply answers CheckIdle. If Idle is set and no message has followed, the shard stops the actor. It keeps the sessions for the user's next

@@ -153,7 +153,7 @@ func TestRetriesJoinAnUnfinishedPlacement(t *testing.T) {
 	wantAnswer(t, f.place(3, 2, 12), 3, board.VerdictRefused, board.CodeBusy)
 	wantAnswer(t, f.place(3, 0, 12), 3, board.VerdictRefused, board.CodeBusy)
 
-	delayed := f.send(PlacementDelayed{Turn: 1, Rules: f.rules})
+	delayed := f.send(ApplyDelayed{Turn: 1, Rules: f.rules})
 	for _, session := range []int{1, 2} {
 		if o := wantAnswer(t, delayed, session, board.VerdictCharged, board.CodeOK); o.Turn != 1 || o.Sequence != 0 {
 			t.Errorf("got %+v, want turn 1 without a sequence", o)
@@ -180,7 +180,7 @@ func TestUserBounds(t *testing.T) {
 	wantAnswer(t, f.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
 
 	f = loadedFixture(t, store.UserRow{})
-	for i := range retriesMax {
+	for i := range waitersMax {
 		f.place(100+i, 1, 11)
 	}
 	wantAnswer(t, f.place(99, 1, 11), 99, board.VerdictRefused, board.CodeBusy)
@@ -222,7 +222,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 	f := newUserFixture(t)
 	f.place(1, 1, 11)
-	effects := f.send(RowLoaded{Generation: 7, Unrecorded: &store.Pending{User: alice, Turn: 1, Nonce: 11}, Rules: f.rules})
+	effects := f.send(RowLoaded{Generation: 7, Unrecorded: &store.OutboxRecord{User: alice, Turn: 1, Nonce: 11}, Rules: f.rules})
 	coretest.None[RequestPlacement](t, effects)
 	wantAnswer(t, f.place(2, 1, 12), 2, board.VerdictRefused, board.CodeBusy)
 	wantAnswer(t, f.send(PlacementRejected{Turn: 1, Code: board.CodeBusy, WaitMs: 5}), 1, board.VerdictRefused, board.CodeBusy)
@@ -233,15 +233,15 @@ func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 func TestUserAnswersUnknown(t *testing.T) {
 	f := loadedFixture(t, store.UserRow{})
 	request := coretest.One[RequestPlacement](t, f.place(1, 1, 11))
-	if o := wantAnswer(t, f.send(CommitDelayed{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
+	if o := wantAnswer(t, f.send(RecordDelayed{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
 		t.Errorf("got %+v, want the turn, nonce and tile of the request", o)
 	}
-	coretest.None[Answer](t, f.send(CommitDelayed{Turn: 1}))
+	coretest.None[Answer](t, f.send(RecordDelayed{Turn: 1}))
 	wantAnswer(t, f.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
 	wantAnswer(t, f.place(3, 1, 12), 3, board.VerdictRefused, board.CodeBusy)
 	f.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: request.At, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}})
 	coretest.None[Answer](t, f.place(4, 1, 11))
-	coretest.None[Answer](t, f.send(CommitDelayed{Turn: 1})) // too late: it is durable
+	coretest.None[Answer](t, f.send(RecordDelayed{Turn: 1})) // too late: it is durable
 	placed := f.send(PlacementApplied{Turn: 1, Sequence: 3, Rules: f.rules})
 	for _, session := range []int{1, 2, 4} {
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)
@@ -273,7 +273,7 @@ func TestUserBans(t *testing.T) {
 	f.send(PlacementRecorded{Row: row})
 	effects := f.send(PlacementApplied{Turn: 1, Sequence: 6, Rules: f.rules})
 	row.Sequence = 6
-	if ban := coretest.One[RequestBan](t, effects); ban.Before != row || ban.UntilMs != coretest.StartMs+99 {
+	if ban := coretest.One[RequestBan](t, effects); ban.RowBefore != row || ban.UntilMs != coretest.StartMs+99 {
 		t.Fatalf("ban %+v, want it on top of %+v", ban, row)
 	}
 	f.nowMs += 20_000

@@ -11,7 +11,7 @@ import (
 // The three tables below say which package may import which. Read a row as "the left side may import the right side".
 // Each table begins with its highest layer, and imports only go down. Test files may import anything.
 
-// folderImports has the top-level folders. Each name includes the packages below it, which may import each other.
+// folderImports has the top-level folders. Each name includes the packages below it, which may import each other unless a table below restricts them.
 var folderImports = map[string][]string{
 	// Programs. Only cmd connects transport, actors and cluster.
 	"cmd":   {"transport", "actors", "cluster", "archive", "invites", "internal", "store", "client", "wire", "board"},

@@ -89,7 +89,7 @@ func benchShard(shard int, version uint64) *store.Commit {
 		at := board.Point{X: rand.IntN(1000), Y: rand.IntN(1000)}
 		row := store.UserRow{Turn: version, Nonce: rand.Uint64(), At: at, Colour: 5, AtMs: state.LastAtMs, SettingsVersion: 3, Node: 7, Sequence: 1000}
 		c.Rows = append(c.Rows, store.Row{Key: fmt.Sprintf("%s-%d", user, i), Value: row.AppendTo(nil)})
-		state.Outbox = append(state.Outbox, store.Pending{
+		state.Outbox = append(state.Outbox, store.OutboxRecord{
 			Ticket: board.Ticket{Shard: uint8(shard), Commit: version, Index: uint16(i)}, User: board.UserID(user), Turn: version, Nonce: row.Nonce,
 			At: at, Colour: 5, AtMs: state.LastAtMs, SettingsVersion: 3, Node: 7,
 		})
