@@ -11,7 +11,7 @@ import (
 const (
 	// clockJumpMs is how far the wall clock may run ahead of the monotonic clock between two readings.
 	clockJumpMs = 1000
-	// ClockSettleMs is how long a wall clock that jumped ahead must stay there before shards trust it again.
+	// ClockSettleMs is how long a wall clock that jumped ahead must run without another jump before shards trust it again.
 	ClockSettleMs = 60_000
 )
 
@@ -33,7 +33,7 @@ func (c *SystemClock) Read() (wallMs, monoMs int64) {
 	return now.UnixMilli(), now.Sub(c.start).Milliseconds()
 }
 
-// clockGuard notices when the wall clock jumps ahead of the monotonic clock. Shards then commit nothing until the clock has stayed there for
+// clockGuard notices when the wall clock jumps ahead of the monotonic clock. Shards then commit nothing until the clock has run steadily for
 // ClockSettleMs, or is set back. A clock that jumps back needs no guard, because a shard never uses a time before its latest one.
 type clockGuard struct {
 	clock Clock

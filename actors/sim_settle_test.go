@@ -29,7 +29,7 @@ func (w *world) settle() {
 	}
 	w.lastPlacementsMs = w.nowMs
 	if w.scenario.nodes > 1 {
-		w.lastPlacementsMs += simArriveMs + partition.ForwardedGraceMs + user.LeaveMs
+		w.lastPlacementsMs += simArriveMs + partition.ForwardedGraceMs + user.ReleaseMs
 	}
 	for _, c := range w.clients {
 		for _, s := range c.sessions {

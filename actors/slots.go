@@ -16,7 +16,7 @@ const SlotsMin = 4
 
 func newSlots(limit int) *slots { return &slots{limit: limit} }
 
-// slotsPerNode divides the store's slots among the nodes. With more slots, commits would become smaller and the store slower.
+// slotsPerNode divides the store's slots among the nodes. If each node used them all, commits would become smaller and the store slower.
 func slotsPerNode(total, nodes int) int { return max(total/max(nodes, 1), min(total, SlotsMin)) }
 
 // take calls grant once a slot is free: at once, or from a later release. grant must not block.

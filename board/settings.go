@@ -51,7 +51,7 @@ type Settings struct {
 	// Plan lists the scheduled changes, earliest first.
 	Plan  []PlannedChange `json:"plan,omitempty"`
 	State State           `json:"state"`
-	// OpensMs is when a frozen board is planned to open; 0: no opening is planned. It is never stored: Public derives it from Plan.
+	// OpensMs is when a frozen board is planned to unfreeze; 0: no opening is planned. It is never stored: Public derives it from Plan.
 	OpensMs int64 `json:"opens_ms,omitempty"`
 	// ClosesMs is the same for the planned closing of a board that is not frozen.
 	ClosesMs int64 `json:"closes_ms,omitempty"`

@@ -119,8 +119,8 @@ type Commit struct {
 
 // Result is the known outcome of a commit.
 type Result struct {
-	Applied bool
-	Head    Head // if not Applied, the current head. If it has this commit's Attempt, an earlier send was applied
+	Applied bool // this call wrote the commit; if false, an earlier send may have
+	Head    Head // if not Applied, the current head. Its Attempt says whose commit won
 }
 
 // NewerFormat returns the error for data that a newer release has written. In the message, label precedes the version number.

@@ -32,7 +32,7 @@ type Feed struct {
 	rules       *partition.Rules
 	next        *partition.Rules // newer settings that apply from the next frame on, or nil
 	frameNumber uint64
-	resumable   uint64 // the oldest tick that a client may resume from
+	resumable   uint64 // the oldest frame number that a client may resume from
 	restarted   bool   // an earlier feed of this process has sent frames, so clients may be ahead of this one
 	chunks      map[board.ChunkID]*chunkCopy
 	dirty       []*chunkCopy            // chunks that have changed since the newest frame

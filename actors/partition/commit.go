@@ -14,7 +14,7 @@ const (
 	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
 	OutcomeCommitted                // the store holds it
 	OutcomeConflict                 // the store has a newer head from another commit, so the core must reload
-	OutcomeUnknown                  // retry the same bytes
+	OutcomeUnknown                  // still in flight; the shell resends the same bytes
 )
 
 // Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.
@@ -34,8 +34,8 @@ func NewCommitter(p store.Partition, node Node, random func() uint64) Committer 
 	return Committer{partition: p, owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, random: random}
 }
 
-// RequestSlot reports whether the caller should ask for a store slot now, and records that it does.
-func (c *Committer) RequestSlot() bool {
+// MarkSlotWanted reports whether the caller should ask for a store slot now, and sets WantsSlot if so.
+func (c *Committer) MarkSlotWanted() bool {
 	if c.WantsSlot || c.InFlight != nil {
 		return false
 	}

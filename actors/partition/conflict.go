@@ -9,7 +9,7 @@ const (
 	YieldMsMax = yieldMs + yieldMs/2
 )
 
-// Conflict records that another node committed first. This node forwards messages to it until the conflict expires. The cores of Shard and
+// Conflict records that another node committed first. This node forwards messages to that winner for a while. The cores of Shard and
 // Block have one.
 type Conflict struct {
 	Winner  string // address of the node that committed; "" after the partition was loaded again

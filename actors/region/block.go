@@ -169,7 +169,7 @@ func (b *Block) advance(wallMs int64) {
 			b.loading = true
 			b.emit(LoadBlock{Block: b.id, Generation: b.generation})
 		}
-	case len(b.queue) > 0 && b.commits.RequestSlot():
+	case len(b.queue) > 0 && b.commits.MarkSlotWanted():
 		b.emit(TakeSlot{Block: b.id})
 	}
 }

@@ -37,9 +37,10 @@ func (b *Block) unload(wallMs int64) {
 	b.deferred = deferred
 }
 
-// takeQueued removes and returns the queued placements, grouped by shard. These messages carry no low-water marks; each shard's next delivery does.
+// takeQueued removes and returns the queued placements, grouped by shard. That includes those of a commit that has just lost a conflict. The
+// messages carry no low-water marks; each shard's next delivery does.
 func (b *Block) takeQueued() []ApplyPlacements {
-	deliveries, waiting := b.deferred, b.queue // only one of the two is in use at a time
+	deliveries, waiting := b.deferred, b.queue // b.deferred fills only while the block is unloaded, b.queue only while it is loaded
 	if b.commits.InFlight == nil {
 		waiting = slices.Concat(b.sealedEntries, b.queue)
 	}

@@ -13,7 +13,7 @@
 //	removing  is being removed from the outbox by a later commit
 //	removed   has left the outbox
 //
-// Unconfirmed means queued, sealed or recorded. Pending means recorded but not yet applied.
+// Unconfirmed means queued, sealed or recorded. Comments and metrics also call a recorded placement pending.
 //
 // A user's row is what the store keeps about a user: the last placement and the ban.
 //

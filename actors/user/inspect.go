@@ -13,7 +13,7 @@ func (u *User) Check() error {
 	if u.placing != nil {
 		waiters = len(u.placing.waiters)
 	}
-	if len(u.waiting) > waitingMax || len(u.sessions) > SessionsMax || waiters > waitersMax {
+	if len(u.waiting) > awaitingRowMax || len(u.sessions) > SessionsMax || waiters > awaitingAnswerMax {
 		return fmt.Errorf("%d waiting requests, %d sessions, %d retries", len(u.waiting), len(u.sessions), waiters)
 	}
 	return nil

@@ -20,7 +20,7 @@ const (
 	shardBansMax = 64
 	// ResendMs is how long a shard waits for PlacementsConfirmed before it sends a placement again.
 	ResendMs = 500
-	// unknownAfterMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
+	// unknownAfterMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8).
 	unknownAfterMs = 3000
 	// chargedAfterMs is how long a user waits for a recorded placement to reach the board. Then the answer is "charged", which means that the
 	// cooldown has begun. "accepted" follows.
@@ -44,17 +44,17 @@ type Shard struct {
 	rules      *partition.Rules // the newest settings that the shard knows
 	refusal    board.Code       // why new placements are refused, or CodeOK
 
-	ownedElsewhere bool  // another node owns the shard, as far as this node knows
-	graceUntilMs   int64 // end of the grace period in which this node still serves a shard that has moved
-	leaveByMs      int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
-	ownerLeftAtMs  int64 // when the previous owner reported that it has left
-	loaded         bool
-	loading        bool
-	loadAtMs       int64 // earliest time of the next load
-	conflict       partition.Conflict
+	ownedElsewhere    bool  // another node owns the shard, as far as this node knows
+	graceUntilMs      int64 // end of the grace period in which this node still serves a shard that has moved
+	releaseByMs       int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
+	ownerReleasedAtMs int64 // when the previous owner reported that it has left
+	loaded            bool
+	loading           bool
+	loadAtMs          int64 // earliest time of the next load
+	conflict          partition.Conflict
 
 	headCheck       partition.HeadCheck
-	reportAgain     bool                          // the last SettingsApplied counted pending placements, so the next commit sends an update
+	reportAgain     bool                          // see reportSettings
 	appliedSettings uint64                        // settings version of the committed head
 	lastAtMs        int64                         // time of the newest commit
 	queue           []*outboxEntry                // placements that wait for a commit
@@ -155,7 +155,7 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 	case ShardTick:
 		s.tick(wallMs)
 	}
-	s.leaveIfDone(wallMs)
+	s.releaseIfDone(wallMs)
 	s.advance(wallMs)
 	return s.out
 }
@@ -217,7 +217,7 @@ func (s *Shard) advance(wallMs int64) {
 		if s.refusal == board.CodeOK && !s.ownedElsewhere {
 			s.jobs.advance(s, wallMs)
 		}
-		if s.hasWork(wallMs) && s.commits.RequestSlot() {
+		if s.hasWork(wallMs) && s.commits.MarkSlotWanted() {
 			s.emit(TakeShardSlot{})
 		}
 	}
@@ -264,7 +264,7 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 
 // refuseQueued refuses a placement that was queued but not part of a commit yet.
 func (s *Shard) refuseQueued(entry *outboxEntry, code board.Code, waitMs int64) {
-	s.release(entry)
+	s.freeCapacity(entry)
 	if s.users[entry.User] == entry {
 		delete(s.users, entry.User)
 		if entry.previous != nil && entry.previous.state != entryRemoved {
@@ -380,7 +380,8 @@ func (s *Shard) applyBan(ban RequestBan) {
 	}
 }
 
-// reportSettings tells the node which settings the shard uses, and how many pending placements were recorded under older ones.
+// reportSettings tells the node which settings the shard uses, and how many pending placements were recorded under older ones. While there are
+// any, the shard reports again after each commit.
 func (s *Shard) reportSettings() {
 	older := 0
 	for _, entry := range s.outbox {

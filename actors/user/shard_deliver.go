@@ -61,7 +61,7 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 		s.removeAtMs = wallMs + RemoveMs
 	}
 	s.removals++
-	s.release(entry)
+	s.freeCapacity(entry)
 	if entry.Kind == board.KindUser {
 		s.tell(entry.User, PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})
 	} else if entry.job != nil {
@@ -90,7 +90,7 @@ func (s *Shard) tick(wallMs int64) {
 		}
 		if !entry.answeredCharged && partition.Elapsed(wallMs, entry.recordedAtMs, chargedAfterMs) && entry.Kind == board.KindUser {
 			entry.answeredCharged = true
-			s.tell(entry.User, ApplyDelayed{Turn: entry.Turn, Rules: s.rules})
+			s.tell(entry.User, ApplyingIsSlow{Turn: entry.Turn, Rules: s.rules})
 		}
 	}
 	s.sendPlacements(wallMs, resend)
@@ -102,7 +102,7 @@ func (s *Shard) tellUnknown(wallMs int64) {
 		for _, entry := range waiting {
 			if entry.Kind == board.KindUser && !entry.answeredUnknown && partition.Elapsed(wallMs, entry.requestedAtMs, unknownAfterMs) {
 				entry.answeredUnknown = true
-				s.tell(entry.User, RecordDelayed{Turn: entry.Turn})
+				s.tell(entry.User, RecordingIsSlow{Turn: entry.Turn})
 			}
 		}
 	}

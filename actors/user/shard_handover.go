@@ -7,16 +7,16 @@ import (
 )
 
 const (
-	// handoverMs is how long the new owner of a shard waits for the old one to release it. This wait exceeds LeaveMs, because two owners at once
-	// would take the shard from each other, and users would hear "busy" and "unknown".
+	// handoverMs is how long the new owner of a shard waits for the old one to release it. This wait exceeds ReleaseMs, so that the old owner
+	// finishes first. Two owners at once would take the shard from each other, and users would hear "busy" and "unknown".
 	handoverMs = 1500
-	// LeaveMs is how long a shard waits for its pending placements before it leaves this node, so that users get their answers.
-	LeaveMs = 1000
+	// ReleaseMs is how long a shard waits for its pending placements before this node releases it, so that users get their answers.
+	ReleaseMs = 1000
 )
 
-// SetOwned handles a membership change, and returns what to do. A shard that leaves this node first commits its queued placements, and tries for up to
-// LeaveMs to empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has
-// died, the shard sends its pending placements again at once, because their regions may have been there.
+// SetOwned handles a membership change, and returns what to do. If the shard moves to another node, it tries for up to ReleaseMs to commit its
+// queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
+// pending placements again at once, because their regions may have been there.
 func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()
@@ -27,16 +27,16 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			if m.Handover && partition.Elapsed(wallMs, s.ownerLeftAtMs, handoverMs) {
+			if m.Handover && partition.Elapsed(wallMs, s.ownerReleasedAtMs, handoverMs) {
 				s.loadAtMs += handoverMs
 			}
 		}
 	case !m.Owned && !s.ownedElsewhere:
-		s.ownedElsewhere, s.graceUntilMs, s.leaveByMs = true, 0, wallMs+LeaveMs
+		s.ownedElsewhere, s.graceUntilMs, s.releaseByMs = true, 0, wallMs+ReleaseMs
 		if !s.loaded && !s.loading {
 			s.emit(TellNextOwner{})
 		}
-		s.leaveIfDone(wallMs)
+		s.releaseIfDone(wallMs)
 	case m.Owned && s.loaded:
 		// A node that has left may have owned this shard too. Commit soon: if that node wrote here, we get a conflict and reload.
 		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)
@@ -64,7 +64,7 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 
 // previousOwnerReleased ends the wait for the previous owner. Its message may arrive before the membership change.
 func (s *Shard) previousOwnerReleased(wallMs int64) {
-	s.ownerLeftAtMs = wallMs
+	s.ownerReleasedAtMs = wallMs
 	if !s.loaded && !s.loading && !s.ownedElsewhere {
 		s.loadAtMs = wallMs
 	}
@@ -83,22 +83,23 @@ func (s *Shard) mayServe(wallMs int64) bool {
 	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
-// extendGrace lets the shard serve for ForwardedGraceMs although another node owns it.
+// extendGrace lets the shard serve for ForwardedGraceMs although another node owns it. The sender believes that we own it, and a request is
+// never forwarded twice.
 func (s *Shard) extendGrace(wallMs int64) {
 	if s.ownedElsewhere {
 		s.graceUntilMs = wallMs + partition.ForwardedGraceMs
-		s.leaveByMs = s.graceUntilMs + LeaveMs
+		s.releaseByMs = s.graceUntilMs + ReleaseMs
 	}
 }
 
-// leaveIfDone makes the shard leave this node when nothing is pending, or when LeaveMs is over.
-func (s *Shard) leaveIfDone(wallMs int64) {
+// releaseIfDone makes the shard leave this node when it has no work left, or when ReleaseMs is over.
+func (s *Shard) releaseIfDone(wallMs int64) {
 	inactive := !s.loaded && !s.loading && len(s.rowRequests) == 0
 	if inactive || s.mayServe(wallMs) || s.commits.InFlight != nil {
 		return
 	}
 	unfinished := s.unconfirmed + s.removals + len(s.bans)
-	if unfinished > 0 && partition.StillWaiting(wallMs, s.leaveByMs, partition.ForwardedGraceMs+LeaveMs) {
+	if unfinished > 0 && partition.StillWaiting(wallMs, s.releaseByMs, partition.ForwardedGraceMs+ReleaseMs) {
 		return
 	}
 	queue := s.queue

@@ -83,7 +83,7 @@ type rowChanges struct {
 	failed       bool   // the previous read has failed
 }
 
-// readRow reads a user's row from the store, unless a read is already running. Its answer goes to the newest actor of the user.
+// readRow reads a user's row from the store, unless a read is already running. If the user's actor is replaced meanwhile, the new one gets the row.
 func (s *Shard) readRow(request rowRequest) {
 	changes := s.reads[request.user]
 	if changes == nil {
@@ -137,10 +137,10 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	row.Ban = s.newestBan(m, changes)
 	s.tell(m.User, loaded)
 	if loaded.Unrecorded != nil && latest.answeredUnknown {
-		s.tell(m.User, RecordDelayed{Turn: latest.Turn})
+		s.tell(m.User, RecordingIsSlow{Turn: latest.Turn})
 	}
 	if recorded != nil && recorded.answeredCharged {
-		s.tell(m.User, ApplyDelayed{Turn: recorded.Turn, Rules: s.rules})
+		s.tell(m.User, ApplyingIsSlow{Turn: recorded.Turn, Rules: s.rules})
 	}
 }
 

@@ -83,23 +83,23 @@ func TestShardReportsUnknownOutcomes(t *testing.T) {
 	f.nowMs += 1000
 	f.request(bob, inBlock(0))
 	f.nowMs += unknownAfterMs - 1001
-	coretest.None[RecordDelayed](t, sentTo(alice, f.send(ShardTick{})))
+	coretest.None[RecordingIsSlow](t, sentTo(alice, f.send(ShardTick{})))
 	f.nowMs++
 	effects := f.send(ShardTick{})
-	if m := coretest.One[RecordDelayed](t, sentTo(alice, effects)); m.Turn != 1 {
+	if m := coretest.One[RecordingIsSlow](t, sentTo(alice, effects)); m.Turn != 1 {
 		t.Fatalf("got %+v, want turn 1", m)
 	}
-	coretest.None[RecordDelayed](t, sentTo(bob, effects))
+	coretest.None[RecordingIsSlow](t, sentTo(bob, effects))
 	read := coretest.One[ReadRow](t, f.fromUser(RequestRow{User: alice, Generation: f.shard.Generation()}))
 	effects = f.send(RowRead{Generation: read.Generation, User: alice})
 	if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Unrecorded == nil {
 		t.Fatalf("a new actor of the user got %+v, want the unrecorded placement", m)
 	}
-	coretest.One[RecordDelayed](t, sentTo(alice, effects))
+	coretest.One[RecordingIsSlow](t, sentTo(alice, effects))
 	f.nowMs += 1000
 	effects = f.send(ShardTick{})
-	coretest.One[RecordDelayed](t, sentTo(bob, effects)) // still queued
-	coretest.None[RecordDelayed](t, sentTo(alice, effects))
+	coretest.One[RecordingIsSlow](t, sentTo(bob, effects)) // still queued
+	coretest.None[RecordingIsSlow](t, sentTo(alice, effects))
 	coretest.One[PlacementRecorded](t, sentTo(alice, f.apply(c)))
 }
 
@@ -108,13 +108,13 @@ func TestShardReportsDelays(t *testing.T) {
 	f.request(alice, inBlock(0))
 	f.commit()
 	f.nowMs += chargedAfterMs - 1
-	coretest.None[ApplyDelayed](t, sentTo(alice, f.send(ShardTick{})))
+	coretest.None[ApplyingIsSlow](t, sentTo(alice, f.send(ShardTick{})))
 	f.nowMs++
-	if m := coretest.One[ApplyDelayed](t, sentTo(alice, f.send(ShardTick{}))); m.Turn != 1 {
+	if m := coretest.One[ApplyingIsSlow](t, sentTo(alice, f.send(ShardTick{}))); m.Turn != 1 {
 		t.Fatalf("got %+v, want turn 1", m)
 	}
 	f.nowMs += chargedAfterMs
-	coretest.None[ApplyDelayed](t, sentTo(alice, f.send(ShardTick{})))
+	coretest.None[ApplyingIsSlow](t, sentTo(alice, f.send(ShardTick{})))
 }
 
 func TestShardLoads(t *testing.T) {
@@ -241,7 +241,7 @@ func TestShardSendsCurrentRows(t *testing.T) {
 		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Row != f.row(alice) || !m.AwaitsBlock {
 			t.Fatalf("loaded %+v, want the stored row, pending", m)
 		}
-		coretest.One[ApplyDelayed](t, sentTo(alice, effects))
+		coretest.One[ApplyingIsSlow](t, sentTo(alice, effects))
 	})
 	t.Run("with its placement in flight", func(t *testing.T) {
 		f := newShardFixture(t)

@@ -76,8 +76,8 @@ func (s *Shard) outboxOf(b board.BlockID) *blockOutbox {
 	return outbox
 }
 
-// release stops counting a confirmed or refused placement against the shard's limits.
-func (s *Shard) release(entry *outboxEntry) {
+// freeCapacity stops counting a confirmed or refused placement against the shard's limits.
+func (s *Shard) freeCapacity(entry *outboxEntry) {
 	s.unconfirmed--
 	b := entry.At.Block()
 	outbox := s.blocks[b]

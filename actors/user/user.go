@@ -10,10 +10,10 @@ import (
 
 // Bounds of a user.
 const (
-	// waitingMax is how many requests can wait for the user's row. More are refused as busy.
-	waitingMax = 8
-	// waitersMax is how many sessions can wait for the answer to one placement. More are refused as busy.
-	waitersMax = 32
+	// awaitingRowMax is how many requests can wait for the user's row. More are refused as busy.
+	awaitingRowMax = 8
+	// awaitingAnswerMax is how many sessions can wait for the answer to one placement. More are refused as busy.
+	awaitingAnswerMax = 32
 	// SessionsMax is how many sessions of a user get status updates. Beyond that, the oldest one is dropped.
 	SessionsMax = 64
 	// MaxClockSkewMs is how much longer a cooldown lasts if another node recorded the placement, because the clocks of nodes differ.
@@ -89,12 +89,12 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 		u.placementRecorded(m)
 	case PlacementApplied:
 		u.placementApplied(wallMs, m)
-	case RecordDelayed:
+	case RecordingIsSlow:
 		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.answeredUnknown {
 			p.answeredUnknown = true
 			u.answerAll(p.unknown())
 		}
-	case ApplyDelayed:
+	case ApplyingIsSlow:
 		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.answeredCharged {
 			p.answeredCharged = true
 			u.answerAll(u.chargedOutcome(wallMs, m.Rules))
@@ -170,7 +170,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	code, wait := u.check(wallMs, r, m.Rules)
 	// A second owner may have accepted this very turn. If our row is outdated, the client's retry would look like a wrong turn or a running cooldown.
 	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
-	if needsFreshRow && u.rereadBeforeRefusing(m) {
+	if needsFreshRow && u.handleIfRowMayBeStale(m) {
 		return
 	}
 	if code != board.CodeOK {
@@ -248,7 +248,7 @@ func (u *User) joinPlacing(wallMs int64, m PlaceTile) {
 	}
 	switch {
 	case slices.Contains(p.waiters, m.ReplyTo):
-	case len(p.waiters) >= waitersMax:
+	case len(p.waiters) >= awaitingAnswerMax:
 		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs))
 	default:
 		p.waiters = append(p.waiters, m.ReplyTo)

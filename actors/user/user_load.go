@@ -8,7 +8,7 @@ import "github.com/placed-board/placed/board"
 func (u *User) waitForRow(m Message) {
 	if r, ok := m.(RegisterSession); ok {
 		u.addSession(r.Session) // it gets its status when the row is loaded
-	} else if len(u.waiting) >= waitingMax {
+	} else if len(u.waiting) >= awaitingRowMax {
 		u.refuse(m, board.CodeBusy, BusyRetryMs)
 		return
 	} else {
@@ -20,15 +20,15 @@ func (u *User) waitForRow(m Message) {
 	}
 }
 
-// rereadBeforeRefusing keeps a request from being refused because of an outdated row. A second owner may have accepted this placement
+// handleIfRowMayBeStale keeps a request from being refused because of an outdated row. A second owner may have accepted this placement
 // meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
 // queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
-func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
+func (u *User) handleIfRowMayBeStale(m PlaceTile) bool {
 	if !u.node.Shared || u.rowIsFresh {
 		return false
 	}
 	if u.placing != nil || len(u.bans) > 0 {
-		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs)) // no reread is needed: if our row is outdated, the unfinished commit will conflict, and the shard reloads
+		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs)) // ask for a retry: the unfinished commit will show whether our row is outdated
 		return true
 	}
 	u.loaded = false

@@ -82,12 +82,12 @@ type PlacementApplied struct {
 	Rules    *partition.Rules
 }
 
-// RecordDelayed says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
+// RecordingIsSlow says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
 // the shard.
-type RecordDelayed struct{ Turn uint64 }
+type RecordingIsSlow struct{ Turn uint64 }
 
-// ApplyDelayed says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
-type ApplyDelayed struct {
+// ApplyingIsSlow says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
+type ApplyingIsSlow struct {
 	Turn  uint64
 	Rules *partition.Rules
 }
@@ -124,8 +124,8 @@ func (RowLoaded) userMessage()         {}
 func (PlacementRejected) userMessage() {}
 func (PlacementRecorded) userMessage() {}
 func (PlacementApplied) userMessage()  {}
-func (RecordDelayed) userMessage()     {}
-func (ApplyDelayed) userMessage()      {}
+func (RecordingIsSlow) userMessage()   {}
+func (ApplyingIsSlow) userMessage()    {}
 func (BanWritten) userMessage()        {}
 func (BanRefused) userMessage()        {}
 func (SettingsChanged) userMessage()   {}

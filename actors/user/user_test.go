@@ -153,7 +153,7 @@ func TestRetriesJoinAnUnfinishedPlacement(t *testing.T) {
 	wantAnswer(t, f.place(3, 2, 12), 3, board.VerdictRefused, board.CodeBusy)
 	wantAnswer(t, f.place(3, 0, 12), 3, board.VerdictRefused, board.CodeBusy)
 
-	delayed := f.send(ApplyDelayed{Turn: 1, Rules: f.rules})
+	delayed := f.send(ApplyingIsSlow{Turn: 1, Rules: f.rules})
 	for _, session := range []int{1, 2} {
 		if o := wantAnswer(t, delayed, session, board.VerdictCharged, board.CodeOK); o.Turn != 1 || o.Sequence != 0 {
 			t.Errorf("got %+v, want turn 1 without a sequence", o)
@@ -171,7 +171,7 @@ func TestRetriesJoinAnUnfinishedPlacement(t *testing.T) {
 
 func TestUserBounds(t *testing.T) {
 	f := newUserFixture(t)
-	for i := range waitingMax {
+	for i := range awaitingRowMax {
 		if n := len(coretest.Only[Answer](f.place(i, 1, uint64(i)))); n != 0 {
 			t.Fatal("answered before the row was loaded")
 		}
@@ -180,7 +180,7 @@ func TestUserBounds(t *testing.T) {
 	wantAnswer(t, f.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
 
 	f = loadedFixture(t, store.UserRow{})
-	for i := range waitersMax {
+	for i := range awaitingAnswerMax {
 		f.place(100+i, 1, 11)
 	}
 	wantAnswer(t, f.place(99, 1, 11), 99, board.VerdictRefused, board.CodeBusy)
@@ -233,15 +233,15 @@ func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 func TestUserAnswersUnknown(t *testing.T) {
 	f := loadedFixture(t, store.UserRow{})
 	request := coretest.One[RequestPlacement](t, f.place(1, 1, 11))
-	if o := wantAnswer(t, f.send(RecordDelayed{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
+	if o := wantAnswer(t, f.send(RecordingIsSlow{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
 		t.Errorf("got %+v, want the turn, nonce and tile of the request", o)
 	}
-	coretest.None[Answer](t, f.send(RecordDelayed{Turn: 1}))
+	coretest.None[Answer](t, f.send(RecordingIsSlow{Turn: 1}))
 	wantAnswer(t, f.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
 	wantAnswer(t, f.place(3, 1, 12), 3, board.VerdictRefused, board.CodeBusy)
 	f.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: request.At, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}})
 	coretest.None[Answer](t, f.place(4, 1, 11))
-	coretest.None[Answer](t, f.send(RecordDelayed{Turn: 1})) // too late: it is durable
+	coretest.None[Answer](t, f.send(RecordingIsSlow{Turn: 1})) // too late: it is durable
 	placed := f.send(PlacementApplied{Turn: 1, Sequence: 3, Rules: f.rules})
 	for _, session := range []int{1, 2, 4} {
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)
