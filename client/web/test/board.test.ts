@@ -370,3 +370,13 @@ function simulate(seed: number): void {
 test("the board converges under random faults, for 2,000 seeds", () => {
   for (let seed = 1; seed <= 2000; seed++) simulate(seed);
 });
+
+// Otherwise old tiles count as live activity, and a phone flies to them.
+test("loading a chunk by repair reports the whole chunk, not new placements", () => {
+  const b = boardWithBase(1);
+  const changes: unknown[] = [];
+  b.onChange = (_, tiles) => changes.push(tiles);
+  b.apply(repair(10, 0, [1, 1]));
+  b.apply(run(11, [2, 2]));
+  assert.deepEqual(changes, [null, packed([[2, 2]])]);
+});

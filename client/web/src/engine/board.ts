@@ -288,6 +288,8 @@ export class Board {
     // Reapplying placements that the chunk already includes is harmless: the last write to each tile wins.
     this.#setTiles(chunk, section.tiles);
     chunk.applied = end;
+    const loadsChunk = section.start === 0; // a repair from the beginning: its tiles may be days old
+    if (section.tiles.length > 0) this.onChange(chunk.id, loadsChunk ? null : section.tiles);
   }
 
   #setImage(chunk: Chunk, image: Uint8Array, sequence: number): void {
@@ -318,7 +320,6 @@ export class Board {
     }
     chunk.hi ^= hi;
     chunk.lo ^= lo;
-    if (tiles.length > 0) this.onChange(chunk.id, tiles);
   }
 }
 
