@@ -25,7 +25,7 @@ func (s *System) TileHistory(ctx context.Context, p board.Point, from board.Hist
 	return historyItems(found), next, s.historyErr("tile_history", store.Block(p.Block()), err)
 }
 
-// UserHistory does the same for a user's own placements. The newest placement may be missing for about user.RemoveMs (ADR 0010). A user that the
+// UserHistory does the same for a user's own placements. The newest placement may be missing for about user.RemovalDelayMs (ADR 0010). A user that the
 // board does not know has an empty history.
 func (s *System) UserHistory(ctx context.Context, user board.UserID, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
 	partition := store.Shard(user.Shard())

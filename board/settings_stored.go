@@ -66,7 +66,7 @@ func (r SettingsRecord) Stored() ([]byte, error) {
 	return json.Marshal(r)
 }
 
-// KeepUnknown copies the fields that this release does not know from before to s.
+// KeepUnknown copies the argument's unknown fields, which a newer release wrote, into s.
 func (s *Settings) KeepUnknown(before *Settings) { s.stored = before.stored }
 
 // toDocument converts a value to a generic JSON object.
@@ -81,7 +81,7 @@ func toDocument(v any) (document, error) {
 	return d, decoder.Decode(&d)
 }
 
-// merge is a three-way merge of JSON values. stored is the original, base is stored without its unknown fields, and edited is base after a
+// merge is a three-way merge of JSON values. stored is the original, base is the original without its unknown fields, and edited is base after a
 // change. It applies that change to the stored document. A modified list element counts as new, so it loses its unknown fields.
 func merge(stored, base, edited any) any {
 	if reflect.DeepEqual(base, edited) {

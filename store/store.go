@@ -123,7 +123,7 @@ type Result struct {
 	Head    Head // if not Applied, the current head. Its Attempt says whose commit won
 }
 
-// NewerFormat returns the error for data that a newer release has written. In the message, label precedes the version number.
+// NewerFormat returns the error for data that a newer release has written. label names what is versioned.
 func NewerFormat(label string, found, known int) error {
 	return fmt.Errorf("store: %w: %s %d, this placed knows up to %d: start the newer placed", ErrFormat, label, found, known)
 }

@@ -18,7 +18,7 @@ const (
 )
 
 // Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.
-// It can then be retried until its outcome is known. The cores of Shard, Block and settings.Writer each have one.
+// It can then be retried until its outcome is known. The cores of Shard, Block and settings.Writer each have a Committer.
 type Committer struct {
 	partition store.Partition
 	owner     store.Owner

@@ -37,7 +37,7 @@ func (h *HeadCheck) BackOff(wallMs int64) {
 	h.Reschedule(wallMs)
 }
 
-// Committed records a commit of this node, which counts as a check. Unless the store is shared with other nodes, there are no more checks.
+// Committed records a commit of this node, which counts as a check. Checks continue only if other nodes share the store.
 func (h *HeadCheck) Committed(wallMs int64, shared bool) {
 	if h.Due(wallMs) {
 		h.BackOff(wallMs)

@@ -269,7 +269,7 @@ func (b *Block) slotGranted(wallMs int64) {
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
-// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one; the caller counts on from there.
+// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one; the caller increments it.
 func (b *Block) placement(entry *queueEntry) board.Placement {
 	p := board.Placement{
 		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,

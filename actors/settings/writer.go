@@ -21,7 +21,7 @@ type Writer struct {
 	rules   *partition.Rules
 	sealed  board.SettingsRecord // the record in the newest commit of this writer
 	value   []byte               // the encoding of sealed
-	lost    []byte               // bytes of the change that lost a conflict, to recognise it if it was applied after all
+	lost    []byte               // bytes of a change that ended in a conflict; an earlier send of it may have succeeded
 	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
 	step    *board.PlanStep      // the planned change that is being committed, or nil
 	nowMs   int64                // the newest time that is trusted

@@ -141,7 +141,7 @@ func (f *opsFixture) wait() board.Job {
 		if jobs := f.list(); len(jobs) > 0 && jobs[0].Done {
 			return jobs[0]
 		}
-		f.nowMs += RemoveMs
+		f.nowMs += RemovalDelayMs
 		f.run(f.shard.Receive(f.nowMs, ShardTick{}))
 	}
 	f.t.Fatalf("the job never ends: %+v", f.jobs)

@@ -10,7 +10,7 @@ import (
 
 // Bounds of a shard.
 const (
-	// ShardUnconfirmedMax is how many placements of a shard can be unconfirmed: queued, in a commit, or pending. More are refused as busy.
+	// ShardUnconfirmedMax is how many placements of a shard can be unconfirmed: queued, sealed or recorded. More are refused as busy.
 	ShardUnconfirmedMax = 512
 	// ShardBlockUnconfirmedMax is how many of those may go to the same block.
 	ShardBlockUnconfirmedMax = 32
@@ -25,8 +25,8 @@ const (
 	// chargedAfterMs is how long a user waits for a recorded placement to reach the board. Then the answer is "charged", which means that the
 	// cooldown has begun. "accepted" follows.
 	chargedAfterMs = 1000
-	// RemoveMs is how long a removal from the outbox waits to join a commit. If none comes, the shard makes one.
-	RemoveMs = 1000
+	// RemovalDelayMs is how long removals from the outbox wait to be batched with other writes. Then the shard commits them alone.
+	RemovalDelayMs = 1000
 	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
 	storeRetryMs = 1000
 )
@@ -65,7 +65,7 @@ type Shard struct {
 	reads           map[board.UserID]*rowChanges // users whose rows are being read
 	bans            []RequestBan
 	sealed          sealedChanges
-	unconfirmed     int   // placements that are queued, in a commit, or pending
+	unconfirmed     int   // placements that are queued, sealed or recorded
 	removals        int   // applied placements that are still in the outbox
 	removeAtMs      int64 // when the shard commits just to remove them
 	jobs            jobs  // empty except in the ops shard
@@ -108,8 +108,7 @@ func (s *Shard) Generation() uint64 { return s.generation }
 // Winner returns the address of the node that won the last conflict, or "" once the shard is loaded again.
 func (s *Shard) Winner() string { return s.conflict.Winner }
 
-// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So a clock that jumps back never shortens a
-// running cooldown.
+// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So no placement is dated before the previous commit.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
 // Unfinished counts what a drain waits for: the unconfirmed placements. For a shard that is leaving this node, it adds the confirmed ones that still
@@ -233,7 +232,7 @@ func (s *Shard) hasWork(wallMs int64) bool {
 	case s.ownedElsewhere:
 		return s.removals > 0 // the next owner should find an empty outbox
 	}
-	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemoveMs)
+	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemovalDelayMs)
 	newSettings := s.appliedSettings != s.rules.Version()
 	return removalsDue || newSettings || s.jobs.changed() || s.headCheck.Due(wallMs)
 }

@@ -58,7 +58,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint64) {
 	entry.state, entry.sequence, entry.version = entryApplied, sequence, version
 	if s.removals == 0 {
-		s.removeAtMs = wallMs + RemoveMs
+		s.removeAtMs = wallMs + RemovalDelayMs
 	}
 	s.removals++
 	s.freeCapacity(entry)

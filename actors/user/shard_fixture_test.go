@@ -92,7 +92,7 @@ func (f *shardFixture) commit() []ShardEffect {
 // commitRemovals waits until the shard removes its applied placements from the outbox.
 func (f *shardFixture) commitRemovals() {
 	f.t.Helper()
-	f.nowMs += RemoveMs
+	f.nowMs += RemovalDelayMs
 	f.send(ShardTick{})
 	f.commit()
 }

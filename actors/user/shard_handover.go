@@ -14,7 +14,7 @@ const (
 	ReleaseMs = 1000
 )
 
-// SetOwned handles a membership change, and returns what to do. If the shard moves to another node, it tries for up to ReleaseMs to commit its
+// SetOwned handles a membership change, and returns what to do. If this node loses the shard, the core tries for up to ReleaseMs to commit its
 // queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
 // pending placements again at once, because their regions may have been there.
 func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
@@ -83,8 +83,8 @@ func (s *Shard) mayServe(wallMs int64) bool {
 	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
-// extendGrace lets the shard serve for ForwardedGraceMs although another node owns it. The sender believes that we own it, and a request is
-// never forwarded twice.
+// extendGrace lets the shard serve for ForwardedGraceMs although another node owns it. A node that sends us a user's request believes that we
+// own the shard, and a request is never forwarded twice.
 func (s *Shard) extendGrace(wallMs int64) {
 	if s.ownedElsewhere {
 		s.graceUntilMs = wallMs + partition.ForwardedGraceMs

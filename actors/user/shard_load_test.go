@@ -198,7 +198,7 @@ func TestShardHealth(t *testing.T) {
 			coretest.One[DropShardSlot](t, effects)
 			coretest.None[TakeShardSlot](t, effects) // no busy loop
 			f.confirm(f.outbox()...)
-			f.nowMs += RemoveMs
+			f.nowMs += RemovalDelayMs
 			if code == board.CodeClock {
 				coretest.None[TakeShardSlot](t, f.send(ShardTick{}))
 			} else {

@@ -125,7 +125,7 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 }
 
 // lowWater returns the commit number of the oldest outbox ticket for block b, or the next commit number if there is none. All older tickets
-// are on the board. A confirmed ticket counts until its removal is committed: after a crash the shard sends it again, and the block must
+// are on the board. A confirmed ticket holds the mark back until its removal is committed: after a crash the shard sends it again, and the block must
 // still remember it.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
 	if outbox := s.blocks[b]; outbox != nil && len(outbox.entries) > 0 {

@@ -194,7 +194,7 @@ func TestShardEmptiesOutboxWhenIdle(t *testing.T) {
 		t.Fatalf("got %+v, want sequence 1", m)
 	}
 	coretest.None[TakeShardSlot](t, effects)
-	f.nowMs += RemoveMs - 1
+	f.nowMs += RemovalDelayMs - 1
 	coretest.None[TakeShardSlot](t, f.send(ShardTick{}))
 	f.nowMs++
 	coretest.One[TakeShardSlot](t, f.send(ShardTick{}))
@@ -246,7 +246,7 @@ func TestShardLowWater(t *testing.T) {
 	if lowWater() != 1 {
 		t.Fatalf("low-water mark %d with the removal still in memory, want 1", lowWater())
 	}
-	f.nowMs += RemoveMs
+	f.nowMs += RemovalDelayMs
 	f.send(ShardTick{})
 	c := f.seal()
 	if lowWater() != 1 {
@@ -290,7 +290,7 @@ func TestShardReportsActiveSettings(t *testing.T) {
 		t.Fatalf("got %+v, want the new version and one older placement", e)
 	}
 	f.confirm(outbox...)
-	f.nowMs += RemoveMs
+	f.nowMs += RemovalDelayMs
 	f.send(ShardTick{})
 	if e := coretest.One[SettingsApplied](t, f.commit()); e.PendingUnderOlder != 0 {
 		t.Fatalf("got %+v, want no older placement", e)

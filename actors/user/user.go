@@ -170,7 +170,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	code, wait := u.check(wallMs, r, m.Rules)
 	// A second owner may have accepted this very turn. If our row is outdated, the client's retry would look like a wrong turn or a running cooldown.
 	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
-	if needsFreshRow && u.handleIfRowMayBeStale(m) {
+	if needsFreshRow && u.deferUntilRowIsFresh(m) {
 		return
 	}
 	if code != board.CodeOK {
