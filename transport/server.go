@@ -194,11 +194,12 @@ func (s *Server) Run(ctx context.Context) error {
 	s.mu.Unlock()
 	ended := make(chan error, 2)
 	serving := 1
-	go func() { ended <- s.Serve(ln) }()
 	if adminLn != nil {
 		serving++
-		go func() { ended <- ignoreClosed(s.admin.Serve(s.adminTLS(adminLn))) }()
+		adminLn = s.adminTLS(adminLn) // logs its warning before the node answers any request
+		go func() { ended <- ignoreClosed(s.admin.Serve(adminLn)) }()
 	}
+	go func() { ended <- s.Serve(ln) }()
 	var failed error
 	for serving > 0 {
 		select {
