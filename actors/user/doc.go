@@ -8,12 +8,12 @@
 //
 //	queued    waits for the shard's next commit, and can still be refused
 //	sealed    is part of the commit in flight
-//	recorded  is in the committed outbox; if it is not on the board a second later, the client gets "charged"
+//	pending   is recorded in the outbox, and waits for its block; after a second of waiting, the client gets "charged"
 //	applied   is on the board; the client gets "accepted"
 //	removing  is being removed from the outbox by a later commit
 //	removed   has left the outbox
 //
-// Unconfirmed means queued, sealed or recorded. Comments and metrics also call a recorded placement pending.
+// In the first three states, a placement is unconfirmed.
 //
 // A user's row is what the store keeps about a user: the last placement and the ban.
 //

@@ -355,7 +355,7 @@ func (s *Shard) committed(wallMs int64) {
 	s.jobs.committed(sealed.jobs)
 	s.sealed = sealedChanges{}
 	for _, entry := range sealed.placements {
-		entry.state, entry.recordedAtMs = entryRecorded, wallMs
+		entry.state, entry.recordedAtMs = entryPending, wallMs
 		s.addToOutbox(entry)
 		if entry.Kind == board.KindUser {
 			s.tell(entry.User, PlacementRecorded{Row: rowOf(entry)})
@@ -384,7 +384,7 @@ func (s *Shard) applyBan(ban RequestBan) {
 func (s *Shard) reportSettings() {
 	older := 0
 	for _, entry := range s.outbox {
-		if entry.state == entryRecorded && entry.SettingsVersion < s.appliedSettings {
+		if entry.state == entryPending && entry.SettingsVersion < s.appliedSettings {
 			older++
 		}
 	}

@@ -42,7 +42,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 	}
 	for _, r := range m.Results {
 		i := slices.IndexFunc(outbox.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
-		if i < 0 || outbox.entries[i].state != entryRecorded {
+		if i < 0 || outbox.entries[i].state != entryPending {
 			continue // a duplicate answer
 		}
 		if r.BelowLowWater {
@@ -82,7 +82,7 @@ func (s *Shard) tick(wallMs int64) {
 	s.tellUnknown(wallMs)
 	var resend []*outboxEntry
 	for _, entry := range s.outbox {
-		if entry.state != entryRecorded {
+		if entry.state != entryPending {
 			continue
 		}
 		if partition.Elapsed(wallMs, entry.sentAtMs, ResendMs) {

@@ -21,23 +21,24 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()
 	switch {
-	case m.Owned && s.ownedElsewhere:
+	case m.Owned && s.ownedElsewhere: // this node gains the shard
 		s.ownedElsewhere = false
 		if s.loaded {
 			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			if m.Handover && partition.Elapsed(wallMs, s.ownerReleasedAtMs, handoverMs) {
-				s.loadAtMs += handoverMs
+			alreadyReleased := !partition.Elapsed(wallMs, s.ownerReleasedAtMs, handoverMs)
+			if m.Handover && !alreadyReleased {
+				s.loadAtMs += handoverMs // wait for the previous owner
 			}
 		}
-	case !m.Owned && !s.ownedElsewhere:
+	case !m.Owned && !s.ownedElsewhere: // this node loses it
 		s.ownedElsewhere, s.graceUntilMs, s.releaseByMs = true, 0, wallMs+ReleaseMs
 		if !s.loaded && !s.loading {
 			s.emit(TellNextOwner{})
 		}
 		s.releaseIfDone(wallMs)
-	case m.Owned && s.loaded:
+	case m.Owned && s.loaded: // this node keeps it
 		// A node that has left may have owned this shard too. Commit soon: if that node wrote here, we get a conflict and reload.
 		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)
 	}
@@ -55,7 +56,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 func (s *Shard) pendingPlacements() []*outboxEntry {
 	var pending []*outboxEntry
 	for _, entry := range s.outbox {
-		if entry.state == entryRecorded {
+		if entry.state == entryPending {
 			pending = append(pending, entry)
 		}
 	}

@@ -39,7 +39,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
 	for i := range state.Outbox {
-		entry := &outboxEntry{OutboxRecord: state.Outbox[i], state: entryRecorded, recordedAtMs: wallMs}
+		entry := &outboxEntry{OutboxRecord: state.Outbox[i], state: entryPending, recordedAtMs: wallMs}
 		entry.ban = m.Rows[entry.User].Ban
 		s.unconfirmed++
 		s.outboxOf(entry.At.Block()).unconfirmed++
@@ -113,7 +113,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	row := &loaded.Row
 	// The row that was read can be ahead of the shard, or behind it.
 	latest := s.users[m.User]
-	if latest != nil && latest.state < entryRecorded {
+	if latest != nil && latest.state < entryPending {
 		loaded.Unrecorded = &latest.OutboxRecord
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
 			*row = latest.rowBefore // the store shows the commit in flight already
@@ -128,7 +128,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 			recorded, *row = entry, rowOf(entry)
 		}
 	}
-	loaded.AwaitsBlock = recorded != nil && recorded.state == entryRecorded
+	loaded.AwaitsBlock = recorded != nil && recorded.state == entryPending
 	notApplied := row.Turn > 0 && row.Sequence == 0
 	if notApplied && !loaded.AwaitsBlock {
 		s.unload(wallMs) // our outbox lacks this placement, so another owner has committed

@@ -170,7 +170,8 @@ func (SettingsApplied) shardEffect()    {}
 func (NeedChunk) shardEffect()          {}
 func (NeedRollbackPlan) shardEffect()   {}
 
-// Delivery contains placements from a shard's outbox for one block. The shard repeats it until it gets PlacementsConfirmed.
+// Delivery contains placements from a shard's outbox for one block, which receives it as region.ApplyPlacements. The shard
+// repeats it until it gets PlacementsConfirmed.
 type Delivery struct {
 	Shard           int
 	Block           board.BlockID

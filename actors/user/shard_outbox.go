@@ -33,7 +33,7 @@ type entryState uint8
 const (
 	entryQueued   entryState = iota // waits for a commit, and can still be refused
 	entrySealed                     // is part of the commit in flight
-	entryRecorded                   // is in the committed outbox, and waits for its block
+	entryPending                    // is recorded in the outbox, and waits for its block
 	entryApplied                    // is on the board, but still in the outbox
 	entryRemoving                   // is being removed by the commit in flight
 	entryRemoved                    // has left the outbox

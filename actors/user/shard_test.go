@@ -158,7 +158,7 @@ func TestShardRemovesOnePlacementBeforeTheNext(t *testing.T) {
 	old := f.shard.outbox[0]
 	f.request(bob, inBlock(1))
 	f.request(alice, inBlock(1))
-	old.state = entryRecorded // as if the commit were full before its removal
+	old.state = entryPending // as if the commit were full before its removal
 	c := f.seal()
 	old.state = entryApplied
 	f.apply(c)
