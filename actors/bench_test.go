@@ -30,7 +30,7 @@ type player struct {
 	refused  *atomic.Int64
 }
 
-func (p *player) Send(m wire.Sealed) wire.WriteStatus {
+func (p *player) Send(m wire.Prepared) wire.WriteStatus {
 	if wire.IsFrame(coretest.Payload(m)) {
 		return wire.WriteDone
 	}

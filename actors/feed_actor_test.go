@@ -18,7 +18,7 @@ type slowConn struct {
 	broken atomic.Bool // the next frame panics
 }
 
-func (c *slowConn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *slowConn) Send(m wire.Prepared) wire.WriteStatus {
 	if wire.IsFrame(coretest.Payload(m)) {
 		if c.broken.Load() {
 			panic("broken connection")

@@ -25,10 +25,10 @@ type checker struct {
 	placed     map[placementKey]board.Placement
 	tickets    map[board.Ticket]bool
 	newest     map[board.UserID]board.Placement
-	entries    map[userTurn]board.Entry // the journal entry of each turn
-	sealers    map[uint64]coreInstance  // by attempt id
-	attempts   map[attemptKey][]byte    // sealed heads and rows
-	written    map[board.UserID]int     // how often each user's row was written
+	entries    map[userTurn]board.CommitRef // the journal entry of each turn
+	sealers    map[uint64]coreInstance      // by attempt id
+	attempts   map[attemptKey][]byte        // sealed heads and rows
+	written    map[board.UserID]int         // how often each user's row was written
 	placements int
 	heartbeats int // how many matched a session's mirror
 }
@@ -65,7 +65,7 @@ func newChecker(w *world) *checker {
 	return &checker{
 		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardModel{},
 		requests: map[uint64]*simRequest{}, recorded: map[placementKey]store.OutboxRecord{}, placed: map[placementKey]board.Placement{},
-		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, entries: map[userTurn]board.Entry{}, sealers: map[uint64]coreInstance{},
+		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, entries: map[userTurn]board.CommitRef{}, sealers: map[uint64]coreInstance{},
 		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{},
 	}
 }
@@ -252,7 +252,7 @@ func (k *checker) blockApplied(c *store.Commit) {
 	previous := map[board.Point]uint64{}
 	for i := range commit.Placements {
 		p := commit.Placements[i]
-		k.placement(board.Entry{Block: id, Version: c.Head.Version}, full, previous, p)
+		k.placement(board.CommitRef{Block: id, Version: c.Head.Version}, full, previous, p)
 		previous[p.Point()] = c.Head.Version
 		k.placements++
 	}
@@ -262,7 +262,7 @@ func (k *checker) blockApplied(c *store.Commit) {
 }
 
 // placement checks one record of a journal.
-func (k *checker) placement(in board.Entry, full *store.BlockState, previous map[board.Point]uint64, p board.Placement) {
+func (k *checker) placement(in board.CommitRef, full *store.BlockState, previous map[board.Point]uint64, p board.Placement) {
 	w, id := k.w, in.Block
 	key := placementKey{p.User, p.Turn, p.Nonce}
 	if p.Chunk.Block() != id {
@@ -288,7 +288,7 @@ func (k *checker) placement(in board.Entry, full *store.BlockState, previous map
 	}
 	k.placed[key], k.tickets[p.Ticket] = p, true
 	if p.Kind != board.KindUser {
-		if p.UserPrevious != (board.Entry{}) {
+		if p.UserPrevious != (board.CommitRef{}) {
 			w.fail("I6", "an operator's placement %+v links to a user's history", p)
 		}
 		return

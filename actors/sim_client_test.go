@@ -179,12 +179,12 @@ func (c *simClient) answered(o *board.PlaceOutcome) {
 // simConn is the write half of a session's socket: it may stall.
 type simConn struct {
 	s       *simSession
-	tail    wire.Sealed
+	tail    wire.Prepared
 	stalled bool
 	closed  bool
 }
 
-func (c *simConn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *simConn) Send(m wire.Prepared) wire.WriteStatus {
 	switch {
 	case c.closed:
 		return wire.WriteClosed
@@ -212,7 +212,7 @@ func (c *simConn) Flush() wire.WriteStatus {
 	return wire.WriteDone
 }
 
-func (c *simConn) deliver(written wire.Sealed) {
+func (c *simConn) deliver(written wire.Prepared) {
 	for _, m := range coretest.Split(written) {
 		c.s.mailbox.put(m)
 	}
@@ -270,7 +270,7 @@ func (s *simSession) receive(m any) {
 		s.mirror.requestRepair()
 		return
 	}
-	sealed := m.(wire.Sealed)
+	sealed := m.(wire.Prepared)
 	decoded, err := wire.DecodeServer(coretest.Payload(sealed))
 	if err != nil {
 		w.fail("wire", "a session got %x: %v", []byte(sealed), err)

@@ -66,7 +66,7 @@ var mutants = map[string][]patch{
 		"feed/feed.go", "c := f.chunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.received { c.received, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
-	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "sealed = append(sealed, sess.partOf(u.frame)...)", "if !MUTANT { OLD }"}},
+	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "prepared = append(prepared, sess.partOf(u.frame)...)", "if !MUTANT { OLD }"}},
 	"lag repaired from the node's position": {{"feed/subscriber_session.go", "sess.missed[version.Chunk] = version.Before", "if MUTANT { version.Before = version.Sequence }; OLD"}},
 	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 

@@ -139,7 +139,7 @@ type recordingConn struct {
 	received []wire.ServerMessage
 }
 
-func (c *recordingConn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *recordingConn) Send(m wire.Prepared) wire.WriteStatus {
 	if decoded, err := wire.DecodeServer(coretest.Payload(m)); err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -160,9 +160,9 @@ func (c *recordingConn) has(match func(wire.ServerMessage) bool) bool {
 // brokenConn panics at the first message.
 type brokenConn struct{}
 
-func (brokenConn) Send(wire.Sealed) wire.WriteStatus { panic("broken connection") }
-func (brokenConn) Flush() wire.WriteStatus           { return wire.WriteClosed }
-func (brokenConn) Close(int, string)                 {}
+func (brokenConn) Send(wire.Prepared) wire.WriteStatus { panic("broken connection") }
+func (brokenConn) Flush() wire.WriteStatus             { return wire.WriteClosed }
+func (brokenConn) Close(int, string)                   {}
 
 // jumpingClock can be shifted against the monotonic clock.
 type jumpingClock struct {

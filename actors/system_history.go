@@ -17,7 +17,7 @@ func (s *System) TileHistory(ctx context.Context, p board.Point, from board.Hist
 		if err != nil {
 			return nil, from, err
 		}
-		from = board.NewestIn(board.Entry{Block: p.Block(), Version: tile.Version})
+		from = board.NewestIn(board.CommitRef{Block: p.Block(), Version: tile.Version})
 	} else if from.Block != p.Block() {
 		return nil, from, fmt.Errorf("actors: history of tile %v: %w", p, board.ErrCursor)
 	}

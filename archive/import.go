@@ -182,7 +182,7 @@ func (im *importer) checkFiles() error {
 	if im.config.Layout != nil {
 		im.layout = *im.config.Layout
 	}
-	s := im.settings(board.StateOpen)
+	s := im.settings(board.StateLoaded)
 	return s.Validate()
 }
 
@@ -347,7 +347,7 @@ func (im *importer) begin(ctx context.Context, existing []board.SettingsRecord) 
 // open commits the settings that open the board. This is the last commit of an import.
 func (im *importer) open(ctx context.Context, loading board.SettingsRecord) error {
 	next := loading
-	next.Settings = im.settings(board.StateOpen)
+	next.Settings = im.settings(board.StateLoaded)
 	next.Version = loading.Version + 1
 	next.AtMs = max(im.config.NowMs, loading.AtMs)
 	return im.commitSettings(ctx, next)

@@ -128,7 +128,7 @@ func TestImportKeepsTimesUsersAndOrder(t *testing.T) {
 	}
 	walkHistories(t, st, want)
 	settings, err := ReadSettings(t.Context(), st)
-	if err != nil || len(settings) != 2 || settings[0].State != board.StateLoading || settings[1].State != board.StateOpen || settings[1].Why != settings[0].Why {
+	if err != nil || len(settings) != 2 || settings[0].State != board.StateLoading || settings[1].State != board.StateLoaded || settings[1].Why != settings[0].Why {
 		t.Fatalf("settings %+v, %v", settings, err)
 	}
 }

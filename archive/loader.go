@@ -37,7 +37,7 @@ type loader struct {
 	cancel  context.CancelCauseFunc
 	im      *importer
 	blocks  map[board.BlockID]*blockBuilder
-	newest  []board.Entry // of each user
+	newest  []board.CommitRef // of each user
 	queues  [writerCount]chan sealedCommit
 	writers sync.WaitGroup
 }
@@ -68,7 +68,7 @@ type sealedCommit struct {
 }
 
 func newLoader(ctx context.Context, im *importer) *loader {
-	l := &loader{im: im, blocks: map[board.BlockID]*blockBuilder{}, newest: make([]board.Entry, len(im.users))}
+	l := &loader{im: im, blocks: map[board.BlockID]*blockBuilder{}, newest: make([]board.CommitRef, len(im.users))}
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
 	for i := range l.queues {
 		l.queues[i] = make(chan sealedCommit, writerQueue)
@@ -165,7 +165,7 @@ func (l *loader) place(b *blockBuilder, r *record) {
 		Chunk: at.Chunk(), Tile: uint16(at.Tile()), Colour: r.colour(), Kind: board.KindImport, User: l.im.users[r.user()],
 		Nonce: r.position(), AtMs: r.atMs(), SettingsVersion: 1, UserPrevious: l.newest[r.user()],
 	}
-	l.newest[r.user()] = board.Entry{Block: b.id, Version: version}
+	l.newest[r.user()] = board.CommitRef{Block: b.id, Version: version}
 	b.bloom[r.user()/64%64] |= 1 << (r.user() % 64)
 	chunk := b.state.Chunks[p.Chunk.IndexInBlock()]
 	if chunk == nil {

@@ -64,7 +64,10 @@ type Ticket struct {
 	Index  uint16 // position in that commit
 }
 
-// Entry identifies a commit in a block's journal. The zero value means no commit.
+// CommitRef identifies a commit in a block's journal. The zero value means no commit.
+type CommitRef = Entry
+
+// Entry is another name for CommitRef, kept for compatibility.
 type Entry struct {
 	Block   BlockID
 	Version uint64 // the first commit has version 1

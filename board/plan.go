@@ -50,7 +50,7 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 	announcementDue := s.Announcement != "" && s.AnnouncementUntilMs != 0 && s.AnnouncementUntilMs <= nowMs
 	changeDue := len(s.Plan) > 0 && s.Plan[0].AtMs <= nowMs
 	switch {
-	case s.State != StateOpen || !announcementDue && !changeDue:
+	case s.State != StateLoaded || !announcementDue && !changeDue:
 		return PlanStep{}, false
 	case announcementDue && (!changeDue || s.AnnouncementUntilMs < s.Plan[0].AtMs):
 		next := *s

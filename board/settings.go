@@ -23,8 +23,10 @@ type State string
 
 // The states of a board.
 const (
-	StateOpen    State = "open"    // the board is fully loaded; it may still be frozen
+	StateLoaded  State = "open"    // the normal state
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
+
+	StateOpen = StateLoaded // another name, kept for compatibility
 )
 
 // PaletteEntry is one colour of the palette. Entries are renamed, recoloured or closed, never removed.
@@ -84,7 +86,7 @@ type SettingsRecord struct {
 func DefaultSettings() Settings {
 	return Settings{
 		Version: 1, Width: 1000, Height: 1000, Palette: DefaultPalette(), CooldownMs: 5 * 60 * 1000,
-		RegionSize: BlockSize, Protected: []Rect{}, State: StateOpen,
+		RegionSize: BlockSize, Protected: []Rect{}, State: StateLoaded,
 	}
 }
 
@@ -128,7 +130,7 @@ func (s *Settings) HasBlock(b BlockID) bool { return b.Rect().Meets(s.Bounds()) 
 // CheckPlacement checks a user's placement against the settings, and returns a refusal or CodeOK.
 func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	switch {
-	case s.State != StateOpen:
+	case s.State != StateLoaded:
 		return CodeLoading
 	case !s.Bounds().Contains(p):
 		return CodeBounds

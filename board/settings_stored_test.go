@@ -57,7 +57,7 @@ func TestNewerSettingsAreKept(t *testing.T) {
 		"all settings, as older clients send them": {
 			func(r *SettingsRecord) {
 				whole := Settings{
-					Version: 7, Width: 300, Height: 200, CooldownMs: 1000, RegionSize: 100, State: StateOpen,
+					Version: 7, Width: 300, Height: 200, CooldownMs: 1000, RegionSize: 100, State: StateLoaded,
 					Palette: r.Palette, Protected: r.Protected, Plan: r.Plan, Announcement: "hi",
 				}
 				whole.KeepUnknown(&r.Settings)

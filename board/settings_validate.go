@@ -50,8 +50,8 @@ func (s *Settings) Validate() error {
 	}
 	s.validateAccess(&errs)
 	errs = append(errs, s.validatePlan())
-	if s.State != StateOpen && s.State != StateLoading {
-		errs.addf("state %q is neither %q nor %q", s.State, StateOpen, StateLoading)
+	if s.State != StateLoaded && s.State != StateLoading {
+		errs.addf("state %q is neither %q nor %q", s.State, StateLoaded, StateLoading)
 	}
 	return errors.Join(errs...)
 }
@@ -134,7 +134,7 @@ func (s *Settings) dryRunPlan() map[string]error {
 	dropped := map[string]error{}
 	future := *s
 	for len(future.Plan) > 0 {
-		future.Announcement, future.AnnouncementUntilMs, future.State = "", 0, StateOpen
+		future.Announcement, future.AnnouncementUntilMs, future.State = "", 0, StateLoaded
 		step, _ := future.Step(future.Plan[0].AtMs)
 		if step.Dropped != nil {
 			dropped[step.Change.ID] = step.Dropped

@@ -133,8 +133,8 @@ func (d *decoder) point() board.Point {
 	return board.Point{X: int(d.upTo(board.SideMax - 1)), Y: int(d.upTo(board.SideMax - 1))}
 }
 
-// appendEntry encodes an entry. The zero entry takes one byte.
-func appendEntry(b []byte, e board.Entry) []byte {
+// appendCommitRef encodes a reference to a commit. The zero value takes one byte.
+func appendCommitRef(b []byte, e board.CommitRef) []byte {
 	b = binary.AppendUvarint(b, e.Version)
 	if e.Version == 0 {
 		return b
@@ -142,14 +142,14 @@ func appendEntry(b []byte, e board.Entry) []byte {
 	return binary.AppendUvarint(b, uint64(e.Block))
 }
 
-func (d *decoder) entry() board.Entry {
+func (d *decoder) commitRef() board.CommitRef {
 	version := d.uvarint()
 	if version == 0 {
-		return board.Entry{}
+		return board.CommitRef{}
 	}
-	e := board.Entry{Block: board.BlockID(d.upTo(math.MaxUint16)), Version: version}
+	e := board.CommitRef{Block: board.BlockID(d.upTo(math.MaxUint16)), Version: version}
 	if !e.Block.Valid() {
-		d.fail("entry outside of every board")
+		d.fail("reference to a block outside the largest board")
 	}
 	return e
 }

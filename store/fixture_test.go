@@ -16,15 +16,15 @@ type fixture struct {
 	st        *mem.Store
 	versions  map[board.BlockID]uint64
 	sequences map[board.ChunkID]uint64
-	last      map[board.Point]uint64       // the commit that placed a tile last
-	newest    map[board.UserID]board.Entry // with a user's newest placement
+	last      map[board.Point]uint64           // the commit that placed a tile last
+	newest    map[board.UserID]board.CommitRef // with a user's newest placement
 	turns     map[board.UserID]uint64
 }
 
 func newFixture(t *testing.T) *fixture {
 	return &fixture{
 		t: t, st: mem.New(), versions: map[board.BlockID]uint64{}, sequences: map[board.ChunkID]uint64{},
-		last: map[board.Point]uint64{}, newest: map[board.UserID]board.Entry{}, turns: map[board.UserID]uint64{},
+		last: map[board.Point]uint64{}, newest: map[board.UserID]board.CommitRef{}, turns: map[board.UserID]uint64{},
 	}
 }
 
@@ -35,7 +35,7 @@ func (f *fixture) add(p board.Placement, at board.Point) {
 	f.sequences[p.Chunk]++
 	p.Sequence, p.PreviousVersion, f.last[at] = f.sequences[p.Chunk], f.last[at], f.versions[b]
 	if p.Kind == board.KindUser {
-		p.UserPrevious, f.newest[p.User] = f.newest[p.User], board.Entry{Block: b, Version: f.versions[b]}
+		p.UserPrevious, f.newest[p.User] = f.newest[p.User], board.CommitRef{Block: b, Version: f.versions[b]}
 		f.turns[p.User]++
 		p.Turn = f.turns[p.User]
 		shard := store.Shard(p.User.Shard())

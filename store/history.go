@@ -15,7 +15,9 @@ import (
 func TileHistory(ctx context.Context, st Journals, p board.Point, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
 	return readHistory(ctx, st, from, limit, chain{
 		contains: func(q *board.Placement) bool { return q.Point() == p },
-		previous: func(q *board.Placement) board.Entry { return board.Entry{Block: p.Block(), Version: q.PreviousVersion} },
+		previous: func(q *board.Placement) board.CommitRef {
+			return board.CommitRef{Block: p.Block(), Version: q.PreviousVersion}
+		},
 	})
 }
 
@@ -23,7 +25,7 @@ func TileHistory(ctx context.Context, st Journals, p board.Point, from board.His
 func UserHistory(ctx context.Context, st Journals, user board.UserID, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
 	return readHistory(ctx, st, from, limit, chain{
 		contains: func(q *board.Placement) bool { return q.User == user && inUserHistory(q) },
-		previous: func(q *board.Placement) board.Entry { return q.UserPrevious },
+		previous: func(q *board.Placement) board.CommitRef { return q.UserPrevious },
 	})
 }
 
@@ -35,7 +37,7 @@ func inUserHistory(p *board.Placement) bool {
 // chain defines a history: which placements belong to it, and where each one's predecessor is.
 type chain struct {
 	contains func(*board.Placement) bool
-	previous func(*board.Placement) board.Entry
+	previous func(*board.Placement) board.CommitRef
 }
 
 // last returns the index of the history's newest placement at or before index, or -1.
@@ -52,7 +54,7 @@ func readHistory(ctx context.Context, st Journals, at board.HistoryCursor, limit
 	var (
 		found  []board.Placement
 		commit BlockCommit
-		loaded board.Entry
+		loaded board.CommitRef
 		err    error
 	)
 	for first := true; len(found) < limit && !at.End(); first = false {

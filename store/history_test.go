@@ -13,17 +13,17 @@ import (
 // TestHistoryOfBrokenChains: corrupt links cause an error, never an endless walk.
 func TestHistoryOfBrokenChains(t *testing.T) {
 	at := board.Point{X: 3, Y: 4}
-	placement := func(sequence, previous uint64, before board.Entry) board.Placement {
+	placement := func(sequence, previous uint64, before board.CommitRef) board.Placement {
 		return board.Placement{Chunk: at.Chunk(), Tile: uint16(at.Tile()), Sequence: sequence, User: "ada", PreviousVersion: previous, UserPrevious: before}
 	}
 	for name, p := range map[string]board.Placement{
-		"links to itself":           placement(1, 1, board.Entry{Version: 1}),
-		"links to a missing commit": placement(1, 7, board.Entry{Version: 7}),
-		"links to the wrong commit": placement(1, 2, board.Entry{Version: 2}),
+		"links to itself":           placement(1, 1, board.CommitRef{Version: 1}),
+		"links to a missing commit": placement(1, 7, board.CommitRef{Version: 7}),
+		"links to the wrong commit": placement(1, 2, board.CommitRef{Version: 2}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			core := mem.NewData()
-			other := placement(2, 0, board.Entry{})
+			other := placement(2, 0, board.CommitRef{})
 			other.User, other.Tile = "bob", 9
 			for i, q := range []board.Placement{p, other} {
 				c := store.BlockCommit{Placements: []board.Placement{q}}
@@ -31,7 +31,7 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 					Partition: store.Block(0), Head: store.Head{Version: uint64(i + 1), Attempt: uint64(i + 1)}, Rows: []store.Row{{Value: c.AppendTo(nil)}},
 				})
 			}
-			start := board.NewestIn(board.Entry{Version: 1})
+			start := board.NewestIn(board.CommitRef{Version: 1})
 			if _, _, err := store.TileHistory(t.Context(), mem.NewShared(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("TileHistory: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
@@ -52,7 +52,7 @@ func TestHistoryWithinACommit(t *testing.T) {
 			p.PreviousVersion = 1
 		}
 		if i > 1 {
-			p.UserPrevious = board.Entry{Version: 1}
+			p.UserPrevious = board.CommitRef{Version: 1}
 		}
 		c.Placements = append(c.Placements, p)
 	}
@@ -60,7 +60,7 @@ func TestHistoryWithinACommit(t *testing.T) {
 	for name, want := range map[string][]uint64{"tile": {4, 3, 2, 1}, "ada": {4, 3, 1}, "bob": {2}} {
 		for limit := 1; limit < 5; limit++ {
 			var got []uint64
-			for from := board.NewestIn(board.Entry{Version: 1}); !from.End(); {
+			for from := board.NewestIn(board.CommitRef{Version: 1}); !from.End(); {
 				var found []board.Placement
 				var err error
 				if name == "tile" {

@@ -55,7 +55,7 @@ func ReadUserRow(ctx context.Context, st RowReader, user board.UserID) (UserRow,
 }
 
 // readCommit reads one commit of a journal, or returns ErrNotFound.
-func readCommit(ctx context.Context, st Journals, e board.Entry) (BlockCommit, error) {
+func readCommit(ctx context.Context, st Journals, e board.CommitRef) (BlockCommit, error) {
 	for commit, err := range Commits(ctx, st, e.Block, e.Version) {
 		if err != nil || commit.Version == e.Version {
 			return commit.BlockCommit, err

@@ -19,8 +19,8 @@ type UserRow struct {
 	AtMs            int64
 	SettingsVersion uint64
 	Node            uint64
-	Sequence        uint64      // of the placement in its chunk; 0 until known
-	LastApplied     board.Entry // the block's commit with the user's newest confirmed placement
+	Sequence        uint64          // of the placement in its chunk; 0 until known
+	LastApplied     board.CommitRef // the block's commit with the user's newest confirmed placement
 	Ban
 }
 
@@ -65,7 +65,7 @@ type OutboxRecord struct {
 	AtMs            int64
 	SettingsVersion uint64
 	Node            uint64
-	UserPrevious    board.Entry // the commit with the user's previous placement
+	UserPrevious    board.CommitRef // the commit with the user's previous placement
 }
 
 // ShardState is what a shard keeps in its head: its clock and its outbox.
@@ -96,7 +96,7 @@ func (r *UserRow) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, r.SettingsVersion)
 	b = binary.LittleEndian.AppendUint64(b, r.Node)
 	b = binary.AppendUvarint(b, r.Sequence)
-	b = appendEntry(b, r.LastApplied)
+	b = appendCommitRef(b, r.LastApplied)
 	b = binary.AppendVarint(b, r.BannedUntilMs)
 	n := r.BanNote
 	if n == nil {
@@ -113,7 +113,7 @@ func DecodeUserRow(b []byte) (UserRow, error) {
 	d.version("user row")
 	r := UserRow{Colour: board.Colour(d.byte()), Turn: d.uvarint(), Nonce: d.fixed64(), At: d.point()}
 	r.AtMs, r.SettingsVersion, r.Node = d.varint(), d.uvarint(), d.fixed64()
-	r.Sequence, r.LastApplied, r.BannedUntilMs = d.uvarint(), d.entry(), d.varint()
+	r.Sequence, r.LastApplied, r.BannedUntilMs = d.uvarint(), d.commitRef(), d.varint()
 	switch hasNote := d.byte(); hasNote {
 	case 0:
 	case 1:
@@ -142,7 +142,7 @@ func (s *ShardState) AppendTo(b []byte) []byte {
 		b = binary.AppendVarint(b, s.LastAtMs-c.AtMs)
 		b = binary.AppendUvarint(b, c.SettingsVersion)
 		b = binary.LittleEndian.AppendUint64(b, c.Node)
-		b = appendEntry(b, c.UserPrevious)
+		b = appendCommitRef(b, c.UserPrevious)
 	}
 	return b
 }
@@ -161,7 +161,7 @@ func DecodeShardState(shard int, b []byte) (ShardState, error) {
 		c.Ticket = board.Ticket{Shard: uint8(shard), Commit: d.uvarint(), Index: uint16(d.upTo(math.MaxUint16))}
 		c.User, c.Turn, c.Nonce, c.At = d.user(), d.uvarint(), d.fixed64(), d.point()
 		c.AtMs, c.SettingsVersion, c.Node = s.LastAtMs-d.varint(), d.uvarint(), d.fixed64()
-		c.UserPrevious = d.entry()
+		c.UserPrevious = d.commitRef()
 		s.Outbox = append(s.Outbox, c)
 	}
 	return s, d.end()
@@ -203,7 +203,7 @@ func (c *BlockCommit) AppendTo(b []byte) []byte {
 		b = binary.AppendUvarint(b, p.Ticket.Commit)
 		b = binary.AppendUvarint(b, uint64(p.Ticket.Index))
 		b = binary.AppendUvarint(b, p.PreviousVersion)
-		b = appendEntry(b, p.UserPrevious)
+		b = appendCommitRef(b, p.UserPrevious)
 		previous = *p
 	}
 	return b
@@ -241,7 +241,7 @@ func (d *decoder) placement(previous *board.Placement) board.Placement {
 		p.Node = d.fixed64()
 	}
 	p.Ticket.Commit, p.Ticket.Index = d.uvarint(), uint16(d.upTo(math.MaxUint16))
-	p.PreviousVersion, p.UserPrevious = d.uvarint(), d.entry()
+	p.PreviousVersion, p.UserPrevious = d.uvarint(), d.commitRef()
 	if p.Tile >= board.ChunkTiles || !p.Chunk.Valid() {
 		d.fail("placement outside of every board")
 	}

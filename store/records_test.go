@@ -25,12 +25,12 @@ func drawUser(t *rapid.T) board.UserID {
 	return board.UserID(rapid.StringN(-1, -1, board.UserBytesMax).Draw(t, "user"))
 }
 
-func drawEntry(t *rapid.T) board.Entry {
+func drawEntry(t *rapid.T) board.CommitRef {
 	if rapid.Bool().Draw(t, "no entry") {
-		return board.Entry{}
+		return board.CommitRef{}
 	}
 	grid := rapid.IntRange(0, board.SideMax/board.BlockSize-1)
-	return board.Entry{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")}
+	return board.CommitRef{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")}
 }
 
 func drawUserRow(t *rapid.T) store.UserRow {
@@ -156,13 +156,13 @@ type example struct {
 func examples() map[string]example {
 	row := store.UserRow{
 		Turn: 300, Nonce: 7, At: board.Point{X: 999, Y: 1}, Colour: 5, AtMs: 1_700_000_000_000, SettingsVersion: 3, Node: 9,
-		Sequence: 44, LastApplied: board.Entry{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1},
+		Sequence: 44, LastApplied: board.CommitRef{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1},
 	}
 	banned := row
 	banned.BanNote = &store.BanNote{By: "operator", Why: "spam", AtMs: 1_700_000_000_001}
 	state := store.ShardState{LastAtMs: 1_700_000_000_000, Outbox: []store.OutboxRecord{{
 		Ticket: board.Ticket{Shard: 3, Commit: 70_000, Index: 300}, User: "ada", Turn: 2, Nonce: 8, At: board.Point{X: 5, Y: 6}, Colour: 1, AtMs: 1_699_999_999_000, Node: 1,
-		UserPrevious: board.Entry{Block: 300, Version: 3},
+		UserPrevious: board.CommitRef{Block: 300, Version: 3},
 	}}}
 	commit := store.BlockCommit{LowWaters: []store.LowWater{{Shard: 3, Commit: 69_000}}, Placements: []board.Placement{
 		{Chunk: 0, Sequence: 1, Tile: 2499, Colour: 3, User: "ada", Turn: 1, Nonce: 1, AtMs: 1_700_000_000_000, SettingsVersion: 1, Node: 1, Ticket: board.Ticket{Shard: 3, Commit: 70_000}},
@@ -235,7 +235,7 @@ func TestRecordsOutOfRange(t *testing.T) {
 			t.Errorf("%s: got %+v, %v, want ErrCorrupt", name, c, err)
 		}
 	}
-	row := store.UserRow{LastApplied: board.Entry{Block: board.NewBlockID(100, 0), Version: 1}}
+	row := store.UserRow{LastApplied: board.CommitRef{Block: board.NewBlockID(100, 0), Version: 1}}
 	if got, err := store.DecodeUserRow(row.AppendTo(nil)); !errors.Is(err, store.ErrCorrupt) {
 		t.Errorf("an entry of a block beyond every board: got %+v, %v, want ErrCorrupt", got, err)
 	}
@@ -250,7 +250,7 @@ func TestPlacementBytesMax(t *testing.T) {
 		Chunk: board.NewChunkID(199, 199), Sequence: math.MaxUint64, Tile: board.ChunkTiles - 1, Colour: 255, Kind: board.KindImport,
 		User: board.UserID(strings.Repeat("u", board.UserBytesMax)), Turn: math.MaxUint64, Nonce: math.MaxUint64, AtMs: math.MinInt64,
 		SettingsVersion: 1 << 63, Node: math.MaxUint64, Ticket: board.Ticket{Shard: board.OpsShard, Commit: math.MaxUint64, Index: math.MaxUint16},
-		PreviousVersion: math.MaxUint64, UserPrevious: board.Entry{Block: board.NewBlockID(99, 99), Version: math.MaxUint64},
+		PreviousVersion: math.MaxUint64, UserPrevious: board.CommitRef{Block: board.NewBlockID(99, 99), Version: math.MaxUint64},
 	}
 	empty := len((&store.BlockCommit{}).AppendTo(nil))
 	if got := len((&store.BlockCommit{Placements: []board.Placement{largest}}).AppendTo(nil)) - empty; got != store.PlacementBytesMax {
@@ -275,7 +275,7 @@ func TestShardStateFitsTheHead(t *testing.T) {
 			Ticket: board.Ticket{Shard: 64, Commit: 1<<42 - 1, Index: math.MaxUint16}, User: board.UserID(strings.Repeat("u", board.UserBytesMax)),
 			Turn: 1<<28 - 1, Nonce: math.MaxUint64, At: board.Point{X: board.SideMax - 1, Y: board.SideMax - 1}, Colour: 255,
 			Kind: board.KindImport, AtMs: s.LastAtMs - tenYearsMs, SettingsVersion: 1 << 28, Node: math.MaxUint64,
-			UserPrevious: board.Entry{Block: board.NewBlockID(99, 99), Version: 1<<42 - 1},
+			UserPrevious: board.CommitRef{Block: board.NewBlockID(99, 99), Version: 1<<42 - 1},
 		})
 	}
 	b := s.AppendTo(nil)

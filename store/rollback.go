@@ -237,7 +237,7 @@ func firstSince(ctx context.Context, st HistoryReader, b board.BlockID, atMs int
 	low, high := uint64(1), head.Version+1
 	for low < high && atMs > 0 {
 		middle := low + (high-low)/2
-		commit, err := readCommit(ctx, st, board.Entry{Block: b, Version: middle})
+		commit, err := readCommit(ctx, st, board.CommitRef{Block: b, Version: middle})
 		if err != nil {
 			return 0, err
 		}

@@ -6,26 +6,28 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// entryKey is a board.Entry in one word: the block, and 48 bits of the version.
-type entryKey uint64
+// commitKey is a board.CommitRef in one word: the block, and 48 bits of the version.
+type commitKey uint64
 
-const entryVersionBits = 48
+const keyVersionBits = 48
 
-func keyOf(e board.Entry) entryKey {
+func keyOf(e board.CommitRef) commitKey {
 	if e.Version == 0 {
 		return 0
 	}
-	return entryKey(e.Block)<<entryVersionBits | entryKey(e.Version&(1<<entryVersionBits-1))
+	return commitKey(e.Block)<<keyVersionBits | commitKey(e.Version&(1<<keyVersionBits-1))
 }
 
-func (k entryKey) block() board.BlockID { return board.BlockID(k >> entryVersionBits) }
+func (k commitKey) block() board.BlockID { return board.BlockID(k >> keyVersionBits) }
 
-func (k entryKey) version() uint64 { return uint64(k & (1<<entryVersionBits - 1)) }
+func (k commitKey) version() uint64 { return uint64(k & (1<<keyVersionBits - 1)) }
 
-func (k entryKey) unpack() board.Entry { return board.Entry{Block: k.block(), Version: k.version()} }
+func (k commitKey) unpack() board.CommitRef {
+	return board.CommitRef{Block: k.block(), Version: k.version()}
+}
 
-// String returns the entry as "block/3/4 commit 17".
-func (k entryKey) String() string {
+// String returns the commit as "block/3/4 commit 17".
+func (k commitKey) String() string {
 	if k == 0 {
 		return "no commit"
 	}
@@ -33,7 +35,7 @@ func (k entryKey) String() string {
 }
 
 // hash maps a key to 64 bits, and 0 to 0. In practice, sums of hashes are equal only for equal sets of keys.
-func (k entryKey) hash() uint64 {
+func (k commitKey) hash() uint64 {
 	x := uint64(k)
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
@@ -48,13 +50,13 @@ type userChain struct {
 	linked           bool   // an imported placement links to an earlier one
 }
 
-func (c *userChain) add(kind board.Kind, entry, previous entryKey) {
+func (c *userChain) add(kind board.Kind, commit, previous commitKey) {
 	if kind == board.KindImport {
-		c.imported += entry.hash() - previous.hash()
+		c.imported += commit.hash() - previous.hash()
 		c.linked = c.linked || previous != 0
 		return
 	}
-	c.placed += entry.hash() - previous.hash()
+	c.placed += commit.hash() - previous.hash()
 	c.turns++
 }
 
@@ -70,7 +72,7 @@ func (v *verifier) compareChain(user board.UserID, r *UserRow, u *userState) {
 		if key != newest.previous {
 			v.addViolation("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)
 		}
-		key = newest.entry
+		key = newest.commit
 	}
 	if c.placed+c.imported == key.hash() || !c.linked && c.placed == key.hash() {
 		return
@@ -93,7 +95,7 @@ func (v *verifier) checkCycles(b board.BlockID, version uint64, commit *BlockCom
 		if !inUserHistory(p) {
 			continue
 		}
-		if v.commitUsers[p.User] && p.UserPrevious.Version != 0 && p.UserPrevious != (board.Entry{Block: b, Version: version}) {
+		if v.commitUsers[p.User] && p.UserPrevious.Version != 0 && p.UserPrevious != (board.CommitRef{Block: b, Version: version}) {
 			v.addViolation("I6", "user %q: %v commit %d has two of the user's placements, and another commit's between them", p.User, Block(b), version)
 		}
 		v.commitUsers[p.User] = true

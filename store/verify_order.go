@@ -21,7 +21,7 @@ type turn struct {
 	colour  board.Colour
 	kind    board.Kind // KindUser or KindImport
 	// The commits of this placement and of the user's previous one.
-	entry, previous entryKey
+	commit, previous commitKey
 }
 
 // turnOrder writes each user's turns to a spool in the order in which they were made. Each placement links to the commit with the user's
@@ -86,7 +86,7 @@ func (o *turnOrder) peek(ctx context.Context, r *turnReader, version uint64) (*t
 			return nil, nil // the journal ends before that commit
 		}
 	}
-	if r.done == len(r.turns) || r.turns[r.done].entry.version() > version {
+	if r.done == len(r.turns) || r.turns[r.done].commit.version() > version {
 		return nil, nil
 	}
 	return &r.turns[r.done], nil
@@ -103,7 +103,7 @@ func (o *turnOrder) read(ctx context.Context, r *turnReader) error {
 			p := &commit.Placements[i]
 			t := turn{
 				user: p.User, turn: p.Turn, atMs: p.AtMs, nonce: p.Nonce, version: p.SettingsVersion, at: p.Point(), colour: p.Colour, kind: p.Kind,
-				entry: keyOf(board.Entry{Block: r.block, Version: commit.Version}), previous: keyOf(p.UserPrevious),
+				commit: keyOf(board.CommitRef{Block: r.block, Version: commit.Version}), previous: keyOf(p.UserPrevious),
 			}
 			switch p.Kind {
 			case board.KindImport: // their order does not matter

@@ -69,7 +69,7 @@ func (s *turnSpool) close() {
 
 func (t *turn) appendTo(b []byte) []byte {
 	b = append(appendUser(b, t.user), byte(t.kind))
-	b = appendEntry(appendEntry(b, t.entry.unpack()), t.previous.unpack())
+	b = appendCommitRef(appendCommitRef(b, t.commit.unpack()), t.previous.unpack())
 	if t.kind == board.KindImport { // only its links are checked
 		return b
 	}
@@ -83,7 +83,7 @@ func (t *turn) appendTo(b []byte) []byte {
 func decodeTurns(b []byte, visit func(*turn) error) error {
 	var t turn
 	for d := (decoder{b: b}); len(d.b) > 0; {
-		t = turn{user: d.user(), kind: board.Kind(d.byte()), entry: keyOf(d.entry()), previous: keyOf(d.entry())}
+		t = turn{user: d.user(), kind: board.Kind(d.byte()), commit: keyOf(d.commitRef()), previous: keyOf(d.commitRef())}
 		if t.kind != board.KindImport {
 			t.turn, t.atMs, t.nonce, t.version = d.uvarint(), d.varint(), d.fixed64(), d.uvarint()
 			t.at, t.colour = d.point(), board.Colour(d.byte())

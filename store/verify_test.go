@@ -54,7 +54,7 @@ func (b *verifyBoard) add(user board.UserID, turn uint64, at board.Point, colour
 	b.served[chunk] = tiles
 	b.rows[user] = store.UserRow{
 		Turn: turn, Nonce: turn * 7, At: at, Colour: colour, AtMs: atMs, SettingsVersion: version, Sequence: b.sequences[chunk],
-		LastApplied: board.Entry{Block: chunk.Block(), Version: b.version(len(b.placements) - 1)},
+		LastApplied: board.CommitRef{Block: chunk.Block(), Version: b.version(len(b.placements) - 1)},
 	}
 }
 
@@ -179,12 +179,12 @@ func TestVerifyFollowsImports(t *testing.T) {
 		"with a chain": {func(*verifyBoard) {}, 0},
 		"without a chain": {func(b *verifyBoard) {
 			for i := range b.placements {
-				b.placements[i].UserPrevious = board.Entry{}
+				b.placements[i].UserPrevious = board.CommitRef{}
 			}
 			delete(b.rows, "bob")
 		}, 0},
-		"one is lost":  {func(b *verifyBoard) { b.placements[2].UserPrevious = board.Entry{} }, 1},
-		"wrong newest": {func(b *verifyBoard) { b.rows["bob"] = store.UserRow{LastApplied: board.Entry{Version: 1}} }, 1},
+		"one is lost":  {func(b *verifyBoard) { b.placements[2].UserPrevious = board.CommitRef{} }, 1},
+		"wrong newest": {func(b *verifyBoard) { b.rows["bob"] = store.UserRow{LastApplied: board.CommitRef{Version: 1}} }, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newVerifyBoard()
@@ -224,18 +224,18 @@ func TestVerifyKeepsItsReportShort(t *testing.T) {
 // loop, although the sums of userChain match.
 func TestVerifyFindsCycles(t *testing.T) {
 	here, there := board.Point{X: 1, Y: 1}, board.Point{X: 501, Y: 1}
-	place := func(at board.Point, sequence uint64, previous board.Entry) board.Placement {
+	place := func(at board.Point, sequence uint64, previous board.CommitRef) board.Placement {
 		return board.Placement{
 			Chunk: at.Chunk(), Tile: uint16(at.Tile() + int(sequence)), Sequence: sequence, User: "ada", AtMs: int64(sequence),
 			SettingsVersion: 1, Kind: board.KindImport, UserPrevious: previous,
 		}
 	}
-	first, second := board.Entry{Block: here.Block(), Version: 1}, board.Entry{Block: there.Block(), Version: 1}
+	first, second := board.CommitRef{Block: here.Block(), Version: 1}, board.CommitRef{Block: there.Block(), Version: 1}
 	f := newFixture(t)
 	commit := func(b board.BlockID, placements ...board.Placement) {
 		f.commit(store.Block(b), store.Row{Value: (&store.BlockCommit{Placements: placements}).AppendTo(nil)})
 	}
-	commit(here.Block(), place(here, 1, board.Entry{}), place(here, 2, second))
+	commit(here.Block(), place(here, 1, board.CommitRef{}), place(here, 2, second))
 	commit(there.Block(), place(there, 1, first))
 	row := store.UserRow{LastApplied: first}
 	f.commit(store.Shard(board.UserID("ada").Shard()), store.Row{Key: "ada", Value: row.AppendTo(nil)})

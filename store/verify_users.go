@@ -62,7 +62,7 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 		u = new(userState)
 		c.states[t.user] = u
 	}
-	u.chain.add(t.kind, t.entry, t.previous)
+	u.chain.add(t.kind, t.commit, t.previous)
 	if t.kind == board.KindImport {
 		return nil
 	}
@@ -78,8 +78,8 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 	if before.turn == 0 {
 		return nil
 	}
-	if before.turn+1 == t.turn && t.previous != before.entry {
-		c.addViolation("I6", "user %q: turn %d names %v as the user's placement before, turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.entry)
+	if before.turn+1 == t.turn && t.previous != before.commit {
+		c.addViolation("I6", "user %q: turn %d names %v as the user's placement before, turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.commit)
 	}
 	shortest, ok, err := c.cooldowns.shortest(ctx, before.version, t.version)
 	switch {

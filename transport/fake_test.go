@@ -89,7 +89,7 @@ func (f *fakeSystem) Connect(conn wire.Conn, user board.UserID) wire.SessionID {
 	id := wire.SessionID(f.connected)
 	f.conns[id], f.users[id] = conn, user
 	if f.hello != nil {
-		conn.Send(wire.SealServer(f.hello))
+		conn.Send(wire.Prepare(f.hello))
 	}
 	return id
 }
@@ -152,7 +152,7 @@ func (f *fakeSystem) Tile(_ context.Context, p board.Point) (board.TileDetails, 
 // TileHistory knows five placements, whose versions are 5 to 1.
 func (f *fakeSystem) TileHistory(_ context.Context, p board.Point, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
 	if from.End() {
-		from = board.NewestIn(board.Entry{Block: p.Block(), Version: 5})
+		from = board.NewestIn(board.CommitRef{Block: p.Block(), Version: 5})
 	}
 	if from.Version > 5 || from.Block != p.Block() {
 		return nil, from, fmt.Errorf("fake: %w", board.ErrCursor)

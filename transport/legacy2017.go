@@ -96,7 +96,7 @@ func (h *LegacyHost) Visitor(r *http.Request) (user board.UserID, bearer bool) {
 }
 
 // Upgrade turns a request into a websocket that only listens, or answers why not. See ws.Server.Serve2017.
-func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Sealed), leave func(conn wire.Conn)) {
+func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn)) {
 	if p := h.s.sessions.Serve2017(w, r, join, leave); p != nil {
 		h.s.failLegacy(w, p)
 	}

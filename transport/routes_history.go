@@ -152,6 +152,6 @@ func decodePageToken(text string, epoch uint64, subject string) (c board.History
 	if numbers[0] > 1<<16-1 || !board.BlockID(numbers[0]).Valid() || numbers[2] > 1<<16-1 {
 		return c, false
 	}
-	c = board.HistoryCursor{Entry: board.Entry{Block: board.BlockID(numbers[0]), Version: numbers[1]}, Index: uint16(numbers[2])}
+	c = board.HistoryCursor{Entry: board.CommitRef{Block: board.BlockID(numbers[0]), Version: numbers[1]}, Index: uint16(numbers[2])}
 	return c, !c.End() && encodePageToken(c, epoch, subject) == text
 }

@@ -54,8 +54,8 @@ func TestInvalidHistoryQueries(t *testing.T) {
 	page := getHistory(t, h, path+"?limit=1", "public, max-age=1").Next
 	ofAnother := getHistory(t, h, "/api/v1/tiles/3/5/history?limit=1", "public, max-age=1").Next
 	changed := "B" + page[1:]
-	forged := encodePageToken(board.NewestIn(board.Entry{Version: 6}), testEpoch, "tile 3 4")
-	otherEpoch := encodePageToken(board.NewestIn(board.Entry{Version: 3}), testEpoch+1, "tile 3 4")
+	forged := encodePageToken(board.NewestIn(board.CommitRef{Version: 6}), testEpoch, "tile 3 4")
+	otherEpoch := encodePageToken(board.NewestIn(board.CommitRef{Version: 3}), testEpoch+1, "tile 3 4")
 	for query, want := range map[string]string{
 		"page=" + ofAnother: problem.Page, "page=" + changed: problem.Page, "page=" + forged: problem.Page, "page=" + otherEpoch: problem.Page,
 		"page=": problem.Page, "page=%00": problem.Page, "page=" + page + "=": problem.Page, "page=" + page + page: problem.Page,
@@ -105,7 +105,7 @@ func TestPageTokens(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		grid := rapid.IntRange(0, board.SideMax/board.BlockSize-1)
 		c := board.HistoryCursor{
-			Entry: board.Entry{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")},
+			Entry: board.CommitRef{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")},
 			Index: rapid.Uint16().Draw(t, "index"),
 		}
 		subject := rapid.String().Draw(t, "of")
@@ -123,7 +123,7 @@ func TestPageTokens(t *testing.T) {
 }
 
 func FuzzReadPage(f *testing.F) {
-	f.Add(encodePageToken(board.NewestIn(board.Entry{Block: 3, Version: 300}), 7, "tile 1 2"))
+	f.Add(encodePageToken(board.NewestIn(board.CommitRef{Block: 3, Version: 300}), 7, "tile 1 2"))
 	f.Add("")
 	f.Fuzz(func(t *testing.T, text string) {
 		c, ok := decodePageToken(text, 7, "tile 1 2")

@@ -45,7 +45,7 @@ func TestSession(t *testing.T) {
 	if user != "ann" {
 		t.Errorf("got user %q, want ann", user)
 	}
-	if status := conn.Send(wire.SealServer(&wire.Move{WithinMs: 5})); status != wire.WriteDone {
+	if status := conn.Send(wire.Prepare(&wire.Move{WithinMs: 5})); status != wire.WriteDone {
 		t.Errorf("send: %d, want %v", status, wire.WriteDone)
 	}
 	if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != 5 {

@@ -70,7 +70,7 @@ func TestSessionOverTLS(t *testing.T) {
 	}
 	detail := strings.Repeat("x", wire.NoticeDetailBytesMax)
 	for i := range 20 {
-		for conn.Send(wire.SealServer(&wire.Notice{Code: board.CodeRate, RetryMs: int64(i), Detail: detail})) == wire.WriteBusy {
+		for conn.Send(wire.Prepare(&wire.Notice{Code: board.CodeRate, RetryMs: int64(i), Detail: detail})) == wire.WriteBusy {
 		}
 		if m, ok := next(t, ws).(*wire.Notice); !ok || m.RetryMs != int64(i) {
 			t.Fatalf("message %d is %+v", i, m)

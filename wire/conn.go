@@ -2,8 +2,11 @@ package wire
 
 import "encoding/binary"
 
-// Sealed is a message with its websocket header, ready to write to a socket. It is encoded once and shared by all
+// Prepared is a message with its websocket header, ready to write to a socket. It is encoded once and shared by all
 // sessions, so it must not be modified. Several may be concatenated to share one write.
+type Prepared = Sealed
+
+// Sealed is another name for Prepared, kept for compatibility.
 type Sealed []byte
 
 // SealRoom is how many bytes Seal needs in front of a message.

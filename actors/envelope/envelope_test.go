@@ -31,7 +31,7 @@ func envelopeCases() map[string]any {
 	pending := func(shard uint8, commit uint64, at board.Point) store.OutboxRecord {
 		return store.OutboxRecord{
 			Ticket: board.Ticket{Shard: shard, Commit: commit, Index: 3}, User: "ann", Turn: 9, Nonce: 1 << 60, At: at, Colour: 4,
-			Kind: board.KindUser, AtMs: 1_700_000_000_000, SettingsVersion: 2, Node: 77, UserPrevious: board.Entry{Block: 1, Version: 5},
+			Kind: board.KindUser, AtMs: 1_700_000_000_000, SettingsVersion: 2, Node: 77, UserPrevious: board.CommitRef{Block: 1, Version: 5},
 		}
 	}
 	return map[string]any{

@@ -48,8 +48,8 @@ type Feed struct {
 }
 
 type ringEntry struct {
-	atMs   int64
-	sealed wire.Sealed
+	atMs     int64
+	prepared wire.Prepared
 }
 
 // New returns the core of a feed with an empty board. After a restart of the actor, tick is the number of the last frame; otherwise it is 0.
@@ -86,8 +86,8 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 			f.next = m.Rules
 		}
 	case GetRepair:
-		sealed := f.repair(m.Chunks)
-		f.emit(ToSubscriber{m.Subscriber, RepairReply{Session: m.Session, RepairID: m.RepairID, Chunks: m.Chunks, Sealed: sealed}})
+		prepared := f.repair(m.Chunks)
+		f.emit(ToSubscriber{m.Subscriber, RepairReply{Session: m.Session, RepairID: m.RepairID, Chunks: m.Chunks, Prepared: prepared}})
 	case GetResume:
 		f.emit(ToSubscriber{m.Subscriber, f.resume(m)})
 	case GetSequences:
@@ -197,10 +197,10 @@ func (f *Feed) makeFrame(wallMs int64) {
 		return
 	}
 	f.frameNumber++
-	sealed := wire.SealServer(&wire.Frame{Tick: f.frameNumber, Sections: sections})
-	f.ring = append(f.ring, ringEntry{atMs: wallMs, sealed: sealed})
-	f.ringBytes += len(sealed)
-	f.emit(ToSubscribers{FramePublished{Tick: f.frameNumber, Whole: sealed, Sections: sections, Versions: versions, Hashes: f.hashes}})
+	prepared := wire.Prepare(&wire.Frame{Tick: f.frameNumber, Sections: sections})
+	f.ring = append(f.ring, ringEntry{atMs: wallMs, prepared: prepared})
+	f.ringBytes += len(prepared)
+	f.emit(ToSubscribers{FramePublished{Tick: f.frameNumber, Whole: prepared, Sections: sections, Versions: versions, Hashes: f.hashes}})
 }
 
 // Watch makes the feed report every placement from now on, by TellWatchers. The 2017 API needs this, because frames name no authors.
@@ -251,16 +251,16 @@ func (f *Feed) applySettings() {
 	f.rules, f.next = f.next, nil
 	var table []ChunkVersion
 	table, f.hashes = f.table()
-	sealed := wire.SealServer(&wire.SettingsChanged{Tick: f.frameNumber, Settings: f.rules.Record.Public()})
+	prepared := wire.Prepare(&wire.SettingsChanged{Tick: f.frameNumber, Settings: f.rules.Record.Public()})
 	f.ring, f.ringBytes = nil, 0 // a client that missed the change cannot resume, and starts like a new one
 	f.resumable = f.frameNumber + 1
-	f.emit(ToSubscribers{SettingsPublished{Tick: f.frameNumber, Rules: f.rules, Sealed: sealed, Table: table, Hashes: f.hashes}})
+	f.emit(ToSubscribers{SettingsPublished{Tick: f.frameNumber, Rules: f.rules, Prepared: prepared, Table: table, Hashes: f.hashes}})
 }
 
 func (f *Feed) trimRing(wallMs int64) {
 	drop := 0
 	for drop < len(f.ring) && (f.ringBytes > ringBytesMax || wallMs-f.ring[drop].atMs > ringMs) {
-		f.ringBytes -= len(f.ring[drop].sealed)
+		f.ringBytes -= len(f.ring[drop].prepared)
 		drop++
 	}
 	f.ring = slices.Delete(f.ring, 0, drop)

@@ -20,14 +20,14 @@ func (f *Feed) resume(m GetResume) ResumeReply {
 	}
 	r.OK = true
 	for _, e := range f.ring[len(f.ring)-int(missed):] {
-		r.Messages = append(r.Messages, e.sealed)
+		r.Messages = append(r.Messages, e.prepared)
 	}
 	return r
 }
 
 // repair returns one frame that brings chunks of a client up to date. It contains the missed placements if the feed still has them,
 // otherwise an image.
-func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
+func (f *Feed) repair(chunks []wire.ChunkAt) wire.Prepared {
 	chunks = slices.Clone(chunks)
 	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return cmp.Compare(a.Chunk, b.Chunk) })
 	chunks = slices.CompactFunc(chunks, func(a, b wire.ChunkAt) bool { return a.Chunk == b.Chunk })
@@ -51,7 +51,7 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
 	if len(sections) == 0 {
 		return nil
 	}
-	return wire.SealServer(&wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections})
+	return wire.Prepare(&wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections})
 }
 
 // withColour adds the current colour of the tile to a refusal.

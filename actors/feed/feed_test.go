@@ -129,8 +129,8 @@ func TestFeedResumes(t *testing.T) {
 		if !m.OK || len(m.Messages) != c.want || m.Tick != 5 {
 			t.Fatalf("resume from %d = %+v, want %d frames", c.tick, m, c.want)
 		}
-		for i, sealed := range m.Messages {
-			if frame := decode[*wire.Frame](t, sealed); frame.Tick != c.tick+uint64(i)+1 {
+		for i, prepared := range m.Messages {
+			if frame := decode[*wire.Frame](t, prepared); frame.Tick != c.tick+uint64(i)+1 {
 				t.Errorf("message %d after tick %d has tick %d", i, c.tick, frame.Tick)
 			}
 		}
@@ -200,7 +200,7 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 	if len(got.Table) != 1 || got.Table[0].Chunk != chunk0 || got.Hashes == whole || got.Tick != 1 {
 		t.Fatalf("after shrinking: got %+v, want only chunk 0 and new hashes", got)
 	}
-	if c := decode[*wire.SettingsChanged](t, got.Sealed); c.Settings.Width != 100 || c.Tick != 1 {
+	if c := decode[*wire.SettingsChanged](t, got.Prepared); c.Settings.Width != 100 || c.Tick != 1 {
 		t.Fatalf("got %+v, want width 100 at tick 1", c)
 	}
 	f.publish(farChunk, 2, tile(3, 3))

@@ -59,8 +59,8 @@ func (f *feedFixture) tick() []wire.Section {
 	return nil
 }
 
-// decode decodes a sealed message.
-func decode[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
+// decode decodes a prepared message.
+func decode[T wire.ServerMessage](t *testing.T, m wire.Prepared) T {
 	t.Helper()
 	decoded, err := wire.DecodeServer(coretest.Payload(m))
 	if err != nil {
@@ -78,10 +78,10 @@ func (f *feedFixture) repair(chunks ...wire.ChunkAt) []wire.Section {
 	if m.Session != 5 || m.RepairID != 6 {
 		f.t.Fatalf("got %+v, want session 5 and repair ID 6", m)
 	}
-	if m.Sealed == nil {
+	if m.Prepared == nil {
 		return nil
 	}
-	frame := decode[*wire.Frame](f.t, m.Sealed)
+	frame := decode[*wire.Frame](f.t, m.Prepared)
 	if !frame.Repair {
 		f.t.Fatal("the frame is not marked as a repair")
 	}
@@ -122,13 +122,13 @@ func (f *feedFixture) tickEffects() []Effect {
 
 // testConn is a socket that accepts every write. While it is stalled, it buffers one and refuses the rest.
 type testConn struct {
-	sent    []wire.Sealed
-	tail    wire.Sealed
+	sent    []wire.Prepared
+	tail    wire.Prepared
 	stalled bool
 	closed  int
 }
 
-func (c *testConn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *testConn) Send(m wire.Prepared) wire.WriteStatus {
 	switch {
 	case c.closed != 0:
 		return wire.WriteClosed

@@ -44,15 +44,15 @@ type Subscriber struct {
 	tick             uint64
 	hashes           board.Hashes
 	table            map[board.ChunkID]ChunkVersion // every chunk on the board that has placements
-	wholeBase        wire.Sealed                    // table as a wire.Base; nil until a session needs it
+	wholeBase        wire.Prepared                  // table as a wire.Base; nil until a session needs it
 	sessions         map[wire.SessionID]*session
 	order            []*session // the same sessions, in the order of writing
 	firstSession     int        // where a round of writes begins; it rotates, so that nobody is always last
 	backlog          []update
-	joined           map[span]wire.Sealed // frames of the backlog, concatenated
-	viewers          int                  // sessions that have subscribed
-	crowd            int                  // see SubscriberCrowd
-	online           int                  // people connected to all nodes, for heartbeats
+	joined           map[span]wire.Prepared // frames of the backlog, concatenated
+	viewers          int                    // sessions that have subscribed
+	crowd            int                    // see SubscriberCrowd
+	online           int                    // people connected to all nodes, for heartbeats
 	lastRepairID     uint64
 	counters         SubscriberCounters
 	out              []SubscriberEffect
@@ -63,7 +63,7 @@ type Subscriber struct {
 func NewSubscriber(index int, node partition.Node, hello NodeHello, rules *partition.Rules, crowd int) *Subscriber {
 	return &Subscriber{
 		index: index, node: node, hello: hello, rules: rules, crowd: crowd,
-		table: map[board.ChunkID]ChunkVersion{}, sessions: map[wire.SessionID]*session{}, joined: map[span]wire.Sealed{},
+		table: map[board.ChunkID]ChunkVersion{}, sessions: map[wire.SessionID]*session{}, joined: map[span]wire.Prepared{},
 	}
 }
 
@@ -99,7 +99,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 	case StatusChanged:
 		if sess := s.sessions[m.Session]; sess != nil {
 			sess.registration.sentMs, sess.registration.answered = 0, true
-			s.reply(sess, wire.SealServer(&wire.Me{Turn: m.Status.Turn, WaitMs: m.Status.WaitMs, BannedUntilMs: m.Status.BannedUntil}))
+			s.reply(sess, wire.Prepare(&wire.Me{Turn: m.Status.Turn, WaitMs: m.Status.WaitMs, BannedUntilMs: m.Status.BannedUntil}))
 		}
 	case RegisterAgain:
 		s.registerAgain(wallMs, m.Shard)
@@ -137,7 +137,7 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 	sess := &session{id: m.Session, conn: m.Conn, user: m.User, heartbeatAtMs: wallMs, orderIndex: len(s.order), written: len(s.backlog)}
 	s.sessions[m.Session] = sess
 	s.order = append(s.order, sess)
-	s.reply(sess, wire.SealServer(&wire.Hello{
+	s.reply(sess, wire.Prepare(&wire.Hello{
 		Protocol: wire.Protocol, Epoch: s.hello.Epoch, Incarnation: s.hello.Incarnation, Tick: s.tick, ServerTimeMs: wallMs,
 		HeartbeatMs: HeartbeatMs, Settings: s.rules.Record.Public(), User: m.User,
 	}))
@@ -153,7 +153,7 @@ func (s *Subscriber) sendAnswer(sess *session, m Answered) {
 		s.emit(ToFeed{GetColour{Subscriber: s.index, Answered: m}})
 		return
 	}
-	s.reply(sess, wire.SealServer(&wire.Placed{PlaceOutcome: *o}))
+	s.reply(sess, wire.Prepare(&wire.Placed{PlaceOutcome: *o}))
 }
 
 func (s *Subscriber) ref(sess *session) user.SessionRef {
@@ -192,7 +192,7 @@ func (s *Subscriber) handleClientMessage(wallMs int64, sess *session, message wi
 			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: sess.id, Chunks: chunks}})
 		}
 	case *wire.GetHashes:
-		s.reply(sess, wire.SealServer(s.chunkHashes(m.Chunks)))
+		s.reply(sess, wire.Prepare(s.chunkHashes(m.Chunks)))
 	case *wire.Place: // goes to the shard, never here
 	}
 }
@@ -200,10 +200,10 @@ func (s *Subscriber) handleClientMessage(wallMs int64, sess *session, message wi
 func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 	switch {
 	case m.Whole && !s.rules.Settings().Whole():
-		s.reply(sess, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "the board is too large to be sent whole: subscribe to chunks"}))
+		s.reply(sess, wire.Prepare(&wire.Notice{Code: board.CodeBadMessage, Detail: "the board is too large to be sent whole: subscribe to chunks"}))
 		return
 	case !m.Whole && m.Chunks.Cols*m.Chunks.Rows > wire.SubscribeChunksMax:
-		s.reply(sess, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "too many chunks in one subscription"}))
+		s.reply(sess, wire.Prepare(&wire.Notice{Code: board.CodeBadMessage, Detail: "too many chunks in one subscription"}))
 		return
 	}
 	if sess.state == sessionIdle {
@@ -230,8 +230,8 @@ func (s *Subscriber) sendBase(sess *session) {
 		s.markLagging(sess)
 		return
 	}
-	sealed := s.sealBase(sess)
-	for sess.basesUnsent > 0 && s.write(sess, sealed) != wire.WriteBusy {
+	prepared := s.prepareBase(sess)
+	for sess.basesUnsent > 0 && s.write(sess, prepared) != wire.WriteBusy {
 		sess.basesUnsent--
 	}
 }
@@ -247,13 +247,13 @@ func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
 		return
 	}
 	sess.state = sessionLive
-	for _, sealed := range m.Messages {
-		if sess.lagging || s.write(sess, sealed) == wire.WriteBusy {
+	for _, prepared := range m.Messages {
+		if sess.lagging || s.write(sess, prepared) == wire.WriteBusy {
 			s.sendBase(sess) // the socket filled up, so the client gets a base and requests a repair
 			return
 		}
 	}
-	if s.write(sess, wire.SealServer(&wire.Base{Tick: m.Tick, Resumed: true})) != wire.WriteBusy {
+	if s.write(sess, wire.Prepare(&wire.Base{Tick: m.Tick, Resumed: true})) != wire.WriteBusy {
 		sess.basesUnsent--
 	}
 	if sess.basesUnsent > 0 {
@@ -313,7 +313,7 @@ func (s *Subscriber) onTick(wallMs int64) {
 		s.emit(ToFeed{GetSequences{Subscriber: s.index}})
 	}
 	s.registerDue(wallMs)
-	var shared wire.Sealed
+	var shared wire.Prepared
 	s.eachSession(func(sess *session) {
 		if sess.lagging || sess.state == sessionResuming || partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs) {
 			s.flush(wallMs, sess, false)
@@ -339,8 +339,8 @@ func (s *Subscriber) onTick(wallMs int64) {
 	})
 }
 
-func (s *Subscriber) heartbeat(wallMs int64, h board.Hashes) wire.Sealed {
-	return wire.SealServer(&wire.Heartbeat{Tick: s.tick, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: h})
+func (s *Subscriber) heartbeat(wallMs int64, h board.Hashes) wire.Prepared {
+	return wire.Prepare(&wire.Heartbeat{Tick: s.tick, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: h})
 }
 
 func (s *Subscriber) partHashes(sess *session) board.Hashes {

@@ -91,7 +91,7 @@ func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
 		return
 	}
 	if !sess.lagging {
-		if sealed := s.join(wallMs, sess, frames); sealed == nil || s.write(sess, sealed) != wire.WriteBusy {
+		if prepared := s.join(wallMs, sess, frames); prepared == nil || s.write(sess, prepared) != wire.WriteBusy {
 			if frames.heartbeat {
 				sess.heartbeatAtMs = wallMs
 			}
@@ -104,26 +104,26 @@ func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
 }
 
 // join concatenates what a session gets of some frames. Sessions of the whole board share the bytes.
-func (s *Subscriber) join(wallMs int64, sess *session, frames span) wire.Sealed {
-	if sealed, ok := s.joined[frames]; ok && sess.whole {
-		return sealed
+func (s *Subscriber) join(wallMs int64, sess *session, frames span) wire.Prepared {
+	if prepared, ok := s.joined[frames]; ok && sess.whole {
+		return prepared
 	}
-	sealed := slices.Clip(sess.partOf(s.backlog[frames.from].frame)) // appending must not change the shared frame
+	prepared := slices.Clip(sess.partOf(s.backlog[frames.from].frame)) // appending must not change the shared frame
 	for _, u := range s.backlog[frames.from+1 : frames.to] {
-		sealed = append(sealed, sess.partOf(u.frame)...)
+		prepared = append(prepared, sess.partOf(u.frame)...)
 	}
 	if frames.heartbeat {
-		sealed = append(sealed, s.heartbeat(wallMs, s.hashes)...)
+		prepared = append(prepared, s.heartbeat(wallMs, s.hashes)...)
 	}
 	if sess.whole {
-		s.joined[frames] = sealed
+		s.joined[frames] = prepared
 	}
-	return sealed
+	return prepared
 }
 
 // writeSettings sends new settings. If the board grew, it marks the added chunks as missed, so that the next repair contains them.
 func (s *Subscriber) writeSettings(sess *session, u *update) {
-	if sess.lagging || s.write(sess, u.settings.Sealed) == wire.WriteBusy {
+	if sess.lagging || s.write(sess, u.settings.Prepared) == wire.WriteBusy {
 		sess.settingsUnsent = true
 	}
 	if sess.state != sessionLive || sess.whole && !u.settings.Rules.Settings().Whole() {

@@ -32,7 +32,7 @@ type FromClient struct {
 // FramePublished contains a tick's frame. From: the feed.
 type FramePublished struct {
 	Tick     uint64
-	Whole    wire.Sealed    // for sessions of the whole board
+	Whole    wire.Prepared  // for sessions of the whole board
 	Sections []wire.Section // for sessions that follow a part of the board
 	Versions []ChunkVersion // the chunks of the frame, ascending
 	Hashes   board.Hashes   // the hashes of the whole board after the frame
@@ -48,11 +48,11 @@ type ChunkVersion struct {
 
 // SettingsPublished contains new settings, in force for frames after Tick. From: the feed.
 type SettingsPublished struct {
-	Tick   uint64
-	Rules  *partition.Rules
-	Sealed wire.Sealed
-	Table  []ChunkVersion // every chunk on the new board that has placements
-	Hashes board.Hashes
+	Tick     uint64
+	Rules    *partition.Rules
+	Prepared wire.Prepared
+	Table    []ChunkVersion // every chunk on the new board that has placements
+	Hashes   board.Hashes
 }
 
 // SequencesReply answers GetSequences. From: the feed.
@@ -68,7 +68,7 @@ type RepairReply struct {
 	Session  wire.SessionID
 	RepairID uint64 // copied from GetRepair
 	Chunks   []wire.ChunkAt
-	Sealed   wire.Sealed // empty: nothing to repair
+	Prepared wire.Prepared // empty: nothing to repair
 }
 
 // ResumeReply answers GetResume. From: the feed.
@@ -76,7 +76,7 @@ type ResumeReply struct {
 	Session  wire.SessionID
 	OK       bool
 	Tick     uint64
-	Messages []wire.Sealed
+	Messages []wire.Prepared
 }
 
 // Answered contains the answer to a placement. From: a user actor.

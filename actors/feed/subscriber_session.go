@@ -26,7 +26,7 @@ type session struct {
 	repairID       uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	requestedAtMs  int64                    // when the feed was asked last
 	basesUnsent    int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
-	replies        []wire.Sealed            // answers that wait for the socket
+	replies        []wire.Prepared          // answers that wait for the socket
 	heartbeatAtMs  int64                    // when the last heartbeat was sent
 	written        int                      // entries of the backlog that the session has got
 
@@ -52,7 +52,7 @@ func (sess *session) skippedNothing() bool {
 }
 
 // partOf encodes the sections that the session subscribes to; nil when there are none.
-func (sess *session) partOf(m FramePublished) wire.Sealed {
+func (sess *session) partOf(m FramePublished) wire.Prepared {
 	if sess.whole {
 		return m.Whole
 	}
@@ -65,11 +65,11 @@ func (sess *session) partOf(m FramePublished) wire.Sealed {
 	if len(sections) == 0 {
 		return nil
 	}
-	return wire.SealServer(&wire.Frame{Tick: m.Tick, Sections: sections})
+	return wire.Prepare(&wire.Frame{Tick: m.Tick, Sections: sections})
 }
 
-// sealBase encodes the sequences of a session's chunks. Sessions of the whole board share the bytes, because thousands may arrive in one tick.
-func (s *Subscriber) sealBase(sess *session) wire.Sealed {
+// prepareBase encodes the sequences of a session's chunks. Sessions of the whole board share the bytes, because thousands may arrive in one tick.
+func (s *Subscriber) prepareBase(sess *session) wire.Prepared {
 	if sess.whole && s.wholeBase != nil {
 		return s.wholeBase
 	}
@@ -80,11 +80,11 @@ func (s *Subscriber) sealBase(sess *session) wire.Sealed {
 		}
 	}
 	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return cmp.Compare(p.Chunk, q.Chunk) })
-	sealed := wire.SealServer(&b)
+	prepared := wire.Prepare(&b)
 	if sess.whole {
-		s.wholeBase = sealed
+		s.wholeBase = prepared
 	}
-	return sealed
+	return prepared
 }
 
 // markMissed records the chunks of a skipped frame, with the sequences that the client has.
@@ -115,7 +115,7 @@ func (sess *session) markRequested(chunks []wire.ChunkAt) {
 }
 
 // write sends and counts a message. It marks the session as lagging when the socket is full.
-func (s *Subscriber) write(sess *session, m wire.Sealed) wire.WriteStatus {
+func (s *Subscriber) write(sess *session, m wire.Prepared) wire.WriteStatus {
 	status := sess.conn.Send(m)
 	switch status {
 	case wire.WriteDone:
@@ -140,7 +140,7 @@ func (s *Subscriber) markLagging(sess *session) {
 }
 
 // reply sends an answer, or keeps it until the socket accepts bytes.
-func (s *Subscriber) reply(sess *session, m wire.Sealed) {
+func (s *Subscriber) reply(sess *session, m wire.Prepared) {
 	if len(sess.replies) == 0 && s.write(sess, m) != wire.WriteBusy {
 		return
 	}
@@ -157,7 +157,7 @@ func (s *Subscriber) catchUp(wallMs int64, sess *session) {
 		return
 	}
 	if sess.settingsUnsent {
-		if s.write(sess, wire.SealServer(&wire.SettingsChanged{Tick: s.tick, Settings: s.rules.Record.Public()})) == wire.WriteBusy {
+		if s.write(sess, wire.Prepare(&wire.SettingsChanged{Tick: s.tick, Settings: s.rules.Record.Public()})) == wire.WriteBusy {
 			return
 		}
 		sess.settingsUnsent = false
@@ -201,14 +201,14 @@ func (s *Subscriber) sendRepair(wallMs int64, m RepairReply) {
 	case sess == nil:
 		return
 	case m.RepairID == 0: // the client asked for this repair
-		if m.Sealed != nil && (sess.lagging || s.write(sess, m.Sealed) == wire.WriteBusy) {
+		if m.Prepared != nil && (sess.lagging || s.write(sess, m.Prepared) == wire.WriteBusy) {
 			sess.markRequested(m.Chunks)
 		}
 		return
 	case m.RepairID != sess.repairID:
 		return // it is late, or belongs to an earlier subscription; another answer is on its way
 	}
-	if m.Sealed == nil || s.write(sess, m.Sealed) != wire.WriteBusy {
+	if m.Prepared == nil || s.write(sess, m.Prepared) != wire.WriteBusy {
 		for _, c := range m.Chunks {
 			if sess.missed[c.Chunk] == c.Sequence { // otherwise the client has asked for more since
 				delete(sess.missed, c.Chunk)

@@ -19,7 +19,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 		largest := store.UserRow{
 			Turn: math.MaxUint64, Nonce: math.MaxUint64, At: board.Point{X: board.SideMax - 1, Y: board.SideMax - 1}, AtMs: math.MinInt64,
 			SettingsVersion: math.MaxUint64, Node: math.MaxUint64, Sequence: math.MaxUint64,
-			LastApplied: board.Entry{Block: board.NewBlockID(99, 99), Version: math.MaxUint64},
+			LastApplied: board.CommitRef{Block: board.NewBlockID(99, 99), Version: math.MaxUint64},
 		}
 		note := &store.BanNote{By: user, Why: strings.Repeat("w", board.WhyBytesMax), AtMs: math.MinInt64}
 		f.fromUser(RequestBan{User: user, Generation: f.shard.Generation(), UntilMs: math.MinInt64, Note: note, To: ref(i + 1), RowBefore: largest})

@@ -138,7 +138,7 @@ func (s *Shard) lowWater(b board.BlockID) uint64 {
 func rowOf(entry *outboxEntry) store.UserRow {
 	newest := entry.UserPrevious
 	if entry.sequence != 0 {
-		newest = board.Entry{Block: entry.At.Block(), Version: entry.version}
+		newest = board.CommitRef{Block: entry.At.Block(), Version: entry.version}
 	}
 	return store.UserRow{
 		Turn: entry.Turn, Nonce: entry.Nonce, At: entry.At, Colour: entry.Colour, AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion,

@@ -287,7 +287,7 @@ func (u *User) placementApplied(wallMs int64, m PlacementApplied) {
 	if !u.loaded || u.row.Turn != m.Turn {
 		return
 	}
-	u.row.Sequence, u.row.LastApplied = m.Sequence, board.Entry{Block: u.row.At.Block(), Version: m.Version}
+	u.row.Sequence, u.row.LastApplied = m.Sequence, board.CommitRef{Block: u.row.At.Block(), Version: m.Version}
 	p := u.placing
 	if p == nil || p.turn != m.Turn {
 		return

@@ -75,7 +75,7 @@ type Host interface {
 	ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string)
 	// Upgrade turns a request into a websocket whose input is ignored, or sends an error.
 	// It calls join with the handshake response, which join must send first, and leave when the connection ends.
-	Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Sealed), leave func(conn wire.Conn))
+	Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn))
 }
 
 // Config holds the settings of a LegacyAPI.

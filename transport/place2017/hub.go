@@ -90,7 +90,7 @@ func (h *hub) wakeUp() {
 }
 
 // join adds a session and sends its handshake response. The session receives all later broadcasts.
-func (h *hub) join(conn wire.Conn, handshake wire.Sealed) {
+func (h *hub) join(conn wire.Conn, handshake wire.Prepared) {
 	h.joined.Add(1) // count first, so that enqueue keeps placements that arrive during the handshake
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -260,22 +260,22 @@ func (e *encoded) add(appendTo func([]byte) []byte) {
 
 // splitWrites cuts a round's frames into writes of at most writeBytesMax, between frames; a frame above that is a write of its
 // own.
-func splitWrites(e encoded) (writes []wire.Sealed) {
+func splitWrites(e encoded) (writes []wire.Prepared) {
 	start, end := 0, 0
 	for _, next := range e.ends {
 		if next-start > writeBytesMax && end > start {
-			writes = append(writes, slices.Clip(wire.Sealed(e.bytes[start:end])))
+			writes = append(writes, slices.Clip(wire.Prepared(e.bytes[start:end])))
 			start = end
 		}
 		end = next
 	}
 	if end > start {
-		writes = append(writes, slices.Clip(wire.Sealed(e.bytes[start:end])))
+		writes = append(writes, slices.Clip(wire.Prepared(e.bytes[start:end])))
 	}
 	return writes
 }
 
-func (h *hub) sendLocked(frames wire.Sealed, now time.Time) {
+func (h *hub) sendLocked(frames wire.Prepared, now time.Time) {
 	for _, s := range h.sessions {
 		if s.missed {
 			h.metrics.skipped.Inc()

@@ -47,7 +47,7 @@ type fakeConn struct {
 	writes int
 }
 
-func (c *fakeConn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *fakeConn) Send(m wire.Prepared) wire.WriteStatus {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.flush() != wire.WriteDone {
@@ -151,7 +151,7 @@ func inBubble(t *testing.T, do func(r *fixture)) {
 func (r *fixture) connect(room int) *fakeConn {
 	r.t.Helper()
 	c := &fakeConn{room: room}
-	r.join(c, wire.Sealed{})
+	r.join(c, wire.Prepared{})
 	synctest.Wait()
 	return c
 }

@@ -56,7 +56,7 @@ const (
 )
 
 // Send implements wire.Conn.
-func (c *conn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *conn) Send(m wire.Prepared) wire.WriteStatus {
 	c.mu.Lock()
 	status := c.sendLocked(m)
 	c.mu.Unlock()

@@ -46,8 +46,8 @@ func newConn(t testing.TB, nc net.Conn) *conn {
 	return &conn{nc: nc, in: nc, out: newSender(nc, &cfg), metrics: m, cfg: &cfg}
 }
 
-// message returns a sealed message whose n bytes of payload repeat its 4-byte number.
-func message(number uint32, n int) wire.Sealed {
+// message returns a prepared message whose n bytes of payload repeat its 4-byte number.
+func message(number uint32, n int) wire.Prepared {
 	b := make([]byte, wire.SealRoom+n)
 	for i := wire.SealRoom; i+4 <= len(b); i += 4 {
 		binary.BigEndian.PutUint32(b[i:], number)

@@ -21,10 +21,10 @@ type newcomerConn struct {
 }
 
 // Send implements wire.Conn.
-func (c newcomerConn) Send(sealed wire.Sealed) wire.WriteStatus {
-	if me, ok := sealed.Me(); ok {
+func (c newcomerConn) Send(prepared wire.Prepared) wire.WriteStatus {
+	if me, ok := prepared.Me(); ok {
 		me.WaitMs = max(me.WaitMs, c.waitMs(time.Now()))
-		sealed = wire.SealServer(me)
+		prepared = wire.Prepare(me)
 	}
-	return c.Conn.Send(sealed)
+	return c.Conn.Send(prepared)
 }

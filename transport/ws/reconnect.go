@@ -12,7 +12,7 @@ import (
 func (s *session) scheduleReconnect(maxAge time.Duration) {
 	within := maxAge / 10
 	after := maxAge/2 + rand.N(maxAge/2-within)
-	move := time.AfterFunc(after, func() { s.Send(wire.SealServer(&wire.Move{WithinMs: within.Milliseconds()})) })
+	move := time.AfterFunc(after, func() { s.Send(wire.Prepare(&wire.Move{WithinMs: within.Milliseconds()})) })
 	deadline := time.AfterFunc(after+within, func() { s.Close(wire.CloseRestart, "connect again, so that the proxy signs you in again") })
 	s.cancelReconnect = func() {
 		move.Stop()

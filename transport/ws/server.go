@@ -76,7 +76,7 @@ func New(cfg Config, deps Deps) *Server {
 // Drain asks all clients to move to another node. After DrainMove, it closes the remaining sessions with wire.CloseRestart.
 func (s *Server) Drain(ctx context.Context) {
 	gone := s.sessionsGone()
-	move := wire.SealServer(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})
+	move := wire.Prepare(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})
 	for _, session := range s.sessionList() {
 		if !session.legacy {
 			session.Send(move)
@@ -120,7 +120,7 @@ func (s *Server) SignOut(users []board.UserID) {
 
 // Reconnect asks the users' clients to connect again now.
 func (s *Server) Reconnect(users []board.UserID) {
-	move := wire.SealServer(&wire.Move{})
+	move := wire.Prepare(&wire.Move{})
 	for _, session := range s.sessionList() {
 		if !session.legacy && slices.Contains(users, session.user.ID) {
 			session.Send(move)

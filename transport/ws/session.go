@@ -200,7 +200,7 @@ func (s *session) handle(b []byte) {
 			s.refuse(place, board.CodeRate, wait)
 			return
 		}
-		s.Send(wire.SealServer(&wire.Notice{Code: board.CodeRate, RetryMs: wait}))
+		s.Send(wire.Prepare(&wire.Notice{Code: board.CodeRate, RetryMs: wait}))
 	case isPlace && s.server.deps.RefusesPlacements():
 		s.metrics.bad[badDraining].Inc()
 		s.refuse(place, board.CodeDraining, problem.RetryMsDefault)
@@ -222,7 +222,7 @@ func (s *session) handle(b []byte) {
 // refuse refuses a placement that never reaches the user's shard. This refuses only one message. The same placement, sent earlier or
 // later, may still be accepted (I3).
 func (s *session) refuse(m *wire.Place, code board.Code, waitMs int64) {
-	s.Send(wire.SealServer(&wire.Placed{PlaceOutcome: board.PlaceOutcome{
+	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: board.PlaceOutcome{
 		Verdict: board.VerdictRefused, Code: code, Turn: m.Turn, Nonce: m.Nonce, At: board.Point{X: m.X, Y: m.Y}, WaitMs: waitMs,
 	}}))
 }
@@ -249,7 +249,7 @@ func (s *session) withinRate(now time.Time) bool {
 func (s *session) handleMalformed(err error) {
 	s.metrics.bad[badMalformed].Inc()
 	s.malformed++
-	s.Send(wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: err.Error()}))
+	s.Send(wire.Prepare(&wire.Notice{Code: board.CodeBadMessage, Detail: err.Error()}))
 	if s.malformed >= badMessagesMax {
 		s.Close(wire.CloseMalformed, "too many messages that are not of this protocol")
 	}

@@ -36,7 +36,7 @@ func legacyConfig(cfg Config) *Config {
 
 // Serve2017 turns a request into a session that only listens. It calls join with the handshake response, which join has to send
 // first, and leave when the connection is gone. If it returns a problem, the caller has to send it.
-func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Sealed), leave func(conn wire.Conn)) *problem.Problem {
+func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn)) *problem.Problem {
 	if s.deps.Draining() {
 		p := problem.Refusal(board.CodeDraining, 0)
 		p.Status, p.RetryAfterMs = http.StatusGone, 0
@@ -73,7 +73,7 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(con
 // joinHijacker passes gorilla's first write, the handshake response, to join.
 type joinHijacker struct {
 	hijacker
-	join func(wire.Conn, wire.Sealed)
+	join func(wire.Conn, wire.Prepared)
 }
 
 // Hijack implements http.Hijacker.
@@ -89,7 +89,7 @@ func (h *joinHijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 type joiningConn struct {
 	net.Conn
 	session *session
-	join    func(wire.Conn, wire.Sealed)
+	join    func(wire.Conn, wire.Prepared)
 }
 
 // Write passes the first write to join and discards later ones, as readHalf does.

@@ -68,7 +68,7 @@ func None[T any, E any](t *testing.T, effects []E) {
 }
 
 // Payload returns a message without its websocket header.
-func Payload(m wire.Sealed) []byte {
+func Payload(m wire.Prepared) []byte {
 	switch m[1] {
 	case 126:
 		return m[4:]
@@ -79,7 +79,7 @@ func Payload(m wire.Sealed) []byte {
 }
 
 // Split returns the messages of one write.
-func Split(b wire.Sealed) (messages []wire.Sealed) {
+func Split(b wire.Prepared) (messages []wire.Prepared) {
 	for len(b) > 0 {
 		header, size := len(b)-len(Payload(b)), int(b[1])
 		if header > 2 {

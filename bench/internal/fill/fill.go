@@ -59,12 +59,12 @@ type filler struct {
 	config  Config
 	store   store.Store
 	journal map[board.BlockID][]board.Placement // of each block, perCommit to a commit
-	newest  []board.Entry                       // of each user
+	newest  []board.CommitRef                   // of each user
 	done    atomic.Int64
 }
 
 func fillStore(ctx context.Context, st store.Store, c Config) error {
-	f := &filler{config: c, store: st, journal: map[board.BlockID][]board.Placement{}, newest: make([]board.Entry, min(usersMax, max(c.Placements, 1)))}
+	f := &filler{config: c, store: st, journal: map[board.BlockID][]board.Placement{}, newest: make([]board.CommitRef, min(usersMax, max(c.Placements, 1)))}
 	f.generate()
 	stop := f.reportProgress()
 	defer stop()
@@ -130,7 +130,7 @@ func (f *filler) generate() {
 			Chunk: chunk, Sequence: sequences[chunk], Tile: uint16(at.Tile()), Colour: board.Colour(rng.IntN(c.Colours)), Kind: board.KindImport,
 			User: userName(user), Nonce: uint64(i), AtMs: first + i, SettingsVersion: 1, PreviousVersion: tiles[at], UserPrevious: f.newest[user],
 		})
-		tiles[at], f.newest[user] = version, board.Entry{Block: block, Version: version}
+		tiles[at], f.newest[user] = version, board.CommitRef{Block: block, Version: version}
 	}
 }
 
