@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport"
@@ -39,11 +40,7 @@ func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system
 		}
 	}
 	if a := server.AdminAddr(); a != nil {
-		scheme := "http://" // plain HTTP on loopback, even with a certificate
-		if tcp, ok := a.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
-			scheme = c.scheme()
-		}
-		fmt.Fprintf(s.Out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, datadir.AdminTokenFile))
+		c.announceAdmin(s, a)
 	}
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	c.announceSignIn(s, server)
@@ -56,6 +53,20 @@ func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system
 	}
 	fmt.Fprintf(s.Err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
 		"New identities are limited to %d per hour for each network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
+}
+
+// announceAdmin prints the address of the operators' listener, and a command that reaches it.
+func (c *serveCommand) announceAdmin(s *cli.Streams, listener net.Addr) {
+	url := "http://" + listener.String() // plain HTTP on loopback, even with a certificate
+	address, _ := netip.ParseAddrPort(listener.String())
+	if !address.Addr().IsLoopback() {
+		url = c.scheme() + listener.String()
+	}
+	example := ctl.Command{Admin: url, DataDir: c.DataDir}
+	if address.Addr().IsUnspecified() || strings.HasPrefix(c.AdminListen, "localhost:") {
+		example.Admin = fmt.Sprintf("http://localhost:%d", address.Port())
+	}
+	fmt.Fprintf(s.Out, "  operators  %s   (%s; token in %s)\n", url, example.CommandLine("status"), filepath.Join(c.DataDir, datadir.AdminTokenFile))
 }
 
 // warnIgnoredFlags warns about flags that have no effect because the board already exists. It ignores flags at their default value.

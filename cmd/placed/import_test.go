@@ -27,7 +27,7 @@ func TestImportThenServe(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", dir)
 	path := writeHistory(t, "1490991480000,ada,4,33,13", "1490991470000,bob,4,33,5", "1490991490000,ada,999,999,3", "nonsense")
 	r := runPlaced(t.Context(), "import", path, "--quiet")
-	if r.code != 0 || !strings.Contains(r.stdout, "imported 3 placements of 2 users from 3 rows") || !strings.Contains(r.stdout, "1 rows left out") ||
+	if r.code != 0 || !strings.Contains(r.stdout, "imported 3 placements of 2 users from 3 rows") || !strings.Contains(r.stdout, "1 row left out") ||
 		!strings.Contains(r.stderr, path+":5: 1 columns") {
 		t.Fatalf("got %+v, want 3 rows imported and line 5 left out", r)
 	}

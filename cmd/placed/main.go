@@ -77,7 +77,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 func newParser(ctx context.Context, s *cli.Streams) (*kong.Kong, error) {
 	parser, err := kong.New(&commands{},
 		kong.Name("placed"),
-		kong.Description("A collaborative pixel board."),
+		kong.Description("A collaborative pixel board. Without a command, placed serves one, as in: placed --listen :8080 --cooldown 30s\n\n"+
+			"For all flags of the server, run placed serve --help."),
 		kong.DefaultEnvars("PLACED"),
 		kong.Vars{"version": "placed " + version()},
 		kong.Writers(s.Out, s.Err),

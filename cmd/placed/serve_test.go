@@ -53,6 +53,19 @@ func TestServeOnLoopback(t *testing.T) {
 	}
 }
 
+// TestStartupHintWorks: the command that serve suggests reaches this node, whatever its port and data directory are.
+func TestStartupHintWorks(t *testing.T) {
+	for _, listen := range []string{"127.0.0.1:0", "localhost:0", ":0"} {
+		s := startPlaced(t, "--listen", "127.0.0.1:0", "--admin-listen", listen, "--store", "mem")
+		_, hint, _ := strings.Cut(s.stdout.String(), "(placed ")
+		hint, _, _ = strings.Cut(hint, ";")
+		if !strings.Contains(hint, "--admin ") {
+			t.Fatalf("--admin-listen %s: got the hint %q, want one with --admin", listen, hint)
+		}
+		mustRun(t, strings.Fields(hint)...)
+	}
+}
+
 // TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses and warns about --auth=open.
 func TestServeOnAllInterfaces(t *testing.T) {
 	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")

@@ -9,6 +9,14 @@ import (
 // FormatTime formats Unix milliseconds as local time with its offset.
 func FormatTime(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02T15:04:05-07:00") }
 
+// FormatCount formats a number with a noun whose plural ends in s: "1 tile", "2 tiles".
+func FormatCount[N int | int64 | uint64](n N, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}
+
 // FormatList joins the first ten items of a list, and counts the rest.
 func FormatList(list []string) string {
 	const shown = 10

@@ -45,7 +45,7 @@ func (c *banAdd) Run(ctx context.Context, root *Command, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (map[string]any, error) {
 		user, err := a.BanUser(ctx, client.BanRequest{User: user, UntilMs: until, Why: c.Why, Reason: c.Reason, Unseen: c.Unseen})
 		if p, ok := errors.AsType[*client.Problem](err); ok && strings.HasPrefix(p.Detail, "nobody called") {
-			err = fmt.Errorf("%w. To ban somebody who has not joined yet, add --unseen", err)
+			err = fmt.Errorf("%w (to ban somebody who has not joined yet, add --unseen)", err)
 		}
 		return map[string]any{"user": user, "until_ms": until}, err
 	}, func(w *tabwriter.Writer, result map[string]any) {

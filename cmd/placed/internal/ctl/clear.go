@@ -59,5 +59,5 @@ func confirmClear(ctx context.Context, root *Command, s *cli.Streams, rect board
 
 func clearText(p *board.RollbackPlan) string {
 	r := p.Job.Rect
-	return fmt.Sprintf("%d tiles would be set back to colour 0, in the %dx%d area at (%d,%d).", p.Tiles, r.Width, r.Height, r.X, r.Y)
+	return fmt.Sprintf("%s would be set back to colour 0, in the %dx%d area at (%d,%d).", cli.FormatCount(p.Tiles, "tile"), r.Width, r.Height, r.X, r.Y)
 }

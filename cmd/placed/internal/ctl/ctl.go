@@ -52,8 +52,8 @@ func (c *Command) admin() (*client.Admin, error) {
 	return NewAdmin(c.Admin, c.DataDir, c.By, c.AdminTrust)
 }
 
-// commandLine returns the command line of another command for the same node.
-func (c *Command) commandLine(command string) string {
+// CommandLine returns the command line of another command for the same node.
+func (c *Command) CommandLine(command string) string {
 	flags := ""
 	if c.Admin != DefaultAdminURL && c.Admin != os.Getenv("PLACED_ADMIN") {
 		flags += " --admin " + cli.ShellQuote(c.Admin)

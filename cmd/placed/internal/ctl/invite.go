@@ -92,7 +92,7 @@ func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, g
 		}
 		created = append(created, batch...)
 		if err != nil {
-			return created, fmt.Errorf("%d invites were made: %w", len(created), err)
+			return created, fmt.Errorf("stopped after making %s: %w", cli.FormatCount(len(created), "invite"), err)
 		}
 	}
 	return created, nil

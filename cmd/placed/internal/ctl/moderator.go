@@ -87,7 +87,7 @@ func (c *moderatorLink) Run(ctx context.Context, root *Command, s *cli.Streams) 
 				return entry, nil
 			}
 		}
-		return client.Invitation{}, fmt.Errorf("%q has no role: see %s", c.Name, root.commandLine("moderator list"))
+		return client.Invitation{}, fmt.Errorf("%q has no role: see %s", c.Name, root.CommandLine("moderator list"))
 	})
 }
 

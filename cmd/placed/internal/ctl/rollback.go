@@ -52,7 +52,8 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *cli.Streams
 			fmt.Fprintln(w, "No tile would change. If another rollback has reverted the same placements, undo that one too: see placed ctl jobs.")
 			return
 		}
-		fmt.Fprintf(w, "%d tiles would change, %d placements would be reverted, since %s.\n", p.Tiles, p.Placements, cli.FormatTime(p.Job.SinceMs))
+		fmt.Fprintf(w, "%s would change, %s would be reverted, since %s.\n",
+			cli.FormatCount(p.Tiles, "tile"), cli.FormatCount(p.Placements, "placement"), cli.FormatTime(p.Job.SinceMs))
 		if len(p.PNG) > 0 {
 			r := p.Picture
 			fmt.Fprintf(w, "%s shows the result: the %dx%d area at (%d,%d).\n", c.PNG, r.Width, r.Height, r.X, r.Y)

@@ -59,7 +59,7 @@ func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	for _, text := range planTexts(r.Settings) {
 		fmt.Fprintf(w, "planned\t%s\n", text)
 	}
-	fmt.Fprintf(w, "changed\t%s by %s: %s\ncolours\t%d\n", cli.FormatTime(r.AtMs), r.By, r.Why, len(r.Palette))
+	fmt.Fprintf(w, "changed\t%s by %s%s\ncolours\t%d\n", cli.FormatTime(r.AtMs), r.By, either(r.Why == "", "", ": "+r.Why), len(r.Palette))
 }
 
 func printPalette(w *tabwriter.Writer, palette []board.PaletteEntry) {

@@ -81,7 +81,7 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *Command, r *board.
 		return // the operator has just asked for this opening
 	}
 	if !ok {
-		fmt.Fprintf(w, "\nThe board is frozen until you open it: %s\n", root.commandLine("settings set --no-frozen"))
+		fmt.Fprintf(w, "\nThe board is frozen until you open it: %s\n", root.CommandLine("settings set --no-frozen"))
 		return
 	}
 	why := ""
@@ -89,5 +89,5 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *Command, r *board.
 		why = ": " + next.Why
 	}
 	fmt.Fprintf(w, "\nThe board is frozen, but it opens by itself at %s (planned by %s%s).\nTo keep it frozen: %s\n",
-		cli.FormatTime(next.AtMs), next.By, why, root.commandLine("settings set --cancel-opening"))
+		cli.FormatTime(next.AtMs), next.By, why, root.CommandLine("settings set --cancel-opening"))
 }

@@ -202,7 +202,7 @@ func (c *ExportCommand) stream(ctx context.Context, s *cli.Streams, src exportSo
 		_, err := fmt.Fprintf(s.Out, "the board is in %s\n", c.Out)
 		return err
 	}
-	fmt.Fprintf(s.Out, "exported %d placements to %s in %v\n", report.Placements, c.Out, took.Round(100*time.Millisecond))
+	fmt.Fprintf(s.Out, "exported %s to %s in %v\n", cli.FormatCount(report.Placements, "placement"), c.Out, took.Round(100*time.Millisecond))
 	if report.Raised > 0 {
 		fmt.Fprintf(s.Out, "%d timestamps were moved up to that of the tile's previous placement, so that sorting by time keeps each tile's order\n", report.Raised)
 	}

@@ -100,9 +100,11 @@ func (c *ImportCommand) printReport(s *cli.Streams, report *archive.ImportReport
 	for _, duplicate := range report.Copies {
 		fmt.Fprintf(s.Out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
 	}
-	fmt.Fprintf(s.Out, "imported %d placements of %d users from %d rows, %s to %s, in %v (%.0f rows/s); %d rows left out\n", report.Placements, report.Users,
-		report.Rows, cli.FormatTime(report.FirstMs), cli.FormatTime(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(), report.BadRows)
-	fmt.Fprintf(s.Out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, c.DataDir)
+	fmt.Fprintf(s.Out, "imported %s of %s from %s, %s to %s, in %v (%.0f rows/s); %s left out\n",
+		cli.FormatCount(report.Placements, "placement"), cli.FormatCount(report.Users, "user"), cli.FormatCount(report.Rows, "row"),
+		cli.FormatTime(report.FirstMs), cli.FormatTime(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(),
+		cli.FormatCount(report.BadRows, "row"))
+	fmt.Fprintf(s.Out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, cli.ShellQuote(c.DataDir))
 }
 
 // explain adds recovery advice to an error.

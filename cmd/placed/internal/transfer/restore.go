@@ -72,7 +72,8 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	}
 	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, cli.FormatTime(m.AtMs))
 	if settled.Bans+settled.Invites > 0 {
-		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: bans or unbans of %d users, %d changes of invites.\n", settled.Bans, settled.Invites)
+		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: bans or unbans of %s, %s of invites.\n",
+			cli.FormatCount(settled.Bans, "user"), cli.FormatCount(settled.Invites, "change"))
 	}
 	if settled.Replaced != "" {
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", settled.Replaced)
