@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -164,7 +165,7 @@ func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts f
 	head, sources := inlineScripts(scripts(user))
 	body := insertScripts(h.s.page.index, head)
 	header := w.Header()
-	header.Set("Cache-Control", "private, no-store")
+	header.Set("Cache-Control", httpjson.CacheNone)
 	header.Set("Content-Security-Policy", strings.Replace(h.s.policyFor(r), "script-src 'self'", "script-src 'self'"+sources, 1))
 	header.Set("Referrer-Policy", "same-origin")
 	writeBody(w, r, mediaTypes[".html"], body)

@@ -13,6 +13,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 )
 
 // me is the response to GET /api/me.json for a signed-in user.
@@ -92,7 +93,7 @@ func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
 	page := `<!doctype html><html><head><title>place</title><script id="config">` + configStart + string(api.config(r, user)) + configEnd +
 		`</script><meta http-equiv="refresh" content="0; url=` + html.EscapeString(api.deps.Host.BasePath()) + `/place"></head><body></body></html>`
 	h := w.Header()
-	h.Set("Cache-Control", "private, no-store")
+	h.Set("Cache-Control", httpjson.CacheNone)
 	h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Content-Length", strconv.Itoa(len(page)))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 )
 
 // seconds is always encoded with a decimal point, because 2017 clients expect a float.
@@ -59,7 +60,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) {
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/json; charset=UTF-8")
-	h.Set("Cache-Control", "private, no-store")
+	h.Set("Cache-Control", httpjson.CacheNone)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(status)
 	w.Write(body)
