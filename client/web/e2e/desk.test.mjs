@@ -144,7 +144,7 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await checkDesk(page, "protected");
 
   await timed("log", () => tab(page, "log"), () => entry(page, "Protected areas").waitFor());
-  const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Rolled back", "Undid", "Lifted the ban", "Paused the board", "Opened the board", "Protected areas"];
+  const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Rolled back", "Undid", "Lifted the ban", "Paused the board", "Resumed the board", "Protected areas"];
   for (const step of steps) assert.match(await entry(page, step).innerText(), new RegExp(moderator), step);
   await checkDesk(page, "log");
   assert.deepEqual(await coloursOf(logo), clean);

@@ -99,7 +99,7 @@ export class Extras {
       prefChanged: (name) => this.#prefChanged(name),
     });
     this.templates = new TemplateLoader(parts);
-    window.addEventListener("hashchange", () => this.#followAddress());
+    window.addEventListener("hashchange", (e) => this.#followAddress(e.newURL)); // #writeAddress may have replaced location.href
     // Browsers count a touch as a user gesture only when it ends.
     for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.readyAlert.sound && this.readyAlert.prepare(), { once: true });
     this.#apply();
@@ -113,7 +113,7 @@ export class Extras {
     if (first && this.#stream) this.#use<typeof stream>("stream", (f) => f.startStream(this.#parts));
     this.#overview.setEnabled(!sentWhole(s));
     element("history-open", HTMLButtonElement).hidden = !sentWhole(s);
-    if (!first || this.#followAddress(0)) return;
+    if (!first || this.#followAddress(location.href, 0)) return;
     if (!sentWhole(s)) {
       const at = randomTile(s.width, s.height, Math.random);
       this.#stage.camera.flyTo({ ...at, zoom: 4 }, 0, 0);
@@ -164,8 +164,8 @@ export class Extras {
     if (address !== location.href) history.replaceState(history.state, "", address);
   }
 
-  #followAddress(durationMs = this.#stage.flightMs): boolean {
-    const view = viewOfLink(location.href);
+  #followAddress(address: string, durationMs = this.#stage.flightMs): boolean {
+    const view = viewOfLink(address);
     if (view === null) return false;
     this.#viewInURL = true;
     this.#stage.camera.flyTo(view, performance.now(), durationMs);

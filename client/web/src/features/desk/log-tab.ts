@@ -47,17 +47,18 @@ function title(e: LogEntry): string {
 function changesText(e: LogEntry): string {
   const { paused, ...others } = e.changes ?? {};
   const changes = { ...(paused !== undefined && { frozen: true }), ...others }; // closing a paused board changes only paused
-  return Object.keys(changes).map((key) => settingText(key, changes, !paused)).filter(Boolean).join(" · ");
+  return Object.keys(changes).map((key) => settingText(key, changes, paused)).filter(Boolean).join(" · ");
 }
 
 export const plannedText = (p: Planned) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${timeText(p.at_ms)}`;
 
 /** Describes the new value of one setting. Those that only operators can change appear under their JSON names. */
-function settingText(key: string, s: Partial<Settings>, closes: boolean): string {
+function settingText(key: string, s: Partial<Settings>, paused: boolean | undefined): string {
   const labelled = (label: string, value: string | number | undefined) => `${label}: ${value || t("desk.none")}`;
   switch (key) {
     case "frozen":
-      return !s.frozen ? t("desk.did.open") : closes ? t("desk.did.close") : t("desk.did.pause");
+      if (s.frozen) return paused ? t("desk.did.pause") : t("desk.did.close");
+      return paused === undefined ? t("desk.did.open") : t("desk.did.resume"); // undefined: paused has not changed
     case "plan":
       return labelled(t("desk.schedule"), s.plan?.map((p) => (p.patch.frozen === undefined ? timeText(p.at_ms) : plannedText(p))).join(", "));
     case "protected":
