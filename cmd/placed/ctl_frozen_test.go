@@ -124,10 +124,17 @@ func TestPlannedClosingReachesClients(t *testing.T) {
 	if at := time.UnixMilli(closesMs); at.Before(start.Add(2*time.Hour-time.Second)) || at.After(time.Now().Add(2*time.Hour)) {
 		t.Errorf("got closing time %v, want two hours from now", at)
 	}
-	later, err := client.Dial(t.Context(), s.board, client.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	// A new session may belong to another subscriber, which gets the settings a moment later.
+	var later *client.Session
+	await(t, "a new session to start with a closing time", func() bool {
+		if later != nil {
+			_ = later.Close()
+		}
+		if later, err = client.Dial(t.Context(), s.board, client.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		return later.Hello().Settings.ClosesMs != 0
+	})
 	defer later.Close()
 	if got := later.Hello().Settings.ClosesMs; got != closesMs {
 		t.Errorf("new session: got closing time %d, want %d", got, closesMs)

@@ -114,6 +114,9 @@ func TestPlanByTimeOfDay(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	start := time.Now()
 	clock := start.Add(-time.Minute) // already past, so it means tomorrow
+	for clock.Hour() == 2 {
+		clock = clock.Add(-time.Hour) // daylight saving time skips or repeats this hour
+	}
 	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
 	record := s.settings("get")
 	if r.code != 0 || len(record.Plan) != 1 {

@@ -96,8 +96,9 @@ func startPlaced(t *testing.T, args ...string) *testNode {
 			t.Fatalf("placed ended with code %d: %s", code, s.stderr.String())
 		default:
 		}
-		urls := printedURL.FindAllString(s.stdout.String(), -1)
-		if len(urls) < 2 {
+		out := s.stdout.String()
+		urls := printedURL.FindAllString(out, -1)
+		if len(urls) < 2 || !strings.Contains(out, "\n  sessions ") { // this line follows the admin URL
 			return false
 		}
 		s.board, s.admin = urls[0], urls[len(urls)-1]
