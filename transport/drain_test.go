@@ -14,10 +14,15 @@ import (
 
 // TestDrain drains with a placement in flight and two sessions, one of which leaves when asked.
 func TestDrain(t *testing.T) {
-	h := start(t, func(cfg *Config) { cfg.DrainMove = 400 * time.Millisecond; cfg.DrainNotice = 300 * time.Millisecond })
+	const phase = 2 * time.Second // the checks of each phase must fit into this, even on a busy machine
+	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.DrainNotice = phase, phase })
 	leaving, staying := h.dial(h.bearer("ann")), h.dial(h.bearer("bob"))
 	next(t, leaving)
 	next(t, staying)
+	// A drain closes sessions that are still starting, so wait until both read messages.
+	send(t, leaving, &wire.Subscribe{Whole: true})
+	send(t, staying, &wire.Subscribe{Whole: true})
+	h.awaitMessages(2)
 	release := make(chan struct{})
 	accepted := h.fake.outcome
 	h.fake.outcome = func(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
@@ -40,7 +45,7 @@ func TestDrain(t *testing.T) {
 		contentJSON, "Idempotency-Key: k", h.bearer("dan")), 503, "draining")
 
 	for _, ws := range []*websocket.Conn{leaving, staying} {
-		if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != 400 {
+		if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != phase.Milliseconds() {
 			t.Errorf("got %+v, want a move", m)
 		}
 	}
@@ -65,6 +70,7 @@ func TestDrain(t *testing.T) {
 	if _, err := net.Dial("tcp", h.Addr().String()); err == nil {
 		t.Error("a drained server accepts")
 	}
+	h.awaitSessions(0)
 	if len(h.fake.disconnected) != 2 {
 		t.Errorf("%d disconnected", len(h.fake.disconnected))
 	}
@@ -75,6 +81,7 @@ func TestDrainBounded(t *testing.T) {
 	const longWait = time.Minute // far above the context's timeout, even on a slow machine
 	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.Linger = longWait, longWait })
 	h.rawDial()
+	h.awaitSessions(1)
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	began := time.Now()

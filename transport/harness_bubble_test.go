@@ -101,6 +101,7 @@ func roundTrip(t *testing.T, nc net.Conn, in *bufio.Reader, request string) *htt
 // get asks for a path as a browser that opens it, over a connection of its own, and returns the status.
 func (b *bubbleServer) get(t *testing.T, addr, path string) int {
 	t.Helper()
+	defer synctest.Wait() // the server frees the connection's slot after it has answered
 	nc := b.connect(t, addr)
 	defer nc.Close()
 	res := roundTrip(t, nc, bufio.NewReader(nc), "GET "+path+" HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\nConnection: close\r\n\r\n")

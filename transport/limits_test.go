@@ -98,6 +98,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 		}
 		third, fourth := b.connect(t, addr), b.connect(t, addr)
 		fifth := b.connect(t, addr)
+		synctest.Wait() // the listener must count the fifth before another one closes
 		for name, c := range map[string]struct {
 			nc   net.Conn
 			want string

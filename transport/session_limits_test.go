@@ -2,7 +2,6 @@ package transport
 
 import (
 	"bytes"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -96,18 +95,16 @@ func TestSessionsMax(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SessionsMax = 1 })
 	var wg sync.WaitGroup
 	var in, later atomic.Int64
+	opened := make(chan *websocket.Conn, 20)
 	for range 20 {
 		wg.Go(func() {
 			ws, res, err := h.tryDial()
 			switch {
 			case err == nil:
-				defer ws.Close()
+				opened <- ws // stays open until all clients have an answer
 				ws.SetReadDeadline(time.Now().Add(10 * time.Second))
 				if _, _, err := ws.ReadMessage(); err == nil {
 					in.Add(1) // a hello
-					for later.Load() < 19 && ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(time.Second)) == nil {
-						runtime.Gosched() // stays until the others have been told
-					}
 				} else if websocket.IsCloseError(err, wire.CloseTryLater) {
 					later.Add(1)
 				}
@@ -117,6 +114,10 @@ func TestSessionsMax(t *testing.T) {
 		})
 	}
 	wg.Wait()
+	close(opened)
+	for ws := range opened {
+		ws.Close()
+	}
 	if in.Load() != 1 || later.Load() != 19 {
 		t.Errorf("%d were let in, %d told to try later", in.Load(), later.Load())
 	}

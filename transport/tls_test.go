@@ -31,7 +31,10 @@ func writeFile(t testing.TB, path string, content []byte) {
 func startTLS(t *testing.T) (*harness, testcert.Pair) {
 	t.Helper()
 	p := testcert.Written(t, t.TempDir())
-	h := start(t, func(cfg *Config) { cfg.CertFile, cfg.KeyFile = p.CertFile, p.KeyFile })
+	h := start(t, func(cfg *Config) {
+		cfg.CertFile, cfg.KeyFile = p.CertFile, p.KeyFile
+		cfg.Linger = 10 * time.Second // over TLS, another goroutine must write the close frame within this time
+	})
 	h.url = "https" + strings.TrimPrefix(h.url, "http")
 	return h, p
 }

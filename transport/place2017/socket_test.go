@@ -190,11 +190,14 @@ func TestClientMessagesAreDropped(t *testing.T) {
 		}
 	}
 	pongs := make(chan string, 1)
-	l.SetPongHandler(func(text string) error { pongs <- text; return nil })
+	l.SetPongHandler(func(text string) error {
+		pongs <- text
+		ann.draw("5", "6", "7") // the pong shows that the server has read all earlier messages
+		return nil
+	})
 	if err := l.WriteControl(websocket.PingMessage, []byte("there?"), time.Now().Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
-	ann.draw("5", "6", "7")
 	if got, want := l.place(), (tile{"ann", 5, 6, 7}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
