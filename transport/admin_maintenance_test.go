@@ -71,43 +71,44 @@ func TestReset(t *testing.T) {
 
 // TestVerify streams the progress of a verify that outlasts the request timeout.
 func TestVerify(t *testing.T) {
-	h := start(t, func(cfg *Config) { cfg.RequestTimeout = 20 * time.Millisecond })
-	begun, proceed := make(chan struct{}), make(chan struct{})
-	h.fake.verify = func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
-		progress(1, 3)
-		progress(2, 3) // dropped by the progress rate limit
-		close(begun)
-		<-proceed
-		wait := time.NewTimer(100 * time.Millisecond) // longer than the request timeout
-		defer wait.Stop()
-		select {
-		case <-ctx.Done():
-			return board.VerifyReport{}, ctx.Err()
-		case <-wait.C:
+	bubbleHTTP(t, func(cfg *Config) { cfg.RequestTimeout = 20 * time.Millisecond }, func(t *testing.T, h *harness) {
+		begun, proceed := make(chan struct{}), make(chan struct{})
+		h.fake.verify = func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
+			progress(1, 3)
+			progress(2, 3) // dropped by the progress rate limit
+			close(begun)
+			<-proceed
+			wait := time.NewTimer(100 * time.Millisecond) // longer than the request timeout
+			defer wait.Stop()
+			select {
+			case <-ctx.Done():
+				return board.VerifyReport{}, ctx.Err()
+			case <-wait.C:
+			}
+			progress(3, 3)
+			return board.VerifyReport{Blocks: 3, Violations: []board.Violation{}}, nil
 		}
-		progress(3, 3)
-		return board.VerifyReport{Blocks: 3, Violations: []board.Violation{}}, nil
-	}
-	done := make(chan response)
-	go func() { done <- h.admin("POST", "/admin/v1/verify", "") }()
-	<-begun
-	wantProblem(t, "a second one", h.admin("POST", "/admin/v1/verify", ""), 409, problem.Running)
-	close(proceed)
-	res := <-done
-	lines := strings.Split(strings.TrimSpace(string(res.body)), "\n")
-	if res.StatusCode != 200 || res.Header.Get("Content-Type") != "application/x-ndjson" || len(lines) != 3 || lines[0] != `{"done":1,"total":3}` ||
-		lines[1] != `{"done":3,"total":3}` || !strings.HasPrefix(lines[2], `{"report":{"blocks":3,`) {
-		t.Errorf("unexpected response: %d %q", res.StatusCode, lines)
-	}
+		done := make(chan response)
+		go func() { done <- h.admin("POST", "/admin/v1/verify", "") }()
+		<-begun
+		wantProblem(t, "a second one", h.admin("POST", "/admin/v1/verify", ""), 409, problem.Running)
+		close(proceed)
+		res := <-done
+		lines := strings.Split(strings.TrimSpace(string(res.body)), "\n")
+		if res.StatusCode != 200 || res.Header.Get("Content-Type") != "application/x-ndjson" || len(lines) != 3 || lines[0] != `{"done":1,"total":3}` ||
+			lines[1] != `{"done":3,"total":3}` || !strings.HasPrefix(lines[2], `{"report":{"blocks":3,`) {
+			t.Errorf("unexpected response: %d %q", res.StatusCode, lines)
+		}
 
-	h.fake.verify = func(context.Context, func(done, total int)) (board.VerifyReport, error) {
-		return board.VerifyReport{}, errors.New("block 7 cannot be read")
-	}
-	res = h.admin("POST", "/admin/v1/verify", "")
-	var line admin.VerifyLine
-	if p := httpjson.DecodeStrict(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
-		t.Errorf("got %s", res.body)
-	}
+		h.fake.verify = func(context.Context, func(done, total int)) (board.VerifyReport, error) {
+			return board.VerifyReport{}, errors.New("block 7 cannot be read")
+		}
+		res = h.admin("POST", "/admin/v1/verify", "")
+		var line admin.VerifyLine
+		if p := httpjson.DecodeStrict(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
+			t.Errorf("got %s", res.body)
+		}
+	})
 }
 
 // TestVerifyEndsWithItsClient has the client leave in the middle, and the server close.

@@ -14,63 +14,65 @@ import (
 
 // TestTrustedProxy: clients behind a proxy are limited by their own addresses, and only the proxy's header is trusted.
 func TestTrustedProxy(t *testing.T) {
-	h := start(t, func(cfg *Config) {
+	bubbleHTTP(t, func(cfg *Config) {
 		cfg.Unlimited = prefixes("192.0.2.99/32")
 		cfg.TrustedProxies = prefixes("127.0.0.1/32")
 		cfg.RequestsPerSecond, cfg.SignInsPerHour = 3, 2
-	})
-	countAllowed := func(forwarded string) (ok int) {
-		for range 6 {
-			if h.do("GET", "/api/v1/config", "", "X-Forwarded-For: "+forwarded).StatusCode == 200 {
-				ok++
+	}, func(t *testing.T, h *harness) {
+		countAllowed := func(forwarded string) (ok int) {
+			for range 6 {
+				if h.do("GET", "/api/v1/config", "", "X-Forwarded-For: "+forwarded).StatusCode == 200 {
+					ok++
+				}
+			}
+			return ok
+		}
+		for i := range 3 {
+			if ok := countAllowed(fmt.Sprintf("192.0.2.%d", i+1)); ok < 3 || ok > 4 {
+				t.Errorf("client %d: %d of 6 requests", i, ok)
 			}
 		}
-		return ok
-	}
-	for i := range 3 {
-		if ok := countAllowed(fmt.Sprintf("192.0.2.%d", i+1)); ok < 3 || ok > 4 {
-			t.Errorf("client %d: %d of 6 requests", i, ok)
+		if ok := countAllowed("192.0.2.99, 192.0.2.4"); ok > 4 {
+			t.Errorf("%d of 6 requests allowed for a client that claims an unlimited address", ok)
 		}
-	}
-	if ok := countAllowed("192.0.2.99, 192.0.2.4"); ok > 4 {
-		t.Errorf("%d of 6 requests allowed for a client that claims an unlimited address", ok)
-	}
-	if ok := countAllowed("192.0.2.99"); ok != 6 {
-		t.Errorf("%d of 6 requests of an unlimited address behind the proxy, want 6", ok)
-	}
-	for result, atLeast := range map[string]float64{"used": 18, "claimed": 6, "untrusted": 0} {
-		if n := h.count("placed_forwarded_requests_total", "result", result); n < atLeast || atLeast == 0 && n != 0 {
-			t.Errorf("%v %s", n, result)
+		if ok := countAllowed("192.0.2.99"); ok != 6 {
+			t.Errorf("%d of 6 requests of an unlimited address behind the proxy, want 6", ok)
 		}
-	}
-	// The sign-in quota also uses the client's network.
-	for i, network := range []string{"198.51.100.1", "198.51.101.1"} {
-		for range 2 {
-			wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
+		for result, atLeast := range map[string]float64{"used": 18, "claimed": 6, "untrusted": 0} {
+			if n := h.count("placed_forwarded_requests_total", "result", result); n < atLeast || atLeast == 0 && n != 0 {
+				t.Errorf("%v %s", n, result)
+			}
 		}
-		wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problem.SignIns)
-		h.wantCount(float64(i+1), "placed_http_refusals_total", "code", problem.SignIns)
-	}
-	if strings.Contains(h.logs.String(), "--trusted-proxies") {
-		t.Error("unexpected warning about a trusted proxy")
-	}
+		// The sign-in quota also uses the client's network.
+		for i, network := range []string{"198.51.100.1", "198.51.101.1"} {
+			for range 2 {
+				wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
+			}
+			wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problem.SignIns)
+			h.wantCount(float64(i+1), "placed_http_refusals_total", "code", problem.SignIns)
+		}
+		if strings.Contains(h.logs.String(), "--trusted-proxies") {
+			t.Error("unexpected warning about a trusted proxy")
+		}
+	})
 }
 
 // TestUntrustedForwardedHeader: a header from an untrusted address is counted and ignored.
 func TestUntrustedForwardedHeader(t *testing.T) {
-	h := start(t, func(cfg *Config) {
+	bubbleHTTP(t, func(cfg *Config) {
 		cfg.Unlimited, cfg.RequestsPerSecond = nil, 3
 		cfg.TrustedProxies = prefixes("10.0.0.0/8")
-	})
-	refused := 0
-	for i := range 6 {
-		if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 192.0.2.%d", i), "X-Forwarded-Proto: https").StatusCode == 429 {
-			refused++
+	}, func(t *testing.T, h *harness) {
+		refused := 0
+		for i := range 6 {
+			if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 192.0.2.%d", i), "X-Forwarded-Proto: https").StatusCode == 429 {
+				refused++
+			}
 		}
-	}
-	if n := h.count("placed_forwarded_requests_total", "result", "untrusted"); refused < 2 || n != 6 {
-		t.Errorf("%d of 6 refused, %v counted", refused, n)
-	}
+		if n := h.count("placed_forwarded_requests_total", "result", "untrusted"); refused < 2 || n != 6 {
+			t.Errorf("%d of 6 refused, %v counted", refused, n)
+		}
+	})
 }
 
 // TestSessionsBehindAProxy counts sessions behind one proxy by client address, and releases them when they close.
@@ -187,19 +189,20 @@ func (h *harness) openPages(n int) {
 
 // TestForwardedWarning checks that an untrusted proxy causes one warning, and that its header is ignored.
 func TestForwardedWarning(t *testing.T) {
-	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.RequestsPerSecond = 3 })
-	refused := 0
-	for i := range 6 {
-		if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 10.0.0.%d", i)).StatusCode == 429 {
-			refused++
+	bubbleHTTP(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.RequestsPerSecond = 3 }, func(t *testing.T, h *harness) {
+		refused := 0
+		for i := range 6 {
+			if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 10.0.0.%d", i)).StatusCode == 429 {
+				refused++
+			}
 		}
-	}
-	if refused < 2 {
-		t.Errorf("%d of 6 refused: an untrusted header bypasses the limit", refused)
-	}
-	if n := strings.Count(h.logs.String(), "forwards for others"); n != 1 {
-		t.Errorf("%d warnings, want 1", n)
-	}
+		if refused < 2 {
+			t.Errorf("%d of 6 refused: an untrusted header bypasses the limit", refused)
+		}
+		if n := strings.Count(h.logs.String(), "forwards for others"); n != 1 {
+			t.Errorf("%d warnings, want 1", n)
+		}
+	})
 	// A proxy on the same machine, as most are: nobody who comes through it has limits.
 	exempt := start(t, nil)
 	for range 3 {

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"bufio"
+	"context"
 	"io"
 	"net"
 	"net/http"
@@ -71,6 +72,29 @@ func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubble
 		if n := b.sessions.Count(); n != 0 {
 			t.Errorf("%d sessions outlived the server, want 0", n)
 		}
+	})
+}
+
+// bubbleHTTP is bubble for tests that use harness.do and harness.admin. Their requests go over pipes and come from 127.0.0.1.
+func bubbleHTTP(t *testing.T, change func(*Config), run func(t *testing.T, h *harness)) {
+	t.Helper()
+	bubble(t, change, func(t *testing.T, b *bubbleServer) {
+		const publicAddr, adminAddr = "127.0.0.1:1", "127.0.0.1:2"
+		operators := &bubbleServer{ln: &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})}}
+		go b.Server.admin.Serve(operators.ln) // ends when bubble closes the server
+		dial := func(_ context.Context, _, addr string) (net.Conn, error) {
+			if addr == adminAddr {
+				return operators.connect(t, "127.0.0.1"), nil
+			}
+			return b.connect(t, "127.0.0.1"), nil
+		}
+		b.url, b.adminURL = "http://"+publicAddr, "http://"+adminAddr
+		b.client = &http.Client{
+			Transport:     &http.Transport{DialContext: dial, DisableCompression: true, DisableKeepAlives: true},
+			CheckRedirect: testClient.CheckRedirect,
+			Timeout:       testClient.Timeout,
+		}
+		run(t, b.harness)
 	})
 }
 

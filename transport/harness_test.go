@@ -43,6 +43,7 @@ type harness struct {
 	logs     *logBuffer
 	url      string // of the public listener, without a slash at the end
 	adminURL string // of the admin listener
+	client   *http.Client
 }
 
 type logBuffer struct {
@@ -97,7 +98,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs}
+	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs, client: testClient}
 }
 
 // start runs a server on loopback until the test ends.
@@ -209,7 +210,7 @@ func (h *harness) do(method, url, body string, header ...string) response {
 		}
 		req.Header.Add(name, value)
 	}
-	res, err := testClient.Do(req)
+	res, err := h.client.Do(req)
 	if err != nil {
 		h.t.Fatal(err)
 	}

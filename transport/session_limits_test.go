@@ -66,18 +66,24 @@ func TestRate(t *testing.T) {
 func TestFlood(t *testing.T) {
 	for name, b := range map[string][]byte{"messages": frame(0x82, placeMessage), "pings": frame(0x89, []byte("x"))} {
 		t.Run(name, func(t *testing.T) {
-			h := start(t, limited)
-			r := h.rawDial(h.bearer("ann"))
-			go r.Write(bytes.Repeat(b, 1000))
-			if code := r.closeCode(); code != wire.CloseFlood {
-				t.Errorf("closed with %d, want %v", code, wire.CloseFlood)
-			}
-			r.Close()
-			h.awaitSessions(0)
-			h.wantCount(1, "placed_ws_bad_messages_total", "reason", "flood")
-			if received, _ := h.fake.state(); received > h.cfg.MessagesPerSecond+5 {
-				t.Errorf("%d reached the board", received)
-			}
+			bubble(t, limited, func(t *testing.T, h *bubbleServer) {
+				r := h.dial(t, h.bearer("ann"))
+				closed := make(chan int, 1)
+				go func() { closed <- r.closeCode() }()
+				for range 1000 {
+					r.Write(b)
+					synctest.Wait() // lets the send queue empty, so that the close frame fits
+				}
+				if code := <-closed; code != wire.CloseFlood {
+					t.Errorf("closed with %d, want %v", code, wire.CloseFlood)
+				}
+				r.Close()
+				h.awaitSessions(0)
+				h.wantCount(1, "placed_ws_bad_messages_total", "reason", "flood")
+				if received, _ := h.fake.state(); received > h.cfg.MessagesPerSecond+5 {
+					t.Errorf("%d reached the board", received)
+				}
+			})
 		})
 	}
 }
