@@ -106,9 +106,11 @@ func TestDeadMembersAreRetried(t *testing.T) {
 	dying.close()
 	awaitView(t, a, b, restarted)
 	eventually(t, "gossip to notice the death", func() bool { return !b.recordOf(address).removedAt.IsZero() })
-	if err := b.joinMissing(t.Context()); err == nil || b.metric(t, "placed_cluster_unreachable", "") != 1 {
-		t.Errorf("the dead member is not reported as unreachable: %v", err)
+	if err := b.joinMissing(t.Context()); err == nil {
+		t.Error("the dead member is not reported as unreachable")
 	}
+	// rejoinLoop sets the same gauge, and may still be finishing an attempt from before the death.
+	eventually(t, "one unreachable address", func() bool { return b.metric(t, "placed_cluster_unreachable", "") == 1 })
 	if !slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor-time.Minute)), address) {
 		t.Error("the dead member is forgotten before retryDeadFor")
 	}

@@ -114,7 +114,9 @@ func awaitView(t testing.TB, nodes ...*testNode) {
 	t.Helper()
 	eventually(t, "all views to agree", func() bool {
 		for _, n := range nodes {
+			n.viewMu.Lock() // updateView publishes a view before it updates the routes and send queues
 			v := n.View()
+			n.viewMu.Unlock()
 			if len(v.Members) != len(nodes) {
 				return false
 			}

@@ -21,6 +21,7 @@ func TestGoneProcess(t *testing.T) {
 	c.close()
 	awaitView(t, a, b)
 	for _, n := range []*testNode{a, b} {
+		eventually(t, "the gone member to be counted", func() bool { return n.metric(t, "placed_cluster_gone_total", "") > 0 })
 		if gone := n.metric(t, "placed_cluster_gone_total", ""); gone != 1 {
 			t.Errorf("got %v gone members, want 1", gone)
 		}
