@@ -133,7 +133,7 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 }
 
 func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
-	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--duration", "200ms", "--warmup", "50ms")
+	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--duration", "1s", "--warmup", "50ms")
 	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
 		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
 	}
@@ -142,7 +142,7 @@ func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
 
 // TestBoardAgainstNginx needs nginx, which make deps installs.
 func TestBoardAgainstNginx(t *testing.T) {
-	report, _, stderr := benchReport(t, "board", "--pairs", "1", "--duration", "300ms", "--warmup", "50ms", "--connections", "4",
+	report, _, stderr := benchReport(t, "board", "--pairs", "1", "--duration", "1s", "--warmup", "50ms", "--connections", "4",
 		"--storm-rate", "200", "--storm-time", "1s", "--read-rate", "50")
 	if stderr != "" {
 		t.Errorf("got error %q, want none", stderr)

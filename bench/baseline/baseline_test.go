@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 
 func TestEchoMeasuresRoundTrips(t *testing.T) {
 	config := EchoConfig{
-		Sessions: 20, PlaceBytes: PlaceBytes, AnswerBytes: AnswerBytes, Warmup: 50 * time.Millisecond, Duration: 200 * time.Millisecond,
+		Sessions: 20, PlaceBytes: PlaceBytes, AnswerBytes: AnswerBytes, Warmup: 50 * time.Millisecond, Duration: 1500 * time.Millisecond,
 	}
 	result, err := Echo(t.Context(), config, helperEcho)
 	if err != nil {
@@ -39,7 +39,7 @@ func TestEchoMeasuresRoundTrips(t *testing.T) {
 	if result.Latency.Count < 1 || result.Latency.P50 <= 0 {
 		t.Fatalf("%d round trips with a median of %v", result.Latency.Count, result.Latency.P50)
 	}
-	if want := float64(result.Latency.Count) / 0.2; result.PerSecond != want {
+	if want := float64(result.Latency.Count) / 1.5; result.PerSecond != want {
 		t.Errorf("%v round trips per second, want %v: the warm-up must not count", result.PerSecond, want)
 	}
 	config.AnswerBytes++
