@@ -210,15 +210,17 @@ func TestClusterInAStorm(t *testing.T) {
 	second.signal(syscall.SIGCONT)
 	c.awaitMembers(second, 3)
 	s.awaitEveryone()
-	if second.metrics()["placed_cluster_pauses_total"] == 0 {
-		t.Error("the node did not notice that it was paused")
-	}
+	eventually(t, waitTimeout, "the node to notice that it was paused", func() bool { return second.metrics()["placed_cluster_pauses_total"] > 0 })
 
+	var version uint64
 	for _, size := range []string{"200", "100"} {
-		second.set("--region-size", size)
+		version = second.set("--region-size", size).Version
 		s.awaitAccepted(50)
 	}
 
+	for _, n := range c.nodes {
+		eventually(t, waitTimeout, "every node to get the region size", func() bool { return n.status().SettingsVersion == version })
+	}
 	c.checkReports()
 	third.ctl(nil, "cluster", "drain")
 	if code := third.awaitExit(stopTimeout); code != 0 {

@@ -51,6 +51,7 @@ func TestTermInAStorm(t *testing.T) {
 			t.Errorf("code %d after SIGTERM", code)
 		}
 		n.start()
+		p.awaitHTTPAnswer()
 		p.checkUnanswered(began)
 		s.awaitEveryone()
 		s.awaitReconnected()
@@ -268,6 +269,18 @@ func (p *prober) requestDone(began time.Time, nonce uint64, at board.Point, colo
 	p.mu.Lock()
 	p.requests++
 	p.mu.Unlock()
+}
+
+// awaitHTTPAnswer waits for another answer over HTTP. By then, the prober has recorded all earlier requests that failed.
+func (p *prober) awaitHTTPAnswer() {
+	p.t.Helper()
+	answers := func() int {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return p.requests
+	}
+	was := answers()
+	eventually(p.t, waitTimeout, "an answer over HTTP", func() bool { return answers() > was })
 }
 
 // checkUnanswered checks the placements that went unanswered after the shutdown signal. On the socket, they must have raced with the close.

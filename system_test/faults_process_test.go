@@ -140,8 +140,10 @@ func (tr *trial) pauseAndResume(n *node, d time.Duration) {
 	n.signal(syscall.SIGCONT)
 	endFault()
 	tr.awaitRecovery()
-	if d > time.Second && n.metrics()["placed_cluster_pauses_total"] == 0 {
-		tr.t.Errorf("node %d did not notice that it was paused for %v", tr.number(n), d)
+	if d > time.Second {
+		eventually(tr.t, waitTimeout, fmt.Sprintf("node %d to notice that it was paused for %v", tr.number(n), d), func() bool {
+			return n.metrics()["placed_cluster_pauses_total"] > 0
+		})
 	}
 }
 

@@ -27,8 +27,13 @@ func TestFloods(t *testing.T) {
 		if m := awaitMessage[*wire.Notice](r); m.Code != board.CodeRate || m.RetryMs <= 0 {
 			t.Errorf("got %+v, want a rate refusal with a wait", m)
 		}
-		r.send(&wire.Place{Turn: 2, Nonce: 1, X: 5, Y: 5})
-		o := awaitMessage[*wire.Placed](r)
+		// The limit admits another message every 50 ms. A placement that gets through is refused for its cooldown.
+		var o *wire.Placed
+		eventually(t, rawTimeout, "a placement to exceed the rate", func() bool {
+			r.send(&wire.Place{Turn: 2, Nonce: 1, X: 5, Y: 5})
+			o = awaitMessage[*wire.Placed](r)
+			return o.Code != board.CodeCooldown
+		})
 		if o.Verdict != board.VerdictRefused || o.Code != board.CodeRate || o.WaitMs <= 0 {
 			t.Errorf("got %+v, want a rate refusal with a wait", o)
 		}

@@ -57,6 +57,16 @@ func (s *storm) ban(u *painter) (fromMs, toMs int64) {
 // returns how many tiles were cleared.
 func (s *storm) protectAndClear(area board.Rect) int {
 	s.t.Helper()
+	// checkCleared reads the diagonal, and a clear job skips tiles of colour 0. Somebody may still erase one tile, so wait for two.
+	eventually(s.t, waitTimeout, "two painted tiles on the diagonal", func() bool {
+		painted := 0
+		for at, key := range s.recorder.newest() {
+			if area.Contains(at) && at.X-area.X == at.Y-area.Y && s.recorder.placement(key).Colour != 0 {
+				painted++
+			}
+		}
+		return painted >= 2
+	})
 	s.node.set("--protect", rectText(area))
 	eventually(s.t, waitTimeout, "the protection to be active", func() bool { return s.node.status().InForce })
 	was := s.recorder.answerCount("protected")

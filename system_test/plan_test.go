@@ -14,10 +14,11 @@ import (
 // the change must be applied exactly once. First it checks that a connected session receives a planned change.
 func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 	t.Parallel()
+	const soon = "+2s" // the node refuses a plan whose time passes before the request arrives
 	n := newCrashingNode(t, "--width", "100", "--height", "100", "--cooldown", "0s")
 	n.start()
 	session := n.connect(client.Options{Mirror: true, Whole: true})
-	n.ctl(nil, "settings", "plan", "add", "--at", "+300ms", "--frozen", "--why", "live")
+	n.ctl(nil, "settings", "plan", "add", "--at", soon, "--frozen", "--why", "live")
 	eventually(t, settingsTimeout, "the session to receive a planned change", func() bool { return session.Settings().Frozen })
 	if hello := session.Hello(); hello.Settings.Frozen {
 		t.Error("the session got the change only by reconnecting")
@@ -28,7 +29,7 @@ func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 	for point, cooldown := range cooldowns {
 		n.crashAt(point + ":2") // the first is the plan itself
 		n.start()
-		n.ctl(nil, "settings", "plan", "add", "--at", "+300ms", "--cooldown", cooldown, "--why", point)
+		n.ctl(nil, "settings", "plan", "add", "--at", soon, "--cooldown", cooldown, "--why", point)
 		n.awaitCrash(point)
 		n.noCrash()
 		n.start()
