@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -145,19 +146,29 @@ func (s *server) restart(t *testing.T, flags ...string) {
 	}
 }
 
-// freeAddresses returns n different loopback addresses that nobody listens on at the moment.
+// usedAddresses holds the addresses that freeAddresses has tried. One of them may belong to a server that is not running.
+var usedAddresses sync.Map
+
+// freeAddresses returns n different loopback addresses that nobody listens on. Their ports are below the kernel's ephemeral
+// range and those of system_test, so they stay free while a server is down.
 func freeAddresses(t *testing.T, n int) []string {
 	t.Helper()
-	addresses := make([]string, n)
-	for i := range addresses {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
+	var addresses []string
+	for range 100 {
+		address := fmt.Sprint("127.0.0.1:", 12_000+rand.IntN(8_000)) // browsers block some ports up to 10080
+		if _, used := usedAddresses.LoadOrStore(address, true); used {
+			continue
 		}
-		defer l.Close() // deferred, so that the ports differ
-		addresses[i] = l.Addr().String()
+		if l, err := net.Listen("tcp", address); err == nil {
+			l.Close()
+			addresses = append(addresses, address)
+		}
+		if len(addresses) == n {
+			return addresses
+		}
 	}
-	return addresses
+	t.Fatal("no free port")
+	return nil
 }
 
 // start runs the server and waits until it is ready.
