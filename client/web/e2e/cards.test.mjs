@@ -37,12 +37,15 @@ check("the card shows who placed its tile, and reloads only when that tile chang
   assert.equal(requests, 1, "a change of a neighbouring tile causes no request");
   let done = false;
   const busy = ["carol", "dave", "erin", "frank"].map(async (name, n) => {
-    for (let i = 0; !done && i < 300; i++) await placeAs(name, 400 + (i % 50), 701 + n, 1 + (i % 15));
+    for (let i = 0; !done; i++) await placeAs(name, 400 + (i % 50), 701 + n, 1 + (i % 15));
   });
-  await placeAs("bob", 410, 710, 13);
-  await Promise.race([waitPlacer("bob"), Promise.all(busy)]);
+  try {
+    await placeAs("bob", 410, 710, 13);
+    await Promise.race([waitPlacer("bob"), Promise.all(busy)]);
+  } finally {
+    done = true;
+  }
   const tile = await text(page, "#tile");
-  done = true;
   await Promise.all(busy);
   assert.match(tile, /placed by bob/);
   assert.equal(requests, 2, "once for each of its placements");
@@ -147,7 +150,11 @@ check("the camera follows the action until the user moves the view", async () =>
     },
     "zoom button": () => page.click("#zoom-in"),
     "zoom key": () => page.keyboard.press("-"),
-    "pan key": () => page.keyboard.press("w", { delay: 60 }),
+    "pan key": async () => {
+      await page.keyboard.down("w");
+      await page.evaluate(() => window.frame_()); // a key pans only if it is down during a frame
+      await page.keyboard.up("w");
+    },
   };
   for (const [input, move] of Object.entries(inputs)) {
     await page.click("#menu-open");

@@ -3,8 +3,11 @@
 import assert from "node:assert/strict";
 import { check, control, DESKTOP, goTo, open, placeAs, RED, shot, suite, text, WAIT, waitAsync, waitLive, waitPixel } from "./harness.mjs";
 
+/** A time zone where it is not near midnight. After midnight, "board as of" would also show a date. */
+const timezoneId = [23, 0].includes(new Date().getUTCHours()) ? "Asia/Tokyo" : "UTC";
+
 check("an offline page shows the board's age, and recovers by itself", async () => {
-  const page = await open(DESKTOP, "");
+  const page = await open({ ...DESKTOP, timezoneId }, "");
   suite.pages.away = page;
   suite.serverDown = true;
   await control("stop"); // the browser's offline mode does not close open sockets
@@ -34,7 +37,7 @@ check("the status follows the network at once", async () => {
 
 check("a page opened while the server is down shows the saved board, and goes live later", async () => {
   await placeAs("keeper", 600, 600, 5);
-  const page = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
+  const page = await open({ ...DESKTOP, timezoneId, serviceWorkers: "allow" }, "");
   suite.pages.away = page;
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
   await goTo(page, 600, 600);

@@ -22,6 +22,7 @@ check("the page shows the whole board, the palette and a live connection", async
   assert.equal(await text(desktop, "#status-text"), "Live");
   assert.match(await text(desktop, "#account"), /^anon /);
   assert.equal(await desktop.locator("#palette input").count(), 17);
+  await waitPixel(desktop, MIDDLE.x, 300, WHITE); // the page is live before the board is drawn
   assert.equal(await pixel(desktop, MIDDLE.x, 300), WHITE);
   assert.notEqual(await pixel(desktop, 100, 300), WHITE);
   await waitIdle(desktop);
@@ -224,6 +225,16 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   assert.equal(await text(desktop, "#status-text"), "Live");
 });
 
+/** Waits for a pause between attempts to connect. It reads the status and Retry's box in the same step, because the next attempt changes both. */
+async function waitReconnecting(page) {
+  const seen = await page.waitForFunction(() => {
+    const [status, words, retry] = ["status", "status-text", "retry"].map((id) => document.getElementById(id));
+    if (status.dataset.state !== "waiting" || !retry.checkVisibility()) return false;
+    return { status: words.innerText, retryBox: retry.getBoundingClientRect().toJSON() };
+  }, null, WAIT);
+  return seen.jsonValue();
+}
+
 check("the page survives a graceful restart and a crash of the server without a reload", async () => {
   await desktop.bringToFront();
   await settings({ announcement: "Tonight at nine we all paint stars in the upper left corner: come and help!" });
@@ -231,8 +242,7 @@ check("the page survives a graceful restart and a crash of the server without a 
   for (const end of ["stop", "kill"]) {
     suite.serverDown = true;
     await control(end);
-    await desktop.waitForSelector('#status[data-state="waiting"]', WAIT);
-    assert.match(await text(desktop, "#status-text"), /^Reconnecting in \d+ s · board as of /);
+    assert.match((await waitReconnecting(desktop)).status, /^Reconnecting in \d+ s · board as of /);
     if (end === "stop") {
       await phone.waitForSelector('#status[data-state="waiting"]', WAIT);
       await shot(desktop, "desktop-reconnecting");
@@ -241,7 +251,7 @@ check("the page survives a graceful restart and a crash of the server without a 
         await phone.setViewportSize({ width, height: PHONE.viewport.height });
         await phone.waitForFunction((w) => innerWidth === w, width, WAIT);
         await assertNoOverlap(phone, `reconnecting, ${width} px wide`);
-        const box = await phone.locator("#retry").boundingBox();
+        const box = (await waitReconnecting(phone)).retryBox;
         assert.ok(box.x >= 0 && box.x + box.width <= width, "retry lies outside a phone's width");
       }
     }

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
   adminApi, api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil,
-  text, WAIT, waitIdle, waitLive, waitPixel, waitReady, WIFI,
+  text, WAIT, waitAsync, waitIdle, waitLive, waitPixel, waitReady, WIFI,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
 import { injectScript } from "./picture.mjs";
@@ -29,6 +29,7 @@ check("the keyboard alone moves, places and inspects, with announcements", async
   await page.keyboard.press("Enter");
   await spoken(page, `Placed red at ${x}, ${y}`);
   assert.equal((await api(`/api/v1/tiles/${x}/${y}`)).user, "keys");
+  await page.waitForSelector('#board[data-pending="0"]', WAIT); // the tile can reach the page's board after the answer
   await page.keyboard.press("i");
   await spoken(page, `^x ${x}, y ${y}, red, placed by keys`);
   await page.click("#past summary");
@@ -46,8 +47,10 @@ check("a guest on a Wi-Fi, without TLS, places without signing in", async () => 
   await page.focus("#board");
   await page.keyboard.press("ArrowRight"); // the first key brings the board close
   await waitIdle(page);
-  await page.keyboard.press("ArrowDown");
   await spoken(page, "white$");
+  const y = Number(/y (\d+)/.exec(await page.textContent("#spoken"))[1]);
+  await page.keyboard.press("ArrowDown");
+  await spoken(page, `y ${y + 1}, white$`); // if this came later, it would replace "Placed red"
   await page.keyboard.press("6");
   await page.keyboard.press("Enter");
   await spoken(page, "^Placed red at");
@@ -230,6 +233,8 @@ check("a tile's card leads to the list of its user's tiles", async () => {
   await settings({ cooldown_ms: 0 });
   for (let i = 0; i < 60; i++) await placeAs("wanderer", 700 + (i % 8), 100 + Math.floor(i / 8), 1 + (i % 3));
   await settings({ cooldown_ms: 6000 });
+  // The newest placement reaches a user's history about a second late.
+  await waitAsync(page, async () => (await (await fetch("api/v1/users/wanderer/history?limit=100", { cache: "no-store" })).json()).items?.length === 60);
   await goTo(page, 703, 103);
   await page.mouse.click(640, 400);
   await page.waitForSelector("#tile-whose", { state: "visible", ...WAIT });

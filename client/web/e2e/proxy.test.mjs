@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { hostAs } from "./desk.mjs";
-import { api, check, DESKTOP, open, WAIT } from "./harness.mjs";
+import { api, check, coords, DESKTOP, open, WAIT } from "./harness.mjs";
 
 const { PLACED_PAGE_URL, PLACED_COOKIE } = process.env;
 
@@ -23,7 +23,7 @@ check("a visitor is shown where to sign in, then paints and hosts under the name
   await page.click('label[title="blue"]');
   await page.mouse.click(600, 330);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
-  const [x, y] = /\((\d+), (\d+)\)/.exec(await page.locator("#coords").innerText()).slice(1);
+  const { x, y } = await coords(page);
   const details = await api(`/api/v1/tiles/${x}/${y}`);
   assert.equal(details.user, "grace");
   await hostAs(page, "grace", { links: false });

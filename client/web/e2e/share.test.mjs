@@ -37,6 +37,12 @@ const decode = (url) => page.evaluate(async (from) => {
   return result;
 }, url);
 
+/** Taps Share, and waits until the page has shared a file with this extension. A tap can return before its click event. */
+async function share(extension) {
+  await page.tap("#share-send");
+  await page.waitForFunction((e) => window.shared_?.files[0].name.endsWith(e), extension, WAIT);
+}
+
 async function inEveryLanguage(page, fn) {
   for (const language of ["de", "es", "fr", "pl", "en"]) {
     await setLanguage(page, language);
@@ -70,13 +76,13 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
   await waitPixel(page, 195, 422, RED);
   assert.deepEqual((await decode(await page.getAttribute('meta[property="og:image"]', "content"))).colours, [RED]);
   await fromMenu(page, "#share-open");
-  await page.tap("#share-send");
+  await share(".png");
   assert.deepEqual((await decode()).colours, [RED]);
   assert.equal(await page.evaluate(() => window.shared_.text), `${PLACED_URL}/?at=300,400,24`);
   await checkPanelOnEveryScreen(page, "#share");
 
   await page.press("#share-picture", "ArrowRight");
-  await page.tap("#share-send");
+  await share(".gif");
   const { ms, colours } = await decode();
   assert.deepEqual([ms, colours[0], colours[1], colours.at(-1)], [10_000, RED, WHITE, RED]);
   const [download] = await Promise.all([page.waitForEvent("download", WAIT), page.click("#share-save")]);
@@ -109,6 +115,7 @@ check("installing is offered after three tiles, and notifications before a long 
   for (const i of [0, 1, 2]) await place(i);
   await waitExactText(page, "#offer span", /Install/);
   await page.tap("#offer-accept");
+  await page.waitForSelector("#offer", { state: "detached", ...WAIT });
   assert.ok(await page.evaluate(() => window.prompted_));
   await place(3);
 
