@@ -269,7 +269,9 @@ func TestMessagesAreBatched(t *testing.T) {
 	}
 	eventually(t, "the last message", func() bool { return b.hasReceived(fmt.Sprintf("%s message %d", a.Address(), messages-1)) })
 	packets := a.metric(t, "placed_cluster_sent_packets_total", "") - before
-	if limit := float64(time.Since(begin)/a.config.PacketEvery) + 1; packets > limit {
+	elapsed := time.Since(begin)
+	heartbeats := elapsed/heartbeatEvery + 1 // they count as packets too
+	if limit := float64(elapsed/a.config.PacketEvery + 1 + heartbeats); packets > limit {
 		t.Errorf("%d messages left in %v packets, want %v at most", messages, packets, limit)
 	}
 	for i := range messages {

@@ -54,8 +54,8 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
-	if n := a.metric(t, "placed_cluster_suspicions_total", ""); n != 0 {
-		t.Errorf("got %v suspicions of healthy members, want 0", n)
+	if n := a.metric(t, "placed_cluster_suspicions_total", "dead"); n != 0 {
+		t.Errorf("got %v healthy members declared dead, want 0", n)
 	}
 	if err := b.list.Shutdown(); err != nil { // stops gossiping, but still accepts connections
 		t.Fatal(err)

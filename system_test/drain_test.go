@@ -11,8 +11,10 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -236,9 +238,12 @@ func (p *prober) connectionEnded() {
 func (p *prober) overHTTP(ctx context.Context) {
 	for ctx.Err() == nil {
 		nonce, at, colour := p.placement(httpUser)
-		began := time.Now()
-		o, err := p.api.PostPlacement(context.Background(), fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
-		p.requestDone(began, nonce, at, colour, o, err)
+		var sent atomic.Pointer[time.Time] // when the request was first written, or else when it failed
+		markSent := func() { sent.CompareAndSwap(nil, new(time.Now())) }
+		traced := httptrace.WithClientTrace(context.Background(), &httptrace.ClientTrace{WroteRequest: func(httptrace.WroteRequestInfo) { markSent() }})
+		o, err := p.api.PostPlacement(traced, fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
+		markSent()
+		p.requestDone(*sent.Load(), nonce, at, colour, o, err)
 		load.Sleep(ctx, probePause)
 	}
 }

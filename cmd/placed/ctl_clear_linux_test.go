@@ -47,11 +47,11 @@ func TestClearNeedsConfirmation(t *testing.T) {
 	paintTile := func() {
 		t.Helper()
 		s.paint("ann", 0, 2)
-		await(t, "the tile on the board", func() bool { return strings.HasPrefix(s.ctl("clear", "0,0,9,9", "--dry-run").stdout, "1 tiles") })
+		await(t, "the tile on the board", func() bool { return strings.HasPrefix(s.ctl("clear", "0,0,9,9", "--dry-run").stdout, "1 tile would") })
 	}
 	paintTile()
 	atTerminal(t, "no", func() {
-		if r := s.ctl("clear", "0,0,9,9", "--wait"); r.code == 0 || !strings.Contains(r.stderr, "1 tiles") || !strings.Contains(r.stderr, "not confirmed") {
+		if r := s.ctl("clear", "0,0,9,9", "--wait"); r.code == 0 || !strings.Contains(r.stderr, "1 tile would") || !strings.Contains(r.stderr, "not confirmed") {
 			t.Errorf("answering no: got %+v, want a question and a refusal", r)
 		}
 	})

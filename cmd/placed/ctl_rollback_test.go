@@ -16,10 +16,14 @@ import (
 func (s *testNode) paint(user string, x int, colour board.Colour) {
 	s.t.Helper()
 	api := s.login(user)
-	o, err := api.PostPlacement(s.t.Context(), fmt.Sprint(time.Now().UnixNano()), client.PostRequest{X: x, Colour: int(colour)})
-	if err != nil || o.Verdict != "accepted" {
-		s.t.Fatalf("%s paints: %+v, %v", user, o, err)
-	}
+	key := fmt.Sprint(time.Now().UnixNano())
+	await(s.t, "the placement to reach the board", func() bool {
+		o, err := api.PostPlacement(s.t.Context(), key, client.PostRequest{X: x, Colour: int(colour)})
+		if err != nil {
+			s.t.Fatalf("%s paints: %+v, %v", user, o, err)
+		}
+		return o.Verdict == "accepted" // a slow node answers "charged" first
+	})
 }
 
 // colours returns the colours of the first tiles of row 0.

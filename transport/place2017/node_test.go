@@ -316,8 +316,8 @@ func (b *bot) listen() *listener {
 // next returns the next message that is not "activity".
 func (l *listener) next() message {
 	l.t.Helper()
+	l.SetReadDeadline(time.Now().Add(time.Minute))
 	for {
-		l.SetReadDeadline(time.Now().Add(time.Minute))
 		kind, b, err := l.ReadMessage()
 		if err != nil {
 			l.t.Fatal(err)
