@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -48,6 +49,26 @@ func TestSessionBacksOff(t *testing.T) {
 		n.awaitSynced(s)
 		if states[len(states)-1] != StateLive {
 			t.Errorf("states %v", states)
+		}
+	})
+}
+
+// TestLoadingIsReportedBeforeLive: the board's download cannot overtake the hook that announces it.
+func TestLoadingIsReportedBeforeLive(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		var last atomic.Value
+		o := mirrorAll
+		o.Hooks.OnState = func(s State) {
+			if s == StateLoading {
+				time.Sleep(time.Second) // virtual time: every other goroutine runs first
+			}
+			last.Store(s)
+		}
+		s := n.session(o)
+		advance(2 * time.Second)
+		n.awaitSynced(s)
+		if got := last.Load(); got != StateLive {
+			t.Errorf("got %v as the last state, want %v", got, StateLive)
 		}
 	})
 }

@@ -152,11 +152,11 @@ func (s *Session) withSyncer(event func(*syncer)) error {
 	for _, m := range a.send {
 		_ = s.send(m)
 	}
-	if a.fetch {
-		go s.fetch(ctx, id)
-	}
 	if f := s.options.Hooks.OnState; f != nil && state != previous {
 		f(state)
+	}
+	if a.fetch {
+		go s.fetch(ctx, id) // after the hook, so that StateLoading is reported before StateLive
 	}
 	if a.closeReason != "" {
 		return errors.New("client: " + a.closeReason)
