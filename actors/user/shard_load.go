@@ -114,7 +114,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	// The row that was read can be ahead of the shard, or behind it.
 	latest := s.users[m.User]
 	if latest != nil && latest.state < entryPending {
-		loaded.Unrecorded = &latest.OutboxRecord
+		loaded.Unrecorded = new(latest.OutboxRecord) // a copy, because the next commit changes the entry
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
 			*row = latest.rowBefore // the store shows the commit in flight already
 		}
