@@ -38,7 +38,7 @@ func (c *SystemClock) Read() (wallMs, monoMs int64) {
 type clockGuard struct {
 	clock Clock
 
-	steady atomic.Int64 // wall minus monotonic while trusted; noOffset otherwise. Read without the lock.
+	trustedOffset atomic.Int64 // wall minus monotonic while trusted; noOffset otherwise. Read without the lock.
 
 	mu         sync.Mutex // guards the fields below
 	known      bool       // the clock has been read at least once
@@ -48,12 +48,12 @@ type clockGuard struct {
 	trusted    bool
 }
 
-// noOffset is the value of steady that makes clockGuard.now take the lock.
+// noOffset is the value of trustedOffset that makes clockGuard.now take the lock.
 const noOffset = math.MinInt64
 
 func newClockGuard(c Clock) *clockGuard {
 	g := &clockGuard{clock: c, trusted: true}
-	g.steady.Store(noOffset)
+	g.trustedOffset.Store(noOffset)
 	return g
 }
 
@@ -61,7 +61,7 @@ func newClockGuard(c Clock) *clockGuard {
 func (g *clockGuard) now() (int64, bool) {
 	wall, mono := g.clock.Read()
 	offset := wall - mono
-	if steady := g.steady.Load(); steady != noOffset && offset >= steady-1 && offset <= steady+1 {
+	if trustedOffset := g.trustedOffset.Load(); trustedOffset != noOffset && offset >= trustedOffset-1 && offset <= trustedOffset+1 {
 		return wall, true // fast path: actors call this for every message
 	}
 	g.mu.Lock()
@@ -80,9 +80,9 @@ func (g *clockGuard) now() (int64, bool) {
 	case mono-g.sinceMs >= ClockSettleMs:
 		g.trusted, g.offset = true, offset
 	}
-	g.steady.Store(noOffset)
+	g.trustedOffset.Store(noOffset)
 	if g.trusted {
-		g.steady.Store(g.offset)
+		g.trustedOffset.Store(g.offset)
 	}
 	return wall, g.trusted
 }

@@ -45,9 +45,9 @@ var mutants = map[string][]patch{
 		{"user/user.go", "p.answeredCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
 	"removed while the placement is under way": {{"user/shard_deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
-	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, outbox.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
+	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, perBlock.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
 	"low-water mark from uncommitted state": {
-		{"user/shard_outbox.go", "return outbox.entries[0].Ticket.Commit", "for _, entry := range outbox.entries { if MUTANT && entry.state == entryPending { return entry.Ticket.Commit } }; OLD"},
+		{"user/shard_outbox.go", "return perBlock.entries[0].Ticket.Commit", "for _, entry := range perBlock.entries { if MUTANT && entry.state == entryPending { return entry.Ticket.Commit } }; OLD"},
 		{"user/shard_deliver.go", "if r.BelowLowWater {", "OLD if MUTANT { continue }"},
 	},
 	"shard kept although another node owns it": {{"user/shard_handover.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},

@@ -23,7 +23,7 @@ type State string
 
 // The states of a board.
 const (
-	StateLoaded  State = "open"    // the normal state
+	StateLoaded  State = "open"    // the data is complete. The stored value is "open" even while the board is frozen
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 
 	StateOpen = StateLoaded // another name, kept for compatibility

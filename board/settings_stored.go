@@ -15,7 +15,7 @@ import (
 // document is a JSON object. It must not be modified once it is shared.
 type document = map[string]any
 
-// DecodeStored decodes the output of Stored, from any release of placed.
+// DecodeStored decodes the JSON that [SettingsRecord.Stored] encoded, in any release of placed.
 func DecodeStored(b []byte) (SettingsRecord, error) {
 	var r SettingsRecord
 	strict := json.NewDecoder(bytes.NewReader(b))

@@ -30,7 +30,7 @@ const (
 	ClassInvites  Class = 4 // a journal of invites, names, accounts, roles and reports
 
 	ClassCheckpoints Class = 5 // a journal of a block's past states, derived from the block's journal
-	ClassBanIndex    Class = 6 // a journal of the users who may have a ban
+	ClassBanIndex    Class = 6 // a journal of users for whom a ban was requested; their rows say whether it applies
 )
 
 // Partition identifies a part of the store with a version of its own, which only conditional commits change.
@@ -120,7 +120,7 @@ type Commit struct {
 // Result is the known outcome of a commit.
 type Result struct {
 	Applied bool // this call wrote the commit; if false, an earlier send may have
-	Head    Head // if not Applied, the current head. Its Attempt says whose commit won
+	Head    Head // if not Applied, the current head. Its Attempt identifies the commit that wrote it
 }
 
 // NewerFormat returns the error for data that a newer release has written. label names what is versioned.

@@ -14,9 +14,11 @@ const (
 	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about averageWindow polls.
 	pollLateMs    = 5
 	averageWindow = 200
-	// gap between slots = write time * (spacingIdle + spacingLate*lateShare) / writersMax
-	spacingIdle = 2
-	spacingLate = 20
+
+	// With one writer, the gap between slots is a multiple of the time that a write takes. The factor is gapFactorIdle on an idle CPU,
+	// and grows by up to gapFactorLate as more polls are late.
+	gapFactorIdle = 2
+	gapFactorLate = 20
 )
 
 // Fanout paces the writes to a crowd, so that processors stay free for placements. It is a core of the feed actor.
@@ -97,7 +99,7 @@ func (f *Fanout) Done(nowMs int64, subscriber int) {
 		f.hurried--
 		return
 	}
-	gapMs := float64(nowMs-grantedMs) * (spacingIdle + spacingLate*f.lateShare) / float64(f.writersMax)
+	gapMs := float64(nowMs-grantedMs) * (gapFactorIdle + gapFactorLate*f.lateShare) / float64(f.writersMax)
 	// A slot may have waited for a poll. That time counts as part of the gap.
 	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, roundMsMax/float64(f.subscribers))
 }

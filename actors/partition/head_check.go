@@ -10,8 +10,8 @@ const (
 	HeadCheckMsMax = 300_000
 )
 
-// HeadCheck schedules checks for commits by other nodes. A block checks by reading its head. A shard checks by making a commit,
-// which may be empty. That takes the next version, so a delayed commit of the previous owner can no longer succeed.
+// HeadCheck schedules checks for commits by other nodes. A block checks by reading its head. A shard makes a commit instead, even an empty
+// one. A conflict reveals another writer. Success takes the next version, which fences off a delayed commit of the previous owner.
 type HeadCheck struct {
 	random func() uint64
 	atMs   int64

@@ -182,7 +182,7 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 			b.emit(ForwardPlacements{Address: b.conflict.Winner, Message: m})
 			return
 		}
-		b.conflict.StopYielding() // the winner thinks that this node is the owner
+		b.conflict.StopYielding() // already forwarded once: serve it here, to avoid a loop
 	}
 	if !b.loaded {
 		if len(b.deferred) >= blockDeferredMax {

@@ -60,7 +60,7 @@ func (b *Block) takeQueued() []ApplyPlacements {
 	return deliveries
 }
 
-// lostConflict handles a conflict: another node has committed the version that this one tried to make.
+// lostConflict handles a conflict: the store has a newer head, which another commit wrote.
 func (b *Block) lostConflict(wallMs int64, head store.Head) {
 	if head.Owner.SettingsVersion >= b.rules.Version() { // yield only if the winner has current settings; otherwise it may still use the old region size (ADR 0017)
 		b.conflict.Lost(wallMs, head, b.node.Address, b.random)
@@ -69,7 +69,8 @@ func (b *Block) lostConflict(wallMs int64, head store.Head) {
 	b.unload(wallMs)
 }
 
-// ViewChanged ends any yielding, so that an unloaded block loads at once, and schedules a head check, because a departed node may have committed.
+// ViewChanged handles a membership change. The block stops yielding, and loads if necessary. It also schedules a head check, because a
+// node that left may have committed.
 func (b *Block) ViewChanged(wallMs int64) []Effect {
 	b.out = b.out[:0]
 	b.conflict.StopYielding()

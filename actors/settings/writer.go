@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// queueMax is how many changes can wait for the one in flight. More get errBusy.
+// queueMax is how many changes can be unanswered, including the one in flight. More get errBusy.
 const queueMax = 16
 
 // errBusy says that too many changes wait.
@@ -21,7 +21,7 @@ type Writer struct {
 	rules   *partition.Rules
 	sealed  board.SettingsRecord // the record in the newest commit of this writer
 	value   []byte               // the encoding of sealed
-	lost    []byte               // bytes of a change that ended in a conflict; an earlier send of it may have succeeded
+	inDoubt []byte               // our commit after a conflict: only the journal shows whether an earlier send of it succeeded
 	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
 	step    *board.PlanStep      // the planned change that is being committed, or nil
 	nowMs   int64                // the newest time that is trusted
@@ -77,7 +77,7 @@ func (w *Writer) commitDone(m CommitDone) {
 		w.answer(w.sealed, nil)
 	case partition.OutcomeConflict:
 		if w.step == nil {
-			w.lost = w.value
+			w.inDoubt = w.value
 		}
 		w.step = nil // the read shows whether another node has made the step
 		w.readNewer()
@@ -105,15 +105,15 @@ func (w *Writer) versionsRead(m VersionsRead) {
 	w.out = append(w.out, Announce{w.rules})
 }
 
-// answerIfApplied answers a change that seemed lost but was applied before another node made the next version.
+// answerIfApplied answers the change in doubt, if the journal record r shows that it was applied.
 func (w *Writer) answerIfApplied(r board.SettingsRecord) {
-	if w.lost == nil || r.Version != w.sealed.Version {
+	if w.inDoubt == nil || r.Version != w.sealed.Version {
 		return
 	}
-	if found, err := store.EncodeSettings(r); err == nil && bytes.Equal(found, w.lost) {
+	if found, err := store.EncodeSettings(r); err == nil && bytes.Equal(found, w.inDoubt) {
 		w.answer(w.sealed, nil)
 	}
-	w.lost = nil
+	w.inDoubt = nil
 }
 
 // advance commits the next change that is based on the newest version.

@@ -10,7 +10,7 @@ import (
 
 // Bounds of a shard.
 const (
-	// ShardUnconfirmedMax is how many placements of a shard can be unconfirmed: queued, sealed or recorded. More are refused as busy.
+	// ShardUnconfirmedMax is how many placements of a shard can be unconfirmed: queued, sealed or pending. More are refused as busy.
 	ShardUnconfirmedMax = 512
 	// ShardBlockUnconfirmedMax is how many of those may go to the same block.
 	ShardBlockUnconfirmedMax = 32
@@ -53,23 +53,23 @@ type Shard struct {
 	loadAtMs          int64 // earliest time of the next load
 	conflict          partition.Conflict
 
-	headCheck       partition.HeadCheck
-	reportAgain     bool                          // see reportSettings
-	appliedSettings uint64                        // settings version of the committed head
-	lastAtMs        int64                         // time of the newest commit
-	queue           []*outboxEntry                // placements that wait for a commit
-	outbox          []*outboxEntry                // the committed outbox, in ticket order
-	users           map[board.UserID]*outboxEntry // the newest entry of each user
-	blocks          map[board.BlockID]*blockOutbox
-	rowRequests     []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
-	reads           map[board.UserID]*rowChanges // users whose rows are being read
-	bans            []RequestBan
-	sealed          sealedChanges
-	unconfirmed     int   // placements that are queued, sealed or recorded
-	removals        int   // applied placements that are still in the outbox
-	removeAtMs      int64 // when the shard commits just to remove them
-	jobs            jobs  // empty except in the ops shard
-	out             []ShardEffect
+	headCheck           partition.HeadCheck
+	reportAgain         bool                          // see reportSettings
+	headSettingsVersion uint64                        // settings version of the committed head
+	lastAtMs            int64                         // time of the newest commit
+	queue               []*outboxEntry                // placements that wait for a commit
+	outbox              []*outboxEntry                // the committed outbox, in ticket order
+	users               map[board.UserID]*outboxEntry // the newest entry of each user
+	blocks              map[board.BlockID]*blockOutbox
+	rowRequests         []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
+	reads               map[board.UserID]*rowChanges // users whose rows are being read
+	bans                []RequestBan
+	sealed              sealedChanges
+	unconfirmed         int   // placements that are queued, sealed or pending
+	removals            int   // applied placements that are still in the outbox
+	removeAtMs          int64 // when the shard commits just to remove them
+	jobs                jobs  // empty except in the ops shard
+	out                 []ShardEffect
 }
 
 // sealedChanges is what the commit in flight will change.
@@ -95,7 +95,7 @@ func NewShard(index int, node partition.Node, rules *partition.Rules, random fun
 func (s *Shard) reset() {
 	s.commits.Reset()
 	s.loaded, s.loading = false, false
-	s.appliedSettings, s.lastAtMs = 0, 0
+	s.headSettingsVersion, s.lastAtMs = 0, 0
 	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedChanges{}
 	s.unconfirmed, s.removals, s.removeAtMs = 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
@@ -111,7 +111,7 @@ func (s *Shard) Winner() string { return s.conflict.Winner }
 // Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So no placement is dated before the previous commit.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
-// Unfinished counts what a drain waits for: the unconfirmed placements. For a shard that is leaving this node, it adds the confirmed ones that still
+// Unfinished counts what a graceful shutdown waits for: the unconfirmed placements. For a shard that is leaving this node, it adds the confirmed ones that still
 // have to be removed from the outbox.
 func (s *Shard) Unfinished() int {
 	if s.ownedElsewhere {
@@ -169,7 +169,7 @@ func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []Shar
 			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: marked})
 			return s.out
 		}
-		s.conflict.StopYielding() // the winner thinks that this node is the owner
+		s.conflict.StopYielding() // already forwarded once: serve it here, to avoid a loop
 	}
 	s.tell(user, withRules(message, s.rules))
 	s.advance(wallMs)
@@ -233,7 +233,7 @@ func (s *Shard) hasWork(wallMs int64) bool {
 		return s.removals > 0 // the next owner should find an empty outbox
 	}
 	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemovalDelayMs)
-	newSettings := s.appliedSettings != s.rules.Version()
+	newSettings := s.headSettingsVersion != s.rules.Version()
 	return removalsDue || newSettings || s.jobs.changed() || s.headCheck.Due(wallMs)
 }
 
@@ -303,8 +303,8 @@ func (s *Shard) requestBan(e RequestBan) {
 	}
 }
 
-// slotGranted seals the next commit: bans, removals from the outbox, then new placements. It checks each placement again under the settings
-// that the commit names.
+// slotGranted seals the next commit: bans, removals from the outbox, then new placements. It checks each placement again against the
+// current settings, and stores their version in the commit.
 func (s *Shard) slotGranted(wallMs int64) {
 	if !s.commits.WantsSlot {
 		s.emit(DropShardSlot{}) // an earlier generation asked for it
@@ -320,7 +320,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 	b.addRemovals()
 	b.addPlacements()
 	b.addJobs()
-	if b.empty() && !s.headCheck.Due(wallMs) && s.appliedSettings == s.rules.Version() {
+	if b.empty() && !s.headCheck.Due(wallMs) && s.headSettingsVersion == s.rules.Version() {
 		s.emit(DropShardSlot{}) // every placement was refused at the last check
 		return
 	}
@@ -341,8 +341,8 @@ func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 // committed updates the state after the store has accepted the commit.
 func (s *Shard) committed(wallMs int64) {
 	sealed := s.sealed
-	newSettings := sealed.settingsVersion != s.appliedSettings
-	s.lastAtMs, s.appliedSettings = sealed.atMs, sealed.settingsVersion
+	newSettings := sealed.settingsVersion != s.headSettingsVersion
+	s.lastAtMs, s.headSettingsVersion = sealed.atMs, sealed.settingsVersion
 	s.headCheck.Committed(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {
@@ -370,7 +370,8 @@ func (s *Shard) committed(wallMs int64) {
 	}
 }
 
-// applyBan adds a ban to the user's queued placements and outbox entries, because they will still write the user's row.
+// applyBan adds a ban to the user's queued placements and outbox entries. Committing or removing them rewrites the user's row,
+// which would otherwise erase the ban.
 func (s *Shard) applyBan(ban RequestBan) {
 	for _, entry := range slices.Concat(s.queue, s.outbox, s.sealed.placements) {
 		if entry.User == ban.User && entry.Kind == board.KindUser {
@@ -384,10 +385,10 @@ func (s *Shard) applyBan(ban RequestBan) {
 func (s *Shard) reportSettings() {
 	older := 0
 	for _, entry := range s.outbox {
-		if entry.state == entryPending && entry.SettingsVersion < s.appliedSettings {
+		if entry.state == entryPending && entry.SettingsVersion < s.headSettingsVersion {
 			older++
 		}
 	}
 	s.reportAgain = older > 0
-	s.emit(SettingsApplied{Shard: s.index, Version: s.appliedSettings, PendingUnderOlder: older})
+	s.emit(SettingsApplied{Shard: s.index, Version: s.headSettingsVersion, PendingUnderOlder: older})
 }

@@ -11,13 +11,13 @@ import (
 
 // sendPlacements sends placements to the regions of their blocks.
 func (s *Shard) sendPlacements(wallMs int64, placements []*outboxEntry) {
-	for _, m := range s.groupByBlock(wallMs, placements) {
+	for _, m := range s.prepareDeliveries(wallMs, placements) {
 		s.emit(SendPlacements{m})
 	}
 }
 
-// groupByBlock groups placements into one message for each block.
-func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery {
+// prepareDeliveries builds one message for each block, and marks the placements as sent.
+func (s *Shard) prepareDeliveries(wallMs int64, placements []*outboxEntry) []Delivery {
 	var messages []Delivery // one per block; few enough for a linear search
 	for _, entry := range placements {
 		entry.sentAtMs = wallMs
@@ -36,13 +36,13 @@ func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery
 
 // placementsConfirmed handles the answer of a block: these placements are on the board.
 func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
-	outbox := s.blocks[m.Block]
-	if !s.loaded || outbox == nil {
+	perBlock := s.blocks[m.Block]
+	if !s.loaded || perBlock == nil {
 		return
 	}
 	for _, r := range m.Results {
-		i := slices.IndexFunc(outbox.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
-		if i < 0 || outbox.entries[i].state != entryPending {
+		i := slices.IndexFunc(perBlock.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
+		if i < 0 || perBlock.entries[i].state != entryPending {
 			continue // a duplicate answer
 		}
 		if r.BelowLowWater {
@@ -50,7 +50,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 			s.unload(wallMs)
 			return
 		}
-		s.confirm(wallMs, outbox.entries[i], r.Sequence, r.Version)
+		s.confirm(wallMs, perBlock.entries[i], r.Sequence, r.Version)
 	}
 }
 

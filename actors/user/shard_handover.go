@@ -8,13 +8,13 @@ import (
 
 const (
 	// handoverMs is how long the new owner of a shard waits for the old one to release it. This wait exceeds ReleaseMs, so that the old owner
-	// finishes first. Two owners at once would take the shard from each other, and users would hear "busy" and "unknown".
+	// normally finishes first. Two owners at once would take the shard from each other, and users would hear "busy" and "unknown".
 	handoverMs = 1500
 	// ReleaseMs is how long a shard waits for its pending placements before this node releases it, so that users get their answers.
 	ReleaseMs = 1000
 )
 
-// SetOwned handles a membership change, and returns what to do. If this node loses the shard, the core tries for up to ReleaseMs to commit its
+// SetOwned handles a membership change, and returns what to do. If this node loses the shard, the core tries for about ReleaseMs to commit its
 // queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
 // pending placements again at once, because their regions may have been there.
 func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
@@ -43,7 +43,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)
 	}
 	if m.MemberLeft {
-		for _, delivery := range s.groupByBlock(wallMs, s.pendingPlacements()) {
+		for _, delivery := range s.prepareDeliveries(wallMs, s.pendingPlacements()) {
 			delivery.Forwarded = true // stops a receiver with an older view from forwarding it to the dead node
 			s.emit(SendPlacements{delivery})
 		}
@@ -93,7 +93,8 @@ func (s *Shard) extendGrace(wallMs int64) {
 	}
 }
 
-// releaseIfDone makes the shard leave this node when it has no work left, or when ReleaseMs is over.
+// releaseIfDone makes the shard leave this node when it has no work left, or when ReleaseMs is over. A commit in flight or a grace
+// period delays this.
 func (s *Shard) releaseIfDone(wallMs int64) {
 	inactive := !s.loaded && !s.loading && len(s.rowRequests) == 0
 	if inactive || s.mayServe(wallMs) || s.commits.InFlight != nil {

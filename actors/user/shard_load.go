@@ -34,7 +34,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	s.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	s.conflict.Loaded()
 	s.commits.Version = m.Head.Version
-	s.appliedSettings, s.lastAtMs = m.Head.Owner.SettingsVersion, state.LastAtMs
+	s.headSettingsVersion, s.lastAtMs = m.Head.Owner.SettingsVersion, state.LastAtMs
 	if err := s.jobs.load(m.Jobs); err != nil {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
@@ -158,7 +158,7 @@ func (s *Shard) newestBan(read RowRead, changes *rowChanges) store.Ban {
 	return newest
 }
 
-// lostConflict handles a conflict: another node has committed the version that this one tried to make.
+// lostConflict handles a conflict: the store has a newer head, which another commit wrote.
 func (s *Shard) lostConflict(wallMs int64, head store.Head) {
 	s.needSettings(head)
 	s.conflict.Lost(wallMs, head, s.node.Address, s.random)
@@ -175,7 +175,7 @@ func (s *Shard) unload(wallMs int64) {
 	s.emit(TellUsers{Reload{Generation: s.generation}})
 }
 
-// StopYielding lets the shard reload at once after a lost commit. The shell calls it if the winner has left the cluster.
+// StopYielding lets the shard reload at once after it lost a conflict. The shell calls it if the winner has left the cluster.
 func (s *Shard) StopYielding(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()

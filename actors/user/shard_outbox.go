@@ -1,6 +1,6 @@
 package user
 
-// The outbox of a shard: which placements are queued, recorded, applied or removed, and how much room is left (I7).
+// The outbox of a shard: which placements are queued, pending, applied or removed, and how much room is left (I7).
 
 import (
 	"slices"
@@ -52,8 +52,8 @@ func (o *blockOutbox) empty() bool {
 
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
-	outbox := s.blocks[b]
-	blockHasRoom := outbox == nil || outbox.unconfirmed < ShardBlockUnconfirmedMax && len(outbox.ticketCommits)+outbox.unconfirmed < shardBlockTicketsMax
+	perBlock := s.blocks[b]
+	blockHasRoom := perBlock == nil || perBlock.unconfirmed < ShardBlockUnconfirmedMax && len(perBlock.ticketCommits)+perBlock.unconfirmed < shardBlockTicketsMax
 	return s.unconfirmed < ShardUnconfirmedMax && blockHasRoom
 }
 
@@ -68,30 +68,30 @@ func (s *Shard) enqueue(entry *outboxEntry) {
 }
 
 func (s *Shard) outboxOf(b board.BlockID) *blockOutbox {
-	outbox := s.blocks[b]
-	if outbox == nil {
-		outbox = new(blockOutbox)
-		s.blocks[b] = outbox
+	perBlock := s.blocks[b]
+	if perBlock == nil {
+		perBlock = new(blockOutbox)
+		s.blocks[b] = perBlock
 	}
-	return outbox
+	return perBlock
 }
 
 // freeCapacity stops counting a confirmed or refused placement against the shard's limits.
 func (s *Shard) freeCapacity(entry *outboxEntry) {
 	s.unconfirmed--
 	b := entry.At.Block()
-	outbox := s.blocks[b]
-	outbox.unconfirmed--
-	if outbox.empty() {
+	perBlock := s.blocks[b]
+	perBlock.unconfirmed--
+	if perBlock.empty() {
 		delete(s.blocks, b)
 	}
 }
 
 func (s *Shard) addToOutbox(entry *outboxEntry) {
 	s.outbox = append(s.outbox, entry)
-	outbox := s.outboxOf(entry.At.Block())
-	outbox.entries = append(outbox.entries, entry)
-	outbox.ticketCommits = append(outbox.ticketCommits, entry.Ticket.Commit)
+	perBlock := s.outboxOf(entry.At.Block())
+	perBlock.entries = append(perBlock.entries, entry)
+	perBlock.ticketCommits = append(perBlock.ticketCommits, entry.Ticket.Commit)
 }
 
 // dropRemoved forgets entries that a commit has removed from the outbox, and raises the low-water marks of their blocks.
@@ -103,11 +103,11 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.outbox = slices.DeleteFunc(s.outbox, removed)
 	for _, entry := range removals {
 		b := entry.At.Block()
-		if outbox := s.blocks[b]; outbox != nil {
-			outbox.entries = slices.DeleteFunc(outbox.entries, removed)
+		if perBlock := s.blocks[b]; perBlock != nil {
+			perBlock.entries = slices.DeleteFunc(perBlock.entries, removed)
 			lowWater := s.lowWater(b)
-			outbox.ticketCommits = slices.DeleteFunc(outbox.ticketCommits, func(commit uint64) bool { return commit < lowWater })
-			if outbox.empty() {
+			perBlock.ticketCommits = slices.DeleteFunc(perBlock.ticketCommits, func(commit uint64) bool { return commit < lowWater })
+			if perBlock.empty() {
 				delete(s.blocks, b)
 			}
 		}
@@ -128,8 +128,8 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 // are on the board. A confirmed ticket holds the mark back until its removal is committed: after a crash the shard sends it again, and the block must
 // still remember it.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
-	if outbox := s.blocks[b]; outbox != nil && len(outbox.entries) > 0 {
-		return outbox.entries[0].Ticket.Commit
+	if perBlock := s.blocks[b]; perBlock != nil && len(perBlock.entries) > 0 {
+		return perBlock.entries[0].Ticket.Commit
 	}
 	return s.commits.Version + 1
 }

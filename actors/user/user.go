@@ -37,7 +37,7 @@ type User struct {
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
 	rowIsFresh        bool // the row was read after the current request had arrived, so it need not be read again
-	waitingBeforeRead int  // how many entries of waiting arrived before the row was requested
+	waitingBeforeRead int  // how many requests in u.waiting arrived before the row was requested
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished
 	waiting           []Message // requests that wait until the row is loaded
@@ -168,7 +168,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
-	// A second owner may have accepted this very turn. If our row is outdated, the client's retry would look like a wrong turn or a running cooldown.
+	// Another owner may have recorded placements that our row lacks, even this one. So reread the row before refusing for turn or cooldown.
 	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
 	if needsFreshRow && u.deferUntilRowIsFresh(m) {
 		return
