@@ -56,6 +56,7 @@ func TestSessionBacksOff(t *testing.T) {
 // TestLoadingIsReportedBeforeLive: the board's download cannot overtake the hook that announces it.
 func TestLoadingIsReportedBeforeLive(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
+		n.tick(3, n.onePerChunk()...) // an empty board needs no download
 		var last atomic.Value
 		o := mirrorAll
 		o.Hooks.OnState = func(s State) {
