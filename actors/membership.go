@@ -113,8 +113,7 @@ func (s *System) applyView(ownership *clusterOwnership) (memberLeft bool) {
 	}
 	for id, pid := range s.router.allRegions() {
 		if ownership.RegionOwner(id) != s.node.Address {
-			s.router.forgetRegion(id)
-			s.env.Send(pid, retireRegion{})
+			s.router.retire(id, pid)
 		} else {
 			s.env.Send(pid, viewChanged{})
 		}
@@ -187,8 +186,7 @@ func (s *System) reloadOwned() {
 		s.env.Send(pid, processPaused{})
 	}
 	for id, pid := range s.router.allRegions() {
-		s.router.forgetRegion(id)
-		s.env.Send(pid, retireRegion{})
+		s.router.retire(id, pid)
 	}
 }
 

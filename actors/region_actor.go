@@ -201,7 +201,7 @@ func (a *regionActor) retireIfUnused(ctx actor.Context, wallMs int64) {
 	if a.retired || owned || !partition.Elapsed(wallMs, a.usedMs, partition.ForwardedGraceMs) {
 		return
 	}
-	a.sys.router.forgetRegion(a.id)
+	a.sys.router.forgetRegion(a.id, ctx.Self())
 	a.retire(ctx)
 }
 

@@ -100,9 +100,17 @@ func (r *router) allRegions() map[board.RegionID]*actor.PID {
 	return maps.Clone(r.regions)
 }
 
-// forgetRegion removes a region that is about to stop from the directory.
-func (r *router) forgetRegion(id board.RegionID) {
+// forgetRegion removes a region actor that is about to stop from the directory. If a newer actor runs the region already, that one stays.
+func (r *router) forgetRegion(id board.RegionID, pid *actor.PID) {
 	r.regionsMu.Lock()
 	defer r.regionsMu.Unlock()
-	delete(r.regions, id)
+	if r.regions[id].GetId() == pid.Id {
+		delete(r.regions, id)
+	}
+}
+
+// retire stops routing to a region actor, and tells it to finish its work and stop.
+func (r *router) retire(id board.RegionID, pid *actor.PID) {
+	r.forgetRegion(id, pid)
+	r.env.Send(pid, retireRegion{})
 }

@@ -86,16 +86,22 @@ func TestForwardedOnce(t *testing.T) {
 	}
 }
 
-// TestRespawnedRegionGetsANewName spawns a region again while its predecessor waits for the outcome of its last commit.
-func TestRespawnedRegionGetsANewName(t *testing.T) {
+// TestRespawnedRegion spawns a region again while its predecessor still runs. The new actor needs its own name. It must also stay in the
+// directory when the predecessor stops, or it would get no more ticks and never write a snapshot.
+func TestRespawnedRegion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
 		a := net.start(t, "a:1", nil).node
 		id := board.BlockID(0).Region(100)
 		first := a.router.region(id)
-		a.router.forgetRegion(id)
-		if second := a.router.region(id); second.Id == first.Id {
+		a.router.forgetRegion(id, first)
+		second := a.router.region(id)
+		if second.Id == first.Id {
 			t.Errorf("both regions have the name %s", first.Id)
+		}
+		a.router.forgetRegion(id, first)
+		if got := a.router.region(id); got.Id != second.Id {
+			t.Errorf("the directory has %s, want %s", got.Id, second.Id)
 		}
 		a.Stop(context.Background())
 		<-time.After(10 * time.Second)

@@ -79,8 +79,7 @@ func (s *System) announce(rules *partition.Rules) {
 	resized := old.Settings().RegionSize != rules.Settings().RegionSize
 	for id, pid := range s.router.allRegions() {
 		if resized && id.Size != rules.Settings().RegionSize {
-			s.router.forgetRegion(id)
-			s.env.Send(pid, retireRegion{})
+			s.router.retire(id, pid)
 			continue
 		}
 		s.env.Send(pid, rulesChanged{rules})

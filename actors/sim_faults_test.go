@@ -274,7 +274,7 @@ func (w *world) snapshotSome(n *simNode) {
 func (w *world) retireSome(n *simNode) {
 	if len(n.regions) > 0 {
 		r := w.pick(n.regions)
-		n.sys.router.forgetRegion(r.shell.(*regionActor).id)
+		n.sys.router.forgetRegion(r.shell.(*regionActor).id, r.pid)
 		r.mailbox.put(retireRegion{})
 		n.sys.loadOwnedBlocks(w.stored.Blocks())
 	}
