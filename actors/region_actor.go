@@ -31,6 +31,7 @@ type regionActor struct {
 	retired        bool
 	onFlushed      []func() // called once every block is in its snapshot
 	usedMs         int64    // when it last got work
+	sealing        bool     // a block has a store slot, and has not used or dropped it yet
 	slotsRequested *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
 }
 
@@ -45,6 +46,9 @@ func (a *regionActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("region").Inc()
 		a.sys.blocks.Add(-int64(len(a.blocks)))
+		if a.sealing {
+			a.sys.storeIO.slots.release()
+		}
 	case *actor.Stopped:
 		a.sys.blocks.Add(-int64(len(a.blocks)))
 	case regionTick:
@@ -84,7 +88,7 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 	if isWork(m) {
 		a.usedMs = wallMs
 	}
-	if _, ok := m.(region.SlotGranted); ok {
+	if _, a.sealing = m.(region.SlotGranted); a.sealing {
 		*a.slotsRequested--
 	}
 	b := a.byID[id]
@@ -158,8 +162,10 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 			*a.slotsRequested++
 			sys.storeIO.slots.take(func() { env.Send(self, region.SlotGranted(e)) })
 		case region.DropSlot:
+			a.sealing = false
 			sys.storeIO.slots.release()
 		case region.MakeCommit:
+			a.sealing = false
 			block, attempt := e.Block, e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, func(r store.Result) {
 				env.Send(self, region.CommitDone{Block: block, Attempt: attempt, Result: r})

@@ -27,6 +27,7 @@ type shardActor struct {
 	spawned uint64     // how many user actors were spawned
 	refusal board.Code // the code of the last HealthChanged that the core got
 	sweptMs int64      // when sweepIdle last looked for idle user actors
+	sealing bool       // the core has a store slot, and has not used or dropped it yet
 }
 
 func newShardActor(index int, sys *System) *shardActor {
@@ -46,6 +47,9 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()
 		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: a.index})
 		a.sys.users.Add(-int64(len(a.users))) // children end with their parent
+		if a.sealing {
+			a.sys.storeIO.slots.release()
+		}
 	case user.OwnerChanged:
 		a.ownershipChanged(ctx, wallMs, m)
 	case processPaused:
@@ -75,6 +79,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.sys.metrics.resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
 		a.execute(ctx, wallMs, effects)
 	case user.ShardMessage:
+		_, a.sealing = m.(user.ShardSlotGranted)
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, m))
@@ -139,11 +144,13 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.TakeShardSlot:
 			sys.storeIO.slots.take(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:
+			a.sealing = false
 			sys.storeIO.slots.release()
 		case user.MakeShardCommit:
 			if e.Removes {
 				sys.storeIO.crash(CrashBeforeRemoval)
 			}
+			a.sealing = false
 			attempt := e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, func(r store.Result) { env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r}) })
 		case user.ForwardToOwner:

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/user"
@@ -28,6 +29,45 @@ func TestActorsAlwaysRestart(t *testing.T) {
 			n.waitFor(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == before+panics })
 			n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 			n.wantAccepted(n.place("bob-"+kind, 1, 1, 6, 6))
+		}
+	})
+}
+
+// panickingEnv panics in the next call of Random once it is armed. Sealing a commit makes such a call.
+type panickingEnv struct {
+	environment
+	armed *atomic.Bool
+}
+
+func (e panickingEnv) Random() uint64 {
+	if e.armed.Swap(false) {
+		panic("no random number")
+	}
+	return e.environment.Random()
+}
+
+// A panic while sealing a commit must release the store slot. Otherwise one actor that keeps panicking would stop all placements of the node.
+func TestAPanicWhileSealingReleasesTheSlot(t *testing.T) {
+	var shardArmed, regionArmed atomic.Bool
+	panicInShard := func(c *Config) {
+		c.CrashPoint = func(point string) {
+			if point == CrashBeforeRemoval && shardArmed.Swap(false) {
+				panic(point)
+			}
+		}
+	}
+	withNode(t, mem.New(), panicInShard, func(n *node) {
+		n.storeIO.slots.resize(1)
+		synctest.Wait()
+		n.env = panickingEnv{n.env, &regionArmed} // only regions, which start later, use it
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+		for kind, armed := range map[string]*atomic.Bool{"shard": &shardArmed, "region": &regionArmed} {
+			armed.Store(true)
+			n.place("bob-"+kind, 1, 1, 5, 5)
+			n.waitFor(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == 1 })
+			n.waitFor("a placement after a panic of the "+kind, func() bool {
+				return n.place("carol-"+kind, 1, 1, 6, 6).Verdict == board.VerdictAccepted
+			})
 		}
 	})
 }
