@@ -179,6 +179,19 @@ func TestInvalidPlannedChanges(t *testing.T) {
 	}
 }
 
+// TestPlannedEndOfAnAnnouncement: a planned change may set the end of an announcement only if that is still showing then.
+func TestPlannedEndOfAnAnnouncement(t *testing.T) {
+	for untilMs, wantValid := range map[int64]bool{0: true, 20: true, 5: false} {
+		s := DefaultSettings()
+		s.Announcement, s.AnnouncementUntilMs = "Welcome", untilMs
+		next := s
+		next.AddPlan(planned("extend", 10, func(p *SettingsPatch) { p.AnnouncementUntilMs = new(int64(30)) }))
+		if err := s.ValidateChange(&next); (err == nil) != wantValid {
+			t.Errorf("announcement until %d: got error %v, want valid = %t", untilMs, err, wantValid)
+		}
+	}
+}
+
 func TestPlanTimes(t *testing.T) {
 	now := int64(1_000_000)
 	text, before := "hello", now+5

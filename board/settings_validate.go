@@ -133,8 +133,8 @@ func (s *Settings) validatePlan() error {
 func (s *Settings) dryRunPlan() map[string]error {
 	dropped := map[string]error{}
 	future := *s
+	future.State = StateLoaded // Step does nothing while the board is loading
 	for len(future.Plan) > 0 {
-		future.Announcement, future.AnnouncementUntilMs, future.State = "", 0, StateLoaded
 		step, _ := future.Step(future.Plan[0].AtMs)
 		if step.Dropped != nil {
 			dropped[step.Change.ID] = step.Dropped
