@@ -127,7 +127,7 @@ func TestTokenNeedsValidInvite(t *testing.T) {
 			what := why + ", by " + way
 			res := h.do("GET", "/api/v1/me", "", header...)
 			wantProblem(t, what, res, status, code)
-			if dropped := len(res.Cookies()) > 0; dropped != (status == 401) {
+			if dropped := len(res.Cookies()) > 0; dropped != (status == 401 && way != "bearer token") {
 				t.Errorf("%s: cookies %v", what, res.Cookies())
 			}
 			wantProblem(t, what, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, append(place, header...)...), status, code)

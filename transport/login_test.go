@@ -151,6 +151,13 @@ func TestBadTokens(t *testing.T) {
 	if c := res.Cookies(); len(c) != 1 || c[0].MaxAge >= 0 {
 		t.Errorf("the browser keeps an expired cookie: %v", c)
 	}
+	for _, header := range []string{"Authorization: Bearer " + expired, "Authorization: Basic YTpi"} {
+		res := h.do("GET", "/api/v1/me", "", h.cookieOf(good), header)
+		wantProblem(t, header, res, 401, problem.Token)
+		if c := res.Cookies(); len(c) != 0 {
+			t.Errorf("%s: the valid cookie is deleted, and its owner loses their name: %v", header, c)
+		}
+	}
 	if strings.Contains(h.logs.String(), good) {
 		t.Error("a token is logged")
 	}
