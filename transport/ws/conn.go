@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"crypto/tls"
 	"encoding/binary"
 	"net"
 	"sync"
@@ -224,8 +225,14 @@ const (
 // newSender returns the fastest sender for the connection: straight to the socket where that works, else through a writing
 // goroutine (TLS, pipes, Windows).
 func newSender(nc net.Conn, cfg *Config) sender {
-	if tcp, ok := unwrap(nc).(*net.TCPConn); ok {
+	socket := nc
+	if secure, ok := nc.(*tls.Conn); ok {
+		socket = secure.NetConn()
+	}
+	if tcp, ok := unwrap(socket).(*net.TCPConn); ok {
 		tcp.SetWriteBuffer(cfg.SendBufferBytes)
+	}
+	if tcp, ok := unwrap(nc).(*net.TCPConn); ok {
 		if s := newSocketSender(tcp); s != nil {
 			return s
 		}
