@@ -65,7 +65,9 @@ type verifier struct {
 	options     VerifyOptions
 	report      board.VerifyReport
 	cooldowns   cooldownCache
-	commitUsers map[board.UserID]bool // users seen in the current commit
+	commitUsers map[board.UserID]bool    // users seen in the current commit
+	readUpTo    map[board.BlockID]uint64 // the version up to which checkUsers has read each journal
+	namedByRows map[board.BlockID]uint64 // the highest later version that a user's row names
 }
 
 // The phases of Verify. Each counts as an equal share of the work.

@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -114,6 +115,9 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 		"longer cooldown":    {want: "I1 alice", damage: func(b *verifyBoard) { b.settings[1].CooldownMs = 700 }},
 		"version goes back":  {want: "I1 alice", damage: func(b *verifyBoard) { b.placements[0].SettingsVersion = 2; b.placements[1].SettingsVersion = 1 }},
 		"missing turn":       {want: "I2 alice", damage: func(b *verifyBoard) { b.placements[1].Turn = 3; b.rows["alice"] = alicesRow(b) }},
+		"newest turn lost":   {want: "I2 ends at 1", damage: func(b *verifyBoard) { b.placements = slices.Delete(b.placements, 1, 2) }},
+		"only turn lost":     {want: "I2 ends at 0", damage: func(b *verifyBoard) { b.placements = b.placements[:2] }},
+		"turn overwritten":   {want: "I2 bob", damage: func(b *verifyBoard) { b.placements[2].User = "carol" }},
 		"turn twice":         {want: "I3 alice", damage: func(b *verifyBoard) { b.placements[1].Turn = 1 }},
 		"settings unknown":   {want: "I1 version 3", damage: func(b *verifyBoard) { b.placements[1].SettingsVersion = 3 }},
 		"ticket twice":       {want: "I3 ticket", damage: func(b *verifyBoard) { b.placements[1].Ticket = b.placements[0].Ticket }},

@@ -18,6 +18,7 @@ func (v *verifier) checkUsers(ctx context.Context, blocks []board.BlockID) error
 	defer spool.close()
 	turnsPerBlock := half / turnBytes / max(len(blocks), 1)
 	order := &turnOrder{store: v.store, spool: spool, readAhead: max(turnsPerBlock, readAheadMin), journals: map[board.BlockID]*turnReader{}}
+	v.readUpTo, v.namedByRows = map[board.BlockID]uint64{}, map[board.BlockID]uint64{}
 	for i, b := range blocks {
 		head, err := v.store.Head(ctx, Block(b))
 		if err == nil {
@@ -26,6 +27,7 @@ func (v *verifier) checkUsers(ctx context.Context, blocks []board.BlockID) error
 		if err != nil {
 			return err
 		}
+		v.readUpTo[b] = head.Version
 		v.progress(phaseOrder, i+1, len(blocks))
 	}
 	for shard := range board.UserShards {
@@ -39,7 +41,7 @@ func (v *verifier) checkUsers(ctx context.Context, blocks []board.BlockID) error
 		v.progress(phaseUsers, shard+1, board.UserShards)
 		v.report.Users += len(c.states)
 	}
-	return nil
+	return v.checkUnreadCommits(ctx)
 }
 
 // userCheck checks the users of one shard. It gets each user's turns in order, so it keeps only the newest one.
@@ -107,15 +109,45 @@ func (c *userCheck) checkRows(ctx context.Context, shard int) error {
 		user := board.UserID(row.Key)
 		if user.Shard() != shard {
 			c.addViolation("I6", "user %q: row in shard %d, want %d", user, shard, user.Shard())
-		} else if u := c.states[user]; u != nil { // others are banned, or their first placement is not on the board yet
+			continue
+		}
+		u := c.states[user] // nil if the user is only banned, or their first placement was not on the board yet
+		if u != nil {
 			u.hasRow = true
 			c.compareRow(user, &r, &u.newest)
 			c.compareChain(user, &r, u)
+		}
+		if r.Sequence != 0 && (u == nil || r.Turn > u.newest.turn) {
+			c.noteUnseenTurn(user, &r)
 		}
 	}
 	for user, u := range c.states {
 		if !u.hasRow && u.newest.turn > 0 {
 			c.addViolation("I6", "user %q has placements and no row", user)
+		}
+	}
+	return nil
+}
+
+// noteUnseenTurn handles a row whose accepted placement Verify has not seen. If Verify has read the commit that the row names, the placement is
+// lost. Otherwise the user may have placed since, and checkUnreadCommits decides.
+func (v *verifier) noteUnseenTurn(user board.UserID, r *UserRow) {
+	if commit := r.LastApplied; commit.Version <= v.readUpTo[commit.Block] {
+		v.addViolation("I2", "user %q: turn %d was accepted, but is not in %v", user, r.Turn, keyOf(commit))
+	} else {
+		v.namedByRows[commit.Block] = max(v.namedByRows[commit.Block], commit.Version)
+	}
+}
+
+// checkUnreadCommits checks that the journals have reached the commits that users' rows name.
+func (v *verifier) checkUnreadCommits(ctx context.Context) error {
+	for b, version := range v.namedByRows {
+		head, err := v.store.Head(ctx, Block(b))
+		if err != nil {
+			return err
+		}
+		if head.Version < version {
+			v.addViolation("I2", "%v: an accepted placement is in commit %d, but the journal ends at %d", Block(b), version, head.Version)
 		}
 	}
 	return nil
