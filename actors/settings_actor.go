@@ -67,8 +67,7 @@ func (a *settingsActor) execute(ctx actor.Context, effects []settings.Effect) {
 
 // announce sends newer settings to every actor of the node.
 func (s *System) announce(rules *partition.Rules) {
-	old := s.router.rules.Load()
-	if rules.Version() <= old.Version() {
+	if rules.Version() <= s.router.rules.Load().Version() {
 		return
 	}
 	s.router.rules.Store(rules)
@@ -76,9 +75,8 @@ func (s *System) announce(rules *partition.Rules) {
 		s.env.Send(pid, user.SettingsChanged{Rules: rules})
 	}
 	s.router.toFeed(feed.SettingsChanged{Rules: rules})
-	resized := old.Settings().RegionSize != rules.Settings().RegionSize
 	for id, pid := range s.router.allRegions() {
-		if resized && id.Size != rules.Settings().RegionSize {
+		if id.Size != rules.Settings().RegionSize {
 			s.router.retire(id, pid)
 			continue
 		}

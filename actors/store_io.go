@@ -88,7 +88,7 @@ func (s *storeIO) commitUntilKnown(c *store.Commit) (store.Result, bool) {
 		s.metrics.commit(c, time.Since(start), result, err)
 		// No store should answer with a head that is older than the commit. If one does, the outcome is still unknown, so retry.
 		switch {
-		case err == nil && (result.Applied || result.Head.Attempt == c.Head.Attempt || result.Head.Version >= c.Head.Version):
+		case err == nil && (result.Applied || result.Head.Version >= c.Head.Version):
 			s.crash(after)
 			return result, true
 		case errors.Is(err, store.ErrInvalid):

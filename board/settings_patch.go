@@ -1,5 +1,7 @@
 package board
 
+import "reflect"
+
 // SettingsPatch is a partial update of Settings; nil fields stay as they are. Lists are replaced as a whole.
 type SettingsPatch struct {
 	Width        *int           `json:"width,omitempty"`
@@ -28,9 +30,9 @@ type SettingsPatch struct {
 
 // Empty reports whether the patch changes nothing.
 func (p *SettingsPatch) Empty() bool {
-	return p.Width == nil && p.Height == nil && p.Palette == nil && p.CooldownMs == nil && p.RegionSize == nil && p.Frozen == nil &&
-		p.Protected == nil && p.Announcement == nil && p.AnnouncementUntilMs == nil && p.KeepNames == nil && p.NewcomerWaitMs == nil &&
-		p.Paused == nil && p.ConnectionsPerAddress == nil && p.RequestsPerSecond == nil && p.SignInsPerHour == nil && len(p.unknown) == 0
+	known := *p
+	known.unknown = nil
+	return reflect.ValueOf(known).IsZero() && len(p.unknown) == 0
 }
 
 // Apply returns a copy of s with the patch applied.

@@ -160,23 +160,18 @@ func (r *Rollback) add(at board.Point, atMs int64) {
 
 // blocks returns the blocks in which the job may change tiles of a rectangle.
 func (r *Rollback) blocks(ctx context.Context, st HistoryReader, rect board.Rect) ([]board.BlockID, error) {
-	var all, blocks []board.BlockID
-	var err error
-	if r.tiles == nil {
-		all, err = st.Blocks(ctx)
+	if r.tiles == nil { // a job for all users
+		all, err := st.Blocks(ctx)
+		return slices.DeleteFunc(slices.Clone(all), func(b board.BlockID) bool { return !b.Rect().Meets(rect) }), err
 	}
-	for _, b := range all {
-		if b.Rect().Meets(rect) {
-			blocks = append(blocks, b)
-		}
-	}
+	var blocks []board.BlockID
 	for chunk := range r.tiles {
 		if chunk.Rect().Meets(rect) {
 			blocks = append(blocks, chunk.Block())
 		}
 	}
 	slices.Sort(blocks)
-	return slices.Compact(blocks), err
+	return slices.Compact(blocks), nil
 }
 
 // affected returns the tiles of a block within a rectangle that the job may have to change.

@@ -59,7 +59,7 @@ type NameRegistry interface {
 	WatchRoles(f func([]board.UserID))
 }
 
-// Deps are the dependencies of a Server. ClusterInfo, Drain, Exporter and LegacyAPI are optional.
+// Deps are the dependencies of a Server. Drain, Exporter and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
 	Placer      Placer

@@ -71,7 +71,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil ||
-		deps.Names == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
+		deps.ClusterInfo == nil || deps.Names == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, origins: map[string]bool{}}
@@ -274,5 +274,5 @@ func (s *Server) Close() error {
 
 // refusesPlacements reports whether the node refuses placements because it is stopping and no other node can take them.
 func (s *Server) refusesPlacements() bool {
-	return s.draining.Load() && (s.deps.ClusterInfo == nil || !s.deps.ClusterInfo.OthersServe())
+	return s.draining.Load() && !s.deps.ClusterInfo.OthersServe()
 }

@@ -205,7 +205,7 @@ func (s *Shard) tell(user board.UserID, m Message) { s.emit(TellUser{User: user,
 // advance takes the next possible step: it loads the shard, or asks for a store slot.
 func (s *Shard) advance(wallMs int64) {
 	switch {
-	case s.conflict.Yields(wallMs) || s.rules == nil:
+	case s.conflict.Yields(wallMs):
 	case !s.loaded:
 		due := !partition.StillWaiting(wallMs, s.loadAtMs, max(partition.LoadRetryMs, handoverMs))
 		if due && !s.loading && s.mayServe(wallMs) {

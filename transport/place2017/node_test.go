@@ -66,7 +66,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	t.Cleanup(names.Close)
 	server, err := transport.New(cfg, transport.Deps{
 		Names:    names,
-		Sessions: system, Placer: system, Board: system, Admin: system, History: system, Past: struct{ transport.Past }{}, Maintenance: struct{ admin.Maintenance }{}, Log: log, Registry: reg,
+		Sessions: system, Placer: system, Board: system, Admin: system, ClusterInfo: system, History: system, Past: struct{ transport.Past }{}, Maintenance: struct{ admin.Maintenance }{}, Log: log, Registry: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
 			legacy.Key = cfg.SessionKey
