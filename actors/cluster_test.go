@@ -72,7 +72,7 @@ func TestClusterNodeIsCutOff(t *testing.T) {
 
 func TestClusterNodeWasPaused(t *testing.T) {
 	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
-		c.nodes[1].node.Paused(10 * time.Second)
+		c.nodes[1].node.ProcessResumed()
 	})
 }
 
@@ -100,7 +100,7 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 			a.node.ViewChanged()
 			<-time.After(2 * time.Second)
 		}
-		b.node.Paused(10 * time.Second)
+		b.node.ProcessResumed()
 		<-time.After(2 * registerAgainMs * time.Millisecond)
 		for userID := range conns {
 			a.node.wantAccepted(a.node.place(userID, 0, 1, 1, 1))
@@ -126,7 +126,7 @@ func TestClusterRegionComesBack(t *testing.T) {
 		<-time.After(2 * time.Second)
 		for range 3 {
 			for _, m := range c.nodes {
-				m.node.Paused(10 * time.Second)
+				m.node.ProcessResumed()
 			}
 			<-time.After(2 * partition.LateCommitWaitMs * time.Millisecond)
 		}

@@ -15,11 +15,11 @@ import (
 // feedPoll asks the feed to check whether a frame is due. From: the feed's timer.
 type feedPoll struct{}
 
-// writeSlotWanted asks for a write slot. From: a subscriber. Answer: feed.WriteSlotGranted.
-type writeSlotWanted struct{ subscriber int }
+// writePermitWanted asks for a write permit. From: a subscriber. Answer: feed.WritePermitGranted.
+type writePermitWanted struct{ subscriber int }
 
-// writeSlotFreed says that a subscriber has written its backlog. From: that subscriber.
-type writeSlotFreed struct{ subscriber int }
+// writePermitReturned says that a subscriber has written its backlog. From: that subscriber.
+type writePermitReturned struct{ subscriber int }
 
 // watchFeed asks the feed to report every placement. From: System.WatchPlacements.
 type watchFeed struct{}
@@ -28,7 +28,7 @@ type watchFeed struct{}
 type feedActor struct {
 	sys       *System
 	core      *feed.Feed
-	fanout    *feed.Fanout    // outlives a panic of the actor, so that no write slot is lost
+	fanout    *feed.Fanout    // outlives a panic of the actor, so that no write permit is lost
 	newBlocks []board.BlockID // blocks whose images the next frame shows for the first time
 	rates     blockRates
 }
@@ -38,7 +38,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.sys.clock.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = feed.New(a.sys.meta.Epoch, a.sys.node.Incarnation, a.sys.tick.Load(), a.sys.router.rules.Load())
+		a.core = feed.New(a.sys.meta.Epoch, a.sys.node.Incarnation, a.sys.frameNumber.Load(), a.sys.router.rules.Load())
 		if a.sys.watchers.any() {
 			a.core.Watch()
 		}
@@ -51,13 +51,13 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		if a.fanout.Poll(a.monoMs()) {
 			a.tick(wallMs)
 		}
-		a.grantSlots()
-	case writeSlotWanted:
+		a.grantPermits()
+	case writePermitWanted:
 		a.fanout.Ask(a.monoMs(), m.subscriber)
-		a.grantSlots()
-	case writeSlotFreed:
+		a.grantPermits()
+	case writePermitReturned:
 		a.fanout.Done(a.monoMs(), m.subscriber)
-		a.grantSlots()
+		a.grantPermits()
 	case feed.PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
 		a.execute(a.core.Receive(wallMs, m))
@@ -89,9 +89,9 @@ func (a *feedActor) tick(wallMs int64) {
 	a.newBlocks = a.newBlocks[:0]
 }
 
-func (a *feedActor) grantSlots() {
+func (a *feedActor) grantPermits() {
 	for _, subscriber := range a.fanout.Grant(a.monoMs()) {
-		a.sys.router.toSubscriber(subscriber, feed.WriteSlotGranted{})
+		a.sys.router.toSubscriber(subscriber, feed.WritePermitGranted{})
 	}
 }
 

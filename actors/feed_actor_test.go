@@ -36,7 +36,7 @@ func (c *slowConn) Close(int, string) {}
 func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // so that there is only one write slot
 	withNode(t, mem.New(), nil, func(n *node) {
-		crowd := make([]slowConn, 2*feed.SubscriberCrowd*n.config.Subscribers)
+		crowd := make([]slowConn, 2*feed.PaceAboveViewers*n.config.SubscriberActors)
 		for i := range crowd {
 			n.Receive(n.Connect(&crowd[i], ""), &wire.Subscribe{Whole: true})
 		}

@@ -37,10 +37,10 @@ type Peer struct {
 
 // Intervals and limits of a cluster.
 const (
-	// deltaMs is how long committed placements wait so that more can travel in the same message to the other nodes.
-	deltaMs = 15
-	// deltaTilesMax is how many placements can wait for that. More are dropped and counted; the next status lets the other nodes fetch them.
-	deltaTilesMax = 50_000
+	// publishEveryMs is how long committed placements wait so that more can travel in the same message to the other nodes.
+	publishEveryMs = 15
+	// unpublishedMax is how many placements can wait for that. More are dropped and counted; the next status lets the other nodes fetch them.
+	unpublishedMax = 50_000
 	// nodeStatusMs is the time between two status messages to every node.
 	nodeStatusMs = 1000
 	// nodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
@@ -80,8 +80,8 @@ func (s *System) othersServing() (n int) {
 	return n
 }
 
-// processPaused tells a shard that the process was paused. From: the system.
-type processPaused struct{}
+// processResumed tells a shard that the process was paused. From: the system.
+type processResumed struct{}
 
 // ViewChanged adapts the actors to a membership change. They give up shards and regions that another node owns now, load new ones, and
 // register sessions again whose users have moved. The cluster calls it after every change.
@@ -160,8 +160,8 @@ func (s *System) loadOwnedBlocks(blocks []board.BlockID) {
 	}
 }
 
-// Paused makes the node forget its state after the process was paused, because other nodes may have taken over.
-func (s *System) Paused(time.Duration) {
+// ProcessResumed makes the node forget its state after the process was paused, because other nodes may have taken over.
+func (s *System) ProcessResumed() {
 	if s.config.Role != RolePeer {
 		return
 	}
@@ -183,7 +183,7 @@ func (s *System) Rejoined() {
 // reloadOwned makes every shard and region of this node reload from the store.
 func (s *System) reloadOwned() {
 	for _, pid := range s.router.shards {
-		s.env.Send(pid, processPaused{})
+		s.env.Send(pid, processResumed{})
 	}
 	for id, pid := range s.router.allRegions() {
 		s.router.retire(id, pid)

@@ -10,8 +10,8 @@ import (
 
 // How committed placements reach the feed of every node.
 
-// deltas are committed placements that wait for the next message to the other nodes.
-type deltas struct {
+// unpublished holds committed placements that wait for the next message to the other nodes.
+type unpublished struct {
 	mu      sync.Mutex // guards the fields below
 	batches []feed.PlacementsPublished
 	counts  []feed.BlockCount
@@ -22,14 +22,14 @@ type deltas struct {
 // could count a placement that they have not received, and they would fetch the whole block.
 func (r *router) publish(m feed.PlacementsPublished) {
 	if r.network != nil {
-		r.deltas.mu.Lock()
-		if r.deltas.tiles+len(m.Tiles) <= deltaTilesMax {
-			r.deltas.batches = append(r.deltas.batches, m)
-			r.deltas.tiles += len(m.Tiles)
+		r.unpublished.mu.Lock()
+		if r.unpublished.tiles+len(m.Tiles) <= unpublishedMax {
+			r.unpublished.batches = append(r.unpublished.batches, m)
+			r.unpublished.tiles += len(m.Tiles)
 		} else {
 			r.metrics.envelopes.WithLabelValues("deltas_full").Inc()
 		}
-		r.deltas.mu.Unlock()
+		r.unpublished.mu.Unlock()
 	}
 	r.toFeed(m)
 }
@@ -46,21 +46,21 @@ func (r *router) publishChunks(e region.PublishChunks) {
 		for _, c := range e.Message.Chunks {
 			count.Placements += c.Sequence
 		}
-		r.deltas.mu.Lock()
-		if len(r.deltas.counts) < nodeStatusBlocksMax {
-			r.deltas.counts = append(r.deltas.counts, count)
+		r.unpublished.mu.Lock()
+		if len(r.unpublished.counts) < nodeStatusBlocksMax {
+			r.unpublished.counts = append(r.unpublished.counts, count)
 		}
-		r.deltas.mu.Unlock()
+		r.unpublished.mu.Unlock()
 	}
 	r.toFeed(feed.BlockImages(e.Message))
 }
 
-// flushDeltas sends the waiting placements, in one message to each node.
-func (r *router) flushDeltas() {
-	r.deltas.mu.Lock()
-	batches, counts := r.deltas.batches, r.deltas.counts
-	r.deltas.batches, r.deltas.counts, r.deltas.tiles = nil, nil, 0
-	r.deltas.mu.Unlock()
+// publishToPeers sends the waiting placements, in one message to each node.
+func (r *router) publishToPeers() {
+	r.unpublished.mu.Lock()
+	batches, counts := r.unpublished.batches, r.unpublished.counts
+	r.unpublished.batches, r.unpublished.counts, r.unpublished.tiles = nil, nil, 0
+	r.unpublished.mu.Unlock()
 	if len(batches) > 0 {
 		r.toPeers(envelope.PublishedBatches{Batches: batches})
 	}

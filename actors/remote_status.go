@@ -138,7 +138,7 @@ func (s *System) sendStatus(counts []feed.BlockCount) {
 		}
 	}
 	s.state.mu.Unlock()
-	s.router.flushDeltas()
+	s.router.publishToPeers()
 	s.router.toPeers(status)
 	s.updateServing()
 }

@@ -35,7 +35,7 @@ type router struct {
 
 	waiters     sync.Map      // wire.SessionID -> waiter
 	lastSession atomic.Uint64 // the newest ID of a session or waiter
-	deltas      deltas
+	unpublished unpublished
 	awaiting    awaitingSettings
 	remote      remotePlacements
 }

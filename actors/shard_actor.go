@@ -52,8 +52,8 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		}
 	case user.OwnerChanged:
 		a.ownershipChanged(ctx, wallMs, m)
-	case processPaused:
-		a.execute(ctx, wallMs, a.core.ProcessPaused(wallMs))
+	case processResumed:
+		a.execute(ctx, wallMs, a.core.ProcessResumed(wallMs))
 	case user.Addressed: // for one of the shard's users
 		a.updateHealth(ctx, wallMs, trusted)
 		if a.sys.router.forwardIfNotOwner(a.index, m) {

@@ -32,7 +32,7 @@ func (w *world) tickSome() {
 		if w.chance(0.2) {
 			n.sendStatus()
 		} else if w.scenario.nodes > 1 {
-			n.sys.router.flushDeltas()
+			n.sys.router.publishToPeers()
 		}
 	}
 }
@@ -101,7 +101,7 @@ func (w *world) crash(a *simActor) {
 	w.log("crash of %s, keeps its mailbox: %v", a.mailbox.name, keep)
 	a.mailbox.queue = slices.DeleteFunc(a.mailbox.queue, func(m any) bool {
 		switch m.(type) {
-		case user.ShardSlotGranted, region.SlotGranted, feed.WriteSlotGranted, writeSlotWanted, writeSlotFreed:
+		case user.ShardSlotGranted, region.SlotGranted, feed.WritePermitGranted, writePermitWanted, writePermitReturned:
 			return false
 		}
 		return !keep
@@ -211,7 +211,7 @@ func (w *world) moveSessions(n *simNode) {
 func (w *world) reloadShard(n *simNode) {
 	s := w.pick(n.shards)
 	w.log("%s reloads", s.mailbox.name)
-	s.receive(processPaused{})
+	s.receive(processResumed{})
 }
 
 // repeatAfterReload gives a shard a request of an earlier generation. A very slow user actor does the same, but only in one of thousands of seeds.
@@ -239,7 +239,7 @@ func (w *world) pauseNode(n *simNode) {
 	n.later(w.between(0, 100), "resumes", func() {
 		w.gossip(n)
 		if w.chance(0.7) {
-			n.sys.Paused(0)
+			n.sys.ProcessResumed()
 		}
 	})
 }

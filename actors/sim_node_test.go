@@ -57,7 +57,7 @@ func (n *simNode) start() {
 	n.actors, n.view = map[*actor.PID]*simActor{}, cluster.NewView(1, []cluster.Member{n.member()})
 	config := Config{
 		Node: n.node, Store: simStore{mem.NewShared(w.stored), n}, Clock: simClock{n},
-		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.scenario.subscribers, SubscriberCrowd: w.scenario.crowd, CrashPoint: func(string) {},
+		Logger: slog.New(simLog{slog.DiscardHandler, n}), SubscriberActors: w.scenario.subscribers, PaceAboveViewers: w.scenario.crowd, CrashPoint: func(string) {},
 	}
 	if w.scenario.nodes > 1 {
 		config.Network = n

@@ -38,7 +38,7 @@ type scenario struct {
 	steps       int
 	slotsMax    int
 	subscribers int
-	crowd       int // Config.SubscriberCrowd
+	crowd       int // Config.PaceAboveViewers
 	speed       int // most messages and events per step; at a low speed, mailboxes fill up
 
 	// Probabilities per message that may cross nodes.

@@ -33,8 +33,8 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 		a.execute(a.core.Receive(wallMs, m))
 	case feed.FramePublished:
 		a.write(wallMs, m)
-	case feed.WriteSlotGranted:
-		defer a.sys.env.Send(a.sys.router.feed, writeSlotFreed{a.index}) // even after a panic, or no other subscriber would write again
+	case feed.WritePermitGranted:
+		defer a.sys.env.Send(a.sys.router.feed, writePermitReturned{a.index}) // even after a panic, or no other subscriber would write again
 		a.write(wallMs, m)
 	case feed.SubscriberTick:
 		a.execute(a.core.Receive(wallMs, m))
@@ -60,15 +60,15 @@ func (a *subscriberActor) start() {
 		delete(a.conns, id)
 	}
 	a.core = feed.NewSubscriber(a.index, a.sys.node, feed.NodeHello{Epoch: a.sys.meta.Epoch, Incarnation: a.sys.node.Incarnation},
-		a.sys.router.rules.Load(), a.sys.config.SubscriberCrowd)
+		a.sys.router.rules.Load(), a.sys.config.PaceAboveViewers)
 	a.sys.router.toFeed(feed.GetSequences{Subscriber: a.index})
 }
 
 func (a *subscriberActor) execute(effects []feed.SubscriberEffect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case feed.RequestWriteSlot:
-			a.sys.env.Send(a.sys.router.feed, writeSlotWanted{a.index})
+		case feed.RequestWritePermit:
+			a.sys.env.Send(a.sys.router.feed, writePermitWanted{a.index})
 		case feed.ToFeed:
 			a.sys.router.toFeed(e.Message)
 		case feed.ToShard:
@@ -81,7 +81,7 @@ func (a *subscriberActor) execute(effects []feed.SubscriberEffect) {
 // staggered, so that the heartbeats of a crowd do not occupy all processors at once.
 func (s *System) tickSubscribers(poll int) {
 	const groups = feed.SubscriberTickMs / feed.PollMs
-	for i := poll % groups; i < s.config.Subscribers; i += groups {
+	for i := poll % groups; i < s.config.SubscriberActors; i += groups {
 		s.router.toSubscriber(i, feed.SubscriberTick{Online: s.Online()})
 	}
 }

@@ -27,17 +27,17 @@ type Node = partition.Node
 
 // Config is what a System needs. All fields without a default must be set.
 type Config struct {
-	Node        Node
-	Store       store.Store
-	Network     Network // nil: no other nodes
-	Role        Role    // what this node may own in a cluster
-	Clock       Clock   // if nil, the machine's clock
-	Logger      *slog.Logger
-	Metrics     prometheus.Registerer
-	Version     string // the program's version, shown in the status
-	Subscribers int    // subscriber actors, 1 to 1024
-	// SubscriberCrowd is the number of viewers above which feed.Fanout paces a subscriber's socket writes.
-	SubscriberCrowd int
+	Node             Node
+	Store            store.Store
+	Network          Network // nil: no other nodes
+	Role             Role    // what this node may own in a cluster
+	Clock            Clock   // if nil, the machine's clock
+	Logger           *slog.Logger
+	Metrics          prometheus.Registerer
+	Version          string // the program's version, shown in the status
+	SubscriberActors int    // 1 to 1024
+	// PaceAboveViewers is how many viewers one subscriber actor may have before feed.Fanout paces its socket writes.
+	PaceAboveViewers int
 	// Board holds the settings of a new board.
 	Board board.Settings
 	// CrashPoint is called at each of CrashPoints, so that tests can end the process there. It may be nil.
@@ -62,7 +62,7 @@ const subscribersDefault = 32
 // DefaultConfig returns a Config with every default set.
 func DefaultConfig() Config {
 	return Config{
-		Clock: NewSystemClock(), Subscribers: max(subscribersDefault, runtime.GOMAXPROCS(0)), SubscriberCrowd: feed.SubscriberCrowd,
+		Clock: NewSystemClock(), SubscriberActors: max(subscribersDefault, runtime.GOMAXPROCS(0)), PaceAboveViewers: feed.PaceAboveViewers,
 		Board: board.DefaultSettings(),
 	}
 }
@@ -76,8 +76,8 @@ func (c *Config) Validate() error {
 	if c.Node.Address == "" || len(c.Node.Address) > store.OwnerAddressMax {
 		errs = append(errs, fmt.Errorf("node address must have 1..%d bytes", store.OwnerAddressMax))
 	}
-	if c.Subscribers < 1 || c.Subscribers > 1024 {
-		errs = append(errs, fmt.Errorf("%d subscribers are not within 1..1024", c.Subscribers))
+	if c.SubscriberActors < 1 || c.SubscriberActors > 1024 {
+		errs = append(errs, fmt.Errorf("%d subscribers are not within 1..1024", c.SubscriberActors))
 	}
 	return errors.Join(append(errs, c.Board.Validate())...)
 }
@@ -108,7 +108,7 @@ type System struct {
 	generations         [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
 	users               atomic.Int64                // user actors alive
 	blocks              atomic.Int64                // blocks of the running regions
-	tick                atomic.Uint64               // number of the newest frame
+	frameNumber         atomic.Uint64               // of the newest frame
 	body                bodyCache
 	watchers            watchers
 	feedSettingsVersion atomic.Uint64 // settings version of the feed
@@ -173,7 +173,7 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 	s := &System{
 		config: config, node: config.Node, store: config.Store, log: config.Logger, metrics: m, env: env, ctx: ctx,
 		clock: newClockGuard(config.Clock), statusDue: make(chan struct{}, 1),
-		subscriberCounters: make([]atomic.Pointer[feed.SubscriberCounters], config.Subscribers),
+		subscriberCounters: make([]atomic.Pointer[feed.SubscriberCounters], config.SubscriberActors),
 	}
 	s.storeIO = &storeIO{
 		store: s.store, env: env, metrics: m, log: s.log, crash: config.CrashPoint, ctx: ctx,
@@ -211,9 +211,9 @@ func (s *System) spawn(processors int) {
 	r := s.router
 	s.userProps = actor.PropsFromProducer(s.newUserActor, actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
 	r.settings = s.env.Spawn("settings", func() actor.Actor { return &settingsActor{sys: s} })
-	fanout := feed.NewFanout(s.config.Subscribers, processors)
+	fanout := feed.NewFanout(s.config.SubscriberActors, processors)
 	r.feed = s.env.Spawn("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
-	for i := range s.config.Subscribers {
+	for i := range s.config.SubscriberActors {
 		conns := map[wire.SessionID]wire.Conn{}
 		producer := func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} }
 		r.subscribers = append(r.subscribers, s.env.Spawn(fmt.Sprintf("subscriber-%d", i), producer))
@@ -258,7 +258,7 @@ func (s *System) startTimers() {
 			}
 		})
 		if s.config.Network != nil {
-			every(deltaMs, s.router.flushDeltas)
+			every(publishEveryMs, s.router.publishToPeers)
 		}
 	}
 	polls := 0

@@ -219,7 +219,7 @@ func (s *System) Status(context.Context) board.Status {
 	st.Counters["sends"], st.Counters["send_bytes"] = total.Sends, total.SendBytes
 	st.Counters["lags"], st.Counters["recoveries"] = total.Lags, total.Recoveries
 	st.Counters["notes_dropped"], st.Counters["repairs"] = total.RepliesDropped, total.Repairs
-	st.Counters["resumes"], st.Counters["ticks"] = total.Resumes, int64(s.tick.Load())
+	st.Counters["resumes"], st.Counters["ticks"] = total.Resumes, int64(s.frameNumber.Load())
 	return st
 }
 

@@ -57,7 +57,7 @@ func (s *System) BoardBody() (body []byte, tick uint64) {
 
 // newestBody returns the cached body if it is still current.
 func (s *System) newestBody() *cachedBody {
-	if b := s.body.newest.Load(); b != nil && b.Tick == s.tick.Load() && b.version == s.feedSettingsVersion.Load() {
+	if b := s.body.newest.Load(); b != nil && b.Tick == s.frameNumber.Load() && b.version == s.feedSettingsVersion.Load() {
 		return b
 	}
 	return nil
@@ -75,7 +75,7 @@ func (s *System) blocksLoading() int {
 // recordFrame records the tick and the settings of the newest frame. New settings can change the body without a new tick.
 func (s *System) recordFrame(f *feed.Feed) {
 	s.feedSettingsVersion.Store(f.SettingsVersion())
-	s.tick.Store(f.FrameNumber())
+	s.frameNumber.Store(f.FrameNumber())
 }
 
 // chunk returns a chunk as the feed has it.

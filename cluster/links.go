@@ -110,26 +110,26 @@ func (l *links) route(now time.Time, member string) string {
 // With exactly half, the side with the lowest address continues. If no other member is Serving, the lowest address serves anyway.
 // This is no quorum: only members that gossip still sees count, so after a full split both sides serve.
 func (l *links) isolated(now time.Time, v *View) bool {
-	count, reached, withFirst, othersServe := 0, 0, false, false
-	first := ""
+	count, reached, reachesLowest, othersServe := 0, 0, false, false
+	lowest := ""
 	for i := range v.Members {
 		m := &v.Members[i]
 		if m.State != Serving && m.State != Isolated && m.Address != l.self {
 			continue
 		}
 		count++
-		first = cmp.Or(first, m.Address) // they are sorted
+		lowest = cmp.Or(lowest, m.Address) // they are sorted
 		reaches := m.Address == l.self || l.route(now, m.Address) != ""
 		if reaches {
 			reached++
-			withFirst = withFirst || m.Address == first
+			reachesLowest = reachesLowest || m.Address == lowest
 		}
 		othersServe = othersServe || m.State == Serving && m.Address != l.self
 	}
-	if 2*reached > count || 2*reached == count && withFirst {
+	if 2*reached > count || 2*reached == count && reachesLowest {
 		return false
 	}
-	return othersServe || first != l.self
+	return othersServe || lowest != l.self
 }
 
 // appendFaults appends the body of a heartbeat: a fault and an address for each faulty link.

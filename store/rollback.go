@@ -180,7 +180,7 @@ func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.Block
 	if err != nil {
 		return nil, err
 	}
-	from, blank := uint64(0), false // for a job without users
+	from, includeBlank := uint64(0), false // only a job for all users needs these
 	if r.tiles == nil {
 		sinceMs := r.job.SinceMs
 		if r.job.Clears {
@@ -190,7 +190,7 @@ func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.Block
 			return nil, err
 		}
 		// A clear covers tiles that it did not write, because they showed colour 0.
-		blank = r.job.Clears || rule.clearsWithin(r.job)
+		includeBlank = r.job.Clears || rule.clearsWithin(r.job)
 	}
 	tiles := map[board.Point]*tile{}
 	for chunkIndex, chunk := range state.Chunks {
@@ -202,7 +202,7 @@ func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.Block
 		for i, version := range chunk.Versions.Placed() {
 			affected := placed.contains(i)
 			if r.tiles == nil {
-				affected = version >= from || blank && chunk.Tiles[i] == 0
+				affected = version >= from || includeBlank && chunk.Tiles[i] == 0
 			}
 			if p := id.Point(i); affected && rect.Contains(p) {
 				tiles[p] = &tile{shown: chunk.Tiles[i], version: version}

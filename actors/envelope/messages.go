@@ -14,7 +14,7 @@ import (
 
 // These messages exist only between nodes. System.Deliver turns them into messages for actors.
 
-// PublishedBatches contains what the regions of one node have committed lately. From: a node, one message for each other node every deltaMs.
+// PublishedBatches contains what the regions of one node have committed lately. From: a node, one message for each other node every publishEveryMs.
 // To: the feed.
 type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 

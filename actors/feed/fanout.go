@@ -4,9 +4,9 @@ import "slices"
 
 // Timing of the writes to a crowd.
 const (
-	// PollMs is the time between checks whether a frame or a write slot is due.
+	// PollMs is the time between checks whether a frame or a write permit is due.
 	PollMs = 25
-	// roundMsMax limits the pauses: all subscribers get a slot within this time, unless the writing itself takes longer.
+	// roundMsMax limits the pauses: all subscribers get a permit within this time, unless the writing itself takes longer.
 	roundMsMax = 4000
 	// framesPerWrite is how many frames the feed makes while a subscriber waits. Fewer would add delay, and more would add bytes.
 	framesPerWrite = 8
@@ -15,7 +15,7 @@ const (
 	pollLateMs    = 5
 	averageWindow = 200
 
-	// With one writer, the gap between slots is a multiple of the time that a write takes. The factor is gapFactorIdle on an idle CPU,
+	// With one writer, the gap between permits is a multiple of the time that a write takes. The factor is gapFactorIdle on an idle CPU,
 	// and grows by up to gapFactorLate as more polls are late.
 	gapFactorIdle = 2
 	gapFactorLate = 20
@@ -23,22 +23,22 @@ const (
 
 // Fanout paces the writes to a crowd, so that processors stay free for placements. It is a core of the feed actor.
 //
-// A subscriber with many sessions collects frames and asks for a write slot. Fanout grants the slots in order, with pauses in between. If the
+// A subscriber with many sessions collects frames and asks for a write permit. Fanout grants the permits in order, with pauses in between. If the
 // timer for Poll fires late, the CPU is busy, and the pauses grow. Writes then become fewer and larger. That saves time, because a write costs
 // nearly the same at any size.
 type Fanout struct {
 	subscribers, writersMax int
 
-	waiting   []slotRequest // at most one for each subscriber
-	writing   map[int]int64 // when each subscriber that is writing got its slot
-	nextMs    float64       // earliest time of the next slot
-	hurried   int           // how many more slots are granted without a pause
-	frameMs   int64         // when the newest frame was due
+	waiting   []permitRequest // at most one for each subscriber
+	writing   map[int]int64   // when each subscriber that is writing got its permit
+	nextMs    float64         // earliest time of the next permit
+	hurried   int             // how many more permits are granted without a pause
+	frameMs   int64           // when the newest frame was due
 	polledMs  int64
 	lateShare float64
 }
 
-type slotRequest struct {
+type permitRequest struct {
 	subscriber int
 	sinceMs    int64
 }
@@ -68,10 +68,10 @@ func (f *Fanout) Poll(nowMs int64) bool {
 	return true
 }
 
-// Ask queues a subscriber for a slot, unless it is queued already.
+// Ask queues a subscriber for a permit, unless it is queued already.
 func (f *Fanout) Ask(nowMs int64, subscriber int) {
-	if !slices.ContainsFunc(f.waiting, func(r slotRequest) bool { return r.subscriber == subscriber }) {
-		f.waiting = append(f.waiting, slotRequest{subscriber, nowMs})
+	if !slices.ContainsFunc(f.waiting, func(r permitRequest) bool { return r.subscriber == subscriber }) {
+		f.waiting = append(f.waiting, permitRequest{subscriber, nowMs})
 	}
 }
 
@@ -91,7 +91,7 @@ func (f *Fanout) Grant(nowMs int64) (subscribers []int) {
 	return subscribers
 }
 
-// Done frees a subscriber's slot, and delays the next one in proportion to the time that this one took.
+// Done frees a subscriber's permit, and delays the next one in proportion to the time that this one took.
 func (f *Fanout) Done(nowMs int64, subscriber int) {
 	grantedMs := f.writing[subscriber]
 	delete(f.writing, subscriber)
@@ -100,6 +100,6 @@ func (f *Fanout) Done(nowMs int64, subscriber int) {
 		return
 	}
 	gapMs := float64(nowMs-grantedMs) * (gapFactorIdle + gapFactorLate*f.lateShare) / float64(f.writersMax)
-	// A slot may have waited for a poll. That time counts as part of the gap.
+	// A permit may have waited for a poll. That time counts as part of the gap.
 	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, roundMsMax/float64(f.subscribers))
 }

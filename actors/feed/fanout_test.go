@@ -2,7 +2,7 @@ package feed
 
 import "testing"
 
-// fanoutFixture runs a Fanout of 32 subscribers on four processors. Every subscriber asks for a slot at every frame.
+// fanoutFixture runs a Fanout of 32 subscribers on four processors. Every subscriber asks for a permit at every frame.
 type fanoutFixture struct {
 	*Fanout
 	nowMs  int64
@@ -80,6 +80,6 @@ func TestFanoutSkipsPausesForNewSettings(t *testing.T) {
 		granted++
 	}
 	if granted != 5 {
-		t.Errorf("%d slots came without a pause, want a round of 4 and the next one", granted)
+		t.Errorf("%d permits came without a pause, want a round of 4 and the next one", granted)
 	}
 }

@@ -52,14 +52,14 @@ type ringEntry struct {
 	prepared wire.Prepared
 }
 
-// New returns the core of a feed with an empty board. After a restart of the actor, tick is the number of the last frame; otherwise it is 0.
-func New(epoch, incarnation, tick uint64, rules *partition.Rules) *Feed {
+// New returns the core of a feed with an empty board. frameNumber is 0, or the number of the last frame if the actor has restarted.
+func New(epoch, incarnation, frameNumber uint64, rules *partition.Rules) *Feed {
 	f := &Feed{
-		epoch: epoch, incarnation: incarnation, frameNumber: tick, rules: rules, restarted: tick > 0,
+		epoch: epoch, incarnation: incarnation, frameNumber: frameNumber, rules: rules, restarted: frameNumber > 0,
 		chunks: map[board.ChunkID]*chunkCopy{}, gaps: map[board.BlockID]int64{},
 	}
 	if f.restarted {
-		f.resumable = tick + 1
+		f.resumable = frameNumber + 1
 	}
 	return f
 }

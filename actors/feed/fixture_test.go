@@ -179,7 +179,7 @@ type subscriberFixture struct {
 
 func newSubscriberFixture(t *testing.T) *subscriberFixture {
 	f := &subscriberFixture{feedFixture: *newFeedFixture(t)}
-	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, SubscriberCrowd)
+	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, PaceAboveViewers)
 	f.toFeed(GetSequences{})
 	return f
 }

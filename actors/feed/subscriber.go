@@ -20,8 +20,8 @@ const (
 	sessionRepliesMax = 16
 	// feedTimeoutMs is how long a session waits for an answer of the feed before it asks again or continues without it.
 	feedTimeoutMs = 1000
-	// SubscriberCrowd is the default number of viewers above which a subscriber paces its writes, and its messages to user actors.
-	SubscriberCrowd = 32
+	// PaceAboveViewers is the default number of viewers above which a subscriber paces its writes, and its messages to user actors.
+	PaceAboveViewers = 32
 )
 
 // NodeHello is the part of Hello that is the same for all sessions of a node.
@@ -51,7 +51,7 @@ type Subscriber struct {
 	backlog          []update
 	joined           map[span]wire.Prepared // frames of the backlog, concatenated
 	viewers          int                    // sessions that have subscribed
-	crowd            int                    // see SubscriberCrowd
+	crowd            int                    // see PaceAboveViewers
 	online           int                    // people connected to all nodes, for heartbeats
 	lastRepairID     uint64
 	counters         SubscriberCounters
@@ -84,7 +84,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		s.framePublished(wallMs, m)
 	case SettingsPublished:
 		s.settingsPublished(wallMs, m)
-	case WriteSlotGranted:
+	case WritePermitGranted:
 		s.writeBacklog(wallMs)
 	case SequencesReply:
 		s.start(wallMs, m)

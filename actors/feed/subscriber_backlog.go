@@ -1,7 +1,7 @@
 package feed
 
 // The backlog holds the frames and settings that a subscriber has not written to all sessions yet. A subscriber with few sessions writes it at
-// once. In a crowd it waits for a write slot (see Fanout), and then gives each session all its frames in one write.
+// once. In a crowd it waits for a write permit (see Fanout), and then gives each session all its frames in one write.
 //
 // Repairs, heartbeats and answers refer to the newest frame. So a session always gets its backlog before any of them.
 
@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// backlogMax is how many updates can wait for a write slot. A subscriber with more writes them without a slot.
+// backlogMax is how many updates can wait for a write permit. A subscriber with more writes them without a permit.
 const backlogMax = 64
 
 // update is an entry of the backlog: a frame, or new settings.
@@ -33,7 +33,7 @@ func (s *Subscriber) crowded() bool { return s.viewers > s.crowd }
 func (s *Subscriber) addToBacklog(wallMs int64, u update) {
 	s.backlog = append(s.backlog, u)
 	if s.crowded() && len(s.backlog) < backlogMax {
-		s.emit(RequestWriteSlot{})
+		s.emit(RequestWritePermit{})
 		return
 	}
 	s.writeBacklog(wallMs)

@@ -24,10 +24,10 @@ func TestCrowdGetsFramesAndHeartbeatInOneWrite(t *testing.T) {
 	f.frame(chunk0, 1, tile(1, 1))
 	f.frame(chunk0, 2, tile(2, 1))
 	if len(c.sent) != 0 {
-		t.Fatal("the subscriber wrote without a slot")
+		t.Fatal("the subscriber wrote without a permit")
 	}
 	f.nowMs += HeartbeatMs / 2
-	f.toSubscriber(WriteSlotGranted{})
+	f.toSubscriber(WritePermitGranted{})
 	f.nowMs += HeartbeatMs / 2
 	f.toSubscriber(SubscriberTick{})
 	if len(c.sent) != 1 || c.sent[0].Count() != 3 {
@@ -45,7 +45,7 @@ func TestBacklogIsBounded(t *testing.T) {
 		f.frame(chunk0, i+1, tile(1, 1))
 	}
 	if got := len(coretest.Only[*wire.Frame](c.take(t))); got != backlogMax {
-		t.Errorf("got %d frames without a slot, want %d", got, backlogMax)
+		t.Errorf("got %d frames without a permit, want %d", got, backlogMax)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 				send := func(m wire.ClientMessage) { f.toSubscriber(FromClient{Session: id, Message: m}) }
 				switch step % 10 {
 				case 0:
-					f.toSubscriber(WriteSlotGranted{})
+					f.toSubscriber(WritePermitGranted{})
 				case 1:
 					conns = append(conns, f.openViewer(wire.SessionID(len(conns))))
 				case 2:
@@ -78,7 +78,7 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 					f.frame(chunk0, sequence, tile(1, 1))
 				}
 			}
-			f.toSubscriber(WriteSlotGranted{})
+			f.toSubscriber(WritePermitGranted{})
 			return conns
 		}
 		want, got := play(newSubscriberFixture(t)), play(newCrowdFixture(t))
@@ -96,7 +96,7 @@ func TestALargeWriteCausesNoRepair(t *testing.T) {
 	c := f.openViewer(1)
 	f.feedDown, c.stalled = true, true
 	f.frame(chunk0, 1, tile(1, 1))
-	f.toSubscriber(WriteSlotGranted{})
+	f.toSubscriber(WritePermitGranted{})
 	f.frame(chunk0, 2, tile(2, 1))
 	c.stalled = false
 	f.toSubscriber(SubscriberTick{})

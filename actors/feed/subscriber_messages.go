@@ -96,25 +96,25 @@ type StatusChanged struct {
 // actor that restarted, or the system after a change of owners.
 type RegisterAgain struct{ Shard int }
 
-// WriteSlotGranted lets the subscriber write its backlog. From: the feed.
-type WriteSlotGranted struct{}
+// WritePermitGranted lets the subscriber write its backlog. From: the feed.
+type WritePermitGranted struct{}
 
 // SubscriberTick reports that time has passed. From: the subscriber's timer.
 type SubscriberTick struct{ Online int }
 
-func (SessionOpened) subscriberMessage()     {}
-func (SessionClosed) subscriberMessage()     {}
-func (FromClient) subscriberMessage()        {}
-func (FramePublished) subscriberMessage()    {}
-func (SettingsPublished) subscriberMessage() {}
-func (SequencesReply) subscriberMessage()    {}
-func (RepairReply) subscriberMessage()       {}
-func (ResumeReply) subscriberMessage()       {}
-func (Answered) subscriberMessage()          {}
-func (StatusChanged) subscriberMessage()     {}
-func (RegisterAgain) subscriberMessage()     {}
-func (WriteSlotGranted) subscriberMessage()  {}
-func (SubscriberTick) subscriberMessage()    {}
+func (SessionOpened) subscriberMessage()      {}
+func (SessionClosed) subscriberMessage()      {}
+func (FromClient) subscriberMessage()         {}
+func (FramePublished) subscriberMessage()     {}
+func (SettingsPublished) subscriberMessage()  {}
+func (SequencesReply) subscriberMessage()     {}
+func (RepairReply) subscriberMessage()        {}
+func (ResumeReply) subscriberMessage()        {}
+func (Answered) subscriberMessage()           {}
+func (StatusChanged) subscriberMessage()      {}
+func (RegisterAgain) subscriberMessage()      {}
+func (WritePermitGranted) subscriberMessage() {}
+func (SubscriberTick) subscriberMessage()     {}
 
 // SubscriberEffect is an action that a subscriber core asks its shell to carry out.
 //
@@ -130,9 +130,9 @@ type ToShard struct {
 	Message user.Message
 }
 
-// RequestWriteSlot asks the feed for WriteSlotGranted.
-type RequestWriteSlot struct{}
+// RequestWritePermit asks the feed for WritePermitGranted.
+type RequestWritePermit struct{}
 
-func (RequestWriteSlot) subscriberEffect() {}
-func (ToFeed) subscriberEffect()           {}
-func (ToShard) subscriberEffect()          {}
+func (RequestWritePermit) subscriberEffect() {}
+func (ToFeed) subscriberEffect()             {}
+func (ToShard) subscriberEffect()            {}

@@ -280,7 +280,7 @@ func TestSubscriberStartsLate(t *testing.T) {
 	f := newSubscriberFixture(t)
 	f.frame(chunk0, 1, tile(1, 1))
 	f.change(func(s *board.Settings) { s.Announcement = "hello" })
-	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, SubscriberCrowd)
+	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, PaceAboveViewers)
 	c := f.open(1, "")
 	onlyMessage[*wire.Hello](t, c.take(t))
 	f.feedDown = true

@@ -116,7 +116,7 @@ func (b *commitBuilder) addJobs() {
 func (b *commitBuilder) addPlacements() {
 	s := b.s
 	version := s.commits.Version + 1
-	for len(s.queue) > 0 && s.refusal == board.CodeOK {
+	for len(s.queue) > 0 && s.refuseAllWith == board.CodeOK {
 		entry := s.queue[0]
 		if entry.previous != nil && entry.previous.state < entryRemoving {
 			return // there was no room left for that removal

@@ -36,13 +36,13 @@ const (
 // It collects requests of its users, commits them together to its outbox, and sends them to their blocks until each is confirmed.
 // Once a placement is in the outbox, it will reach the board. It can no longer be refused.
 type Shard struct {
-	index      int
-	node       partition.Node
-	random     func() uint64
-	generation uint64
-	commits    partition.Committer
-	rules      *partition.Rules // the newest settings that the shard knows
-	refusal    board.Code       // why new placements are refused, or CodeOK
+	index         int
+	node          partition.Node
+	random        func() uint64
+	generation    uint64
+	commits       partition.Committer
+	rules         *partition.Rules // the newest settings that the shard knows
+	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
 	ownedElsewhere    bool  // another node owns the shard, as far as this node knows
 	graceUntilMs      int64 // end of the grace period in which this node still serves a shard that has moved
@@ -213,7 +213,7 @@ func (s *Shard) advance(wallMs int64) {
 			s.emit(LoadShard{Generation: s.generation})
 		}
 	default:
-		if s.refusal == board.CodeOK && !s.ownedElsewhere {
+		if s.refuseAllWith == board.CodeOK && !s.ownedElsewhere {
 			s.jobs.advance(s, wallMs)
 		}
 		if s.hasWork(wallMs) && s.commits.MarkSlotWanted() {
@@ -225,9 +225,9 @@ func (s *Shard) advance(wallMs int64) {
 // hasWork reports whether the shard has a reason to commit now.
 func (s *Shard) hasWork(wallMs int64) bool {
 	switch {
-	case s.refusal == board.CodeClock:
+	case s.refuseAllWith == board.CodeClock:
 		return false // a commit carries a time, so it waits for a trusted clock
-	case len(s.queue) > 0 && s.refusal == board.CodeOK, len(s.bans) > 0:
+	case len(s.queue) > 0 && s.refuseAllWith == board.CodeOK, len(s.bans) > 0:
 		return true
 	case s.ownedElsewhere:
 		return s.removals > 0 // the next owner should find an empty outbox
@@ -248,8 +248,8 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	switch {
 	case !s.loaded:
 		refuse(board.CodeStore, storeRetryMs)
-	case s.refusal != board.CodeOK:
-		refuse(s.refusal, storeRetryMs)
+	case s.refuseAllWith != board.CodeOK:
+		refuse(s.refuseAllWith, storeRetryMs)
 	case s.users[e.User] != nil && s.users[e.User].state < entryApplied:
 		refuse(board.CodeBusy, BusyRetryMs)
 	case !s.hasRoom(e.At.Block()):
@@ -275,7 +275,7 @@ func (s *Shard) refuseQueued(entry *outboxEntry, code board.Code, waitMs int64) 
 
 // healthChanged starts or stops refusing placements. Queued ones are refused at once.
 func (s *Shard) healthChanged(refusal board.Code) {
-	s.refusal = refusal
+	s.refuseAllWith = refusal
 	if refusal == board.CodeOK {
 		return
 	}

@@ -27,8 +27,8 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			alreadyReleased := !partition.Elapsed(wallMs, s.ownerReleasedAtMs, handoverMs)
-			if m.Handover && !alreadyReleased {
+			releasedRecently := !partition.Elapsed(wallMs, s.ownerReleasedAtMs, handoverMs)
+			if m.Handover && !releasedRecently {
 				s.loadAtMs += handoverMs // wait for the previous owner
 			}
 		}
@@ -71,8 +71,8 @@ func (s *Shard) previousOwnerReleased(wallMs int64) {
 	}
 }
 
-// ProcessPaused makes the shard reload, because the process was paused and other nodes may have taken over.
-func (s *Shard) ProcessPaused(wallMs int64) []ShardEffect {
+// ProcessResumed makes the shard reload, because the process was paused and other nodes may have taken over.
+func (s *Shard) ProcessResumed(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
 	s.unload(wallMs)
 	s.advance(wallMs)

@@ -68,7 +68,7 @@ type rowRequest struct {
 // rowReadFailed handles a failed read of a user's row. The first failure is retried silently, because another replica usually answers. If the
 // store is down, the user actor is told at once.
 func (s *Shard) rowReadFailed(request *rowRequest) {
-	if request.failed || s.refusal == board.CodeStore {
+	if request.failed || s.refuseAllWith == board.CodeStore {
 		s.tell(request.user, RowLoaded{Generation: s.generation, Instance: request.instance, Failed: true, Rules: s.rules})
 	}
 	request.failed = true

@@ -99,7 +99,7 @@ func (c *serveCommand) joinCluster(ctx context.Context, a *actors.Config, sessio
 	case actors.RoleOwnerWithEdges:
 		err = c.startOwner(ctx, n, config, meta.Epoch, sessionKey)
 	case actors.RoleEdge:
-		err = a.Store.(*ownerStore).startEdge(ctx, n, config)
+		err = a.Store.(*edgeStore).startEdge(ctx, n, config)
 	}
 	if err != nil {
 		return nil, err
@@ -146,9 +146,9 @@ func (c *clusterFlags) clusterConfig(n *node) (config cluster.Config, err error)
 			s.ViewChanged()
 		}
 	}
-	config.Paused = func(gap time.Duration) {
+	config.Paused = func(time.Duration) {
 		if s := n.system.Load(); s != nil {
-			s.Paused(gap)
+			s.ProcessResumed()
 		}
 	}
 	return config, nil

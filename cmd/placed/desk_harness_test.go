@@ -68,10 +68,10 @@ func serveMember(t *testing.T, m *member) *deskNode {
 	m.config.AllowedOrigins = []string{allowedOrigin}
 	deps := transport.Deps{
 		Sessions: m.system, Placer: m.system, Board: m.system, Admin: m.system, ClusterInfo: m.system, History: m.system,
-		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: transfer.NewExporter(m.store, m.system), Log: m.log, Registry: prometheus.NewRegistry(),
+		Past: struct{ transport.Past }{}, Maintenance: m.servedBoard, Exporter: transfer.NewExporter(m.store, m.system), Log: m.log, Registry: prometheus.NewRegistry(),
 	}
-	closeNames, err := m.setUpSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
-	t.Cleanup(closeNames)
+	closeInvites, err := m.setUpSignIn(t.Context(), m.servedBoard, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
+	t.Cleanup(closeInvites)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -51,18 +51,18 @@ func (c *serveCommand) checkEdge() error {
 	return nil
 }
 
-// ownerStore is the store of an edge, with its connection to the owner.
-type ownerStore struct {
+// edgeStore is the store of an edge. It sends every call to the owner's embedded store.
+type edgeStore struct {
 	*remote.Store
 	client *cluster.Client
 	info   ownerInfo // as of the edge's start
 }
 
 // Close implements store.Store.
-func (o *ownerStore) Close() error { return errors.Join(o.client.Close(), o.Store.Close()) }
+func (o *edgeStore) Close() error { return errors.Join(o.client.Close(), o.Store.Close()) }
 
 // call implements remote.Call.
-func (o *ownerStore) call(ctx context.Context, request []byte) ([]byte, error) {
+func (o *edgeStore) call(ctx context.Context, request []byte) ([]byte, error) {
 	reply, err := o.client.Call(ctx, callStore, request)
 	switch {
 	case errors.Is(err, cluster.ErrNoConnection):
@@ -73,13 +73,13 @@ func (o *ownerStore) call(ctx context.Context, request []byte) ([]byte, error) {
 	return reply, nil
 }
 
-// openOwnerStore connects to the owner, and fails if its protocol or session key differs from this edge's.
-func (c *serveCommand) openOwnerStore(ctx context.Context, log *slog.Logger, sessionKey []byte) (*ownerStore, error) {
+// openEdgeStore connects to the owner, and fails if its protocol or session key differs from this edge's.
+func (c *serveCommand) openEdgeStore(ctx context.Context, log *slog.Logger, sessionKey []byte) (*edgeStore, error) {
 	tls, err := c.loadTLS()
 	if err != nil {
 		return nil, err
 	}
-	o := &ownerStore{}
+	o := &edgeStore{}
 	if o.client, err = cluster.NewClient(c.EdgeOf, tls); err != nil {
 		return nil, err
 	}
@@ -138,7 +138,7 @@ func awaitNextPoll(ctx context.Context) bool {
 }
 
 // startEdge starts the cluster of an edge and joins the owner. By default it listens on free ports of the interface that reaches the owner.
-func (o *ownerStore) startEdge(ctx context.Context, n *node, config cluster.Config) (err error) {
+func (o *edgeStore) startEdge(ctx context.Context, n *node, config cluster.Config) (err error) {
 	config.EdgeOf = o.info.Address
 	freePort := net.JoinHostPort(o.client.LocalHost(), "0")
 	if config.GossipListen == "" {
@@ -165,7 +165,7 @@ func (o *ownerStore) startEdge(ctx context.Context, n *node, config cluster.Conf
 
 // followOwner polls the owner until ctx ends. It joins again when either has lost the other, and restarts the edge when the board was
 // replaced. While the owner is away, the edge keeps its sessions.
-func (o *ownerStore) followOwner(ctx context.Context, n *node, metrics prometheus.Registerer, restart func()) {
+func (o *edgeStore) followOwner(ctx context.Context, n *node, metrics prometheus.Registerer, restart func()) {
 	connected := prometheus.NewGauge(prometheus.GaugeOpts{Name: "placed_edge_connected", Help: "1 while this edge reaches its owner, else 0."})
 	connected.Set(1)
 	metrics.MustRegister(connected)

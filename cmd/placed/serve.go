@@ -44,7 +44,7 @@ type serveCommand struct {
 
 	cassandraFlags `embed:"" group:"The board in Cassandra, with --store cassandra:"`
 	clusterFlags   `embed:"" group:"Edges, and several nodes on Cassandra:"`
-	publicFlags    `embed:"" group:"Signing in, TLS and proxies:"`
+	accessFlags    `embed:"" group:"Signing in, TLS and proxies:"`
 
 	Width      int           `default:"1000" group:"For a new board only:" help:"Width in tiles, 1 to 10000."`
 	Height     int           `default:"1000" group:"For a new board only:" help:"Height in tiles, 1 to 10000."`
@@ -112,7 +112,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 		return false, errors.Join(err, st.Close())
 	}
 	member.attach(system)
-	maintenance := &maintenance{dir: c.DataDir, store: st, system: system, log: log, restart: make(chan struct{}, 1)}
+	served := &servedBoard{dir: c.DataDir, store: st, system: system, log: log, restart: make(chan struct{}, 1)}
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
 	past := archive.NewPast(st, system.SettingsHistory)
@@ -121,11 +121,11 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	}
 	deps := transport.Deps{
 		Sessions: system, Placer: system, Board: system, Admin: system, ClusterInfo: system, Drain: drain, History: system,
-		Past: past, Maintenance: maintenance, Exporter: transfer.NewExporter(st, system), Log: log, Registry: registry,
+		Past: past, Maintenance: served, Exporter: transfer.NewExporter(st, system), Log: log, Registry: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
-	closeNames, err := c.setUpSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)
-	defer closeNames()
+	closeInvites, err := c.setUpSignIn(ctx, served, actorsConfig.Node, &config, &deps)
+	defer closeInvites()
 	var server *transport.Server
 	if err == nil {
 		server, err = transport.New(config, deps)
@@ -139,13 +139,13 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	}
 	c.announce(s, server, system, config.Auth)
 	member.announce(s)
-	go c.restartOnAuthChange(ctx, maintenance, config)
-	if remote, isEdge := st.(*ownerStore); isEdge {
-		go remote.followOwner(ctx, member, registry, maintenance.requestRestart)
+	go c.restartOnAuthChange(ctx, served, config)
+	if remote, isEdge := st.(*edgeStore); isEdge {
+		go remote.followOwner(ctx, member, registry, served.requestRestart)
 	}
-	err = c.serve(ctx, server, maintenance)
+	err = c.serve(ctx, server, served)
 	c.keepPorts(server)
-	return len(maintenance.restart) > 0, err
+	return len(served.restart) > 0, err
 }
 
 // actorsConfig returns the configuration of a single node's actors. joinCluster adapts it to a cluster.
@@ -164,17 +164,17 @@ func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log 
 }
 
 // serve runs until ctx ends or a restart is requested. Then it drains the node, stops the actors and closes the store.
-func (c *serveCommand) serve(ctx context.Context, server *transport.Server, m *maintenance) (err error) {
+func (c *serveCommand) serve(ctx context.Context, server *transport.Server, b *servedBoard) (err error) {
 	failed := make(chan error, 1)
 	go func() { failed <- server.Run(context.Background()) }()
 	timedOut := false
 	select {
 	case err = <-failed:
 	case <-ctx.Done():
-		timedOut = c.drain(server, m.system, m.log)
-	case <-m.restart:
-		m.requestRestart() // put the request back for runOnce
-		timedOut = c.drain(server, m.system, m.log)
+		timedOut = c.drain(server, b.system, b.log)
+	case <-b.restart:
+		b.requestRestart() // put the request back for runOnce
+		timedOut = c.drain(server, b.system, b.log)
 	}
 	err = errors.Join(err, server.Close())
 	timeout := stopTimeout
@@ -183,8 +183,8 @@ func (c *serveCommand) serve(ctx context.Context, server *transport.Server, m *m
 	}
 	stopCtx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	m.system.Stop(stopCtx)
-	return errors.Join(err, m.store.Close())
+	b.system.Stop(stopCtx)
+	return errors.Join(err, b.store.Close())
 }
 
 // drain moves the sessions away and lets the actors finish their pending placements.
@@ -229,7 +229,7 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 // openStore opens the chosen store.
 func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics prometheus.Registerer, sessionKey []byte) (store.Store, error) {
 	if c.EdgeOf != "" {
-		return asStore(c.openOwnerStore(ctx, log, sessionKey))
+		return asStore(c.openEdgeStore(ctx, log, sessionKey))
 	}
 	shared := c.role() == actors.RoleOwnerWithEdges // its edges also write invites to this store
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)

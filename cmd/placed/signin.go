@@ -22,8 +22,8 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// publicFlags configure sign-in, TLS and proxies.
-type publicFlags struct {
+// accessFlags configure sign-in, TLS and proxies.
+type accessFlags struct {
 	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," help:"Sign-in mode, stored for all nodes and later starts (default: the board's last mode; open for a new board). open: choose a name or stay anonymous; invite: personal links (placed ctl invite); accounts: Discord, GitHub, Google or another provider; jwt: tokens from an identity provider; proxy: a header from a trusted proxy."`
 	AccountsFile string        `type:"path" help:"With --auth=accounts: the providers as JSON, which PLACED_ACCOUNTS may hold instead. Reloaded when it changes."`
 	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"Signing algorithm to accept: HS256, RS256 or EdDSA (also called Ed25519)."`
@@ -47,7 +47,7 @@ type publicFlags struct {
 
 // apply copies the flags to config and checks their files, before anything is written.
 // Without --auth, resolveAuth sets the sign-in mode later.
-func (f *publicFlags) apply(config *transport.Config) error {
+func (f *accessFlags) apply(config *transport.Config) error {
 	config.AuthHeader, config.JWTCookie = f.AuthHeader, f.JWTCookie
 	config.AuthRecheck, config.SignInURL, config.PublicURL = f.AuthRecheck, f.SignInURL, f.PublicURL
 	config.CertFile, config.KeyFile = f.TLSCert, f.TLSKey
@@ -67,7 +67,7 @@ func (f *publicFlags) apply(config *transport.Config) error {
 }
 
 // applyAuth configures a sign-in mode from its flags. An error names the missing flags.
-func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
+func (f *accessFlags) applyAuth(config *transport.Config, mode string) error {
 	config.Auth = auth.Mode(mode)
 	if err := f.applyAccounts(config); err != nil {
 		return err
@@ -109,7 +109,7 @@ func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 }
 
 // applyAccounts sets the account providers, and checks their list.
-func (f *publicFlags) applyAccounts(config *transport.Config) error {
+func (f *accessFlags) applyAccounts(config *transport.Config) error {
 	if config.Auth != auth.Accounts {
 		if f.AccountsFile != "" {
 			return cli.Usagef("--accounts-file is for --auth=accounts, and this is --auth=%s", config.Auth)
@@ -124,14 +124,14 @@ func (f *publicFlags) applyAccounts(config *transport.Config) error {
 }
 
 // setUpSignIn sets the sign-in mode and opens the invites service, which records who owns each name. The returned function closes it.
-func (f *publicFlags) setUpSignIn(ctx context.Context, m *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
+func (f *accessFlags) setUpSignIn(ctx context.Context, b *servedBoard, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
 	noop := func() {}
-	if err := f.resolveAuth(ctx, m, config); err != nil {
+	if err := f.resolveAuth(ctx, b, config); err != nil {
 		return noop, err
 	}
 	service, err := invites.Open(ctx, invites.Config{
-		SignIn: string(config.Auth), Store: m.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: m.log,
-		Epoch: m.system.Epoch(),
+		SignIn: string(config.Auth), Store: b.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: b.log,
+		Epoch: b.system.Epoch(),
 	})
 	if err != nil {
 		return noop, err
@@ -149,12 +149,12 @@ const (
 
 // resolveAuth takes the sign-in mode from --auth, or else from the board.
 // It stores a changed mode in the settings, for other nodes and later starts. An unchanged mode creates no new version.
-func (f *publicFlags) resolveAuth(ctx context.Context, m *maintenance, config *transport.Config) error {
+func (f *accessFlags) resolveAuth(ctx context.Context, b *servedBoard, config *transport.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, authTimeout)
 	defer cancel()
 	for {
-		settings := m.system.Settings()
-		stored, err := storedAuth(ctx, settings.Settings, m.store)
+		settings := b.system.Settings()
+		stored, err := storedAuth(ctx, settings.Settings, b.store)
 		if err != nil {
 			return err
 		}
@@ -170,7 +170,7 @@ func (f *publicFlags) resolveAuth(ctx context.Context, m *maintenance, config *t
 		}
 		next := settings.Settings
 		next.SignIn = mode
-		_, err = m.system.ChangeSettings(ctx, settings.Version, next, ctl.Operator(""), "started with --auth="+mode)
+		_, err = b.system.ChangeSettings(ctx, settings.Version, next, ctl.Operator(""), "started with --auth="+mode)
 		if errors.Is(err, board.ErrConflict) {
 			continue // the newest settings decide
 		}
@@ -193,7 +193,7 @@ func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (s
 
 // restartOnAuthChange restarts the node after another node was started with another --auth. A node that lacks the flags for the new mode logs an
 // error and keeps the old one.
-func (f *publicFlags) restartOnAuthChange(ctx context.Context, m *maintenance, config transport.Config) {
+func (f *accessFlags) restartOnAuthChange(ctx context.Context, b *servedBoard, config transport.Config) {
 	ticker := time.NewTicker(authPollEvery)
 	defer ticker.Stop()
 	served := string(config.Auth)
@@ -203,23 +203,23 @@ func (f *publicFlags) restartOnAuthChange(ctx context.Context, m *maintenance, c
 			return
 		case <-ticker.C:
 		}
-		mode := m.system.Settings().SignIn
+		mode := b.system.Settings().SignIn
 		if mode == "" || mode == served {
 			continue
 		}
 		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
-			m.log.Error("the board's sign-in mode has changed, and this node lacks the flags for it: restart it with them", "auth", mode, "err", err)
+			b.log.Error("the board's sign-in mode has changed, and this node lacks the flags for it: restart it with them", "auth", mode, "err", err)
 			served = mode // log only once
 			continue
 		}
-		m.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
-		m.requestRestart()
+		b.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
+		b.requestRestart()
 		return
 	}
 }
 
 // scheme returns the public listener's URL scheme, including "://".
-func (f *publicFlags) scheme() string {
+func (f *accessFlags) scheme() string {
 	if f.TLSCert != "" {
 		return "https://"
 	}

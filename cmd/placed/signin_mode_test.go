@@ -124,15 +124,15 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 
 // member is a cluster node on a shared store, without HTTP listeners.
 type member struct {
-	*maintenance
-	publicFlags
+	*servedBoard
+	accessFlags
 	node   *node
 	config transport.Config
 }
 
 func (m *member) mustResolveAuth(t *testing.T) {
 	t.Helper()
-	if err := m.resolveAuth(t.Context(), m.maintenance, &m.config); err != nil {
+	if err := m.resolveAuth(t.Context(), m.servedBoard, &m.config); err != nil {
 		t.Errorf("resolveAuth: %v", err)
 	}
 }
@@ -159,7 +159,7 @@ func startMember(t *testing.T, core *mem.Data, mode string, others ...*member) *
 		system.Stop(context.Background())
 		n.leave()
 	})
-	m := &member{node: n, maintenance: &maintenance{store: config.Store, system: system, log: config.Logger, restart: make(chan struct{}, 1)}}
+	m := &member{node: n, servedBoard: &servedBoard{store: config.Store, system: system, log: config.Logger, restart: make(chan struct{}, 1)}}
 	m.Auth, m.config = mode, transport.DefaultConfig()
 	m.config.SessionKey, m.config.AdminListen = make([]byte, transport.SessionKeyBytes), ""
 	return m
@@ -181,7 +181,7 @@ func TestNodesAgreeOnSignInMode(t *testing.T) {
 		if m.config.Auth == auth.Invite {
 			continue
 		}
-		go m.restartOnAuthChange(t.Context(), m.maintenance, m.config)
+		go m.restartOnAuthChange(t.Context(), m.servedBoard, m.config)
 		await(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
 		if m.mustResolveAuth(t); m.config.Auth != auth.Invite {
 			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)

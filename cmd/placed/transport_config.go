@@ -29,7 +29,7 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.EdgeOf == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
 		c.Auth = string(auth.Open) // a new board: no settings say how people sign in
 	}
-	if err := c.publicFlags.apply(&config); err != nil {
+	if err := c.accessFlags.apply(&config); err != nil {
 		return config, err
 	}
 	// Placeholders let Validate check the flags before the real secrets are created.

@@ -45,7 +45,7 @@ func banned(atMs int64) store.Ban {
 	return store.Ban{BannedUntilMs: board.BannedForever, BanNote: &store.BanNote{By: "op", Why: "spam", Reason: "be kind", AtMs: atMs}}
 }
 
-func pardoned(atMs int64) store.Ban {
+func unbanned(atMs int64) store.Ban {
 	return store.Ban{BanNote: &store.BanNote{By: "op", Why: "mistake", AtMs: atMs}}
 }
 
@@ -102,13 +102,13 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 	noNote := store.Ban{BannedUntilMs: board.BannedForever}
 	users := map[string]pair{
 		"banned since":          {store.Ban{}, banned(5), banned(5)},
-		"banned again since":    {pardoned(3), banned(5), banned(5)},
-		"pardoned since":        {banned(3), pardoned(5), pardoned(5)},
+		"banned again since":    {unbanned(3), banned(5), banned(5)},
+		"pardoned since":        {banned(3), unbanned(5), unbanned(5)},
 		"banned in the archive": {banned(5), store.Ban{}, banned(5)},
-		"archive is newer":      {banned(5), pardoned(3), banned(5)},
-		"pardon is in archive":  {pardoned(5), banned(3), pardoned(5)},
+		"archive is newer":      {banned(5), unbanned(3), banned(5)},
+		"pardon is in archive":  {unbanned(5), banned(3), unbanned(5)},
 		"ban without a note":    {store.Ban{}, noNote, noNote},
-		"pardon beats no note":  {pardoned(5), noNote, pardoned(5)},
+		"pardon beats no note":  {unbanned(5), noNote, unbanned(5)},
 		"never":                 {store.Ban{}, store.Ban{}, store.Ban{}},
 	}
 	many := func(st store.Store) { // some shards get several commits

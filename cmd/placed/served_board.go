@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store/backup"
 )
 
-// maintenance backs the board up and resets it. It implements admin.Maintenance.
-type maintenance struct {
+// servedBoard is the board that this node serves: its store and its actors. It implements admin.Maintenance.
+type servedBoard struct {
 	dir     string // the data directory
 	store   store.Store
 	system  *actors.System
@@ -26,11 +26,11 @@ type maintenance struct {
 var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
 
 // Backup implements admin.Maintenance.
-func (m *maintenance) Backup(ctx context.Context, w io.Writer) error {
-	if _, edge := m.store.(*ownerStore); edge {
+func (b *servedBoard) Backup(ctx context.Context, w io.Writer) error {
+	if _, edge := b.store.(*edgeStore); edge {
 		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errEdgeHasNoData)
 	}
-	return asRefusal(backup.Write(ctx, w, m.store, version()))
+	return asRefusal(backup.Write(ctx, w, b.store, version()))
 }
 
 // asRefusal wraps an error in board.ErrRefused if the store refused the operation without changing anything.
@@ -42,29 +42,29 @@ func asRefusal(err error) error {
 }
 
 // Reset implements admin.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
-func (m *maintenance) Reset(ctx context.Context, by, why string) error {
-	if _, edge := m.store.(*ownerStore); edge {
+func (b *servedBoard) Reset(ctx context.Context, by, why string) error {
+	if _, edge := b.store.(*edgeStore); edge {
 		return errEdgeHasNoData
 	}
-	if _, ok := m.store.(*datadir.Store); !ok {
-		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, m.store.Capabilities().Name)
+	if _, ok := b.store.(*datadir.Store); !ok {
+		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, b.store.Capabilities().Name)
 	}
 	audit := backup.Audit{By: by, Why: "reset"}
 	if why != "" {
 		audit.Why += ": " + why
 	}
-	if err := (backup.DataDir{Dir: m.dir}).Reset(ctx, m.system.Settings(), audit, m.log); err != nil {
+	if err := (backup.DataDir{Dir: b.dir}).Reset(ctx, b.system.Settings(), audit, b.log); err != nil {
 		return asRefusal(err)
 	}
-	m.log.Info("the board was reset: the node restarts", "by", by, "why", why)
-	m.requestRestart()
+	b.log.Info("the board was reset: the node restarts", "by", by, "why", why)
+	b.requestRestart()
 	return nil
 }
 
 // requestRestart restarts the node within this process.
-func (m *maintenance) requestRestart() {
+func (b *servedBoard) requestRestart() {
 	select {
-	case m.restart <- struct{}{}:
+	case b.restart <- struct{}{}:
 	default: // a restart is already pending
 	}
 }
