@@ -187,7 +187,7 @@ func placeWithRetries(t *testing.T, via func() *member, user string, nonce uint6
 			<-time.After(time.Duration(o.WaitMs) * time.Millisecond)
 			begin = time.Now()
 			continue
-		case o.Verdict == board.VerdictRefused && !o.Code.Passing():
+		case o.Verdict == board.VerdictRefused && !o.Code.Transient():
 			t.Errorf("%s was refused for good: %v", user, o.Code)
 			return time.Since(begin), refused
 		case o.Verdict == board.VerdictRefused:

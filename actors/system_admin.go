@@ -175,7 +175,7 @@ func (s *System) startJob(ctx context.Context, job board.Job) (board.Job, error)
 // clip returns the part of a rectangle that lies on the board.
 func (s *System) clip(r board.Rect) (board.Rect, error) {
 	b := s.router.rules.Load().Settings().Bounds()
-	if r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 || !r.Meets(b) {
+	if r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 || !r.Overlaps(b) {
 		return r, fmt.Errorf("actors: %w: the rectangle (%d,%d %dx%d) does not lie on the board", board.ErrRefused, r.X, r.Y, r.Width, r.Height)
 	}
 	r.Width, r.Height = min(r.Width, b.Width-r.X), min(r.Height, b.Height-r.Y)

@@ -79,7 +79,7 @@ func openCursors(ctx context.Context, j Journals, s *Span) ([]*cursor, error) {
 	}
 	var cursors []*cursor
 	for _, b := range blocks {
-		if (s.Rect != board.Rect{}) && !s.Rect.Meets(b.Rect()) {
+		if (s.Rect != board.Rect{}) && !s.Rect.Overlaps(b.Rect()) {
 			continue
 		}
 		from, err := firstCommit(ctx, j, b, s)

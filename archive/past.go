@@ -98,7 +98,7 @@ func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error
 	}
 	chunks := map[board.ChunkID]*board.PastChunk{}
 	for _, b := range blocks {
-		if !settings.Bounds().Meets(b.Rect()) {
+		if !settings.Bounds().Overlaps(b.Rect()) {
 			continue
 		}
 		if p.timelines[b] == nil {

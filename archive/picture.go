@@ -112,7 +112,7 @@ func blocksOf(ctx context.Context, j Journals, r board.Rect) ([]board.BlockID, e
 	if err != nil {
 		return nil, fmt.Errorf("archive: list blocks: %w", err)
 	}
-	return slices.DeleteFunc(blocks, func(b board.BlockID) bool { return !r.Meets(b.Rect()) }), nil
+	return slices.DeleteFunc(blocks, func(b board.BlockID) bool { return !r.Overlaps(b.Rect()) }), nil
 }
 
 // part draws a rectangle of the picture.

@@ -133,13 +133,13 @@ func (r Rect) Contains(p Point) bool {
 	return p.X >= r.X && p.Y >= r.Y && p.X < r.X+r.Width && p.Y < r.Y+r.Height
 }
 
-// Meets reports whether the rectangles overlap.
-func (r Rect) Meets(o Rect) bool {
+// Overlaps reports whether the rectangles have a tile in common.
+func (r Rect) Overlaps(o Rect) bool {
 	return max(r.X, o.X) < min(r.X+r.Width, o.X+o.Width) && max(r.Y, o.Y) < min(r.Y+r.Height, o.Y+o.Height)
 }
 
-// Meet returns the intersection of two rectangles, which must overlap.
-func (r Rect) Meet(o Rect) Rect {
+// Intersect returns the intersection of two rectangles, which must overlap.
+func (r Rect) Intersect(o Rect) Rect {
 	x, y := max(r.X, o.X), max(r.Y, o.Y)
 	return Rect{x, y, min(r.X+r.Width, o.X+o.Width) - x, min(r.Y+r.Height, o.Y+o.Height) - y}
 }

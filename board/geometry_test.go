@@ -136,8 +136,8 @@ func TestRectsMeet(t *testing.T) {
 				}
 			}
 		}
-		if a.Meets(b) != (common > 0) || b.Meets(a) != (common > 0) {
-			t.Fatalf("%v and %v share %d tiles; Meets says %v and %v", a, b, common, a.Meets(b), b.Meets(a))
+		if a.Overlaps(b) != (common > 0) || b.Overlaps(a) != (common > 0) {
+			t.Fatalf("%v and %v share %d tiles; Meets says %v and %v", a, b, common, a.Overlaps(b), b.Overlaps(a))
 		}
 	})
 }

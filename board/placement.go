@@ -67,7 +67,7 @@ type Ticket struct {
 // CommitRef identifies a commit in a block's journal. The zero value means no commit.
 type CommitRef = Entry
 
-// Entry is another name for CommitRef, kept for compatibility.
+// Entry is the released name of CommitRef. It stays the declared type for compatibility. New code should write CommitRef.
 type Entry struct {
 	Block   BlockID
 	Version uint64 // the first commit has version 1

@@ -67,9 +67,6 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 	return PlanStep{Next: next, Change: change}, true
 }
 
-// NextTurn is another name for NextOpeningOrClosing, kept for compatibility. It is unrelated to the turns of users.
-func (s *Settings) NextTurn() (PlannedChange, bool) { return s.NextOpeningOrClosing() }
-
 // NextOpeningOrClosing returns the next planned opening or closing, or false if there is none. That is the first valid change in the plan
 // that flips Frozen: it opens a frozen board, or freezes an open one.
 func (s *Settings) NextOpeningOrClosing() (PlannedChange, bool) {

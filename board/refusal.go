@@ -66,9 +66,8 @@ func (c Code) Refusal() Refusal {
 	return Refusals[CodeBusy]
 }
 
-// Passing reports whether a refusal is transient, so that a retry may succeed soon or on another node.
-// It is false for CodeCooldown, and for CodeOK: "passing" does not mean "successful".
-func (c Code) Passing() bool {
+// Transient reports whether a retry may succeed soon, or on another node. It is false for CodeCooldown and CodeOK.
+func (c Code) Transient() bool {
 	switch c {
 	case CodeBusy, CodeStore, CodeRate, CodeLoading, CodeDraining, CodeClock:
 		return true
@@ -76,7 +75,7 @@ func (c Code) Passing() bool {
 		CodeBadMessage:
 		return false
 	}
-	return CodeBusy.Passing() // an unknown code, from a newer node
+	return CodeBusy.Transient() // an unknown code, from a newer node
 }
 
 // String returns the code's label.

@@ -43,8 +43,8 @@ func TestRefusalsAreComplete(t *testing.T) {
 			t.Errorf("Code(%d).Refusal() = %v, want %v", r.Code, r.Code.Refusal(), r)
 		}
 	}
-	if newer := Code(len(Refusals)); newer.Refusal().Code != CodeBusy || !newer.Passing() {
-		t.Errorf("the code of a newer node is shown as %v and passing is %t, want %v and true", newer, newer.Passing(), CodeBusy)
+	if newer := Code(len(Refusals)); newer.Refusal().Code != CodeBusy || !newer.Transient() {
+		t.Errorf("the code of a newer node is shown as %v and passing is %t, want %v and true", newer, newer.Transient(), CodeBusy)
 	}
 }
 

@@ -23,10 +23,8 @@ type State string
 
 // The states of a board.
 const (
-	StateLoaded  State = "open"    // the data is complete. The stored value is "open" even while the board is frozen
+	StateLoaded  State = "open"    // the board's data is complete; "open" is only its stored spelling
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
-
-	StateOpen = StateLoaded // another name, kept for compatibility
 )
 
 // PaletteEntry is one colour of the palette. Entries are renamed, recoloured or closed, never removed.
@@ -122,10 +120,10 @@ func (s *Settings) ColourWidth() Width { return WidthFor(len(s.Palette)) }
 func (s *Settings) Whole() bool { return s.Width*s.Height <= WholeBoardTilesMax }
 
 // HasChunk reports whether the chunk overlaps the board.
-func (s *Settings) HasChunk(c ChunkID) bool { return c.Rect().Meets(s.Bounds()) }
+func (s *Settings) HasChunk(c ChunkID) bool { return c.Rect().Overlaps(s.Bounds()) }
 
 // HasBlock reports whether the block overlaps the board.
-func (s *Settings) HasBlock(b BlockID) bool { return b.Rect().Meets(s.Bounds()) }
+func (s *Settings) HasBlock(b BlockID) bool { return b.Rect().Overlaps(s.Bounds()) }
 
 // CheckPlacement checks a user's placement against the settings, and returns a refusal or CodeOK.
 func (s *Settings) CheckPlacement(p Point, c Colour) Code {

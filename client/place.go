@@ -208,7 +208,7 @@ func (s *Session) sendUntilFinal(ctx context.Context, p *pendingPlace, last boar
 			case board.VerdictAccepted:
 				return o, nil
 			case board.VerdictRefused:
-				if attempts <= 1 || !o.Code.Passing() {
+				if attempts <= 1 || !o.Code.Transient() {
 					return o, nil
 				}
 				resend.Reset(s.clampRetry(time.Duration(o.WaitMs) * time.Millisecond))

@@ -20,7 +20,7 @@ func Painters(ctx context.Context, st HistoryReader, jobs []Job, rect board.Rect
 	}
 	t := painterTally{rule: newRule(jobs, rect), rect: rect, sinceMs: sinceMs, people: map[board.UserID]*board.Painter{}}
 	for _, b := range blocks {
-		if !b.Rect().Meets(rect) {
+		if !b.Rect().Overlaps(rect) {
 			continue
 		}
 		if err := t.addBlock(ctx, st, b); err != nil {

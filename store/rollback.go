@@ -83,13 +83,13 @@ func NewRollback(jobs []Job, number uint64) *Rollback {
 // Plan returns the changes that the job still has to write in rect, sorted by chunk and tile. It needs all jobs of the
 // board, including later ones. It can be retried after an error.
 func (r *Rollback) Plan(ctx context.Context, st HistoryReader, jobs []Job, rect board.Rect) ([]Change, error) {
-	if r.job == nil || !r.job.Rect.Meets(rect) {
+	if r.job == nil || !r.job.Rect.Overlaps(rect) {
 		return nil, nil
 	}
 	if err := r.readUsers(ctx, st); err != nil {
 		return nil, fmt.Errorf("store: plan a roll-back: %w", err)
 	}
-	rect = rect.Meet(r.job.Rect)
+	rect = rect.Intersect(r.job.Rect)
 	blocks, err := r.blocks(ctx, st, rect)
 	if err != nil {
 		return nil, fmt.Errorf("store: plan a roll-back: list blocks: %w", err)
@@ -162,11 +162,11 @@ func (r *Rollback) add(at board.Point, atMs int64) {
 func (r *Rollback) blocks(ctx context.Context, st HistoryReader, rect board.Rect) ([]board.BlockID, error) {
 	if r.tiles == nil { // a job for all users
 		all, err := st.Blocks(ctx)
-		return slices.DeleteFunc(slices.Clone(all), func(b board.BlockID) bool { return !b.Rect().Meets(rect) }), err
+		return slices.DeleteFunc(slices.Clone(all), func(b board.BlockID) bool { return !b.Rect().Overlaps(rect) }), err
 	}
 	var blocks []board.BlockID
 	for chunk := range r.tiles {
-		if chunk.Rect().Meets(rect) {
+		if chunk.Rect().Overlaps(rect) {
 			blocks = append(blocks, chunk.Block())
 		}
 	}

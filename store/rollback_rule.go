@@ -53,7 +53,7 @@ func newRule(jobs []Job, rect board.Rect) *rule {
 	active = func(j *Job) bool { return !slices.ContainsFunc(undos[j.Number], active) }
 	for i := range jobs {
 		j := &jobs[i]
-		if !j.Rect.Meets(rect) {
+		if !j.Rect.Overlaps(rect) {
 			continue
 		}
 		r.known[j.Number] = true

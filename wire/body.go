@@ -56,7 +56,7 @@ func AppendBoard(dst []byte, body *BoardBody) []byte {
 	written := uint32(0)
 	bounds := board.Rect{Width: body.Width, Height: body.Height}
 	for _, c := range sortedByChunk(body.Chunks, func(c *BodyChunk) board.ChunkID { return c.Chunk }) {
-		if c.Sequence == 0 || !c.Chunk.Rect().Meets(bounds) {
+		if c.Sequence == 0 || !c.Chunk.Rect().Overlaps(bounds) {
 			continue
 		}
 		if len(c.Image) != body.ColourWidth.ImageBytes() {
@@ -111,7 +111,7 @@ func DecodeBoard(b []byte) (*BoardBody, error) {
 	for i := range body.Chunks {
 		c := BodyChunk{Chunk: board.ChunkID(r.u16()), Sequence: r.u64(), Image: r.take(body.ColourWidth.ImageBytes())}
 		switch {
-		case !c.Chunk.Valid() || !c.Chunk.Rect().Meets(bounds):
+		case !c.Chunk.Valid() || !c.Chunk.Rect().Overlaps(bounds):
 			return nil, malformed("a chunk outside its board")
 		case i > 0 && c.Chunk <= body.Chunks[i-1].Chunk:
 			return nil, malformed("chunks that do not ascend")

@@ -206,7 +206,7 @@ func genBody(t *rapid.T) *BoardBody {
 		ColourWidth: genWidth(t),
 	}
 	for _, c := range genChunks(t, 6) {
-		if c.Rect().Meets(board.Rect{Width: b.Width, Height: b.Height}) {
+		if c.Rect().Overlaps(board.Rect{Width: b.Width, Height: b.Height}) {
 			b.Chunks = append(b.Chunks, BodyChunk{c, rapid.Uint64Min(1).Draw(t, "sequence"), genImage(t, b.ColourWidth)})
 		}
 	}

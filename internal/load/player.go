@@ -214,7 +214,7 @@ func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now t
 	alone := a.move.event.Act != measure.ActDouble
 	switch {
 	case a.settled || p.storm.ending.Load():
-	case alone && o.Code.Passing():
+	case alone && o.Code.Transient():
 		p.resendLater(a, o.WaitMs)
 	case alone && o.Code == board.CodeTurn && o.NextTurn != 0 && o.NextTurn != a.turn:
 		a.turn = o.NextTurn

@@ -82,7 +82,7 @@ func (a *Account) Answered(o board.PlaceOutcome, now time.Duration) (first bool)
 	case board.VerdictRefused:
 		p.Copies--
 		p.Refusal = o.Code
-		valid = !p.Accepted() || o.Code == board.CodeSuperseded || o.Code.Passing()
+		valid = !p.Accepted() || o.Code == board.CodeSuperseded || o.Code.Transient()
 	case board.VerdictCharged, board.VerdictUnknown:
 	}
 	if !valid {

@@ -78,7 +78,7 @@ func (c *ExportCommand) Run(ctx context.Context, s *cli.Streams) (err error) {
 		if (config.Span.Rect == board.Rect{}) {
 			config.Span.Rect = settings.Bounds()
 		}
-		if !config.Span.Rect.Meets(settings.Bounds()) {
+		if !config.Span.Rect.Overlaps(settings.Bounds()) {
 			return cli.Usagef("--rect %s lies outside of the board, which has %dx%d tiles", c.Rect, settings.Width, settings.Height)
 		}
 	}
