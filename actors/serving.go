@@ -50,7 +50,7 @@ func (s *System) announceServing() {
 func (s *System) updateServing() {
 	clockWrong, storeFailing := s.checkClock(), s.checkStore()
 	if s.config.Role != RolePeer {
-		return // edges cannot take over, so they must not outvote the owner
+		return // with edges, no other node can take over, so the owner keeps serving whatever the clocks say
 	}
 	clockWas, storeWas := s.clockWrong.Swap(clockWrong), s.storeFailing.Swap(storeFailing)
 	if clockWas == clockWrong && storeWas == storeFailing {

@@ -25,7 +25,7 @@ type supervision struct{ log *slog.Logger }
 func (s supervision) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, _ any) {
 	stats.Fail()
 	crashLoop := stats.NumberOfFailures(restartsWithinMs*time.Millisecond) > restartsBeforePause
-	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "again_and_again", crashLoop)
+	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "crash_loop", crashLoop)
 	if crashLoop {
 		stats.Reset()
 		time.AfterFunc(restartPauseMs*time.Millisecond, func() { supervisor.RestartChildren(child) })

@@ -50,7 +50,7 @@ const (
 	regionTickMs = 250  // how often regions check for due snapshots
 	healthMs     = 1000 // how often the node checks the store's health
 	loadsMax     = 16   // concurrent block loads and snapshot writes; more wait
-	drainPollMs  = 20   // how often a draining node counts its pending placements
+	drainPollMs  = 20   // how often a draining node counts its unfinished placements
 	// ShardCountTimeout is how long Status and Drain wait for the shards to count their placements.
 	ShardCountTimeout = time.Second
 )
@@ -183,7 +183,8 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 		env: env, node: s.node, ownership: newOwnership(config), network: config.Network, metrics: m,
 		regions: map[board.RegionID]*actor.PID{}, spawnRegion: s.spawnRegion,
 	}
-	s.router.lastSession.Store(env.Random() >> 2) // so that late answers for an earlier process reach no session
+	// Session IDs start at random, so that late answers for an earlier process reach no session. The shift keeps them below waiterBit.
+	s.router.lastSession.Store(env.Random() >> 2)
 	return s
 }
 
@@ -292,7 +293,7 @@ func (s *System) checkHealth() {
 	s.refusal.Store(uint32(code)) // under the lock, so that readiness and refusals change together
 	s.state.mu.Unlock()
 	if (before.Err == nil) != (h.Err == nil) || before.LowSpace != h.LowSpace {
-		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "tight", h.LowSpace, "error", h.Err)
+		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "low_space", h.LowSpace, "error", h.Err)
 	}
 }
 

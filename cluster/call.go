@@ -54,7 +54,7 @@ func (c *Cluster) handleCall(_ any, stream grpc.ServerStream) error {
 type Client struct {
 	conn      *grpc.ClientConn
 	localHost atomic.Pointer[string] // nil until a TCP connection has been opened
-	rejected  atomic.Bool            // the last attempt opened a TCP connection, which ended before its handshake could time out
+	rejected  atomic.Bool            // the peer accepted the last TCP connection but closed it quickly, so it probably refused the handshake
 }
 
 // NewClient returns a client for the node whose Config.RemoteListen is address. tls may be nil.

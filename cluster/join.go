@@ -103,7 +103,7 @@ type addressRecord struct {
 }
 
 // addressesToRetry returns the addresses of members, and of those that died within retryDeadFor. A dead member may only be disconnected, and may have
-// forgotten this node's address.
+// forgotten this node's address. The caller skips the members that are in the view.
 func (c *Cluster) addressesToRetry(now time.Time) (addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -107,7 +107,8 @@ func (l *links) route(now time.Time, member string) string {
 }
 
 // isolated reports whether this node should own nothing, because it reaches fewer than half of the Serving and Isolated members.
-// With exactly half, the side with the lowest address continues. If no other member is Serving, the lowest address serves anyway.
+// With exactly half, the side with the lowest address continues. If all nodes are isolated, the one with the lowest address serves,
+// so that the board has an owner.
 // This is no quorum: only members that gossip still sees count, so after a full split both sides serve.
 func (l *links) isolated(now time.Time, v *View) bool {
 	count, reached, reachesLowest, othersServe := 0, 0, false, false

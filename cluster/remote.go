@@ -129,7 +129,7 @@ func dialOptions(tls *TLS) []grpc.DialOption {
 }
 
 // messageStream ends with io.EOF when this node closes its connection. protoactor treats any other error as a lost connection, and closes
-// the current connection to that address. That may be a new one already, whose end would then close the next, and so on.
+// the current connection to that address. So a late error of an old connection would close its replacement, and that would repeat for ever.
 type messageStream struct {
 	grpc.ClientStream
 	conn *grpc.ClientConn

@@ -16,7 +16,7 @@ import (
 // banIndexEntryUsers is how many users fit into one entry of the index.
 const banIndexEntryUsers = CommitRowBytesMax/(board.UserBytesMax+1) - 1
 
-// Exists reports whether the user was ever banned or pardoned.
+// Exists reports whether the user was ever banned or unbanned.
 func (b Ban) Exists() bool { return b.BanNote != nil || b.BannedUntilMs != 0 }
 
 // IndexBans adds users to the ban index. Call it before their bans are written.
@@ -53,8 +53,8 @@ func appendToBanIndex(ctx context.Context, st Store, users []board.UserID) error
 // banLookupsMax is the most users whose rows are read one by one. With more in the index, Bans pages through all rows, which takes fewer requests.
 const banLookupsMax = 2000
 
-// Bans returns the newest ban or pardon of each user who has one. It reads one row for each of them.
-// It reads every user's row only until the index is complete, and when more than banLookupsMax users are in the index.
+// Bans returns the newest ban of each user who has one, including bans that were lifted. It reads one row for each of these users.
+// It scans all rows instead if the index is incomplete, or lists more than banLookupsMax users.
 func Bans(ctx context.Context, st Store) (map[board.UserID]Ban, error) {
 	users, complete, err := readBanIndex(ctx, st)
 	if err != nil {
@@ -106,7 +106,7 @@ func readBanIndex(ctx context.Context, st Journals) (users map[board.UserID]bool
 	return users, complete, nil
 }
 
-// ScanBans reads all rows of a shard and returns their bans and pardons. After an error it returns those that it has read.
+// ScanBans reads all rows of a shard and returns their bans, including lifted ones. After an error it returns those that it has read.
 func ScanBans(ctx context.Context, st Store, shard Partition) (map[board.UserID]Ban, error) {
 	bans := map[board.UserID]Ban{}
 	for row, err := range st.Rows(ctx, shard) {

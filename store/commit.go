@@ -112,7 +112,8 @@ type CommitWriter interface {
 	Commit(ctx context.Context, c *Commit) (Result, error)
 }
 
-// Append tries once to write the given version of a journal that any node may append to. It returns false if that version exists already.
+// Append tries once to write the given version of a journal that any node may append to. It returns false unless
+// that version is the journal's next one.
 // After an error the entry may or may not be in the journal.
 func Append(ctx context.Context, st CommitWriter, p Partition, version uint64, value []byte) (bool, error) {
 	head := Head{Version: version, Attempt: rand.Uint64() | 1} // never 0

@@ -80,7 +80,7 @@ type BlockCommit struct {
 	Placements []board.Placement
 }
 
-// LowWater is a shard's low-water mark: the block has applied every ticket from Shard with a commit number below Commit.
+// LowWater is a shard's low-water mark: Shard will never again send this block a ticket from a commit below Commit.
 type LowWater struct {
 	Shard  uint8
 	Commit uint64

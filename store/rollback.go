@@ -22,14 +22,14 @@ const (
 )
 
 // Rollback computes which tiles a rollback or an undo has to write: those that the job affects and that show the wrong
-// colour (see rule). A rollback affects the tiles where it selects a placement. An undo affects the tiles of the job
-// that it undoes.
+// colour (see rule). A rollback affects the tiles that have a placement within its rectangle, users and time range.
+// An undo affects the tiles of the job that it undoes.
 //
 // Cost: a rollback of given users reads each of their placements since SinceMs. A rollback of all users reads the
 // commits that touched the rectangle since then. Both follow each tile's history back to the placement that it will
 // show.
 type Rollback struct {
-	job       *Job                       // the original roll-back or clear, found through any chain of undos; nil if unknown
+	job       *Job                       // the original rollback or clear, found through any chain of undos; nil if unknown
 	undoneJob uint64                     // for an undo, the number of the job whose writes it reverts
 	unread    []userWalk                 // users whose placements are not read yet
 	tiles     map[board.ChunkID]*tileSet // where the job's users have placed; nil if the job lists no users
@@ -87,12 +87,12 @@ func (r *Rollback) Plan(ctx context.Context, st HistoryReader, jobs []Job, rect 
 		return nil, nil
 	}
 	if err := r.readUsers(ctx, st); err != nil {
-		return nil, fmt.Errorf("store: plan a roll-back: %w", err)
+		return nil, fmt.Errorf("store: plan a rollback: %w", err)
 	}
 	rect = rect.Intersect(r.job.Rect)
 	blocks, err := r.blocks(ctx, st, rect)
 	if err != nil {
-		return nil, fmt.Errorf("store: plan a roll-back: list blocks: %w", err)
+		return nil, fmt.Errorf("store: plan a rollback: list blocks: %w", err)
 	}
 	if len(blocks) == 0 {
 		return nil, nil
@@ -107,7 +107,7 @@ func (r *Rollback) Plan(ctx context.Context, st HistoryReader, jobs []Job, rect 
 			changes = w.changes
 		}
 		if err != nil {
-			return nil, fmt.Errorf("store: plan a roll-back: %v: %w", Block(b), err)
+			return nil, fmt.Errorf("store: plan a rollback: %v: %w", Block(b), err)
 		}
 	}
 	slices.SortFunc(changes, func(a, b Change) int {
@@ -189,7 +189,7 @@ func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.Block
 		if from, err = firstSince(ctx, st, b, sinceMs-rollbackLateMs); err != nil {
 			return nil, err
 		}
-		// A clear covers tiles that it did not write, because they showed colour 0.
+		// A clear writes no record for a tile that has colour 0 already. So reverting a clear must check those tiles too.
 		includeBlank = r.job.Clears || rule.clearsWithin(r.job)
 	}
 	tiles := map[board.Point]*tile{}

@@ -10,10 +10,10 @@ import (
 type Job struct {
 	Number  uint64 // identifies the job; its placements carry it in their Nonce field
 	Undoes  uint64 // the number of the job that it undoes, 0 for none
-	Clears  bool   // true for a clear; false for a roll-back or an undo
+	Clears  bool   // true for a clear; false for a rollback or an undo
 	Rect    board.Rect
-	Users   []board.UserID // whose placements a roll-back reverts; empty means all placements and clears
-	SinceMs int64          // a roll-back reverts placements from SinceMs to AtMs, inclusive
+	Users   []board.UserID // whose placements a rollback reverts; if empty, it reverts everybody's, and operators' clears too
+	SinceMs int64          // a rollback reverts placements from SinceMs to AtMs, inclusive
 	AtMs    int64          // when the job began, in Unix milliseconds; later than all jobs before it
 }
 
@@ -35,7 +35,7 @@ func (j *Job) covers(at board.Point, atMs int64) bool {
 // The order of rollbacks therefore makes no difference. A placement that two rollbacks select comes back when both are
 // undone. An operator's write whose job is not known counts as a placement.
 type rule struct {
-	known     map[uint64]bool         // numbers of all jobs
+	known     map[uint64]bool         // numbers of the jobs that overlap the rectangle
 	clears    map[uint64]*Job         // the active ones, by number
 	rollbacks map[board.UserID][]*Job // the active ones, by the user they revert; "" for all users
 }

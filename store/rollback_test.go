@@ -87,7 +87,7 @@ func TestRollbackPlans(t *testing.T) {
 	eve := store.Job{Number: 10, Rect: everywhere, Users: []board.UserID{"eve"}, SinceMs: 1, AtMs: 24 * hourMs}
 	undo := store.Job{Number: 11, Undoes: 9, Rect: old[2].Rect, AtMs: 25 * hourMs}
 	if got, want := plan(t, f.st, append(slices.Clone(old), eve, undo), 11), "(5,0) 2, "; got != want {
-		t.Errorf("undo of the clear after a roll-back: got %s, want %s", got, want)
+		t.Errorf("undo of the clear after a rollback: got %s, want %s", got, want)
 	}
 	again := store.Job{Number: 12, Undoes: 11, Rect: old[2].Rect, AtMs: 26 * hourMs}
 	if got := plan(t, f.st, append(slices.Clone(old), eve, undo, again), 12); got != "" {

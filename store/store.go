@@ -183,7 +183,7 @@ type Store interface {
 
 	// Commit makes one conditional write. With a nil error, the outcome is known. An error that wraps ErrUnknown means that
 	// the commit may have been applied, or may yet be: send the same commit again. With any other error this call has sent
-	// nothing and never will: ErrInvalid (a bug in the caller), ErrFull, ErrClosed, or ctx was done before the start.
+	// nothing and never will. Examples are ErrInvalid (a bug in the caller), ErrFull, ErrClosed, and a ctx that was done before the start.
 	// Earlier sends of the same commit may still be applied. The store keeps no reference to c after it returns.
 	Commit(ctx context.Context, c *Commit) (Result, error)
 	// Head returns the newest head of a partition, linearizable with commits; the zero Head when there is none.
@@ -225,7 +225,7 @@ type JournalEntry struct {
 // Capabilities describes what a store can do.
 type Capabilities struct {
 	Name  string // "pebble", "cassandra", "mem" or "remote"
-	Slots int    // the best number of commits in flight, summed over all nodes
+	Slots int    // how many commits should run at once; the nodes of a cluster divide this number among them
 	// Shared is true when several nodes may use the store at once.
 	Shared bool
 }

@@ -18,7 +18,8 @@ const ViolationsMax = 100
 type VerifyOptions struct {
 	// Settings returns every version of the settings. It is called again for a placement under a version that is not known yet.
 	Settings func(context.Context) ([]board.SettingsRecord, error)
-	// Served returns a chunk as it is served to clients: its sequence and tiles (nil for none). It may be nil.
+	// Served returns a chunk as it is served to clients: its sequence and its tiles, which are nil if it is empty. If ok is false,
+	// Verify skips the comparison for that chunk. Served itself is optional.
 	Served func(board.ChunkID) (sequence uint64, tiles *board.Tiles, ok bool)
 	// Progress is called with the part of the work that is done, as a number of blocks. It may be nil.
 	Progress func(done, total int)

@@ -81,7 +81,7 @@ func (v *verifier) compareChain(user board.UserID, r *UserRow, u *userState) {
 }
 
 // checkCycles checks commits with several placements of one user, which imports create. Each but the first must link to
-// the same commit. A link to another commit could make the history loop, and the sums of userChain would not show that.
+// this commit itself. A link to another commit could make the history loop, and the sums of userChain would not show that.
 func (v *verifier) checkCycles(b board.BlockID, version uint64, commit *BlockCommit) {
 	if len(commit.Placements) < 2 {
 		return

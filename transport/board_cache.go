@@ -36,8 +36,8 @@ func newRendition(body []byte, etag, mediaType string) *rendition {
 	return &rendition{body: body, etag: etag, mediaType: []string{mediaType}, tag: []string{etag}, length: []string{strconv.Itoa(len(body))}}
 }
 
-// boardCache keeps the encoded forms of the newest board. It makes the gzip and PNG forms on request, at most once in RenderEvery, and never
-// spends more than a twentieth of a processor on them. Until then, people get the previous one.
+// boardCache keeps the encoded forms of the newest board. It makes the gzip and PNG forms on request, at most once in RenderEvery, and spends
+// at most a twentieth of a processor on each form. Until a new one is made, people get the previous one.
 type boardCache struct {
 	newest    atomic.Pointer[plainRendition]
 	mu        sync.Mutex // held while replacing newest
@@ -49,7 +49,7 @@ type boardCache struct {
 type plainRendition struct {
 	*rendition
 	generation uint64
-	tick       uint64 // source the body
+	tick       uint64 // number of the frame that the body is current with
 }
 
 // current returns the newest body's plain form; nil until the board is loaded.

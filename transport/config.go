@@ -71,8 +71,8 @@ type Config struct {
 	Unlimited []netip.Prefix
 	// The next three limits apply while the board's settings have none of their own. The defaults fit 500 people behind one address.
 
-	// ConnectionsPerAddress bounds the open connections of one IPv4 address or IPv6 /64. Up to twice as many get an answer that
-	// says so; more are closed at once.
+	// ConnectionsPerAddress bounds the open connections of one IPv4 address or IPv6 /64. Connections above the limit
+	// get an error response. Above twice the limit, they are closed without one.
 	ConnectionsPerAddress int
 	// RequestsPerSecond bounds the HTTP requests of one address, with a burst of one second's worth.
 	RequestsPerSecond int
@@ -216,7 +216,7 @@ func (c *Config) validateDurations(fail func(format string, a ...any)) {
 		{"linger", c.Linger},
 		{"request timeout", c.RequestTimeout},
 		{"place timeout", c.PlaceTimeout},
-		{"read timeout", c.QueryTimeout},
+		{"query timeout", c.QueryTimeout},
 		{"render every", c.RenderEvery},
 	} {
 		if v.d <= 0 {

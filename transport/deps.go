@@ -24,8 +24,8 @@ type Placer interface {
 
 // BoardReader answers questions about the board. Only Tile reads the store.
 type BoardReader interface {
-	// BoardBody returns the encoded board (wire.BoardBody) and its tick; nil until the board is loaded. Nobody changes the
-	// bytes after they were returned; a changed board comes in another slice.
+	// BoardBody returns the encoded board (wire.BoardBody) and its tick, the number of its newest frame. The body is nil until the
+	// board is loaded. Nobody changes the bytes after they were returned; a changed board comes in another slice.
 	BoardBody() (body []byte, tick uint64)
 	// Loaded reports whether the board is loaded, without the cost of encoding it.
 	Loaded() bool

@@ -84,7 +84,7 @@ func sameHost(origin, host string) bool {
 	return host != "" && strings.EqualFold(strings.TrimSuffix(u.Host, port), strings.TrimSuffix(host, port))
 }
 
-// closeUnlessUpgraded closes the connection after a refused upgrade; gorilla writes its 101 without this header.
+// closeUnlessUpgraded sets "Connection: close" on the answer to an upgrade request. Only refusals carry it, because gorilla writes its own 101.
 // Some proxies, such as Varnish, tunnel everything after an upgrade request.
 // On an open connection, a client could then forge headers such as X-Forwarded-User.
 func closeUnlessUpgraded(w http.ResponseWriter, r *http.Request) {

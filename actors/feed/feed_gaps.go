@@ -47,7 +47,7 @@ func (f *Feed) Counts() []BlockCount {
 	return list
 }
 
-// requestImages asks for the images of a block with missing placements, at most once per imagesRetryMs.
+// requestImages asks for the images of a block with missing placements, unless f.gaps has a request that is younger than imagesRetryMs.
 func (f *Feed) requestImages(wallMs int64, b board.BlockID) {
 	if requestedMs, ok := f.gaps[b]; !ok || partition.Elapsed(wallMs, requestedMs, imagesRetryMs) {
 		f.gaps[b] = wallMs

@@ -13,7 +13,7 @@ type Outcome uint8
 const (
 	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
 	OutcomeCommitted                // the store holds it
-	OutcomeConflict                 // the store has a newer head from another commit, so the core must reload
+	OutcomeConflict                 // the head is from another commit, so the core must reload; an earlier send of ours may have been applied before it
 	OutcomeUnknown                  // still in flight; the shell resends the same bytes
 )
 

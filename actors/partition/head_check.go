@@ -11,7 +11,7 @@ const (
 )
 
 // HeadCheck schedules checks for commits by other nodes. A block checks by reading its head. A shard makes a commit instead, even an empty
-// one. A conflict reveals another writer. Success takes the next version, which fences off a delayed commit of the previous owner.
+// one. If that commit conflicts, another node has written. If it succeeds, a delayed commit of the previous owner can no longer be applied.
 type HeadCheck struct {
 	random func() uint64
 	atMs   int64

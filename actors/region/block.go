@@ -269,7 +269,8 @@ func (b *Block) slotGranted(wallMs int64) {
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
-// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one; the caller increments it.
+// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one. The caller adds the entry's position
+// among this commit's placements in that chunk.
 func (b *Block) placement(entry *queueEntry) board.Placement {
 	p := board.Placement{
 		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,

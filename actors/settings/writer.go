@@ -21,10 +21,10 @@ type Writer struct {
 	rules   *partition.Rules
 	sealed  board.SettingsRecord // the record in the newest commit of this writer
 	value   []byte               // the encoding of sealed
-	inDoubt []byte               // our commit after a conflict: only the journal shows whether an earlier send of it succeeded
+	inDoubt []byte               // our value after a conflict; see commitDone
 	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
 	step    *board.PlanStep      // the planned change that is being committed, or nil
-	nowMs   int64                // the newest time that is trusted
+	nowMs   int64                // the time of the last Tick; ticks come only while the clock is trusted
 	reading bool                 // ReadVersions has no answer yet
 	readFor uint64               // the Change.Base for which we have reread the store, so that a nonexistent Base cannot cause endless reads
 	out     []Effect
@@ -76,6 +76,7 @@ func (w *Writer) commitDone(m CommitDone) {
 		}
 		w.answer(w.sealed, nil)
 	case partition.OutcomeConflict:
+		// A send that timed out may have been applied, with another node's commit on top. That looks like a conflict too, so read the journal.
 		if w.step == nil {
 			w.inDoubt = w.value
 		}

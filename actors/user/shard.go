@@ -14,7 +14,7 @@ const (
 	ShardUnconfirmedMax = 512
 	// ShardBlockUnconfirmedMax is how many of those may go to the same block.
 	ShardBlockUnconfirmedMax = 32
-	// shardBlockTicketsMax is how many tickets of a shard a block may have to remember. More placements are refused as busy.
+	// shardBlockTicketsMax limits the tickets that one block must remember for one shard. More placements are refused as busy.
 	shardBlockTicketsMax = 256
 	// shardBansMax is how many bans can wait for a commit. More are refused as busy.
 	shardBansMax = 64
@@ -321,7 +321,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 	b.addPlacements()
 	b.addJobs()
 	if b.empty() && !s.headCheck.Due(wallMs) && s.headSettingsVersion == s.rules.Version() {
-		s.emit(DropShardSlot{}) // every placement was refused at the last check
+		s.emit(DropShardSlot{}) // addPlacements refused every queued placement
 		return
 	}
 	s.sealed = b.sealed

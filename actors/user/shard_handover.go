@@ -44,7 +44,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	}
 	if m.MemberLeft {
 		for _, delivery := range s.prepareDeliveries(wallMs, s.pendingPlacements()) {
-			delivery.Forwarded = true // stops a receiver with an older view from forwarding it to the dead node
+			delivery.Forwarded = true // nothing is forwarded twice, so a receiver with an older view will not pass it to the dead node
 			s.emit(SendPlacements{delivery})
 		}
 	}

@@ -111,14 +111,15 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Rules: s.rules}
 	row := &loaded.Row
-	// The row that was read can be ahead of the shard, or behind it.
+	// The store may already show the commit in flight. The user actor must not see that before the shard knows its outcome.
 	latest := s.users[m.User]
 	if latest != nil && latest.state < entryPending {
 		loaded.Unrecorded = new(latest.OutboxRecord) // a copy, because the next commit changes the entry
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
-			*row = latest.rowBefore // the store shows the commit in flight already
+			*row = latest.rowBefore
 		}
 	}
+	// The store may also be behind. Add what was committed during the read, then what is in the outbox.
 	if changes.hasPlacement && changes.row.Turn >= row.Turn {
 		*row = changes.row
 	}

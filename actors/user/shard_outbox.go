@@ -12,7 +12,7 @@ import (
 // outboxEntry is a placement of a shard, from the queue until a commit has removed it from the outbox.
 type outboxEntry struct {
 	store.OutboxRecord
-	rowBefore       store.UserRow // the user's row before the placement, for the last check
+	rowBefore       store.UserRow // the user's row before the placement; commitBuilder checks it again
 	previous        *outboxEntry  // the user's previous placement, if it was still in the outbox
 	ban             store.Ban     // the user's ban, which every write of the row must keep
 	state           entryState

@@ -36,7 +36,7 @@ type User struct {
 
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
-	rowIsFresh        bool // the row was read after the current request had arrived, so it need not be read again
+	rowIsFresh        bool // set while rowLoaded serves a request that arrived before the read began, so that it is not read again
 	waitingBeforeRead int  // how many requests in u.waiting arrived before the row was requested
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished
@@ -169,7 +169,8 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
 	// Another owner may have recorded placements that our row lacks, even this one. So reread the row before refusing for turn or cooldown.
-	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
+	// A cooldown refusal for Turn 0 is exempt, which saves a store read for each early request of a bot that polls.
+	needsFreshRow := code == board.CodeTurn || (code == board.CodeCooldown && r.Turn != 0)
 	if needsFreshRow && u.deferUntilRowIsFresh(m) {
 		return
 	}

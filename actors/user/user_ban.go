@@ -9,8 +9,8 @@ import (
 
 // How a user handles bans.
 
-// banWaiter is a ban that is not recorded yet. The user asks the shard for it when no placement is unfinished, and starts none before the
-// answer, so the ban always changes the newest row.
+// banWaiter is a ban that is not recorded yet. The user actor waits for any unfinished placement before it asks the shard for the ban. It starts
+// no new placement until the shard has answered. So the ban always changes the newest row.
 type banWaiter struct {
 	to        SessionRef
 	ban       store.Ban

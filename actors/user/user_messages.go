@@ -156,7 +156,7 @@ type RequestRow struct {
 	Instance   uint64 // identifies the user core that asks
 }
 
-// RequestPlacement asks the shard to record a placement. Before is the user's row as the user actor knows it. To: the shard.
+// RequestPlacement asks the shard to record a placement. RowBefore is the user's row as the user actor knows it. To: the shard.
 type RequestPlacement struct {
 	User       board.UserID
 	Generation uint64

@@ -23,7 +23,8 @@ import (
 	"github.com/placed-board/placed/store/remote"
 )
 
-// The owner is the node with the embedded store. This file has what it offers to its edges; edge.go has the other side.
+// On a board with edges, the node with the embedded store owns every shard and region, so it is called "the owner". This file has what it
+// offers to its edges; edge.go has the other side.
 
 // Names of the calls that an owner answers.
 const (

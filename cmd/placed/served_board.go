@@ -47,7 +47,7 @@ func (b *servedBoard) Reset(ctx context.Context, by, why string) error {
 		return errEdgeHasNoData
 	}
 	if _, ok := b.store.(*datadir.Store); !ok {
-		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, b.store.Capabilities().Name)
+		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on an empty store, such as another keyspace", board.ErrRefused, b.store.Capabilities().Name)
 	}
 	audit := backup.Audit{By: by, Why: "reset"}
 	if why != "" {

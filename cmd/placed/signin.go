@@ -191,7 +191,7 @@ func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (s
 	return cmp.Or(mode, string(auth.Open)), err
 }
 
-// restartOnAuthChange restarts the node after another node was started with another --auth. A node that lacks the flags for the new mode logs an
+// restartOnAuthChange restarts the node after another node was started with another --auth. A node whose flags do not fit the new mode logs an
 // error and keeps the old one.
 func (f *accessFlags) restartOnAuthChange(ctx context.Context, b *servedBoard, config transport.Config) {
 	ticker := time.NewTicker(authPollEvery)
@@ -208,7 +208,7 @@ func (f *accessFlags) restartOnAuthChange(ctx context.Context, b *servedBoard, c
 			continue
 		}
 		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
-			b.log.Error("the board's sign-in mode has changed, and this node lacks the flags for it: restart it with them", "auth", mode, "err", err)
+			b.log.Error("the board's sign-in mode has changed, and this node's flags do not fit it: restart it with the right ones", "auth", mode, "err", err)
 			served = mode // log only once
 			continue
 		}

@@ -77,7 +77,7 @@ var ErrDamaged = errors.New("damaged archive")
 // ErrUnsupported means that placed cannot back up this kind of store.
 var ErrUnsupported = errors.New("placed can back up only its embedded store; for Cassandra use its own tools (docs/cluster.md)")
 
-// Write writes the current board into an archive while placements continue. If the store has no checkpoints, it writes
+// Write writes the current board into an archive while placements continue. If the store is not a store.BackupSource, it writes
 // nothing and returns an error that wraps ErrUnsupported.
 func Write(ctx context.Context, w io.Writer, st store.Store, version string) (err error) {
 	c, ok := st.(store.BackupSource)

@@ -15,11 +15,11 @@ import (
 
 // Carried counts the bans and invites that were copied from the replaced board because they were newer there.
 type Carried struct {
-	Bans    int // users with a newer ban or pardon
+	Bans    int // users with a newer ban or unban
 	Invites int // events of the invites' journal
 }
 
-// carryOver copies the newer bans, pardons and invites of the board that is about to be replaced. Otherwise a restore
+// carryOver copies the newer bans, unbans and invites of the board that is about to be replaced. Otherwise a restore
 // would bring back everybody who was banned since the backup. It can be interrupted and called again. Unreadable parts
 // of the old board are logged and skipped, since damage may be the reason for the restore.
 func (d DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, err error) {
@@ -61,7 +61,7 @@ func (d DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 	return c, err
 }
 
-// bannedAtMs returns when somebody was banned or pardoned. A ban without a note has no time, and counts as the oldest.
+// bannedAtMs returns when somebody was banned or unbanned. A ban without a note has no time, and counts as the oldest.
 func bannedAtMs(b store.Ban) int64 {
 	if b.BanNote == nil {
 		return 0
@@ -72,7 +72,7 @@ func bannedAtMs(b store.Ban) int64 {
 // bansPerCommit is how many user rows fit into a commit.
 const bansPerCommit = 64
 
-// carryBans writes the bans and pardons that are newer than those in the store, and returns their number.
+// carryBans writes the bans and unbans that are newer than those in the store, and returns their number.
 func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans map[board.UserID]store.Ban) (int, error) {
 	var rows []store.Row
 	var users []board.UserID

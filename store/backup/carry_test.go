@@ -40,7 +40,7 @@ func readRow(t testing.TB, st store.Store, user string) store.UserRow {
 	return row
 }
 
-// banned and pardoned return a ban and a pardon made at atMs.
+// banned and unbanned return a ban and an unban made at atMs.
 func banned(atMs int64) store.Ban {
 	return store.Ban{BannedUntilMs: board.BannedForever, BanNote: &store.BanNote{By: "op", Why: "spam", Reason: "be kind", AtMs: atMs}}
 }
@@ -96,19 +96,19 @@ func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *sl
 	return mustOpen(t, dataDir.Board()), settled
 }
 
-// TestRestoreKeepsTheNewestBans: bans and pardons made since the backup survive a restore.
+// TestRestoreKeepsTheNewestBans: bans and unbans made since the backup survive a restore.
 func TestRestoreKeepsTheNewestBans(t *testing.T) {
 	type pair struct{ archived, current, want store.Ban }
 	noNote := store.Ban{BannedUntilMs: board.BannedForever}
 	users := map[string]pair{
 		"banned since":          {store.Ban{}, banned(5), banned(5)},
 		"banned again since":    {unbanned(3), banned(5), banned(5)},
-		"pardoned since":        {banned(3), unbanned(5), unbanned(5)},
+		"unbanned since":        {banned(3), unbanned(5), unbanned(5)},
 		"banned in the archive": {banned(5), store.Ban{}, banned(5)},
 		"archive is newer":      {banned(5), unbanned(3), banned(5)},
-		"pardon is in archive":  {unbanned(5), banned(3), unbanned(5)},
+		"unban is in archive":   {unbanned(5), banned(3), unbanned(5)},
 		"ban without a note":    {store.Ban{}, noNote, noNote},
-		"pardon beats no note":  {unbanned(5), noNote, unbanned(5)},
+		"unban beats no note":   {unbanned(5), noNote, unbanned(5)},
 		"never":                 {store.Ban{}, store.Ban{}, store.Ban{}},
 	}
 	many := func(st store.Store) { // some shards get several commits

@@ -54,7 +54,7 @@ type Replacement struct {
 }
 
 // ApplyStaged finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
-// replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or pardon, and the
+// replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or unban, and the
 // invites of both boards.
 func (d DataDir) ApplyStaged(log *slog.Logger) (s Replacement, err error) {
 	if err := os.RemoveAll(d.restoring()); err != nil {

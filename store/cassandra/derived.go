@@ -19,7 +19,7 @@ import (
 const snapshotSlots = 4
 
 // Unconditional writes leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
-// the later write wins, whatever its version. That is safe, because writers replace only the oldest snapshot, or one of the same version.
+// the later write wins, whatever its version. At worst one new snapshot is lost. The other slots are untouched.
 const (
 	blockInsert = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
 	blockSeen   = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"

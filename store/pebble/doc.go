@@ -6,13 +6,13 @@
 // Commit returns after its bytes are synced to disk; the engine syncs concurrent commits together. Reads of a partition
 // never return data that a power cut could still lose. A failed sync ends the process with one clear line and nothing
 // more is acknowledged, because what the disk holds is unknown then. If the disk or the quota is full, or too many
-// files are open, commits wait and continue by themselves when that ends; see guard.go. Block snapshots are derived
+// files are open, commits in flight wait until that ends, and new ones fail; see guard.go. Block snapshots are derived
 // data: they are written without a sync and reach the disk with the next commit, or at Close.
 //
 // # Directory
 //
-// FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own format}. It is
-// written before anything else. The file is named FORMAT.first until the first start succeeds. It is checked before anything else is opened.
+// FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own format}.
+// A new store first writes FORMAT.first, and renames it to FORMAT after its first successful start. Open checks this file before it opens the engine.
 // Open upgrades an old engine format, after it has written the new one to FORMAT. LOCK is locked by the process that uses the directory. All
 // other files are the engine's. The sibling directory DIR.checkpoint holds the temporary copy for a backup.
 //

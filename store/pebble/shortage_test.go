@@ -56,7 +56,7 @@ func TestLowSpaceIsReported(t *testing.T) {
 	}{{1 << 40, false}, {c.MinFreeBytes, false}, {c.MinFreeBytes - 1, true}, {1, true}, {c.MinFreeBytes + 1, false}} {
 		disk.setFree(uint64(step.free))
 		if h := s.Health(t.Context()); h.LowSpace != step.lowSpace || h.FreeBytes != uint64(step.free) || h.Err != nil {
-			t.Fatalf("%d bytes free: health %+v, want tight %t", step.free, h, step.lowSpace)
+			t.Fatalf("%d bytes free: health %+v, want LowSpace %t", step.free, h, step.lowSpace)
 		}
 		v := mustHead(t, s, store.Shard(0)).Version + 1
 		mustCommit(t, s, testCommit(store.Shard(0), v, v, 0)) // low space does not block commits

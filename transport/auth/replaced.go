@@ -9,12 +9,12 @@ import (
 // The sign-in quota counts people, not names. The page gives everybody an anonymous identity, and choosing a name replaces it at no extra
 // cost. Otherwise a network could let in only half as many guests.
 
-// replacedMax is how many replaced identities are remembered for certain; up to twice as many are. A forgotten one would be valid again, which
-// lets its owner avoid one cooldown.
+// A replacedSet remembers at least the newest replacedMax identities, and at most twice as many. A forgotten one is valid again, which lets its
+// owner avoid one cooldown.
 const replacedMax = 65_536
 
-// replacedSet remembers anonymous identities whose owners chose a name without claiming it.
-// The registry of names records those who claimed one.
+// replacedSet remembers anonymous identities whose owners chose a name that is not reserved for them, as when Settings.KeepNames is off.
+// If the name is reserved, its entry in the registry of names records the replaced identity instead.
 type replacedSet struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}

@@ -37,7 +37,7 @@ func NewSigner(key []byte, mode Mode) *Signer {
 const (
 	tokenAnonymous = 1 << iota
 	tokenEntry     // the 8 bytes are the ID of the name's entry
-	tokenArrival   // they are the time of arrival in Unix milliseconds, then tokenWaitBits of the newcomers' wait in seconds
+	tokenArrival   // the 8 bytes hold the time of arrival (high 44 bits, Unix milliseconds) and the newcomers' wait (low 20 bits, seconds)
 )
 
 const (

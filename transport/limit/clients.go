@@ -61,7 +61,7 @@ func NewClients(cfg Config, settings func() board.SettingsRecord, problems *prob
 	}
 }
 
-// The limits that apply now: those of the settings, which operators change live, else those of this node's flags.
+// The next three methods return the live setting, or the value of this node's flag if the setting is 0.
 
 func (l *Clients) connectionsPerAddress() int {
 	return cmp.Or(l.settings().ConnectionsPerAddress, l.cfg.ConnectionsPerAddress)

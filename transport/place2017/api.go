@@ -139,7 +139,7 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 	return api, nil
 }
 
-// Routes returns the routes, as patterns of http.ServeMux. Those without ".json" do not exist, as in 2017.
+// Routes returns the routes, as patterns of http.ServeMux. As in 2017, the JSON routes exist only with the suffix ".json".
 func (api *LegacyAPI) Routes() map[string]http.HandlerFunc {
 	return map[string]http.HandlerFunc{
 		"GET /api/place/board-bitmap":   api.getBitmap,

@@ -33,7 +33,7 @@ type session struct {
 	user            User
 	cancelReconnect func() // nil unless scheduleReconnect has started its timers
 	legacy          bool   // of the 2017 API (session2017.go)
-	local           bool   // a browser on this machine; very many of them suggest a hidden proxy
+	local           bool   // a browser on this machine; many of them suggest a local proxy that is not among the trusted ones
 
 	// Only the reading goroutine uses the fields below.
 	unlimited  bool         // exempt from the message rate
@@ -219,8 +219,7 @@ func (s *session) handle(b []byte) {
 	}
 }
 
-// refuse refuses a placement that never reaches the user's shard. This refuses only one message. The same placement, sent earlier or
-// later, may still be accepted (I3).
+// refuse refuses one Place message without asking the user's shard. Another copy of the same placement may still be accepted (I3).
 func (s *session) refuse(m *wire.Place, code board.Code, waitMs int64) {
 	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: board.PlaceOutcome{
 		Verdict: board.VerdictRefused, Code: code, Turn: m.Turn, Nonce: m.Nonce, At: board.Point{X: m.X, Y: m.Y}, WaitMs: waitMs,
