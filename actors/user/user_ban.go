@@ -39,10 +39,11 @@ func (u *User) banWritten(wallMs int64, m BanWritten) {
 	u.sendStatusToAll(wallMs, m.Rules)
 }
 
-// answerBan answers the request for a ban. Answers arrive in the order of the requests; some may belong to an earlier actor of this user.
+// answerBan answers the request for a ban. A refusal can overtake the answer to an earlier request. Answers for an earlier actor of this user
+// are ignored.
 func (u *User) answerBan(to SessionRef, o board.PlaceOutcome) {
-	if len(u.bans) > 0 && u.bans[0].requested && u.bans[0].to == to {
+	if i := slices.IndexFunc(u.bans, func(b banWaiter) bool { return b.requested && b.to == to }); i >= 0 {
 		u.answer(to, o)
-		u.bans = slices.Delete(u.bans, 0, 1)
+		u.bans = slices.Delete(u.bans, i, i+1)
 	}
 }

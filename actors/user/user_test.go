@@ -263,6 +263,16 @@ func TestUserRowCannotBeRead(t *testing.T) {
 	}
 }
 
+// A full shard refuses a second ban at once, while the first one waits for its commit. The user must not stay busy afterwards.
+func TestARefusedBanOvertakesAnEarlierOne(t *testing.T) {
+	f := loadedFixture(t, store.UserRow{})
+	f.send(SetBan{User: alice, UntilMs: 7, ReplyTo: ref(2)})
+	f.send(SetBan{User: alice, UntilMs: 8, ReplyTo: ref(3)})
+	wantAnswer(t, f.send(BanRefused{To: ref(3), Code: board.CodeBusy}), 3, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.send(BanWritten{UntilMs: 7, To: ref(2), Rules: f.rules}), 2, board.VerdictAccepted, board.CodeOK)
+	coretest.One[RequestPlacement](t, f.place(1, 1, 11))
+}
+
 func TestUserBans(t *testing.T) {
 	f := loadedFixture(t, store.UserRow{})
 	request := coretest.One[RequestPlacement](t, f.place(1, 1, 11))
