@@ -180,7 +180,7 @@ func (s *Session) reconnect(attempt *int, immediately bool) (*websocket.Conn, er
 // delay returns a random wait before attempt n, from 0.
 func (b Backoff) delay(n int) time.Duration {
 	limit := b.Max
-	if n < 30 && b.Base<<n < limit {
+	if b.Base <= limit>>n { // Base<<n could overflow
 		limit = b.Base << n
 	}
 	return time.Duration(rand.Int64N(int64(max(limit, 1))))

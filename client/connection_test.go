@@ -91,6 +91,25 @@ func TestBackoff(t *testing.T) {
 	}
 }
 
+// A Backoff with one field, or a long one, must still wait. Otherwise a bot would flood a node that is down.
+func TestBackoffAlwaysWaits(t *testing.T) {
+	for _, b := range []Backoff{{}, {Base: time.Second}, {Max: time.Second}, {Base: time.Minute}, {Base: time.Minute, Max: time.Hour}} {
+		s, err := newSession("http://node", Options{Backoff: b})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for n := range 70 {
+			longest := time.Duration(0)
+			for range 100 {
+				longest = max(longest, s.options.Backoff.delay(n))
+			}
+			if longest < DefaultBackoff.Base/2 {
+				t.Fatalf("%+v: attempt %d waits at most %v", b, n, longest)
+			}
+		}
+	}
+}
+
 func TestSessionMoves(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		o, waited := mirrorAll, false

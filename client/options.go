@@ -49,7 +49,7 @@ type Options struct {
 	HTTPClient *http.Client
 	// Logger logs lost connections (debug) and mirror mismatches (warn); nil: no logging.
 	Logger *slog.Logger
-	// Backoff spaces reconnects; the zero value is DefaultBackoff.
+	// Backoff spaces reconnects; a field that is 0 is taken from DefaultBackoff.
 	Backoff Backoff
 	// RetryAfter is how long Place waits for a final answer before it sends the same turn and nonce again; 0: 5 s.
 	RetryAfter time.Duration

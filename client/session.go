@@ -87,7 +87,8 @@ func newSession(base string, o Options) (*Session, error) {
 	default:
 		return nil, fmt.Errorf("client: %q is not an http, https, ws or wss URL", base)
 	}
-	o.Backoff = cmp.Or(o.Backoff, DefaultBackoff)
+	o.Backoff.Base = cmp.Or(o.Backoff.Base, DefaultBackoff.Base)
+	o.Backoff.Max = cmp.Or(o.Backoff.Max, max(DefaultBackoff.Max, o.Backoff.Base))
 	o.RetryAfter = cmp.Or(o.RetryAfter, retryAfterDefault)
 	o.ReadBufferBytes = cmp.Or(o.ReadBufferBytes, 1024)
 	if o.Logger == nil {
