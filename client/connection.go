@@ -224,10 +224,13 @@ func (s *Session) finish(err error) {
 	s.setState(StateClosed)
 }
 
-// setState changes the state and notifies waiters and OnState.
+// setState changes the state and notifies waiters and OnState. StateClosed is final.
 func (s *Session) setState(state State) {
 	s.mu.Lock()
 	previous := s.state
+	if previous == StateClosed {
+		state = previous
+	}
 	s.state = state
 	s.wakeWaiters()
 	s.mu.Unlock()

@@ -116,13 +116,17 @@ func (s *Session) receiveHeartbeat(m *wire.Heartbeat) error {
 
 func (s *Session) receiveSettings(m *wire.SettingsChanged) error {
 	s.mu.Lock()
+	wasTooLarge := s.tooLarge()
 	if m.Settings.Version > s.settings.Version {
 		s.settings = m.Settings
 	}
+	fitsNow := wasTooLarge && !s.tooLarge()
 	s.mu.Unlock()
 	var err error
 	if s.sync != nil {
 		err = s.withSyncer(func(y *syncer) { y.settingsChanged(m) })
+	} else if fitsNow {
+		err = s.Subscribe(true, wire.ChunkRect{}) // settings affect only subscriptions to the whole board
 	}
 	if f := s.options.Hooks.OnSettings; f != nil {
 		f(m.Settings)

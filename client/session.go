@@ -279,6 +279,7 @@ func (s *Session) Subscribe(whole bool, chunks wire.ChunkRect) error {
 		if conn == nil {
 			return nil // the next connection subscribes
 		}
+		s.setState(StateSubscribing)
 		return s.send(&wire.Subscribe{Whole: whole, Chunks: chunks})
 	}
 	s.mu.Unlock()

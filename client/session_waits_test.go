@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -136,6 +138,44 @@ func TestSessionSubscribesLater(t *testing.T) {
 		n.awaitChunks(s, 6)
 		if c, ok := s.Tile(board.Point{X: 100, Y: 100}); c != 3 || !ok {
 			t.Errorf("tile (100,100) is %d, %t", c, ok)
+		}
+	})
+}
+
+// A session that could not subscribe to a large board gets frames once the board has shrunk.
+func TestSessionSubscribesWhenTheBoardShrinks(t *testing.T) {
+	for _, mirror := range []bool{true, false} {
+		withNode(t, func(t *testing.T, n *fakeNode) {
+			n.b.settings.Width, n.b.settings.Height = 2100, 2000
+			s := n.session(Options{Whole: true, Mirror: mirror})
+			n.do(func() {
+				before := n.b.settings
+				changed := n.b.resize(500, 500)
+				for f := range n.sessions {
+					f.resize(changed, before)
+				}
+			})
+			synctest.Wait()
+			n.tick(3, testPoint)
+			synctest.Wait()
+			if state, frames := s.State(), s.Stats().Frames; state != StateLive || frames != 1 {
+				t.Errorf("with Mirror = %t the session is %v after %d frames, want live after 1", mirror, state, frames)
+			}
+		})
+	}
+}
+
+// Without a mirror too, Live waits for the answer to a new subscription.
+func TestSubscribeEndsTheLiveState(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		var states []State
+		s := n.session(Options{Hooks: Hooks{OnState: func(state State) { states = append(states, state) }}})
+		if err := s.Subscribe(true, wire.ChunkRect{}); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		if want := []State{StateLive, StateSubscribing, StateLive}; !slices.Equal(states, want) {
+			t.Errorf("got the states %v, want %v", states, want)
 		}
 	})
 }

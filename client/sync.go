@@ -93,10 +93,13 @@ func (y *syncer) hello(h *wire.Hello) {
 		resume = &wire.Resume{Epoch: h.Epoch, Incarnation: h.Incarnation, Tick: y.mirror.ResumeTick()}
 	}
 	y.connected, y.incarnation = true, h.Incarnation
-	if subscribes(y.whole, y.rect) && !y.tooLarge() {
+	if y.maySubscribe() {
 		y.subscribe(resume)
 	}
 }
+
+// maySubscribe reports whether the subscription covers any tiles, and the node would accept it.
+func (y *syncer) maySubscribe() bool { return subscribes(y.whole, y.rect) && !y.tooLarge() }
 
 // tooLarge reports whether the node refuses the subscription.
 func (y *syncer) tooLarge() bool { return tooLarge(y.whole, y.rect, &y.mirror.settings) }
@@ -255,14 +258,14 @@ func (y *syncer) settingsChanged(s *wire.SettingsChanged) {
 }
 
 // newSettings adopts settings. If versions were skipped, the board may have shrunk and regrown unnoticed, so it
-// resubscribes to get a new Base.
+// resubscribes to get a new Base. It also subscribes when a board that was too large has shrunk.
 func (y *syncer) newSettings(s *wire.SettingsChanged) {
-	previous := y.mirror.settings.Version
+	previous, wasTooLarge := y.mirror.settings.Version, y.tooLarge()
 	if s.Settings.Version <= previous {
 		return
 	}
 	y.mirror.ApplySettings(&s.Settings)
-	if s.Settings.Version > previous+1 {
+	if (s.Settings.Version > previous+1 || wasTooLarge) && y.maySubscribe() {
 		y.subscribe(nil)
 	}
 }
