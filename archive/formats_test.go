@@ -113,6 +113,7 @@ func TestRoundedNumbersAreRefused(t *testing.T) {
 func TestUnknownColumns(t *testing.T) {
 	for content, want := range map[string]string{
 		"ts,x,y,color\n1,2,3,4\n":                                 `line 1: ` + ErrHeader.Error() + `: "ts,x,y,color" has no column for the user`,
+		"\n\nzeit,wer,spalte\n":                                   "line 3: " + ErrHeader.Error(),
 		"Our evening\nts;who;coordinate;hue\n1;a;2,3;4\n":         "line 2: " + ErrHeader.Error() + `: "ts;who;coordinate;hue" has no column for the user and the colour`,
 		"zeit,wer,spalte,zeile,farbe\n1491077462000,AAA,9,2,11\n": `line 1: ` + ErrHeader.Error() + `: "zeit,wer,spalte,zeile,farbe"; write a line like "ts,`,
 	} {

@@ -62,7 +62,7 @@ func detectHeader(head string) (header, error) {
 		lineNumber++
 		first := notFound == ErrEmpty && strings.TrimSpace(line) != ""
 		if first {
-			notFound = fmt.Errorf("line 1: %w: %.80q; write a line like %q above the rows", ErrHeader, line, Header2017)
+			notFound = fmt.Errorf("line %d: %w: %.80q; write a line like %q above the rows", lineNumber, ErrHeader, line, Header2017)
 		}
 		for _, separator := range []byte{',', ';', '\t', '|'} {
 			fields, err := splitRow(line, separator, nil)

@@ -161,7 +161,11 @@ func (p *parser) area(x1, y1, x2, y2 int) (Area, error) {
 		return Area{}, fmt.Errorf("rectangle from (%d,%d) to (%d,%d) has no tiles", x1, y1, x2, y2)
 	}
 	if r.X < 0 || r.Y < 0 || r.X+r.Width > p.layout.Width || r.Y+r.Height > p.layout.Height {
-		return Area{}, fmt.Errorf("coordinate (%d,%d) is outside of the board, which has (%d,%d) to (%d,%d)", x2, y2,
+		x, y := x2, y2
+		if r.X < 0 || r.Y < 0 {
+			x, y = x1, y1
+		}
+		return Area{}, fmt.Errorf("coordinate (%d,%d) is outside of the board, which has (%d,%d) to (%d,%d)", x, y,
 			o.X, o.Y, o.X+p.layout.Width-1, o.Y+p.layout.Height-1)
 	}
 	if r.Width*r.Height > AreaTilesMax {

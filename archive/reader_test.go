@@ -130,6 +130,7 @@ func TestBadRowsAreReportedAndSkipped(t *testing.T) {
 		"circle of 2022":   {header2022, "2022-04-01 00:00:00 UTC,a,#FFFFFF,\"1,2,3\"", "is not valid in a file"},
 		"swapped corners":  {header2022, "2022-04-01 00:00:00 UTC,a,#FFFFFF,\"5,5,4,9\"", "has no tiles"},
 		"large area":       {header2022, "2022-04-01 00:00:00 UTC,a,#FFFFFF,\"0,0,1999,1999\"", "at most 1000000"},
+		"first corner":     {header2023, "2023-07-20 00:00:00,a,\"-1501,0,-1499,2\",#FFFFFF", "(-1501,0) is outside of the board"},
 		"circle over edge": {header2023, "2023-07-20 00:00:00,a,\"{X: 1499, Y: 0, R: 3}\",#FFFFFF", "outside of the board"},
 		"negative radius":  {header2023, "2023-07-20 00:00:00,a,\"{X: 0, Y: 0, R: -3}\",#FFFFFF", "outside of every board"},
 		"half a circle":    {header2023, "2023-07-20 00:00:00,a,\"{X: 0, Y: 0}\",#FFFFFF", "is not valid in a file"},
