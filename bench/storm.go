@@ -93,8 +93,9 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 		return usageError(errors.New("--report describes a single storm: leave out --pairs"))
 	}
 	ackPairs := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
-	if ackPairs && c.ClosedLoop {
-		return usageError(errors.New("--latency-limits needs an open loop: leave out --closed-loop"))
+	c.ClosedLoop = c.ClosedLoop || (c.Pairs > 0 && !ackPairs)
+	if c.LatencyLimits && c.ClosedLoop {
+		return usageError(errors.New("--latency-limits needs an open loop: leave out --closed-loop, and --pairs unless bench starts the nodes on Cassandra"))
 	}
 	out.results, out.page = c.Results, c.Report
 	srv, err := c.open(ctx)
@@ -104,9 +105,6 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	defer func() { err = errors.Join(err, srv.close()) }()
 	if err := c.plan(srv).Validate(); err != nil && !c.ClosedLoop {
 		return usageError(err)
-	}
-	if c.Pairs > 0 && !ackPairs {
-		c.ClosedLoop = true
 	}
 	report := out.start(srv.describe(), c.describe())
 	stopProfile, err := profile(c.CPUProfile)
