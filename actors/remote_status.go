@@ -71,7 +71,7 @@ func (s *System) receiveStatus(from string, m envelope.NodeStatus) {
 		if s.router.ownsShard(shard.Shard) {
 			continue // the status is older than this node's view
 		}
-		s.state.shardSettings[shard.Shard], s.state.pendingUnderOlder[shard.Shard] = shard.Version, shard.PendingUnderOlder
+		s.state.shardSettings[shard.Shard], s.state.pendingWithOldSettings[shard.Shard] = shard.Version, shard.PendingWithOldSettings
 	}
 }
 
@@ -134,7 +134,7 @@ func (s *System) sendStatus(counts []feed.BlockCount) {
 	s.state.mu.Lock()
 	for i, version := range s.state.shardSettings {
 		if s.router.ownsShard(i) {
-			status.Shards = append(status.Shards, envelope.ShardStatus{Shard: i, Version: version, PendingUnderOlder: s.state.pendingUnderOlder[i]})
+			status.Shards = append(status.Shards, envelope.ShardStatus{Shard: i, Version: version, PendingWithOldSettings: s.state.pendingWithOldSettings[i]})
 		}
 	}
 	s.state.mu.Unlock()

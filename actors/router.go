@@ -134,8 +134,8 @@ func (r *router) forwardIfNotOwner(shard int, m user.Addressed) bool {
 	if owner == r.node.Address {
 		return false
 	}
-	marked, wasForwarded := user.MarkForwarded(m.Message)
-	if wasForwarded {
+	marked, wasLastHop := user.MarkLastHop(m.Message)
+	if wasLastHop {
 		return false
 	}
 	r.send(owner, "shard", user.Addressed{User: m.User, Message: marked})

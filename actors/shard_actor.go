@@ -62,7 +62,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		if a.users[m.User] == nil && a.handleWithoutActor(ctx, m) {
 			return
 		}
-		a.execute(ctx, wallMs, a.core.ForUser(wallMs, m.User, m.Message))
+		a.execute(ctx, wallMs, a.core.DeliverToUser(wallMs, m.User, m.Message))
 	case parkedRow:
 		a.answerParked(ctx, wallMs, m)
 	case getUnfinished:
@@ -71,7 +71,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.stopIfIdle(ctx, m)
 	case user.Effect: // from one of the shard's users
 		a.updateHealth(ctx, wallMs, trusted)
-		a.execute(ctx, wallMs, a.core.FromUser(wallMs, m))
+		a.execute(ctx, wallMs, a.core.HandleUserRequest(wallMs, m))
 	case user.ShardTick:
 		a.updateHealth(ctx, wallMs, trusted)
 		a.sweepIdle(ctx, wallMs)
@@ -140,7 +140,7 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.LoadShard:
 			env.Go(func() { env.Send(self, sys.storeIO.loadShard(a.index, e.Generation)) })
 		case user.ReadRow:
-			sys.storeIO.call(sys.storeIO.rows, self, func() any { return sys.storeIO.readRow(e.Generation, e.User) })
+			sys.storeIO.call(sys.storeIO.rowReads, self, func() any { return sys.storeIO.readRow(e.Generation, e.User) })
 		case user.TakeShardSlot:
 			sys.storeIO.slots.take(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:

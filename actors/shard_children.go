@@ -100,7 +100,7 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 		}
 		a.parked[m.User] = append(parked, message.Session)
 		storeIO, generation := a.sys.storeIO, a.core.Generation()
-		storeIO.call(storeIO.rows, ctx.Self(), func() any {
+		storeIO.call(storeIO.rowReads, ctx.Self(), func() any {
 			return parkedRow{user: m.User, session: message.Session, read: storeIO.readRow(generation, m.User)}
 		})
 		return true
@@ -122,7 +122,7 @@ func (a *shardActor) answerParked(ctx actor.Context, wallMs int64, m parkedRow) 
 		return
 	}
 	a.unpark(m.user, func(s user.SessionRef) bool { return s == m.session })
-	a.execute(ctx, wallMs, a.core.ForUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
+	a.execute(ctx, wallMs, a.core.DeliverToUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
 }
 
 // unpark forgets the matching sessions of a user that has no actor.

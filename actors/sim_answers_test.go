@@ -14,13 +14,13 @@ func (k *checker) sent(message any) {
 		if isBanSession(m.Session) {
 			k.w.banAnswered(m)
 		} else if u, ok := k.w.running.shell.(*userActor); ok {
-			k.answer(u.core.ID(), &m.Outcome)
+			k.answerSent(u.core.ID(), &m.Outcome)
 		}
 	}
 }
 
-// answer checks the answer to a placement (I3, I8).
-func (k *checker) answer(id board.UserID, o *board.PlaceOutcome) {
+// answerSent checks the answer to a placement (I3, I8).
+func (k *checker) answerSent(id board.UserID, o *board.PlaceOutcome) {
 	w, key := k.w, placementKey{id, o.Turn, o.Nonce}
 	p, placed := k.placed[key]
 	switch o.Verdict {
@@ -44,8 +44,8 @@ func (k *checker) answer(id board.UserID, o *board.PlaceOutcome) {
 	}
 }
 
-// answered checks that a session gets only answers for its own user, and none for a session of an earlier process (I8).
-func (k *checker) answered(s *simSession, o *board.PlaceOutcome) {
+// answerReceived checks that a session gets only answers for its own user, and none for a session of an earlier process (I8).
+func (k *checker) answerReceived(s *simSession, o *board.PlaceOutcome) {
 	if r := k.requests[o.Nonce]; r == nil || r.user != s.c.id {
 		k.w.fail("I8", "session %d of %s got the answer for another user: %+v", s.id, s.c.id, *o)
 	}

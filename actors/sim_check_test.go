@@ -15,22 +15,22 @@ import (
 
 // checker sees every commit that the store applies and every answer at the moment it is given.
 type checker struct {
-	w          *world
-	rules      *partition.Rules
-	records    map[uint64]*board.SettingsRecord
-	blocks     map[board.BlockID]*store.BlockState // full replay of the journals
-	shards     map[int]*shardModel
-	requests   map[uint64]*simRequest // by nonce
-	recorded   map[placementKey]store.OutboxRecord
-	placed     map[placementKey]board.Placement
-	tickets    map[board.Ticket]bool
-	newest     map[board.UserID]board.Placement
-	entries    map[userTurn]board.CommitRef // the journal entry of each turn
-	sealers    map[uint64]coreInstance      // by attempt id
-	attempts   map[attemptKey][]byte        // sealed heads and rows
-	written    map[board.UserID]int         // how often each user's row was written
-	placements int
-	heartbeats int // how many matched a session's mirror
+	w            *world
+	rules        *partition.Rules
+	records      map[uint64]*board.SettingsRecord
+	blocks       map[board.BlockID]*store.BlockState // full replay of the journals
+	shards       map[int]*shardModel
+	requests     map[uint64]*simRequest // by nonce
+	recorded     map[placementKey]store.OutboxRecord
+	placed       map[placementKey]board.Placement
+	tickets      map[board.Ticket]bool
+	newest       map[board.UserID]board.Placement
+	commitOfTurn map[userTurn]board.CommitRef
+	sealers      map[uint64]coreInstance // by attempt id
+	attempts     map[attemptKey][]byte   // sealed heads and rows
+	written      map[board.UserID]int    // how often each user's row was written
+	placements   int
+	heartbeats   int // how many matched a session's mirror
 }
 
 type userTurn struct {
@@ -65,7 +65,7 @@ func newChecker(w *world) *checker {
 	return &checker{
 		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardModel{},
 		requests: map[uint64]*simRequest{}, recorded: map[placementKey]store.OutboxRecord{}, placed: map[placementKey]board.Placement{},
-		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, entries: map[userTurn]board.CommitRef{}, sealers: map[uint64]coreInstance{},
+		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, commitOfTurn: map[userTurn]board.CommitRef{}, sealers: map[uint64]coreInstance{},
 		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{},
 	}
 }
@@ -166,7 +166,7 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	if row.Sequence == 0 && row.Turn > 0 {
 		newest.turn--
 	}
-	if want := k.entries[newest]; row.LastApplied != want {
+	if want := k.commitOfTurn[newest]; row.LastApplied != want {
 		w.fail("I6", "row of %s: turn %d, newest placement in %+v, want %+v", userID, row.Turn, row.LastApplied, want)
 	}
 	if row.BannedUntilMs == old.BannedUntilMs {
@@ -293,10 +293,10 @@ func (k *checker) placement(in board.CommitRef, full *store.BlockState, previous
 		}
 		return
 	}
-	if want := k.entries[userTurn{p.User, p.Turn - 1}]; p.UserPrevious != want {
+	if want := k.commitOfTurn[userTurn{p.User, p.Turn - 1}]; p.UserPrevious != want {
 		w.fail("I6", "placement %+v: want the user's previous placement in %+v", p, want)
 	}
-	k.entries[userTurn{p.User, p.Turn}] = in
+	k.commitOfTurn[userTurn{p.User, p.Turn}] = in
 	r := k.requests[p.Nonce]
 	if r == nil || r.user != p.User || r.at != p.Point() || r.colour != p.Colour || r.turn != 0 && r.turn != p.Turn {
 		w.fail("I3", "placement %+v differs from its request: %+v", p, r)
@@ -312,7 +312,7 @@ func (k *checker) placement(in board.CommitRef, full *store.BlockState, previous
 	k.newest[p.User] = p
 }
 
-func (k *checker) settingsMade(base uint64, r board.SettingsRecord) {
+func (k *checker) settingsAnswered(base uint64, r board.SettingsRecord) {
 	if r.Version != base+1 {
 		k.w.fail("I9", "settings %d made on top of %d", r.Version, base)
 	}
@@ -327,8 +327,8 @@ func (k *checker) jobDurable(j *simJob) {
 	}
 }
 
-// active checks that a shard reports only settings under which it has committed (I8).
-func (k *checker) active(shard int, version uint64) {
+// settingsReported checks that a shard reports only settings under which it has committed (I8).
+func (k *checker) settingsReported(shard int, version uint64) {
 	if stored := k.shard(shard).version; stored < version {
 		k.w.fail("I8", "shard %d says that settings %d are active, the store has %d", shard, version, stored)
 	}
@@ -381,7 +381,7 @@ func (k *checker) handled(a *simActor) {
 	var err error
 	switch shell := a.shell.(type) {
 	case *shardActor:
-		k.active(shell.index, shell.sys.state.shardSettings[shell.index])
+		k.settingsReported(shell.index, shell.sys.state.shardSettings[shell.index])
 		err = shell.core.Check()
 	case *userActor:
 		err = shell.core.Check()

@@ -285,7 +285,7 @@ func (s *simSession) receive(m any) {
 	case *wire.Me:
 		s.c.turn = max(s.c.turn, m.Turn)
 	case *wire.Placed:
-		w.check.answered(s, &m.PlaceOutcome)
+		w.check.answerReceived(s, &m.PlaceOutcome)
 		s.c.answered(&m.PlaceOutcome)
 	case *wire.Notice:
 		w.fail("wire", "a session got a notice: %+v", m)

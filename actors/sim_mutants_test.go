@@ -19,7 +19,7 @@ import (
 type patch struct{ file, old, new string }
 
 // fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot cause it.
-var fullCommits = patch{"user/commit_builder.go", "b.s.removals == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
+var fullCommits = patch{"user/commit_builder.go", "b.s.awaitingRemoval == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
 
 // mutants are bugs that the simulation must catch.
 var mutants = map[string][]patch{
@@ -74,8 +74,8 @@ var mutants = map[string][]patch{
 	"changed bytes after an unknown outcome": {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
 	"sessions counted from one in every run": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
-		{"router.go", "if wasForwarded", "OLD && !MUTANT"},
-		{"router_regions.go", "&& !m.Forwarded {", "&& (!m.Forwarded || MUTANT) {"},
+		{"router.go", "if wasLastHop", "OLD && !MUTANT"},
+		{"router_regions.go", "&& !m.LastHop {", "&& (!m.LastHop || MUTANT) {"},
 	},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
 

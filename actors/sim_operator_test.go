@@ -57,7 +57,7 @@ func (w *world) changeSettings(n *simNode) {
 func (w *world) submitSettings(n *simNode, base uint64, next board.Settings) {
 	n.writer.mailbox.put(settings.Change{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
 		if err == nil {
-			w.check.settingsMade(base, r)
+			w.check.settingsAnswered(base, r)
 		}
 	}})
 }

@@ -2,9 +2,11 @@ package actors
 
 import "sync"
 
-// slots is a semaphore that never blocks. It limits how many store calls of a node are in flight (I7). A partition seals its commit only when it
-// gets a slot. Under load, placements collect meanwhile and share that commit. On an idle node, the slot comes at once.
-type slots struct {
+// semaphore limits how many store calls of one kind a node has in flight (I7). It never blocks: take has a callback. Each call needs a slot.
+//
+// A partition seals its commit only when it gets a slot. Under load, placements collect meanwhile and share that commit. On an idle node, the slot
+// comes at once.
+type semaphore struct {
 	mu      sync.Mutex // guards the fields below
 	limit   int
 	taken   int
@@ -14,13 +16,13 @@ type slots struct {
 // SlotsMin is the smallest share that a node gets when several nodes divide the store's slots.
 const SlotsMin = 4
 
-func newSlots(limit int) *slots { return &slots{limit: limit} }
+func newSemaphore(limit int) *semaphore { return &semaphore{limit: limit} }
 
 // slotsPerNode divides the store's slots among the nodes. If each node used them all, commits would become smaller and the store slower.
 func slotsPerNode(total, nodes int) int { return max(total/max(nodes, 1), min(total, SlotsMin)) }
 
 // take calls grant once a slot is free: at once, or from a later release. grant must not block.
-func (s *slots) take(grant func()) {
+func (s *semaphore) take(grant func()) {
 	s.mu.Lock()
 	if s.taken >= s.limit {
 		s.waiting = append(s.waiting, grant)
@@ -33,21 +35,21 @@ func (s *slots) take(grant func()) {
 }
 
 // release returns a slot. The next waiting partition gets it.
-func (s *slots) release() {
+func (s *semaphore) release() {
 	s.mu.Lock()
 	s.taken--
 	s.grant()
 }
 
 // resize changes the number of slots. Slots in use stay in use until they are released.
-func (s *slots) resize(limit int) {
+func (s *semaphore) resize(limit int) {
 	s.mu.Lock()
 	s.limit = limit
 	s.grant()
 }
 
 // grant gives free slots to waiting partitions, then unlocks mu.
-func (s *slots) grant() {
+func (s *semaphore) grant() {
 	n := min(max(0, s.limit-s.taken), len(s.waiting))
 	s.taken += n
 	grants := s.waiting[:n:n]
@@ -59,7 +61,7 @@ func (s *slots) grant() {
 }
 
 // queued returns how many partitions wait for a slot.
-func (s *slots) queued() int {
+func (s *semaphore) queued() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.waiting)

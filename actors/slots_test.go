@@ -6,7 +6,7 @@ import (
 )
 
 func TestSlotsAreGivenInOrderAndResized(t *testing.T) {
-	s := newSlots(2)
+	s := newSemaphore(2)
 	var granted []int
 	for i := range 6 {
 		s.take(func() { granted = append(granted, i) })

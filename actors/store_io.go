@@ -31,16 +31,16 @@ const (
 
 // storeIO calls the store in separate goroutines, so actors never block on I/O. All actors of a node share it.
 type storeIO struct {
-	store    store.Store
-	env      environment
-	slots    *slots // the store slots, which limit concurrent commits
-	loads    *slots // limits concurrent reads and snapshots of blocks
-	rows     *slots // limits concurrent reads of users' rows
-	metrics  *metrics
-	log      *slog.Logger
-	crash    func(point string) // Config.CrashPoint, never nil
-	ctx      context.Context    // ends when the node stops
-	logLimit logLimiter
+	store      store.Store
+	env        environment
+	slots      *semaphore // the store slots, which limit concurrent commits
+	blockLoads *semaphore // limits concurrent reads and snapshots of blocks
+	rowReads   *semaphore // limits concurrent reads of users' rows
+	metrics    *metrics
+	log        *slog.Logger
+	crash      func(point string) // Config.CrashPoint, never nil
+	ctx        context.Context    // ends when the node stops
+	logLimit   logLimiter
 
 	rollback rollbackPlan // cache for the rollback that is running
 }
@@ -146,7 +146,7 @@ func (s *storeIO) loadRows(ctx context.Context, p store.Partition, head store.He
 }
 
 // call runs a store call in the background once limit has a free slot, and sends its result to an actor.
-func (s *storeIO) call(limit *slots, replyTo *actor.PID, do func() any) {
+func (s *storeIO) call(limit *semaphore, replyTo *actor.PID, do func() any) {
 	limit.take(func() {
 		s.env.Go(func() {
 			result := do()

@@ -133,11 +133,11 @@ type System struct {
 
 // systemState holds what the actors have reported about themselves.
 type systemState struct {
-	mu                sync.Mutex             // guards the fields below
-	missingBlocks     map[board.BlockID]bool // blocks with placements that the feed has not received yet
-	shardSettings     [board.Shards]uint64   // the settings version that each shard uses
-	pendingUnderOlder [board.Shards]int      // pending placements under older settings
-	health            store.Health
+	mu                     sync.Mutex             // guards the fields below
+	missingBlocks          map[board.BlockID]bool // blocks with placements that the feed has not received yet
+	shardSettings          [board.Shards]uint64   // the settings version that each shard uses
+	pendingWithOldSettings [board.Shards]int      // pending placements under older settings
+	health                 store.Health
 }
 
 // Start opens the board in the store, creates it if there is none, and starts the actors. The caller closes the store after Stop.
@@ -177,7 +177,7 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 	}
 	s.storeIO = &storeIO{
 		store: s.store, env: env, metrics: m, log: s.log, crash: config.CrashPoint, ctx: ctx,
-		slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(rowReadsMax), loads: newSlots(loadsMax),
+		slots: newSemaphore(s.store.Capabilities().Slots), rowReads: newSemaphore(rowReadsMax), blockLoads: newSemaphore(loadsMax),
 	}
 	s.router = &router{
 		env: env, node: s.node, ownership: newOwnership(config), network: config.Network, metrics: m,
@@ -308,5 +308,5 @@ func (s *System) reportProblem(what string, err error) {
 func (s *System) recordShardSettings(e user.SettingsApplied) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	s.state.shardSettings[e.Shard], s.state.pendingUnderOlder[e.Shard] = e.Version, e.PendingUnderOlder
+	s.state.shardSettings[e.Shard], s.state.pendingWithOldSettings[e.Shard] = e.Version, e.PendingWithOldSettings
 }

@@ -211,7 +211,7 @@ func (s *System) Status(context.Context) board.Status {
 	for i, version := range s.state.shardSettings {
 		st.ShardsInForce = append(st.ShardsInForce, version)
 		st.InForce = st.InForce && version == rules.Version()
-		older += s.state.pendingUnderOlder[i]
+		older += s.state.pendingWithOldSettings[i]
 	}
 	s.state.mu.Unlock()
 	st.FrozenFully = rules.Settings().Frozen && st.InForce && older == 0

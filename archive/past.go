@@ -152,7 +152,7 @@ func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 // settled reports whether every placement up to atMs is on the board. No outbox may hold one. Also, each shard's clock
 // must have passed atMs, unless atMs is more than settledAfterMs ago.
 func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
-	idle := atMs < p.now().UnixMilli()-settledAfterMs
+	longAgo := atMs < p.now().UnixMilli()-settledAfterMs
 	for shard := range board.Shards {
 		head, err := p.store.Head(ctx, store.Shard(shard))
 		if err != nil {
@@ -162,7 +162,7 @@ func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
 		if err != nil {
 			return false, fmt.Errorf("%v: %w", store.Shard(shard), err)
 		}
-		if state.LastAtMs <= atMs && !idle {
+		if state.LastAtMs <= atMs && !longAgo {
 			return false, nil
 		}
 		for i := range state.Outbox {

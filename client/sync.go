@@ -28,7 +28,7 @@ type syncer struct {
 	hashQueue    []wire.ChunkRect // GetHashes to send; the first is in flight when hashesSent
 	hashesSent   bool
 	unanswered   int // heartbeats since the oldest unanswered Subscribe, Repair or GetHashes
-	ahead        int // heartbeats in a row at which the mirror was not settled
+	unsettled    int // heartbeats in a row at which the mirror was not settled
 
 	actions actions // collected until takeActions
 
@@ -42,10 +42,10 @@ type buffered struct {
 }
 
 // Limits in heartbeats. An unanswered request closes the connection after unansweredHeartbeatsMax. Chunks that stay ahead
-// of the frames cause a comparison of hashes after aheadHeartbeatsMax.
+// of the frames cause a comparison of hashes after unsettledHeartbeatsMax.
 const (
 	unansweredHeartbeatsMax = 2
-	aheadHeartbeatsMax      = 3
+	unsettledHeartbeatsMax  = 3
 )
 
 // actions is what a session does after an event.
@@ -129,7 +129,7 @@ func (y *syncer) disconnected() {
 		y.positioned = false // the last Base may have covered another rectangle
 	}
 	y.connected, y.loading, y.unbuffered, y.resuming = false, false, false, false
-	y.pendingBases, y.unanswered, y.ahead = 0, 0, 0
+	y.pendingBases, y.unanswered, y.unsettled = 0, 0, 0
 	y.dropBuffer()
 	y.hashQueue, y.hashesSent = nil, false
 	y.actions = actions{}
@@ -288,13 +288,13 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	y.mirror.Reached(h.Tick)
 	y.mirror.Retry()
 	if !y.mirror.Settled() {
-		if y.ahead++; y.ahead >= aheadHeartbeatsMax && y.mirror.needsRepair == 0 {
+		if y.unsettled++; y.unsettled >= unsettledHeartbeatsMax && y.mirror.needsRepair == 0 {
 			y.recheckHashes()
 		}
 		y.requestMissing()
 		return have, false
 	}
-	y.ahead = 0
+	y.unsettled = 0
 	have = y.mirror.Hashes()
 	if have == h.Hashes || y.sequencesOnly && have.Sequences == h.Hashes.Sequences {
 		return have, false
@@ -307,7 +307,7 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 // recheckHashes asks for the hashes of everything mirrored.
 func (y *syncer) recheckHashes() {
 	y.divergences++
-	y.ahead = 0
+	y.unsettled = 0
 	y.mirror.rehash()
 	y.hashQueue = append(y.hashQueue, split(y.mirror.area, wire.HashesChunksMax)...)
 }

@@ -14,22 +14,22 @@ import (
 type kind string
 
 const (
-	kindMade    kind = "made"  // a host or operator created invites
-	kindTaken   kind = "taken" // a link was used for the first time
-	kindRevoked kind = "revoked"
-	kindClaimed kind = "claimed" // somebody took a name without an invite
-	kindHosted  kind = "hosted"  // the first host used the link printed at startup
-	kindRole    kind = "role"
-	kindRoom    kind = "room"
+	kindMade      kind = "made"  // a host or operator created invites
+	kindLinkUsed  kind = "taken" // a link was used for the first time
+	kindRevoked   kind = "revoked"
+	kindClaimed   kind = "claimed" // somebody took a name without an invite
+	kindFirstHost kind = "hosted"  // the first host used the link printed at startup
+	kindRole      kind = "role"
+	kindRoom      kind = "room"
 
 	// Moderation events change no entry.
-	kindReported kind = "reported"
-	kindSettled  kind = "settled"
-	kindBanned   kind = "banned"
+	kindReported      kind = "reported"
+	kindReportHandled kind = "settled"
+	kindBanned        kind = "banned"
 )
 
 // kinds are the kinds that this version can read.
-var kinds = []kind{kindMade, kindTaken, kindRevoked, kindClaimed, kindHosted, kindRole, kindRoom, kindReported, kindSettled, kindBanned}
+var kinds = []kind{kindMade, kindLinkUsed, kindRevoked, kindClaimed, kindFirstHost, kindRole, kindRoom, kindReported, kindReportHandled, kindBanned}
 
 // event is one commit of the journal, as JSON.
 type event struct {
@@ -59,7 +59,7 @@ type event struct {
 
 // creates reports whether the event adds entries to the registry.
 func (e *event) creates() bool {
-	return e.Kind == kindMade || e.Kind == kindClaimed || e.Kind == kindHosted
+	return e.Kind == kindMade || e.Kind == kindClaimed || e.Kind == kindFirstHost
 }
 
 func (e *event) encode() ([]byte, error) {

@@ -102,7 +102,7 @@ func (reg *Registry) use(id string, name board.UserID, nowMs int64) (*event, err
 			return nil, err
 		}
 	}
-	return &event{Kind: kindTaken, IDs: []string{id}, Names: []board.UserID{name}, AtMs: nowMs}, nil
+	return &event{Kind: kindLinkUsed, IDs: []string{id}, Names: []board.UserID{name}, AtMs: nowMs}, nil
 }
 
 // revoke returns the event that revokes invites, named by ID or by user, or nil if all of them are revoked already.

@@ -82,7 +82,7 @@ func TestInviteLifecycle(t *testing.T) {
 // TestExpiredInvite uses invites just before and at their expiry.
 func TestExpiredInvite(t *testing.T) {
 	const end = 1000
-	b := NewRegistry()
+	b := newRegistry()
 	made, err := b.createInvites(&board.InviteRequest{Count: 2, ExpiresMs: end}, []string{"a", "b"}, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -40,8 +40,8 @@ type Registry struct {
 	bans      []board.Ban // see RecordBan
 }
 
-// NewRegistry returns the registry before the first event.
-func NewRegistry() *Registry {
+// newRegistry returns the registry before the first event.
+func newRegistry() *Registry {
 	return &Registry{
 		byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, byAccount: map[string]*board.Invite{},
 		passwords: map[string]string{}, moved: map[board.UserID]bool{}, names: names.NewIndex(),
@@ -66,7 +66,7 @@ func (reg *Registry) apply(version uint64, e *event) ([]board.UserID, error) {
 	switch e.Kind {
 	case kindRoom:
 		reg.room = e.Room
-	case kindReported, kindSettled:
+	case kindReported, kindReportHandled:
 		reg.reports.apply(e)
 	case kindBanned:
 		reg.bans = appendLatest(reg.bans, *e.Ban, actionsMax)
@@ -87,7 +87,7 @@ func (reg *Registry) applyTo(e *event, i int) (signedOut board.UserID) {
 	switch {
 	case entry == nil:
 		entry = reg.addEntry(e, e.IDs[i])
-	case e.Kind == kindTaken:
+	case e.Kind == kindLinkUsed:
 		entry.UsedMs = e.AtMs
 	case e.Kind == kindRole:
 		entry.Role = e.Role
@@ -124,7 +124,7 @@ func (reg *Registry) addEntry(e *event, id string) *board.Invite {
 func (reg *Registry) assignName(entry *board.Invite, name board.UserID, e *event) (signedOut board.UserID) {
 	entry.Name = name
 	switch owner := reg.byUser[name]; {
-	case owner != nil && e.Kind != kindMade && e.Kind != kindHosted, reg.byAccount[e.Account] != nil:
+	case owner != nil && e.Kind != kindMade && e.Kind != kindFirstHost, reg.byAccount[e.Account] != nil:
 		entry.RevokedMs = e.AtMs
 		return ""
 	case owner != nil:
@@ -152,13 +152,13 @@ func (reg *Registry) assignName(entry *board.Invite, name board.UserID, e *event
 // validate checks that the event is well formed and can be applied to the registry.
 func (reg *Registry) validate(e *event) error {
 	switch {
-	case (e.Report != nil) != (e.Kind == kindReported || e.Kind == kindSettled), (e.Ban != nil) != (e.Kind == kindBanned):
+	case (e.Report != nil) != (e.Kind == kindReported || e.Kind == kindReportHandled), (e.Ban != nil) != (e.Kind == kindBanned):
 		return fmt.Errorf("%s: a report or ban is missing or misplaced", e.Kind)
 	case (len(e.IDs) == 0) != (e.Kind == kindRoom || e.Report != nil || e.Ban != nil):
 		return fmt.Errorf("%s: %d invites", e.Kind, len(e.IDs))
 	case len(e.Names) != 0 && len(e.Names) != len(e.IDs):
 		return fmt.Errorf("%d names for %d invites", len(e.Names), len(e.IDs))
-	case (e.Kind == kindTaken || e.Kind == kindClaimed || e.Kind == kindHosted) && len(e.Names) != 1:
+	case (e.Kind == kindLinkUsed || e.Kind == kindClaimed || e.Kind == kindFirstHost) && len(e.Names) != 1:
 		return fmt.Errorf("%s: %d names", e.Kind, len(e.Names))
 	}
 	for i, id := range e.IDs {

@@ -40,7 +40,7 @@ type openReport struct {
 	reporters []board.UserID
 }
 
-// apply applies an event of kindReported or kindSettled.
+// apply applies an event of kindReported or kindReportHandled.
 func (r *reports) apply(e *event) {
 	if e.Epoch != r.epoch {
 		return
@@ -104,7 +104,7 @@ func (r *reports) settle(id string, state board.ReportState, by string, nowMs in
 	if i := r.index(id); i >= 0 {
 		report := r.open[i].Report
 		report.State, report.By, report.HandledMs = state, by, nowMs
-		return &event{Kind: kindSettled, AtMs: nowMs, Epoch: r.epoch, Report: &report}, nil
+		return &event{Kind: kindReportHandled, AtMs: nowMs, Epoch: r.epoch, Report: &report}, nil
 	}
 	for _, done := range r.handled {
 		if done.ID == id {

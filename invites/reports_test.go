@@ -22,7 +22,7 @@ func sendReport(b *Registry, r board.Report, nowMs int64) error {
 }
 
 func TestReportsMerge(t *testing.T) {
-	b := NewRegistry()
+	b := newRegistry()
 	for _, r := range []board.Report{
 		{Reporter: "ann", User: "troll", X: 50, Y: 50},
 		{Reporter: "ann", User: "troll", X: 51, Y: 50}, // a repeat
@@ -44,7 +44,7 @@ func TestReportsMerge(t *testing.T) {
 }
 
 func TestReportsPerHour(t *testing.T) {
-	b := NewRegistry()
+	b := newRegistry()
 	for i := range ReportsPerHour {
 		if err := sendReport(b, board.Report{Reporter: "ann", X: 100 * i}, int64(i)); err != nil {
 			t.Fatal(err)
@@ -61,7 +61,7 @@ func TestReportsPerHour(t *testing.T) {
 
 // A full queue refuses reports about new locations but still counts reports about known ones, up to the board's limit.
 func TestReportsAreBounded(t *testing.T) {
-	b := NewRegistry()
+	b := newRegistry()
 	for i := range reportsMax + 1 {
 		r := board.Report{Reporter: board.UserID(fmt.Sprint(i)), X: i % reportsOpenMax * 100}
 		if err := sendReport(b, r, 1); errors.Is(err, board.ErrRefused) != (i == reportsMax) {

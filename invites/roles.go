@@ -119,5 +119,5 @@ func (reg *Registry) firstHost(id, playerID string, name board.UserID, nowMs int
 	if err := reg.checkFree(name); err != nil && (reg.byID[playerID] == nil || reg.byID[playerID] != reg.byUser[name]) {
 		return nil, err
 	}
-	return &event{Kind: kindHosted, IDs: []string{id}, Names: []board.UserID{name}, Role: board.RoleHost, Replaces: playerID, AtMs: nowMs, By: string(name)}, nil
+	return &event{Kind: kindFirstHost, IDs: []string{id}, Names: []board.UserID{name}, Role: board.RoleHost, Replaces: playerID, AtMs: nowMs, By: string(name)}, nil
 }

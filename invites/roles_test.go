@@ -129,11 +129,11 @@ func TestOnlyOneFirstHost(t *testing.T) {
 
 // A restore appends the events of the replaced board, whose players did not know the names in the backup.
 func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
-	b := NewRegistry()
+	b := newRegistry()
 	for i, e := range []*event{
-		{Kind: kindHosted, IDs: []string{"a"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, AtMs: 1},
+		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, AtMs: 1},
 		{Kind: kindClaimed, IDs: []string{"b"}, Names: []board.UserID{"Ada"}, AtMs: 2},
-		{Kind: kindHosted, IDs: []string{"a"}, Names: []board.UserID{"Eve"}, Role: board.RoleHost, AtMs: 3},
+		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.UserID{"Eve"}, Role: board.RoleHost, AtMs: 3},
 	} {
 		if _, err := b.apply(uint64(i+1), e); err != nil {
 			t.Fatal(err)
@@ -147,10 +147,10 @@ func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
 // The first host keeps their own account. After a restore they keep their name, but another player's account must not lead to it.
 func TestFirstHostTakesOverAName(t *testing.T) {
 	for replaces, accountLeadsTo := range map[string]string{"player": "host", "": "player"} {
-		b := NewRegistry()
+		b := newRegistry()
 		for i, e := range []*event{
 			{Kind: kindClaimed, IDs: []string{"player"}, Names: []board.UserID{"Ada"}, Account: "discord:1", AtMs: 1},
-			{Kind: kindHosted, IDs: []string{"host"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, Replaces: replaces, AtMs: 2},
+			{Kind: kindFirstHost, IDs: []string{"host"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, Replaces: replaces, AtMs: 2},
 		} {
 			if _, err := b.apply(uint64(i+1), e); err != nil {
 				t.Fatal(err)

@@ -70,7 +70,7 @@ type change struct {
 // Open reads all invites and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{
-		cfg: cfg, registry: NewRegistry(), stopped: make(chan struct{}),
+		cfg: cfg, registry: newRegistry(), stopped: make(chan struct{}),
 		queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax),
 	}
 	s.registry.signIn, s.registry.reports.epoch = cfg.SignIn, cfg.Epoch

@@ -72,7 +72,7 @@ func TestLostConflict(t *testing.T) {
 		rival := &store.Commit{Partition: store.Invites(), Head: store.Head{Version: version, Attempt: 7}, Rows: []store.Row{{Value: value}}}
 		scriptCommits(st, 1, mem.Conflict(rival))
 	}
-	loseNextCommit(2, event{Kind: kindTaken, IDs: []string{id}, Names: []board.UserID{"Bob"}, AtMs: 1})
+	loseNextCommit(2, event{Kind: kindLinkUsed, IDs: []string{id}, Names: []board.UserID{"Bob"}, AtMs: 1})
 	mustUse(t, s, id, "Ann", "Bob") // the same person's other device was faster
 	loseNextCommit(3, event{Kind: kindMade, IDs: []string{"00000000000000aa"}, Names: []board.UserID{"Cleo"}, AtMs: 1})
 	if list := makeInvites(t, s, board.InviteRequest{Count: 1}); list[0].State(1) != "open" || len(s.ListInvites()) != 3 {

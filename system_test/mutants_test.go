@@ -23,11 +23,11 @@ var mutants = []struct {
 	name, scenario string
 	violated       []string
 }{
-	{"fence", "unknown nodes", []string{"I1", "I2", "I3"}},
-	{"early", "killed node", []string{"I2", "I3"}}, // a lost placement, or an acceptance that was not final
-	{"gap", "owners change", []string{"I5"}},
-	{"stale", "owners change", []string{"I1", "I3"}},
-	{"room", "overload", []string{"I7"}},
+	{"no-condition", "unknown nodes", []string{"I1", "I2", "I3"}},
+	{"early-ack", "killed node", []string{"I2", "I3"}}, // a lost placement, or an acceptance that was not final
+	{"gaps-ignored", "owners change", []string{"I5"}},
+	{"stale-row", "owners change", []string{"I1", "I3"}},
+	{"no-limits", "overload", []string{"I7"}},
 }
 
 var violatedInReport = regexp.MustCompile(`(I\d) \*\*violated\*\*`)

@@ -193,17 +193,17 @@ func (d *reader) ref() user.SessionRef {
 
 func (d *reader) userMessage(kind messageKind) any {
 	f := user.Addressed{User: d.user()}
-	forwarded, ref := d.flag(), d.ref()
+	lastHop, ref := d.flag(), d.ref()
 	switch kind {
 	case kindPlace:
 		r := board.PlaceRequest{User: f.User, Turn: d.uint(), Nonce: d.fixed(), At: d.anyPoint(), Colour: board.Colour(d.byte())}
-		f.Message = user.PlaceTile{Request: r, ReplyTo: ref, Forwarded: forwarded}
+		f.Message = user.PlaceTile{Request: r, ReplyTo: ref, LastHop: lastHop}
 	case kindRegister:
-		f.Message = user.RegisterSession{User: f.User, Session: ref, Forwarded: forwarded}
+		f.Message = user.RegisterSession{User: f.User, Session: ref, LastHop: lastHop}
 	case kindForget:
-		f.Message = user.ForgetSession{User: f.User, Session: ref, Forwarded: forwarded}
+		f.Message = user.ForgetSession{User: f.User, Session: ref, LastHop: lastHop}
 	default:
-		m := user.SetBan{User: f.User, ReplyTo: ref, Forwarded: forwarded, UntilMs: d.int()}
+		m := user.SetBan{User: f.User, ReplyTo: ref, LastHop: lastHop, UntilMs: d.int()}
 		if d.flag() {
 			m.Note = &store.BanNote{By: d.user()}
 			m.Note.SetTexts(d.text(board.WhyBytesMax))
@@ -235,7 +235,7 @@ func (d *reader) toSession(kind messageKind) any {
 
 func (d *reader) placements() any {
 	m := region.ApplyPlacements{
-		Shard: d.shard(), Block: d.block(), LowWater: d.uint(), SettingsVersion: d.uint(), Forwarded: d.flag(), From: d.text(store.OwnerAddressMax),
+		Shard: d.shard(), Block: d.block(), LowWater: d.uint(), SettingsVersion: d.uint(), LastHop: d.flag(), From: d.text(store.OwnerAddressMax),
 	}
 	if d.bad || len(d.b) == 0 {
 		d.fail()
@@ -308,7 +308,7 @@ func (d *reader) node() any {
 	}
 	m.Ready = d.flag()
 	for n := d.count(); n > 0 && !d.bad; n-- {
-		m.Shards = append(m.Shards, ShardStatus{Shard: d.shard(), Version: d.uint(), PendingUnderOlder: d.count()})
+		m.Shards = append(m.Shards, ShardStatus{Shard: d.shard(), Version: d.uint(), PendingWithOldSettings: d.count()})
 	}
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		m.Blocks = append(m.Blocks, feed.BlockCount{Block: d.block(), Placements: d.uint()})

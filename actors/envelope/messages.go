@@ -36,9 +36,9 @@ type NodeStatus struct {
 
 // ShardStatus reports which settings a shard uses.
 type ShardStatus struct {
-	Shard             int
-	Version           uint64
-	PendingUnderOlder int // pending placements that were recorded under older settings
+	Shard                  int
+	Version                uint64
+	PendingWithOldSettings int // pending placements that were recorded under older settings
 }
 
 // TileRequest is GetTile for a block on another node. Answer: TileReply.

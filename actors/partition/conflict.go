@@ -16,9 +16,9 @@ type Conflict struct {
 	untilMs int64  // until when this node yields
 }
 
-// Lost records a conflict with the owner of head. If the winner has our own address, its commit dates from before our restart, and we do not
+// RecordLoss records a conflict with the owner of head. If the winner has our own address, its commit dates from before our restart, and we do not
 // yield. random returns jitter.
-func (c *Conflict) Lost(wallMs int64, head store.Head, self string, random func() uint64) {
+func (c *Conflict) RecordLoss(wallMs int64, head store.Head, self string, random func() uint64) {
 	if head.Owner.Address == self {
 		return
 	}
@@ -32,5 +32,5 @@ func (c *Conflict) Yields(wallMs int64) bool { return StillWaiting(wallMs, c.unt
 // StopYielding ends the conflict early.
 func (c *Conflict) StopYielding() { c.untilMs = 0 }
 
-// Loaded forgets the winner after the partition was loaded again.
-func (c *Conflict) Loaded() { c.Winner = "" }
+// ForgetWinner forgets the winner after the partition was loaded again.
+func (c *Conflict) ForgetWinner() { c.Winner = "" }

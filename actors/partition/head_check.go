@@ -37,8 +37,8 @@ func (h *HeadCheck) BackOff(wallMs int64) {
 	h.Reschedule(wallMs)
 }
 
-// Committed records a commit of this node, which counts as a check. Checks continue only if other nodes share the store.
-func (h *HeadCheck) Committed(wallMs int64, shared bool) {
+// RecordCommit records a commit of this node, which counts as a check. Checks continue only if other nodes share the store.
+func (h *HeadCheck) RecordCommit(wallMs int64, shared bool) {
 	if h.Due(wallMs) {
 		h.BackOff(wallMs)
 	} else {

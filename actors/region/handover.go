@@ -48,11 +48,11 @@ func (b *Block) takeQueued() []ApplyPlacements {
 		delete(b.byTicket, entry.Ticket)
 		shard := int(entry.Ticket.Shard)
 		i := slices.IndexFunc(deliveries, func(m ApplyPlacements) bool {
-			return m.Shard == shard && m.From == entry.from && m.Forwarded == entry.forwarded
+			return m.Shard == shard && m.From == entry.from && m.LastHop == entry.lastHop
 		})
 		if i < 0 {
 			i = len(deliveries)
-			deliveries = append(deliveries, ApplyPlacements{Shard: shard, Block: b.id, From: entry.from, Forwarded: entry.forwarded})
+			deliveries = append(deliveries, ApplyPlacements{Shard: shard, Block: b.id, From: entry.from, LastHop: entry.lastHop})
 		}
 		deliveries[i].Placements = append(deliveries[i].Placements, entry.OutboxRecord)
 	}
@@ -63,7 +63,7 @@ func (b *Block) takeQueued() []ApplyPlacements {
 // lostConflict handles a conflict: the store has a newer head, which another commit wrote.
 func (b *Block) lostConflict(wallMs int64, head store.Head) {
 	if head.Owner.SettingsVersion >= b.rules.Version() { // yield only if the winner has current settings; otherwise it may still use the old region size (ADR 0017)
-		b.conflict.Lost(wallMs, head, b.node.Address, b.random)
+		b.conflict.RecordLoss(wallMs, head, b.node.Address, b.random)
 	}
 	b.needSettings(head)
 	b.unload(wallMs)

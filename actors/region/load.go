@@ -18,7 +18,7 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 		return
 	}
 	b.loaded = true
-	b.conflict.Loaded()
+	b.conflict.ForgetWinner()
 	b.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	b.state, b.commits.Version, b.snapshotVersion = m.State, m.State.Version, m.SnapshotVersion
 	if b.state.Version > b.snapshotVersion {

@@ -17,7 +17,7 @@ type commitBuilder struct {
 }
 
 func newCommitBuilder(s *Shard, atMs int64) *commitBuilder {
-	rows := min(s.removals+len(s.queue)+len(s.bans), store.CommitRowsMax)
+	rows := min(s.awaitingRemoval+len(s.queue)+len(s.bans), store.CommitRowsMax)
 	return &commitBuilder{
 		s: s, sealed: sealedChanges{atMs: atMs, settingsVersion: s.rules.Version()}, rows: make([]store.Row, 0, rows), rowIndex: make(map[string]int, rows),
 	}
@@ -78,7 +78,7 @@ func (b *commitBuilder) addBans() {
 
 // addRemovals removes applied placements from the outbox, and writes their sequences into the rows of their users.
 func (b *commitBuilder) addRemovals() {
-	if b.s.removals == 0 {
+	if b.s.awaitingRemoval == 0 {
 		return
 	}
 	for _, entry := range b.s.outbox {

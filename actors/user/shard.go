@@ -44,14 +44,14 @@ type Shard struct {
 	rules         *partition.Rules // the newest settings that the shard knows
 	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
-	ownedElsewhere    bool  // another node owns the shard, as far as this node knows
-	graceUntilMs      int64 // end of the grace period in which this node still serves a shard that has moved
-	releaseByMs       int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
-	ownerReleasedAtMs int64 // when the previous owner reported that it has left
-	loaded            bool
-	loading           bool
-	loadAtMs          int64 // earliest time of the next load
-	conflict          partition.Conflict
+	ownedElsewhere        bool  // another node owns the shard, as far as this node knows
+	serveForwardedUntilMs int64 // end of the grace period in which this node still serves a shard that has moved
+	releaseDeadlineMs     int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
+	previousOwnerLeftAtMs int64 // when the previous owner reported that it has left
+	loaded                bool
+	loading               bool
+	loadAtMs              int64 // earliest time of the next load
+	conflict              partition.Conflict
 
 	headCheck           partition.HeadCheck
 	reportAgain         bool                          // see reportSettings
@@ -66,7 +66,7 @@ type Shard struct {
 	bans                []RequestBan
 	sealed              sealedChanges
 	unconfirmed         int   // placements that are queued, sealed or pending
-	removals            int   // applied placements that are still in the outbox
+	awaitingRemoval     int   // applied placements that are still in the outbox
 	removeAtMs          int64 // when the shard commits just to remove them
 	jobs                jobs  // empty except in the ops shard
 	out                 []ShardEffect
@@ -97,7 +97,7 @@ func (s *Shard) reset() {
 	s.loaded, s.loading = false, false
 	s.headSettingsVersion, s.lastAtMs = 0, 0
 	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedChanges{}
-	s.unconfirmed, s.removals, s.removeAtMs = 0, 0, 0
+	s.unconfirmed, s.awaitingRemoval, s.removeAtMs = 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
 	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
 }
@@ -115,7 +115,7 @@ func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.seale
 // have to be removed from the outbox.
 func (s *Shard) Unfinished() int {
 	if s.ownedElsewhere {
-		return s.unconfirmed + s.removals
+		return s.unconfirmed + s.awaitingRemoval
 	}
 	return s.unconfirmed
 }
@@ -159,13 +159,13 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 	return s.out
 }
 
-// ForUser handles a message to a user of this shard.
-func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []ShardEffect {
+// DeliverToUser passes a message to a user of this shard, or forwards it to the winner of a conflict.
+func (s *Shard) DeliverToUser(wallMs int64, user board.UserID, message Message) []ShardEffect {
 	s.out = s.out[:0]
 	s.extendGrace(wallMs)
 	if s.conflict.Yields(wallMs) {
-		marked, wasForwarded := MarkForwarded(message)
-		if !wasForwarded {
+		marked, wasLastHop := MarkLastHop(message)
+		if !wasLastHop {
 			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: marked})
 			return s.out
 		}
@@ -176,8 +176,8 @@ func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []Shar
 	return s.out
 }
 
-// FromUser handles a request of a user actor to its shard.
-func (s *Shard) FromUser(wallMs int64, effect Effect) []ShardEffect {
+// HandleUserRequest handles a request of a user actor to its shard.
+func (s *Shard) HandleUserRequest(wallMs int64, effect Effect) []ShardEffect {
 	s.out = s.out[:0]
 	switch e := effect.(type) {
 	case RequestRow:
@@ -230,9 +230,9 @@ func (s *Shard) hasWork(wallMs int64) bool {
 	case len(s.queue) > 0 && s.refuseAllWith == board.CodeOK, len(s.bans) > 0:
 		return true
 	case s.ownedElsewhere:
-		return s.removals > 0 // the next owner should find an empty outbox
+		return s.awaitingRemoval > 0 // the next owner should find an empty outbox
 	}
-	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemovalDelayMs)
+	removalsDue := s.awaitingRemoval > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemovalDelayMs)
 	newSettings := s.headSettingsVersion != s.rules.Version()
 	return removalsDue || newSettings || s.jobs.changed() || s.headCheck.Due(wallMs)
 }
@@ -343,7 +343,7 @@ func (s *Shard) committed(wallMs int64) {
 	sealed := s.sealed
 	newSettings := sealed.settingsVersion != s.headSettingsVersion
 	s.lastAtMs, s.headSettingsVersion = sealed.atMs, sealed.settingsVersion
-	s.headCheck.Committed(wallMs, s.node.Shared)
+	s.headCheck.RecordCommit(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {
 		s.applyBan(ban)
@@ -390,5 +390,5 @@ func (s *Shard) reportSettings() {
 		}
 	}
 	s.reportAgain = older > 0
-	s.emit(SettingsApplied{Shard: s.index, Version: s.headSettingsVersion, PendingUnderOlder: older})
+	s.emit(SettingsApplied{Shard: s.index, Version: s.headSettingsVersion, PendingWithOldSettings: older})
 }

@@ -57,10 +57,10 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 // confirm marks a placement as applied, and tells its user or job.
 func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint64) {
 	entry.state, entry.sequence, entry.version = entryApplied, sequence, version
-	if s.removals == 0 {
+	if s.awaitingRemoval == 0 {
 		s.removeAtMs = wallMs + RemovalDelayMs
 	}
-	s.removals++
+	s.awaitingRemoval++
 	s.freeCapacity(entry)
 	if entry.Kind == board.KindUser {
 		s.tell(entry.User, PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})

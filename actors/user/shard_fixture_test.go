@@ -65,7 +65,7 @@ func (f *shardFixture) send(m ShardMessage) []ShardEffect {
 }
 
 func (f *shardFixture) fromUser(e Effect) []ShardEffect {
-	return slices.Clone(f.shard.FromUser(f.nowMs, e))
+	return slices.Clone(f.shard.HandleUserRequest(f.nowMs, e))
 }
 
 // request asks for the user's next placement.

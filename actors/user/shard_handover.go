@@ -27,13 +27,13 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			releasedRecently := !partition.Elapsed(wallMs, s.ownerReleasedAtMs, handoverMs)
+			releasedRecently := !partition.Elapsed(wallMs, s.previousOwnerLeftAtMs, handoverMs)
 			if m.Handover && !releasedRecently {
 				s.loadAtMs += handoverMs // wait for the previous owner
 			}
 		}
 	case !m.Owned && !s.ownedElsewhere: // this node loses it
-		s.ownedElsewhere, s.graceUntilMs, s.releaseByMs = true, 0, wallMs+ReleaseMs
+		s.ownedElsewhere, s.serveForwardedUntilMs, s.releaseDeadlineMs = true, 0, wallMs+ReleaseMs
 		if !s.loaded && !s.loading {
 			s.emit(TellNextOwner{})
 		}
@@ -44,7 +44,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	}
 	if m.MemberLeft {
 		for _, delivery := range s.prepareDeliveries(wallMs, s.pendingPlacements()) {
-			delivery.Forwarded = true // nothing is forwarded twice, so a receiver with an older view will not pass it to the dead node
+			delivery.LastHop = true // or a receiver with an older view would forward it to the dead node
 			s.emit(SendPlacements{delivery})
 		}
 	}
@@ -65,7 +65,7 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 
 // previousOwnerReleased ends the wait for the previous owner. Its message may arrive before the membership change.
 func (s *Shard) previousOwnerReleased(wallMs int64) {
-	s.ownerReleasedAtMs = wallMs
+	s.previousOwnerLeftAtMs = wallMs
 	if !s.loaded && !s.loading && !s.ownedElsewhere {
 		s.loadAtMs = wallMs
 	}
@@ -81,15 +81,15 @@ func (s *Shard) ProcessResumed(wallMs int64) []ShardEffect {
 
 // mayServe reports whether the shard belongs to this node, or is in its grace period here.
 func (s *Shard) mayServe(wallMs int64) bool {
-	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
+	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.serveForwardedUntilMs, partition.ForwardedGraceMs)
 }
 
 // extendGrace lets the shard serve for ForwardedGraceMs although another node owns it. A node that sends us a user's request believes that we
 // own the shard, and a request is never forwarded twice.
 func (s *Shard) extendGrace(wallMs int64) {
 	if s.ownedElsewhere {
-		s.graceUntilMs = wallMs + partition.ForwardedGraceMs
-		s.releaseByMs = s.graceUntilMs + ReleaseMs
+		s.serveForwardedUntilMs = wallMs + partition.ForwardedGraceMs
+		s.releaseDeadlineMs = s.serveForwardedUntilMs + ReleaseMs
 	}
 }
 
@@ -100,8 +100,8 @@ func (s *Shard) releaseIfDone(wallMs int64) {
 	if inactive || s.mayServe(wallMs) || s.commits.InFlight != nil {
 		return
 	}
-	unfinished := s.unconfirmed + s.removals + len(s.bans)
-	if unfinished > 0 && partition.StillWaiting(wallMs, s.releaseByMs, partition.ForwardedGraceMs+ReleaseMs) {
+	unfinished := s.unconfirmed + s.awaitingRemoval + len(s.bans)
+	if unfinished > 0 && partition.StillWaiting(wallMs, s.releaseDeadlineMs, partition.ForwardedGraceMs+ReleaseMs) {
 		return
 	}
 	queue := s.queue

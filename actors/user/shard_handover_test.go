@@ -13,7 +13,7 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
 	s.SetOwned(coretest.StartMs, OwnerChanged{Owned: false})
 	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
-	coretest.None[StopUsers](t, s.FromUser(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
+	coretest.None[StopUsers](t, s.HandleUserRequest(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
 	coretest.One[StopUsers](t, s.SetOwned(coretest.StartMs+1, OwnerChanged{Owned: false}))
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+2, OwnerChanged{Owned: true, Handover: true}))
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{Owned: false}))
@@ -31,7 +31,7 @@ func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 	f.request(alice, board.Point{X: 1, Y: 1})
 	f.commit()
 	coretest.None[SendPlacements](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true}))
-	if sent := coretest.One[SendPlacements](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
+	if sent := coretest.One[SendPlacements](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.LastHop || len(sent.Message.Placements) != 1 {
 		t.Errorf("resent %+v, want one placement marked as forwarded", sent.Message)
 	}
 }

@@ -32,7 +32,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	}
 	s.loaded = true
 	s.headCheck.Restart(wallMs, partition.HeadCheckMs)
-	s.conflict.Loaded()
+	s.conflict.ForgetWinner()
 	s.commits.Version = m.Head.Version
 	s.headSettingsVersion, s.lastAtMs = m.Head.Owner.SettingsVersion, state.LastAtMs
 	if err := s.jobs.load(m.Jobs); err != nil {
@@ -162,7 +162,7 @@ func (s *Shard) newestBan(read RowRead, changes *rowChanges) store.Ban {
 // lostConflict handles a conflict: the store has a newer head, which another commit wrote.
 func (s *Shard) lostConflict(wallMs int64, head store.Head) {
 	s.needSettings(head)
-	s.conflict.Lost(wallMs, head, s.node.Address, s.random)
+	s.conflict.RecordLoss(wallMs, head, s.node.Address, s.random)
 	s.unload(wallMs)
 }
 

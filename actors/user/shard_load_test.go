@@ -20,7 +20,7 @@ func (f *shardFixture) loseConflict(owner partition.Node) []ShardEffect {
 
 func TestShardYields(t *testing.T) {
 	place := func(forwarded bool) PlaceTile {
-		return PlaceTile{Request: board.PlaceRequest{User: alice, Turn: 1}, ReplyTo: ref(1), Forwarded: forwarded}
+		return PlaceTile{Request: board.PlaceRequest{User: alice, Turn: 1}, ReplyTo: ref(1), LastHop: forwarded}
 	}
 	f := newShardFixture(t)
 	f.request(alice, inBlock(0))
@@ -30,8 +30,8 @@ func TestShardYields(t *testing.T) {
 	for _, m := range []Message{
 		place(false), RegisterSession{User: alice}, ForgetSession{User: alice}, SetBan{User: alice},
 	} {
-		forward := coretest.One[ForwardToOwner](t, f.shard.ForUser(f.nowMs, alice, m))
-		if _, again := MarkForwarded(forward.Message); forward.Address != coretest.NodeB.Address || !again {
+		forward := coretest.One[ForwardToOwner](t, f.shard.DeliverToUser(f.nowMs, alice, m))
+		if _, again := MarkLastHop(forward.Message); forward.Address != coretest.NodeB.Address || !again {
 			t.Fatalf("forwarded %+v, want a marked message to node B", forward)
 		}
 	}
@@ -41,7 +41,7 @@ func TestShardYields(t *testing.T) {
 	f = newShardFixture(t)
 	f.request(alice, inBlock(0))
 	f.loseConflict(coretest.NodeB)
-	effects = slices.Clone(f.shard.ForUser(f.nowMs, alice, place(true)))
+	effects = slices.Clone(f.shard.DeliverToUser(f.nowMs, alice, place(true)))
 	coretest.One[TellUser](t, effects) // once forwarded it is served
 	f.load(effects)
 
@@ -166,7 +166,7 @@ func TestShardLoads(t *testing.T) {
 	t.Run("a failed load is retried", func(t *testing.T) {
 		s := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random())
 		load := coretest.One[LoadShard](t, s.Receive(f.nowMs, ShardTick{}))
-		s.FromUser(f.nowMs, RequestRow{User: alice, Generation: load.Generation, Instance: 7})
+		s.HandleUserRequest(f.nowMs, RequestRow{User: alice, Generation: load.Generation, Instance: 7})
 		effects := s.Receive(f.nowMs, ShardLoaded{Generation: load.Generation, Failed: true})
 		coretest.None[LoadShard](t, effects)
 		coretest.None[TellUser](t, effects) // one store node may be gone: the next try goes to another

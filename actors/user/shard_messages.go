@@ -124,8 +124,8 @@ type ForwardToOwner struct {
 type SettingsApplied struct {
 	Shard   int
 	Version uint64
-	// PendingUnderOlder counts pending placements that were recorded under older settings.
-	PendingUnderOlder int
+	// PendingWithOldSettings counts pending placements that were recorded under older settings.
+	PendingWithOldSettings int
 }
 
 // ShardNeedsSettings asks for newer settings, because another owner has committed under them.
@@ -179,7 +179,7 @@ type Delivery struct {
 	Placements      []store.OutboxRecord
 	SettingsVersion uint64
 	From            string // address of the shard's node
-	Forwarded       bool   // the receiver must not forward it again, even if it does not own the block
+	LastHop         bool   // the receiver must not forward it again, even if it does not own the block
 }
 
 // OwnerChanged tells a shard of a membership change. From: the system.

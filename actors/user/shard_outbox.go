@@ -121,7 +121,7 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 			changes.row.Ban = ban
 		}
 	}
-	s.removals -= len(removals)
+	s.awaitingRemoval -= len(removals)
 }
 
 // lowWater returns the commit number of the oldest outbox ticket for block b, or the next commit number if there is none. All older tickets

@@ -286,13 +286,13 @@ func TestShardReportsActiveSettings(t *testing.T) {
 	outbox := f.outbox()
 	newer := coretest.Rules(f.rules, nil)
 	coretest.One[TakeShardSlot](t, f.send(SettingsChanged{newer}))
-	if e := coretest.One[SettingsApplied](t, f.commit()); e.Version != newer.Version() || e.PendingUnderOlder != 1 || e.Shard != f.index {
+	if e := coretest.One[SettingsApplied](t, f.commit()); e.Version != newer.Version() || e.PendingWithOldSettings != 1 || e.Shard != f.index {
 		t.Fatalf("got %+v, want the new version and one older placement", e)
 	}
 	f.confirm(outbox...)
 	f.nowMs += RemovalDelayMs
 	f.send(ShardTick{})
-	if e := coretest.One[SettingsApplied](t, f.commit()); e.PendingUnderOlder != 0 {
+	if e := coretest.One[SettingsApplied](t, f.commit()); e.PendingWithOldSettings != 0 {
 		t.Fatalf("got %+v, want no older placement", e)
 	}
 	f.request(bob, inBlock(0))

@@ -21,36 +21,36 @@ type Message interface{ userMessage() }
 
 // PlaceTile asks for a placement. From: a session. Answer: Answer to ReplyTo. Can come from another node.
 type PlaceTile struct {
-	Request   board.PlaceRequest
-	ReplyTo   SessionRef
-	Forwarded bool             // the receiver must not forward it again: it handles the request or answers "busy"
-	Rules     *partition.Rules // set by the shard
+	Request board.PlaceRequest
+	ReplyTo SessionRef
+	LastHop bool             // the receiver must not forward it again: it handles the request or answers "busy"
+	Rules   *partition.Rules // set by the shard
 }
 
 // RegisterSession subscribes a session to the user's status. From: a subscriber, again after each membership change. Answer: TellStatus. Can
 // come from another node.
 type RegisterSession struct {
-	User      board.UserID
-	Session   SessionRef
-	Forwarded bool
-	Rules     *partition.Rules
+	User    board.UserID
+	Session SessionRef
+	LastHop bool
+	Rules   *partition.Rules
 }
 
 // ForgetSession cancels a registration. From: a subscriber. Can come from another node.
 type ForgetSession struct {
-	User      board.UserID
-	Session   SessionRef
-	Forwarded bool
+	User    board.UserID
+	Session SessionRef
+	LastHop bool
 }
 
 // SetBan bans a user until a time in Unix milliseconds, or lifts the ban if that is 0. From: the admin API. Answer: Answer
 // with VerdictAccepted when it is durable. Can come from another node.
 type SetBan struct {
-	User      board.UserID
-	UntilMs   int64
-	Note      *store.BanNote
-	ReplyTo   SessionRef
-	Forwarded bool
+	User    board.UserID
+	UntilMs int64
+	Note    *store.BanNote
+	ReplyTo SessionRef
+	LastHop bool
 }
 
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
@@ -207,21 +207,21 @@ func withRules(m Message, rules *partition.Rules) Message {
 	}
 }
 
-// MarkForwarded returns the message marked as forwarded, and whether it was marked already. Messages are forwarded once at most.
-func MarkForwarded(m Message) (marked Message, wasForwarded bool) {
+// MarkLastHop returns the message with LastHop set, and whether it was set already. So a message is forwarded once at most.
+func MarkLastHop(m Message) (marked Message, wasLastHop bool) {
 	switch m := m.(type) {
 	case PlaceTile:
-		wasForwarded, m.Forwarded, m.Rules = m.Forwarded, true, nil
-		return m, wasForwarded
+		wasLastHop, m.LastHop, m.Rules = m.LastHop, true, nil
+		return m, wasLastHop
 	case RegisterSession:
-		wasForwarded, m.Forwarded, m.Rules = m.Forwarded, true, nil
-		return m, wasForwarded
+		wasLastHop, m.LastHop, m.Rules = m.LastHop, true, nil
+		return m, wasLastHop
 	case ForgetSession:
-		wasForwarded, m.Forwarded = m.Forwarded, true
-		return m, wasForwarded
+		wasLastHop, m.LastHop = m.LastHop, true
+		return m, wasLastHop
 	case SetBan:
-		wasForwarded, m.Forwarded = m.Forwarded, true
-		return m, wasForwarded
+		wasLastHop, m.LastHop = m.LastHop, true
+		return m, wasLastHop
 	default:
 		return m, true // never leaves its node
 	}

@@ -17,11 +17,11 @@ import (
 // cmd/placed when they build the program for TestMutants (mutated_test.go).
 const (
 	mutantNone  = ""
-	mutantFence = "fence" // commits of shards are applied whatever the version is
-	mutantEarly = "early" // commits are reported as applied before they are written
-	mutantGap   = "gap"   // the feed ignores gaps in sequences
-	mutantRoom  = "room"  // shards accept more placements than their limits allow
-	mutantStale = "stale" // a user's row is read once, and answered from memory for as long as the process lives
+	mutantFence = "no-condition" // commits of shards are applied whatever the version is
+	mutantEarly = "early-ack"    // commits are reported as applied before they are written
+	mutantGap   = "gaps-ignored" // the feed ignores gaps in sequences
+	mutantRoom  = "no-limits"    // shards accept more placements than their limits allow
+	mutantStale = "stale-row"    // a user's row is read once, and answered from memory for as long as the process lives
 )
 
 func mutantStore(s store.Store) store.Store {
