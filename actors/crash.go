@@ -17,9 +17,9 @@ const (
 	CrashAfterBlockCommit = "after-block-commit"
 	// CrashBeforeRemoval: the placement is on the board, but still in the outbox. The shard sends it again, as above.
 	CrashBeforeRemoval = "before-removal"
-	// CrashBeforeSettingsCommit: the change of settings is not durable. The old settings stay in force.
+	// CrashBeforeSettingsCommit: the change of settings is not durable. The old settings stay active.
 	CrashBeforeSettingsCommit = "before-settings-commit"
-	// CrashAfterSettingsCommit: the change is durable, but has not been announced. All nodes read it when they start.
+	// CrashAfterSettingsCommit: the change is durable, but has not been announced. The node reads it when it restarts, and tells the others.
 	CrashAfterSettingsCommit = "after-settings-commit"
 )
 

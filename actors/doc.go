@@ -13,6 +13,7 @@
 // Read them in this order, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
 // transport asks. The router (router.go) knows on which node an actor runs. A placement enters at [System.Receive].
 //
+// The comment of each message names its sender ("From:") and its reply ("Answer:").
 // Read-only requests, such as region.GetTile, are the one exception to effects: they carry a Reply function, which the core calls directly.
 //
 // No actor waits for another one or for the store: answers arrive as messages. Two actors for the same shard or block cannot break the board,

@@ -30,7 +30,7 @@ type Network interface {
 type Peer struct {
 	Address     string
 	Incarnation uint64
-	Serving     bool // owns its share
+	Serving     bool // may own shards and regions
 	Isolated    bool // owns nothing, because it reaches too few of the others
 	Edge        bool // never owns anything
 }
@@ -45,7 +45,7 @@ const (
 	nodeStatusMs = 1000
 	// nodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
 	nodeStatusBlocksMax = 2048
-	// storeGraceMs is how long the store may fail for a node before it gives up its share to nodes that reach the store.
+	// storeGraceMs is how long the store may fail for a node before it leaves its shards and regions to nodes that reach the store.
 	storeGraceMs = 2000
 	// peerStaleMs is how long the status of a node counts as current.
 	peerStaleMs = 3500
@@ -54,7 +54,7 @@ const (
 	registerAgainMs = 1500
 	// blockTimeoutMs is how long a node that starts waits for a block's owner before it reads the block itself.
 	blockTimeoutMs = 3000
-	// nonMemberMs is how long /readyz names a node outside the cluster that writes to the board.
+	// nonMemberMs is how long /readyz reports the address of a node outside the cluster, after that node has committed to the store.
 	nonMemberMs = 30_000
 	// clockReadingsMax is how many readings of a peer's clock are kept, one every nodeStatusMs.
 	clockReadingsMax = 10
@@ -70,7 +70,7 @@ func (s *System) OthersServe() bool {
 	return s.config.Network != nil && s.othersServing() > 0
 }
 
-// othersServing counts the other nodes of the view that own their share.
+// othersServing counts the other nodes of the view that may own shards and regions.
 func (s *System) othersServing() (n int) {
 	for _, p := range s.config.Network.Peers() {
 		if p.Serving && p.Address != s.node.Address {
@@ -132,7 +132,7 @@ func (s *System) applyView(ownership *clusterOwnership) (memberLeft bool) {
 	return memberLeft
 }
 
-// takeOver loads every used block of this node's share, because their last commits may be unpublished. Old owners that are still
+// takeOver loads every used block that this node owns, because their last commits may be unpublished. Old owners that are still
 // running first get time to finish their commits.
 func (s *System) takeOver(memberLeft bool) {
 	if s.config.Role != RolePeer {

@@ -9,7 +9,7 @@ import (
 
 // Whether this node may own shards and regions. A node with a wrong clock or without the store leaves them to the others.
 
-// Join lets this node own its share of the board. In a cluster it first compares its clock with the other nodes, for at most joinTimeoutMs.
+// Join lets this node own shards and regions in its cluster. It first compares its clock with the other nodes, for at most joinTimeoutMs.
 // With a fast clock it would end cooldowns too early.
 func (s *System) Join() {
 	s.timers.Go(func() {
@@ -77,8 +77,8 @@ func (s *System) checkClock() bool {
 	return outvoted || !trusted && s.OthersServe()
 }
 
-// checkStore reports whether the store has failed for this node for storeGraceMs, but works for another one. If it fails for all, giving up the
-// share would not help.
+// checkStore reports whether the store has failed for this node for storeGraceMs, but works for another one. If it fails for all, moving
+// shards and regions would not help.
 func (s *System) checkStore() bool {
 	s.state.mu.Lock()
 	failing := s.state.health.Err != nil

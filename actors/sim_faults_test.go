@@ -214,7 +214,8 @@ func (w *world) reloadShard(n *simNode) {
 	s.receive(processResumed{})
 }
 
-// repeatAfterReload gives a shard a request of an earlier generation. A very slow user actor does the same, but only in one of thousands of seeds.
+// repeatAfterReload gives a shard a request of an earlier generation. A very slow user actor causes that in only one of thousands of seeds,
+// so this forces it.
 func (w *world) repeatAfterReload(shard *simActor, request user.RequestPlacement) {
 	shard.n.later(w.between(100, 8000), "stale request", func() {
 		if shard.shell.(*shardActor).core.Generation() != request.Generation {

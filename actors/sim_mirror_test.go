@@ -93,7 +93,7 @@ func (m *simMirror) receive(message wire.ServerMessage) {
 	case *wire.Frame:
 		m.frame(x)
 	case *wire.SettingsChanged:
-		m.applySettings(x.Settings) // in force for all that follows
+		m.applySettings(x.Settings) // active for all that follows
 	case *wire.ChunkHashes:
 		m.hashes(x)
 	case *wire.Heartbeat:

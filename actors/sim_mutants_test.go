@@ -71,8 +71,8 @@ var mutants = map[string][]patch{
 	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 
 	// Shells and routing.
-	"changed bytes after an unknown outcome": {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
-	"sessions counted from one in every run": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
+	"changed bytes after an unknown outcome":  {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
+	"session IDs start at 1 in every process": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
 		{"router.go", "if wasLastHop", "OLD && !MUTANT"},
 		{"router_regions.go", "&& !m.LastHop {", "&& (!m.LastHop || MUTANT) {"},
@@ -80,7 +80,7 @@ var mutants = map[string][]patch{
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
 
 	// What the actors expect of the network and the store.
-	"packet for an earlier run accepted": {{"sim_net_test.go", "own := n.identity()", "OLD; if MUTANT { p.to.Incarnation = own.Incarnation }"}},
+	"packet for an earlier process accepted": {{"sim_net_test.go", "own := n.identity()", "OLD; if MUTANT { p.to.Incarnation = own.Incarnation }"}},
 	"store without a condition": {{"sim_store_test.go", "r := w.stored.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
 		c = c.Clone(); c.Head.Version = w.stored.Head(c.Partition).Version + 1
 	}; OLD`}},

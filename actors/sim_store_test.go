@@ -117,7 +117,8 @@ func (w *world) storeDelay() int64 {
 func roundTrip[T any](n *simNode, what string, call func() (T, error)) (result T, err error) {
 	w, planning := n.w, &n.sys.storeIO.rollback.mu
 	if w.task == nil || !planning.TryLock() {
-		return call() // neither a starting node nor a task that holds a mutex can wait
+		// Answer at once during startup, and while a rollback is planned. Suspending a task that holds the mutex would deadlock the simulation.
+		return call()
 	}
 	planning.Unlock()
 	n.sleep(w.storeDelay(), what)

@@ -38,7 +38,7 @@ type scenario struct {
 	steps       int
 	slotsMax    int
 	subscribers int
-	crowd       int // Config.PaceAboveViewers
+	crowd       int // viewers of one subscriber above which its writes are paced
 	speed       int // most messages and events per step; at a low speed, mailboxes fill up
 
 	// Probabilities per message that may cross nodes.
@@ -78,9 +78,9 @@ type world struct {
 	storeDown        bool // the store answers nothing
 	storeUpAtMs      int64
 	nodes            []*simNode
-	zombies          []*simNode       // old processes that keep running beside their successors
-	formerMembers    []cluster.Member // former members
-	hops             int              // how often the current message has crossed the network
+	zombies          []*simNode // old processes that keep running beside their successors
+	formerMembers    []cluster.Member
+	hops             int // how often the current message has crossed the network
 	events           []simEvent
 	mailboxes        int        // how many were made
 	ready            []*mailbox // mailboxes with messages; sorted, so that map iteration in the product cannot change a run

@@ -55,7 +55,7 @@ const (
 	ShardCountTimeout = time.Second
 )
 
-// subscribersDefault is the number of subscribers, unless there are more processors. More subscribers have fewer sessions each, so
+// By default a node has subscribersDefault subscriber actors, or one for each processor if that is more. More subscribers have fewer sessions each, so
 // answers wait less behind the writes of a frame: about 6 ms with 16,000 sessions on a node.
 const subscribersDefault = 32
 

@@ -12,7 +12,7 @@ import (
 )
 
 // Drain prepares the node for stopping. It hands its shards and regions to other nodes or, without others, refuses new placements. It returns
-// when no placement is pending, or when ctx ends. transport asks the sessions to move.
+// when no placement is unfinished, or when ctx ends. transport asks the sessions to move.
 func (s *System) Drain(ctx context.Context) {
 	s.draining.Store(true)
 	if s.config.Network != nil {

@@ -195,7 +195,7 @@ func TestSettingsApplyFromTheNextCommit(t *testing.T) {
 			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", ""); err != nil {
 				t.Fatal(err)
 			}
-			n.waitFor("in force", func() bool { return n.Status(n.t.Context()).InForce })
+			n.waitFor("active", func() bool { return n.Status(n.t.Context()).InForce })
 		}
 		change(func(s *board.Settings) { s.CooldownMs = 24 * 3600 * 1000 })
 		<-time.After(time.Minute) // a longer cooldown does not extend a running one

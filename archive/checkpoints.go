@@ -20,7 +20,7 @@ const checkpointStep = 2048
 type blockChunks = [board.BlockChunks]*board.PastChunk
 
 // timeline finds past states of one block. It starts from a stored checkpoint and replays a few commits.
-// Any node may write the next checkpoint: the store accepts one, and the other nodes read it.
+// A segment is the commits between two checkpoints. Any node may write the next checkpoint: the store accepts one, and the other nodes read it.
 type timeline struct {
 	store    Store
 	block    board.BlockID

@@ -1,6 +1,8 @@
 // Package archive reads a board's history from the journals: placements merged by time, past boards and heat maps. It
 // also imports the public CSV files of r/place, and exports histories. Begin with Placements, Past or Import.
 //
+// A Shape is the CSV format of one year's public files. A Layout is the size, origin and palette of the board that a file describes.
+//
 // It works directly on a store, without actors. An import fills a board that is not served yet (board.StateLoading). An
 // export can read journals that are still growing. Times are Unix milliseconds.
 package archive

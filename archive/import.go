@@ -22,14 +22,14 @@ type ImportConfig struct {
 	By         string         // the author in the settings' history
 	NowMs      int64          // the time recorded for the board's creation and its settings
 	TempDir    string         // for sorting; "" for the system's. It takes 24 bytes a placement
-	BadRowsMax int64          // more bad rows abort the import before it writes; negative: 1,000 or 1% of the good rows, whichever is more
+	BadRowsMax int64          // how many bad rows may be skipped. If it is negative, 1,000 may, or 1% of the good rows if that is more
 	// Progress is called many times a second. It may be nil.
 	Progress func(Progress)
 	// BadRow is called for every skipped row. It may be nil.
 	BadRow func(*RowError)
 }
 
-// Bad rows that an import tolerates by default.
+// Bad rows that an import tolerates if BadRowsMax is negative.
 const (
 	badRowsAllowed    = 1000 // always tolerated
 	goodRowsPerBadRow = 100

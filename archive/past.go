@@ -149,8 +149,8 @@ func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 	return found.Settings
 }
 
-// settled reports whether every placement up to atMs is on the board. No outbox may hold one. Also, each shard's clock
-// must have passed atMs, unless atMs is more than settledAfterMs ago.
+// settled reports whether every placement up to atMs is on the board. No outbox may hold one. Also, each shard
+// must have committed after atMs, unless atMs is more than settledAfterMs ago.
 func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
 	longAgo := atMs < p.now().UnixMilli()-settledAfterMs
 	for shard := range board.Shards {

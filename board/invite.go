@@ -39,7 +39,7 @@ func (i *Invite) State(nowMs int64) string {
 // Expired reports whether the invite has expired at nowMs.
 func (i *Invite) Expired(nowMs int64) bool { return i.ExpiresMs != 0 && nowMs >= i.ExpiresMs }
 
-// InviteRequest asks for new invites: one for each name, or Count without names.
+// InviteRequest asks for Count new invites. Names is empty, or has a name for each of them.
 type InviteRequest struct {
 	Count     int
 	Names     []UserID

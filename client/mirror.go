@@ -308,7 +308,7 @@ func (m *Mirror) Behind(limit int) []wire.ChunkAt {
 	return list
 }
 
-// Retry makes Behind return the chunks that are still behind after a repair.
+// Retry lets Behind list again the chunks whose last repair did not bring them up to date.
 func (m *Mirror) Retry() {
 	for i := range m.chunks {
 		m.count(&m.chunks[i], -1)

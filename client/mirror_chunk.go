@@ -127,8 +127,8 @@ func (m *Mirror) applyTiles(id board.ChunkID, c *mirrorChunk, start uint64, s *w
 	m.setHeld(id, c, end)
 }
 
-// applySet applies an image of the chunk. The next frames continue from its sequence. An answer to a repair that arrives
-// later is not needed any more. Repairs may overlap, so a repair never moves a chunk back.
+// applySet applies an image of the chunk. The next frames continue from its sequence. The image also satisfies a
+// Repair that is still unanswered. Repairs may overlap, so a repair never moves a chunk back.
 func (m *Mirror) applySet(id board.ChunkID, c *mirrorChunk, s *wire.Section, repair bool) {
 	if !repair || !c.known || s.Sequence > c.sent {
 		c.known, c.sent = true, s.Sequence

@@ -24,8 +24,8 @@ type Options struct {
 	// Token signs in with the token of an earlier session (Session.Token), or a JWT from the board's identity provider. It
 	// overrides Name, Invite and Anonymous.
 	Token string
-	// TokenFile keeps the token of Name or Anonymous between runs. A program needs it to get its name back on a board where names have
-	// owners. Use one file for each name. A new file is readable by its owner only.
+	// TokenFile keeps the token of Name or Anonymous between runs. A program needs it to get its name back on a board with
+	// board.Settings.KeepNames. Use one file for each name. A new file is readable by its owner only.
 	TokenFile string
 	// Room is the room code, if the board asks new players for one.
 	Room string
@@ -61,17 +61,20 @@ type Options struct {
 // nothing while one runs, so hooks must not block and must not wait for the session. They may call its non-blocking
 // methods (PlaceAs, Turn, Tile ...). Nil hooks cost nothing.
 type Hooks struct {
-	// OnState is called on every change of state. It is the only hook that may run on another goroutine.
+	// OnState is called on every change of state. It may run on another goroutine, and even after Close has returned.
 	OnState func(State)
-	// OnHello is called for every new connection.
+	// OnHello is called for every new connection. The first call happens inside Dial.
 	OnHello func(*wire.Hello)
 	// OnFrame is called for every frame.
 	OnFrame func(FrameInfo)
-	// OnSection is called with the placements in one chunk. The section is valid only during the call. Without Mirror, it
-	// gets every placement once, even across reconnects. A run lists them one by one. A patch or an image has only the
-	// result, and Advance says how many placements it covers. Nodes send those when tiles were placed repeatedly, or the
-	// single placements are no longer known. With Mirror, it gets every section before the mirror does, including
-	// duplicates after a reconnect.
+	// OnSection is called with the placements in one chunk. The section is valid only during the call.
+	//
+	// A wire.SectionRun lists the placements one by one. A wire.SectionPatch or wire.SectionSet has only their result, and
+	// Advance says how many placements it covers. Nodes send these two when tiles were placed repeatedly, or the single
+	// placements are no longer known.
+	//
+	// Without Mirror, the hook gets every placement once, even across reconnects. With Mirror, it gets every section before
+	// the mirror does, including duplicates after a reconnect.
 	OnSection func(f FrameInfo, s *wire.Section)
 	// OnPlaced is called for every answer to a Place of this session, and for placements by the same user's other sessions.
 	OnPlaced func(board.PlaceOutcome)
@@ -149,7 +152,7 @@ type Stats struct {
 	Fetches      uint64 // boards fetched over HTTP
 	Repairs      uint64 // chunks whose repair was requested
 	Repeats      uint64 // sections dropped because they had been applied
-	Divergences  uint64 // heartbeats whose hashes differed from the mirror's
+	Divergences  uint64 // checks of all chunks, because a heartbeat's hashes differed or the mirror stayed unsettled
 	Undecodable  uint64 // messages that could not be decoded
 	PlacesResent uint64 // sent again by Place
 }

@@ -20,7 +20,7 @@ type syncer struct {
 
 	pendingBases int // Subscribes without an answer
 	resuming     bool
-	positioned   bool // the mirror's positions are valid for this incarnation, so frames can be applied
+	positioned   bool // the sequence at which each chunk's next frame starts is known, so frames can be applied
 	loading      bool // the board is being fetched
 	unbuffered   bool // while loading: the buffer was full, frames go straight to the mirror
 	buffer       []buffered

@@ -35,7 +35,7 @@ func (s *Service) Owner(name board.UserID) (board.Invite, error) {
 	return s.lookUpInMemory(func(reg *Registry) *board.Invite { return reg.byUser[name] })
 }
 
-// Entry returns the used entry with this ID. Errors are those of Owner, or the store's.
+// Entry returns the entry with this ID, if it has a name. Errors are those of Owner, or the store's.
 func (s *Service) Entry(ctx context.Context, id string) (board.Invite, error) {
 	return s.lookUp(ctx, func(reg *Registry) *board.Invite {
 		if entry := reg.byID[id]; entry != nil && entry.Name != "" {

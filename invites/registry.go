@@ -1,4 +1,4 @@
-// Package invites records who owns which name, who has a role, and what players have reported. This registry is called the registry.
+// Package invites records who owns which name, who has a role, and what players have reported. Together, these records are the registry.
 // An entry (a board.Invite) begins as a host's invite, as a name that a player claims, or as an account at a provider.
 //
 // The registry is a journal of events in the store, one conditional commit each (ADR 0014). A node writes version n only after it has read
@@ -119,8 +119,9 @@ func (reg *Registry) addEntry(e *event, id string) *board.Invite {
 	return entry
 }
 
-// assignName gives an entry its name, and returns the name if another entry loses it. A host's invite and the first host replace an owner.
-// Other events find the name taken only after a restore has joined two journals; then the first owner stays.
+// assignName gives an entry its name, and returns the name if another entry loses it. Events of kindMade and kindFirstHost take the name
+// from its holder. Other events leave it with its first holder. They can find it taken only after a restore, which appends the newer events of the
+// replaced board to the journal of the backup.
 func (reg *Registry) assignName(entry *board.Invite, name board.UserID, e *event) (signedOut board.UserID) {
 	entry.Name = name
 	switch owner := reg.byUser[name]; {

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Bounds of reports. Beyond the first four, reports are refused.
+// Bounds of reports. A report that exceeds one of the first four bounds is refused.
 const (
 	// ReportsPerHour is how many reports one user may send.
 	ReportsPerHour = 5
@@ -17,7 +17,7 @@ const (
 	reportsOpenMax = 500
 	// reportsMax is how many reports a board accepts in all, including merged ones.
 	reportsMax = 20_000
-	// reportsQueuedMax is the share of the guests' queue that reports may fill, so that people can still sign in during a flood.
+	// reportsQueuedMax is the length of the guests' queue at which reports are refused, so that people can still sign in during a flood.
 	reportsQueuedMax = guestQueueMax / 8
 	// reportsHandledMax is how many handled reports stay in memory. Older ones are only in the journal.
 	reportsHandledMax = 200

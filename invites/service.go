@@ -120,7 +120,7 @@ func (s *Service) submit(ctx context.Context, decide decision) error {
 	return s.enqueue(ctx, s.queue, decide)
 }
 
-// submitAsGuest is submit for changes that anybody may request. It is dropped if the caller stops waiting before its turn.
+// submitAsGuest is submit for changes that anybody may request. The change is skipped if ctx ends while it is queued.
 func (s *Service) submitAsGuest(ctx context.Context, decide decision) error {
 	return s.enqueue(ctx, s.guests, func(reg *Registry, nowMs int64) (*event, error) {
 		if ctx.Err() != nil {

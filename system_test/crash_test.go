@@ -135,7 +135,7 @@ func (s *singleSender) send() {
 // still has the first turn.
 func (s *singleSender) awaitOutcome(point string, recorded bool) {
 	s.t.Helper()
-	eventually(s.t, waitTimeout, "every accepted placement to be on the board", func() bool { return s.node.status().OpenCharges == 0 })
+	eventually(s.t, waitTimeout, "every recorded placement to reach the board", func() bool { return s.node.status().OpenCharges == 0 })
 	tile, err := s.node.api().Tile(s.t.Context(), s.at.X, s.at.Y)
 	if err != nil {
 		s.t.Fatal(err)

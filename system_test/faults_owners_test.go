@@ -38,7 +38,7 @@ func ownersChange(tr *trial) {
 	tr.finish()
 }
 
-// conflictPlacements is the length of that conflict, in placements.
+// conflictPlacements is how many placements unknownNodes waits for while both nodes claim everything.
 const conflictPlacements = 600
 
 // unknownNodes runs two nodes that share a store but no cluster, so each believes that it owns everything. Then one restarts as a

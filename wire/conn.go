@@ -6,7 +6,7 @@ import "encoding/binary"
 // sessions, so it must not be modified. Several may be concatenated to share one write.
 type Prepared = Sealed
 
-// Sealed is another name for Prepared, kept for compatibility.
+// Sealed is the released name of Prepared. It stays the declared type for compatibility. New code should write Prepared.
 type Sealed []byte
 
 // SealRoom is how many bytes Seal needs in front of a message.

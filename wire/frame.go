@@ -10,7 +10,7 @@ import (
 )
 
 // A section begins with varint((chunk - previous chunk) << 1 | extended). Without the extended bit one tile of 16 bits
-// follows: a run of one at width 4, the common case of a busy board. With it a descriptor byte follows. In a repair
+// follows: a run of one tile with a 4-bit colour, the common case of a busy board. With it a descriptor byte follows. In a repair
 // frame every section is extended, because its runs and patches carry their start sequence. That makes duplicate or
 // overlapping repairs safe.
 const (

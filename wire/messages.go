@@ -2,7 +2,7 @@
 // docs/protocol.md describes every byte; wire/testdata holds golden messages that the Go and the TypeScript tests share.
 // Begin with the types in messages.go. client.go, server.go and frame.go encode them.
 //
-// A message is one websocket binary frame. Its first byte is its type. Numbers are unsigned LEB128 varints unless stated
+// Each message travels as one binary websocket message. Its first byte is its type. Numbers are unsigned LEB128 varints unless stated
 // otherwise. Fixed-width numbers are little-endian.
 package wire
 
@@ -42,8 +42,8 @@ type Subscribe struct {
 // Resume names the last frame that a client has applied.
 type Resume struct {
 	Epoch       uint64
-	Incarnation uint64
-	Tick        uint64
+	Incarnation uint64 // as in Hello
+	Tick        uint64 // the frame's number
 }
 
 // Place asks for a placement. The user is the session's. X and Y are signed on the wire so that a client's -1 arrives as -1.
@@ -82,7 +82,7 @@ type ServerMessage interface{ serverMessage() }
 type Hello struct {
 	Protocol     int
 	Epoch        uint64
-	Incarnation  uint64
+	Incarnation  uint64 // identifies the node's process; ticks of different processes cannot be compared
 	Tick         uint64 // the number of the newest frame
 	ServerTimeMs int64
 	HeartbeatMs  int64
@@ -122,10 +122,10 @@ type Section struct {
 	Chunk    board.ChunkID
 	Kind     SectionKind
 	Width    board.Width // bits per colour
-	Tiles    []Tile      // run and patch
-	Advance  uint64      // patch: how many placements it covers
-	Sequence uint64      // set: the image's sequence; run or patch in a repair frame: the sequence that it starts from
-	Image    []byte      // set: Width.ImageBytes() bytes
+	Tiles    []Tile      // only for SectionRun and SectionPatch
+	Advance  uint64      // for SectionPatch, how many placements it covers
+	Sequence uint64      // for SectionSet, the image's sequence; for a run or patch in a repair frame, the sequence that it starts from
+	Image    []byte      // only for SectionSet; Width.ImageBytes() bytes
 }
 
 // Frame carries the changes of one tick. With Repair set, it carries changes that the client has missed, and starts no new tick.
@@ -163,7 +163,7 @@ type SettingsChanged struct {
 type ChunkHash struct {
 	Chunk    board.ChunkID
 	Sequence uint64
-	Tiles    uint64
+	Tiles    uint64 // the hash
 }
 
 // ChunkHashes answers GetHashes; chunks without placements are left out.

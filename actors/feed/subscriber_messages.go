@@ -46,7 +46,7 @@ type ChunkVersion struct {
 	TilesHash uint64 // hash of its tiles
 }
 
-// SettingsPublished contains new settings, in force for frames after Tick. From: the feed.
+// SettingsPublished contains new settings, active for frames after Tick. From: the feed.
 type SettingsPublished struct {
 	Tick     uint64
 	Rules    *partition.Rules

@@ -14,7 +14,7 @@ const (
 	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
 	OutcomeCommitted                // the store holds it
 	OutcomeConflict                 // the head is from another commit, so the core must reload; an earlier send of ours may have been applied before it
-	OutcomeUnknown                  // still in flight; the shell resends the same bytes
+	OutcomeUnknown                  // still in flight. The shell retries such a commit itself, so only a faulty store causes this
 )
 
 // Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.

@@ -9,7 +9,7 @@
 //	queued    waits for the shard's next commit, and can still be refused
 //	sealed    is part of the commit in flight
 //	pending   is recorded in the outbox, and waits for its block; after a second of waiting, the client gets "charged"
-//	applied   is on the board; the client gets "accepted"
+//	applied   is on the board, and its block has confirmed that; the client gets "accepted"
 //	removing  is being removed from the outbox by a later commit
 //	removed   has left the outbox
 //

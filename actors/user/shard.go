@@ -111,8 +111,8 @@ func (s *Shard) Winner() string { return s.conflict.Winner }
 // Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So no placement is dated before the previous commit.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
-// Unfinished counts what a graceful shutdown waits for: the unconfirmed placements. For a shard that is leaving this node, it adds the confirmed ones that still
-// have to be removed from the outbox.
+// Unfinished counts what a graceful shutdown waits for: the placements that are not on the board yet. A shard that is leaving this node also
+// counts the applied ones that are still in its outbox.
 func (s *Shard) Unfinished() int {
 	if s.ownedElsewhere {
 		return s.unconfirmed + s.awaitingRemoval

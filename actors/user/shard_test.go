@@ -109,7 +109,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 	}
 }
 
-// A placement is recorded under the settings that are in force when its commit is built, not when it was requested.
+// A placement is recorded under the settings that are active when its commit is built, not when it was requested.
 func TestShardRecordsUnderTheNewestSettings(t *testing.T) {
 	f := newShardFixture(t)
 	f.request(alice, inBlock(0))

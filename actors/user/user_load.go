@@ -20,7 +20,7 @@ func (u *User) waitForRow(m Message) {
 	}
 }
 
-// deferUntilRowIsFresh keeps a request from being refused because of an outdated row. A second owner may have accepted this placement
+// deferUntilRowIsFresh prevents a refusal that is based on an outdated row. A second owner may have accepted this placement
 // meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
 // queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
 func (u *User) deferUntilRowIsFresh(m PlaceTile) bool {
