@@ -20,36 +20,30 @@ func (c *settingsSet) schedulesPause(now time.Time) bool {
 // replacedPlanIDs returns the IDs of the planned openings and closings that the flags replace. plan is sorted by time.
 // Entries that also change other settings stay. So do later cycles, because a plan may close and open the board every night.
 func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time) (ids []string) {
+	fromMs, untilMs := c.FrozenFrom.AfterMs(now), c.FrozenUntil.AfterMs(now)
 	closings := 0
+	freezeReplaced := !c.schedulesPause(now) // the flags replace the freeze that the next opening ends
 	for i := range plan {
 		p := &plan[i]
-		rest := p.Patch
-		rest.Frozen = nil
-		if p.Patch.Frozen == nil || !rest.Empty() {
+		if p.Patch.Frozen == nil {
 			continue
 		}
+		rest := p.Patch
+		rest.Frozen = nil
+		var replace bool
 		if *p.Patch.Frozen {
-			if closings++; closings == 1 && c.FrozenFrom.IsSet() {
-				ids = append(ids, p.ID)
-			}
-		} else if c.replacesOpening(p.AtMs, closings, now) {
+			closings++
+			replace = closings == 1 && c.FrozenFrom.IsSet() && rest.Empty()
+			freezeReplaced = replace && c.schedulesPause(now)
+		} else {
+			interrupts := p.AtMs < untilMs && (p.AtMs > fromMs || !c.schedulesPause(now)) // it would end the new freeze early
+			replace = c.FrozenUntil.IsSet() && (freezeReplaced || interrupts) && rest.Empty()
+		}
+		if replace {
 			ids = append(ids, p.ID)
 		}
 	}
 	return ids
-}
-
-// replacesOpening reports whether --frozen-until replaces the opening at atMs. closings is the number of planned closings before it.
-// Openings before the start of a pause stay in the plan.
-func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) bool {
-	if !c.FrozenUntil.IsSet() {
-		return false
-	}
-	before := atMs < c.FrozenUntil.AfterMs(now)
-	if c.schedulesPause(now) {
-		return closings == 1 || before && atMs > c.FrozenFrom.AfterMs(now)
-	}
-	return closings == 0 || before
 }
 
 // nextOpening returns the next planned opening, even if the board is open now.
