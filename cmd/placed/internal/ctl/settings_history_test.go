@@ -43,3 +43,9 @@ func TestSettingsChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestThePlanShowsAPause(t *testing.T) {
+	if got, want := patchText(board.DefaultSettings(), &board.SettingsPatch{Frozen: new(true), Paused: new(true)}), "frozen; paused"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -59,6 +59,9 @@ func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	if p.Frozen != nil {
 		old.Frozen = !next.Frozen
 	}
+	if p.Paused != nil {
+		old.Paused = !next.Paused
+	}
 	if p.Announcement != nil || p.AnnouncementUntilMs != nil {
 		old.AnnouncementUntilMs = -1
 	}
