@@ -5,6 +5,7 @@
 package ctl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"os"
@@ -55,10 +56,10 @@ func (c *Command) admin() (*client.Admin, error) {
 // CommandLine returns the command line of another command for the same node.
 func (c *Command) CommandLine(command string) string {
 	flags := ""
-	if c.Admin != DefaultAdminURL && c.Admin != os.Getenv("PLACED_ADMIN") {
+	if c.Admin != cmp.Or(os.Getenv("PLACED_ADMIN"), DefaultAdminURL) {
 		flags += " --admin " + cli.ShellQuote(c.Admin)
 	}
-	if c.DataDir != kong.ExpandPath("./placed-data") && c.DataDir != kong.ExpandPath(os.Getenv("PLACED_DATA_DIR")) {
+	if c.DataDir != kong.ExpandPath(cmp.Or(os.Getenv("PLACED_DATA_DIR"), "./placed-data")) {
 		flags += " --data-dir " + cli.ShellQuote(c.DataDir)
 	}
 	if c.AdminCA != "" && c.AdminCA != kong.ExpandPath(os.Getenv("PLACED_ADMIN_CA")) {
