@@ -32,6 +32,7 @@ var units = func() map[string]time.Duration {
 var (
 	durationPart = regexp.MustCompile(`^\s*(\d+(?:[.,]\d+)?)\s*([a-z]+)\s*(?:,|and\b)?`)
 	onlyDigits   = regexp.MustCompile(`^\d+$`)
+	thousands    = regexp.MustCompile(`[1-9]\d*,\d{3}\D`)
 	clockLike    = regexp.MustCompile(`^\d+:\d\d$`)
 )
 
@@ -59,6 +60,8 @@ func Duration(text string) (time.Duration, error) {
 		return 0, fmt.Errorf("%q has no unit: write %ss for seconds or %sm for minutes", text, text, text)
 	case clockLike.MatchString(text):
 		return 0, fmt.Errorf("%q may mean hours or minutes: write it like 1h30m or 1m30s", text)
+	case thousands.MatchString(text):
+		return 0, fmt.Errorf("the comma in %q may mark thousands or decimals: leave it out, or write a point", text)
 	case text == "" || rest != "":
 		return 0, fmt.Errorf("%q is not a duration: write it like 30s, 90m, 24h or 7d", text)
 	case sum >= math.MaxInt64:

@@ -31,7 +31,7 @@ func TestDurations(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"30": "30s", "1:30": "1h30m", "": "24h", "soon": "24h", "5 monkeys": "24h", "m": "24h", "5m later": "24h", "1 month": "24h", "999999999 weeks": "too long",
+		"1,000ms": "thousands", "30": "30s", "1:30": "1h30m", "": "24h", "soon": "24h", "5 monkeys": "24h", "m": "24h", "5m later": "24h", "1 month": "24h", "999999999 weeks": "too long",
 	} {
 		if got, err := Duration(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is %v, %v; want an error with %q", text, got, err, want)
