@@ -18,9 +18,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		s.loadAtMs = wallMs + partition.LoadRetryMs // the store is unavailable, or this node has not read the newest settings yet
 		s.needSettings(m.Head)
 		if m.Failed {
-			for i := range s.rowRequests {
-				s.rowReadFailed(&s.rowRequests[i])
-			}
+			s.failRowRequests()
 		}
 		return
 	}
@@ -28,6 +26,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	if err != nil {
 		s.loadAtMs = wallMs + partition.LoadRetryMs
 		s.emit(ReportProblem{What: "load " + store.Shard(s.index).String(), Err: err})
+		s.failRowRequests()
 		return
 	}
 	s.loaded = true
@@ -63,6 +62,13 @@ type rowRequest struct {
 	user     board.UserID
 	instance uint64 // identifies the user core that asks
 	failed   bool   // an earlier read has failed
+}
+
+// failRowRequests handles a failed load for the users who wait for their rows.
+func (s *Shard) failRowRequests() {
+	for i := range s.rowRequests {
+		s.rowReadFailed(&s.rowRequests[i])
+	}
 }
 
 // rowReadFailed handles a failed read of a user's row. The first failure is retried silently, because another replica usually answers. If the

@@ -162,6 +162,12 @@ func TestShardLoads(t *testing.T) {
 		if p := coretest.One[ReportProblem](t, bad.Receive(f.nowMs, ShardLoaded{Generation: load.Generation, Head: head})); p.Err == nil || bad.loaded {
 			t.Errorf("got %+v, want an error and no loaded shard", p)
 		}
+		bad.HandleUserRequest(f.nowMs, RequestRow{User: alice, Generation: load.Generation})
+		bad.Receive(f.nowMs, ShardLoaded{Generation: load.Generation, Head: head})
+		effects := bad.Receive(f.nowMs, ShardLoaded{Generation: load.Generation, Head: head})
+		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); !m.Failed {
+			t.Errorf("the waiting user got %+v, want Failed", m)
+		}
 	})
 	t.Run("a failed load is retried", func(t *testing.T) {
 		s := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random())
