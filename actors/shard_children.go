@@ -21,6 +21,10 @@ const (
 	userIdleMs  = 10_000
 )
 
+// parkedReadsMax is how many row reads can wait for parked sessions. It exceeds the sessions of a full node. Beyond it, a new session gets a
+// user actor, which needs only one read however often its user reconnects.
+const parkedReadsMax = 1 << 17
+
 // child is a running user actor. messages counts the messages to it, so that it is never stopped while one is on its way.
 type child struct {
 	pid      *actor.PID
@@ -95,7 +99,7 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 		return true
 	case user.RegisterSession:
 		parked := a.parked[m.User]
-		if len(parked) >= user.SessionsMax || slices.Contains(parked, message.Session) {
+		if len(parked) >= user.SessionsMax || slices.Contains(parked, message.Session) || a.sys.storeIO.rowReads.queued() >= parkedReadsMax {
 			return false
 		}
 		a.parked[m.User] = append(parked, message.Session)

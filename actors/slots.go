@@ -10,7 +10,7 @@ type semaphore struct {
 	mu      sync.Mutex // guards the fields below
 	limit   int
 	taken   int
-	waiting []func() // callbacks of take, oldest first
+	waiting []func() // callbacks of take, oldest first: a few for each partition or user actor, and up to parkedReadsMax more
 }
 
 // SlotsMin is the smallest share that a node gets when several nodes divide the store's slots.
@@ -60,7 +60,7 @@ func (s *semaphore) grant() {
 	}
 }
 
-// queued returns how many partitions wait for a slot.
+// queued returns how many callers wait for a slot.
 func (s *semaphore) queued() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

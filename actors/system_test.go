@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/placed-board/placed/actors/user"
@@ -106,6 +107,26 @@ func TestIdleUsersAreStopped(t *testing.T) {
 		if o.NextTurn != 2 {
 			t.Errorf("a user that came back has next turn %d, want 2", o.NextTurn)
 		}
+	})
+}
+
+// While the store hangs, people who keep reconnecting must not fill the node's memory with reads (I7).
+func TestReadsForNewSessionsAreBounded(t *testing.T) {
+	withNode(t, mem.New(), nil, func(n *node) {
+		reads := n.storeIO.rowReads
+		reads.resize(0)
+		for range parkedReadsMax {
+			reads.take(func() { go reads.release() })
+		}
+		for range 10 {
+			id := n.Connect(&recordingConn{}, "alice")
+			synctest.Wait()
+			n.Disconnect(id)
+		}
+		if added := reads.queued() - parkedReadsMax; added != 1 {
+			t.Errorf("ten sessions of one user have queued %d reads, want 1", added)
+		}
+		reads.resize(rowReadsMax)
 	})
 }
 
