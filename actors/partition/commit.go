@@ -13,8 +13,8 @@ type Outcome uint8
 const (
 	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
 	OutcomeCommitted                // the store holds it
-	OutcomeConflict                 // the head is from another commit, so the core must reload; an earlier send of ours may have been applied before it
-	OutcomeUnknown                  // still in flight. The shell retries such a commit itself, so only a faulty store causes this
+	OutcomeConflict                 // another commit is the head, so the core must reload
+	OutcomeUnknown                  // the commit stays in flight. This is only a safeguard, because the shell retries until it knows the outcome
 )
 
 // Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.
@@ -63,6 +63,8 @@ func (c *Committer) Seal(settingsVersion uint64, state []byte, rows []store.Row)
 }
 
 // Result interprets the answer to the commit with the given attempt ID.
+//
+// A conflict does not prove that the commit failed. A send that timed out may have been applied, and another node may have committed after it.
 func (c *Committer) Result(attempt uint64, r store.Result) Outcome {
 	sealed := c.InFlight
 	if sealed == nil || sealed.Head.Attempt != attempt {

@@ -23,7 +23,7 @@ func TestCommitterResult(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			k := Committer{partition: store.Shard(3), random: rand.Uint64, Version: 4}
 			if !k.MarkSlotWanted() || k.MarkSlotWanted() {
-				t.Fatal("RequestSlot must return true exactly once")
+				t.Fatal("MarkSlotWanted must return true exactly once")
 			}
 			k.WantsSlot = false
 			sealed := k.Seal(7, nil, nil)

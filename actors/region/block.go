@@ -252,10 +252,9 @@ func (b *Block) slotGranted(wallMs int64) {
 	var countInChunk [board.BlockChunks]uint64
 	placedInCommit := make(map[board.Point]bool, count)
 	for _, entry := range b.queue[:count] {
-		p := b.placement(entry)
-		chunk := p.Chunk.IndexInBlock()
+		chunk := entry.At.Chunk().IndexInBlock()
 		countInChunk[chunk]++
-		p.Sequence += countInChunk[chunk]
+		p := b.placement(entry, countInChunk[chunk])
 		if placedInCommit[entry.At] {
 			p.PreviousVersion = version // an earlier record of the same commit
 		}
@@ -269,15 +268,15 @@ func (b *Block) slotGranted(wallMs int64) {
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
-// placement returns the journal record of an entry. Its Sequence is the chunk's last committed one. The caller adds the entry's position
-// among this commit's placements in that chunk.
-func (b *Block) placement(entry *queueEntry) board.Placement {
+// placement returns the journal record of an entry that is the nth placement of its chunk in the next commit, counting from 1.
+func (b *Block) placement(entry *queueEntry, nth uint64) board.Placement {
 	p := board.Placement{
 		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,
 		AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion, Node: entry.Node, Ticket: entry.Ticket, UserPrevious: entry.UserPrevious,
+		Sequence: nth,
 	}
 	if c := b.state.Chunks[p.Chunk.IndexInBlock()]; c != nil {
-		p.Sequence, p.PreviousVersion = c.Sequence, c.Versions.At(int(p.Tile))
+		p.Sequence, p.PreviousVersion = c.Sequence+nth, c.Versions.At(int(p.Tile))
 	}
 	return p
 }

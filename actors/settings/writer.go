@@ -21,7 +21,7 @@ type Writer struct {
 	rules   *partition.Rules
 	sealed  board.SettingsRecord // the record in the newest commit of this writer
 	value   []byte               // the encoding of sealed
-	inDoubt []byte               // our value after a conflict; see commitDone
+	inDoubt bool                 // sealed got a conflict, and the journal has yet to show whether it was applied anyway
 	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
 	step    *board.PlanStep      // the planned change that is being committed, or nil
 	nowMs   int64                // the time of the last Tick; ticks come only while the clock is trusted
@@ -76,10 +76,7 @@ func (w *Writer) commitDone(m CommitDone) {
 		}
 		w.answer(w.sealed, nil)
 	case partition.OutcomeConflict:
-		// A send that timed out may have been applied, with another node's commit on top. That looks like a conflict too, so read the journal.
-		if w.step == nil {
-			w.inDoubt = w.value
-		}
+		w.inDoubt = w.step == nil
 		w.step = nil // the read shows whether another node has made the step
 		w.readNewer()
 	case partition.OutcomeStale, partition.OutcomeUnknown:
@@ -108,13 +105,13 @@ func (w *Writer) versionsRead(m VersionsRead) {
 
 // answerIfApplied answers the change in doubt, if the journal record r shows that it was applied.
 func (w *Writer) answerIfApplied(r board.SettingsRecord) {
-	if w.inDoubt == nil || r.Version != w.sealed.Version {
+	if !w.inDoubt || r.Version != w.sealed.Version {
 		return
 	}
-	if found, err := store.EncodeSettings(r); err == nil && bytes.Equal(found, w.inDoubt) {
+	if found, err := store.EncodeSettings(r); err == nil && bytes.Equal(found, w.value) {
 		w.answer(w.sealed, nil)
 	}
-	w.inDoubt = nil
+	w.inDoubt = false
 }
 
 // advance commits the next change that is based on the newest version.

@@ -129,11 +129,11 @@ func (b *commitBuilder) addPlacements() {
 				continue
 			}
 		}
-		entry.AtMs, entry.SettingsVersion, entry.Node = b.sealed.atMs, s.rules.Version(), s.node.ID
-		entry.Ticket = board.Ticket{Shard: uint8(s.index), Commit: version, Index: uint16(len(b.sealed.placements))}
 		if len(b.sealed.placements) >= store.CommitRowsMax {
 			return
 		}
+		entry.AtMs, entry.SettingsVersion, entry.Node = b.sealed.atMs, s.rules.Version(), s.node.ID
+		entry.Ticket = board.Ticket{Shard: uint8(s.index), Commit: version, Index: uint16(len(b.sealed.placements))}
 		if entry.Kind == board.KindUser {
 			row := rowOf(entry)
 			if !b.addRow(string(entry.User), encodeRow(&row)) {

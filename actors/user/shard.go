@@ -245,14 +245,12 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	refuse := func(code board.Code, waitMs int64) {
 		s.tell(e.User, PlacementRejected{Turn: e.Turn, Code: code, WaitMs: waitMs})
 	}
-	switch {
+	switch previous := s.users[e.User]; {
 	case !s.loaded:
 		refuse(board.CodeStore, storeRetryMs)
 	case s.refuseAllWith != board.CodeOK:
 		refuse(s.refuseAllWith, storeRetryMs)
-	case s.users[e.User] != nil && s.users[e.User].state < entryApplied:
-		refuse(board.CodeBusy, BusyRetryMs)
-	case !s.hasRoom(e.At.Block()):
+	case previous != nil && previous.state < entryApplied, !s.hasRoom(e.At.Block()):
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
 		s.enqueue(&outboxEntry{rowBefore: e.RowBefore, ban: e.RowBefore.Ban, requestedAtMs: wallMs, OutboxRecord: store.OutboxRecord{

@@ -43,7 +43,7 @@ func printPlan(w *tabwriter.Writer, settings board.Settings, plan []board.Planne
 
 // patchText lists the settings that a patch sets, even those that already have that value. For lists, it shows only the changes.
 func patchText(settings board.Settings, p *board.SettingsPatch) string {
-	settings.Plan = nil
+	settings.Plan = nil // otherwise settingsChanges would describe the plan, and call patchText again
 	next := p.Apply(settings)
 	old := next // the fields that the patch sets are made to differ below
 	old.Palette, old.Protected = settings.Palette, settings.Protected
@@ -89,9 +89,7 @@ func planTexts(settings board.Settings) []string {
 	for i := range settings.Plan {
 		c := &settings.Plan[i]
 		out = append(out, fmt.Sprintf("%s at %s: %s", c.ID, cli.FormatTime(c.AtMs), patchText(settings, &c.Patch)))
-		plan := settings.Plan
 		settings = c.Patch.Apply(settings)
-		settings.Plan = plan
 	}
 	return out
 }
