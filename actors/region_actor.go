@@ -31,7 +31,7 @@ type regionActor struct {
 	retired        bool
 	onFlushed      []func() // called once every block is in its snapshot
 	usedMs         int64    // when it last got work
-	sealing        bool     // a block has a store slot, and has not used or dropped it yet
+	holdsSlot      bool     // a block has a store slot, and has not used or dropped it yet
 	slotsRequested *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
 }
 
@@ -46,7 +46,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("region").Inc()
 		a.sys.blocks.Add(-int64(len(a.blocks)))
-		if a.sealing {
+		if a.holdsSlot {
 			a.sys.storeIO.slots.release()
 		}
 	case *actor.Stopped:
@@ -88,7 +88,7 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 	if isWork(m) {
 		a.usedMs = wallMs
 	}
-	if _, a.sealing = m.(region.SlotGranted); a.sealing {
+	if _, a.holdsSlot = m.(region.SlotGranted); a.holdsSlot {
 		*a.slotsRequested--
 	}
 	b := a.byID[id]
@@ -162,10 +162,10 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 			*a.slotsRequested++
 			sys.storeIO.slots.take(func() { env.Send(self, region.SlotGranted(e)) })
 		case region.DropSlot:
-			a.sealing = false
+			a.holdsSlot = false
 			sys.storeIO.slots.release()
 		case region.MakeCommit:
-			a.sealing = false
+			a.holdsSlot = false
 			block, attempt := e.Block, e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, func(r store.Result) {
 				env.Send(self, region.CommitDone{Block: block, Attempt: attempt, Result: r})

@@ -113,8 +113,8 @@ func (r *router) withoutCallback(message any) any {
 
 func (r *router) ownsShard(shard int) bool { return r.ownership.ShardOwner(shard) == r.node.Address }
 
-// tellNextOwner tells the current owner of a shard that this node has left it.
-func (r *router) tellNextOwner(shard int) {
+// tellNewOwner tells the current owner of a shard that this node has left it.
+func (r *router) tellNewOwner(shard int) {
 	if owner := r.ownership.ShardOwner(shard); owner != r.node.Address && r.ownership.Alive(owner) {
 		r.send(owner, "shard", user.ShardReleased{Shard: shard})
 	}

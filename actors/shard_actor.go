@@ -24,10 +24,10 @@ type shardActor struct {
 	// parked holds the sessions of users who have no actor at the moment (see shard_children.go).
 	parked map[board.UserID][]user.SessionRef
 
-	spawned uint64     // how many user actors were spawned
-	refusal board.Code // the code of the last HealthChanged that the core got
-	sweptMs int64      // when sweepIdle last looked for idle user actors
-	sealing bool       // the core has a store slot, and has not used or dropped it yet
+	spawned   uint64     // how many user actors were spawned
+	refusal   board.Code // the code of the last HealthChanged that the core got
+	sweptMs   int64      // when sweepIdle last looked for idle user actors
+	holdsSlot bool       // the core has a store slot, and has not used or dropped it yet
 }
 
 func newShardActor(index int, sys *System) *shardActor {
@@ -47,7 +47,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()
 		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: a.index})
 		a.sys.users.Add(-int64(len(a.users))) // children end with their parent
-		if a.sealing {
+		if a.holdsSlot {
 			a.sys.storeIO.slots.release()
 		}
 	case user.OwnerChanged:
@@ -79,7 +79,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.sys.metrics.resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
 		a.execute(ctx, wallMs, effects)
 	case user.ShardMessage:
-		_, a.sealing = m.(user.ShardSlotGranted)
+		_, a.holdsSlot = m.(user.ShardSlotGranted)
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, m))
@@ -91,7 +91,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 
 // ownershipChanged handles a membership change.
 func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.OwnerChanged) {
-	a.execute(ctx, wallMs, a.core.SetOwned(wallMs, m))
+	a.execute(ctx, wallMs, a.core.MembershipChanged(wallMs, m))
 	for userID := range a.parked {
 		a.unpark(userID, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) })
 	}
@@ -144,13 +144,13 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.TakeShardSlot:
 			sys.storeIO.slots.take(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:
-			a.sealing = false
+			a.holdsSlot = false
 			sys.storeIO.slots.release()
 		case user.MakeShardCommit:
 			if e.Removes {
 				sys.storeIO.crash(CrashBeforeRemoval)
 			}
-			a.sealing = false
+			a.holdsSlot = false
 			attempt := e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, func(r store.Result) { env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r}) })
 		case user.ForwardToOwner:
@@ -162,8 +162,8 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 				a.stop(ctx, userID)
 			}
 			clear(a.parked)
-		case user.TellNextOwner:
-			sys.router.tellNextOwner(a.index)
+		case user.TellNewOwner:
+			sys.router.tellNewOwner(a.index)
 		case user.SettingsApplied:
 			sys.recordShardSettings(e)
 		case user.NeedChunk:

@@ -165,8 +165,8 @@ func (b *commitBuilder) empty() bool {
 	return len(b.rows) == 0 && len(b.sealed.removals) == 0 && len(b.sealed.placements) == 0
 }
 
-// pendingSizeHint is enough for nearly every entry of an outbox.
-const pendingSizeHint = 80
+// entrySizeHint is enough for nearly every entry of an outbox.
+const entrySizeHint = 80
 
 // encodeState encodes the new outbox: the entries that stay, then the new ones.
 func (b *commitBuilder) encodeState() []byte {
@@ -179,5 +179,5 @@ func (b *commitBuilder) encodeState() []byte {
 	for _, entry := range b.sealed.placements {
 		state.Outbox = append(state.Outbox, entry.OutboxRecord)
 	}
-	return state.AppendTo(make([]byte, 0, (len(state.Outbox)+1)*pendingSizeHint))
+	return state.AppendTo(make([]byte, 0, (len(state.Outbox)+1)*entrySizeHint))
 }

@@ -45,7 +45,7 @@ type Shard struct {
 	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
 	ownedElsewhere        bool  // another node owns the shard, as far as this node knows
-	serveForwardedUntilMs int64 // end of the grace period in which this node still serves a shard that has moved
+	graceUntilMs          int64 // end of the grace period in which this node still serves a shard that has moved
 	releaseDeadlineMs     int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
 	previousOwnerLeftAtMs int64 // when the previous owner reported that it has left
 	loaded                bool
@@ -59,7 +59,7 @@ type Shard struct {
 	lastAtMs            int64                         // time of the newest commit
 	queue               []*outboxEntry                // placements that wait for a commit
 	outbox              []*outboxEntry                // the committed outbox, in ticket order
-	users               map[board.UserID]*outboxEntry // the newest entry of each user
+	newestEntry         map[board.UserID]*outboxEntry // of each user
 	blocks              map[board.BlockID]*blockOutbox
 	rowRequests         []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
 	reads               map[board.UserID]*rowChanges // users whose rows are being read
@@ -99,7 +99,7 @@ func (s *Shard) reset() {
 	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedChanges{}
 	s.unconfirmed, s.awaitingRemoval, s.removeAtMs = 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
-	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
+	s.newestEntry, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
 }
 
 // Generation returns a number that grows each time the shard reloads. Answers to an older generation are ignored.
@@ -245,7 +245,7 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	refuse := func(code board.Code, waitMs int64) {
 		s.tell(e.User, PlacementRejected{Turn: e.Turn, Code: code, WaitMs: waitMs})
 	}
-	switch previous := s.users[e.User]; {
+	switch previous := s.newestEntry[e.User]; {
 	case !s.loaded:
 		refuse(board.CodeStore, storeRetryMs)
 	case s.refuseAllWith != board.CodeOK:
@@ -262,10 +262,10 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 // refuseQueued refuses a placement that was queued but not part of a commit yet.
 func (s *Shard) refuseQueued(entry *outboxEntry, code board.Code, waitMs int64) {
 	s.freeCapacity(entry)
-	if s.users[entry.User] == entry {
-		delete(s.users, entry.User)
+	if s.newestEntry[entry.User] == entry {
+		delete(s.newestEntry, entry.User)
 		if entry.previous != nil && entry.previous.state != entryRemoved {
-			s.users[entry.User] = entry.previous
+			s.newestEntry[entry.User] = entry.previous
 		}
 	}
 	s.tell(entry.User, PlacementRejected{Turn: entry.Turn, Code: code, WaitMs: waitMs})

@@ -14,10 +14,10 @@ const (
 	ReleaseMs = 1000
 )
 
-// SetOwned handles a membership change, and returns what to do. If this node loses the shard, the core tries for about ReleaseMs to commit its
+// MembershipChanged handles a membership change, and returns what to do. If this node loses the shard, the core tries for about ReleaseMs to commit its
 // queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
 // pending placements again at once, because their regions may have been there.
-func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
+func (s *Shard) MembershipChanged(wallMs int64, m OwnerChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()
 	switch {
@@ -33,9 +33,9 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 			}
 		}
 	case !m.Owned && !s.ownedElsewhere: // this node loses it
-		s.ownedElsewhere, s.serveForwardedUntilMs, s.releaseDeadlineMs = true, 0, wallMs+ReleaseMs
+		s.ownedElsewhere, s.graceUntilMs, s.releaseDeadlineMs = true, 0, wallMs+ReleaseMs
 		if !s.loaded && !s.loading {
-			s.emit(TellNextOwner{})
+			s.emit(TellNewOwner{})
 		}
 		s.releaseIfDone(wallMs)
 	case m.Owned && s.loaded: // this node keeps it
@@ -81,15 +81,15 @@ func (s *Shard) ProcessResumed(wallMs int64) []ShardEffect {
 
 // mayServe reports whether the shard belongs to this node, or is in its grace period here.
 func (s *Shard) mayServe(wallMs int64) bool {
-	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.serveForwardedUntilMs, partition.ForwardedGraceMs)
+	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
 // extendGrace lets the shard serve for ForwardedGraceMs although another node owns it. A node that sends us a user's request believes that we
 // own the shard, and a request is never forwarded twice.
 func (s *Shard) extendGrace(wallMs int64) {
 	if s.ownedElsewhere {
-		s.serveForwardedUntilMs = wallMs + partition.ForwardedGraceMs
-		s.releaseDeadlineMs = s.serveForwardedUntilMs + ReleaseMs
+		s.graceUntilMs = wallMs + partition.ForwardedGraceMs
+		s.releaseDeadlineMs = s.graceUntilMs + ReleaseMs
 	}
 }
 
@@ -113,7 +113,7 @@ func (s *Shard) releaseIfDone(wallMs int64) {
 	}
 	s.unload(wallMs)
 	s.emit(StopUsers{})
-	s.emit(TellNextOwner{})
+	s.emit(TellNewOwner{})
 }
 
 // needSettings requests the settings if the head's settings version is newer than ours.

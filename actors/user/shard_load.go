@@ -44,7 +44,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		s.outboxOf(entry.At.Block()).unconfirmed++
 		s.addToOutbox(entry)
 		if entry.Kind == board.KindUser {
-			s.users[entry.User] = entry
+			s.newestEntry[entry.User] = entry
 		} else {
 			s.jobs.adopt(entry)
 		}
@@ -118,7 +118,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Rules: s.rules}
 	row := &loaded.Row
 	// The store may already show the commit in flight. The user actor must not see that before the shard knows its outcome.
-	latest := s.users[m.User]
+	latest := s.newestEntry[m.User]
 	if latest != nil && latest.state < entryPending {
 		loaded.Unrecorded = new(latest.OutboxRecord) // a copy, because the next commit changes the entry
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {

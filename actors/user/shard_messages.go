@@ -134,8 +134,8 @@ type ShardNeedsSettings struct{ Version uint64 }
 // StopUsers stops the user actors of the shard after their current messages. They run on another node from now on.
 type StopUsers struct{}
 
-// TellNextOwner sends ShardReleased to the current owner of the shard.
-type TellNextOwner struct{}
+// TellNewOwner sends ShardReleased to the current owner of the shard.
+type TellNewOwner struct{}
 
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.
 type NeedChunk struct{ Chunk board.ChunkID }
@@ -154,7 +154,7 @@ type ReportProblem struct {
 }
 
 func (ShardNeedsSettings) shardEffect() {}
-func (TellNextOwner) shardEffect()      {}
+func (TellNewOwner) shardEffect()       {}
 func (StopUsers) shardEffect()          {}
 func (ReportProblem) shardEffect()      {}
 func (TellUser) shardEffect()           {}

@@ -62,8 +62,8 @@ func (s *Shard) enqueue(entry *outboxEntry) {
 	s.unconfirmed++
 	s.outboxOf(entry.At.Block()).unconfirmed++
 	if entry.Kind == board.KindUser {
-		entry.previous = s.users[entry.User]
-		s.users[entry.User] = entry
+		entry.previous = s.newestEntry[entry.User]
+		s.newestEntry[entry.User] = entry
 	}
 }
 
@@ -112,8 +112,8 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 			}
 		}
 		entry.state = entryRemoved
-		if s.users[entry.User] == entry {
-			delete(s.users, entry.User)
+		if s.newestEntry[entry.User] == entry {
+			delete(s.newestEntry, entry.User)
 		}
 		if changes := s.reads[entry.User]; changes != nil && entry.Turn >= changes.row.Turn {
 			ban := changes.row.Ban

@@ -169,18 +169,18 @@ func TestShardRemovesOnePlacementBeforeTheNext(t *testing.T) {
 	if outbox := f.outbox(); len(outbox) != 2 || outbox[1].User != alice || outbox[1].Turn != 2 || f.row(alice).Turn != 2 {
 		t.Fatalf("outbox %+v, want bob's placement and alice's second", outbox)
 	}
-	if c := f.shard.users[alice]; c.previous != nil {
+	if c := f.shard.newestEntry[alice]; c.previous != nil {
 		t.Error("the entry still points to the previous one, which leaks memory")
 	}
 	// The same when the placement between the two was refused.
 	f.confirm(f.outbox()[1])
-	old = f.shard.users[alice]
+	old = f.shard.newestEntry[alice]
 	f.request(alice, inBlock(1))
 	f.send(HealthChanged{Refusal: board.CodeClock})
 	f.send(HealthChanged{})
 	f.turns[alice]--
 	f.request(alice, inBlock(1))
-	if c := f.shard.users[alice]; c.state != entryQueued || c.previous != old {
+	if c := f.shard.newestEntry[alice]; c.state != entryQueued || c.previous != old {
 		t.Errorf("the applied placement is forgotten: %+v", c)
 	}
 }

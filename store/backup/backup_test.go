@@ -122,10 +122,10 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	if exists(other.Board()) {
-		t.Error("the board is there before ApplyStaged")
+		t.Error("the board is there before FinishRestoreOrReset")
 	}
-	if settled, err := other.ApplyStaged(discardLog); err != nil || settled.Replaced != "" {
-		t.Fatalf("settle: %+v, %v", settled, err)
+	if result, err := other.FinishRestoreOrReset(discardLog); err != nil || result.Replaced != "" {
+		t.Fatalf("settle: %+v, %v", result, err)
 	}
 	restored := mustOpen(t, other.Board())
 	if got := checkJournal(t, restored); got < before || got > most {
@@ -211,7 +211,7 @@ func TestInterruptedRestores(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 2 { // the second call must change nothing
-			if _, err := dataDir.ApplyStaged(discardLog); err != nil {
+			if _, err := dataDir.FinishRestoreOrReset(discardLog); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
@@ -279,14 +279,14 @@ func TestBoardInUseIsNotReplaced(t *testing.T) {
 	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := dataDir.ApplyStaged(discardLog); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.FinishRestoreOrReset(discardLog); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("replacing an open board: got %v, want ErrLocked", err)
 	}
 	if n := checkJournal(t, st); n != 1 {
 		t.Errorf("got %d commits, want 1", n)
 	}
 	mustClose(t, st)
-	if settled, err := dataDir.ApplyStaged(discardLog); err != nil || settled.Replaced == "" {
-		t.Errorf("got %+v, %v, want a replaced board", settled, err)
+	if result, err := dataDir.FinishRestoreOrReset(discardLog); err != nil || result.Replaced == "" {
+		t.Errorf("got %+v, %v, want a replaced board", result, err)
 	}
 }

@@ -89,11 +89,11 @@ func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *sl
 	if _, err := dataDir.Restore(t.Context(), &archive, Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	settled, err := dataDir.ApplyStaged(log)
-	if err != nil || settled.Replaced == "" {
-		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
+	result, err := dataDir.FinishRestoreOrReset(log)
+	if err != nil || result.Replaced == "" {
+		t.Fatalf("got %+v, %v, want a replaced board", result, err)
 	}
-	return mustOpen(t, dataDir.Board()), settled
+	return mustOpen(t, dataDir.Board()), result
 }
 
 // TestRestoreKeepsTheNewestBans: bans and unbans made since the backup survive a restore.
@@ -118,7 +118,7 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 			}
 		}
 	}
-	st, settled := restoreOver(t, func(st *pebble.Store) {
+	st, result := restoreOver(t, func(st *pebble.Store) {
 		for user, p := range users {
 			writeRow(t, st, user, store.UserRow{Turn: 7, Nonce: 8, Ban: p.archived})
 		}
@@ -150,8 +150,8 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 			crowd++
 		}
 	}
-	if crowd <= bansPerCommit || settled.Bans != crowd+4 {
-		t.Errorf("got %d bans in one shard and %d in all, want over %d and 4 more", crowd, settled.Bans, bansPerCommit)
+	if crowd <= bansPerCommit || result.Bans != crowd+4 {
+		t.Errorf("got %d bans in one shard and %d in all, want over %d and 4 more", crowd, result.Bans, bansPerCommit)
 	}
 }
 
@@ -164,10 +164,10 @@ func TestRestoreKeepsTheNewerInvites(t *testing.T) {
 		"none on the board":     {"made revoked", "", "made revoked"},
 		"diverged boards":       {"made used", "made revoked made2", "made used revoked made2"},
 	} {
-		st, settled := restoreOver(t, func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.archived)...) },
+		st, result := restoreOver(t, func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.archived)...) },
 			func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.current)...) }, discardLog, func(DataDir) {})
-		if got := readEvents(t, st); got != c.want || settled.Invites != len(strings.Fields(c.want))-len(strings.Fields(c.archived)) {
-			t.Errorf("%s: got %q, want %q; %d are reported", name, got, c.want, settled.Invites)
+		if got := readEvents(t, st); got != c.want || result.Invites != len(strings.Fields(c.want))-len(strings.Fields(c.archived)) {
+			t.Errorf("%s: got %q, want %q; %d are reported", name, got, c.want, result.Invites)
 		}
 		mustClose(t, st)
 	}
@@ -211,8 +211,8 @@ func TestInterruptedCarryOver(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if settled, err := dataDir.ApplyStaged(discardLog); err != nil || settled.Replaced == "" {
-		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
+	if result, err := dataDir.FinishRestoreOrReset(discardLog); err != nil || result.Replaced == "" {
+		t.Fatalf("got %+v, %v, want a replaced board", result, err)
 	}
 	st = mustOpen(t, dataDir.Board())
 	defer mustClose(t, st)

@@ -21,8 +21,8 @@ import (
 // DataDir is a data directory. It holds the embedded store's board, a pending replacement, and replaced boards.
 //
 //	board            the board
-//	board.restoring  incomplete: the next ApplyStaged deletes it
-//	board.restored   complete and on the disk: the next ApplyStaged puts it in the place of board
+//	board.restoring  incomplete: the next FinishRestoreOrReset deletes it
+//	board.restored   complete and on the disk: the next FinishRestoreOrReset puts it in the place of board
 //	board.replaced-* boards that were replaced, for the operator to delete
 //	LOCK             held by the process that uses the directory
 //
@@ -47,16 +47,16 @@ func (d DataDir) Lock() (io.Closer, error) {
 	return pebble.Lock(d.Dir)
 }
 
-// Replacement is the result of ApplyStaged.
+// Replacement is the result of FinishRestoreOrReset.
 type Replacement struct {
 	Replaced string // where the board that was replaced is kept; "" if none was
 	Carried
 }
 
-// ApplyStaged finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
+// FinishRestoreOrReset finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
 // replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or unban, and the
 // invites of both boards.
-func (d DataDir) ApplyStaged(log *slog.Logger) (s Replacement, err error) {
+func (d DataDir) FinishRestoreOrReset(log *slog.Logger) (s Replacement, err error) {
 	if err := os.RemoveAll(d.restoring()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
 	}
@@ -112,7 +112,7 @@ func (d DataDir) sync() error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// stage calls fill to build a store in board.restoring, then renames it to board.restored for ApplyStaged. It leaves the current
+// stage calls fill to build a store in board.restoring, then renames it to board.restored for FinishRestoreOrReset. It leaves the current
 // board untouched.
 func (d DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
 	dir := d.restoring()
@@ -138,7 +138,7 @@ func (d DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
 // Audit says who replaces a board and why; it becomes a version of the settings.
 type Audit struct{ By, Why string }
 
-// Restore checks an archive and stages its board under a new epoch; ApplyStaged then swaps it in. The caller must hold the
+// Restore checks an archive and stages its board under a new epoch; FinishRestoreOrReset then swaps it in. The caller must hold the
 // lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
 // leaves the current board untouched.
 func (d DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
@@ -237,7 +237,7 @@ func commit(ctx context.Context, st store.Store, p store.Partition, head store.H
 }
 
 // Reset stages an empty board with a new epoch and these settings. The caller must hold the lock, and may still be
-// serving the current board. Once that is closed, ApplyStaged swaps the boards and copies bans and invites.
+// serving the current board. Once that is closed, FinishRestoreOrReset swaps the boards and copies bans and invites.
 func (d DataDir) Reset(ctx context.Context, settings board.SettingsRecord, audit Audit, log *slog.Logger) error {
 	err := d.stage(log, func(dir string) (err error) {
 		st, err := openBoard(dir, log)

@@ -48,7 +48,7 @@ func (jobsCommand) Run(ctx context.Context, root *Command, s *cli.Streams) error
 }
 
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {
-	fmt.Fprintln(w, "ID\tKIND\tRECT\tOF\tCHARGED\tPLACED\tDONE\tAT\tBY\tWHY")
+	fmt.Fprintln(w, "ID\tKIND\tRECT\tREVERTS\tRECORDED\tPLACED\tDONE\tAT\tBY\tWHY")
 	for _, j := range jobs {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, formatRect(j.Rect), jobScope(j), j.Charged, j.Placed, j.Done, cli.FormatTime(j.AtMs), j.By, j.Why)
 	}

@@ -110,14 +110,14 @@ type settingsSet struct {
 // Run changes the settings.
 func (c *settingsSet) Run(ctx context.Context, root *Command, s *cli.Streams) error {
 	now := time.Now()
-	c.FrozenFrom, c.FrozenUntil = parse.SameDay(c.FrozenFrom, c.FrozenUntil)
+	c.FrozenFrom, c.FrozenUntil = parse.ResolvePair(c.FrozenFrom, c.FrozenUntil)
 	patch, err := c.patch(now)
 	if err != nil {
 		return cli.UsageError(err)
 	}
 	change := client.SettingsChange{Base: c.Base, Why: c.Why}
 	if c.FrozenUntil.IsSet() {
-		if !c.schedulesPause(now) {
+		if !c.freezesLater(now) {
 			patch.Frozen = new(true)
 		}
 		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenUntil.AfterMs(now), Patch: board.SettingsPatch{Frozen: new(false)}})

@@ -11,9 +11,9 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
-// schedulesPause reports whether the flags schedule a pause: the board closes in the future and reopens later.
+// freezesLater reports whether the flags schedule a pause: the board closes in the future and reopens later.
 // Otherwise --frozen-until closes the board now.
-func (c *settingsSet) schedulesPause(now time.Time) bool {
+func (c *settingsSet) freezesLater(now time.Time) bool {
 	return c.FrozenFrom.IsSet() && c.FrozenUntil.IsSet() && c.FrozenFrom.AfterMs(now) < c.FrozenUntil.AfterMs(now)
 }
 
@@ -22,7 +22,7 @@ func (c *settingsSet) schedulesPause(now time.Time) bool {
 func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time) (ids []string) {
 	fromMs, untilMs := c.FrozenFrom.AfterMs(now), c.FrozenUntil.AfterMs(now)
 	closings := 0
-	freezeReplaced := !c.schedulesPause(now) // the flags replace the freeze that the next opening ends
+	freezeReplaced := !c.freezesLater(now) // the flags replace the freeze that the next opening ends
 	for i := range plan {
 		p := &plan[i]
 		if p.Patch.Frozen == nil {
@@ -34,9 +34,9 @@ func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time)
 		if *p.Patch.Frozen {
 			closings++
 			replace = closings == 1 && c.FrozenFrom.IsSet() && rest.Empty()
-			freezeReplaced = replace && c.schedulesPause(now)
+			freezeReplaced = replace && c.freezesLater(now)
 		} else {
-			interrupts := p.AtMs < untilMs && (p.AtMs > fromMs || !c.schedulesPause(now)) // it would end the new freeze early
+			interrupts := p.AtMs < untilMs && (p.AtMs > fromMs || !c.freezesLater(now)) // it would end the new freeze early
 			replace = c.FrozenUntil.IsSet() && (freezeReplaced || interrupts) && rest.Empty()
 		}
 		if replace {

@@ -62,13 +62,13 @@ func Open(dir string, log *slog.Logger) (_ *Store, err error) {
 			err = errors.Join(err, lock.Close())
 		}
 	}()
-	settled, err := dataDir.ApplyStaged(log)
+	result, err := dataDir.FinishRestoreOrReset(log)
 	if err != nil {
 		return nil, err
 	}
-	if settled.Replaced != "" {
-		log.Info("the board was replaced: delete the old one when you no longer need it", "old", settled.Replaced, "newer_bans_kept", settled.Bans,
-			"newer_invite_changes_kept", settled.Invites)
+	if result.Replaced != "" {
+		log.Info("the board was replaced: delete the old one when you no longer need it", "old", result.Replaced, "newer_bans_kept", result.Bans,
+			"newer_invite_changes_kept", result.Invites)
 	}
 	config := pebble.DefaultConfig(dataDir.Board())
 	config.Logger = log

@@ -184,8 +184,8 @@ func (w *When) Before(end time.Time) time.Time {
 	return onDay(end, -1, w.clock)
 }
 
-// SameDay resolves a time of day that is paired with an absolute time to its next occurrence after that time. Other pairs are unchanged.
-func SameDay(a, b When) (When, When) {
+// ResolvePair resolves a time of day that is paired with an absolute time to its next occurrence after that time. Other pairs are unchanged.
+func ResolvePair(a, b When) (When, When) {
 	switch {
 	case !a.at.IsZero() && !b.clock.IsZero():
 		b = When{at: b.After(a.at)}

@@ -112,7 +112,7 @@ func TestTimeOfDayPairedWithDate(t *testing.T) {
 	} {
 		a, errA := Time(c[0], now)
 		b, errB := Time(c[1], now)
-		a, b = SameDay(a, b)
+		a, b = ResolvePair(a, b)
 		if errA != nil || errB != nil || cli.FormatTime(a.AfterMs(now)) != c[2] || cli.FormatTime(b.AfterMs(now)) != c[3] {
 			t.Errorf("%s and %s are %s and %s, want %s and %s", c[0], c[1], cli.FormatTime(a.AfterMs(now)), cli.FormatTime(b.AfterMs(now)), c[2], c[3])
 		}

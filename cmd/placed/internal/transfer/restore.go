@@ -45,7 +45,7 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	}
 	defer lock.Close()
 	log := slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	if _, err := dir.ApplyStaged(log); err != nil {
+	if _, err := dir.FinishRestoreOrReset(log); err != nil {
 		return err
 	}
 	confirmReplace := func(m *backup.Manifest) error {
@@ -66,17 +66,17 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	if err != nil {
 		return err
 	}
-	settled, err := dir.ApplyStaged(log)
+	result, err := dir.FinishRestoreOrReset(log)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, cli.FormatTime(m.AtMs))
-	if settled.Bans+settled.Invites > 0 {
+	if result.Bans+result.Invites > 0 {
 		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: bans or unbans of %s, %s of invites.\n",
-			cli.FormatCount(settled.Bans, "user"), cli.FormatCount(settled.Invites, "change"))
+			cli.FormatCount(result.Bans, "user"), cli.FormatCount(result.Invites, "change"))
 	}
-	if settled.Replaced != "" {
-		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", settled.Replaced)
+	if result.Replaced != "" {
+		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
 	return nil
 }
