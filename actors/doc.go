@@ -14,7 +14,7 @@
 // transport asks. The router (router.go) knows on which node an actor runs. A placement enters at [System.Receive].
 //
 // The comment of each message names its sender ("From:") and its reply ("Answer:").
-// Read-only requests, such as region.GetTile, are the one exception to effects: they carry a Reply function, which the core calls directly.
+// Some requests, such as region.GetTile, carry a Reply function. The core calls that directly instead of returning an effect.
 //
 // No actor waits for another one or for the store: answers arrive as messages. Two actors for the same shard or block cannot break the board,
 // because the store accepts only one of their commits. The simulation (sim_world_test.go) checks this with the real shells and cores.

@@ -45,7 +45,7 @@ const (
 	nodeStatusMs = 1000
 	// nodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
 	nodeStatusBlocksMax = 2048
-	// storeGraceMs is how long the store may fail for a node before it leaves its shards and regions to nodes that reach the store.
+	// storeGraceMs is how long a node's store calls may fail. Then the node hands its shards and regions to nodes that reach the store.
 	storeGraceMs = 2000
 	// peerStaleMs is how long the status of a node counts as current.
 	peerStaleMs = 3500

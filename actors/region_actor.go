@@ -187,7 +187,7 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 // retire passes queued work on, and stops the region when no commit is in flight.
 func (a *regionActor) retire(ctx actor.Context) {
 	a.retired = true
-	busy := *a.slotsRequested > 0 // a region that stopped now would never release them
+	busy := *a.slotsRequested > 0 // requested slots still arrive, and a stopped region could not release them
 	for _, b := range a.blocks {
 		deliveries, inFlight := b.Retire()
 		busy = busy || inFlight

@@ -65,7 +65,7 @@ func (r *router) toUser(userID board.UserID, message user.Message) {
 }
 
 // send sends a message to another node. It returns false if the message was certainly not sent. Most callers ignore that, because they retry
-// anyway. Failures are counted by kind, the type of the receiving actor.
+// anyway. The parameter kind names the receiver, such as "shard", and labels the metric of failures.
 func (r *router) send(to, kind string, message any) bool {
 	if r.network != nil && r.network.Send(to, envelope.Encode(message)) {
 		return true
@@ -113,7 +113,7 @@ func (r *router) withoutCallback(message any) any {
 
 func (r *router) ownsShard(shard int) bool { return r.ownership.ShardOwner(shard) == r.node.Address }
 
-// tellNewOwner tells the current owner of a shard that this node has left it.
+// tellNewOwner tells a shard's new owner that this node has released it.
 func (r *router) tellNewOwner(shard int) {
 	if owner := r.ownership.ShardOwner(shard); owner != r.node.Address && r.ownership.Alive(owner) {
 		r.send(owner, "shard", user.ShardReleased{Shard: shard})

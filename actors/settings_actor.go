@@ -29,7 +29,7 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("settings").Inc()
 	case settings.Tick:
-		if trusted && a.sys.config.Role != RoleEdge { // planned changes follow the owner's clock
+		if trusted && a.sys.config.Role != RoleEdge { // edges never run planned changes
 			a.execute(ctx, a.core.Receive(wallMs, m))
 		}
 	case settings.Message:

@@ -47,9 +47,9 @@ type Config struct {
 // Intervals and limits of a System.
 const (
 	shardTickMs  = 100  // how often shards check for overdue placements
-	regionTickMs = 250  // how often regions check for due snapshots
+	regionTickMs = 250  // how often regions check their timeouts
 	healthMs     = 1000 // how often the node checks the store's health
-	loadsMax     = 16   // concurrent block loads and snapshot writes; more wait
+	loadsMax     = 16   // concurrent block loads, head checks and snapshot writes; more wait
 	drainPollMs  = 20   // how often a draining node counts its unfinished placements
 	// ShardCountTimeout is how long Status and Drain wait for the shards to count their placements.
 	ShardCountTimeout = time.Second
@@ -183,7 +183,8 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 		env: env, node: s.node, ownership: newOwnership(config), network: config.Network, metrics: m,
 		regions: map[board.RegionID]*actor.PID{}, spawnRegion: s.spawnRegion,
 	}
-	// Session IDs start at random, so that late answers for an earlier process reach no session. The shift keeps them below waiterBit.
+	// Session IDs start at random, so that late answers for an earlier process reach no session. The top two bits stay clear:
+	// one is waiterBit (router_answers.go), and the other leaves room to count up.
 	s.router.lastSession.Store(env.Random() >> 2)
 	return s
 }

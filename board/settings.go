@@ -23,7 +23,7 @@ type State string
 
 // The states of a board.
 const (
-	StateLoaded  State = "open"    // the board's data is complete; "open" is only its stored spelling
+	StateLoaded  State = "open"    // the data is complete. It is stored as "open" for compatibility, which does not mean that people may place
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 )
 

@@ -8,8 +8,8 @@ const (
 	PollMs = 25
 	// roundMsMax limits the pauses: all subscribers get a permit within this time, unless the writing itself takes longer.
 	roundMsMax = 4000
-	// In a crowd, the time between frames grows, so that one write carries about framesPerWrite frames. Longer frames would wait
-	// longer in the feed, and shorter ones would repeat more headers.
+	// In a crowd, the time between frames grows, so that one write carries about framesPerWrite frames. A longer interval would
+	// delay changes, and a shorter one would spend more bytes on frame headers.
 	framesPerWrite = 8
 
 	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about averageWindow polls.

@@ -1,7 +1,9 @@
 package partition
 
-// The owner of a partition checks now and then whether another node has committed to it. A node that was cut off from the others may still
-// reach the store, and die before it tells anybody. The interval doubles with each check that finds nothing. Up to half of it is added at
+// The owner of a partition checks now and then whether another node has committed to it. A node that was cut off from the others may commit,
+// and die before it publishes that commit. Without the check, viewers might never see it.
+//
+// The interval doubles with each check that finds nothing. Up to half of it is added at
 // random, so that the partitions of a node do not all check at once.
 const (
 	// HeadCheckMs is the first interval, after a partition was loaded.

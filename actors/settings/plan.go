@@ -32,7 +32,7 @@ func (w *Writer) commitDueStep(wallMs int64) {
 		value, err = w.encodeStep(&step, wallMs)
 	}
 	if err != nil {
-		return // not even smaller settings fit: an operator's next change has to make them fit
+		return // the record is too large to store even without the planned change; an operator must shrink the settings
 	}
 	w.step = &step
 	w.seal(value)

@@ -45,7 +45,7 @@ type Shard struct {
 	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
 	ownedElsewhere        bool  // another node owns the shard, as far as this node knows
-	graceUntilMs          int64 // end of the grace period in which this node still serves a shard that has moved
+	graceUntilMs          int64 // if ownedElsewhere, the shard still serves until then; each request extends this time (extendGrace)
 	releaseDeadlineMs     int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
 	previousOwnerLeftAtMs int64 // when the previous owner reported that it has left
 	loaded                bool
@@ -378,8 +378,8 @@ func (s *Shard) applyBan(ban RequestBan) {
 	}
 }
 
-// reportSettings tells the node which settings the shard uses, and how many pending placements were recorded under older ones. While there are
-// any, the shard reports again after each commit.
+// reportSettings tells the node which settings the shard uses, and how many pending placements were recorded under older ones. Operators see from
+// this when a change has taken full effect. While there are any, the shard reports again after each commit.
 func (s *Shard) reportSettings() {
 	older := 0
 	for _, entry := range s.outbox {

@@ -44,7 +44,7 @@ func (s *Shard) MembershipChanged(wallMs int64, m OwnerChanged) []ShardEffect {
 	}
 	if m.MemberLeft {
 		for _, delivery := range s.prepareDeliveries(wallMs, s.pendingPlacements()) {
-			delivery.LastHop = true // or a receiver with an older view would forward it to the dead node
+			delivery.LastHop = true // a receiver that has not heard of the death yet must not forward it to the dead node
 			s.emit(SendPlacements{delivery})
 		}
 	}

@@ -136,9 +136,9 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		}
 	}
 	loaded.AwaitsBlock = recorded != nil && recorded.state == entryPending
-	notApplied := row.Turn > 0 && row.Sequence == 0
-	if notApplied && !loaded.AwaitsBlock {
-		s.unload(wallMs) // our outbox lacks this placement, so another owner has committed
+	// A row without a Sequence has a placement that is not on the board yet. If our outbox lacks it, another owner has recorded it.
+	if row.Turn > 0 && row.Sequence == 0 && !loaded.AwaitsBlock {
+		s.unload(wallMs)
 		return
 	}
 	row.Ban = s.newestBan(m, changes)

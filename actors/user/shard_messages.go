@@ -134,7 +134,7 @@ type ShardNeedsSettings struct{ Version uint64 }
 // StopUsers stops the user actors of the shard after their current messages. They run on another node from now on.
 type StopUsers struct{}
 
-// TellNewOwner sends ShardReleased to the current owner of the shard.
+// TellNewOwner sends ShardReleased to the shard's new owner.
 type TellNewOwner struct{}
 
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.

@@ -76,7 +76,7 @@ func unquote(value string) string {
 }
 
 // WarnUnknownVariables warns about unknown PLACED_ variables and suggests known ones.
-// Other software may use the prefix too, so only serve warns about names that do not look like typos.
+// Every command warns about likely typos. Only `placed serve` warns about the other names, because other software may use the prefix too.
 func WarnUnknownVariables(out io.Writer, command *kong.Node, unknown []string) {
 	word := func(variable string) string {
 		return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(variable, "PLACED_")), "_", "-")

@@ -25,7 +25,7 @@ type banAdd struct {
 	For    *time.Duration `env:"-" help:"Duration of the ban (default: permanent)."`
 	Reason string         `env:"-" help:"Reason shown to the banned user."`
 	Why    string         `env:"-" help:"A note for moderators, kept with the ban."`
-	Unseen bool           `env:"-" help:"Allow a user that the board has not seen yet."`
+	Unseen bool           `env:"-" help:"Ban the name even if the board has not seen it yet."`
 }
 
 // Run bans a user.

@@ -23,7 +23,7 @@ type rollbackCommand struct {
 	PNG   string   `env:"-" type:"path" placeholder:"FILE" default:"rollback.png" help:"File for the preview image of a dry run."`
 	Why   string   `env:"-" help:"Note to store with the job."`
 	Yes   bool     `env:"-" help:"Run the rollback instead of previewing it."`
-	Wait  bool     `env:"-" help:"With --yes: wait until it is done."`
+	Wait  bool     `env:"-" help:"With --yes: wait until it is done, for at most --timeout."`
 }
 
 // Run shows what a rollback would do, or with --yes starts it.

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
-// freezesLater reports whether the flags schedule a pause: the board closes in the future and reopens later.
+// freezesLater reports whether the flags close the board in the future and reopen it after that.
 // Otherwise --frozen-until closes the board now.
 func (c *settingsSet) freezesLater(now time.Time) bool {
 	return c.FrozenFrom.IsSet() && c.FrozenUntil.IsSet() && c.FrozenFrom.AfterMs(now) < c.FrozenUntil.AfterMs(now)

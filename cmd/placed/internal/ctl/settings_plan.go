@@ -45,7 +45,8 @@ func printPlan(w *tabwriter.Writer, settings board.Settings, plan []board.Planne
 func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	settings.Plan = nil // otherwise settingsChanges would describe the plan, and call patchText again
 	next := p.Apply(settings)
-	old := next // the fields that the patch sets are made to differ below
+	// Fake a previous version that differs in each patched field, so that settingsChanges lists them all.
+	old := next
 	old.Palette, old.Protected = settings.Palette, settings.Protected
 	if p.Width != nil || p.Height != nil {
 		old.Width = 0
