@@ -118,7 +118,7 @@ test("a held tile is sent after its time to undo, which starts again for a repla
   f.placements.place(61, 60, 4, 3000);
   f.receive({ type: "me", turn: 1, waitMs: 0, bannedUntilMs: 0 });
   f.clock.advance(2999);
-  assert.deepEqual([f.count("place"), f.placements.heldMs], [0, 1]);
+  assert.deepEqual([f.count("place"), f.placements.undoLeftMs], [0, 1]);
   f.clock.advance(1);
   assert.deepEqual([f.count("place"), f.last("place").x], [1, 61]);
 });

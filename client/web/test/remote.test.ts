@@ -10,7 +10,7 @@ import { TestClock } from "./support.ts";
 const SCOPE = { col: 0, row: 0, cols: 2, rows: 1 };
 const STATUS: Status = {
   state: { kind: "live" }, settings: null, epoch: null, user: "ann", bannedUntilMs: 0, hasBoard: true, divergences: 0, leftMs: 6000, serverMs: 1_790_000_000_000,
-  pending: [], armed: null, heldMs: 0, unknown: [],
+  pending: [], armed: null, undoLeftMs: 0, unloadedChunks: [],
 };
 
 function remote(): { session: RemoteSession; clock: TestClock; calls: Call[]; receive: (r: Partial<Report>) => void } {
@@ -42,7 +42,7 @@ test("listeners run after the board and the status are updated", () => {
   session.onChange = (chunk, tiles) => log.push(`${chunk} ${tiles === null ? "replaced" : tiles.length}`);
   session.onEvent = (event) => log.push(`${event.kind} ${session.user} ${session.board.colourAt(3, 0)}`);
   const chunks = { kind: "chunks", scope: SCOPE, ids: [painted], tiles: new Uint8Array(CHUNK_TILES).fill(7), blank: [blank] } as const;
-  receive({ tiles: [{ ...chunks, replaced: [painted] }], status: { ...STATUS, unknown: [blank] }, events: [{ kind: "state" }] });
+  receive({ tiles: [{ ...chunks, replaced: [painted] }], status: { ...STATUS, unloadedChunks: [blank] }, events: [{ kind: "state" }] });
   assert.deepEqual(log.splice(0), [`${painted} replaced`, `${blank} 0`, "state ann 7"]);
   assert.deepEqual([painted, blank, chunkID(2, 0)].map((c) => session.knows(c)), [true, false, false]);
   receive({ tiles: [{ kind: "runs", runs: Uint32Array.of(painted, 2, (3 << 8) | 5, (4 << 8) | 6) }] });

@@ -164,15 +164,15 @@ export class Engine {
 
   #status(): Status {
     const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, board } = this.#session;
-    const { cooldown, pending, armed, heldMs } = this.#session.placements;
+    const { cooldown, pending, armed, undoLeftMs } = this.#session.placements;
     const now = browserClock.now();
     const incomplete = state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c));
     return {
       state: state.kind === "waiting" ? { kind: "waiting", untilMs: state.untilMs - now } : state,
       settings, epoch, user, bannedUntilMs, hasBoard, divergences,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
-      pending: pending.all, armed, heldMs,
-      unknown: [...this.#changes.missing, ...incomplete],
+      pending: pending.all, armed, undoLeftMs,
+      unloadedChunks: [...this.#changes.missing, ...incomplete],
     };
   }
 }

@@ -63,7 +63,7 @@ export class PendingPlacements {
   }
 
   /** Removes accepted placements that the local board includes, and reports whether there were any. sequenceOf returns a chunk's sequence. */
-  settle(sequenceOf: (chunk: number) => number): boolean {
+  removeApplied(sequenceOf: (chunk: number) => number): boolean {
     if (this.#list.length === 0) return false;
     const before = this.#list.length;
     this.#list = this.#list.filter((p) => p.state !== "accepted" || sequenceOf(p.chunk) < p.sequence);

@@ -42,7 +42,7 @@ export class Placements {
   readonly #session: SessionView;
   #turn: number | null = null;
   #armed: Armed | null = null;
-  #heldUntilMs = 0;
+  #undoUntilMs = 0;
 
   constructor(deps: SessionDeps, events: SessionEvents, timers: Timers, session: SessionView) {
     this.#deps = deps;
@@ -68,8 +68,8 @@ export class Placements {
   }
 
   /** Removes the pending placements that the local board now includes. */
-  settle(): void {
-    if (this.pending.settle((chunk) => this.#session.sequenceOf(chunk))) this.#events.pending();
+  removeApplied(): void {
+    if (this.pending.removeApplied((chunk) => this.#session.sequenceOf(chunk))) this.#events.pending();
   }
 
   /** Updates the user's turn and cooldown, and reschedules the armed tile. */
@@ -94,8 +94,8 @@ export class Placements {
   }
 
   /** The remaining undo delay of the armed tile. */
-  get heldMs(): number {
-    return this.#armed === null ? 0 : Math.max(0, this.#heldUntilMs - this.#deps.clock.now());
+  get undoLeftMs(): number {
+    return this.#armed === null ? 0 : Math.max(0, this.#undoUntilMs - this.#deps.clock.now());
   }
 
   /** Refuses the armed tile as soon as new settings forbid it, so that the player can choose another. */
@@ -109,7 +109,7 @@ export class Placements {
   /** Sends the armed tile when its wait is over and the node can be reached. */
   #scheduleArmed(): void {
     if (this.#armed === null) return;
-    const waitMs = () => Math.max(this.cooldown.leftMs(), this.heldMs);
+    const waitMs = () => Math.max(this.cooldown.leftMs(), this.undoLeftMs);
     this.#timers.after("armed", waitMs(), () => {
       const a = this.#armed;
       if (a === null || !this.#session.connected || this.#turn === null) return; // setTurn tries again after reconnecting
@@ -135,7 +135,7 @@ export class Placements {
     this.#armed = null;
     if (holdMs > 0 || this.cooldown.leftMs() > 0) {
       this.#armed = { x, y, colour };
-      this.#heldUntilMs = this.#deps.clock.now() + holdMs;
+      this.#undoUntilMs = this.#deps.clock.now() + holdMs;
       this.#scheduleArmed();
       this.#events.pending();
       return { ok: true, armed: true };
@@ -197,7 +197,7 @@ export class Placements {
         p.chunk = m.chunk;
         p.sequence = m.sequence;
         this.#events.accepted(p);
-        this.settle();
+        this.removeApplied();
         break;
       case "charged":
         p.state = "charged";

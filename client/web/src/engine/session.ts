@@ -50,7 +50,7 @@ export class Session {
   #view = NO_CHUNKS; // the chunks to subscribe to if the board is too large to send whole
 
   #hasHello = false; // Hello has arrived on this connection
-  #hasBase = false; // Base has arrived for the current subscription
+  #hasBase = false; // Base, the node's answer to the current Subscribe, has arrived
   #resuming = false; // the subscription under way is a resume
   #hasBoard = false; // the board is loaded, though it may need repairs
   #lastMessageMs = 0;
@@ -332,7 +332,7 @@ export class Session {
         this.board.load(body);
         this.#hasBoard = true;
         this.#audit.startHashing();
-        this.placements.settle();
+        this.placements.removeApplied();
         this.#checkSync();
       },
       (err: unknown) => {
@@ -356,7 +356,7 @@ export class Session {
       if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newestTick);
       this.#newestTick = m.tick;
     }
-    this.placements.settle();
+    this.placements.removeApplied();
     this.#checkSync();
   }
 

@@ -68,8 +68,8 @@ export interface Status {
   readonly serverMs: number | null; // the node's time of day
   readonly pending: readonly Pending[];
   readonly armed: Armed | null;
-  readonly heldMs: number; // the remaining undo delay of the armed tile
-  readonly unknown: readonly number[]; // chunks that are missing or incomplete in the page's copy
+  readonly undoLeftMs: number; // the remaining undo delay of the armed tile
+  readonly unloadedChunks: readonly number[]; // chunks that are missing or incomplete in the page's copy
 }
 
 /** The engine's message to the page: changes to the live board, events, and the status after those events. */

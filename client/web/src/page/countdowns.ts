@@ -64,7 +64,7 @@ export class Countdowns {
   }
 
   #showTimer(): void {
-    const { armed, heldMs, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
+    const { armed, undoLeftMs, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
     const unsettled = unsettledOf(pending);
     const leftMs = cooldown.leftMs();
     const player: PlayerState = {
@@ -76,7 +76,7 @@ export class Countdowns {
       bannedUntilMs,
       pending: unsettled === null ? null : unsettled.state === "charged" ? "charged" : "sent",
       armed: armed !== null,
-      leftMs: Math.max(leftMs, heldMs),
+      leftMs: Math.max(leftMs, undoLeftMs),
     };
     const timer = timerWords(player, Date.now());
     const totalMs = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);

@@ -14,7 +14,7 @@ import { element, translate } from "./dom.ts";
 import { Extras } from "./extras.ts";
 import type { PageParts } from "./features.ts";
 import { FirstView } from "./first-view.ts";
-import { HeldTile } from "./held-tile.ts";
+import { ArmedTile } from "./armed-tile.ts";
 import { History } from "./history.ts";
 import { t } from "./i18n.ts";
 import type { Key } from "./keys.ts";
@@ -54,7 +54,7 @@ class Page {
   readonly #nextStep: NextStep;
   readonly #firstView: FirstView;
   readonly #visits: Visits;
-  readonly #held: HeldTile;
+  readonly #armedTile: ArmedTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
   #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
@@ -88,7 +88,7 @@ class Page {
     this.#placing.onSelect = () => this.#nextStep.show();
     this.#firstView = new FirstView(parts);
     this.#visits = this.#createVisits(parts);
-    this.#held = new HeldTile(parts);
+    this.#armedTile = new ArmedTile(parts);
     this.#extras = new Extras(parts, prefs, {
       relabel: () => this.relabel(),
       history: () => void this.#history.open(),
@@ -96,7 +96,7 @@ class Page {
     this.#moderation = new Moderation(parts);
     this.#stage.onFrame = () => {
       this.#extras.frame();
-      this.#held.frame();
+      this.#armedTile.frame();
       this.#firstView.frame();
     };
     this.#session.onChange = (chunk, tiles) => {
@@ -184,18 +184,18 @@ class Page {
     this.#ui.setStatus(s.kind, stateWords(s, browserClock.now(), boardTime, navigator.onLine), s.kind === "waiting");
     const connected = isConnected(s) && s.kind !== "loading";
     if (connected && !this.#connected) this.#onConnected();
-    this.#loadConfig(connected);
+    this.#setConnected(connected);
     this.#visits.update();
     this.#showUser();
   }
 
   /** The page has connected and has the board. */
   #onConnected(): void {
-    if (!this.#held.offerUnsent()) this.#firstView.start();
+    if (!this.#armedTile.offerUnsent()) this.#firstView.start();
   }
 
-  /** Fetches the sign-in method and the number of people. It waits for the board, so that the browser reuses that connection. */
-  #loadConfig(connected: boolean): void {
+  /** Once connected, fetches the sign-in method and the number of people. That follows the board, so the browser reuses its connection. */
+  #setConnected(connected: boolean): void {
     if (connected === this.#connected) return;
     this.#connected = connected;
     const request = ++this.#onlineRequest;

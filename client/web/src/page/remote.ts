@@ -30,11 +30,11 @@ export class RemoteSession {
   readonly #clock: Clock;
   readonly #answers = new Map<number, (a: Answer) => void>();
   #lastCallID = 0;
-  #heldUntilMs = 0;
-  #unknown: ReadonlySet<number> = new Set();
+  #undoUntilMs = 0;
+  #unloadedChunks: ReadonlySet<number> = new Set();
   #status: Status = {
     state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0, hasBoard: false, divergences: 0, leftMs: null, serverMs: null,
-    pending: [], armed: null, heldMs: 0, unknown: [],
+    pending: [], armed: null, undoLeftMs: 0, unloadedChunks: [],
   };
 
   constructor(clock: Clock, send: (c: Call) => void) {
@@ -89,13 +89,13 @@ export class RemoteSession {
   }
 
   /** The remaining undo delay of the armed tile. */
-  get heldMs(): number {
-    return Math.max(0, this.#heldUntilMs - this.#clock.now());
+  get undoLeftMs(): number {
+    return Math.max(0, this.#undoUntilMs - this.#clock.now());
   }
 
   /** Reports whether a chunk is subscribed and fully loaded. */
   knows(chunk: number): boolean {
-    return rectHas(this.board.scope, chunk) && !this.#unknown.has(chunk);
+    return rectHas(this.board.scope, chunk) && !this.#unloadedChunks.has(chunk);
   }
 
   // ---- calls ----
@@ -178,8 +178,8 @@ export class RemoteSession {
   /** Applies a status. Deadlines arrive as durations, because the worker has its own clock. */
   #setStatus(s: Status): void {
     this.#status = s.state.kind === "waiting" ? { ...s, state: { kind: "waiting", untilMs: this.#clock.now() + s.state.untilMs } } : s;
-    this.#heldUntilMs = this.#clock.now() + s.heldMs;
-    this.#unknown = new Set(s.unknown);
+    this.#undoUntilMs = this.#clock.now() + s.undoLeftMs;
+    this.#unloadedChunks = new Set(s.unloadedChunks);
     if (s.serverMs !== null) this.cooldown.observe(s.serverMs);
     if (s.leftMs === null) this.cooldown.reset();
     else if (!this.cooldown.known || Math.abs(s.leftMs - this.cooldown.leftMs()) >= TOLERANCE_MS) this.cooldown.set(s.leftMs);

@@ -20,7 +20,7 @@ function periodSelect(): HTMLSelectElement {
 
 const sinceOf = (desk: Desk, period: HTMLSelectElement) => Math.max(BEGINNING_MS, desk.nowMs - Number(period.value));
 
-/** Asks how far back to go, then previews the roll-back of one user on the whole board. */
+/** Asks how far back to go, then previews the rollback of one user on the whole board. */
 export function confirmUserRollback(desk: Desk, user: string): void {
   const period = periodSelect();
   desk.openStep({
@@ -35,7 +35,7 @@ export class AreaTab implements Part {
   area: Rect | undefined;
   readonly #desk: Desk;
   readonly #period = periodSelect();
-  readonly #ticked = new Set<string>(); // survives reloads of the list, so that a ban can be followed by a roll-back
+  readonly #ticked = new Set<string>(); // survives reloads of the list, so that a ban can be followed by a rollback
   readonly #parts: Part[];
 
   constructor(desk: Desk) {
@@ -78,7 +78,7 @@ export class AreaTab implements Part {
   #results(): Child[] {
     const rect = this.area;
     if (!rect) return [];
-    const sinceMs = sinceOf(this.#desk, this.#period); // the roll-back uses the same time as the list
+    const sinceMs = sinceOf(this.#desk, this.#period); // the rollback uses the same time as the list
     const path = `painters?rect=${[rect.x, rect.y, rect.width, rect.height].join()}&since=${sinceMs}`;
     return [this.#desk.load<{ people: Painter[]; more: boolean }>(path, ({ people, more }) => {
       if (people.length === 0) return [hint(t("desk.nobody"))];

@@ -46,7 +46,8 @@ function title(e: LogEntry): string {
 
 function changesText(e: LogEntry): string {
   const { paused, ...others } = e.changes ?? {};
-  const changes = { ...(paused !== undefined && { frozen: true }), ...others }; // closing a paused board changes only paused
+  // A change between paused and closed logs only `paused`. Add `frozen`, so that the change gets a text.
+  const changes = { ...(paused !== undefined && { frozen: true }), ...others };
   return Object.keys(changes).map((key) => settingText(key, changes, paused)).filter(Boolean).join(" · ");
 }
 

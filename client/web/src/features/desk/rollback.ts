@@ -30,7 +30,7 @@ export function scopeText(desk: Desk, { rect, since_ms, undoes }: Job): string {
   return `${where} · ${since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: timeText(since_ms) })}`;
 }
 
-/** Previews a roll-back. All users go into one job, so one undo restores everything. */
+/** Previews a rollback. All users go into one job, so one undo restores everything. */
 export function confirmRollback(desk: Desk, selection: Selection): Promise<void> {
   const { users } = selection;
   if (users.length === 0) return preview(desk, selection, t("desk.rollbackAll"), h("p", { class: "desk-warning" }, t("desk.allEffect")));
@@ -46,7 +46,7 @@ const dryRun = (desk: Desk, request: Request) => desk.server.send<RollbackPlan>(
 
 async function preview(desk: Desk, request: Request, title: string, extra: Child, bans?: BanForm): Promise<void> {
   const plan = await dryRun(desk, request);
-  // An undo matters even if no tile changes now: two roll-backs may cover the same tiles, and both have to be undone.
+  // An undo matters even if no tile changes now: two rollbacks may cover the same tiles, and both have to be undone.
   const undoes = "undo" in request;
   if (plan.tiles === 0 && !undoes) return desk.showNotice("busy", t("desk.nothing"));
   const image = plan.png ? await createImageBitmap(new Blob([Uint8Array.from(atob(plan.png), (c) => c.charCodeAt(0))])) : undefined;

@@ -8,7 +8,7 @@ import { loadObject, saveObject } from "./prefs.ts";
 
 const KEY = "placed.unsent";
 
-export class HeldTile {
+export class ArmedTile {
   readonly #page: PageParts;
   readonly #callout = element("undo", HTMLElement);
 
