@@ -155,9 +155,9 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 		case region.AnswerShard:
 			sys.router.toShardAt(e.To, e.Message.Shard, e.Message)
 		case region.LoadBlock:
-			sys.storeIO.call(sys.storeIO.blockLoads, self, func() any { return sys.storeIO.loadBlock(e.Block, e.Generation) })
+			sys.storeIO.call(sys.storeIO.blockCalls, self, func() any { return sys.storeIO.loadBlock(e.Block, e.Generation) })
 		case region.CheckHead:
-			sys.storeIO.call(sys.storeIO.blockLoads, self, func() any { return sys.storeIO.checkHead(e.Block, e.Generation) })
+			sys.storeIO.call(sys.storeIO.blockCalls, self, func() any { return sys.storeIO.checkHead(e.Block, e.Generation) })
 		case region.TakeSlot:
 			*a.slotsRequested++
 			sys.storeIO.slots.take(func() { env.Send(self, region.SlotGranted(e)) })
@@ -177,7 +177,7 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 		case region.NeedSettings:
 			sys.needSettings(e.Version)
 		case region.WriteSnapshot:
-			sys.storeIO.call(sys.storeIO.blockLoads, self, func() any { return sys.storeIO.writeSnapshot(e.Block, e.Snapshot) })
+			sys.storeIO.call(sys.storeIO.blockCalls, self, func() any { return sys.storeIO.writeSnapshot(e.Block, e.Snapshot) })
 		case region.ForwardPlacements:
 			sys.forwardPlacements(e)
 		}

@@ -134,8 +134,8 @@ func (r *router) forwardIfNotOwner(shard int, m user.Addressed) bool {
 	if owner == r.node.Address {
 		return false
 	}
-	marked, wasLastHop := user.MarkLastHop(m.Message)
-	if wasLastHop {
+	marked, alreadyForwarded := user.MarkLastHop(m.Message)
+	if alreadyForwarded {
 		return false
 	}
 	r.send(owner, "shard", user.Addressed{User: m.User, Message: marked})

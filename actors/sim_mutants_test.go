@@ -74,7 +74,7 @@ var mutants = map[string][]patch{
 	"changed bytes after an unknown outcome":  {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
 	"session IDs start at 1 in every process": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
-		{"router.go", "if wasLastHop", "OLD && !MUTANT"},
+		{"router.go", "if alreadyForwarded", "OLD && !MUTANT"},
 		{"router_regions.go", "&& !m.LastHop {", "&& (!m.LastHop || MUTANT) {"},
 	},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},

@@ -34,7 +34,7 @@ type storeIO struct {
 	store      store.Store
 	env        environment
 	slots      *semaphore // the store slots, which limit concurrent commits
-	blockLoads *semaphore // limits concurrent reads and snapshots of blocks
+	blockCalls *semaphore // limits concurrent reads and snapshots of blocks
 	rowReads   *semaphore // limits concurrent reads of users' rows
 	metrics    *metrics
 	log        *slog.Logger

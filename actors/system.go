@@ -46,11 +46,11 @@ type Config struct {
 
 // Intervals and limits of a System.
 const (
-	shardTickMs  = 100  // how often shards check for overdue placements
-	regionTickMs = 250  // how often regions check their timeouts
-	healthMs     = 1000 // how often the node checks the store's health
-	loadsMax     = 16   // concurrent block loads, head checks and snapshot writes; more wait
-	drainPollMs  = 20   // how often a draining node counts its unfinished placements
+	shardTickMs   = 100  // how often shards check for overdue placements
+	regionTickMs  = 250  // how often regions check their timeouts
+	healthMs      = 1000 // how often the node checks the store's health
+	blockCallsMax = 16   // concurrent block loads, head checks and snapshot writes; more wait
+	drainPollMs   = 20   // how often a draining node counts its unfinished placements
 	// ShardCountTimeout is how long Status and Drain wait for the shards to count their placements.
 	ShardCountTimeout = time.Second
 )
@@ -177,7 +177,7 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 	}
 	s.storeIO = &storeIO{
 		store: s.store, env: env, metrics: m, log: s.log, crash: config.CrashPoint, ctx: ctx,
-		slots: newSemaphore(s.store.Capabilities().Slots), rowReads: newSemaphore(rowReadsMax), blockLoads: newSemaphore(loadsMax),
+		slots: newSemaphore(s.store.Capabilities().Slots), rowReads: newSemaphore(rowReadsMax), blockCalls: newSemaphore(blockCallsMax),
 	}
 	s.router = &router{
 		env: env, node: s.node, ownership: newOwnership(config), network: config.Network, metrics: m,

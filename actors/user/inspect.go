@@ -41,5 +41,5 @@ func (s *Shard) AppliedSettings(wallMs int64) (version uint64, ok bool) {
 
 // Busy reports whether a placement, a ban or a job is unfinished.
 func (s *Shard) Busy() bool {
-	return len(s.queue)+s.unconfirmed+len(s.bans)+len(s.outbox) > 0 || slices.ContainsFunc(s.jobs.all, func(j *job) bool { return !j.Done })
+	return s.unconfirmed+len(s.bans)+len(s.outbox) > 0 || slices.ContainsFunc(s.jobs.all, func(j *job) bool { return !j.Done })
 }

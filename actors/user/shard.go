@@ -164,8 +164,8 @@ func (s *Shard) DeliverToUser(wallMs int64, user board.UserID, message Message) 
 	s.out = s.out[:0]
 	s.extendGrace(wallMs)
 	if s.conflict.Yields(wallMs) {
-		marked, wasLastHop := MarkLastHop(message)
-		if !wasLastHop {
+		marked, alreadyForwarded := MarkLastHop(message)
+		if !alreadyForwarded {
 			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: marked})
 			return s.out
 		}

@@ -120,7 +120,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	// The store may already show the commit in flight. The user actor must not see that before the shard knows its outcome.
 	latest := s.newestEntry[m.User]
 	if latest != nil && latest.state < entryPending {
-		loaded.Unrecorded = new(latest.OutboxRecord) // a copy, because the next commit changes the entry
+		loaded.UnrecordedPlacement = new(latest.OutboxRecord) // a copy, because the next commit changes the entry
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
 			*row = latest.rowBefore
 		}
@@ -143,7 +143,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 	row.Ban = s.newestBan(m, changes)
 	s.tell(m.User, loaded)
-	if loaded.Unrecorded != nil && latest.answeredUnknown {
+	if loaded.UnrecordedPlacement != nil && latest.answeredUnknown {
 		s.tell(m.User, RecordingIsSlow{Turn: latest.Turn})
 	}
 	if recorded != nil && recorded.answeredCharged {

@@ -92,7 +92,7 @@ func TestShardReportsUnknownOutcomes(t *testing.T) {
 	coretest.None[RecordingIsSlow](t, sentTo(bob, effects))
 	read := coretest.One[ReadRow](t, f.fromUser(RequestRow{User: alice, Generation: f.shard.Generation()}))
 	effects = f.send(RowRead{Generation: read.Generation, User: alice})
-	if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Unrecorded == nil {
+	if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.UnrecordedPlacement == nil {
 		t.Fatalf("a new actor of the user got %+v, want the unrecorded placement", m)
 	}
 	coretest.One[RecordingIsSlow](t, sentTo(alice, effects))
@@ -254,7 +254,7 @@ func TestShardSendsCurrentRows(t *testing.T) {
 		f.request(alice, inBlock(0))
 		f.store.Commit(f.seal()) // the answer is not here yet
 		m := coretest.Only[RowLoaded](sentTo(alice, answer(f, read(t, f), f.row(alice))))
-		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].AwaitsBlock || m[0].Unrecorded == nil || m[0].Unrecorded.Turn != 1 {
+		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].AwaitsBlock || m[0].UnrecordedPlacement == nil || m[0].UnrecordedPlacement.Turn != 1 {
 			t.Fatalf("loaded %+v, want the old row, with turn 1 unrecorded", m)
 		}
 	})

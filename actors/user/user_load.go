@@ -50,7 +50,7 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 		return
 	}
 	u.rowRequested, u.loaded, u.row = false, true, m.Row
-	switch p := m.Unrecorded; {
+	switch p := m.UnrecordedPlacement; {
 	case m.AwaitsBlock:
 		u.placing = placingOf(&u.row)
 	case p != nil:
@@ -95,7 +95,7 @@ func (u *User) reload(generation uint64) {
 func (u *User) Leave() (toForward []Message, effects []Effect) {
 	u.out = u.out[:0]
 	for _, m := range u.waiting {
-		if m, wasLastHop := MarkLastHop(m); !wasLastHop {
+		if m, alreadyForwarded := MarkLastHop(m); !alreadyForwarded {
 			toForward = append(toForward, m)
 		} else {
 			u.refuse(m, board.CodeBusy, BusyRetryMs)

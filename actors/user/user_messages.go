@@ -55,13 +55,13 @@ type SetBan struct {
 
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
 type RowLoaded struct {
-	Generation  uint64
-	Instance    uint64              // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
-	Row         store.UserRow       // zero for a new user; includes bans that are being recorded
-	AwaitsBlock bool                // the row's placement is recorded, but not on the board yet
-	Unrecorded  *store.OutboxRecord // a newer placement that an earlier actor of this user asked for, not recorded yet
-	Failed      bool                // the store could not be read; the shard tries again
-	Rules       *partition.Rules
+	Generation          uint64
+	Instance            uint64              // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
+	Row                 store.UserRow       // zero for a new user; includes bans that are being recorded
+	AwaitsBlock         bool                // the row's placement is recorded, but not on the board yet
+	UnrecordedPlacement *store.OutboxRecord // a newer placement that an earlier actor of this user asked for, not recorded yet
+	Failed              bool                // the store could not be read; the shard tries again
+	Rules               *partition.Rules
 }
 
 // PlacementRejected says that the shard refused the placement. From: the shard.
@@ -208,20 +208,20 @@ func withRules(m Message, rules *partition.Rules) Message {
 }
 
 // MarkLastHop returns the message with LastHop set, and whether it was set already. So a message is forwarded once at most.
-func MarkLastHop(m Message) (marked Message, wasLastHop bool) {
+func MarkLastHop(m Message) (marked Message, alreadyForwarded bool) {
 	switch m := m.(type) {
 	case PlaceTile:
-		wasLastHop, m.LastHop, m.Rules = m.LastHop, true, nil
-		return m, wasLastHop
+		alreadyForwarded, m.LastHop, m.Rules = m.LastHop, true, nil
+		return m, alreadyForwarded
 	case RegisterSession:
-		wasLastHop, m.LastHop, m.Rules = m.LastHop, true, nil
-		return m, wasLastHop
+		alreadyForwarded, m.LastHop, m.Rules = m.LastHop, true, nil
+		return m, alreadyForwarded
 	case ForgetSession:
-		wasLastHop, m.LastHop = m.LastHop, true
-		return m, wasLastHop
+		alreadyForwarded, m.LastHop = m.LastHop, true
+		return m, alreadyForwarded
 	case SetBan:
-		wasLastHop, m.LastHop = m.LastHop, true
-		return m, wasLastHop
+		alreadyForwarded, m.LastHop = m.LastHop, true
+		return m, alreadyForwarded
 	default:
 		return m, true // never leaves its node
 	}

@@ -232,7 +232,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 	f := newUserFixture(t)
 	f.place(1, 1, 11)
-	effects := f.send(RowLoaded{Generation: 7, Unrecorded: &store.OutboxRecord{User: alice, Turn: 1, Nonce: 11}, Rules: f.rules})
+	effects := f.send(RowLoaded{Generation: 7, UnrecordedPlacement: &store.OutboxRecord{User: alice, Turn: 1, Nonce: 11}, Rules: f.rules})
 	coretest.None[RequestPlacement](t, effects)
 	wantAnswer(t, f.place(2, 1, 12), 2, board.VerdictRefused, board.CodeBusy)
 	wantAnswer(t, f.send(PlacementRejected{Turn: 1, Code: board.CodeBusy, WaitMs: 5}), 1, board.VerdictRefused, board.CodeBusy)
