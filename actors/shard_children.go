@@ -21,8 +21,8 @@ const (
 	userIdleMs  = 10_000
 )
 
-// parkedReadsMax is how many row reads can wait for parked sessions. It exceeds the sessions of a full node. Beyond it, a new session gets a
-// user actor, which needs only one read however often its user reconnects.
+// parkedReadsMax limits the queue of row reads that parked sessions cause. It is above a node's default limit of sessions. Beyond it, a new
+// session gets a user actor, which needs only one read however often its user reconnects.
 const parkedReadsMax = 1 << 17
 
 // child is a running user actor. messages counts the messages to it, so that it is never stopped while one is on its way.

@@ -43,7 +43,7 @@ func (s *Settings) Validate() error {
 		errs.addf("the announcement is not UTF-8")
 	}
 	if s.AnnouncementUntilMs < 0 || s.AnnouncementUntilMs > 0 && s.Announcement == "" {
-		errs.addf("an end time needs an announcement")
+		errs.addf("an end time needs an announcement, and must not be negative")
 	}
 	if s.OpensMs != 0 || s.ClosesMs != 0 {
 		errs.addf("opens_ms and closes_ms are derived from the plan and cannot be set: plan a change of frozen instead")

@@ -100,7 +100,7 @@ type Row struct {
 // Limits and version of the storage format. A store refuses a write that exceeds a limit.
 const (
 	CommitRowBytesMax = 32 << 10 // the values of all rows of a commit together
-	CommitRowsMax     = 256      // more rows wait for the next commit
+	CommitRowsMax     = 256      // the rows of a commit
 	RowKeyBytesMax    = 128
 	HeadStateBytesMax = 512 * 112 // a full outbox: 512 entries of about 112 bytes
 	BucketCommits     = 4096      // the Cassandra store splits a journal into buckets of this many commits

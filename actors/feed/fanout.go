@@ -101,6 +101,6 @@ func (f *Fanout) Done(nowMs int64, subscriber int) {
 		return
 	}
 	gapMs := float64(nowMs-grantedMs) * (gapFactorIdle + gapFactorLate*f.lateShare) / float64(f.writersMax)
-	// A permit may have waited for a poll. That time counts as part of the gap.
+	// Count the gap from when the permit was due. It may have been granted up to PollMs later.
 	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, roundMsMax/float64(f.subscribers))
 }

@@ -14,7 +14,7 @@ const (
 	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
 	OutcomeCommitted                // the store holds it
 	OutcomeConflict                 // another commit is the head, so the core must reload
-	OutcomeUnknown                  // the commit stays in flight. This is only a safeguard, because the shell retries until it knows the outcome
+	OutcomeUnknown                  // the store answered with an older head. The shell retries in that case, and never passes such an answer on
 )
 
 // Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.

@@ -256,7 +256,7 @@ func (b *Block) slotGranted(wallMs int64) {
 		countInChunk[chunk]++
 		p := b.placement(entry, countInChunk[chunk])
 		if placedInCommit[entry.At] {
-			p.PreviousVersion = version // an earlier record of the same commit
+			p.PreviousVersion = version // the tile's previous placement is in this same commit
 		}
 		placedInCommit[entry.At] = true
 		commit.Placements = append(commit.Placements, p)

@@ -54,7 +54,7 @@ type Shard struct {
 	conflict              partition.Conflict
 
 	headCheck           partition.HeadCheck
-	reportAgain         bool                          // see reportSettings
+	reportAgain         bool                          // pending placements have older settings, so call reportSettings after the next commit too
 	headSettingsVersion uint64                        // settings version of the committed head
 	lastAtMs            int64                         // time of the newest commit
 	queue               []*outboxEntry                // placements that wait for a commit

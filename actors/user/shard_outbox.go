@@ -43,7 +43,7 @@ const (
 type blockOutbox struct {
 	unconfirmed   int            // placements that the block has not confirmed, including queued ones
 	entries       []*outboxEntry // the block's entries in the committed outbox, in ticket order
-	ticketCommits []uint64       // the commit number of each ticket that the block has to remember
+	ticketCommits []uint64       // the commit number of each ticket that the block has to remember, including removed ones above the low-water mark
 }
 
 func (o *blockOutbox) empty() bool {

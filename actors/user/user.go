@@ -36,7 +36,7 @@ type User struct {
 
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
-	rowIsFresh        bool // the request that rowLoaded is serving is older than the read of row, so a refusal needs no second read
+	rowIsFresh        bool // row was read after the request that is being served arrived, so a refusal needs no second read
 	waitingBeforeRead int  // how many requests in u.waiting arrived before the row was requested
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished
