@@ -88,7 +88,8 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 	if isWork(m) {
 		a.usedMs = wallMs
 	}
-	if _, a.holdsSlot = m.(region.SlotGranted); a.holdsSlot {
+	if _, ok := m.(region.SlotGranted); ok {
+		a.holdsSlot = true
 		*a.slotsRequested--
 	}
 	b := a.byID[id]

@@ -79,7 +79,9 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.sys.metrics.resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
 		a.execute(ctx, wallMs, effects)
 	case user.ShardMessage:
-		_, a.holdsSlot = m.(user.ShardSlotGranted)
+		if _, ok := m.(user.ShardSlotGranted); ok {
+			a.holdsSlot = true
+		}
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, m))

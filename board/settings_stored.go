@@ -78,7 +78,8 @@ func toDocument(v any) (document, error) {
 	var d document
 	decoder := json.NewDecoder(bytes.NewReader(b))
 	decoder.UseNumber() // 64-bit numbers stay exact
-	return d, decoder.Decode(&d)
+	err = decoder.Decode(&d)
+	return d, err
 }
 
 // merge is a three-way merge of JSON values. stored is the original, base is the original without its unknown fields, and edited is base after a

@@ -11,10 +11,9 @@ type Outcome uint8
 
 // The outcomes.
 const (
-	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
-	OutcomeCommitted                // the store holds it
+	OutcomeNone      Outcome = iota // the answer decides nothing: it belongs to an earlier commit, or its head is older than ours
+	OutcomeCommitted                // the store holds the commit
 	OutcomeConflict                 // another commit is the head, so the core must reload
-	OutcomeUnknown                  // the store answered with an older head. The shell retries in that case, and never passes such an answer on
 )
 
 // Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.
@@ -68,7 +67,7 @@ func (c *Committer) Seal(settingsVersion uint64, state []byte, rows []store.Row)
 func (c *Committer) Result(attempt uint64, r store.Result) Outcome {
 	sealed := c.InFlight
 	if sealed == nil || sealed.Head.Attempt != attempt {
-		return OutcomeStale
+		return OutcomeNone
 	}
 	switch {
 	case r.Applied || r.Head.Attempt == attempt:
@@ -76,7 +75,7 @@ func (c *Committer) Result(attempt uint64, r store.Result) Outcome {
 		c.Version = sealed.Head.Version
 		return OutcomeCommitted
 	case r.Head.Version < sealed.Head.Version:
-		return OutcomeUnknown // nothing has taken this version yet
+		return OutcomeNone // nothing has taken this version yet
 	}
 	c.InFlight = nil
 	return OutcomeConflict

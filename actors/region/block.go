@@ -287,7 +287,7 @@ func (b *Block) commitDone(wallMs int64, m CommitDone) {
 		b.committed(wallMs)
 	case partition.OutcomeConflict:
 		b.lostConflict(wallMs, m.Result.Head)
-	case partition.OutcomeStale, partition.OutcomeUnknown:
+	case partition.OutcomeNone:
 	}
 }
 

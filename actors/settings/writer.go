@@ -79,7 +79,7 @@ func (w *Writer) commitDone(m CommitDone) {
 		w.inDoubt = w.step == nil
 		w.step = nil // the read shows whether another node has made the step
 		w.readNewer()
-	case partition.OutcomeStale, partition.OutcomeUnknown:
+	case partition.OutcomeNone:
 	}
 }
 

@@ -332,7 +332,7 @@ func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 		s.committed(wallMs)
 	case partition.OutcomeConflict:
 		s.lostConflict(wallMs, m.Result.Head)
-	case partition.OutcomeStale, partition.OutcomeUnknown:
+	case partition.OutcomeNone:
 	}
 }
 

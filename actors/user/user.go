@@ -168,9 +168,9 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
-	// Another owner may have recorded the requested turn, which our row then lacks. So read the row again before refusing that turn.
-	// Requests with Turn 0 are exempt, which saves a store read for each early request of a bot that polls.
-	needsFreshRow := r.Turn >= u.nextTurn() && code != board.CodeOK && code != board.CodeBusy
+	// Our row may be outdated: another owner may have accepted this turn. So read the row again before refusing.
+	// Turn 0 is exempt, which saves a store read for each early request of a bot that polls.
+	needsFreshRow := r.Turn != 0 && code != board.CodeOK && code != board.CodeBusy && code != board.CodeSuperseded
 	if needsFreshRow && u.deferUntilRowIsFresh(m) {
 		return
 	}

@@ -188,7 +188,8 @@ func settingsPatch(b []byte) (board.SettingsPatch, *problem.Problem) {
 			return patch, problem.New(problem.BadRequest, fmt.Sprintf("%q cannot be null", name))
 		}
 	}
-	return patch, httpjson.DecodeStrict(b, &patch)
+	p := httpjson.DecodeStrict(b, &patch)
+	return patch, p
 }
 
 // changePlan takes changes off the plan and puts new ones on it.
