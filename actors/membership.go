@@ -103,7 +103,7 @@ func (s *System) applyView(ownership *clusterOwnership) (memberLeft bool) {
 	memberLeft = now.lostMemberSince(before)
 	var moved []int
 	for i, owner := range now.shards {
-		s.env.Send(s.router.shards[i], user.OwnerChanged{
+		s.env.Send(s.router.shards[i], user.ViewChanged{
 			Owned: owner == s.node.Address, MemberLeft: memberLeft, Handover: now.alive[before.shards[i]] && before.shards[i] != s.node.Address,
 		})
 		if owner != before.shards[i] {

@@ -107,11 +107,11 @@ func (t *remotePlacements) orphans(ownership Ownership, includeResent bool) []us
 	return orphans
 }
 
-// resendOrphans resends placements whose node has left. It sets LastHop, so a new owner handles the placements even if it has
+// resendOrphans resends placements whose node has left. It sets NoForward, so a new owner handles the placements even if it has
 // not heard of the membership change yet.
 func (r *router) resendOrphans(includeResent bool) {
 	for _, m := range r.remote.orphans(r.ownership, includeResent) {
-		m.LastHop = true
+		m.NoForward = true
 		r.toUser(m.Request.User, m)
 	}
 }

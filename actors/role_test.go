@@ -35,7 +35,7 @@ func withEdge(t *testing.T, test func(t *testing.T, owner, edge *member)) {
 // TestEdgeNeverBecomesAnOwner: an edge drops the forwarded messages that a peer would serve, and the owner would refuse its writes anyway.
 func TestEdgeNeverBecomesAnOwner(t *testing.T) {
 	withEdge(t, func(t *testing.T, owner, edge *member) {
-		place := user.PlaceTile{Request: board.PlaceRequest{User: "ada", Nonce: 1}, ReplyTo: user.SessionRef{Node: "owner", Session: 1}, LastHop: true}
+		place := user.PlaceTile{Request: board.PlaceRequest{User: "ada", Nonce: 1}, ReplyTo: user.SessionRef{Node: "owner", Session: 1}, NoForward: true}
 		edge.node.Deliver("owner", envelope.Encode(user.Addressed{User: "ada", Message: place}))
 		<-time.After(time.Second)
 		if users := edge.node.users.Load(); users != 0 {

@@ -134,7 +134,7 @@ func (r *router) forwardIfNotOwner(shard int, m user.Addressed) bool {
 	if owner == r.node.Address {
 		return false
 	}
-	marked, alreadyForwarded := user.MarkLastHop(m.Message)
+	marked, alreadyForwarded := user.MarkNoForward(m.Message)
 	if alreadyForwarded {
 		return false
 	}

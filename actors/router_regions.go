@@ -23,8 +23,8 @@ func (r *router) toBlock(block board.BlockID, message region.Message) {
 // once.
 func (r *router) applyOrForward(m region.ApplyPlacements) {
 	id := r.regionOf(m.Block)
-	if owner := r.ownership.RegionOwner(id); owner != r.node.Address && !m.LastHop {
-		m.LastHop = true
+	if owner := r.ownership.RegionOwner(id); owner != r.node.Address && !m.NoForward {
+		m.NoForward = true
 		r.send(owner, "region", m)
 		return
 	}
@@ -36,7 +36,7 @@ func (r *router) applyOrForward(m region.ApplyPlacements) {
 func (r *router) requeue(block board.BlockID, message region.Message) {
 	if m, ok := message.(region.ApplyPlacements); ok {
 		m.SettingsVersion = r.rules.Load().Version()
-		if m.LastHop && !r.ownsBlock(block) {
+		if m.NoForward && !r.ownsBlock(block) {
 			r.metrics.undeliverable.WithLabelValues("region").Inc()
 			return
 		}

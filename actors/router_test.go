@@ -58,11 +58,11 @@ func TestForwardedOnce(t *testing.T) {
 		for i := range board.Shards {
 			r.shards = append(r.shards, actor.NewPID("a:1", shardName(i)))
 		}
-		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: user.SessionRef{Node: "a:1", Session: 1}, LastHop: forwarded}
+		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: user.SessionRef{Node: "a:1", Session: 1}, NoForward: forwarded}
 		r.receiveForUser(user.Addressed{User: alice, Message: place})
 		r.forwardIfNotOwner(alice.Shard(), user.Addressed{User: alice, Message: place})
-		r.applyOrForward(region.ApplyPlacements{LastHop: forwarded})
-		r.requeue(0, region.ApplyPlacements{LastHop: forwarded}) // left by a region that retires
+		r.applyOrForward(region.ApplyPlacements{NoForward: forwarded})
+		r.requeue(0, region.ApplyPlacements{NoForward: forwarded}) // left by a region that retires
 		r.requeue(0, region.PullBlock{From: "c:1"})
 		wantLocal, wantSent := 0, 5
 		if forwarded {
@@ -74,7 +74,7 @@ func TestForwardedOnce(t *testing.T) {
 		for _, m := range network.sent {
 			switch m := m.(type) {
 			case region.ApplyPlacements:
-				if !m.LastHop {
+				if !m.NoForward {
 					t.Error("forwarded placements are not marked as forwarded")
 				}
 			case region.PullBlock:

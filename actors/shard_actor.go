@@ -41,7 +41,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	case *actor.Started:
 		a.core = user.NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		a.sys.generations[a.index].Store(a.core.Generation())
-		a.ownershipChanged(ctx, wallMs, user.OwnerChanged{Owned: a.sys.router.ownsShard(a.index)})
+		a.viewChanged(ctx, wallMs, user.ViewChanged{Owned: a.sys.router.ownsShard(a.index)})
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()
@@ -50,8 +50,8 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		if a.holdsSlot {
 			a.sys.storeIO.slots.release()
 		}
-	case user.OwnerChanged:
-		a.ownershipChanged(ctx, wallMs, m)
+	case user.ViewChanged:
+		a.viewChanged(ctx, wallMs, m)
 	case processResumed:
 		a.execute(ctx, wallMs, a.core.ProcessResumed(wallMs))
 	case user.Addressed: // for one of the shard's users
@@ -91,11 +91,11 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	}
 }
 
-// ownershipChanged handles a membership change.
-func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.OwnerChanged) {
-	a.execute(ctx, wallMs, a.core.MembershipChanged(wallMs, m))
+// viewChanged handles a membership change.
+func (a *shardActor) viewChanged(ctx actor.Context, wallMs int64, m user.ViewChanged) {
+	a.execute(ctx, wallMs, a.core.ViewChanged(wallMs, m))
 	for userID := range a.parked {
-		a.unpark(userID, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) })
+		a.forgetParked(userID, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) })
 	}
 }
 
@@ -155,7 +155,7 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 			a.holdsSlot = false
 			attempt := e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, func(r store.Result) { env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r}) })
-		case user.ForwardToOwner:
+		case user.ForwardToWinner:
 			sys.router.toShardAt(e.Address, a.index, user.Addressed{User: e.User, Message: e.Message})
 		case user.ShardNeedsSettings:
 			sys.needSettings(e.Version)

@@ -95,7 +95,7 @@ type parkedRow struct {
 func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) bool {
 	switch message := m.Message.(type) {
 	case user.ForgetSession:
-		a.unpark(m.User, func(s user.SessionRef) bool { return s == message.Session })
+		a.forgetParked(m.User, func(s user.SessionRef) bool { return s == message.Session })
 		return true
 	case user.RegisterSession:
 		parked := a.parked[m.User]
@@ -125,12 +125,12 @@ func (a *shardActor) answerParked(ctx actor.Context, wallMs int64, m parkedRow) 
 		a.sys.router.status(m.session, board.UserStatus{User: m.user, Turn: row.Turn + 1})
 		return
 	}
-	a.unpark(m.user, func(s user.SessionRef) bool { return s == m.session })
+	a.forgetParked(m.user, func(s user.SessionRef) bool { return s == m.session })
 	a.execute(ctx, wallMs, a.core.DeliverToUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
 }
 
-// unpark forgets the matching sessions of a user that has no actor.
-func (a *shardActor) unpark(userID board.UserID, match func(user.SessionRef) bool) {
+// forgetParked forgets the matching sessions of a user that has no actor.
+func (a *shardActor) forgetParked(userID board.UserID, match func(user.SessionRef) bool) {
 	left := slices.DeleteFunc(a.parked[userID], match)
 	if len(left) == 0 {
 		delete(a.parked, userID)

@@ -75,7 +75,7 @@ var mutants = map[string][]patch{
 	"session IDs start at 1 in every process": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
 		{"router.go", "if alreadyForwarded", "OLD && !MUTANT"},
-		{"router_regions.go", "&& !m.LastHop {", "&& (!m.LastHop || MUTANT) {"},
+		{"router_regions.go", "&& !m.NoForward {", "&& (!m.NoForward || MUTANT) {"},
 	},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
 

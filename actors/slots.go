@@ -38,18 +38,18 @@ func (s *semaphore) take(grant func()) {
 func (s *semaphore) release() {
 	s.mu.Lock()
 	s.taken--
-	s.grant()
+	s.grantAndUnlock()
 }
 
 // resize changes the number of slots. Slots in use stay in use until they are released.
 func (s *semaphore) resize(limit int) {
 	s.mu.Lock()
 	s.limit = limit
-	s.grant()
+	s.grantAndUnlock()
 }
 
-// grant gives free slots to waiting partitions, then unlocks mu.
-func (s *semaphore) grant() {
+// grantAndUnlock gives free slots to those who wait. The caller holds mu.
+func (s *semaphore) grantAndUnlock() {
 	n := min(max(0, s.limit-s.taken), len(s.waiting))
 	s.taken += n
 	grants := s.waiting[:n:n]

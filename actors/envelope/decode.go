@@ -193,17 +193,17 @@ func (d *reader) ref() user.SessionRef {
 
 func (d *reader) userMessage(kind messageKind) any {
 	f := user.Addressed{User: d.user()}
-	lastHop, ref := d.flag(), d.ref()
+	noForward, ref := d.flag(), d.ref()
 	switch kind {
 	case kindPlace:
 		r := board.PlaceRequest{User: f.User, Turn: d.uint(), Nonce: d.fixed(), At: d.anyPoint(), Colour: board.Colour(d.byte())}
-		f.Message = user.PlaceTile{Request: r, ReplyTo: ref, LastHop: lastHop}
+		f.Message = user.PlaceTile{Request: r, ReplyTo: ref, NoForward: noForward}
 	case kindRegister:
-		f.Message = user.RegisterSession{User: f.User, Session: ref, LastHop: lastHop}
+		f.Message = user.RegisterSession{User: f.User, Session: ref, NoForward: noForward}
 	case kindForget:
-		f.Message = user.ForgetSession{User: f.User, Session: ref, LastHop: lastHop}
+		f.Message = user.ForgetSession{User: f.User, Session: ref, NoForward: noForward}
 	default:
-		m := user.SetBan{User: f.User, ReplyTo: ref, LastHop: lastHop, UntilMs: d.int()}
+		m := user.SetBan{User: f.User, ReplyTo: ref, NoForward: noForward, UntilMs: d.int()}
 		if d.flag() {
 			m.Note = &store.BanNote{By: d.user()}
 			m.Note.SetTexts(d.text(board.WhyBytesMax))
@@ -235,7 +235,7 @@ func (d *reader) toSession(kind messageKind) any {
 
 func (d *reader) placements() any {
 	m := region.ApplyPlacements{
-		Shard: d.shard(), Block: d.block(), LowWater: d.uint(), SettingsVersion: d.uint(), LastHop: d.flag(), From: d.text(store.OwnerAddressMax),
+		Shard: d.shard(), Block: d.block(), LowWater: d.uint(), SettingsVersion: d.uint(), NoForward: d.flag(), From: d.text(store.OwnerAddressMax),
 	}
 	if d.bad || len(d.b) == 0 {
 		d.fail()

@@ -142,7 +142,7 @@ func (e *writer) userMessage(f user.Addressed) {
 	case user.PlaceTile:
 		e.kind(kindPlace)
 		e.text(string(f.User))
-		e.flag(m.LastHop)
+		e.flag(m.NoForward)
 		e.ref(m.ReplyTo)
 		e.uint(m.Request.Turn)
 		e.fixed(m.Request.Nonce)
@@ -151,17 +151,17 @@ func (e *writer) userMessage(f user.Addressed) {
 	case user.RegisterSession:
 		e.kind(kindRegister)
 		e.text(string(f.User))
-		e.flag(m.LastHop)
+		e.flag(m.NoForward)
 		e.ref(m.Session)
 	case user.ForgetSession:
 		e.kind(kindForget)
 		e.text(string(f.User))
-		e.flag(m.LastHop)
+		e.flag(m.NoForward)
 		e.ref(m.Session)
 	case user.SetBan:
 		e.kind(kindBan)
 		e.text(string(f.User))
-		e.flag(m.LastHop)
+		e.flag(m.NoForward)
 		e.ref(m.ReplyTo)
 		e.int(m.UntilMs)
 		e.flag(m.Note != nil)
@@ -208,7 +208,7 @@ func (e *writer) placements(m region.ApplyPlacements) {
 	e.uint(uint64(m.Block))
 	e.uint(m.LowWater)
 	e.uint(m.SettingsVersion)
-	e.flag(m.LastHop)
+	e.flag(m.NoForward)
 	e.text(m.From)
 	state := store.ShardState{Outbox: m.Placements}
 	if len(m.Placements) > 0 {

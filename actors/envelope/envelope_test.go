@@ -37,10 +37,10 @@ func envelopeCases() map[string]any {
 	return map[string]any{
 		"place": user.Addressed{User: "ann", Message: user.PlaceTile{Request: board.PlaceRequest{User: "ann", Turn: 3, Nonce: 42, At: tile, Colour: 7}, ReplyTo: ref}},
 		"place forwarded": user.Addressed{User: "ann", Message: user.PlaceTile{
-			Request: board.PlaceRequest{User: "ann", At: board.Point{X: -1, Y: 1 << 31}}, ReplyTo: ref, LastHop: true,
+			Request: board.PlaceRequest{User: "ann", At: board.Point{X: -1, Y: 1 << 31}}, ReplyTo: ref, NoForward: true,
 		}},
 		"register":          user.Addressed{User: "ann", Message: user.RegisterSession{User: "ann", Session: ref}},
-		"forget":            user.Addressed{User: "ann", Message: user.ForgetSession{User: "ann", Session: ref, LastHop: true}},
+		"forget":            user.Addressed{User: "ann", Message: user.ForgetSession{User: "ann", Session: ref, NoForward: true}},
 		"ban":               user.Addressed{User: "ann", Message: user.SetBan{User: "ann", UntilMs: board.BannedForever, ReplyTo: ref, Note: &store.BanNote{By: "op", Why: "spam", AtMs: 5}}},
 		"ban with a reason": user.Addressed{User: "ann", Message: user.SetBan{User: "ann", UntilMs: 9, ReplyTo: ref, Note: &store.BanNote{By: "op", Why: "spam", Reason: "Be kind.", AtMs: 5}}},
 		"unban":             user.Addressed{User: "ann", Message: user.SetBan{User: "ann", ReplyTo: ref}},
@@ -54,7 +54,7 @@ func envelopeCases() map[string]any {
 			Verdict: board.VerdictRefused, Code: 200, At: tile, WaitMs: 9,
 		}}},
 		"status":  ToSession{To: 5, Message: feed.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, WaitMs: 9, BannedUntil: 1}}},
-		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", LastHop: true, Placements: []store.OutboxRecord{pending(64, 8, tile), pending(64, 9, tile)}},
+		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", NoForward: true, Placements: []store.OutboxRecord{pending(64, 8, tile), pending(64, 9, tile)}},
 		"placed": user.PlacementsConfirmed{Shard: 5, Block: tile.Block(), Results: []user.ConfirmedTicket{
 			{Ticket: board.Ticket{Shard: 5, Commit: 8, Index: 1}, Sequence: 300, Version: 7}, {Ticket: board.Ticket{Shard: 5, Commit: 9}, BelowLowWater: true},
 		}},

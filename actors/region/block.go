@@ -64,8 +64,8 @@ type Block struct {
 // queueEntry is a placement that the block has received but not committed yet.
 type queueEntry struct {
 	store.OutboxRecord
-	from    string // address of the node that gets the confirmation
-	lastHop bool
+	from      string // address of the node that gets the confirmation
+	noForward bool
 }
 
 // NewBlock returns the core of a block that still has to load.
@@ -177,8 +177,8 @@ func (b *Block) advance(wallMs int64) {
 // applyPlacements queues the placements with new tickets, and answers those whose tickets have been applied before.
 func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 	if b.conflict.Yields(wallMs) {
-		if !m.LastHop {
-			m.LastHop = true
+		if !m.NoForward {
+			m.NoForward = true
 			b.emit(ForwardPlacements{Address: b.conflict.Winner, Message: m})
 			return
 		}
@@ -208,14 +208,14 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 			continue
 		}
 		if entry := b.byTicket[p.Ticket]; entry != nil {
-			entry.from, entry.lastHop = m.From, m.LastHop
+			entry.from, entry.noForward = m.From, m.NoForward
 			continue
 		}
 		if len(b.queue) >= blockQueueMax || p.At.Block() != b.id {
 			b.dropped++
 			continue
 		}
-		entry := &queueEntry{OutboxRecord: p, from: m.From, lastHop: m.LastHop}
+		entry := &queueEntry{OutboxRecord: p, from: m.From, noForward: m.NoForward}
 		b.queue = append(b.queue, entry)
 		b.byTicket[p.Ticket] = entry
 	}

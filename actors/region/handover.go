@@ -48,11 +48,11 @@ func (b *Block) takeQueued() []ApplyPlacements {
 		delete(b.byTicket, entry.Ticket)
 		shard := int(entry.Ticket.Shard)
 		i := slices.IndexFunc(deliveries, func(m ApplyPlacements) bool {
-			return m.Shard == shard && m.From == entry.from && m.LastHop == entry.lastHop
+			return m.Shard == shard && m.From == entry.from && m.NoForward == entry.noForward
 		})
 		if i < 0 {
 			i = len(deliveries)
-			deliveries = append(deliveries, ApplyPlacements{Shard: shard, Block: b.id, From: entry.from, LastHop: entry.lastHop})
+			deliveries = append(deliveries, ApplyPlacements{Shard: shard, Block: b.id, From: entry.from, NoForward: entry.noForward})
 		}
 		deliveries[i].Placements = append(deliveries[i].Placements, entry.OutboxRecord)
 	}

@@ -21,7 +21,7 @@ func TestBlockYields(t *testing.T) {
 	coretest.None[LoadBlock](t, lose(coretest.NodeB))
 	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.OutboxRecord{f.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
 	forward := coretest.One[ForwardPlacements](t, f.send(m))
-	if forward.Address != coretest.NodeB.Address || !forward.Message.LastHop || len(forward.Message.Placements) != 1 {
+	if forward.Address != coretest.NodeB.Address || !forward.Message.NoForward || len(forward.Message.Placements) != 1 {
 		t.Fatalf("forwarded %+v, want one marked placement to node B", forward)
 	}
 	effects := f.load(f.send(forward.Message)) // already forwarded once, so it is served here
@@ -58,8 +58,8 @@ func TestBlockRetires(t *testing.T) {
 		deliveries, got := f.block.Retire()
 		var left []board.Ticket
 		for _, m := range deliveries {
-			if m.Shard != 7 || m.From != coretest.NodeB.Address || m.LastHop {
-				t.Errorf("got shard %d, sender %s, forwarded %v; want 7, node B, false", m.Shard, m.From, m.LastHop)
+			if m.Shard != 7 || m.From != coretest.NodeB.Address || m.NoForward {
+				t.Errorf("got shard %d, sender %s, forwarded %v; want 7, node B, false", m.Shard, m.From, m.NoForward)
 			}
 			for _, c := range m.Placements {
 				left = append(left, c.Ticket)
@@ -81,8 +81,8 @@ func TestBlockRetires(t *testing.T) {
 	coretest.One[AnswerShard](t, f.apply(c))
 	retire(false)
 	coretest.One[DropSlot](t, f.send(SlotGranted{}))
-	f.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.OutboxRecord{second}, From: coretest.NodeB.Address, LastHop: true})
-	if deliveries, _ := f.block.Retire(); len(deliveries) != 1 || !deliveries[0].LastHop {
+	f.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.OutboxRecord{second}, From: coretest.NodeB.Address, NoForward: true})
+	if deliveries, _ := f.block.Retire(); len(deliveries) != 1 || !deliveries[0].NoForward {
 		t.Errorf("got %+v, want one delivery that is still marked as forwarded", deliveries)
 	}
 

@@ -34,7 +34,7 @@ func (w *Writer) commitDueStep(wallMs int64) {
 	if err != nil {
 		return // the record is too large to store even without the planned change; an operator must shrink the settings
 	}
-	w.step = &step
+	w.planned = &step
 	w.seal(value)
 }
 

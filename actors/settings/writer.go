@@ -23,7 +23,7 @@ type Writer struct {
 	value   []byte               // the encoding of sealed
 	inDoubt bool                 // sealed got a conflict, and the journal has yet to show whether it was applied anyway
 	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
-	step    *board.PlanStep      // the planned change that is being committed, or nil
+	planned *board.PlanStep      // the planned change that is being committed, or nil
 	nowMs   int64                // the time of the last Tick; ticks come only while the clock is trusted
 	reading bool                 // ReadVersions has no answer yet
 	readFor uint64               // the Change.Base for which we have reread the store, so that a nonexistent Base cannot cause endless reads
@@ -69,15 +69,15 @@ func (w *Writer) commitDone(m CommitDone) {
 	case partition.OutcomeCommitted:
 		w.rules = w.rules.Next(w.sealed)
 		w.out = append(w.out, Announce{w.rules})
-		if w.step != nil {
-			w.out = append(w.out, PlanStepDone{*w.step, w.sealed})
-			w.step = nil
+		if w.planned != nil {
+			w.out = append(w.out, PlanStepDone{*w.planned, w.sealed})
+			w.planned = nil
 			return
 		}
 		w.answer(w.sealed, nil)
 	case partition.OutcomeConflict:
-		w.inDoubt = w.step == nil
-		w.step = nil // the read shows whether another node has made the step
+		w.inDoubt = w.planned == nil
+		w.planned = nil // the read shows whether another node has made the step
 		w.readNewer()
 	case partition.OutcomeNone:
 	}

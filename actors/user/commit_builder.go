@@ -107,7 +107,7 @@ func (b *commitBuilder) addJobs() {
 			return
 		}
 		j.isDirty = false
-		b.sealed.jobs = append(b.sealed.jobs, j)
+		b.sealed.changedJobs = append(b.sealed.changedJobs, j)
 	}
 }
 

@@ -44,14 +44,14 @@ type Shard struct {
 	rules         *partition.Rules // the newest settings that the shard knows
 	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
-	ownedElsewhere        bool  // another node owns the shard, as far as this node knows
-	graceUntilMs          int64 // if ownedElsewhere, the shard still serves until then; each request extends this time (extendGrace)
-	releaseDeadlineMs     int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
-	previousOwnerLeftAtMs int64 // when the previous owner reported that it has left
-	loaded                bool
-	loading               bool
-	loadAtMs              int64 // earliest time of the next load
-	conflict              partition.Conflict
+	ownedElsewhere    bool  // another node owns the shard, as far as this node knows
+	graceUntilMs      int64 // if ownedElsewhere, the shard still serves until then; each request extends this time (extendGrace)
+	releaseDeadlineMs int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
+	releasedAtMs      int64 // when the previous owner reported that it has left
+	loaded            bool
+	loading           bool
+	loadAtMs          int64 // earliest time of the next load
+	conflict          partition.Conflict
 
 	headCheck           partition.HeadCheck
 	reportAgain         bool                          // pending placements have older settings, so call reportSettings after the next commit too
@@ -79,7 +79,7 @@ type sealedChanges struct {
 	placements      []*outboxEntry
 	removals        []*outboxEntry
 	bans            []RequestBan
-	jobs            []*job
+	changedJobs     []*job
 }
 
 // NewShard returns the core of a shard that still has to load. random returns attempt IDs and jitter.
@@ -164,9 +164,9 @@ func (s *Shard) DeliverToUser(wallMs int64, user board.UserID, message Message) 
 	s.out = s.out[:0]
 	s.extendGrace(wallMs)
 	if s.conflict.Yields(wallMs) {
-		marked, alreadyForwarded := MarkLastHop(message)
+		marked, alreadyForwarded := MarkNoForward(message)
 		if !alreadyForwarded {
-			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: marked})
+			s.emit(ForwardToWinner{Address: s.conflict.Winner, User: user, Message: marked})
 			return s.out
 		}
 		s.conflict.StopYielding() // already forwarded once: serve it here, to avoid a loop
@@ -350,7 +350,7 @@ func (s *Shard) committed(wallMs int64) {
 		}
 		s.tell(ban.User, BanWritten{UntilMs: ban.UntilMs, Note: ban.Note, To: ban.To, Rules: s.rules})
 	}
-	s.jobs.committed(sealed.jobs)
+	s.jobs.committed(sealed.changedJobs)
 	s.sealed = sealedChanges{}
 	for _, entry := range sealed.placements {
 		entry.state, entry.recordedAtMs = entryPending, wallMs

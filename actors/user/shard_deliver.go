@@ -56,7 +56,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 
 // confirm marks a placement as applied, and tells its user or job.
 func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint64) {
-	entry.state, entry.sequence, entry.version = entryApplied, sequence, version
+	entry.state, entry.sequence, entry.blockVersion = entryApplied, sequence, version
 	if s.awaitingRemoval == 0 {
 		s.removeAtMs = wallMs + RemovalDelayMs
 	}

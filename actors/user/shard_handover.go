@@ -14,10 +14,10 @@ const (
 	ReleaseMs = 1000
 )
 
-// MembershipChanged handles a membership change, and returns what to do. If this node loses the shard, the core tries for about ReleaseMs to commit its
+// ViewChanged handles a membership change, and returns what to do. If this node loses the shard, the core tries for about ReleaseMs to commit its
 // queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
 // pending placements again at once, because their regions may have been there.
-func (s *Shard) MembershipChanged(wallMs int64, m OwnerChanged) []ShardEffect {
+func (s *Shard) ViewChanged(wallMs int64, m ViewChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()
 	switch {
@@ -27,7 +27,7 @@ func (s *Shard) MembershipChanged(wallMs int64, m OwnerChanged) []ShardEffect {
 			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			releasedRecently := !partition.Elapsed(wallMs, s.previousOwnerLeftAtMs, handoverMs)
+			releasedRecently := !partition.Elapsed(wallMs, s.releasedAtMs, handoverMs)
 			if m.Handover && !releasedRecently {
 				s.loadAtMs += handoverMs // wait for the previous owner
 			}
@@ -44,7 +44,7 @@ func (s *Shard) MembershipChanged(wallMs int64, m OwnerChanged) []ShardEffect {
 	}
 	if m.MemberLeft {
 		for _, delivery := range s.prepareDeliveries(wallMs, s.pendingPlacements()) {
-			delivery.LastHop = true // a receiver that has not heard of the death yet must not forward it to the dead node
+			delivery.NoForward = true // a receiver that has not heard of the death yet must not forward it to the dead node
 			s.emit(SendPlacements{delivery})
 		}
 	}
@@ -65,7 +65,7 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 
 // previousOwnerReleased ends the wait for the previous owner. Its message may arrive before the membership change.
 func (s *Shard) previousOwnerReleased(wallMs int64) {
-	s.previousOwnerLeftAtMs = wallMs
+	s.releasedAtMs = wallMs
 	if !s.loaded && !s.loading && !s.ownedElsewhere {
 		s.loadAtMs = wallMs
 	}

@@ -11,12 +11,12 @@ import (
 // forward their requests.
 func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
-	s.MembershipChanged(coretest.StartMs, OwnerChanged{Owned: false})
-	coretest.None[LoadShard](t, s.MembershipChanged(coretest.StartMs, OwnerChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
+	s.ViewChanged(coretest.StartMs, ViewChanged{Owned: false})
+	coretest.None[LoadShard](t, s.ViewChanged(coretest.StartMs, ViewChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
 	coretest.None[StopUsers](t, s.HandleUserRequest(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
-	coretest.One[StopUsers](t, s.MembershipChanged(coretest.StartMs+1, OwnerChanged{Owned: false}))
-	coretest.None[StopUsers](t, s.MembershipChanged(coretest.StartMs+2, OwnerChanged{Owned: true, Handover: true}))
-	coretest.None[StopUsers](t, s.MembershipChanged(coretest.StartMs+3, OwnerChanged{Owned: false}))
+	coretest.One[StopUsers](t, s.ViewChanged(coretest.StartMs+1, ViewChanged{Owned: false}))
+	coretest.None[StopUsers](t, s.ViewChanged(coretest.StartMs+2, ViewChanged{Owned: true, Handover: true}))
+	coretest.None[StopUsers](t, s.ViewChanged(coretest.StartMs+3, ViewChanged{Owned: false}))
 }
 
 // TestShardActsAtOnceWhenAMemberLeaves: a newly owned shard loads at once, and a loaded one resends its pending placements.
@@ -24,14 +24,14 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 // older view serve them too.
 func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
-	s.MembershipChanged(coretest.StartMs, OwnerChanged{Owned: false})
-	coretest.One[LoadShard](t, s.MembershipChanged(coretest.StartMs, OwnerChanged{Owned: true, MemberLeft: true}))
+	s.ViewChanged(coretest.StartMs, ViewChanged{Owned: false})
+	coretest.One[LoadShard](t, s.ViewChanged(coretest.StartMs, ViewChanged{Owned: true, MemberLeft: true}))
 
 	f := newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
 	f.commit()
-	coretest.None[SendPlacements](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: true}))
-	if sent := coretest.One[SendPlacements](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.LastHop || len(sent.Message.Placements) != 1 {
+	coretest.None[SendPlacements](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: true}))
+	if sent := coretest.One[SendPlacements](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: true, MemberLeft: true})); !sent.Message.NoForward || len(sent.Message.Placements) != 1 {
 		t.Errorf("resent %+v, want one placement marked as forwarded", sent.Message)
 	}
 }
@@ -41,8 +41,8 @@ func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 func TestShardBecomesOwnedWhileServing(t *testing.T) {
 	f := newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
-	coretest.None[StopUsers](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: false})) // it waits for the placement
-	coretest.One[SettingsApplied](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: true}))
+	coretest.None[StopUsers](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: false})) // it waits for the placement
+	coretest.One[SettingsApplied](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: true}))
 }
 
 // TestShardEmptiesOutboxBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users
@@ -51,7 +51,7 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 	f := newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
 	f.commit()
-	coretest.None[StopUsers](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: false})) // it waits for the placement
+	coretest.None[StopUsers](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: false})) // it waits for the placement
 	coretest.One[TakeShardSlot](t, f.confirm(f.outbox()...))
 	if n := f.shard.Unfinished(); n != 1 {
 		t.Errorf("Unfinished = %d before the removal is committed, want 1", n)
@@ -65,30 +65,30 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 // TestShardIsHandedOver: the new owner loads once it has both ShardReleased and the new view, in either order. Without ShardReleased, it loads after
 // handoverMs.
 func TestShardIsHandedOver(t *testing.T) {
-	acquired := OwnerChanged{Owned: true, Handover: true}
+	acquired := ViewChanged{Owned: true, Handover: true}
 	unowned := func() *Shard {
 		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
-		coretest.One[TellNewOwner](t, s.MembershipChanged(coretest.StartMs, OwnerChanged{Owned: false}))
+		coretest.One[TellNewOwner](t, s.ViewChanged(coretest.StartMs, ViewChanged{Owned: false}))
 		return s
 	}
 	s := unowned()
-	coretest.None[LoadShard](t, s.MembershipChanged(coretest.StartMs, acquired))
+	coretest.None[LoadShard](t, s.ViewChanged(coretest.StartMs, acquired))
 	coretest.None[LoadShard](t, s.Receive(coretest.StartMs+handoverMs-1, ShardTick{}))
 	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+handoverMs, ShardTick{}))
 
 	s = unowned()
-	coretest.None[LoadShard](t, s.MembershipChanged(coretest.StartMs, acquired))
+	coretest.None[LoadShard](t, s.ViewChanged(coretest.StartMs, acquired))
 	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+1, ShardReleased{Shard: alice.Shard()}))
 
 	s = unowned()
 	coretest.None[LoadShard](t, s.Receive(coretest.StartMs, ShardReleased{Shard: alice.Shard()}))
-	coretest.One[LoadShard](t, s.MembershipChanged(coretest.StartMs+1, acquired))
+	coretest.One[LoadShard](t, s.ViewChanged(coretest.StartMs+1, acquired))
 
 	f := newShardFixture(t)
-	coretest.One[TellNewOwner](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: false}))
+	coretest.One[TellNewOwner](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: false}))
 	f = newShardFixture(t)
 	f.request(alice, board.Point{X: 1, Y: 1})
-	coretest.None[TellNewOwner](t, f.shard.MembershipChanged(f.nowMs, OwnerChanged{Owned: false}))
+	coretest.None[TellNewOwner](t, f.shard.ViewChanged(f.nowMs, ViewChanged{Owned: false}))
 	f.commit()
 	f.confirm(f.outbox()...)
 	coretest.One[TellNewOwner](t, f.commit())

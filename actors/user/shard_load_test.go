@@ -20,7 +20,7 @@ func (f *shardFixture) loseConflict(owner partition.Node) []ShardEffect {
 
 func TestShardYields(t *testing.T) {
 	place := func(forwarded bool) PlaceTile {
-		return PlaceTile{Request: board.PlaceRequest{User: alice, Turn: 1}, ReplyTo: ref(1), LastHop: forwarded}
+		return PlaceTile{Request: board.PlaceRequest{User: alice, Turn: 1}, ReplyTo: ref(1), NoForward: forwarded}
 	}
 	f := newShardFixture(t)
 	f.request(alice, inBlock(0))
@@ -30,8 +30,8 @@ func TestShardYields(t *testing.T) {
 	for _, m := range []Message{
 		place(false), RegisterSession{User: alice}, ForgetSession{User: alice}, SetBan{User: alice},
 	} {
-		forward := coretest.One[ForwardToOwner](t, f.shard.DeliverToUser(f.nowMs, alice, m))
-		if _, again := MarkLastHop(forward.Message); forward.Address != coretest.NodeB.Address || !again {
+		forward := coretest.One[ForwardToWinner](t, f.shard.DeliverToUser(f.nowMs, alice, m))
+		if _, again := MarkNoForward(forward.Message); forward.Address != coretest.NodeB.Address || !again {
 			t.Fatalf("forwarded %+v, want a marked message to node B", forward)
 		}
 	}

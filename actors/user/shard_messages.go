@@ -113,8 +113,8 @@ type MakeShardCommit struct {
 // DropShardSlot returns an unused slot.
 type DropShardSlot struct{}
 
-// ForwardToOwner forwards a user's message to the owner that the head names.
-type ForwardToOwner struct {
+// ForwardToWinner forwards a user's message to the owner that the head names.
+type ForwardToWinner struct {
 	Address string
 	User    board.UserID
 	Message Message
@@ -165,7 +165,7 @@ func (ReadRow) shardEffect()            {}
 func (TakeShardSlot) shardEffect()      {}
 func (MakeShardCommit) shardEffect()    {}
 func (DropShardSlot) shardEffect()      {}
-func (ForwardToOwner) shardEffect()     {}
+func (ForwardToWinner) shardEffect()    {}
 func (SettingsApplied) shardEffect()    {}
 func (NeedChunk) shardEffect()          {}
 func (NeedRollbackPlan) shardEffect()   {}
@@ -179,11 +179,11 @@ type Delivery struct {
 	Placements      []store.OutboxRecord
 	SettingsVersion uint64
 	From            string // address of the shard's node
-	LastHop         bool   // the receiver must not forward it again, even if it does not own the block
+	NoForward       bool   // the receiver must not forward it again, even if it does not own the block
 }
 
-// OwnerChanged tells a shard of a membership change. From: the system.
-type OwnerChanged struct {
+// ViewChanged tells a shard of a membership change. From: the system.
+type ViewChanged struct {
 	Owned      bool // this node owns the shard now
 	MemberLeft bool // some node has left the cluster
 	Handover   bool // the previous owner is another node and still alive

@@ -17,7 +17,7 @@ type outboxEntry struct {
 	ban             store.Ban     // the user's ban, which every write of the row must keep
 	state           entryState
 	sequence        uint64 // the placement's number in its chunk; 0 until the block has confirmed it
-	version         uint64 // version of the block commit that contains this placement
+	blockVersion    uint64 // version of the block commit that contains this placement
 	sentAtMs        int64  // when it was last sent to its block
 	requestedAtMs   int64  // when the user actor asked for it; unknownAfterMs counts from here
 	answeredUnknown bool   // the user was told "unknown"
@@ -138,7 +138,7 @@ func (s *Shard) lowWater(b board.BlockID) uint64 {
 func rowOf(entry *outboxEntry) store.UserRow {
 	newest := entry.UserPrevious
 	if entry.sequence != 0 {
-		newest = board.CommitRef{Block: entry.At.Block(), Version: entry.version}
+		newest = board.CommitRef{Block: entry.At.Block(), Version: entry.blockVersion}
 	}
 	return store.UserRow{
 		Turn: entry.Turn, Nonce: entry.Nonce, At: entry.At, Colour: entry.Colour, AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion,

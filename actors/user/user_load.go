@@ -95,7 +95,7 @@ func (u *User) reload(generation uint64) {
 func (u *User) Leave() (toForward []Message, effects []Effect) {
 	u.out = u.out[:0]
 	for _, m := range u.waiting {
-		if m, alreadyForwarded := MarkLastHop(m); !alreadyForwarded {
+		if m, alreadyForwarded := MarkNoForward(m); !alreadyForwarded {
 			toForward = append(toForward, m)
 		} else {
 			u.refuse(m, board.CodeBusy, BusyRetryMs)

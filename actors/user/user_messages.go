@@ -21,36 +21,36 @@ type Message interface{ userMessage() }
 
 // PlaceTile asks for a placement. From: a session. Answer: Answer to ReplyTo. Can come from another node.
 type PlaceTile struct {
-	Request board.PlaceRequest
-	ReplyTo SessionRef
-	LastHop bool             // the receiver must not forward it again: it handles the request or answers "busy"
-	Rules   *partition.Rules // set by the shard
+	Request   board.PlaceRequest
+	ReplyTo   SessionRef
+	NoForward bool             // the receiver must not forward it again: it handles the request or answers "busy"
+	Rules     *partition.Rules // set by the shard
 }
 
 // RegisterSession subscribes a session to the user's status. From: a subscriber, again after each membership change. Answer: TellStatus. Can
 // come from another node.
 type RegisterSession struct {
-	User    board.UserID
-	Session SessionRef
-	LastHop bool
-	Rules   *partition.Rules
+	User      board.UserID
+	Session   SessionRef
+	NoForward bool
+	Rules     *partition.Rules
 }
 
 // ForgetSession cancels a registration. From: a subscriber. Can come from another node.
 type ForgetSession struct {
-	User    board.UserID
-	Session SessionRef
-	LastHop bool
+	User      board.UserID
+	Session   SessionRef
+	NoForward bool
 }
 
 // SetBan bans a user until a time in Unix milliseconds, or lifts the ban if that is 0. From: the admin API. Answer: Answer
 // with VerdictAccepted when it is durable. Can come from another node.
 type SetBan struct {
-	User    board.UserID
-	UntilMs int64
-	Note    *store.BanNote
-	ReplyTo SessionRef
-	LastHop bool
+	User      board.UserID
+	UntilMs   int64
+	Note      *store.BanNote
+	ReplyTo   SessionRef
+	NoForward bool
 }
 
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
@@ -207,20 +207,20 @@ func withRules(m Message, rules *partition.Rules) Message {
 	}
 }
 
-// MarkLastHop returns the message with LastHop set, and whether it was set already. So a message is forwarded once at most.
-func MarkLastHop(m Message) (marked Message, alreadyForwarded bool) {
+// MarkNoForward returns the message with NoForward set, and whether it was set already. So a message is forwarded once at most.
+func MarkNoForward(m Message) (marked Message, alreadyForwarded bool) {
 	switch m := m.(type) {
 	case PlaceTile:
-		alreadyForwarded, m.LastHop, m.Rules = m.LastHop, true, nil
+		alreadyForwarded, m.NoForward, m.Rules = m.NoForward, true, nil
 		return m, alreadyForwarded
 	case RegisterSession:
-		alreadyForwarded, m.LastHop, m.Rules = m.LastHop, true, nil
+		alreadyForwarded, m.NoForward, m.Rules = m.NoForward, true, nil
 		return m, alreadyForwarded
 	case ForgetSession:
-		alreadyForwarded, m.LastHop = m.LastHop, true
+		alreadyForwarded, m.NoForward = m.NoForward, true
 		return m, alreadyForwarded
 	case SetBan:
-		alreadyForwarded, m.LastHop = m.LastHop, true
+		alreadyForwarded, m.NoForward = m.NoForward, true
 		return m, alreadyForwarded
 	default:
 		return m, true // never leaves its node

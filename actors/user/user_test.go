@@ -378,10 +378,10 @@ func TestUserIdle(t *testing.T) {
 func TestUserLeaves(t *testing.T) {
 	u := New("user", partition.Node{ID: 1, Address: "a:1"}, 1, 1)
 	for i, forwarded := range []bool{false, true} {
-		u.Receive(0, PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 1, Nonce: uint64(i)}, ReplyTo: SessionRef{Session: 1}, LastHop: forwarded})
+		u.Receive(0, PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 1, Nonce: uint64(i)}, ReplyTo: SessionRef{Session: 1}, NoForward: forwarded})
 	}
 	toForward, effects := u.Leave()
-	if len(toForward) != 1 || !toForward[0].(PlaceTile).LastHop || toForward[0].(PlaceTile).Request.Nonce != 0 {
+	if len(toForward) != 1 || !toForward[0].(PlaceTile).NoForward || toForward[0].(PlaceTile).Request.Nonce != 0 {
 		t.Errorf("forwarded %+v, want only the first request, marked", toForward)
 	}
 	if len(effects) != 1 || effects[0].(Answer).Outcome.Code != board.CodeBusy || effects[0].(Answer).Outcome.Nonce != 1 {
