@@ -13,7 +13,7 @@
 // Read them in this order, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
 // transport asks. The router (router.go) knows on which node an actor runs. A placement enters at [System.Receive].
 //
-// The comment of each message names its sender ("From:") and its reply ("Answer:").
+// The comment of a message usually names its sender ("From:") and its reply ("Answer:").
 // Some requests, such as region.GetTile, carry a Reply function. The core calls that directly instead of returning an effect.
 //
 // No actor waits for another one or for the store: answers arrive as messages. Two actors for the same shard or block cannot break the board,

@@ -43,7 +43,7 @@ const (
 	unpublishedMax = 50_000
 	// nodeStatusMs is the time between two status messages to every node.
 	nodeStatusMs = 1000
-	// nodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
+	// nodeStatusBlocksMax limits the blocks whose number of placements one status message reports. Larger boards send a part at a time.
 	nodeStatusBlocksMax = 2048
 	// storeGraceMs is how long a node's store calls may fail. Then the node hands its shards and regions to nodes that reach the store.
 	storeGraceMs = 2000
@@ -54,7 +54,7 @@ const (
 	registerAgainMs = 1500
 	// blockTimeoutMs is how long a node that starts waits for a block's owner before it reads the block itself.
 	blockTimeoutMs = 3000
-	// nonMemberMs is how long /readyz reports the address of a node outside the cluster, after that node has committed to the store.
+	// If a node outside the cluster commits to our store, the cluster may be split. /readyz then warns about that node for nonMemberMs.
 	nonMemberMs = 30_000
 	// clockReadingsMax is how many readings of a peer's clock are kept, one every nodeStatusMs.
 	clockReadingsMax = 10
@@ -132,8 +132,8 @@ func (s *System) applyView(ownership *clusterOwnership) (memberLeft bool) {
 	return memberLeft
 }
 
-// takeOver loads every used block that this node owns, because their last commits may be unpublished. Old owners that are still
-// running first get time to finish their commits.
+// takeOver loads this node's blocks that have commits, because the last ones may be unpublished. Unless a member has left, it first waits for
+// the previous owners to finish their commits.
 func (s *System) takeOver(memberLeft bool) {
 	if s.config.Role != RolePeer {
 		return

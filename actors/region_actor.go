@@ -103,7 +103,7 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 	a.sys.metrics.dropped.Add(float64(b.Dropped() - dropped))
 	if b.Generation() != generation {
 		a.sys.metrics.reloads.WithLabelValues("block").Inc()
-		if a.sys.winnerIsGone(b.Winner()) {
+		if a.sys.winnerIsGone(b.Winner()) { // it has lost a conflict to a node that has left, so it must not yield
 			a.execute(ctx, b.ViewChanged(wallMs))
 		}
 	}

@@ -63,7 +63,8 @@ func (t *remotePlacements) answered(id wire.SessionID, outcome board.PlaceOutcom
 	case tracked && outcome.Verdict == board.VerdictAccepted:
 		stripe.acceptedTurn[id] = max(acceptedTurn, outcome.Turn)
 	case outcome.Verdict == board.VerdictRefused && predates(outcome, acceptedTurn):
-		outcome = unknownInsteadOf(outcome, outcome.Colour) // it is older than an acceptance that the client has, so it must not look final
+		// An old owner's refusal has arrived after the new owner's acceptance, and must not contradict it.
+		outcome = unknownInsteadOf(outcome, outcome.Colour)
 	}
 	p := stripe.unanswered[id]
 	if p == nil || p.message.Request.Nonce != outcome.Nonce || outcome.Verdict == board.VerdictCharged {

@@ -21,8 +21,8 @@ const (
 	userIdleMs  = 10_000
 )
 
-// parkedReadsMax limits the queue of row reads that parked sessions cause. It is above a node's default limit of sessions. Beyond it, a new
-// session gets a user actor, which needs only one read however often its user reconnects.
+// Each new parked session queues one row read. When parkedReadsMax reads wait, new sessions get a user actor instead, which reads only once
+// for each user. That happens only if people keep reconnecting while the store hangs.
 const parkedReadsMax = 1 << 17
 
 // child is a running user actor. messages counts the messages to it, so that it is never stopped while one is on its way.

@@ -34,7 +34,7 @@ func (s *semaphore) take(grant func()) {
 	grant()
 }
 
-// release returns a slot. The next waiting partition gets it.
+// release returns a slot. The caller that has waited longest gets it.
 func (s *semaphore) release() {
 	s.mu.Lock()
 	s.taken--

@@ -1722,7 +1722,7 @@ components:
       additionalProperties: false
       properties:
         base: {type: integer, description: The version that the change is based on.}
-        settings: {type: object, description: "All settings. The sign-in mode and the limits of an address stay as they are when they are left out."}
+        settings: {type: object, description: "All settings. The sign-in mode, the limits of an address, paused, keep_names and newcomer_wait_ms stay as they are when they are left out."}
         patch: {$ref: "#/components/schemas/SettingsPatch"}
         plan_add:
           type: array

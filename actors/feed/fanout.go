@@ -16,7 +16,8 @@ const (
 	pollLateMs    = 5
 	averageWindow = 200
 
-	// With one writer, the gap between permits is a multiple of the time that a write takes. The factor is gapFactorIdle on an idle CPU,
+	// After a subscriber has written, the next permit waits for that duration times a factor, divided by writersMax.
+	// The factor is gapFactorIdle on an idle CPU,
 	// and grows by up to gapFactorLate as more polls are late.
 	gapFactorIdle = 2
 	gapFactorLate = 20

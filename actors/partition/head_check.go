@@ -39,7 +39,8 @@ func (h *HeadCheck) BackOff(wallMs int64) {
 	h.Reschedule(wallMs)
 }
 
-// RecordCommit records a commit of this node, which counts as a check. Checks continue only if other nodes share the store.
+// RecordCommit records a commit of this node, which counts as a check. If no other node shares the store, checks stop:
+// this one commit has fenced off the node's previous process.
 func (h *HeadCheck) RecordCommit(wallMs int64, shared bool) {
 	if h.Due(wallMs) {
 		h.BackOff(wallMs)

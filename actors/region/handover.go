@@ -42,7 +42,7 @@ func (b *Block) unload(wallMs int64) {
 func (b *Block) takeQueued() []ApplyPlacements {
 	deliveries, waiting := b.deferred, b.queue // b.deferred fills only while the block is unloaded, b.queue only while it is loaded
 	if b.commits.InFlight == nil {
-		waiting = slices.Concat(b.sealedEntries, b.queue) // entries that are still sealed have lost a conflict
+		waiting = slices.Concat(b.sealedEntries, b.queue) // if entries are sealed and nothing is in flight, their commit has lost a conflict
 	}
 	for _, entry := range waiting {
 		delete(b.byTicket, entry.Ticket)

@@ -44,7 +44,7 @@ func (b *Block) needSettings(head store.Head) {
 	}
 }
 
-// thisNode stands for the address of the local node.
+// thisNode is the empty address, which means this node's own feed.
 const thisNode = ""
 
 // publishChunks sends the chunks to the feed of the node at the given address.

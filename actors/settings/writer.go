@@ -22,11 +22,11 @@ type Writer struct {
 	sealed  board.SettingsRecord // the record in the newest commit of this writer
 	value   []byte               // the encoding of sealed
 	inDoubt bool                 // sealed got a conflict, and the journal has yet to show whether it was applied anyway
-	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
-	planned *board.PlanStep      // the planned change that is being committed, or nil
+	waiting []Change             // operators' changes, oldest first
+	planned *board.PlanStep      // the planned change in flight. If it is nil, a commit in flight is for waiting[0]
 	nowMs   int64                // the time of the last Tick; ticks come only while the clock is trusted
 	reading bool                 // ReadVersions has no answer yet
-	readFor uint64               // the Change.Base for which we have reread the store, so that a nonexistent Base cannot cause endless reads
+	readFor uint64               // a change may be based on a version that we do not know. We read the store once for it, and note that version here
 	out     []Effect
 	answers []Effect // appended to out at the end
 }
@@ -56,7 +56,7 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 	case Tick:
 		w.nowMs = wallMs
 	case NewerExists:
-		if m.Version > w.rules.Version() && !w.reading && w.commits.InFlight == nil { // the commit in flight will lose and read them anyway
+		if m.Version > w.rules.Version() && !w.reading && w.commits.InFlight == nil { // a commit in flight will conflict, which causes a read too
 			w.readNewer()
 		}
 	}

@@ -47,14 +47,14 @@ type Shard struct {
 	ownedElsewhere    bool  // another node owns the shard, as far as this node knows
 	graceUntilMs      int64 // if ownedElsewhere, the shard still serves until then; each request extends this time (extendGrace)
 	releaseDeadlineMs int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
-	releasedAtMs      int64 // when the previous owner reported that it has left
+	releasedAtMs      int64 // when the previous owner released the shard
 	loaded            bool
 	loading           bool
 	loadAtMs          int64 // earliest time of the next load
 	conflict          partition.Conflict
 
 	headCheck           partition.HeadCheck
-	reportAgain         bool                          // pending placements have older settings, so call reportSettings after the next commit too
+	reportAgain         bool                          // the next commit must be followed by another SettingsApplied
 	headSettingsVersion uint64                        // settings version of the committed head
 	lastAtMs            int64                         // time of the newest commit
 	queue               []*outboxEntry                // placements that wait for a commit
@@ -108,7 +108,8 @@ func (s *Shard) Generation() uint64 { return s.generation }
 // Winner returns the address of the node that won the last conflict, or "" once the shard is loaded again.
 func (s *Shard) Winner() string { return s.conflict.Winner }
 
-// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit. So no placement is dated before the previous commit.
+// Now returns the shard's clock: the wall clock, but never less than the time of its latest commit, even one in flight.
+// So no placement is dated before the previous commit.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
 // Unfinished counts what a graceful shutdown waits for: the placements that are not on the board yet. A shard that is leaving this node also

@@ -84,8 +84,8 @@ func (s *Shard) mayServe(wallMs int64) bool {
 	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
-// extendGrace lets the shard serve for ForwardedGraceMs although another node owns it. A node that sends us a user's request believes that we
-// own the shard, and a request is never forwarded twice.
+// extendGrace lets this node serve a shard that it does not own for ForwardedGraceMs. It has to, because a request that was forwarded to this
+// node cannot be forwarded again.
 func (s *Shard) extendGrace(wallMs int64) {
 	if s.ownedElsewhere {
 		s.graceUntilMs = wallMs + partition.ForwardedGraceMs

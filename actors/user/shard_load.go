@@ -136,7 +136,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		}
 	}
 	loaded.AwaitsBlock = recorded != nil && recorded.state == entryPending
-	// A row without a Sequence has a placement that is not on the board yet. If our outbox lacks it, another owner has recorded it.
+	// A stored row has no Sequence while its placement is in the outbox. If our outbox lacks the placement, another owner has recorded it.
 	if row.Turn > 0 && row.Sequence == 0 && !loaded.AwaitsBlock {
 		s.unload(wallMs)
 		return

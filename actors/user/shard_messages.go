@@ -62,7 +62,7 @@ type HealthChanged struct{ Refusal board.Code } // CodeOK, CodeStore, CodeClock,
 // ShardTick reports that time has passed. From: the shard's timer.
 type ShardTick struct{}
 
-// ShardReleased says that the previous owner has left the shard and has no commit in flight. From: that node. It may get lost.
+// ShardReleased says that the previous owner has released the shard and has no commit in flight. From: that node. It may get lost.
 type ShardReleased struct{ Shard int }
 
 func (ShardReleased) shardMessage()       {}
@@ -92,7 +92,7 @@ type TellUsers struct{ Message Message }
 // SendPlacements sends placements to the region that runs their block. Answer: PlacementsConfirmed.
 type SendPlacements struct{ Message Delivery }
 
-// LoadShard asks the store for the head. Answer: ShardLoaded.
+// LoadShard asks the store for the head, and the rows that the shard needs to start. Answer: ShardLoaded.
 type LoadShard struct{ Generation uint64 }
 
 // ReadRow asks the store for a user's row. Answer: RowRead.
@@ -113,7 +113,7 @@ type MakeShardCommit struct {
 // DropShardSlot returns an unused slot.
 type DropShardSlot struct{}
 
-// ForwardToWinner forwards a user's message to the owner that the head names.
+// ForwardToWinner forwards a user's message to the node that won a conflict.
 type ForwardToWinner struct {
 	Address string
 	User    board.UserID

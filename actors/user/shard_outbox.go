@@ -41,9 +41,11 @@ const (
 
 // blockOutbox is the part of a shard's outbox that goes to one block.
 type blockOutbox struct {
-	unconfirmed   int            // placements that the block has not confirmed, including queued ones
-	entries       []*outboxEntry // the block's entries in the committed outbox, in ticket order
-	ticketCommits []uint64       // the commit number of each ticket that the block has to remember, including removed ones above the low-water mark
+	unconfirmed int            // placements that the block has not confirmed, including queued ones
+	entries     []*outboxEntry // the block's entries in the committed outbox, in ticket order
+	// ticketCommits has the Ticket.Commit of each ticket that the block still remembers. hasRoom limits their number.
+	// A removed ticket stays here while an older entry holds the low-water mark back.
+	ticketCommits []uint64
 }
 
 func (o *blockOutbox) empty() bool {

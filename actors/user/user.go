@@ -36,7 +36,7 @@ type User struct {
 
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
-	rowIsFresh        bool // row was read after the request that is being served arrived, so a refusal needs no second read
+	rowIsFresh        bool // the read of row began after the current request arrived, so a refusal needs no second read
 	waitingBeforeRead int  // how many requests in u.waiting arrived before the row was requested
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished
@@ -58,7 +58,7 @@ type placing struct {
 	waiters         []SessionRef // the sessions that wait for the answer
 }
 
-// New returns the core of a user that still has to load its row. instance is different for every core of the node.
+// New returns the core of a user that still has to load its row. instance must be greater than that of every earlier core of the node.
 func New(id board.UserID, node partition.Node, generation, instance uint64) *User {
 	return &User{id: id, node: node, generation: generation, instance: instance}
 }
