@@ -33,8 +33,8 @@ func NewCommitter(p store.Partition, node Node, random func() uint64) Committer 
 	return Committer{partition: p, owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, random: random}
 }
 
-// MarkSlotWanted reports whether the caller should ask for a store slot now, and sets WantsSlot if so.
-func (c *Committer) MarkSlotWanted() bool {
+// TryRequestSlot reports whether the caller should ask for a store slot now, and sets WantsSlot if so.
+func (c *Committer) TryRequestSlot() bool {
 	if c.WantsSlot || c.InFlight != nil {
 		return false
 	}

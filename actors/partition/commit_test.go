@@ -22,12 +22,12 @@ func TestCommitterResult(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			k := Committer{partition: store.Shard(3), random: rand.Uint64, Version: 4}
-			if !k.MarkSlotWanted() || k.MarkSlotWanted() {
-				t.Fatal("MarkSlotWanted must return true exactly once")
+			if !k.TryRequestSlot() || k.TryRequestSlot() {
+				t.Fatal("TryRequestSlot must return true exactly once")
 			}
 			k.WantsSlot = false
 			sealed := k.Seal(7, nil, nil)
-			if sealed.Head.Version != 5 || sealed.Head.Owner.SettingsVersion != 7 || sealed.Head.Attempt == 0 || k.MarkSlotWanted() {
+			if sealed.Head.Version != 5 || sealed.Head.Owner.SettingsVersion != 7 || sealed.Head.Attempt == 0 || k.TryRequestSlot() {
 				t.Fatalf("sealed %+v, want version 5 under settings 7", sealed)
 			}
 			if got := k.Result(sealed.Head.Attempt+1, store.Result{Applied: true}); got != OutcomeNone {

@@ -43,12 +43,12 @@ type Block struct {
 	conflict  partition.Conflict
 	headCheck partition.HeadCheck
 
-	state         *store.BlockState
-	queue         []*queueEntry
-	byTicket      map[board.Ticket]*queueEntry // queued or in flight
-	lowWaters     map[uint8]uint64             // by shard, the low-water marks that have risen since the last commit
-	sealed        store.BlockCommit            // the content of the commit in flight
-	sealedEntries []*queueEntry                // the placements in that commit
+	state                *store.BlockState
+	queue                []*queueEntry
+	byTicket             map[board.Ticket]*queueEntry // queued or in flight
+	uncommittedLowWaters map[uint8]uint64             // by shard, the low-water marks that have risen since the last commit
+	sealed               store.BlockCommit            // the content of the commit in flight
+	sealedEntries        []*queueEntry                // the placements in that commit
 
 	snapshotVersion uint64 // the block's version in its newest snapshot
 	snapshotBusy    bool
@@ -82,7 +82,7 @@ func (b *Block) reset() {
 	b.commits.Reset()
 	b.loaded, b.loading, b.state = false, false, nil
 	b.queue, b.sealedEntries, b.sealed = nil, nil, store.BlockCommit{}
-	b.byTicket, b.lowWaters = map[board.Ticket]*queueEntry{}, map[uint8]uint64{}
+	b.byTicket, b.uncommittedLowWaters = map[board.Ticket]*queueEntry{}, map[uint8]uint64{}
 	b.snapshotVersion, b.snapshotBusy, b.sinceSnapshot, b.changedAtMs = 0, false, 0, 0
 }
 
@@ -169,7 +169,7 @@ func (b *Block) advance(wallMs int64) {
 			b.loading = true
 			b.emit(LoadBlock{Block: b.id, Generation: b.generation})
 		}
-	case len(b.queue) > 0 && b.commits.MarkSlotWanted():
+	case len(b.queue) > 0 && b.commits.TryRequestSlot():
 		b.emit(TakeSlot{Block: b.id})
 	}
 }
@@ -195,7 +195,7 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 	tickets := b.state.Shard(uint8(m.Shard))
 	if m.LowWater > tickets.LowWater {
 		tickets.RaiseLowWater(m.LowWater)
-		b.lowWaters[uint8(m.Shard)] = m.LowWater
+		b.uncommittedLowWaters[uint8(m.Shard)] = m.LowWater
 	}
 	var results []user.ConfirmedTicket
 	for _, p := range m.Placements {
@@ -239,15 +239,15 @@ func (b *Block) slotGranted(wallMs int64) {
 		b.emit(DropSlot{})
 		return
 	}
-	room := store.CommitRowBytesMax - headerBytesMax - lowWaterBytesMax*len(b.lowWaters)
+	room := store.CommitRowBytesMax - headerBytesMax - lowWaterBytesMax*len(b.uncommittedLowWaters)
 	count := min(len(b.queue), store.CommitRowsMax, room/store.PlacementBytesMax)
-	commit := store.BlockCommit{LowWaters: make([]store.LowWater, 0, len(b.lowWaters)), Placements: make([]board.Placement, 0, count)}
+	commit := store.BlockCommit{LowWaters: make([]store.LowWater, 0, len(b.uncommittedLowWaters)), Placements: make([]board.Placement, 0, count)}
 	for shard := range uint8(board.Shards) { // in order, so that equal states have equal bytes
-		if lowWater, ok := b.lowWaters[shard]; ok {
+		if lowWater, ok := b.uncommittedLowWaters[shard]; ok {
 			commit.LowWaters = append(commit.LowWaters, store.LowWater{Shard: shard, Commit: lowWater})
 		}
 	}
-	clear(b.lowWaters)
+	clear(b.uncommittedLowWaters)
 	version := b.commits.Version + 1
 	var countInChunk [board.BlockChunks]uint64
 	placedInCommit := make(map[board.Point]bool, count)

@@ -25,7 +25,7 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 
 // unload forgets the state. Placements that are not committed wait until the block is loaded again.
 func (b *Block) unload(wallMs int64) {
-	deferred := b.takeQueued()
+	deferred := b.takeUncommitted()
 	b.generation++
 	b.reset()
 	b.loadAtMs = wallMs
@@ -37,9 +37,9 @@ func (b *Block) unload(wallMs int64) {
 	b.deferred = deferred
 }
 
-// takeQueued removes and returns the queued placements, grouped by shard. That includes those of a commit that has just lost a conflict. The
+// takeUncommitted removes and returns the queued placements, grouped by shard. That includes those of a commit that has just lost a conflict. The
 // messages carry no low-water marks; each shard's next delivery does.
-func (b *Block) takeQueued() []ApplyPlacements {
+func (b *Block) takeUncommitted() []ApplyPlacements {
 	deliveries, waiting := b.deferred, b.queue // b.deferred fills only while the block is unloaded, b.queue only while it is loaded
 	if b.commits.InFlight == nil {
 		waiting = slices.Concat(b.sealedEntries, b.queue) // if entries are sealed and nothing is in flight, their commit has lost a conflict
@@ -86,5 +86,5 @@ func (b *Block) Retire() (deliveries []ApplyPlacements, busy bool) {
 		t.Reply(TileState{})
 	}
 	b.tileRequests = nil
-	return b.takeQueued(), b.commits.InFlight != nil || b.commits.WantsSlot
+	return b.takeUncommitted(), b.commits.InFlight != nil || b.commits.WantsSlot
 }

@@ -17,18 +17,18 @@ var errBusy = fmt.Errorf("actors: change settings: %w: too many changes at once:
 
 // Writer commits new versions of the settings, one at a time. It is the core of the settings actor.
 type Writer struct {
-	commits partition.Committer
-	rules   *partition.Rules
-	sealed  board.SettingsRecord // the record in the newest commit of this writer
-	value   []byte               // the encoding of sealed
-	inDoubt bool                 // sealed got a conflict, and the journal has yet to show whether it was applied anyway
-	waiting []Change             // operators' changes, oldest first
-	planned *board.PlanStep      // the planned change in flight. If it is nil, a commit in flight is for waiting[0]
-	nowMs   int64                // the time of the last Tick; ticks come only while the clock is trusted
-	reading bool                 // ReadVersions has no answer yet
-	readFor uint64               // a change may be based on a version that we do not know. We read the store once for it, and note that version here
-	out     []Effect
-	answers []Effect // appended to out at the end
+	commits     partition.Committer
+	rules       *partition.Rules
+	sealed      board.SettingsRecord // the record in the newest commit of this writer
+	value       []byte               // the encoding of sealed
+	inDoubt     bool                 // sealed got a conflict, and the journal has yet to show whether it was applied anyway
+	waiting     []Change             // operators' changes, oldest first
+	planned     *board.PlanStep      // the planned change in flight. If it is nil, a commit in flight is for waiting[0]
+	nowMs       int64                // the time of the last Tick; ticks come only while the clock is trusted
+	reading     bool                 // ReadVersions has no answer yet
+	checkedBase uint64               // a change may be based on a version that we do not know. We read the store once for it, and note that version here
+	out         []Effect
+	answers     []Effect // appended to out at the end
 }
 
 // NewWriter returns the core, at the newest version read from the store.
@@ -118,8 +118,8 @@ func (w *Writer) answerIfApplied(r board.SettingsRecord) {
 func (w *Writer) advance(wallMs int64) {
 	for w.commits.InFlight == nil && !w.reading && len(w.waiting) > 0 {
 		m := w.waiting[0]
-		if m.Base > w.rules.Version() && m.Base != w.readFor { // another node may have committed that version
-			w.readFor = m.Base
+		if m.Base > w.rules.Version() && m.Base != w.checkedBase { // another node may have committed that version
+			w.checkedBase = m.Base
 			w.readNewer()
 			return
 		}

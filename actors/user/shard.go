@@ -44,17 +44,17 @@ type Shard struct {
 	rules         *partition.Rules // the newest settings that the shard knows
 	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
-	ownedElsewhere    bool  // another node owns the shard, as far as this node knows
-	graceUntilMs      int64 // if ownedElsewhere, the shard still serves until then; each request extends this time (extendGrace)
-	releaseDeadlineMs int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
-	releasedAtMs      int64 // when the previous owner released the shard
-	loaded            bool
-	loading           bool
-	loadAtMs          int64 // earliest time of the next load
-	conflict          partition.Conflict
+	ownedElsewhere            bool  // another node owns the shard, as far as this node knows
+	graceUntilMs              int64 // if ownedElsewhere, the shard still serves until then; each request extends this time (extendGrace)
+	releaseDeadlineMs         int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
+	previousOwnerReleasedAtMs int64 // when the previous owner released the shard
+	loaded                    bool
+	loading                   bool
+	loadAtMs                  int64 // earliest time of the next load
+	conflict                  partition.Conflict
 
 	headCheck           partition.HeadCheck
-	reportAgain         bool                          // the next commit must be followed by another SettingsApplied
+	reportSettingsAgain bool                          // the next commit must be followed by another SettingsApplied
 	headSettingsVersion uint64                        // settings version of the committed head
 	lastAtMs            int64                         // time of the newest commit
 	queue               []*outboxEntry                // placements that wait for a commit
@@ -217,7 +217,7 @@ func (s *Shard) advance(wallMs int64) {
 		if s.refuseAllWith == board.CodeOK && !s.ownedElsewhere {
 			s.jobs.advance(s, wallMs)
 		}
-		if s.hasWork(wallMs) && s.commits.MarkSlotWanted() {
+		if s.hasWork(wallMs) && s.commits.TryRequestSlot() {
 			s.emit(TakeShardSlot{})
 		}
 	}
@@ -228,7 +228,7 @@ func (s *Shard) hasWork(wallMs int64) bool {
 	switch {
 	case s.refuseAllWith == board.CodeClock:
 		return false // a commit carries a time, so it waits for a trusted clock
-	case len(s.queue) > 0 && s.refuseAllWith == board.CodeOK, len(s.bans) > 0:
+	case len(s.bans) > 0 || (len(s.queue) > 0 && s.refuseAllWith == board.CodeOK):
 		return true
 	case s.ownedElsewhere:
 		return s.awaitingRemoval > 0 // the next owner should find an empty outbox
@@ -251,7 +251,9 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 		refuse(board.CodeStore, storeRetryMs)
 	case s.refuseAllWith != board.CodeOK:
 		refuse(s.refuseAllWith, storeRetryMs)
-	case previous != nil && previous.state < entryApplied, !s.hasRoom(e.At.Block()):
+	case previous != nil && previous.state < entryApplied: // the user's previous placement is unconfirmed
+		refuse(board.CodeBusy, BusyRetryMs)
+	case !s.hasRoom(e.At.Block()):
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
 		s.enqueue(&outboxEntry{rowBefore: e.RowBefore, ban: e.RowBefore.Ban, requestedAtMs: wallMs, OutboxRecord: store.OutboxRecord{
@@ -364,7 +366,7 @@ func (s *Shard) committed(wallMs int64) {
 	if newSettings {
 		s.emit(TellUsers{SettingsChanged{Rules: s.rules}})
 	}
-	if newSettings || s.reportAgain {
+	if newSettings || s.reportSettingsAgain {
 		s.reportSettings()
 	}
 }
@@ -388,6 +390,6 @@ func (s *Shard) reportSettings() {
 			older++
 		}
 	}
-	s.reportAgain = older > 0
+	s.reportSettingsAgain = older > 0
 	s.emit(SettingsApplied{Shard: s.index, Version: s.headSettingsVersion, PendingWithOldSettings: older})
 }

@@ -27,7 +27,7 @@ func (s *Shard) ViewChanged(wallMs int64, m ViewChanged) []ShardEffect {
 			s.reportSettings() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			releasedRecently := !partition.Elapsed(wallMs, s.releasedAtMs, handoverMs)
+			releasedRecently := !partition.Elapsed(wallMs, s.previousOwnerReleasedAtMs, handoverMs)
 			if m.Handover && !releasedRecently {
 				s.loadAtMs += handoverMs // wait for the previous owner
 			}
@@ -65,7 +65,7 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 
 // previousOwnerReleased ends the wait for the previous owner. Its message may arrive before the membership change.
 func (s *Shard) previousOwnerReleased(wallMs int64) {
-	s.releasedAtMs = wallMs
+	s.previousOwnerReleasedAtMs = wallMs
 	if !s.loaded && !s.loading && !s.ownedElsewhere {
 		s.loadAtMs = wallMs
 	}

@@ -138,12 +138,12 @@ func (s *Shard) lowWater(b board.BlockID) uint64 {
 
 // rowOf returns the user's row after the placement.
 func rowOf(entry *outboxEntry) store.UserRow {
-	newest := entry.UserPrevious
+	lastApplied := entry.UserPrevious
 	if entry.sequence != 0 {
-		newest = board.CommitRef{Block: entry.At.Block(), Version: entry.blockVersion}
+		lastApplied = board.CommitRef{Block: entry.At.Block(), Version: entry.blockVersion}
 	}
 	return store.UserRow{
 		Turn: entry.Turn, Nonce: entry.Nonce, At: entry.At, Colour: entry.Colour, AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion,
-		Node: entry.Node, Sequence: entry.sequence, LastApplied: newest, Ban: entry.ban,
+		Node: entry.Node, Sequence: entry.sequence, LastApplied: lastApplied, Ban: entry.ban,
 	}
 }

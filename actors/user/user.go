@@ -34,16 +34,16 @@ type User struct {
 	generation uint64 // the shard's generation; see Shard.Generation
 	instance   uint64 // identifies this core, so that it can ignore answers to an earlier core of the same user
 
-	loaded            bool // row is valid
-	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
-	rowIsFresh        bool // the read of row began after the current request arrived, so a refusal needs no second read
-	waitingBeforeRead int  // how many requests in u.waiting arrived before the row was requested
-	row               store.UserRow
-	placing           *placing  // nil if no placement is unfinished
-	waiting           []Message // requests that wait until the row is loaded
-	sessions          []SessionRef
-	bans              []banWaiter // bans that wait for BanWritten, in order
-	out               []Effect
+	loaded              bool // row is valid
+	rowRequested        bool // RequestRow was sent, and the row has not arrived yet
+	rowReadAfterRequest bool // the read of row began after the current request arrived, so a refusal needs no second read
+	waitingBeforeRead   int  // how many requests in u.awaitingRow arrived before the row was requested
+	row                 store.UserRow
+	placing             *placing  // nil if no placement is unfinished
+	awaitingRow         []Message // requests that wait until the row is loaded
+	sessions            []SessionRef
+	bans                []banWaiter // bans that wait for BanWritten, in order
+	out                 []Effect
 }
 
 // placing is the user's unfinished placement.
@@ -67,7 +67,7 @@ func New(id board.UserID, node partition.Node, generation, instance uint64) *Use
 func (u *User) ID() board.UserID { return u.id }
 
 // Busy reports whether a placement or a ban of the user is unfinished.
-func (u *User) Busy() bool { return u.placing != nil || len(u.waiting) > 0 || len(u.bans) > 0 }
+func (u *User) Busy() bool { return u.placing != nil || len(u.awaitingRow) > 0 || len(u.bans) > 0 }
 
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the next call.
 func (u *User) Receive(wallMs int64, message Message) []Effect {

@@ -8,14 +8,14 @@ import "github.com/placed-board/placed/board"
 func (u *User) waitForRow(m Message) {
 	if r, ok := m.(RegisterSession); ok {
 		u.addSession(r.Session) // it gets its status when the row is loaded
-	} else if len(u.waiting) >= awaitingRowMax {
+	} else if len(u.awaitingRow) >= awaitingRowMax {
 		u.refuse(m, board.CodeBusy, BusyRetryMs)
 		return
 	} else {
-		u.waiting = append(u.waiting, m)
+		u.awaitingRow = append(u.awaitingRow, m)
 	}
 	if !u.rowRequested {
-		u.rowRequested, u.waitingBeforeRead = true, len(u.waiting)
+		u.rowRequested, u.waitingBeforeRead = true, len(u.awaitingRow)
 		u.emit(RequestRow{User: u.id, Generation: u.generation, Instance: u.instance})
 	}
 }
@@ -24,7 +24,7 @@ func (u *User) waitForRow(m Message) {
 // meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
 // queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
 func (u *User) deferUntilRowIsFresh(m PlaceTile) bool {
-	if !u.node.Shared || u.rowIsFresh {
+	if !u.node.Shared || u.rowReadAfterRequest {
 		return false
 	}
 	if u.placing != nil || len(u.bans) > 0 {
@@ -41,8 +41,8 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 	if m.Generation != u.generation || m.Instance != u.instance || u.loaded {
 		return
 	}
-	waiting, before := u.waiting, u.waitingBeforeRead
-	u.waiting, u.waitingBeforeRead = nil, 0
+	waiting, before := u.awaitingRow, u.waitingBeforeRead
+	u.awaitingRow, u.waitingBeforeRead = nil, 0
 	if m.Failed { // the shard reads the row again; sessions get their status later
 		for _, w := range waiting {
 			u.refuse(w, board.CodeStore, storeRetryMs)
@@ -57,14 +57,14 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}
 	}
 	for i, w := range waiting {
-		u.rowIsFresh = i < before
+		u.rowReadAfterRequest = i < before
 		if u.loaded { // an earlier request may have started another read
 			u.serve(wallMs, withRules(w, m.Rules))
 		} else {
 			u.waitForRow(w)
 		}
 	}
-	u.rowIsFresh = false
+	u.rowReadAfterRequest = false
 	if u.loaded {
 		u.sendStatusToAll(wallMs, m.Rules)
 	}
@@ -79,10 +79,10 @@ func (u *User) reload(generation uint64) {
 	for _, b := range u.bans {
 		u.answer(b.to, board.PlaceOutcome{Verdict: board.VerdictUnknown})
 	}
-	waiting, requested := u.waiting, u.rowRequested
+	waiting, requested := u.awaitingRow, u.rowRequested
 	*u = User{
 		id: u.id, node: u.node, generation: generation, instance: u.instance,
-		sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out,
+		sessions: u.sessions, awaitingRow: waiting, waitingBeforeRead: len(waiting), out: u.out,
 	}
 	if requested || len(u.sessions) > 0 || len(waiting) > 0 {
 		u.rowRequested = true
@@ -94,13 +94,13 @@ func (u *User) reload(generation uint64) {
 // refused, so that none is forwarded in a loop.
 func (u *User) Leave() (toForward []Message, effects []Effect) {
 	u.out = u.out[:0]
-	for _, m := range u.waiting {
+	for _, m := range u.awaitingRow {
 		if m, alreadyForwarded := MarkNoForward(m); !alreadyForwarded {
 			toForward = append(toForward, m)
 		} else {
 			u.refuse(m, board.CodeBusy, BusyRetryMs)
 		}
 	}
-	u.waiting = nil
+	u.awaitingRow = nil
 	return toForward, u.out
 }
