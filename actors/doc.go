@@ -10,7 +10,7 @@
 //	subscriber_actor.go  feed.Subscriber         writes frames to sessions
 //	settings_actor.go    settings.Writer         versions of the settings
 //
-// Read them in this order, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
+// Read each core and then its shell, from top to bottom, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
 // transport asks. The router (router.go) knows on which node an actor runs. A placement enters at [System.Receive].
 //
 // The comment of a message usually names its sender ("From:") and its reply ("Answer:").

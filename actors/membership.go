@@ -43,7 +43,7 @@ const (
 	unpublishedMax = 50_000
 	// nodeStatusMs is the time between two status messages to every node.
 	nodeStatusMs = 1000
-	// nodeStatusBlocksMax limits the blocks whose number of placements one status message reports. Larger boards send a part at a time.
+	// nodeStatusBlocksMax is how many blocks' placement counts fit into one status message. Larger boards send a part at a time.
 	nodeStatusBlocksMax = 2048
 	// storeGraceMs is how long a node's store calls may fail. Then the node hands its shards and regions to nodes that reach the store.
 	storeGraceMs = 2000

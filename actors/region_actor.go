@@ -13,7 +13,7 @@ import (
 // regionTick makes a region check its timeouts. From: the node's timer.
 type regionTick struct{}
 
-// retireRegion tells a region that another one runs its blocks now. It finishes its commits, passes on the rest, and stops.
+// retireRegion tells a region that another region actor, on any node, runs its blocks now. It finishes its commits, passes on the rest, and stops.
 type retireRegion struct{}
 
 // rulesChanged gives a region newer settings.

@@ -77,8 +77,8 @@ func (t *remotePlacements) answered(id wire.SessionID, outcome board.PlaceOutcom
 	return outcome
 }
 
-// predates reports whether a refusal was made before acceptedTurn was accepted. Turn is the turn that the client asked for. NextTurn is the
-// turn that the user actor expected at that moment, or 0 if it did not know.
+// predates reports whether the actor that refused did not know of acceptedTurn yet. refusal.Turn is the turn that the client asked for.
+// refusal.NextTurn is the turn that the actor expected, or 0 if it did not know.
 func predates(refusal board.PlaceOutcome, acceptedTurn uint64) bool {
 	return refusal.NextTurn != 0 && refusal.NextTurn <= acceptedTurn && refusal.Turn <= acceptedTurn
 }

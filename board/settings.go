@@ -23,7 +23,7 @@ type State string
 
 // The states of a board.
 const (
-	StateLoaded  State = "open"    // the data is complete. The stored name is historical; Settings.Frozen decides whether people may place
+	StateLoaded  State = "open"    // the data is complete. The value is "open" for compatibility; see Settings.Frozen for whether people may place
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 )
 
@@ -55,7 +55,7 @@ type Settings struct {
 	OpensMs int64 `json:"opens_ms,omitempty"`
 	// ClosesMs is the same for the planned closing of a board that is not frozen.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
-	// A frozen board is either paused or closed. Paused says that the freeze is temporary, and that moderators may end it.
+	// Frozen with Paused is a pause, which moderators may end. Frozen without it means that the board is closed.
 	Paused bool `json:"paused,omitempty"`
 
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it at startup. It is "" on older boards.

@@ -181,7 +181,7 @@ type Store interface {
 	// Create writes the description of a new board. It returns ErrExists if there already is one.
 	Create(ctx context.Context, m Meta) error
 
-	// Commit makes one conditional write. With a nil error, the outcome is known. An error that wraps ErrUnknown means that
+	// Commit makes one conditional write. With a nil error, the result is final. An error that wraps ErrUnknown means that
 	// the commit may have been applied, or may yet be: send the same commit again. With any other error this call has sent
 	// nothing and never will. Examples are ErrInvalid (a bug in the caller), ErrFull, ErrClosed, and a ctx that was done before the start.
 	// Earlier sends of the same commit may still be applied. The store keeps no reference to c after it returns.

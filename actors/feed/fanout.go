@@ -16,9 +16,8 @@ const (
 	pollLateMs    = 5
 	averageWindow = 200
 
-	// After a subscriber has written, the next permit waits for that duration times a factor, divided by writersMax.
-	// The factor is gapFactorIdle on an idle CPU,
-	// and grows by up to gapFactorLate as more polls are late.
+	// The pause after a write is the write's duration times a factor, divided by the number of subscribers that may write at once.
+	// The factor is gapFactorIdle on an idle CPU, and grows by up to gapFactorLate as more polls are late.
 	gapFactorIdle = 2
 	gapFactorLate = 20
 )

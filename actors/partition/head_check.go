@@ -40,7 +40,7 @@ func (h *HeadCheck) BackOff(wallMs int64) {
 }
 
 // RecordCommit records a commit of this node, which counts as a check. If no other node shares the store, checks stop:
-// this one commit has fenced off the node's previous process.
+// after this commit, a write that was in flight before a restart can no longer succeed.
 func (h *HeadCheck) RecordCommit(wallMs int64, shared bool) {
 	if h.Due(wallMs) {
 		h.BackOff(wallMs)

@@ -27,7 +27,7 @@ const (
 
 // Block puts the placements of one block in order and writes them to its journal. A region actor runs one core for each of its blocks.
 //
-// Shards send placements as ApplyPlacements. Block applies each ticket once (I3), without checking the settings again.
+// Shards send placements as ApplyPlacements (a user.Delivery). Block applies each ticket once (I3), without checking the settings again.
 // It numbers the placements of each chunk (I4). After the commit it answers the shards (PlacementsConfirmed) and tells the feed (Publish).
 type Block struct {
 	id         board.BlockID
@@ -102,7 +102,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 	case SnapshotDone:
 		b.snapshotDone(wallMs, m)
 	case EnsureLoaded:
-		if b.loaded { // otherwise the block publishes once it has loaded
+		if b.loaded { // otherwise advance loads the block, which then publishes
 			b.publishChunks(thisNode)
 			b.emit(CheckHead{Block: b.id, Generation: b.generation})
 		}

@@ -37,8 +37,8 @@ func (b *Block) unload(wallMs int64) {
 	b.deferred = deferred
 }
 
-// takeUncommitted removes and returns the queued placements, grouped by shard. That includes those of a commit that has just lost a conflict. The
-// messages carry no low-water marks; each shard's next delivery does.
+// takeUncommitted removes and returns the placements that are deferred, queued, or part of a commit that has just lost a conflict. It groups
+// them by shard. The messages that it builds carry no low-water marks; each shard's next delivery does.
 func (b *Block) takeUncommitted() []ApplyPlacements {
 	deliveries, waiting := b.deferred, b.queue // b.deferred fills only while the block is unloaded, b.queue only while it is loaded
 	if b.commits.InFlight == nil {

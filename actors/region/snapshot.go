@@ -9,7 +9,7 @@ func (b *Block) Flushed() bool {
 	return !b.loaded || len(b.queue) == 0 && b.commits.InFlight == nil && b.snapshotVersion == b.state.Version
 }
 
-// snapshot writes the committed state, unless a snapshot is being written or nothing has changed.
+// snapshot writes the committed placements and the newest low-water marks, unless a snapshot is being written or nothing has changed.
 func (b *Block) snapshot() {
 	if !b.loaded || b.snapshotBusy || b.state.Version == b.snapshotVersion || b.state.Version == 0 {
 		return

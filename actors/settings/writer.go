@@ -26,7 +26,7 @@ type Writer struct {
 	planned     *board.PlanStep      // the planned change in flight. If it is nil, a commit in flight is for waiting[0]
 	nowMs       int64                // the time of the last Tick; ticks come only while the clock is trusted
 	reading     bool                 // ReadVersions has no answer yet
-	checkedBase uint64               // a change may be based on a version that we do not know. We read the store once for it, and note that version here
+	checkedBase uint64               // the last unknown Change.Base that we looked for in the store, so that we look only once
 	out         []Effect
 	answers     []Effect // appended to out at the end
 }

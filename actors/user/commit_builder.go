@@ -112,14 +112,14 @@ func (b *commitBuilder) addJobs() {
 }
 
 // addPlacements checks the queued placements again, and gives them tickets and the time of the commit, as long as there is room. A placement
-// is committed with or after the removal of the user's previous one. Otherwise that removal would overwrite the newer row.
+// must wait for the commit that removes the user's previous one. Otherwise that removal would overwrite the newer row.
 func (b *commitBuilder) addPlacements() {
 	s := b.s
 	version := s.commits.Version + 1
 	for len(s.queue) > 0 && s.refuseAllWith == board.CodeOK {
 		entry := s.queue[0]
 		if entry.previous != nil && entry.previous.state < entryRemoving {
-			return // there was no room left for that removal
+			return // the removal of the previous placement did not fit into this commit
 		}
 		if entry.Kind == board.KindUser {
 			entry.ban = b.ban(entry.User, entry.ban)

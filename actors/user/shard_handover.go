@@ -39,7 +39,7 @@ func (s *Shard) ViewChanged(wallMs int64, m ViewChanged) []ShardEffect {
 		}
 		s.releaseIfDone(wallMs)
 	case m.Owned && s.loaded: // this node keeps it
-		// A node that has left may have owned this shard too. Commit soon: if that node wrote here, we get a conflict and reload.
+		// While views differed, another node may have owned this shard too. Commit soon: if that node wrote here, we get a conflict and reload.
 		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)
 	}
 	if m.MemberLeft {

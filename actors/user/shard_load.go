@@ -136,7 +136,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		}
 	}
 	loaded.AwaitsBlock = recorded != nil && recorded.state == entryPending
-	// A stored row has no Sequence while its placement is in the outbox. If our outbox lacks the placement, another owner has recorded it.
+	// Sequence 0 means that the stored outbox has the placement. If our copy does not, another owner has committed, so reload.
 	if row.Turn > 0 && row.Sequence == 0 && !loaded.AwaitsBlock {
 		s.unload(wallMs)
 		return

@@ -175,7 +175,7 @@ func (NeedRollbackPlan) shardEffect()   {}
 type Delivery struct {
 	Shard           int
 	Block           board.BlockID
-	LowWater        uint64 // the low-water mark: all older tickets of the shard for the block are on the board
+	LowWater        uint64 // the low-water mark: the shard will never send this block an older ticket again
 	Placements      []store.OutboxRecord
 	SettingsVersion uint64
 	From            string // address of the shard's node

@@ -126,9 +126,8 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.awaitingRemoval -= len(removals)
 }
 
-// lowWater returns the commit number of the oldest outbox ticket for block b, or the next commit number if there is none. All older tickets
-// are on the board. A confirmed ticket holds the mark back until its removal is committed: after a crash the shard sends it again, and the block must
-// still remember it.
+// lowWater returns the version of the commit that recorded the oldest outbox entry for block b, or the next version if there is none. Older
+// tickets have left the outbox, so they are never sent again. A confirmed ticket is not enough: after a crash, the shard would send it again.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
 	if perBlock := s.blocks[b]; perBlock != nil && len(perBlock.entries) > 0 {
 		return perBlock.entries[0].Ticket.Commit

@@ -36,8 +36,8 @@ type User struct {
 
 	loaded              bool // row is valid
 	rowRequested        bool // RequestRow was sent, and the row has not arrived yet
-	rowReadAfterRequest bool // the read of row began after the current request arrived, so a refusal needs no second read
-	waitingBeforeRead   int  // how many requests in u.awaitingRow arrived before the row was requested
+	rowReadAfterRequest bool // set only while rowLoaded serves a request that arrived before the read began
+	waitingBeforeRead   int  // how many requests at the start of awaitingRow arrived before the read began
 	row                 store.UserRow
 	placing             *placing  // nil if no placement is unfinished
 	awaitingRow         []Message // requests that wait until the row is loaded
@@ -169,7 +169,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
 	// Our row may be outdated: another owner may have accepted this turn. So read the row again before refusing.
-	// Turn 0 is exempt, which saves a store read for each early request of a bot that polls.
+	// A newer row cannot make "busy" or "superseded" wrong. Requests without a turn skip the read too, because bots send those in a loop.
 	needsFreshRow := r.Turn != 0 && code != board.CodeOK && code != board.CodeBusy && code != board.CodeSuperseded
 	if needsFreshRow && u.deferUntilRowIsFresh(m) {
 		return
@@ -249,7 +249,7 @@ func (u *User) joinPlacing(wallMs int64, m PlaceTile) {
 	}
 	switch {
 	case slices.Contains(p.waiters, m.ReplyTo):
-	case len(p.waiters) >= awaitingAnswerMax:
+	case len(p.waiters) >= awaitingAnswerMax: // this refuses only the retry; the placement goes on
 		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs))
 	default:
 		p.waiters = append(p.waiters, m.ReplyTo)

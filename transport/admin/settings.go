@@ -149,7 +149,8 @@ func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) 
 	return next, nil
 }
 
-// decodeReplacement decodes a request that replaces all settings. A field that older clients do not know stays as it is when it is left out.
+// decodeReplacement decodes a request that replaces all settings. Fields that were added after the first release keep their values when
+// they are left out, because older tools do not know them. To reset one, a request must name it.
 func decodeReplacement(current *board.Settings, b []byte) (board.Settings, *problem.Problem) {
 	whole := board.Settings{
 		SignIn: current.SignIn, KeepNames: current.KeepNames, NewcomerWaitMs: current.NewcomerWaitMs, ConnectionsPerAddress: current.ConnectionsPerAddress,
