@@ -197,8 +197,18 @@ func (a *regionActor) retire(ctx actor.Context) {
 		}
 	}
 	if !busy { // otherwise the outcome of what is in flight comes first
-		ctx.Poison(ctx.Self())
+		a.stop(ctx)
 	}
+}
+
+// stop stops a retired region. The feed may be waiting for a block that has not loaded, so that block's next region must load it.
+func (a *regionActor) stop(ctx actor.Context) {
+	for _, b := range a.blocks {
+		if !b.Loaded() {
+			a.sys.router.toBlock(b.ID(), region.EnsureLoaded{Block: b.ID()})
+		}
+	}
+	ctx.Poison(ctx.Self())
 }
 
 // retireIfUnused stops a region that this node does not own, or that has an outdated size, once it has had no work for a while.

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -122,6 +123,35 @@ func TestClockJumps(t *testing.T) {
 		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		<-time.After(2 * time.Minute)
 		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
+		n.verifyAndStop()
+	})
+}
+
+// If the region size changes while a node starts, the new regions must load the blocks that the old ones had not loaded yet. Otherwise the
+// node would never become ready.
+func TestRegionSizeChangesWhileBlocksLoad(t *testing.T) {
+	st := mem.New()
+	synctest.Test(t, func(t *testing.T) {
+		n := start(t, st, nil)
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+		<-time.After(2 * user.RemovalDelayMs * time.Millisecond) // a placement that is still in the outbox would load its block
+		n.verifyAndStop()
+		st.SetScript(func(c mem.Call) mem.Outcome {
+			if c.Partition.Class == store.ClassBlock {
+				return mem.Fail(errors.New("away"))
+			}
+			return mem.Normal()
+		})
+		n = newNode(t, st, nil)
+		synctest.Wait()
+		next := n.Settings()
+		next.RegionSize = 200
+		if _, err := n.ChangeSettings(t.Context(), next.Version, next.Settings, "test", ""); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		st.SetScript(nil)
+		n.waitFor("the board is loaded", n.Loaded)
 		n.verifyAndStop()
 	})
 }

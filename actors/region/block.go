@@ -149,6 +149,12 @@ func (b *Block) SetRules(rules *partition.Rules) {
 	}
 }
 
+// ID returns the block's ID.
+func (b *Block) ID() board.BlockID { return b.id }
+
+// Loaded reports whether the block has its state from the store.
+func (b *Block) Loaded() bool { return b.loaded }
+
 // Generation returns a number that grows each time the block reloads. Answers to an older generation are ignored.
 func (b *Block) Generation() uint64 { return b.generation }
 
