@@ -187,29 +187,36 @@ func (tr *trial) idleUsers() []*painter {
 	return users
 }
 
-// checkStoreRefusals has each user send one placement while the store is down, and checks that it is refused for that reason.
+// checkStoreRefusals has each user send a placement while the store is down, and checks that it is refused for that reason. Nodes notice the outage
+// at different times, so shards may be moving. A user who therefore gets "busy" tries again.
 func (tr *trial) checkStoreRefusals(users []*painter) {
 	tr.t.Helper()
 	sent, begin := map[*painter]attempt{}, time.Now()
-	for _, u := range users {
+	place := func(u *painter) {
 		turn, _ := u.first.Turn()
 		sent[u] = attempt{u.name, u.random.Uint64()}
 		at := tr.storm.randomTile(u)
 		tr.storm.recorder.recordSent(u.name, turn, sent[u].nonce, at, 1)
 		tr.must(u.first.PlaceAs(turn, sent[u].nonce, at, 1))
 	}
+	for _, u := range users {
+		place(u)
+	}
 	outcomes := map[string]int{}
 	_ = poll(idleUserTimeout, func() string {
 		clear(outcomes)
-		for _, key := range sent {
-			outcomes[outcome(tr.storm.recorder.placement(key))]++
+		for _, u := range users {
+			got := outcome(tr.storm.recorder.placement(sent[u]))
+			if outcomes[got]++; got == board.CodeBusy.String() {
+				place(u)
+			}
 		}
-		if n := outcomes[board.VerdictUnknown.String()]; n > 0 {
+		if n := outcomes[board.VerdictUnknown.String()] + outcomes[board.CodeBusy.String()]; n > 0 {
 			return fmt.Sprintf("%d wait", n)
 		}
 		return ""
 	})
-	tr.note("Idle users placed once while the store was down. Their answers after %v: %v", time.Since(begin).Round(time.Millisecond), outcomes)
+	tr.note("Idle users placed while the store was down. Their answers after %v: %v", time.Since(begin).Round(time.Millisecond), outcomes)
 	if outcomes[board.CodeStore.String()] != len(users) {
 		tr.storm.violated("I8", "the store was down, but %d idle users got the answers %v", len(users), outcomes)
 	}
