@@ -137,7 +137,7 @@ func TestRectsMeet(t *testing.T) {
 			}
 		}
 		if a.Overlaps(b) != (common > 0) || b.Overlaps(a) != (common > 0) {
-			t.Fatalf("%v and %v share %d tiles; Meets says %v and %v", a, b, common, a.Overlaps(b), b.Overlaps(a))
+			t.Fatalf("%v and %v share %d tiles; Overlaps says %v and %v", a, b, common, a.Overlaps(b), b.Overlaps(a))
 		}
 	})
 }

@@ -44,7 +44,7 @@ func TestRefusalsAreComplete(t *testing.T) {
 		}
 	}
 	if newer := Code(len(Refusals)); newer.Refusal().Code != CodeBusy || !newer.Transient() {
-		t.Errorf("the code of a newer node is shown as %v and passing is %t, want %v and true", newer, newer.Transient(), CodeBusy)
+		t.Errorf("the code of a newer node is shown as %v and Transient is %t, want %v and true", newer, newer.Transient(), CodeBusy)
 	}
 }
 
