@@ -60,8 +60,8 @@ func (n *testNet) start(t *testing.T, address string, change func(*Config)) *mem
 	})
 	n.locked(func() { m.node = started })
 	started.Join()
-	started.waitFor("the node to join", started.joined.Load)
-	started.waitFor("ready", func() bool { return started.Readiness().Ready || started.clockWrong.Load() })
+	eventually(t, "the node to join", started.joined.Load)
+	eventually(t, "ready", func() bool { return started.Readiness().Ready || started.clockWrong.Load() })
 	return m
 }
 
@@ -203,7 +203,7 @@ func placeWithRetries(t *testing.T, via func() *member, user string, nonce uint6
 func wantSameBoard(t *testing.T, members ...*member) {
 	t.Helper()
 	for _, m := range members {
-		m.node.waitFor("no pending placement", func() bool { return m.node.unfinishedPlacements() == 0 })
+		eventually(t, "no pending placement", func() bool { return m.node.unfinishedPlacements() == 0 })
 	}
 	body := func(m *member) string {
 		b, _ := m.node.BoardBody()
@@ -221,7 +221,7 @@ func wantSameBoard(t *testing.T, members ...*member) {
 		}
 		return chunks.String()
 	}
-	members[0].node.waitFor("equal boards", func() bool {
+	eventually(t, "equal boards", func() bool {
 		for _, m := range members[1:] {
 			if body(m) != body(members[0]) {
 				return false

@@ -91,7 +91,7 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		waitForAll := func(what string, match func(wire.ServerMessage) bool) {
 			t.Helper()
 			for userID, c := range conns {
-				b.node.waitFor(fmt.Sprintf("%s to receive %s", userID, what), func() bool { return c.has(match) })
+				eventually(t, fmt.Sprintf("%s to receive %s", userID, what), func() bool { return c.has(match) })
 			}
 		}
 		waitForAll("its turn", func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
@@ -149,7 +149,7 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 		stopLoad := startLoad(t, func() []*member { return c.nodes }, 120, 100) // in one block
 		for i := range 40 {
 			m, size := c.nodes[i%len(c.nodes)], []int{200, 300, 1000, 500, 100}[i%5]
-			m.node.waitFor("the newest settings", func() bool { return m.node.Settings().Version == uint64(i+1) })
+			eventually(t, "the newest settings", func() bool { return m.node.Settings().Version == uint64(i+1) })
 			next := m.node.Settings().Settings
 			next.RegionSize = size
 			if _, err := m.node.ChangeSettings(context.Background(), next.Version, next, "op", "test"); err != nil {
@@ -200,7 +200,7 @@ func TestClusterQueries(t *testing.T) {
 			if _, err := m.node.Clear(t.Context(), board.Rect{X: 0, Y: 0, Width: 100, Height: 100}, "op", "test"); err != nil {
 				t.Error(err)
 			}
-			m.node.waitFor("the jobs to be done", func() bool {
+			eventually(t, "the jobs to be done", func() bool {
 				jobs, err := m.node.Jobs(t.Context())
 				return err == nil && len(jobs) == i+1 && !slices.ContainsFunc(jobs, func(j board.Job) bool { return !j.Done })
 			})
@@ -341,7 +341,7 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 		<-time.After(time.Minute) // head checks have become rarer meanwhile
 		for i := range 9 {
 			p := board.Point{X: i%3*100 + 7, Y: i/3*100 + 7}
-			a.node.waitFor(fmt.Sprintf("the placement at %v", p), func() bool {
+			eventually(t, fmt.Sprintf("the placement at %v", p), func() bool {
 				sequence, _, _, _ := a.node.ChunkImage(p.Chunk())
 				return sequence == 2
 			})

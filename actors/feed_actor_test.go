@@ -44,7 +44,7 @@ func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 		placeAndSee := func(user string) {
 			before := healthy.frames.Load()
 			n.wantAccepted(n.place(user, 1, 1, 3, 4))
-			n.waitFor("a frame after the tile of "+user, func() bool { return healthy.frames.Load() > before })
+			eventually(t, "a frame after the tile of "+user, func() bool { return healthy.frames.Load() > before })
 		}
 		placeAndSee("alice")
 		crowd[0].broken.Store(true)

@@ -25,7 +25,7 @@ func TestResendsAreCounted(t *testing.T) {
 			return mem.Normal()
 		})
 		n.want(n.place("bob", 1, 1, 5, 6), board.VerdictCharged, board.CodeOK)
-		n.waitFor("two resends", func() bool { return resends() >= 2 })
+		eventually(t, "two resends", func() bool { return resends() >= 2 })
 		st.SetScript(nil)
 		<-time.After(2 * commitRetryMsMax * time.Millisecond)
 		n.wantAccepted(n.place("bob", 1, 1, 5, 6))

@@ -72,6 +72,6 @@ func TestOwnerAppliesUnannouncedSettings(t *testing.T) {
 		if _, err := edge.node.ChangeSettings(t.Context(), next.Version, next, "op", "test"); err != nil {
 			t.Fatal(err)
 		}
-		owner.node.waitFor("the board to be frozen", func() bool { return owner.node.Settings().Frozen })
+		eventually(t, "the board to be frozen", func() bool { return owner.node.Settings().Frozen })
 	})
 }

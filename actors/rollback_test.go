@@ -38,7 +38,7 @@ func (n *node) rollBack(j board.Job) board.Job {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	n.waitFor("rolled back", func() bool {
+	eventually(n.t, "rolled back", func() bool {
 		jobs, err := n.Jobs(n.t.Context())
 		if err == nil && jobs[0].Done {
 			job = jobs[0]

@@ -38,7 +38,7 @@ func TestPlanInANode(t *testing.T) {
 		n.want(n.place("alice", 2, 3, 1, 1), board.VerdictRefused, board.CodeFrozen)
 	})
 	withNode(t, mem.NewShared(data), func(c *Config) { <-time.After(4 * time.Minute) }, func(n *node) { // both became due meanwhile
-		n.waitFor("the plan to be carried out", func() bool { return len(n.Settings().Plan) == 0 })
+		eventually(t, "the plan to be carried out", func() bool { return len(n.Settings().Plan) == 0 })
 		n.want(n.place("alice", 2, 4, 1, 1), board.VerdictRefused, board.CodeFrozen)
 		history, err := n.SettingsHistory(n.t.Context())
 		if err != nil {

@@ -40,7 +40,7 @@ func TestNodesShareTheStoresSlots(t *testing.T) {
 	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
 		shares := func(want int, of ...*member) {
 			for _, m := range of {
-				m.node.waitFor("a share of the slots", func() bool {
+				eventually(t, "a share of the slots", func() bool {
 					m.node.storeIO.slots.mu.Lock()
 					defer m.node.storeIO.slots.mu.Unlock()
 					return m.node.storeIO.slots.limit == want

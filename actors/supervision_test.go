@@ -26,7 +26,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 			for range panics {
 				crash()
 			}
-			n.waitFor(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == before+panics })
+			eventually(t, kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == before+panics })
 			n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 			n.wantAccepted(n.place("bob-"+kind, 1, 1, 6, 6))
 		}
@@ -64,8 +64,8 @@ func TestAPanicWhileSealingReleasesTheSlot(t *testing.T) {
 		for kind, armed := range map[string]*atomic.Bool{"shard": &shardArmed, "region": &regionArmed} {
 			armed.Store(true)
 			n.place("bob-"+kind, 1, 1, 5, 5)
-			n.waitFor(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == 1 })
-			n.waitFor("a placement after a panic of the "+kind, func() bool {
+			eventually(t, kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == 1 })
+			eventually(t, "a placement after a panic of the "+kind, func() bool {
 				return n.place("carol-"+kind, 1, 1, 6, 6).Verdict == board.VerdictAccepted
 			})
 		}
@@ -85,7 +85,7 @@ func TestFeedRetriesUntilTheStoreAnswers(t *testing.T) {
 			return mem.Normal()
 		})
 		n.router.toFeed(feed.GetBody{}) // panics
-		n.waitFor("the tile is back", func() bool {
+		eventually(t, "the tile is back", func() bool {
 			image, ok := n.chunk(n.t.Context(), board.Point{X: 3, Y: 4}.Chunk())
 			return ok && image.Sequence == 1
 		})

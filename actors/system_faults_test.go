@@ -34,12 +34,12 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 		} {
 			before := n.counter("placed_actor_restarts_total", crash.kind)
 			crash.do()
-			n.waitFor(crash.kind+" restarts", func() bool {
+			eventually(t, crash.kind+" restarts", func() bool {
 				return n.counter("placed_actor_restarts_total", crash.kind) == before+1
 			})
 			// After the panics, cooldowns still hold and accepted placements are still known.
 			var o board.PlaceOutcome
-			n.waitFor("an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
+			eventually(t, "an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
 				o = n.place("alice", 0, 2, 5, 5)
 				return o.Code != board.CodeBusy
 			})
@@ -95,13 +95,13 @@ func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 	withNode(t, mem.NewShared(data), noCooldown, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		data.SetHealth(store.Health{FreeBytes: 1 << 20, LowSpace: true})
-		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
+		eventually(t, "not ready", func() bool { return !n.Readiness().Ready })
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
 		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {
 			t.Errorf("reasons = %q, want the free space", reasons)
 		}
 		data.SetHealth(store.Health{FreeBytes: 1 << 40})
-		n.waitFor("ready", func() bool { return n.Readiness().Ready })
+		eventually(t, "ready", func() bool { return n.Readiness().Ready })
 		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
 	})
 }
@@ -117,7 +117,7 @@ func TestClockJumps(t *testing.T) {
 			t.Error("ready with a clock that is not trusted")
 		}
 		<-time.After(ClockSettleMs * time.Millisecond)
-		n.waitFor("trusted again", func() bool { return n.Readiness().Ready })
+		eventually(t, "trusted again", func() bool { return n.Readiness().Ready })
 		n.wantAccepted(n.place("bob", 1, 2, 1, 1))
 		clock.shift(-30 * 60_000) // back: cooldowns stretch, never shrink
 		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
@@ -151,7 +151,7 @@ func TestRegionSizeChangesWhileBlocksLoad(t *testing.T) {
 		}
 		synctest.Wait()
 		st.SetScript(nil)
-		n.waitFor("the board is loaded", n.Loaded)
+		eventually(t, "the board is loaded", n.Loaded)
 		n.verifyAndStop()
 	})
 }

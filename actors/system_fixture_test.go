@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
 )
@@ -38,7 +39,7 @@ func withNode(t *testing.T, st *mem.Store, change func(*Config), do func(n *node
 func start(t *testing.T, st *mem.Store, change func(*Config)) *node {
 	t.Helper()
 	n := newNode(t, st, change)
-	n.waitFor("ready", func() bool { return n.Readiness().Ready })
+	eventually(t, "ready", func() bool { return n.Readiness().Ready })
 	return n
 }
 
@@ -70,17 +71,7 @@ func (n *node) verifyAndStop() {
 	<-time.After(5 * time.Second)
 }
 
-// waitFor waits in virtual time for a condition, a minute at most.
-func (n *node) waitFor(what string, ok func() bool) {
-	n.t.Helper()
-	for range 6000 {
-		if ok() {
-			return
-		}
-		<-time.After(10 * time.Millisecond)
-	}
-	n.t.Fatalf("waited a minute for: %s", what)
-}
+var eventually = testwait.Within(time.Minute)
 
 // counter returns the value of a counter. If it has labels, label is the value of the first one.
 func (n *node) counter(name, label string) float64 {
@@ -102,7 +93,7 @@ func (n *node) counter(name, label string) float64 {
 
 func (n *node) verify() {
 	n.t.Helper()
-	n.waitFor("no pending placement", func() bool { return n.unfinishedPlacements() == 0 })
+	eventually(n.t, "no pending placement", func() bool { return n.unfinishedPlacements() == 0 })
 	<-time.After(300 * time.Millisecond) // the feed's next frame
 	report, err := n.Verify(n.t.Context(), nil)
 	if err != nil {

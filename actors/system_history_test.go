@@ -113,7 +113,7 @@ func TestHistoriesMatchTheJournals(t *testing.T) {
 		if _, err := n.Clear(t.Context(), board.Rect{X: 99, Width: 1, Height: 1}, "ops", "test"); err != nil {
 			t.Error(err)
 		}
-		n.waitFor("cleared", func() bool {
+		eventually(t, "cleared", func() bool {
 			jobs, err := n.Jobs(t.Context())
 			return err == nil && len(jobs) == 1 && jobs[0].Done
 		})

@@ -102,7 +102,7 @@ func TestIdleUsersAreStopped(t *testing.T) {
 		if got := n.users.Load(); got != 100 {
 			t.Fatalf("%d user actors, want 100", got)
 		}
-		n.waitFor("idle users are stopped", func() bool { <-time.After(time.Second); return n.users.Load() == 0 })
+		eventually(t, "idle users are stopped", func() bool { <-time.After(time.Second); return n.users.Load() == 0 })
 		o := n.want(n.place("user-5", 1, 99, 0, 0), board.VerdictRefused, board.CodeSuperseded)
 		if o.NextTurn != 2 {
 			t.Errorf("a user that came back has next turn %d, want 2", o.NextTurn)
@@ -135,24 +135,24 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 		conn := &recordingConn{}
 		id := n.Connect(conn, "alice")
 		other := n.Connect(&recordingConn{}, "alice")
-		n.waitFor("the session receives its turn", func() bool {
+		eventually(t, "the session receives its turn", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		})
-		n.waitFor("the idle user's actor is stopped", func() bool { return n.users.Load() == 0 })
+		eventually(t, "the idle user's actor is stopped", func() bool { return n.users.Load() == 0 })
 		n.Disconnect(other) // while there is no actor
 		n.wantAccepted(n.place("alice", 1, 5, 3, 4))
-		n.waitFor("the session receives the placement", func() bool {
+		eventually(t, "the session receives the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
 		n.router.toUser("alice", user.CheckIdle{}) // panics: no rules
-		n.waitFor("the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
+		eventually(t, "the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
 		<-time.After(time.Minute)
 		n.wantAccepted(n.place("alice", 2, 6, 3, 4))
-		n.waitFor("the session is registered again after a panic", func() bool {
+		eventually(t, "the session is registered again after a panic", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 6 })
 		})
 		n.Disconnect(id)
-		n.waitFor("nobody is left", func() bool { return n.users.Load() == 0 && n.Online() == 0 })
+		eventually(t, "nobody is left", func() bool { return n.users.Load() == 0 && n.Online() == 0 })
 	})
 }
 
@@ -190,7 +190,7 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", "resize"); err != nil {
 				t.Fatal(err)
 			}
-			n.waitFor("old regions are gone", func() bool {
+			eventually(t, "old regions are gone", func() bool {
 				for id := range n.router.allRegions() {
 					if id.Size != size {
 						return false
@@ -216,7 +216,7 @@ func TestSettingsApplyFromTheNextCommit(t *testing.T) {
 			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", ""); err != nil {
 				t.Fatal(err)
 			}
-			n.waitFor("active", func() bool { return n.Status(n.t.Context()).InForce })
+			eventually(t, "active", func() bool { return n.Status(n.t.Context()).InForce })
 		}
 		change(func(s *board.Settings) { s.CooldownMs = 24 * 3600 * 1000 })
 		<-time.After(time.Minute) // a longer cooldown does not extend a running one
@@ -226,7 +226,7 @@ func TestSettingsApplyFromTheNextCommit(t *testing.T) {
 		<-time.After(time.Second) // a shorter one shortens it
 		n.wantAccepted(n.place("alice", 3, 3, 250, 250))
 		change(func(s *board.Settings) { s.Frozen = true })
-		n.waitFor("frozen fully", func() bool { return n.Status(n.t.Context()).FrozenFully })
+		eventually(t, "frozen fully", func() bool { return n.Status(n.t.Context()).FrozenFully })
 		n.want(n.place("bob", 1, 1, 0, 0), board.VerdictRefused, board.CodeFrozen)
 		change(func(s *board.Settings) { s.Frozen, s.Width = false, 200 })
 		n.want(n.place("bob", 1, 1, 250, 250), board.VerdictRefused, board.CodeBounds)
@@ -272,7 +272,7 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
-		n.waitFor("the removal is written", func() bool { return n.unfinishedPlacements() == 0 })
+		eventually(t, "the removal is written", func() bool { return n.unfinishedPlacements() == 0 })
 		status(0, "")
 		listed(0, "other", "sorry", "") // the rows of placements and removals keep it
 	})
@@ -287,7 +287,7 @@ func TestClearWritesOnlyWhatDiffers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n.waitFor("the job is done", func() bool {
+		eventually(t, "the job is done", func() bool {
 			jobs, err := n.Jobs(n.t.Context())
 			return err == nil && len(jobs) == 1 && jobs[0].Done && jobs[0].ID == job.ID && jobs[0].Placed == 100
 		})

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // TestNodesFindEachOther lets three nodes join, agree on owners, talk, drain, leave and die.
@@ -323,9 +325,9 @@ func TestNobodyToJoin(t *testing.T) {
 	first := startNode(t)
 	gossip := first.GossipAddress()
 	first.close()
-	log := &logBuffer{}
+	log := &testlog.Buffer{}
 	a := startWith(t, func(c *Config) {
-		log.attach(c)
+		logTo(log)(c)
 		c.Join, c.Resolver = []string{gossip, "nowhere.invalid:7946"}, &fakeResolver{}
 	})
 	eventually(t, "two unreachable addresses", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 2 })
@@ -333,11 +335,11 @@ func TestNobodyToJoin(t *testing.T) {
 		t.Error("a node alone does not serve")
 	}
 	for _, what := range []string{"join " + gossip, "join nowhere.invalid:7946"} {
-		if log.count(what) == 0 {
+		if log.Count(what) == 0 {
 			t.Errorf("the log does not name %q", what)
 		}
 	}
-	if n := log.count("some nodes to join did not answer"); n != 1 {
+	if n := log.Count("some nodes to join did not answer"); n != 1 {
 		t.Errorf("the warning was logged %d times, want 1", n)
 	}
 	b := startWith(t, func(c *Config) { c.GossipListen = gossip })

@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +11,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/internal/testcert"
+	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testwait"
 )
 
 // testNode is a node of a test with what it has received.
@@ -95,19 +96,7 @@ func (n *testNode) metric(t testing.TB, name, label string) float64 {
 	return 0
 }
 
-// eventually waits until a condition holds, for as long as a loaded machine may need.
-func eventually(t testing.TB, what string, condition func() bool) {
-	t.Helper()
-	end := time.Now().Add(30 * time.Second)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for !condition() {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-		<-tick.C
-	}
-}
+var eventually = testwait.Within(30 * time.Second)
 
 // awaitView waits until every node's view has exactly these nodes, all serving.
 func awaitView(t testing.TB, nodes ...*testNode) {
@@ -160,24 +149,8 @@ func (a *authority) load(name string) (*TLS, error) {
 	return LoadTLS(cert, key, a.File, "placed")
 }
 
-// logBuffer is what a node has written to its log.
-type logBuffer struct {
-	mu   sync.Mutex // guards text
-	text strings.Builder
-}
-
-// Write implements io.Writer.
-func (l *logBuffer) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
-
-func (l *logBuffer) count(what string) int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Count(l.text.String(), what)
-}
-
 // attach makes a node log into l.
-func (l *logBuffer) attach(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
+// logTo is an option that sends the log of a node to log.
+func logTo(log *testlog.Buffer) func(*Config) {
+	return func(c *Config) { c.Logger = log.Logger() }
+}

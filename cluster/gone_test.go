@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/remote"
+
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // TestGoneProcess: a member whose process has died leaves the view long before gossip could notice.
@@ -71,8 +73,8 @@ func TestSuspicionsAreCounted(t *testing.T) {
 // TestLocalCloseIsNoFailure: if a connection that this node has closed were reported as lost, its replacement would be closed too. A
 // busy node would then reconnect in a loop and lose messages.
 func TestLocalCloseIsNoFailure(t *testing.T) {
-	var log logBuffer
-	a := startWith(t, log.attach)
+	log := &testlog.Buffer{}
+	a := startWith(t, logTo(log))
 	b := startNode(t, a.GossipAddress())
 	for _, message := range []string{"1", "2", "3", "4", "5"} {
 		a.system.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: b.Address()})
@@ -81,7 +83,7 @@ func TestLocalCloseIsNoFailure(t *testing.T) {
 			return b.hasReceived(a.Address() + " " + message)
 		})
 	}
-	if n := log.count("client connection is closing"); n > 0 {
+	if n := log.Count("client connection is closing"); n > 0 {
 		t.Errorf("%d closed connections were reported as lost", n)
 	}
 }

@@ -18,6 +18,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // dial opens a stream to a node as protoactor does.
@@ -61,8 +63,8 @@ func sendRaw(t testing.TB, address string, b []byte) {
 
 // TestMessagesFromOutside sends messages that protoactor would obey, forward or crash on. The node must refuse them.
 func TestMessagesFromOutside(t *testing.T) {
-	log := &logBuffer{}
-	a := startWith(t, log.attach)
+	log := &testlog.Buffer{}
+	a := startWith(t, logTo(log))
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
 	receiver := actor.NewPID(a.Address(), receiverName)
@@ -97,7 +99,7 @@ func TestMessagesFromOutside(t *testing.T) {
 	if _, err := remote.NewRemotingClient(conn).ListProcesses(context.Background(), &remote.ListProcessesRequest{}); err == nil {
 		t.Error("somebody outside the cluster may list processes")
 	}
-	if log.count(`msg="refused a contact from outside the cluster" what=message error="127.0.0.1:`) == 0 {
+	if log.Count(`msg="refused a contact from outside the cluster" what=message error="127.0.0.1:`) == 0 {
 		t.Error("the log does not say where the messages came from")
 	}
 	exchange(t, a, b)
@@ -184,15 +186,15 @@ func TestGossipWithoutTheKey(t *testing.T) {
 		"no key":      {[][]byte{ours}, nil, "remote state is not encrypted"},
 		"a key":       {nil, [][]byte{theirs}, "remote state is encrypted"},
 	} {
-		log := &logBuffer{}
+		log := &testlog.Buffer{}
 		a := startWith(t, func(config *Config) {
-			log.attach(config)
+			logTo(log)(config)
 			config.Keys = c.own
 		})
 		startWith(t, func(config *Config) { config.Keys, config.Join = c.others, []string{a.GossipAddress()} })
 		eventually(t, what+" to be counted and named", func() bool {
 			return a.metric(t, "placed_cluster_refused_total", "gossip") > 0 &&
-				log.count("refused a contact from outside the cluster") > 0 && log.count(c.wantLog) > 0 && log.count("from=127.0.0.1:") > 0
+				log.Count("refused a contact from outside the cluster") > 0 && log.Count(c.wantLog) > 0 && log.Count("from=127.0.0.1:") > 0
 		})
 	}
 }
@@ -274,8 +276,8 @@ func TestReadKeys(t *testing.T) {
 
 // TestDropsAreLogged floods a node with packets that it drops. It counts each, and logs each reason at a limited rate.
 func TestDropsAreLogged(t *testing.T) {
-	log := &logBuffer{}
-	a := startWith(t, log.attach)
+	log := &testlog.Buffer{}
+	a := startWith(t, logTo(log))
 	own := a.identity()
 	to := Member{Address: own.Address, Incarnation: own.Incarnation}
 	from := func(change func(*Identity)) *Identity {
@@ -308,7 +310,7 @@ func TestDropsAreLogged(t *testing.T) {
 			}
 		}
 		eventually(t, c.reason, func() bool { return a.metric(t, "placed_cluster_dropped_total", c.reason) == flood })
-		if n := log.count(c.wantLog); n == 0 || n > flood/2 {
+		if n := log.Count(c.wantLog); n == 0 || n > flood/2 {
 			t.Errorf("%s was logged %d times for %d packets, want a few", c.reason, n, flood)
 		}
 	}
@@ -316,8 +318,8 @@ func TestDropsAreLogged(t *testing.T) {
 
 // TestSameNameTwice starts a node that advertises the message address of another one.
 func TestSameNameTwice(t *testing.T) {
-	log := &logBuffer{}
-	a := startWith(t, log.attach)
+	log := &testlog.Buffer{}
+	a := startWith(t, logTo(log))
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
 	_, port, err := net.SplitHostPort(a.Address())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -64,20 +65,7 @@ func useFails(t testing.TB, s *Service, id string, name board.UserID, want error
 	}
 }
 
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.NewTimer(waitTimeout)
-	defer deadline.Stop()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-deadline.C:
-			t.Fatalf("timed out after %v waiting until %s", waitTimeout, what)
-		}
-	}
-}
+var eventually = testwait.Within(waitTimeout)
 
 // scriptCommits gives the store's next count commits the outcome.
 func scriptCommits(st *mem.Store, count int64, outcome mem.Outcome) {

@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // cache is a cache in front of a node.
@@ -22,7 +24,7 @@ type cache struct {
 	node *node
 	url  string
 	http *http.Client
-	log  *output
+	log  *testlog.Buffer
 }
 
 func startNginxCache(t *testing.T, n *node) *cache {
@@ -112,11 +114,11 @@ func startCache(t *testing.T, n *node, address, binary string, args ...string) *
 }
 
 // startProgram runs an installed server until the test ends.
-func startProgram(t *testing.T, binary string, args ...string) (ended <-chan struct{}, log *output) {
+func startProgram(t *testing.T, binary string, args ...string) (ended <-chan struct{}, log *testlog.Buffer) {
 	t.Helper()
 	cmd := exec.Command(binary, args...)
 	cmd.SysProcAttr = childAttributes()
-	log = &output{}
+	log = &testlog.Buffer{}
 	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

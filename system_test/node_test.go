@@ -3,7 +3,6 @@
 package system_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"math/rand/v2"
@@ -22,6 +21,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -44,27 +44,9 @@ type node struct {
 	url, adminURL string
 	cmd           *exec.Cmd
 	ended         chan struct{} // closed when the process is gone
-	stdout        *output
-	stderr        *output
+	stdout        *testlog.Buffer
+	stderr        *testlog.Buffer
 	readyAfter    time.Duration
-}
-
-// output collects what a process prints.
-type output struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (o *output) Write(p []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.b.Write(p)
-}
-
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.b.String()
 }
 
 // crashReport matches the first lines of a Go crash, which the end of a log may lack.
@@ -130,7 +112,7 @@ func (n *node) launch() {
 	testOnly := func(variable string) bool { return strings.HasPrefix(variable, "PLACED_SYSTEM_") } // placed would warn about these
 	n.cmd.Env = append(slices.DeleteFunc(os.Environ(), testOnly), n.env...)
 	n.cmd.SysProcAttr = childAttributes()
-	n.stdout, n.stderr = &output{}, &output{}
+	n.stdout, n.stderr = &testlog.Buffer{}, &testlog.Buffer{}
 	n.cmd.Stdout, n.cmd.Stderr = n.stdout, n.stderr
 	if err := n.cmd.Start(); err != nil {
 		n.t.Fatalf("start placed: %v", err)

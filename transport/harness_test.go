@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"net/http"
 	"net/netip"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -18,6 +16,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -40,27 +40,10 @@ type harness struct {
 	t        testing.TB
 	fake     *fakeSystem
 	reg      *prometheus.Registry
-	logs     *logBuffer
+	logs     *testlog.Buffer
 	url      string // of the public listener, without a slash at the end
 	adminURL string // of the admin listener
 	client   *http.Client
-}
-
-type logBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *logBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *logBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
 }
 
 // testConfig listens on free ports and limits nothing by address.
@@ -79,7 +62,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	if change != nil {
 		change(&cfg)
 	}
-	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &logBuffer{}
+	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &testlog.Buffer{}
 	deps := Deps{
 		Names:    openRegistry(t, mem.New(), cfg.Auth),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
@@ -129,19 +112,7 @@ func startWith(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 // limited takes the loopback exemption away.
 func limited(cfg *Config) { cfg.Unlimited = nil }
 
-// eventually waits until the condition holds; it polls, because what it waits for happens in goroutines of the server.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.After(10 * time.Second)
-	tick := time.Tick(2 * time.Millisecond)
-	for !ok() {
-		select {
-		case <-tick:
-		case <-deadline:
-			t.Fatalf("not within 10 s: %s", what)
-		}
-	}
-}
+var eventually = testwait.Within(10 * time.Second)
 
 // count returns the value of the counter or gauge with the labels given as name, value pairs.
 func (h *harness) count(name string, labels ...string) float64 {

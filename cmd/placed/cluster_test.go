@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -22,13 +23,13 @@ func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 	write := func(file string, keys ...string) string {
 		return writeText(t, filepath.Join(dir, file), strings.Join(keys, "\n")+"\n")
 	}
-	var logs []*lockedBuffer
+	var logs []*testlog.Buffer
 	join := func(keys string, others ...*node) *node {
 		flags := serveCommand{Store: "cassandra", clusterFlags: clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0", GossipKeys: keys}}
 		for _, other := range others {
 			flags.Join = append(flags.Join, other.GossipAddress())
 		}
-		log := &lockedBuffer{}
+		log := &testlog.Buffer{}
 		logs = append(logs, log)
 		config := actors.DefaultConfig()
 		config.Node.Incarnation = uint64(len(logs))
@@ -43,7 +44,7 @@ func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 	}
 	awaitMembers := func(members int, nodes ...*node) {
 		t.Helper()
-		await(t, "the nodes to see each other", func() bool {
+		eventually(t, "the nodes to see each other", func() bool {
 			for _, n := range nodes {
 				if len(n.View().Members) != members {
 					return false
@@ -61,7 +62,7 @@ func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		await(t, line, func() bool {
+		eventually(t, line, func() bool {
 			for _, log := range logs {
 				if strings.Count(log.String(), line) != times {
 					return false

@@ -116,7 +116,7 @@ func TestReleasedMetrics(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.mustCtl("settings", "set", "--cooldown", "1s")
-	await(t, "all three kinds of commits to be counted", func() bool {
+	eventually(t, "all three kinds of commits to be counted", func() bool {
 		text := s.metrics()
 		return strings.Contains(text, `op="commit_shard"`) && strings.Contains(text, `op="commit_block"`) && strings.Contains(text, `op="commit_settings"`)
 	})

@@ -47,7 +47,7 @@ func TestClearNeedsConfirmation(t *testing.T) {
 	paintTile := func() {
 		t.Helper()
 		s.paint("ann", 0, 2)
-		await(t, "the tile on the board", func() bool { return strings.HasPrefix(s.ctl("clear", "0,0,9,9", "--dry-run").stdout, "1 tile would") })
+		eventually(t, "the tile on the board", func() bool { return strings.HasPrefix(s.ctl("clear", "0,0,9,9", "--dry-run").stdout, "1 tile would") })
 	}
 	paintTile()
 	atTerminal(t, "no", func() {

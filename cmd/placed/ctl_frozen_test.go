@@ -119,14 +119,14 @@ func TestPlannedClosingReachesClients(t *testing.T) {
 	defer before.Close()
 	start := time.Now()
 	s.mustCtl("settings", "set", "--frozen-from", "+2h")
-	await(t, "an open session to receive the closing time", func() bool { return before.Settings().ClosesMs != 0 })
+	eventually(t, "an open session to receive the closing time", func() bool { return before.Settings().ClosesMs != 0 })
 	closesMs := before.Settings().ClosesMs
 	if at := time.UnixMilli(closesMs); at.Before(start.Add(2*time.Hour-time.Second)) || at.After(time.Now().Add(2*time.Hour)) {
 		t.Errorf("got closing time %v, want two hours from now", at)
 	}
 	// A new session may belong to another subscriber, which gets the settings a moment later.
 	var later *client.Session
-	await(t, "a new session to start with a closing time", func() bool {
+	eventually(t, "a new session to start with a closing time", func() bool {
 		if later != nil {
 			_ = later.Close()
 		}
@@ -144,5 +144,5 @@ func TestPlannedClosingReachesClients(t *testing.T) {
 		t.Errorf("Config: got closing time %d, %v; want %d and no plan", config.Settings.ClosesMs, err, closesMs)
 	}
 	s.mustCtl("settings", "plan", "remove", "2")
-	await(t, "sessions to drop the closing time", func() bool { return before.Settings().ClosesMs == 0 && later.Settings().ClosesMs == 0 })
+	eventually(t, "sessions to drop the closing time", func() bool { return before.Settings().ClosesMs == 0 && later.Settings().ClosesMs == 0 })
 }

@@ -32,7 +32,7 @@ func serveInviteOnly(t *testing.T, dir string) *testNode {
 func TestInvites(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	s := serveInviteOnly(t, dir)
-	ctx, cancel := context.WithTimeout(t.Context(), awaitTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	var created []client.Invitation
 	s.ctlJSON(&created, "invite", "create", "4", "--why", "evening")
@@ -64,7 +64,7 @@ func TestInvites(t *testing.T) {
 	if r := s.ctl("invite", "revoke", "bob", "--why", "spam"); r.code != 0 || !strings.Contains(r.stdout, "revoked") {
 		t.Fatalf("got %+v, want success", r)
 	}
-	await(t, "the revoked user's session to end", func() bool { return bob.State() == client.StateClosed })
+	eventually(t, "the revoked user's session to end", func() bool { return bob.State() == client.StateClosed })
 	if _, err := api.UseInvite(ctx, created[1].Link, ""); statusOf(err) != http.StatusForbidden {
 		t.Errorf("revoked link: got %v, want 403", err)
 	}

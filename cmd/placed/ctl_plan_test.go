@@ -43,12 +43,12 @@ func TestPlan(t *testing.T) {
 	wantContains(t, history.stdout, "planned 2.1 at ", "no longer planned 2.2", `announcement "soon" until`, "longer")
 
 	s.settings("plan", "add", "--at", "+1s", "--cooldown", "77s", "--why", "in a moment")
-	await(t, "the planned change to apply", func() bool { return s.settings("get").CooldownMs == 77_000 })
+	eventually(t, "the planned change to apply", func() bool { return s.settings("get").CooldownMs == 77_000 })
 	dueMs := s.settings("plan", "add", "--at", "+1s", "--cooldown", "88s").Plan[0].AtMs
 	s.stop()
-	await(t, "the change to become due", func() bool { return time.Now().UnixMilli() > dueMs })
+	eventually(t, "the change to become due", func() bool { return time.Now().UnixMilli() > dueMs })
 	s = serve(t, args...)
-	await(t, "the overdue change to apply", func() bool { return s.settings("get").CooldownMs == 88_000 })
+	eventually(t, "the overdue change to apply", func() bool { return s.settings("get").CooldownMs == 88_000 })
 	if r := s.settings("get"); len(r.Plan) != 2 || !strings.HasPrefix(r.Why, "planned as ") {
 		t.Errorf("after the restart: got %+v, want the planned change applied and two left", r)
 	}

@@ -28,7 +28,7 @@ func TestRegionCommands(t *testing.T) {
 		return r.stdout
 	}
 	var top []board.RegionReport
-	await(t, "the busiest regions to be known", func() bool {
+	eventually(t, "the busiest regions to be known", func() bool {
 		if err := json.Unmarshal([]byte(wantSuccess("region", "top", "-n", "2", "--output", "json")), &top); err != nil {
 			t.Fatal(err)
 		}
@@ -46,7 +46,7 @@ func TestRegionCommands(t *testing.T) {
 			t.Errorf("region size %s: %s", size, printed)
 		}
 		var regions []board.RegionReport
-		await(t, "regions of "+size, func() bool {
+		eventually(t, "regions of "+size, func() bool {
 			if err := json.Unmarshal([]byte(wantSuccess("region", "list", "--output", "json")), &regions); err != nil {
 				t.Fatal(err)
 			}

@@ -17,7 +17,7 @@ func (s *testNode) paint(user string, x int, colour board.Colour) {
 	s.t.Helper()
 	api := s.login(user)
 	key := fmt.Sprint(time.Now().UnixNano())
-	await(s.t, "the placement to reach the board", func() bool {
+	eventually(s.t, "the placement to reach the board", func() bool {
 		o, err := api.PostPlacement(s.t.Context(), key, client.PostRequest{X: x, Colour: int(colour)})
 		if err != nil {
 			s.t.Fatalf("%s paints: %+v, %v", user, o, err)
@@ -106,7 +106,7 @@ func TestClearDryRun(t *testing.T) {
 	s.paint("ann", 1, 3)
 	s.paint("ann", 2, 3)
 	var plan board.RollbackPlan
-	await(t, "the tiles on the board", func() bool {
+	eventually(t, "the tiles on the board", func() bool {
 		decode(t, s.ctl("-o", "json", "clear", "0,0,2,9", "--dry-run"), &plan)
 		return plan.Tiles == 2
 	})

@@ -120,7 +120,7 @@ func TestDeskRoleIsRemovedOnAllNodes(t *testing.T) {
 	hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`).want(200)
 	removed := time.Now()
 	ada.desk("GET", "/", "").want(403)
-	await(t, "the other node to refuse", func() bool { return ada.at(nodes[1]).desk("GET", "/settings", "").status == 403 })
+	eventually(t, "the other node to refuse", func() bool { return ada.at(nodes[1]).desk("GET", "/settings", "").status == 403 })
 	t.Logf("the other node refused after %v", time.Since(removed))
 	wantAllRefused(ada.at(nodes[1]), 403, "Hal removed your role")
 }

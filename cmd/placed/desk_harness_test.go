@@ -57,7 +57,7 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 		t.Fatal(err)
 	}
 	for _, m := range members {
-		await(t, "the node to be ready", func() bool { return m.system.Readiness().Ready && m.system.Settings().Version == record.Version })
+		eventually(t, "the node to be ready", func() bool { return m.system.Readiness().Ready && m.system.Settings().Version == record.Version })
 	}
 	return nodes
 }
@@ -207,7 +207,7 @@ func decodeReply[T any](r reply) (v T) {
 func (v visitor) paint(x, y, colour int) {
 	v.t.Helper()
 	v.header = http.Header{"Idempotency-Key": {rand.Text()}}
-	await(v.t, "the tile to be placed", func() bool {
+	eventually(v.t, "the tile to be placed", func() bool {
 		return v.send("POST", "/api/v1/placements", fmt.Sprintf(`{"x":%d,"y":%d,"colour":%d}`, x, y, colour)).status == http.StatusOK
 	})
 }
@@ -239,7 +239,7 @@ func (v visitor) log() []string {
 func (n *deskNode) awaitRow(colours ...board.Colour) {
 	n.t.Helper()
 	for x, colour := range colours {
-		await(n.t, fmt.Sprintf("tile %d to have colour %d", x, colour), func() bool {
+		eventually(n.t, fmt.Sprintf("tile %d to have colour %d", x, colour), func() bool {
 			tile, err := n.system.Tile(n.t.Context(), board.Point{X: x})
 			return err == nil && tile.Colour == colour
 		})

@@ -54,7 +54,7 @@ func paintInBackground(t *testing.T, nodes []*deskNode) (finish func()) {
 	return func() {
 		wait()
 		for i := range placed {
-			await(t, "a guest's tile", func() bool {
+			eventually(t, "a guest's tile", func() bool {
 				got, err := nodes[0].system.Tile(t.Context(), tile(i))
 				return err == nil && got.Colour == 3
 			})
@@ -84,7 +84,7 @@ func TestDeskEvening(t *testing.T) {
 	}
 
 	ann.send("POST", "/api/v1/reports", `{"x":2,"y":0,"reason":"picture"}`).want(202)
-	await(t, "the report on the other node", func() bool { return ada.overview().OpenReports == 1 })
+	eventually(t, "the report on the other node", func() bool { return ada.overview().OpenReports == 1 })
 	report := decodeReply[[]board.Report](timed("GET", "/reports", "").want(200, `"user":"track"`))[0]
 	timed("GET", "/painters?rect=0,0,1000,1000", "").want(200, `"tick"`, `"trick"`, `"track"`)
 	for _, name := range []string{"tick", "trick", "track"} {
@@ -147,7 +147,7 @@ func TestDeskTwoModeratorsAtOnce(t *testing.T) {
 	for _, r := range both("POST", "/rollback", rollBackTroll) {
 		r.want(202)
 	}
-	await(t, "both jobs", func() bool { return ada.overview().JobsRunning == 0 })
+	eventually(t, "both jobs", func() bool { return ada.overview().JobsRunning == 0 })
 	nodes[0].awaitRow(5)
 	mia.desk("POST", "/rollback", `{"users":["troll"],"since_ms":1,"dry_run":true}`).want(200, `"tiles":0`)
 
@@ -178,7 +178,7 @@ func TestDeskRoleRemovedDuringAJob(t *testing.T) {
 	troll.paint(1, 0, 9)
 	held, release := n.holdBlocks(mem.OpCommit)
 	undo := fmt.Sprintf(`{"undo":%q,"dry_run":false}`, decodeReply[board.Job](ada.desk("POST", "/rollback", rollBackTroll).want(202)).ID)
-	await(t, "the job to write", func() bool { return held.Load() > 0 && hal.overview().JobsRunning == 1 })
+	eventually(t, "the job to write", func() bool { return held.Load() > 0 && hal.overview().JobsRunning == 1 })
 	hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`).want(200)
 	ada.desk("POST", "/rollback", undo).want(403, "Hal removed your role")
 	release()
@@ -197,7 +197,7 @@ func TestDeskPauseWhileTheStoreIsDown(t *testing.T) {
 		t.Error("the desk shows a pause that is not stored")
 	}
 	st.SetScript(nil)
-	await(t, "the node to finish the commit", func() bool { return ada.overview().FrozenBy == "Ada" })
+	eventually(t, "the node to finish the commit", func() bool { return ada.overview().FrozenBy == "Ada" })
 	if got := ada.log(); !slices.Equal(got, []string{"Ada settings frozen,paused"}) {
 		t.Errorf("log: %q", got)
 	}
@@ -218,7 +218,7 @@ func TestDeskRectangles(t *testing.T) {
 	for range 2 {
 		go func() { replies <- ada.desk("GET", everything, "") }()
 	}
-	await(t, "two searches to run", func() bool { return held.Load() >= 2 })
+	eventually(t, "two searches to run", func() bool { return held.Load() >= 2 })
 	ada.desk("GET", everything, "").want(409, "Try again in a second")
 	release()
 	for range 2 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // TestEdgeFlags: mistakes in the flags are refused before the edge connects to anything.
@@ -51,7 +52,7 @@ func TestEdgeOfAnotherVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer owner.Leave()
-	var out lockedBuffer
+	var out testlog.Buffer
 	code := run(t.Context(), []string{"--edge-of", owner.Address(), "--data-dir", t.TempDir(), "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}, &out, &out)
 	if code != 1 || !strings.Contains(out.String(), "the owner runs placed v9.0.0 (protocol 99.1.2), and this edge "+version()) {
 		t.Errorf("exit code %d: %s", code, out.String())

@@ -234,7 +234,7 @@ func TestExportSaysHowToImport(t *testing.T) {
 	}
 	palette := writeText(t, filepath.Join(out, "palette"), string(text))
 	s.mustCtl("settings", "set", "--palette-file", palette)
-	await(t, "the colours to be active", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })
+	eventually(t, "the colours to be active", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })
 	api := s.login(`a, "b"`)
 	for i, p := range []client.PostRequest{{X: 249, Y: 1, Colour: 31}, {X: 3, Y: 149, Colour: 17}, {X: 4, Y: 4, Colour: 1}} {
 		if outcome, err := api.PostPlacement(t.Context(), fmt.Sprint(i), p); err != nil {

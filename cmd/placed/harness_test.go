@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -12,12 +11,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testwait"
 )
 
 // This file has the helpers that run placed inside the test process.
@@ -34,33 +34,15 @@ func TestMain(m *testing.M) {
 
 // Time limits: for a condition to hold, and for one request.
 const (
-	awaitTimeout   = 30 * time.Second
+	waitTimeout    = 30 * time.Second
 	requestTimeout = 10 * time.Second
 )
-
-// lockedBuffer holds a command's output. Tests may read it while the command runs.
-type lockedBuffer struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
 
 // testNode is a node that runs in this process.
 type testNode struct {
 	t              *testing.T
 	dir            string
-	stdout, stderr lockedBuffer
+	stdout, stderr testlog.Buffer
 	cancel         context.CancelFunc
 	code           chan int
 	board, admin   string // URLs, as printed
@@ -89,7 +71,7 @@ func startPlaced(t *testing.T, args ...string) *testNode {
 	}
 	go func() { s.code <- run(ctx, args, &s.stdout, &s.stderr) }()
 	t.Cleanup(func() { s.stop() })
-	await(t, "placed to be ready", func() bool {
+	eventually(t, "placed to be ready", func() bool {
 		select {
 		case code := <-s.code:
 			s.code <- code
@@ -115,8 +97,8 @@ func (s *testNode) stop() int {
 	case code := <-s.code:
 		s.code <- code
 		return code
-	case <-time.After(awaitTimeout):
-		s.t.Fatalf("placed did not stop within %v: %s", awaitTimeout, s.stderr.String())
+	case <-time.After(waitTimeout):
+		s.t.Fatalf("placed did not stop within %v: %s", waitTimeout, s.stderr.String())
 		return -1
 	}
 }
@@ -190,19 +172,7 @@ func getStatus(url string) int {
 	return response.StatusCode
 }
 
-// await polls until ok returns true, and stops the test after awaitTimeout.
-func await(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	end := time.Now().Add(awaitTimeout)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		if time.Now().After(end) {
-			t.Fatalf("waited %v for %s", awaitTimeout, what)
-		}
-		<-tick.C
-	}
-}
+var eventually = testwait.Within(waitTimeout)
 
 // result is the outcome of one command line.
 type result struct {
@@ -212,7 +182,7 @@ type result struct {
 
 // runPlaced runs a command line in this process.
 func runPlaced(ctx context.Context, args ...string) result {
-	var out, errs lockedBuffer
+	var out, errs testlog.Buffer
 	code := run(ctx, args, &out, &errs)
 	return result{code, out.String(), errs.String()}
 }

@@ -13,7 +13,7 @@ func TestLimitsAreSettings(t *testing.T) {
 	if r.RequestsPerSecond != 1 || r.ConnectionsPerAddress != 300 || r.SignInsPerHour != 7 {
 		t.Errorf("got %+v, want the limits 1, 300 and 7", r.Settings)
 	}
-	await(t, "a request to be rate-limited", func() bool { return getStatus(s.board+"/") == http.StatusTooManyRequests })
+	eventually(t, "a request to be rate-limited", func() bool { return getStatus(s.board+"/") == http.StatusTooManyRequests })
 	const advice = "placed ctl settings set --requests-per-second"
 	if log := s.stderr.String(); strings.Count(log, advice) != 1 {
 		t.Errorf("the log does not say once how to raise the limit:\n%s", log)

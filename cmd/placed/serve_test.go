@@ -20,7 +20,7 @@ import (
 func TestDrainNotice(t *testing.T) {
 	s := serve(t, "--store", "mem", "--drain-notice", "3s")
 	s.cancel()
-	await(t, "readyz to fail while the listener accepts", func() bool { return getStatus(s.board+"/readyz") == http.StatusServiceUnavailable })
+	eventually(t, "readyz to fail while the listener accepts", func() bool { return getStatus(s.board+"/readyz") == http.StatusServiceUnavailable })
 	if code := s.stop(); code != 0 {
 		t.Errorf("code %d: %s", code, s.stderr.String())
 	}
@@ -174,7 +174,7 @@ func TestNodeUpdatesCheckpoints(t *testing.T) {
 		return strings.Contains(stacks.String(), "archive.(*Past).Run")
 	}
 	s := serve(t, "--store", "mem")
-	await(t, "Past.Run to start", running)
+	eventually(t, "Past.Run to start", running)
 	s.stop()
-	await(t, "Past.Run to stop with the node", func() bool { return !running() })
+	eventually(t, "Past.Run to stop with the node", func() bool { return !running() })
 }

@@ -182,7 +182,7 @@ func TestNodesAgreeOnSignInMode(t *testing.T) {
 			continue
 		}
 		go m.restartOnAuthChange(t.Context(), m.servedBoard, m.config)
-		await(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
+		eventually(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
 		if m.mustResolveAuth(t); m.config.Auth != auth.Invite {
 			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)
 		}

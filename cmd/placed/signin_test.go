@@ -39,7 +39,7 @@ func TestTLSFromEndToEnd(t *testing.T) {
 	if outcome, err := ann.Place(ctx, at, 5); err != nil || outcome.Verdict == board.VerdictRefused {
 		t.Fatalf("got %+v, %v; want the tile placed", outcome, err)
 	}
-	await(t, "bob to see the tile", func() bool { colour, known := bob.Tile(at); return known && colour == 5 })
+	eventually(t, "bob to see the tile", func() bool { colour, known := bob.Tile(at); return known && colour == 5 })
 	if _, err := client.Dial(ctx, s.board, client.Options{}); err == nil || !strings.Contains(err.Error(), "certificate") {
 		t.Errorf("untrusted certificate: got %v, want a certificate error", err)
 	}

@@ -5,6 +5,8 @@ import (
 	"runtime/metrics"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testwait"
 )
 
 // waitTimeout bounds the waits of these tests on a busy machine.
@@ -95,25 +97,16 @@ func TestPace(t *testing.T) {
 		metrics.Read(sample)
 		return sample[0].Value.Uint64()
 	}
-	await(t, "the percentage to rise in a storm", func() bool {
+	eventually(t, "the percentage to rise in a storm", func() bool {
 		for range 16 {
 			sink = make([]byte, 1<<20)
 		}
 		return percent() > 2*percentMin
 	})
 	sink = nil
-	await(t, "the percentage to fall when all is quiet", func() bool { return percent() == percentMin })
+	eventually(t, "the percentage to fall when all is quiet", func() bool { return percent() == percentMin })
 	cancel()
 	<-ended
 }
 
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(waitTimeout); !done(); <-tick.C {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited %v for %s", waitTimeout, what)
-		}
-	}
-}
+var eventually = testwait.Within(waitTimeout)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/store"
 )
 
@@ -185,6 +186,7 @@ func (o *rivalOwners) stored(t *testing.T, s *Store) map[uint64]string {
 // between. Afterwards no acknowledged commit may be missing, none may be there twice, no version may be missing, and
 // nothing may be stored that its owner believes refused (I2, I3, I4).
 func TestNodeKilledAndPaused(t *testing.T) {
+	eventuallyDuringFault := testwait.Within(faultProgressMax)
 	cfg := freshSchema(t)
 	reader := mustOpen(t, cfg)
 	cfg.Timeout = faultTimeout
@@ -215,7 +217,7 @@ func TestNodeKilledAndPaused(t *testing.T) {
 		for i, o := range pairs {
 			before[i] = o.acked.Load()
 		}
-		waitUntil(t, "all partitions move "+when, faultProgressMax, func() bool {
+		eventuallyDuringFault(t, "all partitions move "+when, func() bool {
 			for i, o := range pairs {
 				if o.acked.Load() < before[i]+faultRound {
 					return false
@@ -226,7 +228,7 @@ func TestNodeKilledAndPaused(t *testing.T) {
 	}
 	awaitUnknown := func(when string, from int64) {
 		t.Helper()
-		waitUntil(t, "commits end unknown "+when, faultProgressMax, func() bool { return countUnknown(pairs) >= from+faultUnknown })
+		eventuallyDuringFault(t, "commits end unknown "+when, func() bool { return countUnknown(pairs) >= from+faultUnknown })
 	}
 	n := node(t)
 	must := func(err error) {
@@ -253,7 +255,7 @@ func TestNodeKilledAndPaused(t *testing.T) {
 	for range 2 * len(pairs) {
 		must(<-errs)
 	}
-	waitUntil(t, "the idle store can read again", faultProgressMax, func() bool {
+	eventuallyDuringFault(t, "the idle store can read again", func() bool {
 		_, err := reader.Head(ctx, pairs[0].p)
 		return err == nil
 	})

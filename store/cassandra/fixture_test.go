@@ -14,6 +14,7 @@ import (
 	"github.com/gocql/gocql"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
@@ -136,18 +137,7 @@ func mustExecCAS(t testing.TB, session *gocql.Session, stmt string, args ...any)
 	}
 }
 
-// waitUntil polls a condition, and fails the test after timeout.
-func waitUntil(t testing.TB, what string, timeout time.Duration, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(timeout)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for ; !ok(); <-tick.C {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out after %v waiting until %s", timeout, what)
-		}
-	}
-}
+var eventually = testwait.Within(waitTimeout)
 
 func blockCommit(b board.BlockID, version, attempt uint64) *store.Commit {
 	return &store.Commit{

@@ -150,12 +150,12 @@ func TestHealthFollowsTheNode(t *testing.T) {
 		s.reads <- struct{}{}
 	}
 	p.Hold(testproxy.ToServer)
-	waitUntil(t, "health reports the outage", waitTimeout, func() bool { return s.Health(t.Context()).Err != nil })
+	eventually(t, "health reports the outage", func() bool { return s.Health(t.Context()).Err != nil })
 	for range cap(s.reads) {
 		s.reads.release()
 	}
 	p.Release(testproxy.ToServer)
-	waitUntil(t, "health reports the recovery", waitTimeout, func() bool { return s.Health(t.Context()).Err == nil })
+	eventually(t, "health reports the recovery", func() bool { return s.Health(t.Context()).Err == nil })
 	ctx, cancel := context.WithCancel(t.Context())
 	p.Hold(testproxy.ToServer)
 	ended := make(chan error, 1)
@@ -163,7 +163,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 		_, err := s.Commit(ctx, shardCommit(1, 2, 2))
 		ended <- err
 	}()
-	waitUntil(t, "the commit is under way", waitTimeout, func() bool { return len(s.writes) == 1 })
+	eventually(t, "the commit is under way", func() bool { return len(s.writes) == 1 })
 	cancel()
 	<-ended
 	if h := s.Health(t.Context()); h.Err != nil {

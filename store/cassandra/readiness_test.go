@@ -24,12 +24,12 @@ func TestNodeIsNotReadyWhileWritesAreRefused(t *testing.T) {
 	}
 	defer system.Stop(context.Background())
 	ready := func() bool { return system.Readiness().Ready }
-	waitUntil(t, "the node is ready", waitTimeout, ready)
+	eventually(t, "the node is ready", ready)
 	mustExec(t, admin, "REVOKE MODIFY ON KEYSPACE "+cfg.Keyspace+" FROM placed")
-	waitUntil(t, "the node is not ready, and says why", waitTimeout, func() bool {
+	eventually(t, "the node is not ready, and says why", func() bool {
 		r := system.Readiness()
 		return !r.Ready && strings.Contains(strings.Join(r.Reasons, "\n"), "no MODIFY permission")
 	})
 	mustExec(t, admin, "GRANT MODIFY ON KEYSPACE "+cfg.Keyspace+" TO placed")
-	waitUntil(t, "the node is ready again", waitTimeout, ready)
+	eventually(t, "the node is ready again", ready)
 }

@@ -10,33 +10,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/gocql/gocql"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
-
-// logBuffer is a log that may be read while others write to it.
-type logBuffer struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (l *logBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *logBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}
 
 // dataMiB is the size of the data folder at which the strict node refuses writes.
 const dataMiB = 1 << 10
@@ -70,7 +52,7 @@ func strictSchema(t *testing.T) (admin, user Config) {
 func TestRefusedWrites(t *testing.T) {
 	adminConfig, cfg := strictSchema(t)
 	admin := rawSession(t, adminConfig)
-	var log logBuffer
+	var log testlog.Buffer
 	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
 	s := mustOpen(t, cfg)
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1}); err != nil {
@@ -112,14 +94,14 @@ func TestRefusedWrites(t *testing.T) {
 			}
 			c.refuse()
 			version++
-			waitUntil(t, "Cassandra refuses a commit", waitTimeout, func() bool {
+			eventually(t, "Cassandra refuses a commit", func() bool {
 				_, err := s.Commit(t.Context(), shardCommit(1, version, 1))
 				if err == nil {
 					version++
 				}
 				return err != nil
 			})
-			waitUntil(t, "health reports it", waitTimeout, func() bool { return s.Health(t.Context()).Err != nil })
+			eventually(t, "health reports it", func() bool { return s.Health(t.Context()).Err != nil })
 			for range 3 { // reads succeed, and change nothing
 				if head, err := s.Head(t.Context(), store.Shard(1)); err != nil || head.Version != version-1 {
 					t.Fatalf("head %+v, %v", head, err)
@@ -132,7 +114,7 @@ func TestRefusedWrites(t *testing.T) {
 				t.Errorf("the log does not say %q:\n%s", c.wantText, log.String())
 			}
 			c.allow()
-			waitUntil(t, "health reports the recovery", waitTimeout, func() bool { return s.Health(t.Context()).Err == nil })
+			eventually(t, "health reports the recovery", func() bool { return s.Health(t.Context()).Err == nil })
 			mustApply(t, s, shardCommit(1, version, 1))
 		})
 	}
@@ -140,7 +122,7 @@ func TestRefusedWrites(t *testing.T) {
 
 // TestFailedCommitsAreLoggedOnceASecond: a busy node may fail thousands of times a second.
 func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
-	var log logBuffer
+	var log testlog.Buffer
 	s := &Store{log: slog.New(slog.NewTextHandler(&log, nil))}
 	for range 1000 {
 		s.recordCommit(t.Context(), gocql.ErrNoConnections)
@@ -175,7 +157,7 @@ func TestPeriodicSyncWarning(t *testing.T) {
 	cfg, _ := strictSchema(t)
 	session := rawSession(t, cfg)
 	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'NetworkTopologyStrategy', '"+testDC+"': 3}")
-	var log logBuffer
+	var log testlog.Buffer
 	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
 	if err := checkReplication(t.Context(), session, &cfg, localDC{name: testDC, nodes: 3, centres: []string{testDC}}); err != nil {
 		t.Fatal(err)

@@ -35,7 +35,7 @@ func TestLateCommitIsFound(t *testing.T) {
 	wantUnknown(t, slow, late)
 	wantEntries(t, direct, b, 10) // not applied yet
 	p.Release(testproxy.ToServer)
-	waitUntil(t, "the late commit is applied", waitTimeout, func() bool {
+	eventually(t, "the late commit is applied", func() bool {
 		h, err := direct.Head(t.Context(), late.Partition)
 		return err == nil && h.Version == 2 && h.Attempt == 20
 	})
@@ -84,7 +84,7 @@ func TestLostReply(t *testing.T) {
 				ended <- err
 			}()
 			direct := mustOpen(t, cfg)
-			waitUntil(t, "the commit is made", waitTimeout, func() bool {
+			eventually(t, "the commit is made", func() bool {
 				h, err := direct.Head(t.Context(), store.Block(b))
 				return err == nil && h.Attempt == 20
 			})
@@ -119,7 +119,7 @@ func TestSlotsBoundCommits(t *testing.T) {
 	for i := range commits {
 		wg.Go(func() { _, errs[i] = s.Commit(ctx, shardCommit(i, 1, 1)) })
 	}
-	waitUntil(t, "all slots are taken", waitTimeout, func() bool { return len(s.writes) == slots })
+	eventually(t, "all slots are taken", func() bool { return len(s.writes) == slots })
 	cancel()
 	wg.Wait()
 	unknown, notSent := 0, 0

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/store"
 )
 
@@ -42,8 +43,8 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 		return nil
 	})), "data/store")
 	var exits exitRecorder
-	var lines logBuffer
-	c.Exit, c.Logger = exits.exit, lines.logger()
+	var lines testlog.Buffer
+	c.Exit, c.Logger = exits.exit, lines.Logger()
 	s := mustOpen(t, c)
 	for i := range writers {
 		mustCommit(t, s, testCommit(store.Shard(i), 1, 1, 0))

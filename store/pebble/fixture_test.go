@@ -146,26 +146,6 @@ func mustClose(t testing.TB, s *Store) {
 	}
 }
 
-// logBuffer collects what a store logs.
-type logBuffer struct {
-	mu    sync.Mutex
-	lines bytes.Buffer
-}
-
-func (l *logBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.lines.Write(p)
-}
-
-func (l *logBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.lines.String()
-}
-
-func (l *logBuffer) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
-
 // testCommit is a commit whose rows and head contain its version and attempt.
 func testCommit(p store.Partition, version, attempt uint64, padding int) *store.Commit {
 	value := fmt.Appendf(nil, "%d of %d", version, attempt)

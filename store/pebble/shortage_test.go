@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/store"
 )
 
@@ -83,8 +84,8 @@ func testShortage(t *testing.T, cause syscall.Errno, space bool, wantText, wantL
 	disk := newFullDisk()
 	disk.cause = cause
 	c := testConfig(t, disk, "data")
-	var lines logBuffer
-	c.Logger = lines.logger()
+	var lines testlog.Buffer
+	c.Logger = lines.Logger()
 	s := mustOpen(t, c)
 	p := store.Shard(0)
 	mustCommit(t, s, testCommit(p, 1, 1, 0))

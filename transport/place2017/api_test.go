@@ -248,7 +248,7 @@ func TestBitmap(t *testing.T) {
 			at := p.Y*width + p.X
 			want[at/2] |= byte(colour) << (4 * (1 - at%2))
 		}
-		n.eventually("all placed", func() bool { return bytes.Equal(ann.get("/api/place/board-bitmap?nocache").body[4:], want) })
+		eventually(t, "all placed", func() bool { return bytes.Equal(ann.get("/api/place/board-bitmap?nocache").body[4:], want) })
 		a := ann.get("/api/place/board-bitmap")
 		if age := time.Now().Unix() - int64(binary.LittleEndian.Uint32(a.body)); age < 0 || age > 60 {
 			t.Errorf("%d s old", age)
@@ -348,7 +348,7 @@ func TestRefusalsOfTheBoard(t *testing.T) {
 	n.change(func(s *board.Settings) {
 		s.Protected, s.Palette[3].Closed = []board.Rect{{X: 5, Y: 5, Width: 1, Height: 1}}, true
 	})
-	n.eventually("the settings are active", func() bool { return n.system.Status(t.Context()).InForce })
+	eventually(t, "the settings are active", func() bool { return n.system.Status(t.Context()).InForce })
 	if a := ann.draw("5", "5", "1"); a.StatusCode != 403 || string(a.body) != `{"error":403,"message":"That area is protected."}` {
 		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
@@ -356,7 +356,7 @@ func TestRefusalsOfTheBoard(t *testing.T) {
 		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 	n.change(func(s *board.Settings) { s.Frozen = true })
-	n.eventually("the settings are active", func() bool { return n.system.Status(t.Context()).InForce })
+	eventually(t, "the settings are active", func() bool { return n.system.Status(t.Context()).InForce })
 	if a := ann.draw("6", "5", "1"); a.StatusCode != 403 || string(a.body) != `{"error":403,"message":"The board is frozen."}` {
 		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}

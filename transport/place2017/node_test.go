@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/internal/apidoc"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
@@ -89,23 +90,11 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 		system.Stop(context.Background())
 	})
 	n := &node{t: t, system: system, server: server, reg: reg, url: "http://" + server.Addr().String(), adminURL: "http://" + server.AdminAddr().String()}
-	n.eventually("ready", func() bool { return system.Readiness().Ready })
+	eventually(t, "ready", func() bool { return system.Readiness().Ready })
 	return n
 }
 
-// eventually waits for a condition, a minute at most.
-func (n *node) eventually(what string, ok func() bool) {
-	n.t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		if time.Now().After(deadline) {
-			n.t.Fatalf("not within a minute: %s", what)
-		}
-		<-tick.C
-	}
-}
+var eventually = testwait.Within(time.Minute)
 
 // count returns a counter of the API by its label.
 func (n *node) count(name, label string) float64 {
@@ -138,7 +127,7 @@ func (n *node) change(change func(*board.Settings)) {
 	if _, err := n.system.ChangeSettings(n.t.Context(), base, s, "test", ""); err != nil {
 		n.t.Fatal(err)
 	}
-	n.eventually("known to the node", func() bool { return n.system.Settings().Version >= s.Version }) // the reply can precede the update
+	eventually(n.t, "known to the node", func() bool { return n.system.Settings().Version >= s.Version }) // the reply can precede the update
 }
 
 // response is a response with its body read.

@@ -213,7 +213,7 @@ func TestClientMessagesAreDropped(t *testing.T) {
 		t.Errorf("%v sessions, want 1", got)
 	}
 	l.Close()
-	n.eventually("gone", func() bool { return n.count("placed_2017_sessions", "") == 0 })
+	eventually(t, "gone", func() bool { return n.count("placed_2017_sessions", "") == 0 })
 }
 
 // An operator's rectangle is sent as one message with all its tiles and no author.
@@ -279,7 +279,7 @@ func TestRefreshAndDrain(t *testing.T) {
 	}
 	drained := make(chan error, 1)
 	go func() { drained <- n.server.Drain(t.Context()) }()
-	n.eventually("new sessions are refused", func() bool { return upgradeStatus(t, address) == http.StatusGone })
+	eventually(t, "new sessions are refused", func() bool { return upgradeStatus(t, address) == http.StatusGone })
 	l.wantClose(1012)
 	if err := <-drained; err != nil {
 		t.Error(err)

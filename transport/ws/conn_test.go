@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -329,16 +330,4 @@ func TestCloseFrame(t *testing.T) {
 	}
 }
 
-// eventually waits until the condition holds; it polls, because what it waits for happens in goroutines of the server.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.After(10 * time.Second)
-	tick := time.Tick(2 * time.Millisecond)
-	for !ok() {
-		select {
-		case <-tick:
-		case <-deadline:
-			t.Fatalf("not within 10 s: %s", what)
-		}
-	}
-}
+var eventually = testwait.Within(10 * time.Second)

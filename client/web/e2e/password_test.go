@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testcert"
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // TestPageBehindBasicAuth runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
@@ -43,7 +44,7 @@ func startNginx(t *testing.T, s *server) string {
 			t.Fatal(err)
 		}
 	}
-	log := &lockedBuffer{}
+	log := &testlog.Buffer{}
 	cmd := exec.Command(findProgram(t, "nginx", "nginx", "/usr/sbin/nginx"), "-p", dir, "-e", "stderr", "-c", filepath.Join(dir, "nginx.conf"))
 	cmd.Stdout, cmd.Stderr = io.Discard, log
 	if err := cmd.Start(); err != nil {

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -18,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // Timeouts for starting and stopping the server.
@@ -35,25 +36,7 @@ type server struct {
 	data    string
 	mu      sync.Mutex // guards cmd and log
 	cmd     *exec.Cmd
-	log     *lockedBuffer
-}
-
-// lockedBuffer collects a process's output. It is safe for concurrent use.
-type lockedBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
+	log     *testlog.Buffer
 }
 
 var binDir string // holds the built binary; TestMain removes it
@@ -98,7 +81,7 @@ func newServer(t *testing.T, cooldown time.Duration) *server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &server{program: program, data: filepath.Join(t.TempDir(), "data"), log: &lockedBuffer{}}
+	s := &server{program: program, data: filepath.Join(t.TempDir(), "data"), log: &testlog.Buffer{}}
 	s.args = []string{"--data-dir", s.data, "--cooldown", cooldown.String()}
 	t.Cleanup(func() {
 		if err := s.stop(syscall.SIGTERM); err != nil {
