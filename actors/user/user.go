@@ -168,10 +168,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
-	// Our row may be outdated: another owner may have accepted this turn. So read the row again before refusing.
-	// A newer row cannot make "busy" or "superseded" wrong. Requests without a turn skip the read too, because bots send those in a loop.
-	needsFreshRow := r.Turn != 0 && code != board.CodeOK && code != board.CodeBusy && code != board.CodeSuperseded
-	if needsFreshRow && u.deferUntilRowIsFresh(m) {
+	if needsFreshRow(r, code) && u.deferUntilRowIsFresh(m) {
 		return
 	}
 	if code != board.CodeOK {
@@ -182,6 +179,19 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	u.emit(RequestPlacement{
 		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, RowBefore: u.row,
 	})
+}
+
+// needsFreshRow reports whether to read the row again before refusing a request with code. Our row may be outdated: another owner may have
+// accepted this very placement, and then its retry must not be refused (I3).
+func needsFreshRow(r board.PlaceRequest, code board.Code) bool {
+	switch code {
+	case board.CodeOK, board.CodeBusy, board.CodeSuperseded:
+		return false // a newer row cannot make these wrong
+	case board.CodeCooldown:
+		return r.Turn != 0 // bots poll without a turn until their cooldown ends, which would cost a read each time
+	default:
+		return true
+	}
 }
 
 // nextTurn returns the number that the user's next placement will have. Answers carry it, so that a client knows which turn to send.

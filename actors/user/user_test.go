@@ -90,19 +90,22 @@ func TestUserReadsItsRowAgain(t *testing.T) {
 	}
 	f := loadedFixture(t, lastRow())
 	f.user.node.Shared = true
-	f.nowMs = coretest.StartMs // within the cooldown
+	f.nowMs = coretest.StartMs                                                    // within the cooldown
+	wantAnswer(t, f.place(1, 0, 44), 1, board.VerdictRefused, board.CodeCooldown) // a bot that polls costs no read
 	coretest.One[RequestRow](t, f.place(1, 4, 44))
 	wantAnswer(t, f.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: f.rules}), 1, board.VerdictRefused, board.CodeCooldown)
 }
 
 // Another owner has accepted a placement, and then the board was frozen. The retry must still get "accepted" (I3).
 func TestARetryOnAFrozenBoardRereadsTheRow(t *testing.T) {
-	f := loadedFixture(t, store.UserRow{})
-	f.user.node.Shared = true
-	f.rules = coretest.Rules(f.rules, func(s *board.Settings) { s.Frozen = true })
-	coretest.One[RequestRow](t, f.place(1, 1, 11))
-	accepted := store.UserRow{Turn: 1, Nonce: 11, Sequence: 5, AtMs: f.nowMs, SettingsVersion: 1}
-	wantAnswer(t, f.send(RowLoaded{Generation: 7, Row: accepted, Rules: f.rules}), 1, board.VerdictAccepted, board.CodeOK)
+	for _, turn := range []uint64{1, 0} { // with and without a turn
+		f := loadedFixture(t, store.UserRow{})
+		f.user.node.Shared = true
+		f.rules = coretest.Rules(f.rules, func(s *board.Settings) { s.Frozen = true })
+		coretest.One[RequestRow](t, f.place(1, turn, 11))
+		accepted := store.UserRow{Turn: 1, Nonce: 11, Sequence: 5, AtMs: f.nowMs, SettingsVersion: 1}
+		wantAnswer(t, f.send(RowLoaded{Generation: 7, Row: accepted, Rules: f.rules}), 1, board.VerdictAccepted, board.CodeOK)
+	}
 }
 
 // A shorter cooldown also helps users who are waiting. A longer one does not extend their wait (I1).
