@@ -9,12 +9,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-const (
-	// heatLateMs is how far out of order a journal may be. After a longer outage, a new window may miss placements.
-	heatLateMs = 3600 * 1000
-	// heatWindowsMax is how many windows of different lengths are kept, with 4 bytes a tile each. The least recently used one is evicted.
-	heatWindowsMax = 3
-)
+// heatWindowsMax is how many windows of different lengths are kept, with 4 bytes a tile each. The least recently used one is evicted.
+const heatWindowsMax = 3
 
 // heatWindow counts the placements of a sliding window of time. To move, it reads only the commits that enter or leave.
 type heatWindow struct {
@@ -39,7 +35,7 @@ func (p *Past) Heat(ctx context.Context, fromMs, toMs int64) (*board.Heat, error
 	if err != nil {
 		return nil, fmt.Errorf("archive: heat: %w", err)
 	}
-	span := Span{FromMs: fromMs, ToMs: toMs, Rect: settings.Bounds(), LateMs: heatLateMs}
+	span := Span{FromMs: fromMs, ToMs: toMs, Rect: settings.Bounds()}
 	p.heatMu.Lock()
 	defer p.heatMu.Unlock()
 	w := p.takeWindow(span)
@@ -73,9 +69,9 @@ func (w *heatWindow) moveTo(ctx context.Context, j Journals, s Span) error {
 	for _, b := range blocks {
 		c := w.blocks[b]
 		if c == nil {
-			version, err := firstCommit(ctx, j, b, &s)
+			version, err := store.SeekTime(ctx, j, b, s.FromMs)
 			if err != nil {
-				return err
+				return fmt.Errorf("%v: %w", store.Block(b), err)
 			}
 			c = &countedRange{start: position{version: version}, end: position{version: version}}
 			w.blocks[b] = c

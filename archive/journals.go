@@ -22,10 +22,6 @@ type Span struct {
 	FromMs int64      // at this time or later
 	ToMs   int64      // before this time; 0: without end
 	Rect   board.Rect // the zero Rect: everywhere
-	// LateMs is the longest delay assumed between a placement's timestamp and its journal commit. If it is set, only
-	// commits near the span are read, and placements with a longer delay may be missed. 0 reads whole journals. Long delays
-	// occur when a node goes down with placements in an outbox.
-	LateMs int64
 }
 
 // Contains reports whether the placement belongs to the span.
@@ -36,7 +32,7 @@ func (s *Span) Contains(p *board.Placement) bool {
 // Placements yields the placements of a span in time order. Within a block it keeps the journal's order, so a chunk's
 // sequences always ascend. It ignores commits made after it opens a journal.
 //
-// Cost: about a microsecond a placement of the journals read, whether it is in the span or not (see Span.LateMs), and 100 KiB
+// Cost: about a microsecond a placement of the journals read, whether it is in the span or not, and 100 KiB
 // of memory a block that has placements in the rectangle. Only blocks that overlap the rectangle are read.
 func Placements(ctx context.Context, j Journals, s Span) iter.Seq2[board.Placement, error] {
 	return func(yield func(board.Placement, error) bool) {
@@ -82,12 +78,8 @@ func openCursors(ctx context.Context, j Journals, s *Span) ([]*cursor, error) {
 		if (s.Rect != board.Rect{}) && !s.Rect.Overlaps(b.Rect()) {
 			continue
 		}
-		from, err := firstCommit(ctx, j, b, s)
-		if err != nil {
-			return cursors, err
-		}
-		c := &cursor{block: b, endMs: s.endMs()}
-		c.pull, c.stop = iter.Pull2(store.Commits(ctx, j, b, from))
+		c := &cursor{block: b}
+		c.pull, c.stop = iter.Pull2(store.Commits(ctx, j, b, 1))
 		more, err := c.next()
 		if err != nil {
 			c.stop()
@@ -102,51 +94,11 @@ func openCursors(ctx context.Context, j Journals, s *Span) ([]*cursor, error) {
 	return cursors, nil
 }
 
-// endMs returns the timestamp at which reading a journal can stop, or 0 to read to the end.
-func (s *Span) endMs() int64 {
-	if s.ToMs == 0 || s.LateMs == 0 {
-		return 0
-	}
-	return s.ToMs + s.LateMs
-}
-
-// firstCommit returns the first version of the block's journal that may hold placements of the span, by binary search.
-func firstCommit(ctx context.Context, j Journals, b board.BlockID, s *Span) (uint64, error) {
-	if s.LateMs == 0 || s.FromMs <= 0 {
-		return 1, nil
-	}
-	head, err := j.Head(ctx, store.Block(b))
-	if err != nil {
-		return 0, fmt.Errorf("archive: head of %v: %w", store.Block(b), err)
-	}
-	low, high := uint64(1), head.Version+1
-	for low < high {
-		middle := low + (high-low)/2
-		newestMs := int64(0)
-		for commit, err := range store.Commits(ctx, j, b, middle) {
-			if err != nil {
-				return 0, fmt.Errorf("archive: %v: %w", store.Block(b), err)
-			}
-			for i := range commit.Placements {
-				newestMs = max(newestMs, commit.Placements[i].AtMs)
-			}
-			break
-		}
-		if newestMs >= s.FromMs-s.LateMs {
-			high = middle
-		} else {
-			low = middle + 1
-		}
-	}
-	return low, nil
-}
-
 // cursor walks one block's journal.
 type cursor struct {
 	block  board.BlockID
 	pull   func() (store.JournalCommit, error, bool)
 	stop   func()
-	endMs  int64 // the walk ends at the first placement of this time or later; 0: at the end of the journal
 	commit store.JournalCommit
 	index  int   // of the current placement in commit
 	keyMs  int64 // the latest timestamp seen so far, by which cursors are merged
@@ -165,9 +117,8 @@ func (c *cursor) next() (bool, error) {
 		}
 		c.commit, c.index = commit, 0
 	}
-	atMs := c.commit.Placements[c.index].AtMs
-	c.keyMs = max(c.keyMs, atMs)
-	return c.endMs == 0 || atMs < c.endMs, nil
+	c.keyMs = max(c.keyMs, c.commit.Placements[c.index].AtMs)
+	return true, nil
 }
 
 // cursorHeap is a min-heap of cursors, by keyMs and block.

@@ -58,8 +58,8 @@ func TestPlacementsOfASpanInOrder(t *testing.T) {
 	placements := randomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
 	for name, s := range map[string]Span{
-		"all": {}, "time": {FromMs: 9_000, ToMs: 20_000}, "near": {FromMs: 9_000, ToMs: 20_000, LateMs: 50}, "open end": {FromMs: 30_000, LateMs: 50},
-		"place": {Rect: board.Rect{X: 90, Y: 20, Width: 30, Height: 30}}, "nothing": {FromMs: 1e12}, "before": {ToMs: 5, LateMs: 1},
+		"all": {}, "time": {FromMs: 9_000, ToMs: 20_000}, "open end": {FromMs: 30_000},
+		"place": {Rect: board.Rect{X: 90, Y: 20, Width: 30, Height: 30}}, "nothing": {FromMs: 1e12}, "before": {ToMs: 5},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := collect(t, st, s)
@@ -88,7 +88,7 @@ func TestPlacementsOfASpanInOrder(t *testing.T) {
 	}
 }
 
-// Without LateMs, a placement that reached its journal hours late is found, and its block keeps journal order.
+// A placement that reached its journal hours late is found, and its block keeps journal order.
 func TestLatePlacementIsFound(t *testing.T) {
 	st := mem.New()
 	late := randomPlacements(300)

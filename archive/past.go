@@ -92,15 +92,12 @@ func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error
 	if !settings.Whole() {
 		return out, nil
 	}
-	blocks, err := p.store.Blocks(ctx)
+	blocks, err := blocksOf(ctx, p.store, settings.Bounds())
 	if err != nil {
-		return nil, fmt.Errorf("archive: list blocks: %w", err)
+		return nil, err
 	}
 	chunks := map[board.ChunkID]*board.PastChunk{}
 	for _, b := range blocks {
-		if !settings.Bounds().Overlaps(b.Rect()) {
-			continue
-		}
 		if p.timelines[b] == nil {
 			p.timelines[b] = newTimeline(p.store, b, p.step)
 		}

@@ -238,11 +238,7 @@ func (r *Reader) nextLine() ([]byte, error) {
 	if long {
 		return nil, errLineTooLong
 	}
-	line = bytes.TrimSuffix(line, []byte{'\n'})
-	for len(line) > 0 && line[len(line)-1] == '\r' { // scripts on Windows end lines in "\r\r\n"
-		line = line[:len(line)-1]
-	}
-	return line, nil
+	return bytes.TrimRight(line, "\r\n"), nil // scripts on Windows end lines in "\r\r\n"
 }
 
 // splitRow splits a line into fields; none if all are empty. A field in quotes may hold separators and doubled quotes.

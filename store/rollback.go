@@ -11,9 +11,6 @@ import (
 
 // Bounds of planning a rollback.
 const (
-	// rollbackLateMs is the longest delay assumed between a placement's timestamp and its journal commit. A rollback of
-	// all users may miss a placement that was delayed longer.
-	rollbackLateMs = 3600 * 1000
 	// rollbackPageMax is how many commits of a journal are read and held in memory together.
 	rollbackPageMax = 64
 	// rollbackUserPage is how many placements of a user's history are read at once. After a failure, the next plan resumes
@@ -162,7 +159,7 @@ func (r *Rollback) add(at board.Point, atMs int64) {
 func (r *Rollback) blocks(ctx context.Context, st HistoryReader, rect board.Rect) ([]board.BlockID, error) {
 	if r.tiles == nil { // a job for all users
 		all, err := st.Blocks(ctx)
-		return slices.DeleteFunc(slices.Clone(all), func(b board.BlockID) bool { return !b.Rect().Overlaps(rect) }), err
+		return slices.DeleteFunc(all, func(b board.BlockID) bool { return !b.Rect().Overlaps(rect) }), err
 	}
 	var blocks []board.BlockID
 	for chunk := range r.tiles {
@@ -186,7 +183,7 @@ func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.Block
 		if r.job.Clears {
 			sinceMs = r.job.AtMs
 		}
-		if from, err = firstSince(ctx, st, b, sinceMs-rollbackLateMs); err != nil {
+		if from, err = SeekTime(ctx, st, b, sinceMs); err != nil {
 			return nil, err
 		}
 		// A clear writes no record for a tile that has colour 0 already. So reverting a clear must check those tiles too.
@@ -221,27 +218,4 @@ func (r *Rollback) reverts(p *board.Placement) bool {
 		return false
 	}
 	return len(r.job.Users) == 0 || p.Kind != board.KindClear && slices.Contains(r.job.Users, p.User)
-}
-
-// firstSince returns a version of the block's journal near the first commit that was made at a time or later, by binary search.
-func firstSince(ctx context.Context, st HistoryReader, b board.BlockID, atMs int64) (uint64, error) {
-	head, err := st.Head(ctx, Block(b))
-	if err != nil {
-		return 0, err
-	}
-	low, high := uint64(1), head.Version+1
-	for low < high && atMs > 0 {
-		middle := low + (high-low)/2
-		commit, err := readCommit(ctx, st, board.CommitRef{Block: b, Version: middle})
-		if err != nil {
-			return 0, err
-		}
-		recent := func(p board.Placement) bool { return p.AtMs >= atMs }
-		if slices.ContainsFunc(commit.Placements, recent) {
-			high = middle
-		} else {
-			low = middle + 1
-		}
-	}
-	return low, nil
 }
