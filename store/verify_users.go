@@ -163,12 +163,11 @@ func (c *userCheck) compareRow(user board.UserID, r *UserRow, t *turn) {
 	}
 }
 
-// cooldownCache computes and caches the smallest cooldown of a range of settings versions.
+// cooldownCache keeps the cooldown of each settings version.
 type cooldownCache struct {
 	read      func(context.Context) ([]board.SettingsRecord, error)
 	ms        []int64 // by version - 1
 	loadedFor uint64  // the newest version that the settings were read for
-	cache     map[[2]uint64]int64
 }
 
 // shortest returns the smallest cooldown of the versions from..to, in milliseconds; ok is false when there is no such range.
@@ -178,7 +177,7 @@ func (c *cooldownCache) shortest(ctx context.Context, from, to uint64) (ms int64
 		if err != nil {
 			return 0, false, err
 		}
-		c.ms, c.loadedFor, c.cache = c.ms[:0], to, map[[2]uint64]int64{}
+		c.ms, c.loadedFor = c.ms[:0], to
 		for i := range records {
 			c.ms = append(c.ms, records[i].CooldownMs)
 		}
@@ -186,11 +185,5 @@ func (c *cooldownCache) shortest(ctx context.Context, from, to uint64) (ms int64
 	if from < 1 || from > to || to > uint64(len(c.ms)) {
 		return 0, false, nil
 	}
-	key := [2]uint64{from, to}
-	shortest, ok := c.cache[key]
-	if !ok {
-		shortest = slices.Min(c.ms[from-1 : to])
-		c.cache[key] = shortest
-	}
-	return shortest, true, nil
+	return slices.Min(c.ms[from-1 : to]), true, nil
 }

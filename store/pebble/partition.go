@@ -29,7 +29,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	if err != nil {
 		return store.Result{}, err
 	}
-	if p.version != c.Head.Version-1 {
+	if *p.synced.Load() != c.Head.Version-1 {
 		defer p.release()
 		found, err := s.readHead(c.Partition)
 		return store.Result{Head: found}, err
@@ -42,32 +42,28 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	return s.write(ctx, c, p, batch)
 }
 
-// write applies the batch and releases p. If ctx can be cancelled, it does so in a separate goroutine.
+// write applies the batch and releases p. It does so in a separate goroutine, which goes on if ctx ends first.
 func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch *engine.Batch) (store.Result, error) {
-	version, name := c.Head.Version, c.Partition
-	run := func() error {
-		defer p.release()
+	version := c.Head.Version
+	done := make(chan error, 1)
+	s.calls.Go(func() {
 		err := s.apply(batch, engine.Sync)
-		p.version, p.loaded = version, err == nil
-		if p.loaded {
+		if err == nil {
 			p.synced.Store(&version)
+		} else {
+			p.synced.Store(nil)
 		}
-		return err
-	}
+		p.release()
+		done <- err
+	})
 	var err error
-	if ctx.Done() == nil {
-		err = run()
-	} else {
-		done := make(chan error, 1)
-		s.calls.Go(func() { done <- run() })
-		select {
-		case err = <-done:
-		case <-ctx.Done():
-			err = fmt.Errorf("%w: %w", ctx.Err(), store.ErrUnknown)
-		}
+	select {
+	case err = <-done:
+	case <-ctx.Done():
+		err = fmt.Errorf("%w: %w", ctx.Err(), store.ErrUnknown)
 	}
 	if err != nil {
-		return store.Result{}, fmt.Errorf("store/pebble: commit %d of %s: %w", version, name, err)
+		return store.Result{}, fmt.Errorf("store/pebble: commit %d of %s: %w", version, c.Partition, err)
 	}
 	return store.Result{Applied: true}, nil
 }

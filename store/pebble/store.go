@@ -52,11 +52,8 @@ type Store struct {
 // partition is what the process knows of a partition. Its lock is a channel, so that waiting for it can be cancelled. A
 // commit holds it until its outcome is on the disk.
 type partition struct {
-	lock    chan struct{}
-	loaded  bool   // version matches what is stored
-	version uint64 // of the newest commit
-
-	synced atomic.Pointer[uint64] // newest synced version, readable without the lock; nil until loaded
+	lock   chan struct{}
+	synced atomic.Pointer[uint64] // the newest version on the disk, or nil if it has to be read. Only the holder of the lock changes it
 }
 
 var (
@@ -236,13 +233,12 @@ func (s *Store) acquire(ctx context.Context, id store.Partition) (*partition, er
 		p.release()
 		return nil, errFailed
 	}
-	if !p.loaded {
+	if p.synced.Load() == nil {
 		h, err := s.readHead(id)
 		if err != nil {
 			p.release()
 			return nil, err
 		}
-		p.version, p.loaded = h.Version, true
 		p.synced.Store(&h.Version)
 	}
 	return p, nil
@@ -262,7 +258,7 @@ func (s *Store) syncedVersion(ctx context.Context, id store.Partition) (uint64, 
 		return 0, err
 	}
 	defer p.release()
-	return p.version, nil
+	return *p.synced.Load(), nil
 }
 
 // get returns a copy of the value, or nil when there is none.
@@ -296,15 +292,12 @@ func readError(err error) error {
 }
 
 func (s *Store) readHead(p store.Partition) (store.Head, error) {
-	v, closer, err := s.db.Get(headKey(p))
-	if errors.Is(err, engine.ErrNotFound) {
-		return store.Head{}, nil
-	}
-	if err != nil {
-		return store.Head{}, readError(err)
+	v, err := s.get(headKey(p))
+	if v == nil || err != nil {
+		return store.Head{}, err
 	}
 	h, err := decodeHead(v)
-	if err = errors.Join(err, closer.Close()); err != nil {
+	if err != nil {
 		return store.Head{}, fmt.Errorf("store/pebble: %s: %w", p, err)
 	}
 	return h, nil
