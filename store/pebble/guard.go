@@ -23,10 +23,11 @@ import (
 //   - a compaction starts no new file while less than minFree is free. While the store opens it fails instead.
 //
 // Deletions never wait, since they free space. While the store opens no write waits: Open fails with the reason
-// instead.
+// instead. The copy for a backup is not guarded: it may lie on another disk, and its failure must not stop the board.
 type guard struct {
 	vfs.FS
 	dir     string
+	copyDir string // of the copy for a backup
 	minFree uint64
 	logger  *slog.Logger
 	fail    func(cause string) // ends the process
@@ -74,7 +75,7 @@ const compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
 var errCompactionDelayed = errors.New("too little free space for a compaction")
 
 func newGuard(c Config, fs vfs.FS, fail func(cause string)) *guard {
-	return &guard{FS: fs, dir: c.Dir, minFree: uint64(c.MinFreeBytes), logger: c.Logger, fail: fail, stopped: make(chan struct{})}
+	return &guard{FS: fs, dir: c.Dir, copyDir: fs.PathJoin(c.Dir + checkpointSuffix), minFree: uint64(c.MinFreeBytes), logger: c.Logger, fail: fail, stopped: make(chan struct{})}
 }
 
 // stop makes all waiting operations fail. It must be called only once.
@@ -162,6 +163,9 @@ func (g *guard) delayCompaction(category vfs.DiskWriteCategory) error {
 
 // Create implements vfs.FS.
 func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if strings.HasPrefix(name, g.copyDir) {
+		return g.FS.Create(name, category)
+	}
 	if err := g.delayCompaction(category); err != nil {
 		return nil, fmt.Errorf("create %s: %w", name, err)
 	}
@@ -233,8 +237,8 @@ func (g *guard) openFile(name string, create func() (vfs.File, error)) (f vfs.Fi
 // OpenDir implements vfs.FS.
 func (g *guard) OpenDir(name string) (vfs.File, error) {
 	d, err := g.FS.OpenDir(name)
-	if err != nil {
-		return nil, err
+	if err != nil || strings.HasPrefix(name, g.copyDir) {
+		return d, err
 	}
 	return &guardedDir{File: d, guard: g, name: name}, nil
 }

@@ -64,6 +64,31 @@ func TestLowSpaceIsReported(t *testing.T) {
 	}
 }
 
+// The copy for a backup may lie on another disk than the board. If that disk is full or broken, only the backup fails.
+func TestFailedBackupStopsNoCommits(t *testing.T) {
+	for _, cause := range []error{syscall.ENOSPC, syscall.EIO} {
+		disk := errorfs.Wrap(newFullDisk(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Kind == errorfs.OpFileWrite && strings.Contains(op.Path, checkpointSuffix) {
+				return cause
+			}
+			return nil
+		}))
+		s := mustOpen(t, testConfig(t, disk, "data"))
+		mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0))
+		ended := make(chan error, 1)
+		go func() {
+			_, _, err := s.CopyForBackup(t.Context())
+			ended <- err
+		}()
+		await(t, "the backup to end or to wait", func() bool { return len(ended) > 0 || s.guard.blocked() })
+		mustCommit(t, s, testCommit(store.Shard(0), 2, 2, 0))
+		if err := <-ended; !errors.Is(err, cause) {
+			t.Errorf("the backup ended with %v, want %v", err, cause)
+		}
+		mustClose(t, s)
+	}
+}
+
 // TestShortagesHeal: commits wait during a temporary shortage, and continue without a restart.
 func TestShortagesHeal(t *testing.T) {
 	for _, c := range []struct {
