@@ -174,7 +174,7 @@ func (im *importer) checkFiles() error {
 			return err
 		}
 		if im.report.Shape != "" && shape != im.report.Shape {
-			return fmt.Errorf("%s has the shape of %s, %s that of %s: import them separately", path, shape, im.config.Paths[0], im.report.Shape)
+			return fmt.Errorf("%s has the format of %s, but %s has that of %s: import them separately", path, shape, im.config.Paths[0], im.report.Shape)
 		}
 		im.report.Shape = shape
 	}
@@ -217,7 +217,7 @@ func (im *importer) read(ctx context.Context) error {
 	im.progress(PhaseRead, total, total)
 	if im.report.Rows == 0 {
 		if im.firstBad != nil {
-			return fmt.Errorf("%w, of %d; the first: %w", ErrNoRows, im.report.BadRows, im.firstBad)
+			return fmt.Errorf("%w: all %d rows are bad; the first: %w", ErrNoRows, im.report.BadRows, im.firstBad)
 		}
 		return fmt.Errorf("%w: the files have only header lines", ErrNoRows)
 	}

@@ -65,7 +65,7 @@ func (c *userChain) add(kind board.Kind, commit, previous commitKey) {
 func (v *verifier) compareChain(user board.UserID, r *UserRow, u *userState) {
 	c, newest := &u.chain, &u.newest
 	if r.Turn != newest.turn || c.turns != newest.turn {
-		return // the user has placed since, or check has reported missing turns
+		return // the user has placed since, or userCheck.check has reported missing turns
 	}
 	key := keyOf(r.LastApplied)
 	if r.Turn > 0 && r.Sequence == 0 { // on the board but still in the outbox: the row links to the previous placement

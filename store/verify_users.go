@@ -81,7 +81,7 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 		return nil
 	}
 	if before.turn+1 == t.turn && t.previous != before.commit {
-		c.addViolation("I6", "user %q: turn %d names %v as the user's placement before, turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.commit)
+		c.addViolation("I6", "user %q: turn %d links back to %v, but turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.commit)
 	}
 	shortest, ok, err := c.cooldowns.shortest(ctx, before.version, t.version)
 	switch {

@@ -221,7 +221,7 @@ func compareSums(list []byte, sums map[string]string) error {
 	}
 	if len(wrong) > 0 || left != 0 {
 		slices.Sort(wrong)
-		return fmt.Errorf("%w: %d checksums are wrong %q, %d are missing", ErrDamaged, len(wrong), wrong, max(left, 0))
+		return fmt.Errorf("%w: %d files have a wrong checksum %q, and %d have none", ErrDamaged, len(wrong), wrong, max(left, 0))
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func chooseDC(nodes map[string]int, want string) (localDC, error) {
 	dc := localDC{name: want, nodes: nodes[want], centres: names}
 	switch {
 	case want != "" && nodes[want] == 0:
-		return localDC{}, fmt.Errorf("cassandra: no host in data centre %s, there is %s: check --cassandra-data-centre", want, strings.Join(names, ", "))
+		return localDC{}, fmt.Errorf("cassandra: no host in data centre %s (the cluster has %s): check --cassandra-data-centre", want, strings.Join(names, ", "))
 	case want != "":
 		return dc, nil
 	case len(names) != 1:

@@ -44,7 +44,7 @@ func TestOpenErrors(t *testing.T) {
 	if _, err := s.Meta(t.Context()); !errors.Is(err, store.ErrNotFound) {
 		t.Fatalf("meta: got %v, want ErrNotFound: Open creates no board", err)
 	}
-	for version, advice := range map[int]string{schemaVersion - 1: "the placed that made them", schemaVersion + 1: "a newer placed"} {
+	for version, advice := range map[int]string{schemaVersion - 1: "the version of placed that created them", schemaVersion + 1: "a newer placed"} {
 		mustExec(t, session, fmt.Sprintf("ALTER TABLE board WITH comment = '"+schemaComment+"'", version))
 		wantOpenError(t, cfg, fmt.Sprintf("schema %d", version), fmt.Sprintf("knows %d", schemaVersion), advice)
 	}

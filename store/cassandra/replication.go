@@ -60,7 +60,7 @@ func replicationClause(text string, dc localDC) (string, error) {
 	clause.WriteString("{'class': 'NetworkTopologyStrategy'")
 	for _, name := range slices.Sorted(maps.Keys(copies)) {
 		if !slices.Contains(dc.centres, name) {
-			return "", fmt.Errorf("cassandra: replication: no host in data centre %s, there is %s", name, strings.Join(dc.centres, ", "))
+			return "", fmt.Errorf("cassandra: replication: no host in data centre %s (the cluster has %s)", name, strings.Join(dc.centres, ", "))
 		}
 		fmt.Fprintf(&clause, ", '%s': %d", strings.ReplaceAll(name, "'", "''"), copies[name])
 	}

@@ -54,7 +54,7 @@ func TestDataCentres(t *testing.T) {
 		{map[string]int{"east": 3}, "", "east", ""},
 		{two, "west", "west", ""},
 		{two, "", "", "east, west: name the local one with --cassandra-data-centre"},
-		{two, "north", "", "no host in data centre north, there is east, west"},
+		{two, "north", "", "no host in data centre north (the cluster has east, west)"},
 	} {
 		dc, err := chooseDC(c.nodes, c.flag)
 		if dc.name != c.want || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {

@@ -187,7 +187,7 @@ func checkSchemaVersion(ctx context.Context, session *gocql.Session, keyspace st
 	}
 	advice := "start a newer placed"
 	if version < schemaVersion {
-		advice = "start the placed that made them, or another keyspace"
+		advice = "start the version of placed that created them, or use another keyspace"
 	}
 	return fmt.Errorf("cassandra: the tables of keyspace %s are of schema %d, this placed knows %d: %s", keyspace, version, schemaVersion, advice)
 }

@@ -27,10 +27,10 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 		err = fmt.Errorf("directory %s: %w", s.config.Dir, store.ErrFull)
 	}
 	if err != nil {
-		return "", nil, fmt.Errorf("store/pebble: checkpoint: %w", err)
+		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", err)
 	}
 	if !s.checkpointMu.TryLock() {
-		return "", nil, fmt.Errorf("store/pebble: checkpoint: %w: another one is under way", store.ErrBusy)
+		return "", nil, fmt.Errorf("store/pebble: %w: another backup is running", store.ErrBusy)
 	}
 	private := s.config.Dir + checkpointSuffix // the engine would create a world-readable directory
 	dir = s.config.FS.PathJoin(private, "board")
@@ -45,7 +45,7 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 		err = s.makeCheckpoint(dir)
 	}
 	if err != nil {
-		return "", nil, fmt.Errorf("store/pebble: checkpoint: %w", errors.Join(err, release()))
+		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, release()))
 	}
 	return dir, release, nil
 }

@@ -56,7 +56,7 @@ func (s *Store) snapshotLock(b board.BlockID) *sync.Mutex {
 	return &s.snapshots[int(b)%len(s.snapshots)]
 }
 
-// readSnapshots returns the block's snapshots by index in the block; one that is missing or corrupt is zero.
+// readSnapshots returns the block's snapshots by slot. A missing or corrupt one has version 0.
 func (s *Store) readSnapshots(b board.BlockID) (out [snapshotSlots]store.Snapshot, err error) {
 	for slot := range out {
 		key := snapshotKey(b, slot)

@@ -166,7 +166,7 @@ func (s *Store) fail(cause string) {
 	if s.failed.Swap(true) {
 		return
 	}
-	s.config.Logger.Error("store failed, the process ends: no placement was or will be acknowledged that the disk may not hold",
+	s.config.Logger.Error("the store failed, so the process ends. No accepted placement is lost: check the disk, then start placed again",
 		"dir", s.config.Dir, "cause", cause)
 	s.config.Exit(1)
 	close(s.exited)
