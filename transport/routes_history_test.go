@@ -101,6 +101,19 @@ func TestHistoryIsLimited(t *testing.T) {
 	}
 }
 
+// A limit below the cost of a route slows that route down, but does not close it.
+func TestLowLimitLeavesHistoryOpen(t *testing.T) {
+	for _, perSecond := range []int{1, historyCost - 1} {
+		h := start(t, func(cfg *Config) {
+			limited(cfg)
+			cfg.RequestsPerSecond = perSecond
+		})
+		if got := h.do("GET", "/api/v1/tiles/1/1/history", "").StatusCode; got != 200 {
+			t.Errorf("%d requests a second: the first request got %d, want 200", perSecond, got)
+		}
+	}
+}
+
 func TestPageTokens(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		grid := rapid.IntRange(0, board.SideMax/board.BlockSize-1)

@@ -139,12 +139,13 @@ func (l *Clients) TakeRequest(w http.ResponseWriter, r *http.Request) *problem.P
 }
 
 // TakeCost counts an expensive request against the limit of its address. TakeRequest has already counted one.
+// No request costs more than a second's worth of tokens, which is all that an address can have.
 func (l *Clients) TakeCost(r *http.Request, cost int) *problem.Problem {
 	client := l.Of(r)
 	if client.Unlimited {
 		return nil
 	}
-	if wait, ok := l.takeRequests(client.Addr, time.Now(), cost-1); !ok {
+	if wait, ok := l.takeRequests(client.Addr, time.Now(), min(cost, l.requestsPerSecond())-1); !ok {
 		return problem.Rate(wait)
 	}
 	return nil
@@ -170,10 +171,10 @@ func roundUp(wait time.Duration) time.Duration {
 	return (wait + unit - 1) / unit * unit
 }
 
-// takeRequests takes cost tokens from an address. The cost is capped at one second's worth.
+// takeRequests takes cost tokens from an address.
 func (l *Clients) takeRequests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
 	perSecond := l.requestsPerSecond()
-	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, min(cost, perSecond), perSecond)
+	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, cost, perSecond)
 	if !ok {
 		l.refusalLog.record(Requests, perSecond, addr)
 	}
