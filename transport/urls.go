@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"path"
 	"strings"
 
 	"github.com/placed-board/placed/internal/lan"
@@ -19,14 +20,20 @@ func (s *Server) stripBasePath(w http.ResponseWriter, r *http.Request) (*http.Re
 	if base == "" || r.URL.Path == livezPath || r.URL.Path == readyzPath {
 		return r, true
 	}
-	if r.URL.Path == base && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
-		w.Header().Set("Location", strings.TrimSuffix(base+"/?"+r.URL.RawQuery, "?")) // the page's relative URLs need the trailing slash
+	// The mux would redirect a path with "//" too, but without the base path.
+	asked := r.URL.EscapedPath()
+	clean := path.Clean(asked)
+	if clean == base || strings.HasSuffix(asked, "/") { // the page's relative URLs need the trailing slash
+		clean += "/"
+	}
+	if clean != asked && strings.HasPrefix(clean, base+"/") {
+		w.Header().Set("Location", strings.TrimSuffix(clean+"?"+r.URL.RawQuery, "?"))
 		w.WriteHeader(http.StatusPermanentRedirect)
 		return nil, false
 	}
-	path, ok := strings.CutPrefix(r.URL.Path, base)
+	rest, ok := strings.CutPrefix(r.URL.Path, base)
 	raw, okRaw := strings.CutPrefix(r.URL.RawPath, base)
-	if !ok || !strings.HasPrefix(path, "/") || r.URL.RawPath != "" && !okRaw {
+	if !ok || !strings.HasPrefix(rest, "/") || r.URL.RawPath != "" && !okRaw {
 		s.problems.Write(w, problem.New(problem.NotFound, "everything here is below "+base+"/"))
 		return nil, false
 	}
@@ -34,7 +41,7 @@ func (s *Server) stripBasePath(w http.ResponseWriter, r *http.Request) (*http.Re
 	*inner = *r
 	inner.URL = new(url.URL)
 	*inner.URL = *r.URL
-	inner.URL.Path, inner.URL.RawPath = path, raw
+	inner.URL.Path, inner.URL.RawPath = rest, raw
 	return inner, true
 }
 

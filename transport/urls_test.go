@@ -41,8 +41,12 @@ func TestBasePath(t *testing.T) {
 			t.Errorf("%s: %d, want %d", path, res.StatusCode, want)
 		}
 	}
-	if got := h.do("GET", "/play/board", "").Header.Get("Location"); got != "/play/board/" {
-		t.Errorf("redirected to %q", got)
+	for path, want := range map[string]string{
+		"/play/board": "/play/board/", "/play/board//": "/play/board/", "/play/board//api/v1/config?a=1": "/play/board/api/v1/config?a=1",
+	} {
+		if got := h.do("GET", path, "").Header.Get("Location"); got != want {
+			t.Errorf("%s redirects to %q, want %q", path, got, want)
+		}
 	}
 	cookie := h.do("POST", "/play/board/api/login/ann", "").Header.Get("Set-Cookie")
 	if !strings.Contains(cookie, "Path=/play/board/;") {
