@@ -79,10 +79,7 @@ func (s *Server) guestURL(r *http.Request) string {
 	if s.cfg.PublicURL != "" {
 		return s.publicURL()
 	}
-	u := url.URL{Scheme: "http", Host: r.Host, Path: s.cfg.BasePath}
-	if s.secure(r) {
-		u.Scheme = "https"
-	}
+	u := s.requestURL(r)
 	listener := limit.AddressOf(s.Addr())
 	if local := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback(); local && !listener.IsLoopback() {
 		if others := lan.Addresses(listener); len(others) > 0 {
@@ -102,12 +99,17 @@ func (s *Server) secure(r *http.Request) bool {
 
 // pageURL returns the page's absolute address without the final slash: as configured, or else as r reached it.
 func (s *Server) pageURL(r *http.Request) string {
-	switch {
-	case s.cfg.PublicURL != "":
-		return strings.TrimRight(s.cfg.PublicURL, "/")
-	case r.TLS != nil || s.clients.Of(r).HTTPS:
-		return "https://" + r.Host + s.cfg.BasePath
-	default:
-		return "http://" + r.Host + s.cfg.BasePath
+	if s.cfg.PublicURL != "" {
+		return s.publicURL()
 	}
+	return s.requestURL(r).String()
+}
+
+// requestURL returns the page's address as r reached it.
+func (s *Server) requestURL(r *http.Request) *url.URL {
+	u := &url.URL{Scheme: "http", Host: r.Host, Path: s.cfg.BasePath}
+	if s.secure(r) {
+		u.Scheme = "https"
+	}
+	return u
 }
