@@ -54,8 +54,8 @@ type Service struct {
 
 	mu        sync.RWMutex // guards the fields below; only the service's goroutine changes them
 	registry  *Registry
-	onRevoked []watcher
-	onRoles   []watcher
+	onRevoked func([]board.UserID) // may be nil
+	onRoles   func([]board.UserID) // may be nil
 }
 
 // decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
@@ -220,8 +220,8 @@ func (s *Service) commit(value []byte) (bool, error) {
 
 // read applies the journal's new events, and reports whether one of them has the bytes of value.
 func (s *Service) read(ctx context.Context, value []byte) (committed bool, err error) {
-	var signedOut, reassigned []board.UserID
-	defer func() { s.notify(signedOut, reassigned) }() // also after an error: no later read returns these events again
+	var signedOut, roleChanged []board.UserID
+	defer func() { s.notify(signedOut, roleChanged) }() // also after an error: no later read returns these events again
 	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.registry.version+1) {
 		if err != nil {
 			return committed, fmt.Errorf("invites: read: %w", err)
@@ -238,7 +238,7 @@ func (s *Service) read(ctx context.Context, value []byte) (committed bool, err e
 		}
 		signedOut = append(signedOut, revoked...)
 		if e.Kind == kindRole || (e.External && e.Role != board.RoleNone) {
-			reassigned = append(reassigned, s.registry.byID[e.IDs[0]].Name)
+			roleChanged = append(roleChanged, s.registry.byID[e.IDs[0]].Name)
 		}
 		committed = committed || bytes.Equal(entry.Value, value)
 	}

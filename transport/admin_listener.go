@@ -6,9 +6,7 @@ import (
 	"crypto/subtle"
 	"net/http"
 	"net/http/pprof"
-	"net/netip"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -79,10 +77,7 @@ func equalSecret(given, secret string) bool {
 // correct token always passes, so nobody can lock an operator out.
 func (s *Server) checkAdmin(r *http.Request) *problem.Problem {
 	token, _ := auth.CutBearer(r.Header.Get("Authorization"))
-	var addr netip.Addr
-	if ap, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
-		addr = ap.Addr().Unmap()
-	}
+	addr := s.clients.Of(r).Addr
 	if s.isAdmin(token) || r.URL.Path == metricsPath && equalSecret(token, s.cfg.MetricsToken) {
 		s.warnOfPlainToken(r, addr)
 		return nil
@@ -104,10 +99,7 @@ func freeMemory(w http.ResponseWriter, _ *http.Request) {
 func (s *Server) status(ctx context.Context) board.Status {
 	status := s.deps.Admin.Status(ctx)
 	status.Sessions = s.sessions.Count()
-	if s.draining.Load() {
-		status.Readiness.Ready = false
-		status.Readiness.Reasons = append(slices.Clone(status.Readiness.Reasons), "draining")
-	}
+	status.Readiness = s.withDraining(status.Readiness)
 	status.Warnings = s.clients.Warnings()
 	return status
 }

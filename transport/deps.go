@@ -53,7 +53,7 @@ type NameRegistry interface {
 	admin.Roles
 	admin.Moderation
 	desk.Records
-	// WatchRevoked registers f to be called with the users whose sign-ins are revoked from now on.
+	// WatchRevoked sets the function to call with the users whose sign-ins are revoked from now on.
 	WatchRevoked(f func([]board.UserID))
 	// WatchRoles does the same for users who get or lose a role.
 	WatchRoles(f func([]board.UserID))

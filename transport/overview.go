@@ -29,7 +29,7 @@ func (s *Server) getOverview(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	out, cached, err := cache.get(s, plain, settings.Version, overviewEvery, "overview", "image/png", func(body []byte) ([]byte, error) {
-		return renderOverview(body, settings.Palette)
+		return renderPNG(body, settings.Palette, overviewScale)
 	})
 	if err != nil {
 		s.problems.WriteInternal(w, r, err)
@@ -48,14 +48,18 @@ func overviewScale(width, height int) int {
 	return 25
 }
 
-// renderOverview draws a scaled-down board. Each pixel has the most common colour of its tiles.
-func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
+// fullScale draws each tile as one pixel, whatever the board's size.
+func fullScale(_, _ int) int { return 1 }
+
+// renderPNG draws an encoded board, at the scale that scaleOf returns for its size. Each pixel has the most common colour of its tiles.
+// Colours outside the palette are drawn as colour 0.
+func renderPNG(encoded []byte, entries []board.PaletteEntry, scaleOf func(width, height int) int) ([]byte, error) {
 	body, err := wire.DecodeBoard(encoded)
 	if err != nil {
 		return nil, err
 	}
 	palette := picture.Palette(entries)
-	scale := overviewScale(body.Width, body.Height)
+	scale := scaleOf(body.Width, body.Height)
 	img := image.NewPaletted(image.Rect(0, 0, (body.Width+scale-1)/scale, (body.Height+scale-1)/scale), palette)
 	var tiles board.Tiles
 	for _, c := range body.Chunks {
@@ -76,8 +80,11 @@ func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error
 
 // mostCommonColour returns the most common colour in a square of a chunk. The lower colour wins a tie.
 func mostCommonColour(tiles *board.Tiles, x, y, scale int) board.Colour {
-	var counts [board.PaletteMax]uint16
 	best := tiles[y*board.ChunkSize+x]
+	if scale == 1 {
+		return best
+	}
+	var counts [board.PaletteMax]uint16
 	for row := y; row < y+scale; row++ {
 		for _, c := range tiles[row*board.ChunkSize+x : row*board.ChunkSize+x+scale] {
 			counts[c]++

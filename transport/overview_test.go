@@ -37,7 +37,7 @@ func TestOverviewShowsMostCommonColour(t *testing.T) {
 		Width: 10_000, Height: 9_999, ColourWidth: board.Width4,
 		Chunks: []wire.BodyChunk{{Chunk: board.NewChunkID(199, 199), Sequence: 1, Image: tiles.AppendImage(nil, board.Width4)}},
 	}
-	out, err := renderOverview(wire.AppendBoard(nil, &body), board.DefaultPalette())
+	out, err := renderPNG(wire.AppendBoard(nil, &body), board.DefaultPalette(), overviewScale)
 	if err != nil {
 		t.Fatal(err)
 	}

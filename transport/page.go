@@ -157,25 +157,10 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) bool {
 
 func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, f *file, cache string) {
 	h := w.Header()
-	body, etag := f.body, `"`+f.etag+`"`
-	if f.gzip != nil {
-		h.Set("Vary", "Accept-Encoding")
-		if acceptsGzip(r) {
-			body, etag = f.gzip, `"`+f.etag+`-gzip"`
-		}
-	}
-	h.Set("ETag", etag)
 	h.Set("Cache-Control", cache)
 	h.Set("Content-Security-Policy", s.policyFor(r))
 	h.Set("Referrer-Policy", "same-origin")
-	if matchesETag(r, etag) {
-		w.WriteHeader(http.StatusNotModified)
-		return
-	}
-	if f.gzip != nil && acceptsGzip(r) {
-		h.Set("Content-Encoding", "gzip")
-	}
-	writeBody(w, r, f.mediaType, body)
+	writeNegotiated(w, r, f.mediaType, f.etag, f.body, f.gzip)
 }
 
 // pagePolicy returns the page's Content-Security-Policy. Only embedOrigins may show the page in a frame.

@@ -86,3 +86,29 @@ func writeBody(w http.ResponseWriter, r *http.Request, mediaType string, body []
 		w.Write(body)
 	}
 }
+
+// writeNegotiated answers with body, or with gzipped if that is not nil and the client takes it. It answers 304 if the client has the
+// response already. etag is without quotes, and empty for a response that may still change.
+func writeNegotiated(w http.ResponseWriter, r *http.Request, mediaType, etag string, body, gzipped []byte) {
+	h := w.Header()
+	if gzipped != nil {
+		h.Set("Vary", "Accept-Encoding")
+	}
+	useGzip := gzipped != nil && acceptsGzip(r)
+	if etag != "" {
+		if useGzip {
+			etag += "-gzip"
+		}
+		etag = `"` + etag + `"`
+		h.Set("ETag", etag)
+		if matchesETag(r, etag) {
+			w.WriteHeader(http.StatusNotModified)
+			return
+		}
+	}
+	if useGzip {
+		h.Set("Content-Encoding", "gzip")
+		body = gzipped
+	}
+	writeBody(w, r, mediaType, body)
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
@@ -179,15 +180,20 @@ func (s *Server) getLivez(w http.ResponseWriter, _ *http.Request) {
 
 // getReadyz answers 200 while the node serves placements and is not draining, else 503; both say why.
 func (s *Server) getReadyz(w http.ResponseWriter, _ *http.Request) {
-	ready := s.deps.Board.Readiness()
-	ready.Reasons = append([]string{}, ready.Reasons...)
-	if s.draining.Load() {
-		ready.Ready = false
-		ready.Reasons = append(ready.Reasons, "draining")
-	}
+	ready := s.withDraining(s.deps.Board.Readiness())
 	status := http.StatusOK
 	if !ready.Ready {
 		status = http.StatusServiceUnavailable
 	}
 	httpjson.Write(w, status, ready)
+}
+
+// withDraining adds what only the server knows to the actors' readiness: a draining node is not ready.
+func (s *Server) withDraining(ready board.Readiness) board.Readiness {
+	ready.Reasons = append([]string{}, ready.Reasons...) // a copy, and never null in JSON
+	if s.draining.Load() {
+		ready.Ready = false
+		ready.Reasons = append(ready.Reasons, "draining")
+	}
+	return ready
 }

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"fmt"
-	"image"
 	"net/http"
 	"strconv"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/desk"
 	"github.com/placed-board/placed/transport/httpjson"
-	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
 	"github.com/placed-board/placed/wire"
@@ -59,37 +57,13 @@ func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	out, cached, err := s.board.png.get(s, plain, settings.Version, s.cfg.RenderEvery, "png", "image/png", func(body []byte) ([]byte, error) {
-		return renderPNG(body, settings.Palette)
+		return renderPNG(body, settings.Palette, fullScale)
 	})
 	if err != nil {
 		s.problems.WriteInternal(w, r, err)
 		return
 	}
 	s.serveRendition(w, r, out, cached, nil)
-}
-
-// renderPNG draws an encoded board. Colours outside the palette are drawn as colour 0.
-func renderPNG(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
-	body, err := wire.DecodeBoard(encoded)
-	if err != nil {
-		return nil, err
-	}
-	palette := picture.Palette(entries)
-	img := image.NewPaletted(image.Rect(0, 0, body.Width, body.Height), palette)
-	var tiles board.Tiles
-	for _, c := range body.Chunks {
-		if err := tiles.SetImage(c.Image, body.ColourWidth); err != nil {
-			return nil, err
-		}
-		origin := c.Chunk.Origin()
-		for i, colour := range tiles {
-			x, y := origin.X+i%board.ChunkSize, origin.Y+i/board.ChunkSize
-			if x < body.Width && y < body.Height && int(colour) < len(palette) {
-				img.Pix[y*img.Stride+x] = uint8(colour)
-			}
-		}
-	}
-	return picture.Encode(img)
 }
 
 // Headers of a chunk's image.

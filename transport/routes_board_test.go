@@ -252,7 +252,7 @@ func FuzzBoardPNG(f *testing.F) {
 			return // larger than is ever drawn here
 		}
 		palette := make([]board.PaletteEntry, 1+colours%256)
-		out, err2 := renderPNG(body, palette)
+		out, err2 := renderPNG(body, palette, fullScale)
 		if (err == nil) != (err2 == nil) {
 			t.Fatalf("decoded: %v, drawn: %v", err, err2)
 		}

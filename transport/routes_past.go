@@ -10,7 +10,6 @@ import (
 	"math/bits"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -121,7 +120,7 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 		return
 	}
 	key := pastKey{what: what, at: int64(at)}
-	etag := fmt.Sprintf(`"%s-%s-%d"`, r.PathValue("epoch"), what, at)
+	etag := fmt.Sprintf("%s-%s-%d", r.PathValue("epoch"), what, at)
 	s.servePast(w, r, &s.past, key, etag, mediaType, func(ctx context.Context) ([]byte, bool, error) {
 		b, err := s.deps.Past.BoardAt(ctx, int64(at))
 		if err != nil {
@@ -180,7 +179,7 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 	return picture.Encode(img)
 }
 
-// servePast serves a cached response or computes it. etag is used only for responses that can never change.
+// servePast serves a cached response or computes it. etag has no quotes, and is used only for responses that can never change.
 func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCache, key pastKey, etag, mediaType string, compute computeFunc) {
 	if p := s.clients.TakeCost(r, pastCost); p != nil {
 		s.problems.Write(w, p)
@@ -201,25 +200,10 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 		s.problems.WriteStoreError(w, r, err)
 		return
 	}
-	h := w.Header()
-	body := entry.body
-	if entry.gzip != nil {
-		h.Set("Vary", "Accept-Encoding")
-		if acceptsGzip(r) {
-			body, etag = entry.gzip, strings.TrimSuffix(etag, `"`)+`-gzip"`
-		}
+	cacheControl := cacheForever
+	if !entry.settled {
+		cacheControl, etag = "public, max-age="+strconv.Itoa(int(pastTTL/time.Second)), ""
 	}
-	h.Set("Cache-Control", "public, max-age="+strconv.Itoa(int(pastTTL/time.Second)))
-	if entry.settled {
-		h.Set("Cache-Control", cacheForever)
-		h.Set("ETag", etag)
-		if matchesETag(r, etag) {
-			w.WriteHeader(http.StatusNotModified)
-			return
-		}
-	}
-	if entry.gzip != nil && acceptsGzip(r) {
-		h.Set("Content-Encoding", "gzip")
-	}
-	writeBody(w, r, mediaType, body)
+	w.Header().Set("Cache-Control", cacheControl)
+	writeNegotiated(w, r, mediaType, etag, entry.body, entry.gzip)
 }

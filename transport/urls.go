@@ -23,10 +23,10 @@ func (s *Server) stripBasePath(w http.ResponseWriter, r *http.Request) (*http.Re
 	// The mux would redirect a path with "//" too, but without the base path.
 	asked := r.URL.EscapedPath()
 	clean := path.Clean(asked)
-	if clean == base || strings.HasSuffix(asked, "/") { // the page's relative URLs need the trailing slash
-		clean += "/"
+	if r.URL.Path == base || strings.HasSuffix(asked, "/") { // the page's relative URLs need the trailing slash
+		clean = strings.TrimSuffix(clean, "/") + "/"
 	}
-	if clean != asked && strings.HasPrefix(clean, base+"/") {
+	if clean != asked && strings.HasPrefix(r.URL.Path, base) {
 		w.Header().Set("Location", strings.TrimSuffix(clean+"?"+r.URL.RawQuery, "?"))
 		w.WriteHeader(http.StatusPermanentRedirect)
 		return nil, false
