@@ -16,6 +16,9 @@ const (
 	pastRetryMs    = 2000             // retry hint in a "busy" response
 )
 
+// errNotLoaded says that a response needs a part of the board that is still loading.
+var errNotLoaded = errors.New("transport: the board is not loaded")
+
 // errPastBusy says that a response is being computed and the queue is full.
 var errPastBusy = errors.New("transport: busy computing other responses")
 

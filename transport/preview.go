@@ -3,7 +3,6 @@ package transport
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"html"
 	"math"
@@ -124,7 +123,7 @@ func (s *Server) drawPreview(at board.Point, zoom int) ([]byte, error) {
 			if tiles == nil {
 				_, width, packed, ok := s.deps.Board.ChunkImage(p.Chunk())
 				if !ok {
-					return nil, errors.New("draw a preview: the board is not loaded")
+					return nil, errNotLoaded
 				}
 				tiles = new(board.Tiles)
 				if err := tiles.SetImage(packed, width); err != nil {

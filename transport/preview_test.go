@@ -2,6 +2,7 @@ package transport
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"image"
 	"image/png"
@@ -89,6 +90,25 @@ func TestPreviewShowsTheTiles(t *testing.T) {
 			t.Errorf("%s: status %d, want a refusal", spot, res.StatusCode)
 		}
 	}
+}
+
+// busyNode has not loaded its board, and its feed does not answer.
+type busyNode struct{ *fakeSystem }
+
+func (busyNode) ChunkImage(board.ChunkID) (uint64, board.Width, []byte, bool) {
+	return 0, 0, nil, false
+}
+
+func (busyNode) Regions(context.Context) []board.RegionReport { return nil }
+
+// Operators look at the store if an error names it, so a node that is only busy must not.
+func TestBusyNodeDoesNotBlameTheStore(t *testing.T) {
+	h := startWith(t, nil, func(deps *Deps) {
+		node := busyNode{deps.Board.(*fakeSystem)}
+		deps.Board, deps.ClusterInfo = node, node
+	})
+	wantProblem(t, "preview", h.do("GET", "/api/v1/previews/1/1/8", ""), 503, "loading")
+	wantProblem(t, "regions", h.admin("GET", "/admin/v1/regions", ""), 503, "busy")
 }
 
 // stalledBoard returns no chunk until resume is closed.

@@ -193,6 +193,9 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 	case errors.Is(err, errPastBusy), timedOut:
 		s.problems.Write(w, problem.Refusal(board.CodeBusy, pastRetryMs))
 		return
+	case errors.Is(err, errNotLoaded):
+		s.problems.Write(w, problem.Refusal(board.CodeLoading, 0))
+		return
 	case errors.Is(err, errPastLarge):
 		s.problems.Write(w, problem.New(problem.BoardLarge, ""))
 		return

@@ -2,11 +2,11 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"net/http"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // ClusterInfo describes the nodes of the board.
@@ -22,13 +22,10 @@ func (a *API) getCluster(w http.ResponseWriter, r *http.Request) {
 	httpjson.Write(w, http.StatusOK, a.deps.ClusterInfo.Cluster(r.Context()))
 }
 
-// errNoRegions says that the node's feed did not answer.
-var errNoRegions = errors.New("the regions are not known now: try again")
-
 func (a *API) getRegions(w http.ResponseWriter, r *http.Request) {
 	regions := a.deps.ClusterInfo.Regions(r.Context())
 	if regions == nil {
-		a.problems.WriteStoreError(w, r, errNoRegions)
+		a.problems.Write(w, problem.Refusal(board.CodeBusy, 0)) // the feed did not answer in time
 		return
 	}
 	httpjson.Write(w, http.StatusOK, regions)
