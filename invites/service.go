@@ -152,7 +152,7 @@ func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decis
 	case err := <-c.done:
 		return err
 	case <-ctx.Done():
-		return fmt.Errorf("invites: %w: %w", board.ErrUnknown, ctx.Err())
+		return fmt.Errorf("invites: %w: the store did not answer in time (%w)", board.ErrUnknown, ctx.Err())
 	case <-s.stopped:
 		return fmt.Errorf("invites: %w: the node is stopping", board.ErrUnknown)
 	}

@@ -199,7 +199,7 @@ func TestForwardedWarning(t *testing.T) {
 		if refused < 2 {
 			t.Errorf("%d of 6 refused: an untrusted header bypasses the limit", refused)
 		}
-		if n := strings.Count(h.logs.String(), "forwards for others"); n != 1 {
+		if n := strings.Count(h.logs.String(), "through an untrusted proxy"); n != 1 {
 			t.Errorf("%d warnings, want 1", n)
 		}
 	})

@@ -11,7 +11,7 @@ type metrics struct {
 	requests *prometheus.CounterVec // by route
 	// boardRequests is the series of requests for the board route, cached to save a lookup.
 	boardRequests prometheus.Counter
-	reloads       map[string]prometheus.Counter // onReload files, by kind
+	reloads       map[string]prometheus.Counter // reloaded files, by kind
 	reloadsFailed map[string]prometheus.Counter
 	snapshots     map[string]prometheus.Counter // board answers by cache result
 	adminCalls    map[string]prometheus.Counter // by result
@@ -23,7 +23,7 @@ const (
 	reloadAccounts    = "accounts"
 	reloadKeys        = "jwt_keys"   // of the identity provider
 	snapshotHit       = "hit"        // served from the cache
-	snapshotMiss      = "miss"       // renderCache for this request
+	snapshotMiss      = "miss"       // rendered for this request
 	snapshot304       = "304"        // the client has it
 	snapshotNotLoaded = "not_loaded" // no board yet
 	adminOK           = "ok"

@@ -54,7 +54,7 @@ type pastCache struct {
 	pending int // computations that run or wait
 }
 
-// get returns a cached response or computes it. The error is that of maker or ctx, or errPastBusy.
+// get returns a cached response or computes it. The error is that of compute or ctx, or errPastBusy.
 func (c *pastCache) get(ctx context.Context, key pastKey, compute computeFunc) (*pastEntry, error) {
 	c.mu.Lock()
 	entry := c.find(key, time.Now())

@@ -41,7 +41,7 @@ func (a *API) postBan(w http.ResponseWriter, r *http.Request) {
 		until = *body.UntilMs
 	}
 	if until <= time.Now().UnixMilli() || until > board.BannedForever {
-		a.problems.Write(w, problem.New(problem.BadRequest, "until_ms is not in the future; leave it out to ban for ever, delete the ban to lift it"))
+		a.problems.Write(w, problem.New(problem.BadRequest, "until_ms must be in the future. Leave it out for a permanent ban. To lift a ban, delete it"))
 		return
 	}
 	a.setBan(w, r, body, until)

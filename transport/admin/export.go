@@ -98,7 +98,7 @@ func parseExportQuery(r *http.Request) (query ExportQuery, p *problem.Problem) {
 			return bad("unknown parameter " + strconv.Quote(name))
 		}
 		if err != nil {
-			return bad(name + ": not a value like format=csv, from and to in Unix milliseconds, rect=X,Y,WIDTH,HEIGHT, names=1")
+			return bad(name + " is not valid. Send format as csv, ndjson or png, from and to in Unix milliseconds, rect as X,Y,WIDTH,HEIGHT, and names as 1")
 		}
 	}
 	if _, ok := exportTypes[query.Format]; !ok {

@@ -78,7 +78,7 @@ func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, *p
 		return q, problem.New(problem.BadRequest, fmt.Sprintf("1 to %d invites can be made at once", invitesPerRequestMax))
 	}
 	if b.ExpiresMs != 0 && (b.ExpiresMs <= time.Now().UnixMilli() || b.ExpiresMs > board.BannedForever) {
-		return q, problem.New(problem.BadRequest, "expires_ms is not in the future; leave it out for invites without end")
+		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for invites that never expire")
 	}
 	return q, nil
 }

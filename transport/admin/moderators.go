@@ -41,7 +41,7 @@ func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.R
 		}
 	}
 	if q.ExpiresMs != 0 && (q.ExpiresMs <= time.Now().UnixMilli() || q.ExpiresMs > board.BannedForever) {
-		return q, problem.New(problem.BadRequest, "expires_ms is not in the future; leave it out for a role without end")
+		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for a role that never expires")
 	}
 	if p = a.checkNotSelf(r, string(q.Name)); p != nil {
 		return q, p

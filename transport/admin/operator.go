@@ -38,7 +38,7 @@ func authorAndReason(r *http.Request, by, why string) (string, string, *problem.
 // It allows Unicode spaces and zero-width joiners.
 func TextFault(text string) string {
 	if n := len(text) - board.WhyBytesMax; n > 0 {
-		return fmt.Sprintf("the text is %d bytes too long, at most %d are kept", n, board.WhyBytesMax)
+		return fmt.Sprintf("the text is %d bytes too long. Shorten it to %d bytes", n, board.WhyBytesMax)
 	}
 	if !utf8.ValidString(text) {
 		return "the text is not UTF-8"

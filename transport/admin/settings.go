@@ -223,7 +223,7 @@ func notPlanned(s *board.Settings, id string) string {
 	for i := range s.Plan {
 		ids = append(ids, s.Plan[i].ID)
 	}
-	return fmt.Sprintf("there is no change %q. Planned are: %s", id, strings.Join(ids, ", "))
+	return fmt.Sprintf("there is no change %q. The planned changes are: %s", id, strings.Join(ids, ", "))
 }
 
 // faultsProblem lists the faults of invalid settings.

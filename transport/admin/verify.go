@@ -25,7 +25,7 @@ const progressEvery = 200 * time.Millisecond
 // postVerify replays all journals and streams its progress. It stops when the client disconnects.
 func (a *API) postVerify(w http.ResponseWriter, r *http.Request) {
 	if !a.verifying.TryLock() {
-		a.problems.Write(w, problem.New(problem.Running, "verify"))
+		a.problems.Write(w, problem.New(problem.Running, "another verify is running. Try again when it has finished"))
 		return
 	}
 	defer a.verifying.Unlock()

@@ -92,7 +92,7 @@ func (a *Authenticator) openToken(r *http.Request, token string, by Source) (Ide
 	case err != nil:
 		reason, detail = tokenForged, "the token was not made by this board, or for another way to sign in"
 	case found.Anonymous && a.hasChosenName(found.User):
-		refused.formerAnonymous, reason, detail = found.User, tokenReplaced, "that identity was given up for a name"
+		refused.formerAnonymous, reason, detail = found.User, tokenReplaced, "this anonymous visitor has since chosen a name"
 	default:
 		found.By = by
 		if found, err = a.lookUp(r, found); err == nil {

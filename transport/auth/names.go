@@ -52,13 +52,13 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 	if err := a.deps.Claims.CheckFree(user); err != nil {
 		return Identity{}, a.inviteProblem(err)
 	}
-	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
+	reserves := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
 	// An anonymous visitor's first name costs no sign-in quota. The claim ID, or else replacedSet, allows only one such name.
 	who, p := a.rename(r, current, user, current.Anonymous)
-	if p == nil && current.Anonymous && !owns && !a.replaced.add(current.User) {
+	if p == nil && current.Anonymous && !reserves && !a.replaced.add(current.User) {
 		who, p = a.rename(r, current, user, false) // a parallel request was faster
 	}
-	if p != nil || !owns {
+	if p != nil || !reserves {
 		return who, p
 	}
 	c := board.Claim{Password: a.hashPassword(user, password)}
@@ -115,7 +115,7 @@ func (a *Authenticator) hasChosenName(anonymous board.UserID) bool {
 }
 
 // isUnlimitedBot reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
-// Such programs use free names without claiming them. That is no privilege, so a wrong guess behind a proxy does no harm to others.
+// Such programs use free names without claiming them. This grants nothing, so it does no harm if a proxy makes a remote client look local.
 func (a *Authenticator) isUnlimitedBot(r *http.Request) bool {
 	peer := a.deps.Clients.Of(r)
 	return peer.Unlimited && r.Header.Get("Origin") == "" && (peer.Proxied() || r.Header.Get("X-Forwarded-For") == "")

@@ -67,7 +67,7 @@ func (l *Clients) detectProxy(r *http.Request, client *Conn) {
 		}
 	case r.Header[forwardedFor] != nil && len(l.cfg.TrustedProxies) == 0:
 		l.forwardOnce.Do(func() {
-			l.log.Warn("a limited address forwards for others, so all of them share its limits: if it is a proxy of yours, name it in --trusted-proxies",
+			l.log.Warn("requests come through an untrusted proxy, so all its clients share one address's limits. If it is your proxy, add it to --trusted-proxies",
 				"address", client.Addr, "connections_per_address", l.connectionsPerAddress(), "requests_per_second", l.requestsPerSecond())
 		})
 	}

@@ -95,7 +95,7 @@ var ownProblems = map[string]struct {
 	Upgrade:     {http.StatusUpgradeRequired, "This address takes websocket connections only."},
 	Connections: {http.StatusTooManyRequests, "Too many connections from your network: close other pages, try again in a moment, or ask the host."},
 	BoardLarge:  {http.StatusUnprocessableEntity, "The board is too large to be sent whole: fetch its chunks."},
-	Page:        {http.StatusBadRequest, "That page is not one of this history: begin at its newest page."},
+	Page:        {http.StatusBadRequest, "That page token does not belong to this history. Start again from the first page."},
 	Running:     {http.StatusConflict, "That is running already."},
 	Refused:     {http.StatusConflict, "That was refused: nothing has changed."},
 	Outcome:     {http.StatusServiceUnavailable, "Nobody knows yet whether that was done: look first, then ask again."},
