@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -85,7 +86,7 @@ func checkPictures(t *testing.T, out string, export func(...string) result) {
 	if r := export("-o", frames, "--format", "frames", "--every", "1m"); r.code != 0 || !strings.Contains(r.stdout, "ffmpeg") {
 		t.Errorf("frames: %+v", r)
 	}
-	if list, _ := filepath.Glob(filepath.Join(frames, "frame-*.png")); len(list) != 5 || filepath.Base(list[4]) != "frame-000005.png" {
+	if list, _ := filepath.Glob(filepath.Join(frames, "frame-*.png")); len(list) != 6 || filepath.Base(list[5]) != "frame-000006.png" {
 		t.Errorf("frames: %v", list)
 	}
 }
@@ -271,6 +272,27 @@ func TestExportSaysHowToImport(t *testing.T) {
 	if kept, err := os.ReadFile(own); r.code != 0 || err != nil || string(kept) != "[]" ||
 		!strings.Contains(r.stderr, "are not written: "+own+" exists") || !strings.Contains(r.stderr, "--palette PALETTE") {
 		t.Errorf("got %+v and the palette file %q, %v; want a warning and the file unchanged", r, kept, err)
+	}
+}
+
+// The last frame of a film is the finished picture, however the frames divide the time.
+func TestFilmEndsWithTheLastPlacement(t *testing.T) {
+	dir, _ := importSmallBoard(t)
+	const to = "1490991580000" // the time of a placement, which --to excludes
+	for _, c := range []struct{ span, film []string }{
+		{nil, []string{"--frames", "8"}},
+		{nil, []string{"--every", "2m"}},
+		{[]string{"--to", to}, []string{"--frames", "5"}},
+		{[]string{"--to", to}, []string{"--every", "1m"}},
+	} {
+		out := t.TempDir()
+		export := slices.Concat([]string{"export", "--data-dir", dir, "--rect", "0,0,150,90"}, c.span)
+		mustRun(t, slices.Concat(export, []string{"-o", filepath.Join(out, "end.png")})...)
+		mustRun(t, slices.Concat(export, []string{"-o", out, "--format", "frames"}, c.film)...)
+		frames, _ := filepath.Glob(filepath.Join(out, "frame-*.png"))
+		if readText(t, frames[len(frames)-1]) != readText(t, filepath.Join(out, "end.png")) {
+			t.Errorf("%v %v: the last frame differs from the board at the end", c.span, c.film)
+		}
 	}
 }
 

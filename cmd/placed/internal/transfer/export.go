@@ -242,24 +242,21 @@ func writeFile(path string, fill func(io.Writer) error) (err error) {
 
 // film writes a gif, or the pictures of a span as numbered files.
 func (c *ExportCommand) film(ctx context.Context, s *cli.Streams, src exportSource, format archive.Format, config *archive.ExportConfig) error {
-	film := archive.Film{Rect: config.Span.Rect, FromMs: config.Span.FromMs, ToMs: config.Span.ToMs, StepMs: c.Films.Every.Milliseconds()}
-	if film.FromMs == 0 || film.ToMs == 0 {
+	span := config.Span
+	if span.FromMs == 0 || span.ToMs == 0 {
 		firstMs, lastMs, err := src.times(ctx)
 		if err != nil {
 			return err
 		}
-		film.FromMs = cmp.Or(film.FromMs, firstMs)
-		film.ToMs = cmp.Or(film.ToMs, lastMs)
+		span.FromMs, span.ToMs = cmp.Or(span.FromMs, firstMs), cmp.Or(span.ToMs, lastMs+1)
 	}
-	if film.StepMs == 0 {
-		film.StepMs = max((film.ToMs-film.FromMs)/int64(c.Films.Frames-1), 1)
-	}
+	film := c.planFilm(span)
 	if err := film.Validate(); err != nil {
 		return cli.UsageError(err)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop() // stops reading the remaining placements
-	dots := src.dots(ctx, film.Rect, film.ToMs+1)
+	dots := src.dots(ctx, film.Rect, span.ToMs)
 	if format == formatGIF {
 		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
 		if err == nil && c.Out != "-" {
@@ -279,6 +276,23 @@ func (c *ExportCommand) film(ctx context.Context, s *cli.Streams, src exportSour
 		fmt.Fprintf(s.Out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
 	}
 	return err
+}
+
+// planFilm spaces the frames over a span. It rounds up, so that the last frame shows the span's last placement.
+func (c *ExportCommand) planFilm(span archive.Span) archive.Film {
+	film := archive.Film{Rect: span.Rect, FromMs: span.FromMs, ToMs: span.ToMs - 1, StepMs: c.Films.Every.Milliseconds()}
+	lengthMs := film.ToMs - film.FromMs
+	if lengthMs < 0 {
+		return film // Validate refuses it
+	}
+	steps := int64(c.Films.Frames - 1)
+	if film.StepMs == 0 {
+		film.StepMs = max((lengthMs+steps-1)/steps, 1)
+	} else {
+		steps = (lengthMs + film.StepMs - 1) / film.StepMs
+	}
+	film.ToMs = film.FromMs + steps*film.StepMs
+	return film
 }
 
 // filmCommand returns the ffmpeg command that turns the frames in a folder into a video.
