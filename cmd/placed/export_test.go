@@ -296,6 +296,20 @@ func TestFilmEndsWithTheLastPlacement(t *testing.T) {
 	}
 }
 
+// An export must not replace what is not a regular file, such as /dev/stdout.
+func TestExportWritesThroughLinks(t *testing.T) {
+	dir, rows := importSmallBoard(t)
+	target := tempFile(t, "target", "old")
+	link := filepath.Join(t.TempDir(), "link.csv")
+	if err := os.Symlink(target, link); err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, "export", "--data-dir", dir, "--names", "-o", link)
+	if got := readText(t, target); !strings.Contains(got, rows[0]) {
+		t.Errorf("the link's target holds %.50q, want the export", got)
+	}
+}
+
 // TestFilmCommand: the printed ffmpeg command makes a film of a board of odd size, whatever the folder's name.
 func TestFilmCommand(t *testing.T) {
 	work := t.TempDir()

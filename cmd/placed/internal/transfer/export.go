@@ -217,8 +217,15 @@ func (c *ExportCommand) write(s *cli.Streams, fill func(io.Writer) error) error 
 	return writeFile(c.Out, fill)
 }
 
-// writeFile writes a file atomically. It compresses the content if the name ends in .gz.
+// writeFile writes a file atomically. It writes directly to a device, pipe or symbolic link, because a rename would replace those.
 func writeFile(path string, fill func(io.Writer) error) (err error) {
+	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
+		if err != nil {
+			return fmt.Errorf("export: %w", err)
+		}
+		return errors.Join(writeContent(file, path, fill), file.Close())
+	}
 	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
@@ -228,16 +235,19 @@ func writeFile(path string, fill func(io.Writer) error) (err error) {
 			err = errors.Join(err, os.Remove(file.Name()))
 		}
 	}()
-	if strings.HasSuffix(strings.ToLower(path), ".gz") {
-		compressed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
-		err = errors.Join(fill(compressed), compressed.Close())
-	} else {
-		err = fill(file)
-	}
-	if err = errors.Join(err, file.Chmod(0o644), file.Close()); err != nil {
+	if err = errors.Join(writeContent(file, path, fill), file.Chmod(0o644), file.Close()); err != nil {
 		return err
 	}
 	return os.Rename(file.Name(), path)
+}
+
+// writeContent calls fill, and compresses its output if path ends in .gz.
+func writeContent(w io.Writer, path string, fill func(io.Writer) error) error {
+	if !strings.HasSuffix(strings.ToLower(path), ".gz") {
+		return fill(w)
+	}
+	compressed, _ := gzip.NewWriterLevel(w, gzip.BestSpeed) // fails only for an invalid level
+	return errors.Join(fill(compressed), compressed.Close())
 }
 
 // film writes a gif, or the pictures of a span as numbered files.
