@@ -1,0 +1,80 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+)
+
+// film writes a gif, or the pictures of a span as numbered files.
+func (c *ExportCommand) film(ctx context.Context, s *cli.Streams, src exportSource, format archive.Format, config *archive.ExportConfig) error {
+	span := config.Span
+	if span.FromMs == 0 || span.ToMs == 0 {
+		firstMs, lastMs, err := src.times(ctx)
+		if err != nil {
+			return err
+		}
+		span.FromMs, span.ToMs = cmp.Or(span.FromMs, firstMs), cmp.Or(span.ToMs, lastMs+1)
+	}
+	film := c.planFilm(span)
+	if err := film.Validate(); err != nil {
+		return cli.UsageError(err)
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop() // stops reading the remaining placements
+	dots := src.dots(ctx, film.Rect, span.ToMs)
+	if format == formatGIF {
+		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
+		if err == nil && c.Out != "-" {
+			fmt.Fprintf(s.Out, "the film is in %s\n", c.Out)
+		}
+		return err
+	}
+	if err := os.MkdirAll(c.Out, 0o755); err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	n := 0
+	err := film.Frames(dots, func(_ int64, p *archive.Picture, _ archive.Changed) error {
+		n++
+		return writePicture(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)), p, config.Palette)
+	})
+	if err == nil {
+		fmt.Fprintf(s.Out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
+	}
+	return err
+}
+
+// planFilm spaces the frames over a span. It rounds up, so that the last frame shows the span's last placement.
+func (c *ExportCommand) planFilm(span archive.Span) archive.Film {
+	film := archive.Film{Rect: span.Rect, FromMs: span.FromMs, ToMs: span.ToMs - 1, StepMs: c.Films.Every.Milliseconds()}
+	lengthMs := film.ToMs - film.FromMs
+	if lengthMs < 0 {
+		return film // Validate refuses it
+	}
+	steps := int64(c.Films.Frames - 1)
+	if film.StepMs == 0 {
+		film.StepMs = max((lengthMs+steps-1)/steps, 1)
+	} else {
+		steps = (lengthMs + film.StepMs - 1) / film.StepMs
+	}
+	film.ToMs = film.FromMs + steps*film.StepMs
+	return film
+}
+
+// filmCommand returns the ffmpeg command that turns the frames in a folder into a video.
+// It pads the size to even numbers, which most players need.
+// It limits the frame count, because the folder may hold frames from an earlier export.
+func filmCommand(folder string, count, fps int) string {
+	pictures := filepath.Join(strings.ReplaceAll(folder, "%", "%%"), "frame-%06d.png")
+	if !filepath.IsAbs(pictures) && strings.Contains(pictures, ":") {
+		pictures = "./" + pictures // else ffmpeg reads what is before the colon as a protocol
+	}
+	return fmt.Sprintf("ffmpeg -framerate %d -i %s -frames:v %d -vf 'pad=ceil(iw/2)*2:ceil(ih/2)*2' -pix_fmt yuv420p film.mp4", fps, cli.ShellQuote(pictures), count)
+}
