@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -54,15 +55,30 @@ func Interactive() bool {
 	return err != nil || !os.SameFile(in, null)
 }
 
-// Confirm prompts for confirmation of a destructive action. It fails without a terminal.
-func Confirm(s *Streams, what string) error {
+// Confirm prompts for confirmation of a destructive action. It fails without a terminal, and when ctx ends, as it does at Ctrl-C.
+func Confirm(ctx context.Context, s *Streams, what string) error {
 	if !Interactive() {
 		return UsageError(errors.New(what + " Confirm with --yes"))
 	}
 	fmt.Fprintf(s.Err, "%s\nType yes to continue: ", what)
-	var answer string
-	if _, err := fmt.Fscanln(os.Stdin, &answer); err != nil || strings.ToLower(answer) != "yes" {
+	if !answersYes(ctx, os.Stdin) {
 		return errors.New("not confirmed: nothing has changed (--yes skips this question)")
 	}
 	return nil
+}
+
+// answersYes reports whether the next line is "yes". If ctx ends first, it returns false and abandons the read.
+func answersYes(ctx context.Context, in io.Reader) bool {
+	yes := make(chan bool, 1)
+	go func() {
+		var answer string
+		_, err := fmt.Fscanln(in, &answer)
+		yes <- err == nil && strings.EqualFold(answer, "yes")
+	}()
+	select {
+	case answer := <-yes:
+		return answer
+	case <-ctx.Done():
+		return false
+	}
 }

@@ -39,7 +39,7 @@ func (c *boardReset) Run(ctx context.Context, root *Command, s *cli.Streams) err
 	}
 	if !c.Yes {
 		what := fmt.Sprintf("The board %s will be backed up, then replaced by an empty one. People online: %d.", status.Epoch, status.Online)
-		if err := cli.Confirm(s, what); err != nil {
+		if err := cli.Confirm(ctx, s, what); err != nil {
 			return err
 		}
 	}

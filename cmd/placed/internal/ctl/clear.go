@@ -54,7 +54,7 @@ func confirmClear(ctx context.Context, root *Command, s *cli.Streams, rect board
 	if err != nil || plan.Tiles == 0 {
 		return err
 	}
-	return cli.Confirm(s, clearText(&plan))
+	return cli.Confirm(ctx, s, clearText(&plan))
 }
 
 func clearText(p *board.RollbackPlan) string {

@@ -110,7 +110,7 @@ func confirmShrink(ctx context.Context, root *Command, s *cli.Streams, patch *bo
 	if next.Width < 1 || next.Height < 1 || 2*next.Width*next.Height >= before.Width*before.Height {
 		return nil
 	}
-	return cli.Confirm(s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d for everybody. The tiles outside are hidden until it grows again.",
+	return cli.Confirm(ctx, s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d for everybody. The tiles outside are hidden until it grows again.",
 		before.Width, before.Height, next.Width, next.Height))
 }
 
