@@ -8,11 +8,13 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -27,17 +29,19 @@ func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system
 	fmt.Fprintf(s.Out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
 		time.Duration(settings.CooldownMs)*time.Millisecond, c.storeLocation())
 	c.warnIgnoredFlags(s, settings.Settings)
+	for _, warning := range c.forgottenFlags() {
+		fmt.Fprintf(s.Err, "WARNING: %s\n", warning)
+	}
 	host, port, err := net.SplitHostPort(server.Addr().String())
 	if err != nil {
 		return
 	}
 	address, err := netip.ParseAddr(host)
 	loopback := err == nil && address.IsLoopback()
-	fmt.Fprintf(s.Out, "  board      %slocalhost:%s%s\n", c.scheme(), port, c.BasePath)
-	if !loopback {
-		for _, a := range lan.Addresses(address) {
-			fmt.Fprintf(s.Out, "             %s%s%s\n", c.scheme(), net.JoinHostPort(a, port), c.BasePath)
-		}
+	label := "board"
+	for _, host := range boardHosts(address) {
+		fmt.Fprintf(s.Out, "  %-10s %s%s%s\n", label, c.scheme(), net.JoinHostPort(host, port), c.BasePath)
+		label = ""
 	}
 	if a := server.AdminAddr(); a != nil {
 		c.announceAdmin(s, a)
@@ -53,6 +57,17 @@ func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system
 	}
 	fmt.Fprintf(s.Err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
 		"New identities are limited to %d per hour for each network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
+}
+
+// boardHosts returns the hosts under which people reach a listener on address.
+func boardHosts(address netip.Addr) []string {
+	switch {
+	case address.IsUnspecified():
+		return append([]string{"localhost"}, lan.Addresses(address)...)
+	case address == netip.AddrFrom4([4]byte{127, 0, 0, 1}), address == netip.IPv6Loopback():
+		return []string{"localhost"}
+	}
+	return []string{address.String()}
 }
 
 // announceAdmin prints the address of the operators' listener, and a command that reaches it.
@@ -90,6 +105,24 @@ func (c *serveCommand) warnIgnoredFlags(s *cli.Streams, current board.Settings) 
 		fmt.Fprintf(s.Err, "WARNING: %s changed nothing: this board already exists and keeps its settings. To change them, use placed ctl settings set.\n",
 			strings.Join(ignored, ", "))
 	}
+}
+
+// forgottenFlags returns a warning for each flag that is probably missing, because other flags do nothing without it.
+func (c *serveCommand) forgottenFlags() (warnings []string) {
+	if c.EdgeOf != "" {
+		return nil // an edge has no store, and finds its own addresses
+	}
+	if c.Store != "cassandra" && (c.CreateSchema || !slices.Equal(c.CassandraHosts, []string{defaultCassandraHost})) {
+		warnings = append(warnings, "this node does not use Cassandra. To use it, add --store cassandra.")
+	}
+	gossipHost, _, _ := net.SplitHostPort(c.GossipListen)
+	switch {
+	case c.GossipListen == "" && (c.RemoteListen != defaultRemoteListen || c.Advertise != "" || c.GossipKeys != "" || c.ClusterCert != ""):
+		warnings = append(warnings, "no other node can join this one. To allow that, add --gossip-listen.")
+	case c.GossipListen != "" && !cluster.IsLoopback(gossipHost) && c.RemoteListen == defaultRemoteListen:
+		warnings = append(warnings, "other machines cannot send messages to "+defaultRemoteListen+". Set --remote-listen to an address that they can reach.")
+	}
+	return warnings
 }
 
 // storeLocation describes where the board is stored.

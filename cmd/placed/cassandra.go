@@ -20,6 +20,9 @@ import (
 // cassandraPasswordVariable is the variable with the password of --cassandra-user: other processes can read flags.
 const cassandraPasswordVariable = "PLACED_CASSANDRA_PASSWORD"
 
+// defaultCassandraHost is the default of --cassandra-hosts.
+const defaultCassandraHost = "127.0.0.1:9042"
+
 // cassandraFlags say where Cassandra is and how a board is kept there.
 type cassandraFlags struct {
 	CassandraHosts      []string `default:"127.0.0.1:9042" help:"Contact points; the other hosts of the data centre are found through them."`

@@ -3,6 +3,7 @@ package main
 import (
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
@@ -142,6 +145,37 @@ func TestStartupErrors(t *testing.T) {
 	r := serveIn(filepath.Join(dir, "e"))
 	if r.code == 0 || !isOneLine(r.stderr) || !strings.Contains(r.stderr, "session key") {
 		t.Errorf("a short session key: %+v", r)
+	}
+}
+
+func TestServeWarnsOfForgottenFlags(t *testing.T) {
+	for flags, want := range map[string]string{
+		"":                                  "",
+		"--store cassandra --create-schema": "",
+		"--gossip-listen 127.0.0.1:7946":    "",
+		"--gossip-listen 192.0.2.1:7946 --remote-listen 192.0.2.1:77": "",
+		"--edge-of 192.0.2.1:7947 --advertise 192.0.2.2":              "",
+		"--create-schema":                "add --store cassandra",
+		"--cassandra-hosts 192.0.2.1":    "add --store cassandra",
+		"--remote-listen 192.0.2.1:7947": "add --gossip-listen",
+		"--gossip-listen 192.0.2.1:7946": "Set --remote-listen",
+	} {
+		var command serveCommand
+		if _, err := kong.Must(&command).Parse(strings.Fields(flags)); err != nil { // only parses: nothing is started
+			t.Fatal(err)
+		}
+		if got := strings.Join(command.forgottenFlags(), "\n"); want == "" && got != "" || !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", flags, got, want)
+		}
+	}
+}
+
+// A listener on one address cannot be reached as localhost.
+func TestServePrintsAnAddressThatWorks(t *testing.T) {
+	for address, want := range map[string]string{"127.0.0.1": "localhost", "::1": "localhost", "::": "localhost", "127.0.0.2": "127.0.0.2", "192.0.2.1": "192.0.2.1"} {
+		if got := boardHosts(netip.MustParseAddr(address))[0]; got != want {
+			t.Errorf("listening on %s: got %s first, want %s", address, got, want)
+		}
 	}
 }
 
