@@ -224,15 +224,8 @@ func (c *Cluster) reportView(v *View) {
 
 // detectPauses notices that the process did not run for a while, because it was stopped or its machine was suspended or overloaded.
 func (c *Cluster) detectPauses() {
-	tick := time.NewTicker(pauseTick)
-	defer tick.Stop()
 	last := time.Now()
-	for {
-		select {
-		case <-c.ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for c.sleep(pauseTick) {
 		now := time.Now()
 		// The monotonic clock stands still while a machine is suspended, the wall clock does not.
 		gap := max(now.Sub(last), now.Round(0).Sub(last.Round(0))) - pauseTick

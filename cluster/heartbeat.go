@@ -7,14 +7,7 @@ import (
 
 // sendHeartbeats sends heartbeats to every member over the message connections, and evaluates those that arrive.
 func (c *Cluster) sendHeartbeats() {
-	ticker := time.NewTicker(heartbeatEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-c.ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for c.sleep(heartbeatEvery) {
 		v := c.View()
 		c.linksMu.Lock()
 		now := time.Now()

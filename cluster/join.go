@@ -23,14 +23,7 @@ func (c *Cluster) Join(address string) error {
 
 // rejoinLoop keeps trying to reach nodes that should be members but are not, for example after a network failure or while all nodes start.
 func (c *Cluster) rejoinLoop() {
-	ticker := time.NewTicker(c.config.RejoinEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-c.ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for c.sleep(c.config.RejoinEvery) {
 		if err := c.joinMissing(c.ctx); isIncompatible(err) {
 			c.reportOutsider("gossip", err)
 		}

@@ -1,6 +1,9 @@
 package cluster
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
 
 // Reasons for which a message between nodes is dropped.
 const (
@@ -37,17 +40,18 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
+	register := promauto.With(r)
 	counter := func(name, help string) prometheus.Counter {
-		return prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
+		return register.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
 	}
 	m := &metrics{
-		dropped: prometheus.NewCounterVec(prometheus.CounterOpts{
+		dropped: register.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cluster_dropped_total", Help: "Messages between nodes that were dropped, by reason.",
 		}, []string{"reason"}),
-		members: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		members: register.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "placed_cluster_members", Help: "Members that this node sees alive, itself included, by state.",
 		}, []string{"state"}),
-		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
+		refused: register.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cluster_refused_total", Help: "Contacts from outside the cluster that were refused: TLS handshakes, messages that no node sends, gossip of others.",
 		}, []string{"what"}),
 		sentPackets:  counter("placed_cluster_sent_packets_total", "Packets sent to other nodes."),
@@ -57,17 +61,15 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		views:        counter("placed_cluster_view_changes_total", "Changes of the view of the members."),
 		pauses:       counter("placed_cluster_pauses_total", "Pauses of this process that were detected."),
 		gone:         counter("placed_cluster_gone_total", "Members whose process was found gone by a refused connection, before gossip."),
-		suspicions: prometheus.NewCounterVec(prometheus.CounterOpts{
+		suspicions: register.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cluster_suspicions_total", Help: "Steps of gossip's suspicion: this node suspected a member, refuted a suspicion of itself, or declared a suspect dead.",
 		}, []string{"step"}),
 		relayed:      counter("placed_cluster_passed_on_total", "Packets passed on between two nodes that have no link."),
 		gossipErrors: counter("placed_cluster_gossip_errors_total", "Errors and warnings that memberlist reported."),
+		unreachable: register.NewGauge(prometheus.GaugeOpts{
+			Name: "placed_cluster_unreachable", Help: "Addresses to join, and of former members, that did not answer the last attempt.",
+		}),
 	}
-	m.unreachable = prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "placed_cluster_unreachable", Help: "Addresses to join, and of former members, that did not answer the last attempt.",
-	})
-	r.MustRegister(m.unreachable, m.dropped, m.members, m.refused, m.sentPackets, m.sentMessages, m.sentBytes, m.received,
-		m.views, m.pauses, m.gone, m.suspicions, m.relayed, m.gossipErrors)
 	for _, reason := range dropReasons {
 		m.dropped.WithLabelValues(reason)
 	}

@@ -139,20 +139,16 @@ func (w *packetWriter) close() {
 func (p *peer) run() {
 	config := &p.packetWriter.cluster.config
 	var sent time.Time
-	linger := time.NewTimer(0)
-	defer linger.Stop()
-	<-linger.C
 	for {
 		select {
 		case <-p.gone:
 			return
 		case <-p.signal:
 		}
-		linger.Reset(max(config.Linger, config.PacketEvery-time.Since(sent)))
 		select {
 		case <-p.gone:
 			return
-		case <-linger.C:
+		case <-time.After(max(config.Linger, config.PacketEvery-time.Since(sent))):
 		}
 		p.flush()
 		sent = time.Now()

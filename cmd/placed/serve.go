@@ -229,7 +229,7 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 // openStore opens the chosen store.
 func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics prometheus.Registerer, sessionKey []byte) (store.Store, error) {
 	if c.EdgeOf != "" {
-		return asStore(c.openEdgeStore(ctx, log, sessionKey))
+		return c.openEdgeStore(ctx, log, sessionKey)
 	}
 	shared := c.role() == actors.RoleOwnerWithEdges // its edges also write invites to this store
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
@@ -245,7 +245,7 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 		if err != nil {
 			return nil, err
 		}
-		return asStore(c.cassandraFlags.open(ctx, config))
+		return c.cassandraFlags.open(ctx, config)
 	default:
 		st, err := datadir.Open(c.DataDir, log)
 		if err != nil {
@@ -254,14 +254,6 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 		st.Shared = shared
 		return st, nil
 	}
-}
-
-// asStore converts a concrete store to a store.Store. On an error it returns a nil interface, not a typed nil.
-func asStore[S store.Store](s S, err error) (store.Store, error) {
-	if err != nil {
-		return nil, err
-	}
-	return s, nil
 }
 
 func buildInfo() prometheus.Collector {

@@ -100,10 +100,6 @@ type regionSize struct {
 // Run changes the region size.
 func (c regionSize) Run(ctx context.Context, root *Command, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
-		current, err := a.Settings(ctx)
-		if err != nil {
-			return current, err
-		}
-		return a.ChangeSettings(ctx, current.Version, client.SettingsPatch{RegionSize: &c.Size}, c.Why)
+		return changeSettings(ctx, a, client.SettingsChange{Patch: &board.SettingsPatch{RegionSize: &c.Size}, Why: c.Why}, nil)
 	}, printSettings)
 }
