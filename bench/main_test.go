@@ -102,6 +102,7 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"memory", "--users", "-1"},
 		{"tile-details", "--read-rate", "-1"},
 		{"slow-readers", "--readers", "4", "--stopped", "4"},
+		{"slow-readers", "--users", "0"},
 	} {
 		code, stdout, stderr := bench(t, args...)
 		if code != measure.ExitUsage || strings.Count(strings.TrimSpace(stderr), "\n") != 0 || !strings.HasPrefix(stderr, "bench: ") || stdout != "" {
@@ -169,6 +170,7 @@ func TestClientFrame(t *testing.T) {
 
 // TestStormAgainstARealNode runs the commands that verify a board end to end against one node.
 func TestStormAgainstARealNode(t *testing.T) {
+	t.Setenv("PLACED_ADMIN_TOKEN", strings.Repeat("a", 32)) // left over from an earlier run; the new node must make its own
 	node, err := target.Start(t.Context(), target.Options{Cooldown: 50 * time.Millisecond, Store: "mem", Width: 300, Height: 200})
 	if err != nil {
 		t.Fatal(err)

@@ -30,6 +30,9 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 		return usageError(fmt.Errorf("stopped %d, duration %v and pairs %d must be above 0, and readers %d above stopped",
 			c.Stopped, c.Duration, c.Pairs, c.Readers))
 	}
+	if c.Users < 1 || c.Rate <= 0 {
+		return usageError(fmt.Errorf("users %d and rate %g must be above 0", c.Users, c.Rate))
+	}
 	out.results = c.Results
 	srv, err := c.open(ctx, boardSide, boardSide, 0)
 	if err != nil {

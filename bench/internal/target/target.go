@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -153,8 +154,10 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.cmd = exec.Command(n.binary, n.arguments()...)
 	n.cmd.Stdout, n.cmd.Stderr = n.log, n.log
+	// That token is meant for a node given with --admin. With it, this node would write none of its own.
+	n.cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PLACED_ADMIN_TOKEN=") })
 	if n.clusterFlags != nil {
-		n.cmd.Env = append(os.Environ(), sessionKey)
+		n.cmd.Env = append(n.cmd.Env, sessionKey)
 	}
 	start := time.Now()
 	if err := n.cmd.Start(); err != nil {
