@@ -30,7 +30,7 @@ const (
 	crowdCooldown = 50 * time.Millisecond
 	// nodeFilesSpare is how many file descriptors a node needs besides its sessions.
 	nodeFilesSpare = 1000
-	// The raw sends go to at most rawSocketsMax sockets, rawBursts times.
+	// The raw baseline sends rawBursts frames to each of at most rawSocketsMax sockets.
 	rawSocketsMax = 16_000
 	rawBursts     = 7
 )

@@ -186,7 +186,7 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 
 // NotifyConflict implements memberlist.ConflictDelegate.
 func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
-	d.c.reportOutsider("gossip", fmt.Errorf("%s and %s both advertise the message address %s", existing.Address(), other.Address(), existing.Name))
+	d.c.reportOutsider("gossip", fmt.Errorf("%s and %s both advertise the message address %s: give each node its own", existing.Address(), other.Address(), existing.Name))
 }
 
 // checkMember returns why a node cannot be a member.

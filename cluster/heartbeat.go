@@ -22,7 +22,11 @@ func (c *Cluster) sendHeartbeats() {
 			}
 		}
 		if c.isolated.Swap(isolated) != isolated {
-			c.config.Logger.Warn("connectivity to the other nodes changed", "sufficient", !isolated, "faulty_links", len(faults))
+			text := "this node reaches enough others again"
+			if isolated {
+				text = "this node reaches too few others, so it gives up its shards and regions"
+			}
+			c.config.Logger.Warn(text, "faulty_links", len(faults))
 			c.announceState(c.ctx)
 		}
 	}

@@ -247,7 +247,7 @@ func (c *Cluster) receive(ctx actor.Context) {
 		return
 	}
 	if err := c.handlePacket(&p); err != nil {
-		c.drop(dropMalformed, fmt.Errorf("a packet from %q is truncated: %w", p.from, err))
+		c.drop(dropMalformed, fmt.Errorf("cannot decode a packet from %q: %w", p.from, err))
 	}
 }
 

@@ -187,7 +187,7 @@ func (n *node) reloadOnHangup() {
 // reloadKeys reloads the gossip keys. Without a key file it only logs: SIGHUP must still be handled, or it would end the process.
 func (n *node) reloadKeys() {
 	if n.keysFile == "" {
-		n.log.Info("nothing to read again at SIGHUP: there is no --gossip-keys file")
+		n.log.Info("ignored SIGHUP: there is no --gossip-keys file to reload")
 		return
 	}
 	keys, err := readGossipKeys(n.keysFile)
@@ -198,7 +198,7 @@ func (n *node) reloadKeys() {
 		n.log.Error("cannot reload the gossip keys; the old ones stay in use", "error", err)
 		return
 	}
-	n.log.Info("gossip keys read again", "keys", len(keys))
+	n.log.Info("reloaded the gossip keys", "keys", len(keys))
 }
 
 // readGossipKeys reads the key file, after checking its permissions.

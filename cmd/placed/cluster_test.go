@@ -78,7 +78,7 @@ func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 	awaitMembers(2, a, b)
 	for i, step := range [][]string{{old, next}, {next, old}, {next}} {
 		write("keys", step...)
-		hangup("gossip keys read again", i+1)
+		hangup("reloaded the gossip keys", i+1)
 		awaitMembers(2, a, b)
 	}
 	write("keys", "no key")

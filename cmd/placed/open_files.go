@@ -6,7 +6,7 @@ import "fmt"
 // keeps half.
 const reservedFiles = 1000
 
-// sessionsWithin returns how many of the wanted sessions fit a limit of open files. A limit of 0 means none.
+// sessionsWithin returns how many of the wanted sessions fit a limit of open files. 0 means that there is no limit.
 func sessionsWithin(wanted, fileLimit int) int {
 	if fileLimit == 0 {
 		return wanted

@@ -140,7 +140,7 @@ func (d *Draws) Event(at time.Duration, user int) Event {
 // Uint64 draws a number, for a nonce.
 func (d *Draws) Uint64() uint64 { return d.rng.Uint64() }
 
-// Duration returns a random duration in [0, most).
+// Duration returns a random duration in [0, limit).
 func (d *Draws) Duration(limit time.Duration) time.Duration {
 	return time.Duration(d.rng.Int64N(int64(max(1, limit))))
 }

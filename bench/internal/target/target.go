@@ -61,7 +61,7 @@ type Node struct {
 	cmd          *exec.Cmd
 	log          *os.File
 	exited       chan struct{} // closed when the process has ended
-	exitErr      error         // read after ended
+	exitErr      error         // valid once exited is closed
 }
 
 // Start builds the program if necessary and starts the nodes one by one, waiting up to a minute for each. It returns the first node.

@@ -95,7 +95,7 @@ func (settingsHistory) Run(ctx context.Context, root *Command, s *cli.Streams) e
 // settingsSet changes settings now. --frozen-from and --frozen-until also plan a change for later.
 type settingsSet struct {
 	patchFlags
-	FrozenUntil parse.When `env:"-" xor:"until,opening" placeholder:"TIME" help:"Freeze the board until this time (22:00, '2026-12-24 20:00' or 2h). The freeze starts now, unless --frozen-from names an earlier time than this. Replaces the planned opening."`
+	FrozenUntil parse.When `env:"-" xor:"until,opening" placeholder:"TIME" help:"Freeze the board until this time (22:00, '2026-12-24 20:00' or 2h). The freeze starts now, or at --frozen-from if that comes before this time. Replaces the planned opening."`
 	FrozenFrom  parse.When `env:"-" placeholder:"TIME" help:"Freeze the board at this time. Replaces the planned closing."`
 
 	CancelOpening bool     `env:"-" xor:"opening" help:"Take the next opening off the plan: a frozen board stays frozen until you open it (--no-frozen)."`

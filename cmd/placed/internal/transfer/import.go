@@ -104,16 +104,17 @@ func (c *ImportCommand) printReport(s *cli.Streams, report *archive.ImportReport
 		cli.FormatCount(report.Placements, "placement"), cli.FormatCount(report.Users, "user"), cli.FormatCount(report.Rows, "row"),
 		cli.FormatTime(report.FirstMs), cli.FormatTime(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(),
 		cli.FormatCount(report.BadRows, "row"))
-	fmt.Fprintf(s.Out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, cli.ShellQuote(c.DataDir))
+	fmt.Fprintf(s.Out, "to serve the board (epoch %016x): placed --data-dir %s\n", report.Epoch, cli.ShellQuote(c.DataDir))
 }
 
 // explain adds recovery advice to an error.
 func (c *ImportCommand) explain(ctx context.Context, err error) error {
+	discard := "placed import --discard --data-dir " + cli.ShellQuote(c.DataDir)
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("%w: interrupted: run the same command to resume, or placed import --discard to remove the partial import", err)
+		return fmt.Errorf("%w: interrupted: run the same command to resume, or remove the partial import: %s", err, discard)
 	case errors.Is(err, archive.ErrOtherImport):
-		return fmt.Errorf("%w: finish that import with the same files and flags, or remove it: placed import --discard --data-dir %s", err, c.DataDir)
+		return fmt.Errorf("%w: finish that import with the same files and flags, or remove it: %s", err, discard)
 	case errors.Is(err, archive.ErrBoardExists):
 		return fmt.Errorf("%w: give an empty --data-dir (%s has a board)", err, c.DataDir)
 	case errors.Is(err, archive.ErrBadRows):

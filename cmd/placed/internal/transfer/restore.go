@@ -72,7 +72,7 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	}
 	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, cli.FormatTime(m.AtMs))
 	if result.Bans+result.Invites > 0 {
-		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: bans or unbans of %s, %s of invites.\n",
+		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: the bans or unbans of %s, and %s to invites.\n",
 			cli.FormatCount(result.Bans, "user"), cli.FormatCount(result.Invites, "change"))
 	}
 	if result.Replaced != "" {
