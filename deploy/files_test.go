@@ -87,7 +87,7 @@ func TestEveryAlertIsDocumented(t *testing.T) {
 		sections[name] = text
 	}
 	for _, r := range rules(t) {
-		for _, part := range []string{"- **Means:** ", "- **Look at:** ", "- **Do:** "} {
+		for _, part := range []string{".\n**Check:** ", "\n**Do:** "} { // the first one follows the alert's meaning
 			if !strings.Contains(sections[r.Alert], part) {
 				t.Errorf("the section on %s in docs/alerts.md lacks %q", r.Alert, part)
 			}

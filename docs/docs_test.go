@@ -16,7 +16,7 @@ const root = ".."
 // checked lists the documents that TestNamesExist reads.
 var checked = []string{
 	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/moderation.md",
-	"docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/host-an-event.md", "docs/adr/*.md",
+	"docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/failures.md", "docs/host-an-event.md", "docs/adr/*.md",
 }
 
 // documents returns the paths of the documents that the patterns name; each pattern names at least one.
@@ -106,18 +106,25 @@ func TestNoBrokenLinks(t *testing.T) {
 
 // The documents are a short manual. When one reaches its limit, cut it or move a topic to a page of its own.
 func TestDocumentsStayShort(t *testing.T) {
-	for pattern, linesMax := range map[string]int{
-		"README.md":          100,
-		"ARCHITECTURE.md":    140,
-		"CONTRIBUTING.md":    80,
-		"bench/README.md":    70,
-		"docs/operations.md": 240,
-		"docs/protocol.md":   480,
-		"docs/adr/*.md":      20,
+	for pattern, limit := range map[string]struct{ lines, words int }{
+		"README.md":             {100, 700},
+		"ARCHITECTURE.md":       {140, 1900},
+		"CONTRIBUTING.md":       {80, 900},
+		"CHANGELOG.md":          {60, 700},
+		"bench/README.md":       {70, 800},
+		"client/web/README.md":  {20, 200},
+		"docs/alerts.md":        {110, 1200},
+		"docs/api-2017.md":      {50, 900},
+		"docs/data.md":          {70, 1300},
+		"docs/host-an-event.md": {40, 700},
+		"docs/operations.md":    {240, 3600},
+		"docs/protocol.md":      {480, 5000},
+		"docs/adr/*.md":         {20, 400},
 	} {
 		for _, path := range documents(t, pattern) {
-			if n := strings.Count(read(t, path), "\n"); n > linesMax {
-				t.Errorf("%s has %d lines, want at most %d", path, n, linesMax)
+			text := read(t, path)
+			if lines, words := strings.Count(text, "\n"), len(strings.Fields(text)); lines > limit.lines || words > limit.words {
+				t.Errorf("%s has %d lines and %d words, want at most %d and %d", path, lines, words, limit.lines, limit.words)
 			}
 		}
 	}
