@@ -298,7 +298,7 @@ func TestDropsAreLogged(t *testing.T) {
 		{from(func(i *Identity) { i.Board = "board-2" }).Pack(&to), dropBoard, "is for another board"},
 		{from(func(i *Identity) { i.Protocol = 9 }).Pack(&to), dropProtocol, "another version of the protocol"},
 		{from(func(*Identity) {}).Pack(&older), dropIncarnation, "for another run of the process"},
-		{whole[:len(whole)-1], dropMalformed, "is truncated"},
+		{whole[:len(whole)-1], dropMalformed, "cannot decode"},
 	} {
 		data, err := proto.Marshal(wrapperspb.Bytes(c.packet))
 		if err != nil {
