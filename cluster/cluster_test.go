@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // TestNodesFindEachOther lets three nodes join, agree on owners, talk, drain, leave and die.
@@ -48,9 +49,7 @@ func TestNodesFindEachOther(t *testing.T) {
 
 // TestRejoinAfterFullStop starts nodes before those that they should join, and restarts one at its old address.
 func TestRejoinAfterFullStop(t *testing.T) {
-	first := startNode(t)
-	gossip, remote := first.GossipAddress(), first.Address()
-	first.close()
+	gossip, remote := testport.Cluster.Free(t), testport.Cluster.Free(t)
 	second := startNode(t, gossip)
 	if n := len(second.View().Members); n != 1 {
 		t.Fatalf("got %d members, want 1", n)
@@ -75,9 +74,7 @@ func TestRejoinAfterFullStop(t *testing.T) {
 
 // TestDeadMembersAreRetried: nodes retry a dead member for a day. They do not report one that has left on purpose, even if Config.Join names it.
 func TestDeadMembersAreRetried(t *testing.T) {
-	first := startNode(t)
-	gossip := first.GossipAddress()
-	first.close()
+	gossip := testport.Cluster.Free(t)
 	a := startNode(t, gossip)
 	b := startNode(t, a.GossipAddress())
 	leaving := startWith(t, func(c *Config) { c.GossipListen, c.Join = gossip, []string{a.GossipAddress()} })
@@ -322,9 +319,7 @@ func TestAddressesInUse(t *testing.T) {
 
 // TestNobodyToJoin: a node that reaches nobody logs it, serves alone, and joins the others when they start.
 func TestNobodyToJoin(t *testing.T) {
-	first := startNode(t)
-	gossip := first.GossipAddress()
-	first.close()
+	gossip := testport.Cluster.Free(t)
 	log := &testlog.Buffer{}
 	a := startWith(t, func(c *Config) {
 		logTo(log)(c)

@@ -8,12 +8,16 @@ import (
 	"github.com/asynkron/protoactor-go/remote"
 
 	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // TestGoneProcess: a member whose process has died leaves the view long before gossip could notice.
 func TestGoneProcess(t *testing.T) {
 	slow := func(join ...string) *testNode {
-		return startWith(t, func(c *Config) { c.Join, c.ProbeInterval, c.ProbeTimeout = join, time.Hour, time.Hour })
+		return startWith(t, func(c *Config) {
+			c.GossipListen, c.RemoteListen = testport.Cluster.Free(t), testport.Cluster.Free(t)
+			c.Join, c.ProbeInterval, c.ProbeTimeout = join, time.Hour, time.Hour
+		})
 	}
 	a := slow()
 	b, c := slow(a.GossipAddress()), slow(a.GossipAddress())

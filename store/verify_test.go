@@ -125,7 +125,7 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 		"served differs":     {want: "I5 served", damage: func(b *verifyBoard) { b.served[0] = board.Tiles{} }},
 		"served ahead":       {want: "I5 served", damage: func(b *verifyBoard) { b.sequences[0] = 9 }},
 		"history chain":      {want: "I6 previous", damage: func(b *verifyBoard) { b.placements[1].PreviousVersion = 0 }},
-		"user's chain":       {want: "I6 the user's placement before", damage: func(b *verifyBoard) { b.placements[1].UserPrevious.Version = 7 }},
+		"user's chain":       {want: "I6 links back to", damage: func(b *verifyBoard) { b.placements[1].UserPrevious.Version = 7 }},
 		"first one linked":   {want: "I6 walk back", damage: func(b *verifyBoard) { b.placements[0].UserPrevious = b.rows["bob"].LastApplied }},
 		"row's chain":        {want: "I6 walk back", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.LastApplied.Version = 1; b.rows["alice"] = r }},
 		"pending row's link": {want: "I6 placement before turn", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Sequence = 0; b.rows["alice"] = r }},

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // staleAllowed is the stale-while-revalidate time in the board's Cache-Control header.
@@ -21,7 +23,7 @@ const staleAllowed = 30 * time.Second
 func TestCachesWithAHungNode(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
-	dir, address := t.TempDir(), freeAddress(t)
+	dir, address := t.TempDir(), testport.System.Free(t)
 	site := configFile(t, "nginx.conf", map[string]string{
 		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
 		"proxy_read_timeout 2s": "proxy_read_timeout 1h",

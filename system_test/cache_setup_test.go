@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // cache is a cache in front of a node.
@@ -29,7 +30,7 @@ type cache struct {
 
 func startNginxCache(t *testing.T, n *node) *cache {
 	t.Helper()
-	dir, address := t.TempDir(), freeAddress(t)
+	dir, address := t.TempDir(), testport.System.Free(t)
 	site := configFile(t, "nginx.conf", map[string]string{
 		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
 	})
@@ -56,7 +57,7 @@ func nginxArgs(t *testing.T, dir, site string) []string {
 // startVarnish runs docs/cache/varnish.vcl in front of a node, with the given replacements.
 func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 	t.Helper()
-	dir, address := t.TempDir(), freeAddress(t)
+	dir, address := t.TempDir(), testport.System.Free(t)
 	host, port, err := net.SplitHostPort(hostOf(n.url))
 	if err != nil {
 		t.Fatal(err)

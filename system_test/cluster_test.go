@@ -20,6 +20,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/internal/testport"
 	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
@@ -97,7 +98,7 @@ func startCluster(t *testing.T, o setup) *testCluster {
 	c := &testCluster{t: t, hosts: o.hosts, keyspace: fmt.Sprintf("t%016x", rand.Uint64()), setup: o}
 	nodes := cmp.Or(o.nodes, clusterNodes)
 	for range nodes {
-		c.gossip = append(c.gossip, freeAddress(t))
+		c.gossip = append(c.gossip, testport.System.Free(t))
 	}
 	for _, gossip := range slices.Clone(c.gossip) {
 		c.startNode(gossip, c.gossip)
@@ -111,7 +112,7 @@ func startCluster(t *testing.T, o setup) *testCluster {
 // join starts one more node and returns it when it serves.
 func (c *testCluster) join() *node {
 	c.t.Helper()
-	gossip := freeAddress(c.t)
+	gossip := testport.System.Free(c.t)
 	c.gossip = append(c.gossip, gossip)
 	return c.startNode(gossip, c.gossip)
 }
@@ -119,7 +120,7 @@ func (c *testCluster) join() *node {
 // startNonMember starts one more node on the same keyspace. It knows no other node, and no other node knows it.
 func (c *testCluster) startNonMember() *node {
 	c.t.Helper()
-	gossip := freeAddress(c.t)
+	gossip := testport.System.Free(c.t)
 	return c.startNode(gossip, []string{gossip})
 }
 
@@ -127,7 +128,7 @@ func (c *testCluster) startNode(gossip string, join []string) *node {
 	c.t.Helper()
 	n := newNode(c.t, append([]string{
 		"--store", "cassandra", "--cassandra-hosts", strings.Join(c.hosts, ","), "--cassandra-keyspace", c.keyspace, "--create-schema",
-		"--gossip-listen", gossip, "--remote-listen", freeAddress(c.t), "--join", strings.Join(join, ","),
+		"--gossip-listen", gossip, "--remote-listen", testport.System.Free(c.t), "--join", strings.Join(join, ","),
 	}, c.setup.flags...)...)
 	n.env = append([]string{"PLACED_SESSION_KEY=" + strings.Repeat("ab", 32)}, c.setup.env...)
 	if c.setup.binary != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/testcert"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // TestEdgesOutliveTheirOwner stops and kills the owner in a storm. Edges keep every session, and no accepted tile is lost (I2, I9).
@@ -164,7 +165,7 @@ func TestMisconfiguredEdges(t *testing.T) {
 	t.Parallel()
 	gossip, tls := clusterKeys(t, "01")
 	otherGossip, otherTLS := clusterKeys(t, "02")
-	keys, edgeAddress := slices.Concat(gossip, tls), freeAddress(t)
+	keys, edgeAddress := slices.Concat(gossip, tls), testport.System.Free(t)
 	o := startOwner(t, keys...)
 	edge := o.startEdge(append([]string{"--remote-listen", edgeAddress}, keys...)...)
 	otherBoard := newOwner(t)

@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // sharedSessionKey gives an owner and its edges the same session key.
@@ -30,8 +31,8 @@ type owner struct {
 
 // newOwner returns an owner that is not running yet.
 func newOwner(t *testing.T, flags ...string) *owner {
-	o := &owner{remote: freeAddress(t)}
-	defaults := []string{"--gossip-listen", freeAddress(t), "--remote-listen", o.remote, "--width", "300", "--height", "250", "--cooldown", "100ms"}
+	o := &owner{remote: testport.System.Free(t)}
+	defaults := []string{"--gossip-listen", testport.System.Free(t), "--remote-listen", o.remote, "--width", "300", "--height", "250", "--cooldown", "100ms"}
 	o.node = newNode(t, append(defaults, flags...)...)
 	o.env = []string{sharedSessionKey}
 	return o

@@ -5,23 +5,20 @@ package system_test
 import (
 	"context"
 	"encoding/json"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testport"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -56,7 +53,7 @@ var crashReport = regexp.MustCompile(`(?m)^(panic|fatal error): (.*\n){1,40}`)
 func newNode(t testing.TB, flags ...string) *node {
 	t.Helper()
 	n := &node{t: t, binary: placedBinary(), dir: filepath.Join(t.TempDir(), "data"), flags: flags}
-	n.url, n.adminURL = "http://"+freeAddress(t), "http://"+freeAddress(t)
+	n.url, n.adminURL = "http://"+testport.System.Free(t), "http://"+testport.System.Free(t)
 	t.Cleanup(func() {
 		if n.running() {
 			n.kill()
@@ -77,28 +74,6 @@ func startNode(t testing.TB, flags ...string) *node {
 	n := newNode(t, flags...)
 	n.start()
 	return n
-}
-
-// usedAddresses are those that freeAddress has tried. One of them may belong to a node that is not running.
-var usedAddresses sync.Map
-
-// freeAddress returns a loopback address below the ports that the kernel gives to clients, so that it stays free while
-// its node is down.
-func freeAddress(t testing.TB) string {
-	t.Helper()
-	for range 100 {
-		address := net.JoinHostPort("127.0.0.1", strconv.Itoa(20_000+rand.IntN(12_000)))
-		if _, used := usedAddresses.LoadOrStore(address, true); used {
-			continue
-		}
-		l, err := net.Listen("tcp", address)
-		if err == nil {
-			_ = l.Close()
-			return address
-		}
-	}
-	t.Fatal("no free port")
-	return ""
 }
 
 func hostOf(url string) string { return strings.TrimPrefix(url, "http://") }

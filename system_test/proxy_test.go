@@ -19,6 +19,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testcert"
+	"github.com/placed-board/placed/internal/testport"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -35,7 +36,7 @@ type proxy struct {
 // startProxy runs nginx with its own certificate. signsIn enables the lines that authenticate users.
 func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	t.Helper()
-	p := &proxy{t: t, address: freeAddress(t)}
+	p := &proxy{t: t, address: testport.System.Free(t)}
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
 	p.trust = pair.Trust()

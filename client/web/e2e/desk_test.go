@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // TestDeskEvening fails if a moderator with nothing but a link cannot clean up after trolls, or if that disturbs
@@ -33,7 +34,7 @@ func TestDeskHost(t *testing.T) {
 // startOwnerAndEdge runs two nodes on one store, without a cooldown.
 func startOwnerAndEdge(t *testing.T) (owner, edge *server) {
 	t.Helper()
-	remote := freeAddresses(t, 1)[0]
+	remote := testport.Browser.Free(t)
 	owner = startServer(t, 0, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	edge = startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)
 	return owner, edge

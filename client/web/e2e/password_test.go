@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/internal/testcert"
 	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // TestPageBehindBasicAuth runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
@@ -29,7 +30,7 @@ func startNginx(t *testing.T, s *server) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, address := t.TempDir(), freeAddresses(t, 1)[0]
+	dir, address := t.TempDir(), testport.Browser.Free(t)
 	pair := testcert.Written(t, dir)
 	site := strings.NewReplacer(
 		"http://127.0.0.1:8080", s.url, "listen 443 ssl;", "listen "+address+" ssl;", "#auth: ", "",

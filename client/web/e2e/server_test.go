@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -19,6 +17,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testlog"
+	"github.com/placed-board/placed/internal/testport"
 )
 
 // Timeouts for starting and stopping the server.
@@ -110,8 +109,7 @@ func (s *server) importHistory(t *testing.T, csv []byte, flags ...string) {
 // mustStart picks free addresses and starts the server for the first time.
 func (s *server) mustStart(t *testing.T, flags ...string) {
 	t.Helper()
-	addresses := freeAddresses(t, 2)
-	listen, admin := addresses[0], addresses[1]
+	listen, admin := testport.Browser.Free(t), testport.Browser.Free(t)
 	s.url, s.admin = "http://"+listen, "http://"+admin
 	s.args = append(s.args, "--listen", listen, "--admin-listen", admin)
 	s.restart(t, flags...)
@@ -127,31 +125,6 @@ func (s *server) restart(t *testing.T, flags ...string) {
 	if err := s.start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-}
-
-// usedAddresses holds the addresses that freeAddresses has tried. One of them may belong to a server that is not running.
-var usedAddresses sync.Map
-
-// freeAddresses returns n different loopback addresses that nobody listens on. Their ports are below the kernel's ephemeral
-// range and those of system_test, so they stay free while a server is down.
-func freeAddresses(t *testing.T, n int) []string {
-	t.Helper()
-	var addresses []string
-	for range 100 {
-		address := fmt.Sprint("127.0.0.1:", 12_000+rand.IntN(8_000)) // browsers block some ports up to 10080
-		if _, used := usedAddresses.LoadOrStore(address, true); used {
-			continue
-		}
-		if l, err := net.Listen("tcp", address); err == nil {
-			l.Close()
-			addresses = append(addresses, address)
-		}
-		if len(addresses) == n {
-			return addresses
-		}
-	}
-	t.Fatal("no free port")
-	return nil
 }
 
 // start runs the server and waits until it is ready.
