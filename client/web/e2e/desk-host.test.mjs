@@ -176,6 +176,9 @@ check("two moderators roll back the same troll, and only one job runs", async ()
 });
 
 check("after a lost answer, trying again starts no second job", async () => {
+  await host.route("**/desk/rollback", (route) => route.abort(), { times: 1 });
+  await press(host, "Undo");
+  await waitVisible(host, "does not answer"); // a preview changes nothing, so it must not say "did not confirm"
   await press(host, "Undo");
   await waitVisible(host, "1 tile will change");
   await host.route("**/desk/rollback", (route) => route.fetch().then(() => route.abort()), { times: 1 });

@@ -59,7 +59,7 @@ export async function hostAs(page, name, { links }) {
     assert.match(await page.getByLabel("Link", { exact: true }).inputValue(), /#invite=/);
     await press(page, "Back");
   } else {
-    await waitVisible(page, "Ada now has the desk");
+    await waitVisible(page, "Ada can now use the desk");
   }
   await checkDesk(page, "promoted");
   await tab(page, "log");

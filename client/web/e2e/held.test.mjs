@@ -57,6 +57,17 @@ check("closing the page sends nothing, and the next visit offers the tile again"
   await page.click("#tile-close");
 });
 
+check("a double click from afar only zooms in", async () => {
+  await goTo(page, 106, 100, 4);
+  await page.mouse.click(640, 320);
+  await page.waitForFunction(() => /24×/.test(document.getElementById("coords").textContent), null, WAIT);
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await goTo(page, 107, 100);
+  assert.ok(await page.isHidden("#disarm"));
+  assert.equal(await placed(), 0);
+});
+
 check("a double click places one tile and queues none", async () => {
   await setHold(0);
   await goTo(page, 106, 100);

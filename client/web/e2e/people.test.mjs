@@ -81,6 +81,22 @@ check("axe finds nothing wrong, on a desktop and on a phone, in the dark too", a
   await phone.context().close();
 });
 
+check("only a click outside closes the menu, and a shortcut leaves the focus on the palette", async () => {
+  const page = await open(DESKTOP, "");
+  await page.click("#menu-open");
+  const { x, y } = await page.locator("#menu").boundingBox();
+  await page.mouse.click(x + 8, y + 60); // its padding
+  assert.ok(await page.isVisible("#menu"));
+  await page.mouse.click(x - 8, y + 60);
+  await page.waitForSelector("#menu", { state: "hidden", ...WAIT });
+  await page.click('label[title="red"]');
+  await page.locator("#palette input:checked").focus();
+  await page.keyboard.press("g");
+  await page.waitForFunction(() => /Grid/i.test(document.getElementById("toasts").textContent), null, WAIT);
+  assert.equal(await page.locator("#palette input:focus").count(), 1);
+  await page.context().close();
+});
+
 check("the page uses the browser's language, and switches without a reload", async () => {
   const page = await open({ ...DESKTOP, locale: "pl-PL" }, "");
   assert.equal(await text(page, "#status-text"), "Na żywo");

@@ -4,8 +4,8 @@
 import { runWorker, type WorkerScope } from "./engine/start-engine.ts";
 import { openPage } from "./page/main.ts";
 
-// What features may import from the running page (page/features.ts). Open pages load the features of a newer server, so only add to
-// this list. For the same reason, never rename a method or field of the page that a feature uses.
+// What features may import from the running page (page/features.ts). During an upgrade, a page may load features of another version.
+// So never remove an export, or rename a method or field that a feature uses. A page that is already open lacks new exports.
 export { Refused, url } from "./engine/http.ts";
 export { fetchPastBoard, fetchPastSpan, fetchUserHistory, problem } from "./page/api.ts";
 export { copyLink } from "./page/copy.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatFragment, LINK_CHARS_MAX, mayLoad, parseLink, readSpec, withoutTemplates, type Spec } from "../src/features/templates/links.ts";
+import { formatFragment, LINK_CHARS_MAX, mayLoad, parseLink, readSpec, sameTemplate, withoutTemplates, type Spec } from "../src/features/templates/links.ts";
 import { matchPixels, NO_COLOUR, paintingMs, shrinkPixelArt, Template, type TemplateBoard } from "../src/features/templates/template.ts";
 import { addressAt, linkTo, parseTile, viewOfLink } from "../src/page/address.ts";
 
@@ -83,7 +83,14 @@ test("a link carries a list, and leaves out only the pictures that do not fit", 
   assert.deepEqual(parseLink(`${BASE}?at=1,2,3${formatFragment(list, () => 0).fragment}`), list);
   const { fragment, omitted } = formatFragment([spec({ src: "A".repeat(LINK_CHARS_MAX + 1), x: 4 }), ...list], () => 300);
   assert.equal(omitted, 1);
-  assert.deepEqual(parseLink(fragment), [spec({ src: "file:", x: 4, width: 300 }), ...list]);
+  assert.deepEqual(parseLink(fragment), [spec({ src: `file:${LINK_CHARS_MAX + 1}`, x: 4, width: 300 }), ...list]);
+});
+
+test("a link to a new version of a large picture does not match the old one", () => {
+  const linked = (chars: number) => parseLink(formatFragment([spec({ src: "A".repeat(chars) })], () => 300).fragment)[0]!;
+  const supplied = spec({ src: "data:image/png;base64,AA", from: linked(LINK_CHARS_MAX + 1).src });
+  assert.ok(sameTemplate(supplied, linked(LINK_CHARS_MAX + 1)));
+  assert.ok(!sameTemplate(supplied, linked(LINK_CHARS_MAX + 2)));
 });
 
 test("links of older versions and of Pxls are understood", () => {

@@ -195,8 +195,8 @@ export class Extras {
       const { board, settings, scene } = this.#stage.renderer;
       await saveBoard(board, settings ?? s, scene.colours.words, `board-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.png`);
       this.#ui.toast(t("menu.saved"));
-    } catch (err) {
-      this.#ui.toast((err as Error).message);
+    } catch {
+      this.#ui.toast(t("menu.notSaved"));
     }
   }
 
@@ -215,7 +215,7 @@ export class Extras {
       return at;
     };
     const timer = (this.#followTimer = window.setInterval(() => void go(), FOLLOW_EVERY_MS));
-    void go().then((at) => at === null && this.#ui.toast(t("menu.followed")));
+    void go().then((at) => at === null && this.#ui.toast(t("menu.nobodyPainting")));
   }
 
   /** Toggles a preference from its keyboard shortcut. */
@@ -247,7 +247,7 @@ export class Extras {
     this.readyAlert.sound = p.sound;
     this.readyAlert.notify = p.notify;
     this.#stage.renderer.scene.heat = p.heat && !this.#snapshotShown;
-    this.#stage.renderer.scene.grid = p.grid;
+    this.#stage.renderer.scene.grid = p.grid && !this.#stream;
     this.#stage.renderer.scene.symbols = p.symbols;
     this.#stage.renderer.setMode(p.colours);
     this.#palette.setMode(p.colours, p.symbols);

@@ -13,7 +13,7 @@ import { Replay, SPEEDS, type Failure } from "./replay.ts";
 import type { Stage } from "./stage.ts";
 import type { UI } from "./ui.ts";
 
-/** The wait after a busy response without a hint. With a hint, the wait is at least a quarter of this. */
+/** The wait after a busy response without retry_after_ms. A quarter of it is the shortest wait. */
 const BUSY_MS = 2000;
 
 const PLAY = "M7 4v16l13-8z";
@@ -22,7 +22,7 @@ const PAUSE = "M7 4v16M17 4v16";
 /** Classifies a failed request for a past board. */
 function classifyFailure(err: unknown): Failure {
   if (!(err instanceof Refused)) return { kind: "away" };
-  if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the second that the last placement fell into is not over
+  if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the last stop may be up to a second in the future
   if (err.code === "busy" || err.code === "rate" || err.code === "store" || err.code === "draining") {
     return { kind: "busy", retryMs: Math.max(err.retryMs || BUSY_MS, BUSY_MS / 4) };
   }

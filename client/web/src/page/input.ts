@@ -24,6 +24,8 @@ export interface Tap {
   readonly touch: boolean;
   /** A right click or a long press, which inspects the tile instead of placing. */
   readonly inspect: boolean;
+  /** The second click of a double click. */
+  readonly repeated: boolean;
 }
 
 export interface InputEvents {
@@ -79,6 +81,7 @@ export class Input {
   #stepMs: number | null = null; // of the last step of held keys
   #wheelMs = -Infinity; // of the last wheel event
   #snapTimer = 0;
+  #clicks = 0; // in a row, as the browser counts them
   #gestureZoom = 1; // at the start of Safari's pinch
   #hasCursor = false; // the board has keyboard focus, so arrows move the cursor
 
@@ -87,6 +90,7 @@ export class Input {
     this.#camera = camera;
     this.#events = events;
     canvas.addEventListener("pointerdown", (e) => this.#pointerDown(e));
+    canvas.addEventListener("mousedown", (e) => (this.#clicks = e.detail)); // pointer events do not count clicks
     canvas.addEventListener("pointermove", (e) => this.#pointerMove(e));
     canvas.addEventListener("pointerup", (e) => this.#pointerUp(e, true));
     canvas.addEventListener("pointercancel", (e) => this.#pointerUp(e, false));
@@ -143,7 +147,7 @@ export class Input {
   #longPress(): void {
     if (!this.#tapping) return;
     this.#tapping = false;
-    this.#events.tap({ ...this.#down, touch: true, inspect: true });
+    this.#events.tap({ ...this.#down, touch: true, inspect: true, repeated: false });
   }
 
   #pointerMove(e: PointerEvent): void {
@@ -196,7 +200,7 @@ export class Input {
     this.#tapping = false;
     if (e.button !== 0 && e.button !== 2) return;
     if (touch && this.#isDoubleTap(e.timeStamp)) this.#events.doubleTap(this.#down.px, this.#down.py);
-    else this.#events.tap({ ...this.#down, touch, inspect: e.button === 2 });
+    else this.#events.tap({ ...this.#down, touch, inspect: e.button === 2, repeated: !touch && this.#clicks > 1 });
   }
 
   #isDoubleTap(ms: number): boolean {

@@ -3,6 +3,7 @@
 import type { Point } from "../protocol/grid.ts";
 import { parseTile } from "./address.ts";
 import { COLOUR_MODES, type ColourMode } from "./colours.ts";
+import { closeOnBackdrop } from "./backdrop.ts";
 import { element, h } from "./dom.ts";
 import { LANGUAGE_NAMES, LANGUAGES, t } from "./i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./prefs.ts";
@@ -42,9 +43,7 @@ export class Menu {
     this.#events = events;
     element("menu-open", HTMLButtonElement).addEventListener("click", () => this.open());
     element("menu-close", HTMLButtonElement).addEventListener("click", () => this.#dialog.close());
-    this.#dialog.addEventListener("click", (e) => {
-      if (e.target === this.#dialog) this.#dialog.close(); // the backdrop
-    });
+    closeOnBackdrop(this.#dialog);
     element("goto", HTMLFormElement).addEventListener("submit", (e) => {
       e.preventDefault();
       this.#go();

@@ -77,6 +77,7 @@ export class Palette {
 
   /** Sets the colour mode, and whether swatches show symbols. */
   setMode(mode: ColourMode, symbols: boolean): void {
+    if (mode === this.#mode && symbols === this.#symbols) return; // rebuilding would drop the keyboard's focus
     this.#mode = mode;
     this.#symbols = symbols;
     this.#build();

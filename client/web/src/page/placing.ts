@@ -52,7 +52,6 @@ export class Placing {
   #cursor: Point | null = null;
   #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
   #queuedToast = ""; // the message about the tile that waits
-  #forbidden = false; // the player aims at a protected tile
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
@@ -115,7 +114,7 @@ export class Placing {
   }
 
   /** Handles a tap or click on the board. */
-  tap({ px, py, touch, inspect }: Tap, tile: Point | null): void {
+  tap({ px, py, touch, inspect, repeated }: Tap, tile: Point | null): void {
     this.#setCursor(null);
     if (tile === null) return this.select(null);
     const brush = inspect || this.#disabled ? null : this.#palette.colour;
@@ -126,6 +125,7 @@ export class Placing {
     }
     if (this.#disabled || (brush !== null && this.guide?.tap(tile))) return;
     if (brush === null || touch) return this.select(tile, brush !== null, touch); // a touch only selects; the card's button places
+    if (repeated) return; // the first click has zoomed in or placed
     if (same(tile, this.#clicked) && performance.now() - this.#clicked.ms < DOUBLE_CLICK_MS) return;
     this.#clicked = { ...tile, ms: performance.now() };
     void this.place(tile);
@@ -232,7 +232,7 @@ export class Placing {
     this.guide?.aim(at);
     const colour = this.#disabled ? null : this.#palette.colour;
     const forbidden = colour !== null && this.#protected(at);
-    if (forbidden !== this.#forbidden) this.#forbidden = this.#stage.canvas.classList.toggle("forbidden", forbidden);
+    this.#stage.canvas.classList.toggle("forbidden", forbidden);
     this.#stage.renderer.scene.painting = colour !== null;
     this.#stage.renderer.scene.aim = at === null || colour === null || forbidden ? null : { ...at, colour };
   }

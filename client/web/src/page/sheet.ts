@@ -1,5 +1,6 @@
 // Modal dialogs that features build when they need them.
 
+import { closeOnBackdrop } from "./backdrop.ts";
 import { h } from "./dom.ts";
 import { t } from "./i18n.ts";
 
@@ -9,10 +10,7 @@ export function openSheet(id: string, title: string, ...children: readonly Node[
   const close = h("button", { type: "button", class: "close", id: `${id}-close`, "aria-label": t("tile.close"), click: () => dialog.close() }, "×");
   const head = h("div", { class: "head" }, h("h2", { id: `${id}-title` }, title), close);
   const dialog: HTMLDialogElement = h("dialog", { id, class: "sheet", "aria-labelledby": `${id}-title`, close: () => dialog.remove() }, head, ...children);
-  dialog.addEventListener("click", ({ target, x, y }) => {
-    const { left, right, top, bottom } = dialog.getBoundingClientRect();
-    if (target === dialog && (x < left || x > right || y < top || y > bottom)) dialog.close();
-  });
+  closeOnBackdrop(dialog);
   document.body.append(dialog);
   dialog.showModal();
   return dialog;

@@ -1,6 +1,7 @@
-// The frame and the parts that all steps of signing in share.
+// The dialog and the controls that all sign-in steps use.
 
 import { h, Refused, t } from "../../app.js";
+import { closeOnBackdrop } from "../../page/backdrop.ts";
 import { post } from "./server.ts";
 
 /** A part of the dialog; false leaves it out. */
@@ -9,9 +10,7 @@ export type Part = Node | false;
 const error = h("p", { id: "account-error", class: "error", role: "alert" });
 const dialog = h("dialog", { id: "account-dialog", "aria-labelledby": "account-title" });
 document.body.append(dialog);
-dialog.addEventListener("click", (e) => {
-  if (e.target === dialog) close(); // the backdrop
-});
+closeOnBackdrop(dialog);
 dialog.addEventListener("close", () => {
   if (!dialog.open) dialog.replaceChildren(); // it may hold the personal link
 });

@@ -42,7 +42,7 @@ export function undoButton(desk: Desk, job: string, label = t("desk.undo")): HTM
   return desk.button(label, () => preview(desk, { undo: job }, label, hint(t("desk.undoEffect"))));
 }
 
-const dryRun = (desk: Desk, request: Request) => desk.server.send<RollbackPlan>("POST", "rollback", { ...request, dry_run: true });
+const dryRun = (desk: Desk, request: Request) => desk.server.send<RollbackPlan>("POST", "rollback", { ...request, dry_run: true }, false);
 
 async function preview(desk: Desk, request: Request, title: string, extra: Child, bans?: BanForm): Promise<void> {
   const plan = await dryRun(desk, request);

@@ -24,9 +24,8 @@ export class Server {
   #lastRequest = 0; // counts requests for the summary
   #lastReply = 0; // the newest of them that has been answered
 
-  /** Sends a request to a route below /api/v1/desk. Throws Refused with a sentence for the moderator. */
-  async fetch(path: string, init: RequestInit): Promise<Response> {
-    const writes = init.method !== "GET";
+  /** Sends a request to a route below /api/v1/desk. Throws Refused with a sentence for the moderator, which depends on whether it writes. */
+  async fetch(path: string, init: RequestInit, writes = init.method !== "GET"): Promise<Response> {
     const r = await fetch(url(`desk/${path}`), { cache: "no-store", ...init }).catch(() => {
       throw new Refused(writes ? t("desk.unknown") : t("desk.unreachable"), "");
     });
@@ -41,9 +40,9 @@ export class Server {
     throw refusal;
   }
 
-  async send<T>(method: string, path: string, body?: object): Promise<T> {
+  async send<T>(method: string, path: string, body?: object, writes?: boolean): Promise<T> {
     const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-    const r = await this.fetch(path, { method, signal: AbortSignal.timeout(REQUEST_MS_MAX), ...content });
+    const r = await this.fetch(path, { method, signal: AbortSignal.timeout(REQUEST_MS_MAX), ...content }, writes);
     return (r.status === 204 ? null : await r.json()) as T;
   }
 

@@ -48,7 +48,6 @@ export function startStream(page: PageParts): void {
   const stayAwake = () => void navigator.wakeLock?.request("screen").catch(() => {}); // refused while the tab is hidden
   document.addEventListener("visibilitychange", stayAwake);
   stayAwake();
-  page.stage.renderer.scene.grid = false;
   page.stage.measure();
   page.stage.moved();
   if (viewOfLink(location.href) === null) void nextShot(page, 0);

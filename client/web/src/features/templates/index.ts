@@ -90,7 +90,7 @@ export class Templates {
   progress(): Summary | null {
     const entry = this.list.current;
     if (entry === null) return null;
-    // The first call finishes a count that may have begun before the board arrived.
+    // Count twice: the first pass only finishes a count that may have begun before the board arrived.
     for (let i = 0; i < 2; i++) entry.template.count(this.list.boardFor(entry), Infinity);
     const { progress, x, y, width, height } = entry.template;
     if (progress === null || progress.unseen > 0) return null;

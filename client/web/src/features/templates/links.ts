@@ -6,7 +6,7 @@ import { SIDE_MAX } from "../../protocol/grid.ts";
 export const NAME_CHARS_MAX = 40;
 /** Pictures that would make a link longer are left out of it. */
 export const LINK_CHARS_MAX = 32_000;
-/** Stands in a link for a picture that is sent separately. */
+/** Stands in a link for a picture that is sent separately. The picture's length follows, which tells its versions apart. */
 const NO_PICTURE = "file:";
 
 /** What is stored and shared of a template. */
@@ -69,7 +69,7 @@ export function formatFragment<S extends Spec>(specs: readonly S[], widthOf: (sp
   for (const spec of specs) {
     const fits = fragment.length + encodeURIComponent(spec.src).length <= LINK_CHARS_MAX;
     if (!fits) omitted++;
-    const params = new URLSearchParams({ template: fits ? spec.src : NO_PICTURE, tx: String(spec.x), ty: String(spec.y) });
+    const params = new URLSearchParams({ template: fits ? spec.src : NO_PICTURE + spec.src.length, tx: String(spec.x), ty: String(spec.y) });
     const width = fits ? spec.width : widthOf(spec);
     if (width > 0) params.set("tw", String(width));
     if (spec.name !== "") params.set("title", spec.name);
