@@ -26,8 +26,8 @@ func (c *Conflict) RecordLoss(wallMs int64, head store.Head, self string, random
 	c.untilMs = wallMs + yieldMs + int64(random()%(yieldMs/2))
 }
 
-// Yields reports whether this node leaves the partition to the winner.
-func (c *Conflict) Yields(wallMs int64) bool { return StillWaiting(wallMs, c.untilMs, YieldMsMax) }
+// IsYielding reports whether this node leaves the partition to the winner.
+func (c *Conflict) IsYielding(wallMs int64) bool { return StillWaiting(wallMs, c.untilMs, YieldMsMax) }
 
 // StopYielding ends the conflict early.
 func (c *Conflict) StopYielding() { c.untilMs = 0 }

@@ -50,15 +50,15 @@ type Block struct {
 	sealed               store.BlockCommit            // the content of the commit in flight
 	sealedEntries        []*queueEntry                // the placements in that commit
 
-	snapshotVersion uint64 // the block's version in its newest snapshot
-	snapshotBusy    bool
-	flushing        bool              // the node is stopping, so every change must get into a snapshot
-	sinceSnapshot   int               // placements since the newest snapshot
-	changedAtMs     int64             // time of the first placement since the newest snapshot; 0 if there is none
-	tileRequests    []GetTile         // requests that wait until the block is loaded
-	deferred        []ApplyPlacements // deliveries that wait until the block is loaded
-	dropped         int               // see Dropped
-	out             []Effect
+	snapshotVersion     uint64 // the block's version in its newest snapshot
+	snapshotBusy        bool
+	snapshotEveryCommit bool              // the node is stopping, so every change must get into a snapshot
+	sinceSnapshot       int               // placements since the newest snapshot
+	changedAtMs         int64             // time of the first placement since the newest snapshot; 0 if there is none
+	tileRequests        []GetTile         // requests that wait until the block is loaded
+	deferred            []ApplyPlacements // deliveries that wait until the block is loaded
+	dropped             int               // see Dropped
+	out                 []Effect
 }
 
 // queueEntry is a placement that the block has received but not committed yet.
@@ -121,7 +121,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 			m.Reply(TileState{})
 		}
 	case SnapshotBlocks:
-		b.flushing = true
+		b.snapshotEveryCommit = true
 		b.snapshot()
 	}
 	b.advance(wallMs)
@@ -169,7 +169,7 @@ func (b *Block) emit(e Effect) { b.out = append(b.out, e) }
 // advance takes the next possible step: it loads the block, or asks for a store slot.
 func (b *Block) advance(wallMs int64) {
 	switch {
-	case b.conflict.Yields(wallMs):
+	case b.conflict.IsYielding(wallMs):
 	case !b.loaded:
 		if !b.loading && !partition.StillWaiting(wallMs, b.loadAtMs, partition.LoadRetryMs) {
 			b.loading = true
@@ -182,7 +182,7 @@ func (b *Block) advance(wallMs int64) {
 
 // applyPlacements queues the placements with new tickets, and answers those whose tickets have been applied before.
 func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
-	if b.conflict.Yields(wallMs) {
+	if b.conflict.IsYielding(wallMs) {
 		if !m.NoForward {
 			m.NoForward = true
 			b.emit(ForwardPlacements{Address: b.conflict.Winner, Message: m})
@@ -241,7 +241,7 @@ const (
 func (b *Block) slotGranted(wallMs int64) {
 	wanted := b.commits.WantsSlot
 	b.commits.WantsSlot = false
-	if !wanted || !b.loaded || len(b.queue) == 0 || b.conflict.Yields(wallMs) {
+	if !wanted || !b.loaded || len(b.queue) == 0 || b.conflict.IsYielding(wallMs) {
 		b.emit(DropSlot{})
 		return
 	}
@@ -310,7 +310,7 @@ func (b *Block) committed(wallMs int64) {
 		b.changedAtMs = max(wallMs, 1)
 	}
 	b.sealedEntries, b.sealed = nil, store.BlockCommit{}
-	if b.sinceSnapshot >= snapshotPlacements || b.flushing {
+	if b.sinceSnapshot >= snapshotPlacements || b.snapshotEveryCommit {
 		b.snapshot()
 	}
 }

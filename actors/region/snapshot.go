@@ -23,7 +23,7 @@ func (b *Block) snapshotDone(wallMs int64, m SnapshotDone) {
 	b.snapshotBusy = false
 	if !m.Failed {
 		b.snapshotVersion = max(b.snapshotVersion, m.Version)
-		if b.flushing {
+		if b.snapshotEveryCommit {
 			b.snapshot()
 		}
 	} else if b.changedAtMs == 0 {

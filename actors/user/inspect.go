@@ -36,7 +36,7 @@ func (s *Shard) Check() error {
 
 // AppliedSettings returns the settings version of the shard's last commit. ok is false while the shard is not loaded or yields to another node.
 func (s *Shard) AppliedSettings(wallMs int64) (version uint64, ok bool) {
-	return s.headSettingsVersion, s.loaded && !s.conflict.Yields(wallMs)
+	return s.headSettingsVersion, s.loaded && !s.conflict.IsYielding(wallMs)
 }
 
 // Busy reports whether a placement, a ban or a job is unfinished.

@@ -164,7 +164,7 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 func (s *Shard) DeliverToUser(wallMs int64, user board.UserID, message Message) []ShardEffect {
 	s.out = s.out[:0]
 	s.extendGrace(wallMs)
-	if s.conflict.Yields(wallMs) {
+	if s.conflict.IsYielding(wallMs) {
 		marked, alreadyForwarded := MarkNoForward(message)
 		if !alreadyForwarded {
 			s.emit(ForwardToWinner{Address: s.conflict.Winner, User: user, Message: marked})
@@ -206,7 +206,7 @@ func (s *Shard) tell(user board.UserID, m Message) { s.emit(TellUser{User: user,
 // advance takes the next possible step: it loads the shard, or asks for a store slot.
 func (s *Shard) advance(wallMs int64) {
 	switch {
-	case s.conflict.Yields(wallMs):
+	case s.conflict.IsYielding(wallMs):
 	case !s.loaded:
 		due := !partition.StillWaiting(wallMs, s.loadAtMs, max(partition.LoadRetryMs, handoverMs))
 		if due && !s.loading && s.mayServe(wallMs) {
@@ -312,7 +312,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 		return
 	}
 	s.commits.WantsSlot = false
-	if !s.loaded || s.conflict.Yields(wallMs) || !s.hasWork(wallMs) {
+	if !s.loaded || s.conflict.IsYielding(wallMs) || !s.hasWork(wallMs) {
 		s.emit(DropShardSlot{})
 		return
 	}

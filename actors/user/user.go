@@ -34,16 +34,16 @@ type User struct {
 	generation uint64 // the shard's generation; see Shard.Generation
 	instance   uint64 // identifies this core, so that it can ignore answers to an earlier core of the same user
 
-	loaded              bool // row is valid
-	rowRequested        bool // RequestRow was sent, and the row has not arrived yet
-	rowReadAfterRequest bool // set only while rowLoaded serves a request that arrived before the read began
-	waitingBeforeRead   int  // how many requests at the start of awaitingRow arrived before the read began
-	row                 store.UserRow
-	placing             *placing  // nil if no placement is unfinished
-	awaitingRow         []Message // requests that wait until the row is loaded
-	sessions            []SessionRef
-	bans                []banWaiter // bans that wait for BanWritten, in order
-	out                 []Effect
+	loaded            bool // row is valid
+	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
+	rowIsFresh        bool // set only while rowLoaded serves a request that arrived before the read began
+	waitingBeforeRead int  // how many requests at the start of awaitingRow arrived before the read began
+	row               store.UserRow
+	placing           *placing  // nil if no placement is unfinished
+	awaitingRow       []Message // requests that wait until the row is loaded
+	sessions          []SessionRef
+	bans              []banWaiter // bans that wait for BanWritten, in order
+	out               []Effect
 }
 
 // placing is the user's unfinished placement.

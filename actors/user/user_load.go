@@ -24,7 +24,7 @@ func (u *User) waitForRow(m Message) {
 // meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
 // queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
 func (u *User) deferUntilRowIsFresh(m PlaceTile) bool {
-	if !u.node.Shared || u.rowReadAfterRequest {
+	if !u.node.Shared || u.rowIsFresh {
 		return false
 	}
 	if u.placing != nil || len(u.bans) > 0 {
@@ -57,14 +57,14 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}
 	}
 	for i, w := range waiting {
-		u.rowReadAfterRequest = i < before
+		u.rowIsFresh = i < before
 		if u.loaded { // an earlier request may have started another read
 			u.serve(wallMs, withRules(w, m.Rules))
 		} else {
 			u.waitForRow(w)
 		}
 	}
-	u.rowReadAfterRequest = false
+	u.rowIsFresh = false
 	if u.loaded {
 		u.sendStatusToAll(wallMs, m.Rules)
 	}

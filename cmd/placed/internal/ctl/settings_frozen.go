@@ -22,7 +22,7 @@ func (c *settingsSet) freezesLater(now time.Time) bool {
 func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time) (ids []string) {
 	fromMs, untilMs := c.FrozenFrom.AfterMs(now), c.FrozenUntil.AfterMs(now)
 	closings := 0
-	freezeReplaced := !c.freezesLater(now) // the flags replace the freeze that the next opening ends
+	replaceNextOpening := !c.freezesLater(now) // the flags replace the freeze that the next opening ends
 	for i := range plan {
 		p := &plan[i]
 		if p.Patch.Frozen == nil {
@@ -34,10 +34,10 @@ func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time)
 		if *p.Patch.Frozen {
 			closings++
 			replace = closings == 1 && c.FrozenFrom.IsSet() && rest.Empty()
-			freezeReplaced = replace && c.freezesLater(now)
+			replaceNextOpening = replace && c.freezesLater(now)
 		} else {
 			interrupts := p.AtMs < untilMs && (p.AtMs > fromMs || !c.freezesLater(now)) // it would end the new freeze early
-			replace = c.FrozenUntil.IsSet() && (freezeReplaced || interrupts) && rest.Empty()
+			replace = c.FrozenUntil.IsSet() && (replaceNextOpening || interrupts) && rest.Empty()
 		}
 		if replace {
 			ids = append(ids, p.ID)
