@@ -35,7 +35,7 @@ func (c *SystemClock) Read() (wallMs, monoMs int64) {
 
 // clockGuard notices when the wall clock jumps ahead of the monotonic clock. Shards then commit nothing until the clock has run steadily for
 // ClockSettleMs, or is set back. A clock that jumps back needs no guard, because a shard never uses a time before its latest one.
-// But correcting such a clock is a jump ahead.
+// Correcting such a clock is a jump ahead, so it stops placements for ClockSettleMs.
 type clockGuard struct {
 	clock Clock
 

@@ -23,7 +23,7 @@ type State string
 
 // The states of a board.
 const (
-	StateLoaded  State = "open"    // the data is complete. The value is "open" for compatibility; see Settings.Frozen for whether people may place
+	StateLoaded  State = "open"    // the data is complete. Despite its released value, this does not mean that people may place; see Settings.Frozen
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 )
 
@@ -53,9 +53,9 @@ type Settings struct {
 	State State           `json:"state"`
 	// OpensMs is when a frozen board is planned to unfreeze; 0: no opening is planned. It is never stored: Public derives it from Plan.
 	OpensMs int64 `json:"opens_ms,omitempty"`
-	// ClosesMs is the same for the planned closing of a board that is not frozen.
+	// ClosesMs is when an unfrozen board is planned to freeze, for a pause or a closing; 0: never. Public derives it too.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
-	// Frozen with Paused is a pause, which moderators may end. Frozen without it means that the board is closed.
+	// Paused marks a freeze as a pause, which moderators may end. A board that is Frozen but not Paused is closed.
 	Paused bool `json:"paused,omitempty"`
 
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it at startup. It is "" on older boards.
@@ -67,7 +67,7 @@ type Settings struct {
 	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress int `json:"connections_per_address,omitempty"` // open connections
 	RequestsPerSecond     int `json:"requests_per_second,omitempty"`     // HTTP requests
-	SignInsPerHour        int `json:"sign_ins_per_hour,omitempty"`       // new identities
+	SignInsPerHour        int `json:"sign_ins_per_hour,omitempty"`       // new identities, per IPv4 /24 or IPv6 /48
 
 	stored document // the stored JSON, if it has fields from a newer release; see settings_stored.go
 }

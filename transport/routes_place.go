@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// placementRequest is the body of POST /api/v1/placements. X, Y and Colour are required. A zero Turn means the user's current turn.
+// placementRequest is the body of POST /api/v1/placements. X, Y and Colour are required. A zero Turn means the user's next turn.
 type placementRequest struct {
 	X      *int   `json:"x"`
 	Y      *int   `json:"y"`

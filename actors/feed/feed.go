@@ -43,7 +43,7 @@ type Feed struct {
 	sections    []wire.Section     // scratch space for repairs
 	watched     bool               // the 2017 API wants every placement; see Watch
 	placed      []board.PlacedTile // placements since the newest frame, collected only after Watch
-	lost        bool               // some placements are missing from the list above
+	lost        bool               // some placements are missing from placed
 	out         []Effect
 }
 

@@ -11,7 +11,7 @@ type Outcome uint8
 
 // The outcomes.
 const (
-	OutcomeNone      Outcome = iota // the answer decides nothing: it belongs to an earlier commit, or the store has not reached our version
+	OutcomeNone      Outcome = iota // the answer decides nothing: it belongs to an earlier commit, or no commit has taken our version yet
 	OutcomeCommitted                // the store holds the commit
 	OutcomeConflict                 // another commit is the head, so the core must reload
 )

@@ -4,8 +4,8 @@ package partition
 const (
 	// LoadRetryMs is how long a core waits after a failed read before it reads again.
 	LoadRetryMs = 200
-	// LateCommitWaitMs is how long a new owner waits so that the previous one can finish its last commit. Then it loads its blocks and checks
-	// its shards' heads.
+	// LateCommitWaitMs is how long a new owner waits so that the previous one can finish its last commit. Then the new owner loads its
+	// blocks and checks its shards' heads.
 	LateCommitWaitMs = 200
 	// ForwardedGraceMs is how long a node serves a shard or region that it does not own, after it got a forwarded message for it. The sender
 	// believes that this node is the owner.

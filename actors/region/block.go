@@ -52,7 +52,7 @@ type Block struct {
 
 	snapshotVersion     uint64 // the block's version in its newest snapshot
 	snapshotBusy        bool
-	snapshotEveryCommit bool              // the node is stopping, so every change must get into a snapshot
+	snapshotEveryCommit bool              // the node is stopping, and a current snapshot speeds up the next start
 	sinceSnapshot       int               // placements since the newest snapshot
 	changedAtMs         int64             // time of the first placement since the newest snapshot; 0 if there is none
 	tileRequests        []GetTile         // requests that wait until the block is loaded

@@ -21,7 +21,7 @@ type Writer struct {
 	rules       *partition.Rules
 	sealed      board.SettingsRecord // the record in the newest commit of this writer
 	value       []byte               // the encoding of sealed
-	inDoubt     bool                 // sealed got a conflict, and the journal has yet to show whether it was applied anyway
+	inDoubt     bool                 // the commit of w.sealed got a conflict; the journal will show whether an earlier attempt was applied
 	waiting     []Change             // operators' changes, oldest first
 	planned     *board.PlanStep      // the planned change in flight. If it is nil, a commit in flight is for waiting[0]
 	nowMs       int64                // the time of the last Tick; ticks come only while the clock is trusted

@@ -45,7 +45,7 @@ type Shard struct {
 	refuseAllWith board.Code       // why the node refuses all new placements at the moment, or CodeOK
 
 	ownedElsewhere            bool  // another node owns the shard, as far as this node knows
-	graceUntilMs              int64 // if ownedElsewhere, the shard serves until then, because forwarded requests cannot be forwarded again
+	graceUntilMs              int64 // until when this node serves the shard without owning it; see extendGrace
 	releaseDeadlineMs         int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
 	previousOwnerReleasedAtMs int64 // when the previous owner released the shard
 	loaded                    bool
@@ -54,7 +54,7 @@ type Shard struct {
 	conflict                  partition.Conflict
 
 	headCheck           partition.HeadCheck
-	reportSettingsAgain bool                          // placements under older settings are pending, so reportSettings runs after each commit
+	reportSettingsAgain bool                          // the last report counted pending placements under older settings, so the next commit reports again
 	headSettingsVersion uint64                        // settings version of the committed head
 	lastAtMs            int64                         // time of the newest commit
 	queue               []*outboxEntry                // placements that wait for a commit

@@ -14,7 +14,7 @@ const (
 	ReleaseMs = 1000
 )
 
-// ViewChanged handles a membership change, and returns what to do. If this node loses the shard, the core tries for about ReleaseMs to commit its
+// ViewChanged handles a membership change, and returns what to do. If the shard moves to another node, the core tries for about ReleaseMs to commit its
 // queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
 // pending placements again at once, because their regions may have been there.
 func (s *Shard) ViewChanged(wallMs int64, m ViewChanged) []ShardEffect {

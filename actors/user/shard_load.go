@@ -136,7 +136,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		}
 	}
 	loaded.AwaitsBlock = recorded != nil && recorded.state == entryPending
-	// Sequence 0 means that the stored outbox has the placement. If our copy does not, another owner has committed, so reload.
+	// A row has Sequence 0 while its placement is in the stored outbox. If our outbox in memory lacks it, another owner has committed, so reload.
 	if row.Turn > 0 && row.Sequence == 0 && !loaded.AwaitsBlock {
 		s.unload(wallMs)
 		return

@@ -16,7 +16,7 @@ const (
 	awaitingAnswerMax = 32
 	// SessionsMax is how many sessions of a user get status updates. Beyond that, the oldest one is dropped.
 	SessionsMax = 64
-	// MaxClockSkewMs is how much longer a cooldown lasts if another node recorded the placement, because the clocks of nodes differ.
+	// MaxClockSkewMs is how far the clocks of nodes may differ. It is added to a cooldown that another node started.
 	MaxClockSkewMs = 250
 	// bansMax is how many bans of one user can wait for their commit. More are refused as busy.
 	bansMax = 8
@@ -36,7 +36,7 @@ type User struct {
 
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
-	rowIsFresh        bool // set only while rowLoaded serves a request that arrived before the read began
+	rowIsFresh        bool // the row was read after the current request arrived; true only inside rowLoaded
 	waitingBeforeRead int  // how many requests at the start of awaitingRow arrived before the read began
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished

@@ -22,7 +22,7 @@ func (c *settingsSet) freezesLater(now time.Time) bool {
 func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time) (ids []string) {
 	fromMs, untilMs := c.FrozenFrom.AfterMs(now), c.FrozenUntil.AfterMs(now)
 	closings := 0
-	replaceNextOpening := !c.freezesLater(now) // the flags replace the freeze that the next opening ends
+	replaceNextOpening := !c.freezesLater(now) // true if that opening ends a freeze that the flags replace
 	for i := range plan {
 		p := &plan[i]
 		if p.Patch.Frozen == nil {
