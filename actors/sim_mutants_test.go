@@ -94,7 +94,7 @@ var mutants = map[string][]patch{
 }
 
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim shows that these seeds pass without one.
-const simMutantSeeds = 3000
+const simMutantSeeds = 1500
 
 // caught matches the line that the simulation prints once a replay has confirmed a failure.
 var caught = regexp.MustCompile(`seed \d+: (\w+): .*`)

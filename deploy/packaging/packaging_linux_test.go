@@ -192,7 +192,7 @@ func TestGoInstall(t *testing.T) {
 	dir := t.TempDir()
 	downloaded := "file://" + filepath.Join(run(t, ".", nil, "go", "env", "GOMODCACHE"), "cache/download")
 	env := []string{
-		"GOBIN=" + dir, "GOMODCACHE=" + filepath.Join(dir, "modules"), "GOFLAGS=-trimpath -modcacherw", "CGO_ENABLED=0",
+		"GOBIN=" + dir, "GOMODCACHE=" + filepath.Join(dir, "modules"), "GOFLAGS=-trimpath -modcacherw " + os.Getenv("GOFLAGS"), "CGO_ENABLED=0",
 		"GOPROXY=" + downloaded, "GOPRIVATE=" + module, "GOSUMDB=off", // go.sum has vouched for the other modules
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + repo + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module,
 	}
