@@ -179,6 +179,7 @@ check("after a lost answer, trying again starts no second job", async () => {
   await host.route("**/desk/rollback", (route) => route.abort(), { times: 1 });
   await press(host, "Undo");
   await waitVisible(host, "does not answer"); // a preview changes nothing, so it must not say "did not confirm"
+  await tab(host, "log");
   await press(host, "Undo");
   await waitVisible(host, "1 tile will change");
   await host.route("**/desk/rollback", (route) => route.fetch().then(() => route.abort()), { times: 1 });

@@ -242,7 +242,7 @@ export function check(name, fn) {
 /** Brings a tile to the middle of the viewport by a link. */
 export async function goTo(page, x, y, zoom = 24) {
   await page.evaluate((hash) => (location.hash = "", location.hash = hash), `#${x},${y},${zoom}`);
-  await page.waitForFunction((z) => document.getElementById("coords").textContent.endsWith(` ${z}×`), zoom, WAIT).catch(async (err) => {
+  await page.waitForFunction((z) => document.getElementById("coords").textContent.split(" ").at(-1) === `${z}×`, zoom, WAIT).catch(async (err) => {
     throw new Error(`the view did not arrive: ${JSON.stringify(await page.evaluate(() => [location.hash, document.getElementById("coords").textContent, document.hidden]))}`, { cause: err });
   });
   await waitIdle(page);
