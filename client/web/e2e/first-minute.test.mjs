@@ -85,3 +85,14 @@ check("the step button works by mouse and keyboard, and avoids protected tiles",
   await waitText(page, "#spoken", "Placed red at 510, 500");
   assert.equal((await api("/api/v1/tiles/510/500")).colour, 5);
 });
+
+check("in a low window, nothing covers the chosen tile", async () => {
+  const page = await open({ ...MOUSE, viewport: { width: 1280, height: 600 } }, "");
+  await waitReady(page);
+  await waitText(page, "#hints", "Pick a colour");
+  await page.click("#step");
+  await page.click("#step");
+  await waitText(page, "#place", "Place");
+  assert.ok(await page.isHidden("#hints"));
+  await page.context().close();
+});
