@@ -12,7 +12,7 @@ import (
 // Painters returns who has painted in a rectangle at sinceMs or later, without their bans. It needs all jobs of the board,
 // because a tile that a rollback has restored belongs to its original painter.
 //
-// It reads the journals of the rectangle's blocks once, from shortly before sinceMs (see SeekTime).
+// It reads the journals of the rectangle's blocks once, from an hour before sinceMs (see SeekTime).
 func Painters(ctx context.Context, st HistoryReader, jobs []Job, rect board.Rect, sinceMs int64) (board.Painters, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {

@@ -14,9 +14,9 @@ const (
 	ReleaseMs = 1000
 )
 
-// ViewChanged handles a membership change, and returns what to do. If the shard moves to another node, the core tries for about ReleaseMs to commit its
-// queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard sends its
-// pending placements again at once, because their regions may have been there.
+// ViewChanged handles a membership change, and returns what to do. If the shard moves to another node, the core tries for about ReleaseMs to
+// commit its queue and empty its outbox. Then it unloads and tells the next owner, which delivers whatever is left. If a node has died, the shard
+// sends its pending placements again at once, because their regions may have been there.
 func (s *Shard) ViewChanged(wallMs int64, m ViewChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.StopYielding()

@@ -127,7 +127,8 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 }
 
 // lowWater returns the version of the commit that recorded the oldest outbox entry for block b, or the next version if there is none. Older
-// tickets have left the outbox, so they are never sent again. A confirmation alone must not raise the mark: until the removal is committed, a crash makes the shard send the ticket again.
+// tickets have left the outbox, so they are never sent again. A confirmation alone must not raise the mark:
+// until the removal is committed, a crash makes the shard send the ticket again.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
 	if perBlock := s.blocks[b]; perBlock != nil && len(perBlock.entries) > 0 {
 		return perBlock.entries[0].Ticket.Commit

@@ -75,7 +75,10 @@ const compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
 var errCompactionDelayed = errors.New("too little free space for a compaction")
 
 func newGuard(c Config, fs vfs.FS, fail func(cause string)) *guard {
-	return &guard{FS: fs, dir: c.Dir, copyDir: fs.PathJoin(c.Dir + checkpointSuffix), minFree: uint64(c.MinFreeBytes), logger: c.Logger, fail: fail, stopped: make(chan struct{})}
+	return &guard{
+		FS: fs, dir: c.Dir, copyDir: fs.PathJoin(c.Dir + checkpointSuffix), minFree: uint64(c.MinFreeBytes),
+		logger: c.Logger, fail: fail, stopped: make(chan struct{}),
+	}
 }
 
 // stop makes all waiting operations fail. It must be called only once.

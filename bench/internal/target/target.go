@@ -154,7 +154,7 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.cmd = exec.Command(n.binary, n.arguments()...)
 	n.cmd.Stdout, n.cmd.Stderr = n.log, n.log
-	// That token is meant for a node given with --admin. With it, this node would write none of its own.
+	// A token in the environment is meant for the node of --admin. If this node inherited it, it would write no token file.
 	n.cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PLACED_ADMIN_TOKEN=") })
 	if n.clusterFlags != nil {
 		n.cmd.Env = append(n.cmd.Env, sessionKey)
