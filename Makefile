@@ -50,19 +50,20 @@ test: ## install what the tests need, then run all of them
 		if [ $$code -eq 124 ]; then echo 'make test: over $(TEST_MINUTES_MAX) minutes'; fi; exit $$code; }
 
 # The tests build the program as a release does, so they compile its dependencies only once. Without debug information, that is quicker still.
+# `go test` need not run vet, because the step "check" does.
 .PHONY: test-steps
 test-steps: export CGO_ENABLED := 0
-test-steps: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+test-steps: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -vet=off
 test-steps:
 	@took=(); for step in $(STEPS); do \
 		printf '\n=== %s\n' "$$step"; at=$$SECONDS; $(MAKE) "$$step"; took+=("$$step $$((SECONDS - at)) s"); \
 	done; printf '\n=== all passed in %d s:%s\n' "$$SECONDS" "$$(printf ' %s;' "$${took[@]}")"; \
 	if [ $$SECONDS -gt $$(($(TEST_MINUTES) * 60)) ]; then echo 'that is over $(TEST_MINUTES) minutes: too slow for two cores'; fi
 
-# Tests with real processes often wait. The simulation uses that time, at the lowest priority.
+# Tests with real processes often wait. Steps that only compute use that time, at the lowest priority.
 .PHONY: test-overlapped
 test-overlapped:
-	@log=$$(mktemp); PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} nice -n 19 $(MAKE) sim >"$$log" 2>&1 & \
+	@log=$$(mktemp); PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} nice -n 19 $(MAKE) sim race-build >"$$log" 2>&1 & \
 		code=0; $(MAKE) test-go || code=$$?; wait $$! || code=$$?; cat "$$log"; rm "$$log"; exit $$code
 
 .PHONY: check
@@ -87,6 +88,11 @@ test-go: ## all Go tests but the simulation (make sim), those that need a Cassan
 
 # These tests are too slow under the race detector. Shorter tests cover the same code.
 SKIP_RACE := ^(TestSimMutants|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel)$$
+
+# race-build fills the build cache for test-race.
+.PHONY: race-build
+race-build:
+	CGO_ENABLED=1 $(GO) list -race -test -export $(racing) >/dev/null
 
 .PHONY: test-race
 test-race: ## run the in-process tests under the race detector
