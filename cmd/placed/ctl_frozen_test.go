@@ -57,6 +57,19 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 	}
 }
 
+// A switch with the value false turns its setting off. Ignoring it would leave a board closed that the operator has opened.
+func TestSwitchesTakeFalse(t *testing.T) {
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	for _, flag := range []string{"--frozen", "--paused"} {
+		if on, off := s.settings("set", flag), s.settings("set", flag+"=false", "--announcement", "hi"); !on.Frozen || off.Frozen || off.Paused {
+			t.Errorf("%s: frozen is %t, then with =false %t (paused %t)", flag, on.Frozen, off.Frozen, off.Paused)
+		}
+	}
+	if s.settings("set", "--keep-names=false").KeepNames {
+		t.Error("--keep-names=false left the setting on")
+	}
+}
+
 // TestProtectOneArea adds and removes areas, also by many operators at once.
 func TestProtectOneArea(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")

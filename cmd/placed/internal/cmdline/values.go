@@ -29,6 +29,9 @@ type normalisingMapper struct {
 	value *kong.Value
 }
 
+// IsBool implements kong.BoolMapper. Without it, kong would demand a value for a flag of type *bool.
+func (m normalisingMapper) IsBool() bool { return typeOf(m.value).Kind() == reflect.Bool }
+
 // Decode implements kong.Mapper.
 func (m normalisingMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
 	token := ctx.Scan.Peek()

@@ -66,7 +66,7 @@ func cancelOpening(s *board.Settings, change *client.SettingsChange) {
 
 // printOpening prints when the frozen board will reopen, and how to prevent that.
 func (c *settingsSet) printOpening(w *tabwriter.Writer, root *Command, r *board.SettingsRecord, now time.Time) {
-	freezing := c.Frozen || c.Paused || c.FrozenUntil.IsSet() || c.CancelOpening
+	freezing := c.Frozen != nil || c.Paused != nil || c.FrozenUntil.IsSet() || c.CancelOpening
 	if !r.Frozen || !freezing {
 		return
 	}

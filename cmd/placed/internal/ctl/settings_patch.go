@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,8 +20,8 @@ type patchFlags struct {
 	Height       *int           `env:"-" help:"Height in tiles."`
 	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
 	RegionSize   *int           `env:"-" help:"Side length of a region in tiles, a multiple of 100."`
-	Frozen       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is closed."`
-	Paused       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
+	Frozen       *bool          `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is closed."`
+	Paused       *bool          `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
 	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Accept placements again."`
 	Announcement *string        `env:"-" help:"Message shown to everybody; empty to remove it."`
 	Protect      []string       `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protected areas; replaces the list. May be repeated."`
@@ -29,7 +30,7 @@ type patchFlags struct {
 
 	AnnouncementUntil parse.When `env:"-" placeholder:"TIME" help:"When the announcement ends."`
 
-	KeepNames    bool           `env:"-" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
+	KeepNames    *bool          `env:"-" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
 	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
 	NewcomerWait *time.Duration `env:"-" help:"How long new players wait before their first tile, such as 2m."`
 
@@ -45,13 +46,11 @@ var errNothingToChange = errors.New("nothing to change: name at least one settin
 func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 	p := board.SettingsPatch{
 		Width: c.Width, Height: c.Height, RegionSize: c.RegionSize, Announcement: c.Announcement,
+		Frozen: cmp.Or(c.Frozen, c.Paused), Paused: c.Paused, KeepNames: c.KeepNames,
 		ConnectionsPerAddress: c.ConnectionsPerAddress, RequestsPerSecond: c.RequestsPerSecond, SignInsPerHour: c.SignInsPerHour,
 	}
-	if c.Frozen || c.NoFrozen {
-		p.Frozen = &c.Frozen
-	}
-	if c.Paused {
-		p.Frozen, p.Paused = &c.Paused, &c.Paused
+	if c.NoFrozen {
+		p.Frozen = new(false)
 	}
 	if c.AnnouncementUntil.IsSet() {
 		ms := c.AnnouncementUntil.AfterMs(start)
@@ -64,8 +63,8 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 		}
 		p.CooldownMs = &ms
 	}
-	if c.KeepNames || c.NoKeepNames {
-		p.KeepNames = &c.KeepNames
+	if c.NoKeepNames {
+		p.KeepNames = new(false)
 	}
 	if c.NewcomerWait != nil {
 		ms, err := parse.WholeMs("newcomer-wait", *c.NewcomerWait)
