@@ -17,6 +17,14 @@ func FormatCount[N int | int64 | uint64](n N, noun string) string {
 	return fmt.Sprintf("%d %s", n, noun)
 }
 
+// FormatBytes formats a size in KiB or MiB. It rounds up, so that a small file does not look empty.
+func FormatBytes(n int64) string {
+	if n < 1<<20 {
+		return fmt.Sprintf("%d KiB", (n+1<<10-1)>>10)
+	}
+	return fmt.Sprintf("%d MiB", (n+1<<20-1)>>20)
+}
+
 // FormatList joins the first ten items of a list, and counts the rest.
 func FormatList(list []string) string {
 	const shown = 10

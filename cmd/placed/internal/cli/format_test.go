@@ -9,3 +9,11 @@ func TestShellQuote(t *testing.T) {
 		}
 	}
 }
+
+func TestFormatBytes(t *testing.T) {
+	for n, want := range map[int64]string{1: "1 KiB", 60_000: "59 KiB", 1 << 20: "1 MiB", 5<<20 + 1: "6 MiB"} {
+		if got := FormatBytes(n); got != want {
+			t.Errorf("%d: got %s, want %s", n, got, want)
+		}
+	}
+}

@@ -42,7 +42,7 @@ func (c *BackupCommand) Run(ctx context.Context, s *cli.Streams, version Version
 	if err != nil {
 		return cli.UsageIfInvalid(err)
 	}
-	_, err = fmt.Fprintf(s.Out, "%s: %d MiB, the board %s as of %s\n", path, m.Bytes()>>20, m.Epoch, cli.FormatTime(m.AtMs))
+	_, err = fmt.Fprintf(s.Out, "%s: %s, the board %s as of %s\n", path, cli.FormatBytes(m.Bytes()), m.Epoch, cli.FormatTime(m.AtMs))
 	return err
 }
 

@@ -53,7 +53,8 @@ func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 		if c.Yes || statErr != nil {
 			return nil
 		}
-		return cli.Confirm(ctx, s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%d MiB).", c.DataDir, m.Epoch, cli.FormatTime(m.AtMs), m.Bytes()>>20))
+		return cli.Confirm(ctx, s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%s).",
+			c.DataDir, m.Epoch, cli.FormatTime(m.AtMs), cli.FormatBytes(m.Bytes())))
 	}
 	audit := backup.Audit{By: string(by), Why: "restored"}
 	if c.Why != "" {
