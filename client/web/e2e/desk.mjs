@@ -1,7 +1,7 @@
 // Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
-import { adminApi, api, assertAccessible, open, shot, suite, waitIdle } from "./harness.mjs";
+import { adminApi, api, assertAccessible, followLink, open, shot, suite, waitIdle } from "./harness.mjs";
 
 const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
 export const fetchSettings = () => adminApi("settings", "GET");
@@ -85,7 +85,7 @@ export async function checkDesk(page, name) {
 /** Puts the middle of a tile in the middle of the view, and returns a function from tiles to screen points. */
 export async function lookAt(page, x, y, zoom) {
   await waitIdle(page);
-  await page.evaluate((hash) => ((location.hash = ""), (location.hash = hash)), `#${x},${y},${zoom}`);
+  await followLink(page, `#${x},${y},${zoom}`);
   await page.waitForFunction((z) => document.getElementById("coords").textContent.endsWith(`${z}×`), zoom);
   await waitIdle(page);
   const { width, height } = await page.locator("#board").boundingBox();

@@ -159,12 +159,19 @@ function rectOf(m) {
   return out;
 }
 
-/** Connects a page to a new fake node. Call it before opening the page. The board's download waits for the promise `ready`. */
+/**
+ * Connects a page to a new fake node, which stops when the page closes. Call it before opening the page.
+ * The board's download waits for the promise `ready`.
+ */
 export async function startFakeNode(page, side, ready = null) {
   const node = new FakeNode(side, side);
   const body = boardBody(1000, 1000);
   const sockets = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   sockets.on("connection", (socket) => node.attach(socket));
+  page.on("close", () => {
+    node.stop();
+    sockets.close();
+  });
   await once(sockets, "listening");
   await injectScript(page, (url) => {
     self.WebSocket = class extends WebSocket {
@@ -177,9 +184,5 @@ export async function startFakeNode(page, side, ready = null) {
     await ready;
     await route.fulfill({ body, contentType: "application/octet-stream" });
   });
-  const stop = () => {
-    node.stop();
-    sockets.close();
-  };
-  return { node, stop };
+  return node;
 }

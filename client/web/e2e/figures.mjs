@@ -92,14 +92,10 @@ async function pageOn(browser, side, hash) {
   const context = await browser.newContext({ ...PHONE, bypassCSP: true }); // the websocket is at another port than the page
   const page = await context.newPage();
   const hooked = new Promise((resolve) => page.on("worker", (w) => resolve(w.evaluate(hook))));
-  const { node, stop } = await startFakeNode(page, side, hooked);
+  const node = await startFakeNode(page, side, hooked);
   await page.goto(`${PLACED_URL}/${hash}`);
   await page.waitForSelector('#status[data-state="live"]');
-  const close = async () => {
-    stop();
-    await context.close();
-  };
-  return { page, node, close };
+  return { page, node, close: () => context.close() };
 }
 
 /** Returns the time from downloading a board to drawing it, in ms. */

@@ -239,9 +239,19 @@ export function check(name, fn) {
   });
 }
 
+/** Follows a link within the page, and waits until the page has handled it. */
+export function followLink(page, hash) {
+  return page.evaluate((hash) => new Promise((resolve) => {
+    location.hash = ""; // the address lags behind the view, and setting it to what it says already does nothing
+    location.hash = hash;
+    const { href } = location;
+    window.addEventListener("hashchange", (e) => e.newURL === href && resolve());
+  }), hash);
+}
+
 /** Brings a tile to the middle of the viewport by a link. */
 export async function goTo(page, x, y, zoom = 24) {
-  await page.evaluate((hash) => (location.hash = "", location.hash = hash), `#${x},${y},${zoom}`);
+  await followLink(page, `#${x},${y},${zoom}`);
   await page.waitForFunction((z) => document.getElementById("coords").textContent.split(" ").at(-1) === `${z}×`, zoom, WAIT).catch(async (err) => {
     throw new Error(`the view did not arrive: ${JSON.stringify(await page.evaluate(() => [location.hash, document.getElementById("coords").textContent, document.hidden]))}`, { cause: err });
   });

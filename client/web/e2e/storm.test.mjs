@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { startFakeNode } from "./fake-node.mjs";
-import { check, open, PHONE, WAIT, waitIdle } from "./harness.mjs";
+import { check, followLink, open, PHONE, WAIT, waitIdle } from "./harness.mjs";
 import { workerOf } from "./picture.mjs";
 
 const RATE = 5000;
@@ -34,20 +34,19 @@ function count() {
 
 /** Runs a storm against a new page, between the callbacks before and after. Returns the counts of its frames. */
 async function storm(hash, before = async () => {}, after = async () => {}) {
-  let fake;
+  let node;
   const options = { ...PHONE, deviceScaleFactor: 1, reducedMotion: "reduce", bypassCSP: true }; // the websocket is at another port than the page
-  const page = await open(options, "", async (p) => (fake = await startFakeNode(p, 1000)), hash);
+  const page = await open(options, "", async (p) => (node = await startFakeNode(p, 1000)), hash);
   await waitIdle(page);
   const painter = workerOf(page);
   await painter.evaluate(count);
   await before(page);
   await painter.evaluate(() => (self.painted_.length = 0));
-  await fake.node.storm(RATE, TICKS);
+  await node.storm(RATE, TICKS);
   await waitIdle(page);
   const frames = await painter.evaluate(() => self.painted_);
   assert.ok(frames.length > 0, "nothing was drawn");
   await after(page);
-  fake.stop();
   await page.context().close();
   return frames;
 }
@@ -87,23 +86,21 @@ check("toggling the minimap during a storm does not stop the painter", async () 
   assert.ok(frames.length > TICKS / 2, `${frames.length} frames for ${TICKS} ticks`);
 });
 
-/** Runs fn in the page, and waits for the redraw. */
-async function runAndRedraw(page, fn, value) {
-  const before = await page.evaluate(() => window.frames_);
-  await page.evaluate(fn, value);
-  await page.waitForFunction((n) => window.frames_ > n, before, WAIT);
+/** Follows a link to a spot of the board, and waits for the redraw. */
+async function visit(page, hash) {
+  await followLink(page, hash);
   await waitIdle(page);
 }
 
-/** Follows a link to a spot of the board. */
-const visit = (page, hash) => runAndRedraw(page, (h) => (location.hash = h), hash);
-
-/** Sets the colour mode, which repaints everything in view. */
-const setColourMode = (page, mode) => runAndRedraw(page, (value) => {
-  const select = document.getElementById("colour-mode");
-  select.value = value;
-  select.dispatchEvent(new Event("change"));
-}, mode);
+/** Sets the colour mode, and waits until everything in view is repainted. */
+async function setColourMode(page, mode) {
+  await page.evaluate((value) => {
+    const select = document.getElementById("colour-mode");
+    select.value = value;
+    select.dispatchEvent(new Event("change"));
+  }, mode);
+  await waitIdle(page);
+}
 
 /** Counts the board's pixels that have changed since the last call. */
 const changedPixels = (page) => page.evaluate(async () => {
