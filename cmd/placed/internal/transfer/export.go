@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"image/png"
 	"io"
 	"os"
 	"path/filepath"
@@ -247,15 +246,6 @@ func writeContent(w io.Writer, path string, fill func(io.Writer) error) error {
 	}
 	compressed, _ := gzip.NewWriterLevel(w, gzip.BestSpeed) // fails only for an invalid level
 	return errors.Join(fill(compressed), compressed.Close())
-}
-
-func writePicture(path string, p *archive.Picture, palette []board.PaletteEntry) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return fmt.Errorf("export: %w", err)
-	}
-	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	return errors.Join(encoder.Encode(file, p.Image(palette)), file.Close())
 }
 
 // source opens the board to export: a running node or a data directory.

@@ -3,13 +3,16 @@ package transfer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"image/png"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
@@ -77,4 +80,13 @@ func filmCommand(folder string, count, fps int) string {
 		pictures = "./" + pictures // else ffmpeg reads what is before the colon as a protocol
 	}
 	return fmt.Sprintf("ffmpeg -framerate %d -i %s -frames:v %d -vf 'pad=ceil(iw/2)*2:ceil(ih/2)*2' -pix_fmt yuv420p film.mp4", fps, cli.ShellQuote(pictures), count)
+}
+
+func writePicture(path string, p *archive.Picture, palette []board.PaletteEntry) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
+	return errors.Join(encoder.Encode(file, p.Image(palette)), file.Close())
 }
