@@ -43,7 +43,7 @@ func (c *clearCommand) Run(ctx context.Context, root *Command, s *cli.Streams) e
 			job, err = waitForJob(ctx, a, job)
 		}
 		return job, err
-	}, func(w *tabwriter.Writer, j board.Job) { printJobs(w, []board.Job{j}) })
+	}, printStartedJob)
 }
 
 // confirmClear asks before tiles are cleared.

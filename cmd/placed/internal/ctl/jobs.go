@@ -47,6 +47,14 @@ func (jobsCommand) Run(ctx context.Context, root *Command, s *cli.Streams) error
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.Job, error) { return a.Jobs(ctx) }, printJobs)
 }
 
+// printStartedJob prints a job that the command has started. Without --wait, its counts are usually still zero.
+func printStartedJob(w *tabwriter.Writer, j board.Job) {
+	printJobs(w, []board.Job{j})
+	if !j.Done {
+		fmt.Fprintln(w, "\nThe job is running. To follow it, see placed ctl jobs.")
+	}
+}
+
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {
 	fmt.Fprintln(w, "ID\tKIND\tRECT\tREVERTS\tRECORDED\tPLACED\tDONE\tAT\tBY\tWHY")
 	for _, j := range jobs {

@@ -39,7 +39,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *cli.Streams
 				job, err = waitForJob(ctx, a, job)
 			}
 			return job, err
-		}, func(w *tabwriter.Writer, j board.Job) { printJobs(w, []board.Job{j}) })
+		}, printStartedJob)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.RollbackPlan, error) {
 		plan, err := a.PlanRollback(ctx, request)

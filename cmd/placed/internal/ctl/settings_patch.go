@@ -49,6 +49,9 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 		Frozen: cmp.Or(c.Frozen, c.Paused), Paused: c.Paused, KeepNames: c.KeepNames,
 		ConnectionsPerAddress: c.ConnectionsPerAddress, RequestsPerSecond: c.RequestsPerSecond, SignInsPerHour: c.SignInsPerHour,
 	}
+	if c.Paused != nil && !*c.Paused {
+		return p, errors.New("--paused=false is ambiguous: use --no-frozen to open the board, or --frozen to close it")
+	}
 	if c.NoFrozen {
 		p.Frozen = new(false)
 	}
