@@ -32,7 +32,7 @@ check("mouse, finger and keyboard cancel a held tile, which costs no turn", asyn
     await choose(100 + i);
     const box = await page.locator("#undo button").boundingBox();
     assert.ok(Math.hypot(box.x + box.width / 2 - 640, box.y + box.height - 320) < 40, "Cancel is next to the tile");
-    await cancel();
+    await Promise.all([waitText(page, "#toasts", "Not placed."), cancel()]);
     await waitReady(page);
   }
   assert.equal(await placed(), 0);
@@ -71,11 +71,10 @@ check("a double click from afar only zooms in", async () => {
 check("a double click places one tile and queues none", async () => {
   await setHold(0);
   await goTo(page, 106, 100);
-  await page.evaluate(() => (performance.now = ((now) => () => now)(performance.now()))); // both clicks at once, however busy the machine is
   await page.mouse.click(640, 320);
   await waitText(page, "#timer", "Next tile in");
-  await page.mouse.click(640, 320);
-  await page.evaluate(() => delete performance.now);
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
   await goTo(page, 107, 100);
   assert.ok(await page.isHidden("#disarm"));
 });

@@ -83,14 +83,16 @@ test("a link carries a list, and leaves out only the pictures that do not fit", 
   assert.deepEqual(parseLink(`${BASE}?at=1,2,3${formatFragment(list, () => 0).fragment}`), list);
   const { fragment, omitted } = formatFragment([spec({ src: "A".repeat(LINK_CHARS_MAX + 1), x: 4 }), ...list], () => 300);
   assert.equal(omitted, 1);
-  assert.deepEqual(parseLink(fragment), [spec({ src: `file:${LINK_CHARS_MAX + 1}`, x: 4, width: 300 }), ...list]);
+  const linked = parseLink(fragment);
+  assert.match(linked[0]!.src, /^file:\d+$/);
+  assert.deepEqual(linked, [spec({ src: linked[0]!.src, x: 4, width: 300 }), ...list]);
 });
 
 test("a link to a new version of a large picture does not match the old one", () => {
-  const linked = (chars: number) => parseLink(formatFragment([spec({ src: "A".repeat(chars) })], () => 300).fragment)[0]!;
-  const supplied = spec({ src: "data:image/png;base64,AA", from: linked(LINK_CHARS_MAX + 1).src });
-  assert.ok(sameTemplate(supplied, linked(LINK_CHARS_MAX + 1)));
-  assert.ok(!sameTemplate(supplied, linked(LINK_CHARS_MAX + 2)));
+  const linked = (letter: string) => parseLink(formatFragment([spec({ src: letter + "A".repeat(LINK_CHARS_MAX) })], () => 300).fragment)[0]!;
+  const supplied = spec({ src: "data:image/png;base64,AA", from: linked("A").src });
+  assert.ok(sameTemplate(supplied, linked("A")));
+  assert.ok(!sameTemplate(supplied, linked("B")));
 });
 
 test("links of older versions and of Pxls are understood", () => {

@@ -99,7 +99,8 @@ export class Extras {
       prefChanged: (name) => this.#prefChanged(name),
     });
     this.templates = new TemplateLoader(parts);
-    window.addEventListener("hashchange", (e) => this.#followAddress(e.newURL)); // #writeAddress may have replaced location.href
+    window.addEventListener("popstate", () => (this.#moved = true)); // delays #writeAddress, because hashchange comes a moment later
+    window.addEventListener("hashchange", (e) => this.#followAddress(e.newURL));
     // Browsers count a touch as a user gesture only when it ends.
     for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.readyAlert.sound && this.readyAlert.prepare(), { once: true });
     this.#apply();

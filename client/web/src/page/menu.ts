@@ -2,8 +2,8 @@
 
 import type { Point } from "../protocol/grid.ts";
 import { parseTile } from "./address.ts";
-import { COLOUR_MODES, type ColourMode } from "./colours.ts";
 import { closeOnBackdrop } from "./backdrop.ts";
+import { COLOUR_MODES, type ColourMode } from "./colours.ts";
 import { element, h } from "./dom.ts";
 import { LANGUAGE_NAMES, LANGUAGES, t } from "./i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./prefs.ts";

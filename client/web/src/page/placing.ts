@@ -20,8 +20,6 @@ import { clickZoom } from "./zoom.ts";
 
 /** Screen readers hear the cursor's position after it rests this long, so holding an arrow key does not flood them. */
 const SPEAK_PAUSE_MS = 350;
-/** A second click on a tile within this time is ignored. It would queue the tile again and waste the next turn. */
-const DOUBLE_CLICK_MS = 400;
 
 /** Helps to paint a template (features/templates). */
 export interface Guide {
@@ -50,7 +48,6 @@ export class Placing {
   #forPlacing = false; // the tile was selected for placing, not only for inspecting
   #touched = false; // it was selected by touch
   #cursor: Point | null = null;
-  #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
   #queuedToast = ""; // the message about the tile that waits
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
@@ -125,9 +122,7 @@ export class Placing {
     }
     if (this.#disabled || (brush !== null && this.guide?.tap(tile))) return;
     if (brush === null || touch) return this.select(tile, brush !== null, touch); // a touch only selects; the card's button places
-    if (repeated) return; // the first click has zoomed in or placed
-    if (same(tile, this.#clicked) && performance.now() - this.#clicked.ms < DOUBLE_CLICK_MS) return;
-    this.#clicked = { ...tile, ms: performance.now() };
+    if (repeated) return; // the first click has zoomed in or placed, and a second tile would waste the next turn
     void this.place(tile);
   }
 
@@ -183,8 +178,7 @@ export class Placing {
   /** Cancels the tile that waits to be sent. */
   cancel(): void {
     this.#session.disarm();
-    this.#ui.dismiss(this.#queuedToast);
-    this.#ui.say(t("place.disarmed"));
+    this.#toastQueued(t("place.disarmed"));
   }
 
   /** Places on the selected tile. */
@@ -203,6 +197,7 @@ export class Placing {
       this.#refused(result.code);
       return false;
     }
+    this.#ui.dismiss(t("place.disarmed"));
     if (earlier !== null && !same(earlier, tile)) this.#toastQueued(t("place.replaced", { x: String(earlier.x), y: String(earlier.y) }));
     else if (result.armed && this.#session.cooldown.leftMs() > 0) this.#toastQueued(t("place.armed"));
     else if (result.armed) {

@@ -11,6 +11,7 @@ export class TemplateLoader {
   #settings: Settings | null = null;
   #loading: Promise<feature.Templates | null> | null = null;
   #templates: feature.Templates | null = null;
+  #following: Promise<unknown> = Promise.resolve(); // settles when the templates of the last link are in the list
 
   constructor(page: PageParts) {
     this.#page = page;
@@ -41,11 +42,12 @@ export class TemplateLoader {
 
   /** Returns how far the current template is painted, or null if that is unknown. */
   async progress(): Promise<feature.Summary | null> {
+    await this.#following;
     return (await this.#loading)?.progress() ?? null;
   }
 
   #follow(href: string): void {
-    if (/[?#&]template=/.test(href)) void this.#load().then((templates) => templates?.followAddress(href));
+    if (/[?#&]template=/.test(href)) this.#following = this.#load().then((templates) => templates?.followAddress(href));
   }
 
   async #load(): Promise<feature.Templates | null> {

@@ -6,7 +6,7 @@ import { SIDE_MAX } from "../../protocol/grid.ts";
 export const NAME_CHARS_MAX = 40;
 /** Pictures that would make a link longer are left out of it. */
 export const LINK_CHARS_MAX = 32_000;
-/** Stands in a link for a picture that is sent separately. The picture's length follows, which tells its versions apart. */
+/** Stands in a link for a picture that is sent separately. The picture's checksum follows, which tells its versions apart. */
 const NO_PICTURE = "file:";
 
 /** What is stored and shared of a template. */
@@ -69,13 +69,20 @@ export function formatFragment<S extends Spec>(specs: readonly S[], widthOf: (sp
   for (const spec of specs) {
     const fits = fragment.length + encodeURIComponent(spec.src).length <= LINK_CHARS_MAX;
     if (!fits) omitted++;
-    const params = new URLSearchParams({ template: fits ? spec.src : NO_PICTURE + spec.src.length, tx: String(spec.x), ty: String(spec.y) });
+    const params = new URLSearchParams({ template: fits ? spec.src : NO_PICTURE + checksum(spec.src), tx: String(spec.x), ty: String(spec.y) });
     const width = fits ? spec.width : widthOf(spec);
     if (width > 0) params.set("tw", String(width));
     if (spec.name !== "") params.set("title", spec.name);
     fragment += `${fragment === "" ? "#" : "&"}${params}`;
   }
   return { fragment, omitted };
+}
+
+/** Returns the 32-bit FNV-1a hash of a text. */
+function checksum(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return hash >>> 0;
 }
 
 /** Removes the templates from a link. */
