@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
 import {
-  assertAccessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, open, pixel, placeAs, RED, settings, shot, text, WAIT,
+  assertAccessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, open, pixel, placeAs, RED, settings, shot, text, until, WAIT,
   waitIdle, waitLive, waitPixel, waitReady,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
@@ -206,7 +206,7 @@ async function startSlowProxy(ms) {
   });
   await new Promise((resolve) => listener.listen(0, "127.0.0.1", resolve));
   net.url = `http://127.0.0.1:${listener.address().port}`;
-  net.close = () => listener.close();
+  listener.unref(); // it must not keep Node.js running
   return net;
 }
 
@@ -215,10 +215,9 @@ check("a page keeps two connections: the websocket and one for HTTP", async () =
   const page = await open({ ...DESKTOP, url: net.url, serviceWorkers: "allow" }, "");
   await waitReady(page);
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, WAIT); // the service worker makes the last requests
-  for (let i = 0; net.open > 2 && i < 50; i++) await new Promise((resolve) => setTimeout(resolve, 100));
+  await until(() => net.open <= 2);
   assert.equal(net.open, 2);
   await page.context().close();
-  net.close();
 });
 
 const WITHOUT_WORKER = {

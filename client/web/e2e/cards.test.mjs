@@ -188,8 +188,9 @@ check("on a huge board, tiles that are not loaded get no colour and keep their t
   await settings({ width: 3000, height: 3000, cooldown_ms: 0 });
   for (const x of [300, 301]) await placeAs("tracer", x, 780, 5);
   const page = await open(DESKTOP, "");
-  await page.evaluate((hash) => (location.hash = hash), `#300,780,24${await redTemplate(page, 300, 780)}`);
-  await page.reload(WAIT);
+  const link = `${process.env.PLACED_URL}/#300,780,24${await redTemplate(page, 300, 780)}`;
+  await page.goto("about:blank"); // otherwise only the fragment would change
+  await page.goto(link, WAIT);
   const done = "100 % · all tiles are right";
   await page.waitForFunction((w) => document.getElementById("template-progress")?.textContent === w, done, WAIT);
   await recordAnnouncements(page);

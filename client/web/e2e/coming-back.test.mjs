@@ -1,7 +1,7 @@
 // What a returning player sees, and what that costs the node. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, BLUE, check, faults, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel } from "./harness.mjs";
+import { api, BLUE, check, faults, open, placeAs, RED, settings, suite, until, WAIT, waitLive, waitPixel } from "./harness.mjs";
 import { fromMenu, pixelArt } from "./panels.mjs";
 import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
@@ -11,10 +11,6 @@ const requests = [];
 const requested = (part) => requests.filter((url) => url.includes(part)).length;
 const counts = async () => (await page.locator("#mine dd").allInnerTexts()).map(Number);
 const at = (x, y) => waitText(page, "#spoken", `x ${x}, y ${y}`);
-
-async function until(condition) {
-  for (const end = Date.now() + WAIT.timeout; !(await condition()); await page.evaluate(() => window.frame_())) assert.ok(Date.now() < end, String(condition));
-}
 
 /** Places the player's tiles, and waits until her history lists them. */
 async function paint(tiles) {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { checkDesk, closePages, coloursOf, confirmStep, entry, fetchSettings, openWithRole, press, section, tab, waitVisible, withLink } from "./desk.mjs";
-import { adminApi, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite } from "./harness.mjs";
+import { adminApi, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite, until } from "./harness.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
 const PHONE_ON_EDGE = { ...PHONE, deviceScaleFactor: 1, url: process.env.PLACED_EDGE_URL };
@@ -171,6 +171,7 @@ check("two moderators roll back the same troll, and only one job runs", async ()
   for (const page of [host, ada]) await previewRollback(page, "Grim");
   for (const page of [host, ada]) await confirmStep(page);
   await waitVisible(ada, "Nothing would change");
+  await entry(ada, "Snarl").waitFor(); // the reloaded list unticks Grim, but only while he has no tiles
   assert.equal((await adminApi("jobs", "GET")).length, 1);
   assert.deepEqual(await coloursOf(SPOT), [0]);
 });
@@ -204,7 +205,7 @@ check("a role is removed in the middle of a job: the desk says so, and the job f
   await waitVisible(ada, "Hedy", "#desk-locked");
   assert.equal(await ada.locator("#desk, #desk-open, [data-desk]").count(), 0);
   await checkDesk(ada, "locked");
-  while (!(await adminApi("jobs", "GET")).every((job) => job.done));
+  await until(async () => (await adminApi("jobs", "GET")).every((job) => job.done));
   assert.deepEqual(await coloursOf({ ...SPOT, x: 5, y: 5 }), [0]);
   await ada.unrouteAll({ behavior: "wait" });
   await closePages("Ada");

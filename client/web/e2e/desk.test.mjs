@@ -6,7 +6,7 @@ import {
   checkDesk, closePages, coloursOf, confirmStep, drag, entry, fetchSettings, isPhone, lookAt, openWithRole, press, section, tab,
   tilesOf, touch, waitVisible,
 } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, tapUntil } from "./harness.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, tapUntil, until } from "./harness.mjs";
 
 const REASON = "Leave <b>other</b> pictures alone";
 
@@ -130,7 +130,7 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await checkDesk(page, "paused");
   await timed("resume", () => press(page, "Resume"), () => waitVisible(page, "Resumed."), () => guest.waitForSelector('#timer[data-state="ready"]'));
   await openCard(guest, x + 3, 47);
-  await waitVisible(guest, "Report", "#tile"); // of a restored tile
+  await waitVisible(guest, "Report", `#tile[data-at="${x + 3},47"]`); // of a restored tile
   await closePages("guest");
 
   await tab(page, "event");
@@ -139,7 +139,9 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await press(page, "Choose an area");
   const at = await lookAt(page, x + 4, 50, 16);
   await drag(page, [at(...first), at(...last)]);
+  const { version } = await fetchSettings();
   await timed("protect", () => confirmStep(page));
+  await until(async () => (await fetchSettings()).version > version); // the edge commits the change, and the owner reads it a moment later
   assert.deepEqual((await fetchSettings()).protected.at(-1), logo);
   await checkDesk(page, "protected");
 

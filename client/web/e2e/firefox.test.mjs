@@ -64,6 +64,7 @@ test("where a proxy asks for a password, Firefox loads the page itself, not by t
   const loads = [];
   const proxy = createServer((request, response) => {
     if (request.url === "/worker.js") return response.writeHead(200, { "Content-Type": "text/javascript" }).end(worker);
+    if (request.url === "/favicon.ico") return response.writeHead(204).end(); // Firefox may ask for it at any time
     loads.push(request.headers["sec-fetch-dest"]);
     const status = refuses ? 401 : 200;
     refuses = false;

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
 import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
-import { tokens } from "./server.mjs";
+import { tokens, until } from "./server.mjs";
 
 export { pixel };
 export * from "./server.mjs";
@@ -103,13 +103,7 @@ export async function signIn(page, name) {
 }
 
 /** Waits until an async function returns true in the page. Playwright's waitForFunction would take its promise for true. */
-export async function waitAsync(page, condition, argument) {
-  const deadline = Date.now() + WAIT.timeout;
-  while (!(await page.evaluate(condition, argument))) {
-    assert.ok(Date.now() < deadline, `timed out with ${JSON.stringify(argument)}: ${condition}`);
-    await new Promise((resolve) => setTimeout(resolve, 30));
-  }
-}
+export const waitAsync = (page, condition, argument) => until(() => page.evaluate(condition, argument), `${condition} with ${JSON.stringify(argument)}`);
 
 /** Waits until the canvas shows a colour at a point, or a few px beside it where the grid's line runs through the point. */
 export async function waitPixel(page, x, y, colour) {

@@ -56,8 +56,13 @@ check("the history seeks and plays while the live board keeps updating", async (
   await page.evaluate(() => (window.pending_.length = 0));
   await page.mouse.click(600, 330);
   await placeAs("third", 300, 300, 10);
+  await page.$eval("#history-play", (play) => {
+    // Playback lasts less than a second, so record the labels.
+    window.labels_ = [];
+    new MutationObserver(() => window.labels_.push(play.getAttribute("aria-label"))).observe(play, { attributeFilter: ["aria-label"] });
+  });
   await page.click("#history-play");
-  assert.equal(await page.getAttribute("#history-play", "aria-label"), "Pause");
+  await page.waitForFunction(() => window.labels_.includes("Pause"), null, WAIT);
   await shown(page, "last");
   await page.waitForFunction(() => document.getElementById("history-play").getAttribute("aria-label") === "Play", null, WAIT);
   await page.mouse.move(900, 600);

@@ -16,10 +16,14 @@ check("an invite's link asks for a name once, and greets on every other device",
   await first.fill("#name", "Guest3");
   await first.click("#sign-in-submit");
   await named(first, "Guest3");
-  const second = await open(DESKTOP, "", undefined, hash);
+  // A toast may be gone before the board has loaded, so record them.
+  const second = await open(DESKTOP, "", (page) => page.addInitScript(() => {
+    window.toasts_ = "";
+    new MutationObserver(() => (window.toasts_ += document.getElementById("toasts")?.textContent ?? "")).observe(document, { childList: true, subtree: true });
+  }), hash);
   await named(second, "Guest3");
   await waitLive(second);
-  assert.match(await text(second, "#toasts"), /Welcome, Guest3!/);
+  assert.match(await second.evaluate(() => window.toasts_), /Welcome, Guest3!/);
   assert.ok(await second.locator("#account-dialog").isHidden(), "the name is asked for only once");
   await shot(second, "invite-second");
   const third = await open(DESKTOP, "", undefined, `${hash.slice(0, -4)}AAAA`);

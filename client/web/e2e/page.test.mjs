@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, assertNoOverlap, BLUE, check, control, coords, DESKTOP, goTo, open, PHONE, pixel, placeAs, RED, settings, shot,
+  adminApi, api, assertNoOverlap, BLUE, check, control, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pixel, placeAs, RED, settings, shot,
   suite, tapUntil, text, WAIT, waitCanvasSize, waitIdle, waitLive, waitPixel, waitReady, WHITE, zoomInAt, zoomOf,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
@@ -30,6 +30,7 @@ check("the page shows the whole board, the palette and a live connection", async
 });
 
 check("a click places a tile: a pending mark, then the tile, and the cooldown counts down", async () => {
+  await settings({ cooldown_ms: 50_000 }); // it outlasts any stall
   const page = await open(DESKTOP, "ann", (p) =>
     // Let the test delay the node's messages, to inspect the page while a placement is pending.
     injectScript(p, () => {
@@ -60,20 +61,38 @@ check("a click places a tile: a pending mark, then the tile, and the cooldown co
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
   await waitPixel(page, 600, 330, RED);
   const before = await text(page, "#timer-text");
-  assert.match(before, /^Next tile in 0:0[1-6]$/);
+  assert.match(before, /^Next tile in 0:[0-5]\d$/);
   await page.waitForFunction((t) => document.getElementById("timer-text").textContent < t, before, WAIT);
-  assert.match(await page.title(), /^0:0\d · placed$/);
+  assert.match(await page.title(), /^0:[0-5]\d · placed$/);
   // A click during the cooldown queues the next tile.
   await page.mouse.click(600, 360);
   await page.waitForFunction(() => /as soon as/.test(document.getElementById("toasts").textContent), null, WAIT);
-  assert.match(await text(page, "#timer-text"), /^Places in 0:0\d$/);
+  assert.match(await text(page, "#timer-text"), /^Places in 0:[0-5]\d$/);
   await page.mouse.move(900, 500);
+  await settings({ cooldown_ms: COOLDOWN_MS });
   await waitPixel(page, 600, 360, RED);
   await page.waitForFunction(() => window.pending_.join().endsWith("1,0") && window.pending_.filter((n) => n === "0").length >= 2, null, WAIT);
   const details = await api(`/api/v1/tiles/${tile.x}/${tile.y}`);
   assert.equal(details.user, "ann");
   await waitReady(page);
   assert.match(await page.title(), /^Ready/);
+  await page.context().close();
+});
+
+check("the address keeps a link that the page has not followed yet", async () => {
+  const page = await open(DESKTOP, "", (p) => p.addInitScript(() => {
+    // The test runs the timer that writes the address. 250 is ADDRESS_PAUSE_MS of extras.ts.
+    const { setInterval } = window;
+    window.setInterval = (fn, ms) => (ms === 250 ? ((window.tick_ = fn), setInterval(fn, 1e9)) : setInterval(fn, ms));
+  }));
+  await goTo(page, 100, 100);
+  const hash = await page.evaluate(() => {
+    window.tick_(); // the view has stopped, so the next tick would write it
+    location.hash = "#200,200,24";
+    window.tick_();
+    return location.hash;
+  });
+  assert.equal(hash, "#200,200,24");
   await page.context().close();
 });
 
@@ -131,8 +150,9 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   await phone.locator('label[title="blue"]').tap();
   await zoomInAt(phone, 200, 400, true);
   const before = await coords(phone);
-  await fingers("touchStart", [200, 400]);
-  for (let i = 1; i <= 8; i++) await fingers("touchMove", [200 - 12 * i, 400]);
+  // Send the first moves with the touch. A stall before them would make a long press.
+  await Promise.all([fingers("touchStart", [200, 400]), fingers("touchMove", [188, 400]), fingers("touchMove", [176, 400])]);
+  for (let i = 3; i <= 8; i++) await fingers("touchMove", [200 - 12 * i, 400]);
   await waitIdle(phone); // a finger that rests before it is lifted flings nothing
   await fingers("touchEnd");
   assert.equal((await coords(phone)).x - before.x, 4, "one finger pans: 96 px of 24 px tiles");
@@ -149,7 +169,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   }
   await phone.locator("#place").tap();
   await phone.waitForFunction(() => document.getElementById("timer").dataset.state === "waiting", null, WAIT);
-  await phone.waitForFunction(() => window.pending_.join() === "1,0" || window.pending_.join() === "1,1,0", null, WAIT);
+  await phone.waitForFunction(() => /^(1,)+0$/.test(window.pending_.join()), null, WAIT);
   assert.equal(await pixel(phone, 210, 420), BLUE);
   await shot(phone, "phone-placed");
 });

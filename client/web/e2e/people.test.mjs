@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
-  adminApi, api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil,
+  adminApi, api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil, until,
   text, WAIT, waitAsync, waitIdle, waitLive, waitPixel, waitReady, WIFI,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
@@ -143,7 +143,7 @@ check("the page reconnects and catches up after suspension and after system slee
     const now = Date.now;
     Date.now = () => now() + 600_000; // simulates sleep: the wall clock jumps, and timers do not
   });
-  for (let i = 0; sockets < 3 && i < 150; i++) await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 100)));
+  await until(() => sockets >= 3);
   assert.equal(sockets, 3, "the page reconnects");
   await waitLive(page);
   await page.context().close();
@@ -222,7 +222,7 @@ check("a frozen board shows its opening time and a countdown", async () => {
   assert.match(await text(page, "#frozen"), /^Schau dich um: Das Brett öffnet um .*\d\d:\d\d\.\s*In 2 Std\. 5 Min\.$/);
   assert.equal(await text(page, "#timer-text"), "Öffnet in 2 Std. 5 Min.");
   await shot(page, "desktop-opens");
-  await settings({}, { plan_add: [{ at_ms: Date.now() + 4000, patch }] });
+  await settings({}, { plan_add: [{ at_ms: Date.now() + 9000, patch }] });
   await page.waitForFunction(() => /^Öffnet in \d Sek\.$/.test(document.getElementById("timer-text").textContent), null, WAIT);
   await page.waitForSelector("#frozen", { state: "hidden", ...WAIT });
   await waitReady(page);

@@ -1,9 +1,15 @@
-// Requests that tests send directly to the server. runScript (page_test.go) passes its addresses in the environment.
+// Requests that tests send directly to the server, and a way to poll it. runScript (page_test.go) passes its addresses in the environment.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 
 const { PLACED_URL, PLACED_ADMIN_URL, PLACED_ADMIN_TOKEN, PLACED_CONTROL_URL } = process.env;
+
+/** Polls until an async condition holds, and fails after 15 s. */
+export async function until(condition, what = String(condition)) {
+  for (const end = Date.now() + 15_000; !(await condition()); await sleep(30)) assert.ok(Date.now() < end, `timed out: ${what}`);
+}
 
 export async function api(path, init = {}) {
   const r = await fetch(PLACED_URL + path, init);

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
 import { installPixelReader, pixel } from "./picture.mjs";
+import { until } from "./server.mjs";
 
 const { PLACED_URL, PLACED_CHROMIUM, PLACED_EMBED_URL, PLACED_FOREIGN_URL, PLACED_JWT_SECRET, PLACED_ARTIFACTS } = process.env;
 const WAIT = { timeout: 30_000 };
@@ -45,7 +46,7 @@ test("the page works with a base path and a JWT on a 10,000x10,000 board", async
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   await page.mouse.move(900, 500);
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
-  assert.equal(await pixel(page, 600, 330), "229,0,0");
+  await until(async () => (await pixel(page, 600, 330)) === "229,0,0"); // the tile's chunk may still be loading
   await page.click("#menu-open");
   assert.ok(await page.locator("#history-open").isHidden(), "a huge board has no history view");
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "setup-large.png") });

@@ -59,6 +59,8 @@ check("the stream view has no controls, shows people and the time, and follows t
   assert.equal(await page.locator(":is(button, input, dialog):visible").count(), 0);
   await placeAs("star", 805, 205, 13);
   await waitPixel(page, 195 + 3, 422 + 3, BLUE);
+  const row = await page.evaluate(() => window.colours_(Array.from({ length: 50 }, (_, i) => [100 + i, 422 + 3])));
+  assert.deepEqual([...new Set(row)], [WHITE], "the stream has no grid");
   await waitExactText(page, "#stream strong", new URL(WIFI.url).host);
   await checkPanelOnEveryScreen(page, "#stream");
   await inEveryLanguage(page, () => assertFits(page, "#stream"));

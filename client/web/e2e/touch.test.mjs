@@ -19,14 +19,16 @@ async function closeCard(page) {
 /** How long a finger touches, and how long it pauses before the second tap of a double tap, in seconds. */
 const [TOUCH_S, PAUSE_S] = [0.05, 0.1];
 
-/** Taps a point once or twice, and waits for the clicks. Explicit timestamps prevent long presses on a busy machine. */
+/** Taps a point once or twice, and waits for the clicks. Explicit timestamps keep a double tap quick on a busy machine. */
 async function tap(page, x, y, times = 1) {
   const before = await page.evaluate(() => window.clicks_);
   const session = await page.context().newCDPSession(page);
   let timestamp = Date.now() / 1000;
   for (let n = 0; n < times; n++) {
-    await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }], timestamp });
-    await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: (timestamp += TOUCH_S) });
+    await Promise.all([ // a stall between the two would make a long press
+      session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }], timestamp }),
+      session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: (timestamp += TOUCH_S) }),
+    ]);
     timestamp += PAUSE_S;
   }
   await page.waitForFunction((n) => window.clicks_ >= n, before + times, WAIT);

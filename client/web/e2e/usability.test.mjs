@@ -85,8 +85,13 @@ check("on a small phone the board moves the chosen tile out from under its card"
   await placeAs("W".repeat(32), 300, 300, 5);
   await page.click('label[title="deep light green"]');
   await resize(page, 320, 568);
-  await goTo(page, 300, 299);
-  await tapUntil(page, 160, 308, () => !document.getElementById("loupe").hidden);
+  for (let i = 0; ; i++) {
+    await goTo(page, 300, 299);
+    await tapUntil(page, 160, 308, () => !document.getElementById("tile").hidden);
+    if (await page.isVisible("#loupe")) break;
+    assert.ok(i < 4, "a tap shows the loupe");
+    await page.click("#tile-close"); // the tap became a long press
+  }
   await waitText(page, "#tile-who", "WWW");
   await waitIdle(page);
   const card = await page.locator("#tile").boundingBox();
