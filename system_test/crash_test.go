@@ -14,7 +14,6 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/wire"
 )
 
 // crashTimeout is the timeout for reaching a crash point. It includes the time that the node takes to start.
@@ -69,31 +68,34 @@ func TestCrashPointsAreAllTested(t *testing.T) {
 // (I2, I3).
 func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 	t.Parallel()
-	n := newCrashingNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
-	rec := newRecorder()
-	var body *wire.BoardBody
-	for i, point := range placementPoints {
-		recorded := point != actors.CrashBeforeShardCommit
-		n.crashAt(point)
-		n.start()
-		sender := newSingleSender(t, n, rec, fmt.Sprintf("sender %d", i), board.Point{X: 7 * i, Y: 60})
-		sender.send()
-		n.awaitCrash(point)
-		if answered := sender.accepted.Load() != nil; answered != (point == actors.CrashBeforeRemoval) {
-			t.Errorf("died at %s: answered is %v", point, answered)
-		}
-		n.noCrash()
-		n.start()
-		sender.awaitOutcome(point, recorded)
-		sender.retryUntilAccepted(point)
-		body = (&storm{t: t, node: n, recorder: rec}).awaitConverged(n.verify().Placements)
-		_ = sender.session.Close()
-		n.stop()
-	}
-	j := readJournals(t, n.dir)
-	j.check(t, rec, body)
-	if len(j.placements) != len(placementPoints) {
-		t.Errorf("%d placements, want %d", len(j.placements), len(placementPoints))
+	for _, point := range placementPoints {
+		t.Run(point, func(t *testing.T) {
+			// Each point needs a new board. Otherwise the removal of an earlier placement from the outbox could pass the point first.
+			n := newCrashingNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
+			rec := newRecorder()
+			n.crashAt(point)
+			n.start()
+			sender := newSingleSender(t, n, rec, "sender", board.Point{X: 7, Y: 60})
+			sender.send()
+			n.awaitCrash(point)
+			if point == actors.CrashBeforeRemoval {
+				eventually(t, waitTimeout, "the answer that the node sent before it died", func() bool { return sender.accepted.Load() != nil })
+			} else if o := sender.accepted.Load(); o != nil {
+				t.Errorf("got the answer %+v from a node that died first", o)
+			}
+			n.noCrash()
+			n.start()
+			sender.awaitOutcome(point, point != actors.CrashBeforeShardCommit)
+			sender.retryUntilAccepted(point)
+			body := (&storm{t: t, node: n, recorder: rec}).awaitConverged(n.verify().Placements)
+			_ = sender.session.Close()
+			n.stop()
+			j := readJournals(t, n.dir)
+			j.check(t, rec, body)
+			if len(j.placements) != 1 {
+				t.Errorf("%d placements, want 1", len(j.placements))
+			}
+		})
 	}
 }
 
