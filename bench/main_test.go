@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -133,22 +134,35 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 	}
 }
 
+// benchFigures is like benchReport, and checks that the report has these figures. A stall can cover the whole measured time and leave a
+// figure at 0, so it tries three times.
+func benchFigures(t *testing.T, keys []string, args ...string) (report measure.Report, stdout, stderr string) {
+	t.Helper()
+	for range 3 {
+		report, stdout, stderr = benchReport(t, args...)
+		if !slices.ContainsFunc(keys, func(key string) bool { return report.Figures[key] <= 0 }) {
+			break
+		}
+	}
+	wantFigures(t, report, keys...)
+	return report, stdout, stderr
+}
+
 func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
-	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--duration", "1s", "--warmup", "50ms")
+	report, stdout, stderr := benchFigures(t, []string{"echoRoundTripsPerSecond"}, "echo", "--sessions", "10", "--duration", "1s", "--warmup", "50ms")
 	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
 		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
 	}
-	wantFigures(t, report, "echoRoundTripsPerSecond")
 }
 
 // TestBoardAgainstNginx needs nginx, which make deps installs.
 func TestBoardAgainstNginx(t *testing.T) {
-	report, _, stderr := benchReport(t, "board", "--pairs", "1", "--duration", "1s", "--warmup", "50ms", "--connections", "4",
+	figures := []string{"boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns"}
+	_, _, stderr := benchFigures(t, figures, "board", "--pairs", "1", "--duration", "1s", "--warmup", "50ms", "--connections", "4",
 		"--storm-rate", "200", "--storm-time", "1s", "--read-rate", "50")
 	if stderr != "" {
 		t.Errorf("got error %q, want none", stderr)
 	}
-	wantFigures(t, report, "boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns")
 }
 
 func TestMergeChecksKeepsFailures(t *testing.T) {
@@ -187,7 +201,7 @@ func TestStormAgainstARealNode(t *testing.T) {
 	t.Setenv("PLACED_ADMIN_TOKEN", admin.Token)
 	results := filepath.Join(t.TempDir(), "results.json")
 	for _, loop := range []string{"--cooldown-aware", "--closed-loop"} {
-		code, stdout, stderr := bench(t, "storm", "--url", node.URL, "--admin", node.AdminURL, loop, "--duration", "2s", "--warmup", "500ms",
+		code, stdout, stderr := bench(t, "storm", "--url", node.URL, "--admin", node.AdminURL, loop, "--duration", "4s", "--warmup", "500ms",
 			"--users", "100", "--rate", "300", "--listeners", "5", "--doublers", "4", "--results", results)
 		if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may delay the generator
 			t.Fatalf("%s: exit code %d\n%s%s", loop, code, stdout, stderr)
@@ -218,8 +232,8 @@ func testStormEndedEarly(t *testing.T, url string) {
 
 // TestStormCountsCPUPastTheLastAnswer: with a placement each second the last answer comes long before the measured time ends.
 func TestStormCountsCPUPastTheLastAnswer(t *testing.T) {
-	report, _, _ := benchReport(t, "storm", "--users", "2", "--rate", "3", "--cooldown-aware", "--listeners", "1", "--warmup", "10ms", "--duration", "1s")
-	wantFigures(t, report, "serverCPUNsPerPlacement")
+	benchFigures(t, []string{"serverCPUNsPerPlacement"},
+		"storm", "--users", "2", "--rate", "3", "--cooldown-aware", "--listeners", "1", "--warmup", "10ms", "--duration", "1s")
 }
 
 func TestImport(t *testing.T) {

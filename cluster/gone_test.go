@@ -42,7 +42,7 @@ func TestGoneProcess(t *testing.T) {
 // TestListenerComesBack: a member that still gossips leaves the view while it refuses connections, and returns afterwards.
 func TestListenerComesBack(t *testing.T) {
 	a := startNode(t)
-	b := startNode(t, a.GossipAddress())
+	b := startWith(t, func(c *Config) { c.RemoteListen, c.Join = testport.Cluster.Free(t), []string{a.GossipAddress()} })
 	awaitView(t, a, b)
 	exchange(t, a, b)
 	b.remote.Shutdown(false)

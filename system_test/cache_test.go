@@ -5,6 +5,7 @@ package system_test
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -185,11 +186,26 @@ func (c *cache) paint(stop chan struct{}) int {
 		case <-tick.C:
 		}
 		colour := 1 + n%15
-		if _, err := api.PostPlacement(c.t.Context(), fmt.Sprint("paint-", n), client.PostRequest{X: n % 1000, Y: n / 1000, Colour: colour}); err != nil {
+		if err := c.place(api, fmt.Sprint("paint-", n), client.PostRequest{X: n % 1000, Y: n / 1000, Colour: colour}); err != nil {
 			c.t.Errorf("placement %d: %v", n, err)
 			return n
 		}
 	}
+}
+
+// place repeats a placement until its answer is final. Until then, the node would refuse the user's next one as busy.
+func (c *cache) place(api *client.API, key string, r client.PostRequest) (err error) {
+	if why := poll(waitTimeout, func() string {
+		var o client.PostOutcome
+		o, err = api.PostPlacement(c.t.Context(), key, r)
+		if p, ok := errors.AsType[*client.Problem](err); o.Verdict == "charged" || ok && p.Code == "unknown" {
+			return "no final answer"
+		}
+		return ""
+	}); why != "" {
+		return errors.New(why)
+	}
+	return err
 }
 
 // testFreshness places one tile through the cache, and waits for it to appear in the cached board.
@@ -272,7 +288,7 @@ func (c *cache) testSessions2017() {
 	}
 	defer ws.Close()
 	api := c.signIn("viewer")
-	if _, err := api.PostPlacement(t.Context(), "of 2017", client.PostRequest{X: 4, Y: 998, Colour: 6}); err != nil {
+	if err := c.place(api, "of 2017", client.PostRequest{X: 4, Y: 998, Colour: 6}); err != nil {
 		t.Fatal(err)
 	}
 	_ = ws.SetReadDeadline(time.Now().Add(cacheFreshTimeout))
@@ -293,7 +309,11 @@ func (c *cache) testBitmap() {
 	t := c.t
 	get := func(query string, header ...string) (a *httpResult, hit bool) {
 		t.Helper()
-		a = c.get("/api/place/board-bitmap"+query, header...)
+		// If the node stalls for 2 s, the caches answer with an error. nginx keeps doing so for 10 s.
+		eventually(t, cacheClientsWait, "the cache to reach the node", func() bool {
+			a = c.get("/api/place/board-bitmap"+query, header...)
+			return a.status < http.StatusInternalServerError
+		})
 		if a.status != http.StatusOK || len(a.body) != 4+500_000 {
 			t.Fatalf("GET bitmap%s: got status %d and %d bytes", query, a.status, len(a.body))
 		}
@@ -307,7 +327,7 @@ func (c *cache) testBitmap() {
 	})
 	api := c.signIn("painter of 2017")
 	for i := range 5 { // the left tile of a byte is in its high bits
-		if _, err := api.PostPlacement(t.Context(), fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
+		if err := c.place(api, fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, cacheFreshTimeout, "a tile in the uncached bitmap", func() bool {

@@ -69,6 +69,9 @@ func (s *storm) protectAndClear(area board.Rect) int {
 	})
 	s.node.set("--protect", rectText(area))
 	eventually(s.t, waitTimeout, "the protection to be active", func() bool { return s.node.status().InForce })
+	// The clear job would miss placements from before the protection that are still pending. A user's next answer may be for one of those.
+	s.awaitEveryone()
+	s.awaitEveryone()
 	was := s.recorder.answerCount("protected")
 	var job board.Job
 	s.node.ctl(&job, "clear", rectText(area), "--wait", "--why", "system test")

@@ -14,11 +14,10 @@ import (
 // the change must be applied exactly once. First it checks that a connected session receives a planned change.
 func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 	t.Parallel()
-	const soon = "+2s" // the node refuses a plan whose time passes before the request arrives
 	n := newCrashingNode(t, "--width", "100", "--height", "100", "--cooldown", "0s")
 	n.start()
 	session := n.connect(client.Options{Mirror: true, Whole: true})
-	n.ctl(nil, "settings", "plan", "add", "--at", soon, "--frozen", "--why", "live")
+	n.planSoon("--frozen", "--why", "live")
 	eventually(t, settingsTimeout, "the session to receive a planned change", func() bool { return session.Settings().Frozen })
 	if hello := session.Hello(); hello.Settings.Frozen {
 		t.Error("the session got the change only by reconnecting")
@@ -29,7 +28,7 @@ func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 	for point, cooldown := range cooldowns {
 		n.crashAt(point + ":2") // the first is the plan itself
 		n.start()
-		n.ctl(nil, "settings", "plan", "add", "--at", soon, "--cooldown", cooldown, "--why", point)
+		n.planSoon("--cooldown", cooldown, "--why", point)
 		n.awaitCrash(point)
 		n.noCrash()
 		n.start()
@@ -50,4 +49,17 @@ func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 	}
 	n.verify()
 	n.stop()
+}
+
+// planSoon plans a change for two seconds from now, and tries again if that time passes before the request arrives.
+// The node may reach its crash point before it answers, so the caller must check that the change is applied.
+func (n *node) planSoon(flags ...string) {
+	n.t.Helper()
+	eventually(n.t, settingsTimeout, "a planned time to be accepted", func() bool {
+		_, stderr, code := n.tryCtl(append([]string{"settings", "plan", "add", "--at", "+2s"}, flags...)...)
+		if code != 0 {
+			n.t.Logf("planning %v: %s", flags, stderr)
+		}
+		return !strings.Contains(stderr, "in the past")
+	})
 }

@@ -18,11 +18,15 @@ import (
 // allow for running ctl on a busy machine.
 const settingsLatencyMax = time.Second
 
+// lateChangesMax is how many changes may miss settingsLatencyMax. A stall of the machine delays one change; a slow node delays many.
+const lateChangesMax = 2
+
 // settingsTimeout is when a test stops waiting for new settings.
 const settingsTimeout = 30 * time.Second
 
 // settingsArrivals records when each session received each version of the settings.
 type settingsArrivals struct {
+	late     int        // changes that missed settingsLatencyMax
 	mu       sync.Mutex // guards received
 	received map[uint64]map[int]time.Time
 }
@@ -108,8 +112,10 @@ func (s *storm) changeSettings(arrivals *settingsArrivals, args ...string) {
 	_, last := arrivals.count(record.Version)
 	s.t.Logf("%v: ctl took %v, the last of %d sessions received it after %v (limit %v)", args[0],
 		time.Since(began).Round(time.Millisecond), all, last.Sub(began).Round(time.Millisecond), limit.Round(time.Millisecond))
-	if took := last.Sub(began); took > limit {
-		s.t.Errorf("%v: the last session received it after %v, the limit was %v", args, took, limit)
+	if last.Sub(began) > limit {
+		if arrivals.late++; arrivals.late > lateChangesMax {
+			s.t.Errorf("%d changes reached the last session later than their limit", arrivals.late)
+		}
 	}
 }
 

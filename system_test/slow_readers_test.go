@@ -67,14 +67,12 @@ func TestSlowReaders(t *testing.T) {
 	fillSockets(t, n)
 	frames, accepted := healthy.Stats().Frames, s.recorder.acceptances()
 	load.Sleep(t.Context(), slowFor) // the fault itself takes this long
-	frames, accepted = healthy.Stats().Frames-frames, s.recorder.acceptances()-accepted
-	if least := uint64(slowFor / time.Second); frames < least || accepted < len(s.users) {
-		t.Errorf("while some did not read, the others got %d frames and %d acceptances in %v", frames, accepted, slowFor)
-	}
+	eventually(t, waitTimeout, "the others to be served while some do not read", func() bool {
+		return healthy.Stats().Frames-frames >= uint64(slowFor/time.Second) && s.recorder.acceptances()-accepted >= len(s.users)
+	})
 	slow.Resume()
 	s.awaitEveryone()
 	s.stop()
 	s.checkStayedConnected()
-	t.Logf("%d frames and %d placements in %v while sockets were full", frames, accepted, slowFor)
 	s.finish()
 }

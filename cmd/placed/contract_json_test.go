@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,9 +20,7 @@ func TestReleasedJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 3 {
-		if _, err := guest.PostPlacement(t.Context(), fmt.Sprint(i), client.PostRequest{X: i, Y: 1, Colour: 3}); err != nil {
-			t.Fatal(err)
-		}
+		place(t, guest, client.PostRequest{X: i, Y: 1, Colour: 3})
 	}
 	r.run("settings set", "--announcement", "Hello", "--announcement-until", "+1h", "--protect", "9,9,9,9", "--why", "a test")
 	plan := r.run("settings plan add", "--at", "+1h", "--frozen", "--why", "a test").(map[string]any)["plan"].([]any)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/board"
 )
 
 // TestPlan adds, lists and removes planned changes, and checks that they take effect, even after a restart.
@@ -42,9 +44,9 @@ func TestPlan(t *testing.T) {
 	history := s.ctl("settings", "history")
 	wantContains(t, history.stdout, "planned 2.1 at ", "no longer planned 2.2", `announcement "soon" until`, "longer")
 
-	s.settings("plan", "add", "--at", "+1s", "--cooldown", "77s", "--why", "in a moment")
+	s.planSoon("--cooldown", "77s", "--why", "in a moment")
 	eventually(t, "the planned change to apply", func() bool { return s.settings("get").CooldownMs == 77_000 })
-	dueMs := s.settings("plan", "add", "--at", "+1s", "--cooldown", "88s").Plan[0].AtMs
+	dueMs := s.planSoon("--cooldown", "88s").Plan[0].AtMs
 	s.stop()
 	eventually(t, "the change to become due", func() bool { return time.Now().UnixMilli() > dueMs })
 	s = serve(t, args...)
@@ -133,4 +135,16 @@ func TestPlanByTimeOfDay(t *testing.T) {
 		!strings.Contains(r.stdout, "since "+clock.Format("2006-01-02T15:04")) {
 		t.Errorf("a rollback since a minute ago: %+v", r)
 	}
+}
+
+// planSoon plans a change for one second from now, and tries again if that time passes before the request arrives.
+func (s *testNode) planSoon(flags ...string) (record board.SettingsRecord) {
+	s.t.Helper()
+	var r result
+	eventually(s.t, "a planned time to be accepted", func() bool {
+		r = s.ctl(append([]string{"-o", "json", "settings", "plan", "add", "--at", "+1s"}, flags...)...)
+		return !strings.Contains(r.stderr, "in the past")
+	})
+	decode(s.t, r, &record)
+	return record
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -14,10 +13,8 @@ import (
 func TestRegionCommands(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "300", "--height", "200", "--cooldown", "0s")
 	api := s.login("ann")
-	for i, at := range []board.Point{{X: 10, Y: 10}, {X: 250, Y: 150}, {X: 251, Y: 150}, {X: 252, Y: 150}, {X: 150, Y: 50}, {X: 151, Y: 50}} {
-		if _, err := api.PostPlacement(t.Context(), fmt.Sprint(i), client.PostRequest{X: at.X, Y: at.Y, Colour: 3}); err != nil {
-			t.Fatal(err)
-		}
+	for _, at := range []board.Point{{X: 10, Y: 10}, {X: 250, Y: 150}, {X: 251, Y: 150}, {X: 252, Y: 150}, {X: 150, Y: 50}, {X: 151, Y: 50}} {
+		place(t, api, client.PostRequest{X: at.X, Y: at.Y, Colour: 3})
 	}
 	wantSuccess := func(args ...string) string {
 		t.Helper()

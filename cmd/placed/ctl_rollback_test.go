@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -15,15 +14,7 @@ import (
 // paint places the tile (x, 0) as the user.
 func (s *testNode) paint(user string, x int, colour board.Colour) {
 	s.t.Helper()
-	api := s.login(user)
-	key := fmt.Sprint(time.Now().UnixNano())
-	eventually(s.t, "the placement to reach the board", func() bool {
-		o, err := api.PostPlacement(s.t.Context(), key, client.PostRequest{X: x, Colour: int(colour)})
-		if err != nil {
-			s.t.Fatalf("%s paints: %+v, %v", user, o, err)
-		}
-		return o.Verdict == "accepted" // a slow node answers "charged" first
-	})
+	place(s.t, s.login(user), client.PostRequest{X: x, Colour: int(colour)})
 }
 
 // colours returns the colours of the first tiles of row 0.

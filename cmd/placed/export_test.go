@@ -237,10 +237,8 @@ func TestExportSaysHowToImport(t *testing.T) {
 	s.mustCtl("settings", "set", "--palette-file", palette)
 	eventually(t, "the colours to be active", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })
 	api := s.login(`a, "b"`)
-	for i, p := range []client.PostRequest{{X: 249, Y: 1, Colour: 31}, {X: 3, Y: 149, Colour: 17}, {X: 4, Y: 4, Colour: 1}} {
-		if outcome, err := api.PostPlacement(t.Context(), fmt.Sprint(i), p); err != nil {
-			t.Fatalf("%+v: %+v %v", p, outcome, err)
-		}
+	for _, p := range []client.PostRequest{{X: 249, Y: 1, Colour: 31}, {X: 3, Y: 149, Colour: 17}, {X: 4, Y: 4, Colour: 1}} {
+		place(t, api, p)
 	}
 	s.mustCtl("settings", "set", "--width", "100", "--height", "120", "--yes")
 	roundTrip := func(name string, args ...string) {

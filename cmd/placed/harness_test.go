@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"encoding/json"
 	"errors"
@@ -275,4 +276,17 @@ func readText(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(content)
+}
+
+// place sends a placement until it is on the board.
+func place(t testing.TB, api *client.API, r client.PostRequest) {
+	t.Helper()
+	key := rand.Text()
+	eventually(t, "the placement to reach the board", func() bool {
+		o, err := api.PostPlacement(t.Context(), key, r)
+		if err != nil {
+			t.Fatalf("%+v: %v", r, err)
+		}
+		return o.Verdict == "accepted" // a slow node answers "charged" first
+	})
 }

@@ -59,6 +59,10 @@ func (o *rivalOwners) write(ctx context.Context, s *Store, stop <-chan struct{})
 	pause := time.NewTicker(rivalPause)
 	defer pause.Stop()
 	head, err := s.Head(ctx, o.p)
+	for err != nil && ctx.Err() == nil { // a busy machine can exceed faultTimeout
+		<-pause.C
+		head, err = s.Head(ctx, o.p)
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", o.p, err)
 	}

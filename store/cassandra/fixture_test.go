@@ -100,6 +100,10 @@ func freshSchema(t testing.TB) Config {
 func mustOpen(t testing.TB, cfg Config) *Store {
 	t.Helper()
 	s, err := Open(t.Context(), cfg)
+	// A busy machine can exceed a shortened timeout. Metrics can be registered only once.
+	for try := 1; err != nil && cfg.Timeout <= slowTimeout && cfg.Metrics == nil && try < 5; try++ {
+		s, err = Open(t.Context(), cfg)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -93,13 +93,14 @@ func TestRefusedWrites(t *testing.T) {
 				t.Fatalf("health before the fault: got %v, want nil", h.Err)
 			}
 			c.refuse()
-			version++
 			eventually(t, "Cassandra refuses a commit", func() bool {
-				_, err := s.Commit(t.Context(), shardCommit(1, version, 1))
-				if err == nil {
-					version++
+				head, err := s.Head(t.Context(), store.Shard(1)) // a commit that timed out may have been applied
+				if err != nil {
+					return false
 				}
-				return err != nil
+				version = head.Version + 1
+				_, err = s.Commit(t.Context(), shardCommit(1, version, 1))
+				return err != nil && strings.Contains(err.Error(), c.wantText)
 			})
 			eventually(t, "health reports it", func() bool { return s.Health(t.Context()).Err != nil })
 			for range 3 { // reads succeed, and change nothing

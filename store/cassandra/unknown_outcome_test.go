@@ -69,6 +69,7 @@ func TestLateCommitIsFenced(t *testing.T) {
 // When the reply is lost to a timeout or a broken connection, the commit is applied but its sender gets ErrUnknown.
 func TestLostReply(t *testing.T) {
 	cfg := freshSchema(t)
+	direct := mustOpen(t, cfg)
 	for _, cut := range []bool{false, true} {
 		slow, p := behindProxy(t, cfg)
 		b := board.NewBlockID(1, 1)
@@ -77,27 +78,30 @@ func TestLostReply(t *testing.T) {
 		}
 		mustApply(t, slow, blockCommit(b, 1, 10))
 		p.Hold(testproxy.ToClient)
+		awaitCommit := func() {
+			eventually(t, "the commit is made", func() bool {
+				h, err := direct.Head(t.Context(), store.Block(b))
+				return err == nil && h.Attempt == 20
+			})
+		}
 		if cut {
 			ended := make(chan error, 1)
 			go func() {
 				_, err := slow.Commit(t.Context(), blockCommit(b, 2, 20))
 				ended <- err
 			}()
-			direct := mustOpen(t, cfg)
-			eventually(t, "the commit is made", func() bool {
-				h, err := direct.Head(t.Context(), store.Block(b))
-				return err == nil && h.Attempt == 20
-			})
+			awaitCommit()
 			p.Cut()
 			if err := <-ended; !errors.Is(err, store.ErrUnknown) {
 				t.Fatalf("commit over a broken connection: got %v, want ErrUnknown", err)
 			}
 		} else {
 			wantUnknown(t, slow, blockCommit(b, 2, 20))
+			awaitCommit()
 		}
 		p.Release(testproxy.ToClient)
 		wantNotApplied(t, slow, blockCommit(b, 2, 20), 2, 20) // the retry finds its own attempt in the head
-		wantEntries(t, slow, b, 10, 20)
+		wantEntries(t, direct, b, 10, 20)
 	}
 }
 
