@@ -51,15 +51,15 @@ async function inEveryLanguage(page, fn) {
 }
 
 check("the stream view has no controls, shows people and the time, and follows the action", async () => {
-  const page = await open({ ...TOUCH, ...WIFI, reducedMotion: "reduce" }, "");
+  const page = await open({ ...TOUCH, ...WIFI, reducedMotion: "reduce", viewport: { width: 1280, height: 800 } }, ""); // large enough for a grid
   await page.goto(`${WIFI.url}/?view=stream`, WAIT);
   await waitExactText(page, "#stream-clock", /\d:\d\d/);
   await waitExactText(page, "#online-text", /^\d$/);
   await page.keyboard.press("m");
   assert.equal(await page.locator(":is(button, input, dialog):visible").count(), 0);
   await placeAs("star", 805, 205, 13);
-  await waitPixel(page, 195 + 3, 422 + 3, BLUE);
-  const row = await page.evaluate(() => window.colours_(Array.from({ length: 50 }, (_, i) => [100 + i, 422 + 3])));
+  await waitPixel(page, 640 + 3, 400 + 3, BLUE);
+  const row = await page.evaluate(() => window.colours_(Array.from({ length: 50 }, (_, i) => [500 + i, 400 + 3])));
   assert.deepEqual([...new Set(row)], [WHITE], "the stream has no grid");
   await waitExactText(page, "#stream strong", new URL(WIFI.url).host);
   await checkPanelOnEveryScreen(page, "#stream");
