@@ -186,7 +186,7 @@ func (c *cache) paint(stop chan struct{}) int {
 		case <-tick.C:
 		}
 		colour := 1 + n%15
-		if err := c.place(api, fmt.Sprint("paint-", n), client.PostRequest{X: n % 1000, Y: n / 1000, Colour: colour}); err != nil {
+		if _, err := c.place(api, fmt.Sprint("paint-", n), client.PostRequest{X: n % 1000, Y: n / 1000, Colour: colour}); err != nil {
 			c.t.Errorf("placement %d: %v", n, err)
 			return n
 		}
@@ -194,25 +194,24 @@ func (c *cache) paint(stop chan struct{}) int {
 }
 
 // place repeats a placement until its answer is final. Until then, the node would refuse the user's next one as busy.
-func (c *cache) place(api *client.API, key string, r client.PostRequest) (err error) {
+func (c *cache) place(api *client.API, key string, r client.PostRequest) (o client.PostOutcome, err error) {
 	if why := poll(waitTimeout, func() string {
-		var o client.PostOutcome
 		o, err = api.PostPlacement(c.t.Context(), key, r)
 		if p, ok := errors.AsType[*client.Problem](err); o.Verdict == "charged" || ok && p.Code == "unknown" {
 			return "no final answer"
 		}
 		return ""
 	}); why != "" {
-		return errors.New(why)
+		return o, errors.New(why)
 	}
-	return err
+	return o, err
 }
 
 // testFreshness places one tile through the cache, and waits for it to appear in the cached board.
 func (c *cache) testFreshness() {
 	api := c.signIn("visitor")
 	at := board.Point{X: 777, Y: 555}
-	outcome, err := api.PostPlacement(c.t.Context(), "through", client.PostRequest{X: at.X, Y: at.Y, Colour: 7})
+	outcome, err := c.place(api, "through", client.PostRequest{X: at.X, Y: at.Y, Colour: 7})
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -288,7 +287,7 @@ func (c *cache) testSessions2017() {
 	}
 	defer ws.Close()
 	api := c.signIn("viewer")
-	if err := c.place(api, "of 2017", client.PostRequest{X: 4, Y: 998, Colour: 6}); err != nil {
+	if _, err := c.place(api, "of 2017", client.PostRequest{X: 4, Y: 998, Colour: 6}); err != nil {
 		t.Fatal(err)
 	}
 	_ = ws.SetReadDeadline(time.Now().Add(cacheFreshTimeout))
@@ -327,7 +326,7 @@ func (c *cache) testBitmap() {
 	})
 	api := c.signIn("painter of 2017")
 	for i := range 5 { // the left tile of a byte is in its high bits
-		if err := c.place(api, fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
+		if _, err := c.place(api, fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, cacheFreshTimeout, "a tile in the uncached bitmap", func() bool {

@@ -69,7 +69,8 @@ func (s *storm) protectAndClear(area board.Rect) int {
 	})
 	s.node.set("--protect", rectText(area))
 	eventually(s.t, waitTimeout, "the protection to be active", func() bool { return s.node.status().InForce })
-	// The clear job would miss placements from before the protection that are still pending. A user's next answer may be for one of those.
+	// The clear job would miss placements that are still pending. Wait for two acceptances per user, because the first may be from before
+	// the protection.
 	s.awaitEveryone()
 	s.awaitEveryone()
 	was := s.recorder.answerCount("protected")

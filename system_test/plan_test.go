@@ -52,14 +52,17 @@ func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 }
 
 // planSoon plans a change for two seconds from now, and tries again if that time passes before the request arrives.
-// The node may reach its crash point before it answers, so the caller must check that the change is applied.
+// Any other failure ends the test, unless the node has a crash point: it may reach that before it answers.
 func (n *node) planSoon(flags ...string) {
 	n.t.Helper()
 	eventually(n.t, settingsTimeout, "a planned time to be accepted", func() bool {
 		_, stderr, code := n.tryCtl(append([]string{"settings", "plan", "add", "--at", "+2s"}, flags...)...)
-		if code != 0 {
-			n.t.Logf("planning %v: %s", flags, stderr)
+		if strings.Contains(stderr, "in the past") {
+			return false
 		}
-		return !strings.Contains(stderr, "in the past")
+		if code != 0 && n.env == nil {
+			n.t.Fatalf("planning %v: code %d, %s", flags, code, stderr)
+		}
+		return true
 	})
 }

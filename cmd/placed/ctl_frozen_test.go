@@ -60,12 +60,14 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 // A switch with the value false turns its setting off. Ignoring it would leave a board closed that the operator has opened.
 func TestSwitchesTakeFalse(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	for _, flag := range []string{"--paused", "--frozen"} {
+		if on, off := s.settings("set", flag), s.settings("set", "--frozen=false", "--announcement", "hi"); !on.Frozen || off.Frozen || off.Paused {
+			t.Errorf("%s: frozen is %t, then with --frozen=false %t (paused %t)", flag, on.Frozen, off.Frozen, off.Paused)
+		}
+	}
 	s.settings("set", "--frozen")
 	if r := s.ctl("settings", "set", "--paused=false"); r.code == 0 || !strings.Contains(r.stderr, "--no-frozen") || !s.settings("get").Frozen {
 		t.Errorf("--paused=false on a closed board: got %+v, want a refusal that names --no-frozen", r)
-	}
-	if s.settings("set", "--frozen=false", "--announcement", "hi").Frozen {
-		t.Error("--frozen=false left the board closed")
 	}
 	s.settings("set", "--keep-names")
 	if s.settings("set", "--keep-names=false").KeepNames {

@@ -100,7 +100,7 @@ func freshSchema(t testing.TB) Config {
 func mustOpen(t testing.TB, cfg Config) *Store {
 	t.Helper()
 	s, err := Open(t.Context(), cfg)
-	// A busy machine can exceed a shortened timeout. Metrics can be registered only once.
+	// Retry if the test has shortened the timeout, which a busy machine can exceed. With metrics, a retry would register them twice.
 	for try := 1; err != nil && cfg.Timeout <= slowTimeout && cfg.Metrics == nil && try < 5; try++ {
 		s, err = Open(t.Context(), cfg)
 	}

@@ -236,7 +236,7 @@ export function check(name, fn) {
 /** Follows a link within the page, and waits until the page has handled it. */
 export function followLink(page, hash) {
   return page.evaluate((hash) => new Promise((resolve) => {
-    location.hash = ""; // the address lags behind the view, and setting it to what it says already does nothing
+    location.hash = ""; // otherwise no hashchange event fires if the address already has this hash
     location.hash = hash;
     const { href } = location;
     window.addEventListener("hashchange", (e) => e.newURL === href && resolve());

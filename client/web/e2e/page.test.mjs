@@ -30,7 +30,7 @@ check("the page shows the whole board, the palette and a live connection", async
 });
 
 check("a click places a tile: a pending mark, then the tile, and the cooldown counts down", async () => {
-  await settings({ cooldown_ms: 50_000 }); // it outlasts any stall
+  await settings({ cooldown_ms: 50_000 }); // so that the cooldown does not end during the checks on a busy machine
   const page = await open(DESKTOP, "ann", (p) =>
     // Let the test delay the node's messages, to inspect the page while a placement is pending.
     injectScript(p, () => {
@@ -61,7 +61,7 @@ check("a click places a tile: a pending mark, then the tile, and the cooldown co
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
   await waitPixel(page, 600, 330, RED);
   const before = await text(page, "#timer-text");
-  assert.match(before, /^Next tile in 0:[0-5]\d$/);
+  assert.match(before, /^Next tile in 0:(0[1-9]|[1-4]\d|50)$/);
   await page.waitForFunction((t) => document.getElementById("timer-text").textContent < t, before, WAIT);
   assert.match(await page.title(), /^0:[0-5]\d · placed$/);
   // A click during the cooldown queues the next tile.

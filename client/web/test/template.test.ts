@@ -83,9 +83,7 @@ test("a link carries a list, and leaves out only the pictures that do not fit", 
   assert.deepEqual(parseLink(`${BASE}?at=1,2,3${formatFragment(list, () => 0).fragment}`), list);
   const { fragment, omitted } = formatFragment([spec({ src: "A".repeat(LINK_CHARS_MAX + 1), x: 4 }), ...list], () => 300);
   assert.equal(omitted, 1);
-  const linked = parseLink(fragment);
-  assert.match(linked[0]!.src, /^file:\d+$/);
-  assert.deepEqual(linked, [spec({ src: linked[0]!.src, x: 4, width: 300 }), ...list]);
+  assert.deepEqual(parseLink(fragment), [spec({ src: "file:3225557452", x: 4, width: 300 }), ...list]); // the picture's FNV-1a hash
 });
 
 test("a link to a new version of a large picture does not match the old one", () => {
