@@ -2,6 +2,7 @@
 package testproxy
 
 import (
+	"bytes"
 	"net"
 	"sync"
 	"testing"
@@ -30,6 +31,7 @@ type Proxy struct {
 	mu     sync.Mutex // guards what follows
 	conns  []net.Conn
 	gates  [2]chan struct{} // by direction; not nil: held until it is closed
+	held   [2][]byte        // by direction: what has arrived since Hold
 	delays [2]time.Duration // by direction
 }
 
@@ -71,8 +73,15 @@ func (p *Proxy) Release(d Direction) {
 	defer p.mu.Unlock()
 	if p.gates[d] != nil {
 		close(p.gates[d])
-		p.gates[d] = nil
+		p.gates[d], p.held[d] = nil, nil
 	}
+}
+
+// Holds reports whether the traffic that is held in one direction contains these bytes.
+func (p *Proxy) Holds(d Direction, part []byte) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return bytes.Contains(p.held[d], part)
 }
 
 // Delay adds latency in one direction. 0 removes it.
@@ -138,6 +147,9 @@ func (p *Proxy) pump(to, from net.Conn, d Direction) {
 		if n > 0 {
 			p.mu.Lock()
 			due := time.Now().Add(p.delays[d])
+			if p.gates[d] != nil {
+				p.held[d] = append(p.held[d], b[:n]...)
+			}
 			p.mu.Unlock()
 			queue <- chunk{b[:n], due}
 		}

@@ -6,6 +6,8 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testwait"
 )
 
 const waitTimeout = 10 * time.Second
@@ -86,10 +88,11 @@ func TestProxy(t *testing.T) {
 		p.Hold(d)
 		a.send("two")
 		a.send("three")
+		testwait.Within(waitTimeout)(t, "the proxy to hold both lines", func() bool { return p.Holds(d, []byte("two\nthree\n")) })
 		select {
 		case line := <-a.received:
 			t.Fatalf("got %q while traffic was held", line)
-		case <-time.After(50 * time.Millisecond):
+		default:
 		}
 		p.Release(d)
 		a.expect("two")

@@ -1,58 +1,23 @@
+//go:build integration
+
 package cassandra
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/placed-board/placed/internal/testcert"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
-
-// startSecureNode starts a separate node that requires a password and a client certificate, and returns a matching Config.
-func startSecureNode(t *testing.T) Config {
-	t.Helper()
-	server, client := testcert.Written(t, t.TempDir()), testcert.Written(t, t.TempDir())
-	pair := filepath.Join(t.TempDir(), "pair.pem")
-	if err := os.WriteFile(pair, append(server.KeyPEM, server.CertPEM...), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	cfg := DefaultConfig()
-	cfg.Username, cfg.Password = cassandratest.AdminUser, cassandratest.AdminPassword
-	cfg.TLS, cfg.TLSCAFile, cfg.TLSCertFile, cfg.TLSKeyFile = true, server.CertFile, client.CertFile, client.KeyFile
-	trust, err := cfg.tlsConfig()
-	if err != nil {
-		t.Fatal(err)
-	}
-	trust.ServerName = "localhost"
-	n, err := cassandratest.Start(t.Context(), cassandratest.Options{
-		Dir: t.TempDir(), Password: true, TLS: &cassandratest.TLS{PairFile: pair, ClientCAFile: client.CertFile, Probe: trust},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := n.Kill(); err != nil {
-			t.Error(err)
-		}
-	})
-	cfg.Hosts = []string{n.Addr()}
-	return cfg
-}
 
 // TestPasswordAndTLS connects to a Cassandra that asks for a password and a certificate. Each misconfiguration must
 // give an error that says what to do.
 func TestPasswordAndTLS(t *testing.T) {
-	cfg := startSecureNode(t)
-	if err := CreateSchema(t.Context(), cfg); err != nil {
-		t.Fatal(err)
-	}
+	cfg, _ := strictSchema(t)
 	s := mustOpen(t, cfg)
 	mustApply(t, s, shardCommit(1, 1, 1, store.Row{Key: "ada", Value: []byte("1")}))
 
 	session := rawSession(t, cfg)
-	mustExec(t, session, "CREATE ROLE reader WITH PASSWORD = 'reads' AND LOGIN = true")
+	mustExec(t, session, "CREATE ROLE IF NOT EXISTS reader WITH PASSWORD = 'reads' AND LOGIN = true")
 	mustExec(t, session, "GRANT SELECT ON KEYSPACE "+cfg.Keyspace+" TO reader")
 	untrusted := testcert.Written(t, t.TempDir())
 	for _, c := range []struct {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandra
 
 import (
@@ -9,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 // benchPlacements is how many placements a commit carries.
@@ -17,9 +20,9 @@ const benchPlacements = 16
 // BenchmarkCommit measures shard and block commits of 16 placements each, with Config.Slots of them in flight against one node.
 // The baseline is a conditional insert of 24 bytes through the bare driver.
 //
-//	go test ./store/cassandra -run '^$' -bench Commit -benchtime 5s
+//	go test -tags integration ./store/cassandra -run '^$' -bench Commit -benchtime 5s
 func BenchmarkCommit(b *testing.B) {
-	cfg := freshSchema(b)
+	_, cfg := ownNode(b, cassandratest.Options{Optimize: true})
 	s := mustOpen(b, cfg)
 	session := rawSession(b, cfg)
 	mustExec(b, session, "CREATE TABLE plain (key bigint PRIMARY KEY, value blob)")

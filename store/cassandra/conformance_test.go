@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandra
 
 import (
@@ -56,5 +58,6 @@ func (o keyspaceOpener) CorruptSnapshot(t testing.TB, b board.BlockID, version u
 }
 
 func TestConformance(t *testing.T) {
+	t.Parallel()
 	storetest.Run(t, func(t *testing.T) storetest.Opener { return keyspaceOpener{freshSchema(t)} })
 }

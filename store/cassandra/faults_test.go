@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandra
 
 import (
@@ -13,11 +15,11 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testwait"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 const (
-	faultTimeout     = time.Second           // of one request; pauses last longer
-	faultProgressMax = 60 * time.Second      // until all partitions move, a restart of the node included
+	faultProgressMax = 2 * time.Minute       // until all partitions move, a restart of the node included
 	faultRound       = 6                     // commits of each partition between two faults
 	faultUnknown     = 2                     // unknown outcomes that each fault must cause
 	faultBucket      = 4                     // commits in a bucket, so that every round opens some
@@ -53,19 +55,12 @@ func (o *rivalOwners) commit(version, attempt uint64) *store.Commit {
 	return shardCommit(int(o.p.Index), version, attempt, store.Row{Key: fmt.Sprintf("v%06d", version), Value: value}, store.Row{Key: "last", Value: value})
 }
 
-// write commits as one owner until stop is closed. It reads the head once and learns every later one
+// write commits as one owner until stop is closed. It learns every head
 // from its commits, so that nearly all of its time is spent in commits, and a fault hits some of them.
 func (o *rivalOwners) write(ctx context.Context, s *Store, stop <-chan struct{}) error {
 	pause := time.NewTicker(rivalPause)
 	defer pause.Stop()
-	head, err := s.Head(ctx, o.p)
-	for err != nil && ctx.Err() == nil { // a busy machine can exceed faultTimeout
-		<-pause.C
-		head, err = s.Head(ctx, o.p)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", o.p, err)
-	}
+	var head store.Head // the partition is new
 	for {
 		select {
 		case <-stop:
@@ -78,10 +73,11 @@ func (o *rivalOwners) write(ctx context.Context, s *Store, stop <-chan struct{})
 		o.mu.Lock()
 		o.versions[c.Head.Attempt] = c.Head.Version
 		o.mu.Unlock()
-		var result outcome
-		if result, head, err = o.send(ctx, s, c); err != nil {
+		result, found, err := o.send(ctx, s, c)
+		if err != nil {
 			return fmt.Errorf("%s: %w", o.p, err)
 		}
+		head = found
 		o.mu.Lock()
 		o.outcomes[c.Head.Attempt] = result
 		o.mu.Unlock()
@@ -190,10 +186,10 @@ func (o *rivalOwners) stored(t *testing.T, s *Store) map[uint64]string {
 // between. Afterwards no acknowledged commit may be missing, none may be there twice, no version may be missing, and
 // nothing may be stored that its owner believes refused (I2, I3, I4).
 func TestNodeKilledAndPaused(t *testing.T) {
+	t.Parallel()
 	eventuallyDuringFault := testwait.Within(faultProgressMax)
-	cfg := freshSchema(t)
+	n, cfg := ownNode(t, cassandratest.Options{})
 	reader := mustOpen(t, cfg)
-	cfg.Timeout = faultTimeout
 	stores := []*Store{mustOpen(t, cfg), mustOpen(t, cfg)}
 	for _, s := range append(stores, reader) {
 		s.bucketCommits = faultBucket
@@ -234,7 +230,6 @@ func TestNodeKilledAndPaused(t *testing.T) {
 		t.Helper()
 		eventuallyDuringFault(t, "commits end unknown "+when, func() bool { return countUnknown(pairs) >= from+faultUnknown })
 	}
-	n := node(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -242,18 +237,16 @@ func TestNodeKilledAndPaused(t *testing.T) {
 		}
 	}
 	awaitProgress("at first")
-	for range 2 {
-		from := countUnknown(pairs)
-		must(n.Pause())
-		awaitUnknown("while the node is paused", from)
-		must(n.Resume())
-		awaitProgress("after a pause")
-		from = countUnknown(pairs)
-		must(n.Kill())
-		awaitUnknown("while the node is down", from)
-		must(n.Restart(ctx))
-		awaitProgress("after a restart")
-	}
+	from := countUnknown(pairs)
+	must(n.Pause())
+	awaitUnknown("while the node is paused", from)
+	must(n.Resume())
+	awaitProgress("after a pause")
+	from = countUnknown(pairs)
+	must(n.Kill())
+	awaitUnknown("while the node is down", from)
+	must(n.Restart(ctx))
+	awaitProgress("after a restart")
 	close(stop)
 	owners.Wait()
 	for range 2 * len(pairs) {

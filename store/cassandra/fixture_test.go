@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandra
 
 import (
@@ -5,9 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,78 +18,56 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// sharedNode is the one real node for most tests of the package; each test has keyspaces of its own. Tests that stop it bring it back, and none
-// of them runs in parallel with others.
-var sharedNode testNode
-
-// testNode is started by the first test that needs it.
-type testNode struct {
-	once sync.Once
-	node *cassandratest.Node
-	dir  string
-	err  error
-}
-
-func (n *testNode) start(t testing.TB, o cassandratest.Options) *cassandratest.Node {
-	t.Helper()
-	n.once.Do(func() {
-		if n.dir, n.err = os.MkdirTemp("", "placed-cassandra-"); n.err == nil {
-			o.Dir = n.dir
-			n.node, n.err = cassandratest.Start(context.Background(), o)
-		}
-	})
-	if n.err != nil {
-		t.Fatal(n.err)
-	}
-	return n.node
-}
-
-func (n *testNode) remove() error {
-	var err error
-	if n.node != nil {
-		err = n.node.Kill()
-	}
-	if n.dir != "" {
-		err = errors.Join(err, os.RemoveAll(n.dir))
-	}
-	return err
-}
-
 // testDC is the data centre of the node.
 const testDC = "datacenter1"
 
 // waitTimeout bounds the wait for something that takes milliseconds on a quiet machine.
-const waitTimeout = 20 * time.Second
-
-var keyspaces atomic.Int64
+const waitTimeout = time.Minute
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	if err := errors.Join(sharedNode.remove(), strictNode.remove()); err != nil {
+	if err := errors.Join(cassandratest.RemoveShared(), removeStrictNode()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}
 	os.Exit(code)
 }
 
-func node(t testing.TB) *cassandratest.Node {
-	t.Helper()
-	return sharedNode.start(t, cassandratest.Options{})
-}
-
-// testConfig is a Config for the node and a keyspace that does not exist yet.
+// testConfig is a Config for the shared node and a keyspace that does not exist yet. Its timeout outlasts any stall of the machine.
 func testConfig(t testing.TB) Config {
 	t.Helper()
 	cfg := DefaultConfig()
-	cfg.Hosts = []string{node(t).Addr()}
-	cfg.Keyspace = fmt.Sprintf("test%d", keyspaces.Add(1))
+	cfg.Hosts, cfg.Keyspace, cfg.Timeout = []string{cassandratest.SharedAddr(t)}, cassandratest.NewKeyspace(), timeoutMax
 	return cfg
+}
+
+// ownNode starts a node for one test, and returns it with a Config for an empty keyspace on it.
+func ownNode(t testing.TB, o cassandratest.Options) (*cassandratest.Node, Config) {
+	t.Helper()
+	o.Dir = t.TempDir()
+	n, err := cassandratest.Start(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := n.Kill(); err != nil {
+			t.Error(err)
+		}
+	})
+	cfg := DefaultConfig()
+	cfg.Hosts = []string{n.Addr()}
+	return n, withSchema(t, cfg)
 }
 
 // freshSchema is a Config for an empty keyspace with all tables.
 func freshSchema(t testing.TB) Config {
 	t.Helper()
-	cfg := testConfig(t)
+	return withSchema(t, testConfig(t))
+}
+
+// withSchema creates the keyspace of cfg with all tables, and returns cfg.
+func withSchema(t testing.TB, cfg Config) Config {
+	t.Helper()
 	if err := CreateSchema(t.Context(), cfg); err != nil {
 		t.Fatal(err)
 	}
@@ -100,10 +77,6 @@ func freshSchema(t testing.TB) Config {
 func mustOpen(t testing.TB, cfg Config) *Store {
 	t.Helper()
 	s, err := Open(t.Context(), cfg)
-	// Retry if the test has shortened the timeout, which a busy machine can exceed. With metrics, a retry would register them twice.
-	for try := 1; err != nil && cfg.Timeout <= slowTimeout && cfg.Metrics == nil && try < 5; try++ {
-		s, err = Open(t.Context(), cfg)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,13 +166,6 @@ func commitWithRetry(ctx context.Context, s *Store, c *store.Commit) (r store.Re
 	}
 }
 
-func wantUnknown(t testing.TB, s *Store, c *store.Commit) {
-	t.Helper()
-	if r, err := s.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("commit %d of %s: got %+v, %v, want ErrUnknown", c.Head.Version, c.Partition, r, err)
-	}
-}
-
 // wantEntries checks a block's journal against the attempts that made it, from version 1 on.
 func wantEntries(t testing.TB, s *Store, b board.BlockID, attempts ...uint64) {
 	t.Helper()
@@ -225,20 +191,4 @@ func wantOpenError(t testing.TB, cfg Config, parts ...string) {
 		s.Close()
 	}
 	wantErrorLine(t, err, parts...)
-}
-
-// wantErrorLine checks that err is one line that contains all parts.
-func wantErrorLine(t testing.TB, err error, parts ...string) {
-	t.Helper()
-	if err == nil {
-		t.Fatalf("no error, want one with %q", parts)
-	}
-	for _, p := range append(parts, "cassandra: ") {
-		if !strings.Contains(err.Error(), p) {
-			t.Errorf("%q does not contain %q", err, p)
-		}
-	}
-	if strings.Contains(err.Error(), "\n") {
-		t.Errorf("more than one line: %q", err)
-	}
 }

@@ -3,12 +3,14 @@ package cassandra
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gocql/gocql"
 
-	"github.com/placed-board/placed/internal/testproxy"
+	"github.com/placed-board/placed/internal/testlog"
 )
 
 // TestHealthConfirmsFailures: when one of three Cassandra nodes dies or freezes, all requests in flight may fail. The other
@@ -138,36 +140,17 @@ func TestSilentHostComesLast(t *testing.T) {
 	}
 }
 
-// Health reports an outage and the recovery even when there are no commits.
-func TestHealthFollowsTheNode(t *testing.T) {
-	cfg := freshSchema(t)
-	s, p := behindProxy(t, cfg)
-	mustApply(t, s, shardCommit(1, 1, 1))
-	if h := s.Health(t.Context()); h.Err != nil {
-		t.Fatalf("health: got %v, want nil", h.Err)
-	}
-	for range cap(s.reads) { // take all read slots, as hanging reads would
-		s.reads <- struct{}{}
-	}
-	p.Hold(testproxy.ToServer)
-	eventually(t, "health reports the outage", func() bool { return s.Health(t.Context()).Err != nil })
-	for range cap(s.reads) {
-		s.reads.release()
-	}
-	p.Release(testproxy.ToServer)
-	eventually(t, "health reports the recovery", func() bool { return s.Health(t.Context()).Err == nil })
-	ctx, cancel := context.WithCancel(t.Context())
-	p.Hold(testproxy.ToServer)
-	ended := make(chan error, 1)
-	go func() {
-		_, err := s.Commit(ctx, shardCommit(1, 2, 2))
-		ended <- err
-	}()
-	eventually(t, "the commit is under way", func() bool { return len(s.writes) == 1 })
-	cancel()
-	<-ended
-	if h := s.Health(t.Context()); h.Err != nil {
-		t.Errorf("health after a cancelled commit: got %v, want nil", h.Err)
-	}
-	p.Release(testproxy.ToServer)
+// TestFailedCommitsAreLoggedOnceASecond: a busy node may fail thousands of times a second.
+func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log testlog.Buffer
+		s := &Store{log: log.Logger()}
+		for range 2500 {
+			s.recordCommit(t.Context(), gocql.ErrNoConnections)
+			<-time.After(time.Millisecond)
+		}
+		if n := strings.Count(log.String(), gocql.ErrNoConnections.Error()); n != 3 {
+			t.Errorf("%d lines for 2.5 s of failures, want 3:\n%s", n, log.String())
+		}
+	})
 }

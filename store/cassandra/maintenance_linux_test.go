@@ -1,8 +1,9 @@
+//go:build integration && campaign
+
 package cassandra
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,9 +29,6 @@ type maintainedBoard struct {
 
 // TestRingMaintenance follows the steps of docs/cassandra-maintenance.md on real nodes. It takes minutes, and runs in make system-test.
 func TestRingMaintenance(t *testing.T) {
-	if os.Getenv("PLACED_SYSTEM_LONG") == "" {
-		t.Skip("PLACED_SYSTEM_LONG is not set")
-	}
 	ctx := t.Context()
 	b := &maintainedBoard{T: t, cfg: DefaultConfig()}
 	var err error

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandra
 
 import (
@@ -13,7 +15,9 @@ import (
 
 // TestRequestsAreCounted: each operation has a histogram, and a counter per outcome that is exported from the start.
 func TestRequestsAreCounted(t *testing.T) {
+	t.Parallel()
 	cfg := freshSchema(t)
+	cfg.Timeout = TimeoutDefault // the test waits for a commit to time out
 	registry := prometheus.NewRegistry()
 	cfg.Metrics = registry
 	s, p := behindProxy(t, cfg)
@@ -64,7 +68,8 @@ func TestRequestsAreCounted(t *testing.T) {
 	}
 	unknown := count(opCommit, outcomeTimeout)
 	p.Hold(testproxy.ToClient)
-	wantUnknown(t, s, shardCommit(1, 2, 2))
+	_, wantUnknown := startCommit(t, s, shardCommit(1, 2, 2))
+	wantUnknown()
 	p.Release(testproxy.ToClient)
 	for _, c := range []struct {
 		op, outcome string

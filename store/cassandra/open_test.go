@@ -1,15 +1,15 @@
+//go:build integration
+
 package cassandra
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
-	"os"
+	"log/slog"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/store"
 )
@@ -148,77 +148,6 @@ func TestCreateSchemaIsIdempotent(t *testing.T) {
 	}
 }
 
-func TestUnreachableHost(t *testing.T) {
-	l, err := net.Listen("tcp4", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	cfg := DefaultConfig()
-	cfg.Hosts = []string{l.Addr().String()}
-	cfg.Timeout = time.Second
-	_, err = Open(t.Context(), cfg) // the host accepts the connection but never replies
-	wantErrorLine(t, err, cfg.Hosts[0])
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	cfg.Timeout = timeoutMax
-	if _, err := Open(ctx, cfg); !errors.Is(err, context.DeadlineExceeded) {
-		t.Fatalf("Open with a deadline: got %v, want DeadlineExceeded", err)
-	}
-	l.Close()
-	_, err = Open(t.Context(), cfg)
-	wantErrorLine(t, err, cfg.Hosts[0], "refused")
-}
-
-func TestInvalidConfig(t *testing.T) {
-	ok := DefaultConfig()
-	if err := ok.Validate(); err != nil {
-		t.Fatalf("the default: %v", err)
-	}
-	for _, c := range []struct {
-		wantText string
-		set      func(*Config)
-	}{
-		{"no hosts", func(c *Config) { c.Hosts = nil }},
-		{"host name is empty", func(c *Config) { c.Hosts = []string{"a", ""} }},
-		{"keyspace", func(c *Config) { c.Keyspace = "" }},
-		{"keyspace", func(c *Config) { c.Keyspace = "Board; DROP" }},
-		{"keyspace", func(c *Config) { c.Keyspace = "a23456789012345678901234567890123456789012345678x" }},
-		{`replication "-1"`, func(c *Config) { c.Replication = "-1" }},
-		{`replication "10"`, func(c *Config) { c.Replication = "10" }},
-		{`replication "many"`, func(c *Config) { c.Replication = "many" }},
-		{`replication "east:"`, func(c *Config) { c.Replication = "east:" }},
-		{`replication ":3"`, func(c *Config) { c.Replication = ":3" }},
-		{`replication "east:3,east:2"`, func(c *Config) { c.Replication = "east:3,east:2" }},
-		{"name the data centre", func(c *Config) { c.Replication = "3,west:2" }},
-		{"0 slots", func(c *Config) { c.Slots = 0 }},
-		{"257 slots", func(c *Config) { c.Slots = 257 }},
-		{"timeout 0s", func(c *Config) { c.Timeout = 0 }},
-		{"timeout 1h", func(c *Config) { c.Timeout = time.Hour }},
-		{`consistency "ONE"`, func(c *Config) { c.Consistency = "ONE" }},
-		{`serial consistency "QUORUM"`, func(c *Config) { c.SerialConsistency = "QUORUM" }},
-		{"password without", func(c *Config) { c.Password = "secret" }},
-		{"must be given together", func(c *Config) { c.TLS, c.TLSCertFile = true, "cert" }},
-		{"TLS is off", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = "cert", "key" }},
-	} {
-		cfg := DefaultConfig()
-		c.set(&cfg)
-		wantErrorLine(t, cfg.Validate(), c.wantText)
-		if _, err := Open(t.Context(), cfg); err == nil {
-			t.Errorf("%s: opened", c.wantText)
-		}
-	}
-}
-
-func TestTLSFilesMustHoldCertificates(t *testing.T) {
-	cfg := DefaultConfig()
-	cfg.TLS, cfg.TLSCAFile = true, filepath.Join(t.TempDir(), "ca.pem")
-	if err := os.WriteFile(cfg.TLSCAFile, []byte("no certificate"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	_, err := Open(t.Context(), cfg)
-	wantErrorLine(t, err)
-}
-
 // TestStatementsNameTheirKeyspace looks at what Cassandra has prepared for a store: see Store.cql.
 func TestStatementsNameTheirKeyspace(t *testing.T) {
 	cfg := freshSchema(t)
@@ -243,4 +172,40 @@ func TestStatementsNameTheirKeyspace(t *testing.T) {
 	if err := it.Close(); err != nil || n < 15 {
 		t.Errorf("got %d statements, %v, want at least 15", n, err)
 	}
+}
+
+// TestOpenChecksReplication: Open refuses a keyspace that cannot reach a quorum, and warns of too few replicas.
+func TestOpenChecksReplication(t *testing.T) {
+	cfg := freshSchema(t)
+	session := rawSession(t, cfg)
+	var logged strings.Builder
+	cfg.Log = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	mustOpen(t, cfg)
+	if !strings.Contains(logged.String(), "too few replicas") || strings.Contains(logged.String(), "commitlog_sync") {
+		t.Errorf("got log %q, want a warning about replicas and none about syncing", logged.String())
+	}
+	for replication, want := range map[string]string{
+		"'NetworkTopologyStrategy', '" + testDC + "': 3":   "3 copies in data centre " + testDC + ", which has 1 nodes",
+		"'SimpleStrategy', 'replication_factor': 3":        "3 copies",
+		"'org.apache.cassandra.locator.LocalStrategy'":     "",
+		"'NetworkTopologyStrategy', '" + testDC + "': '0'": "no copy in data centre " + testDC,
+	} {
+		if err := session.Query("ALTER KEYSPACE " + cfg.Keyspace + " WITH replication = {'class': " + replication + "}").WithContext(t.Context()).Exec(); err != nil {
+			t.Logf("Cassandra rejects %s: %v", replication, err)
+			continue
+		}
+		_, err := Open(t.Context(), cfg)
+		wantErrorLine(t, err, cfg.Keyspace, want)
+	}
+	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
+	mustOpen(t, cfg)
+
+	other := testConfig(t)
+	other.Replication = "atlantis:1"
+	wantErrorLine(t, CreateSchema(t.Context(), other), "no host in data centre atlantis", testDC)
+	other.Replication = testDC + ":1"
+	if err := CreateSchema(t.Context(), other); err != nil {
+		t.Fatal(err)
+	}
+	mustOpen(t, other)
 }

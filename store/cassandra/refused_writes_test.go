@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandra
 
 import (
@@ -12,40 +14,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gocql/gocql"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
-
-// dataMiB is the size of the data folder at which the strict node refuses writes.
-const dataMiB = 1 << 10
-
-// strictNode has authentication and guardrails. Cassandra's guardrails apply only to authenticated users
-// who are not superusers.
-var strictNode testNode
-
-// strictSchema returns the settings of the administrator and those of a user with the grants of docs/cluster.md, for a keyspace with all tables.
-func strictSchema(t *testing.T) (admin, user Config) {
-	t.Helper()
-	n := strictNode.start(t, cassandratest.Options{Password: true, DataMiB: dataMiB, PeriodicSync: true})
-	admin = DefaultConfig()
-	admin.Hosts, admin.Username, admin.Password = []string{n.Addr()}, cassandratest.AdminUser, cassandratest.AdminPassword
-	admin.Keyspace = fmt.Sprintf("test%d", keyspaces.Add(1))
-	if err := CreateSchema(t.Context(), admin); err != nil {
-		t.Fatal(err)
-	}
-	session := rawSession(t, admin)
-	mustExec(t, session, "CREATE ROLE IF NOT EXISTS placed WITH PASSWORD = 'places' AND LOGIN = true")
-	for _, right := range []string{"SELECT", "MODIFY"} {
-		mustExec(t, session, "GRANT "+right+" ON KEYSPACE "+admin.Keyspace+" TO placed")
-	}
-	user = admin
-	user.Username, user.Password = "placed", "places"
-	return admin, user
-}
 
 // TestRefusedWrites lets Cassandra refuse writes while it still serves reads. The store has to say so, with the cause in the log, or the node
 // takes placements that it cannot keep. It has to recover by itself, although nobody commits any more.
@@ -58,7 +30,7 @@ func TestRefusedWrites(t *testing.T) {
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1}); err != nil {
 		t.Fatal(err)
 	}
-	filler := filepath.Join(strictNode.dir, "data", "filler")
+	filler := filepath.Join(strictNode.node.DataDir(), "filler")
 	version := uint64(0)
 	for _, c := range []struct {
 		name          string
@@ -118,18 +90,6 @@ func TestRefusedWrites(t *testing.T) {
 			eventually(t, "health reports the recovery", func() bool { return s.Health(t.Context()).Err == nil })
 			mustApply(t, s, shardCommit(1, version, 1))
 		})
-	}
-}
-
-// TestFailedCommitsAreLoggedOnceASecond: a busy node may fail thousands of times a second.
-func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
-	var log testlog.Buffer
-	s := &Store{log: slog.New(slog.NewTextHandler(&log, nil))}
-	for range 1000 {
-		s.recordCommit(t.Context(), gocql.ErrNoConnections)
-	}
-	if n := strings.Count(log.String(), gocql.ErrNoConnections.Error()); n < 1 || n > 10 { // more than one only if this took seconds
-		t.Errorf("%d lines for 1000 failures, want one a second:\n%s", n, log.String())
 	}
 }
 

@@ -1,47 +1,10 @@
 package cassandra
 
 import (
-	"log/slog"
 	"maps"
 	"strings"
 	"testing"
 )
-
-// TestOpenChecksReplication: Open refuses a keyspace that cannot reach a quorum, and warns of too few replicas.
-func TestOpenChecksReplication(t *testing.T) {
-	cfg := freshSchema(t)
-	session := rawSession(t, cfg)
-	var logged strings.Builder
-	cfg.Log = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	mustOpen(t, cfg)
-	if !strings.Contains(logged.String(), "too few replicas") || strings.Contains(logged.String(), "commitlog_sync") {
-		t.Errorf("got log %q, want a warning about replicas and none about syncing", logged.String())
-	}
-	for replication, want := range map[string]string{
-		"'NetworkTopologyStrategy', '" + testDC + "': 3":   "3 copies in data centre " + testDC + ", which has 1 nodes",
-		"'SimpleStrategy', 'replication_factor': 3":        "3 copies",
-		"'org.apache.cassandra.locator.LocalStrategy'":     "",
-		"'NetworkTopologyStrategy', '" + testDC + "': '0'": "no copy in data centre " + testDC,
-	} {
-		if err := session.Query("ALTER KEYSPACE " + cfg.Keyspace + " WITH replication = {'class': " + replication + "}").WithContext(t.Context()).Exec(); err != nil {
-			t.Logf("Cassandra rejects %s: %v", replication, err)
-			continue
-		}
-		_, err := Open(t.Context(), cfg)
-		wantErrorLine(t, err, cfg.Keyspace, want)
-	}
-	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
-	mustOpen(t, cfg)
-
-	other := testConfig(t)
-	other.Replication = "atlantis:1"
-	wantErrorLine(t, CreateSchema(t.Context(), other), "no host in data centre atlantis", testDC)
-	other.Replication = testDC + ":1"
-	if err := CreateSchema(t.Context(), other); err != nil {
-		t.Fatal(err)
-	}
-	mustOpen(t, other)
-}
 
 // TestDataCentres checks the choice of the local data centre and its replication factor.
 func TestDataCentres(t *testing.T) {

@@ -22,6 +22,7 @@ const (
 	javaMajor          = 17 // Cassandra 5.0 runs on 11 and 17 only; one of them is enough to support
 	javaVersionTimeout = 10 * time.Second
 	heap               = "512m"
+	disposableHeap     = "1g"   // of a node that may hold the keyspaces of all tests
 	ringHeap           = "384m" // of each node of a ring
 	directMemory       = "256m"
 
@@ -103,7 +104,10 @@ func javaArgs(o Options, lib string) ([]string, error) {
 		return nil, fmt.Errorf("%s holds %d jamm-*.jar, want one", lib, len(agents))
 	}
 	size := heap
-	if len(o.ring) > 0 {
+	switch {
+	case o.Disposable:
+		size = disposableHeap
+	case len(o.ring) > 0:
 		size = ringHeap
 	}
 	args := []string{
@@ -119,8 +123,15 @@ func javaArgs(o Options, lib string) ([]string, error) {
 		"-Dcassandra.skip_wait_for_gossip_to_settle=0", "-Dcassandra.ring_delay_ms=1000",
 		"-Dcassandra.superuser_setup_delay_ms=0", "-Dcassandra.disk_usage.monitor_interval_ms=1000",
 	}
-	if len(o.ring) > 0 { // three optimizing compilers would compete for few cores
-		args = append(args, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+	if !o.Optimize {
+		args = append(args, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
+			"-Dcassandra.auth_bcrypt_gensalt_log2_rounds=4")
+	}
+	if len(o.ring) == 0 { // there is no other node to tell
+		args = append(args, "-Dcassandra.shutdown_announce_in_ms=0")
+	}
+	if o.Disposable { // it never restarts, so it need not sync its files, or write its system tables after each schema change
+		args = append(args, "-Dcassandra.skip_sync=true", "-Dcassandra.test.flush_local_schema_changes=false", "-Dcassandra.unsafesystem=true")
 	}
 	if o.JMXPort != 0 {
 		args = append(args, "-Dcassandra.jmx.local.port="+strconv.Itoa(o.JMXPort))

@@ -1,6 +1,6 @@
 // Package cassandratest runs a real Cassandra on this machine, one node or a ring of three, for tests and for development. The jars come from
 // Maven, and the process is a separate JVM that can be killed, paused, resumed, stopped and started again on the same data.
-// Begin with Start and StartRing.
+// Begin with SharedAddr, which most tests use, then Start and StartRing.
 //
 // On Linux, a node dies with the process that started it. Elsewhere, call Stop or Kill. The package signals only processes that it started.
 //
@@ -58,6 +58,10 @@ type Options struct {
 	PeriodicSync bool
 	// TLS makes the node require TLS from clients; nil is plain text.
 	TLS *TLS
+	// Disposable tunes a node that is never restarted. It does not sync its files, holds many keyspaces, and rarely times a request out.
+	Disposable bool
+	// Optimize runs the JVM as in production, for benchmarks. Otherwise it starts faster and uses less CPU time in its first minutes.
+	Optimize bool
 	// Log receives messages about downloads, starts and stops; nil discards them. The node's own log is Dir/cassandra.log.
 	Log *slog.Logger
 

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cassandratest
 
 import (
@@ -11,13 +13,11 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/gocql/gocql"
 )
 
-// TestNodeSurvivesKill kills, restarts, pauses and stops one node. Its data and address must survive the crash, and a second node must
-// not start in the same folder.
-func TestNodeSurvivesKill(t *testing.T) {
+// TestPauseAndStop pauses, resumes and stops one node. A second node must not start in the same folder. The store's TestNodeKilledAndPaused
+// covers kills and restarts.
+func TestPauseAndStop(t *testing.T) {
 	ctx := t.Context()
 	node, err := Start(ctx, Options{Dir: t.TempDir()})
 	if err != nil {
@@ -28,48 +28,9 @@ func TestNodeSurvivesKill(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	addr := node.Addr()
-
-	session := open(t, addr)
-	for _, stmt := range []string{
-		`CREATE KEYSPACE t WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}`,
-		`CREATE TABLE t.kv (k text PRIMARY KEY, v int)`,
-	} {
-		if err := session.Query(stmt).WithContext(ctx).Exec(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if !insertOnce(t, session, "a", 41) {
-		t.Fatal("the first conditional insert was not applied")
-	}
-	if insertOnce(t, session, "a", 42) {
-		t.Fatal("a second insert of the same key was applied")
-	}
-	session.Close()
-
 	if _, err := Start(ctx, Options{Dir: node.opts.Dir}); err == nil || !strings.Contains(err.Error(), "another node runs in") {
 		t.Fatalf("a second node in the same folder: got %v, want a refusal", err)
 	}
-
-	killed := node.PID()
-	if err := node.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	mustBeGone(t, killed)
-	if err := node.probe().ready(ctx); err == nil {
-		t.Fatal("a killed node answers")
-	}
-	if err := node.Restart(ctx); err != nil {
-		t.Fatal(err)
-	}
-	if node.Addr() != addr || node.PID() == killed {
-		t.Fatalf("after the restart: address %s, pid %d; want %s and another pid than %d", node.Addr(), node.PID(), addr, killed)
-	}
-	session = open(t, addr)
-	if v := readSerial(t, session, "a"); v != 41 {
-		t.Fatalf("after kill -9 the key reads %d, want 41", v)
-	}
-	session.Close()
 
 	pauseAndResume(t, node)
 
@@ -105,39 +66,6 @@ func pauseAndResume(t *testing.T, node *Node) {
 	if err := node.probe().ready(t.Context()); err != nil {
 		t.Fatalf("probe of a resumed node: %v", err)
 	}
-}
-
-func open(t *testing.T, addr string) *gocql.Session {
-	t.Helper()
-	cluster := gocql.NewCluster(addr)
-	cluster.ProtoVersion = 4
-	cluster.DisableInitialHostLookup = true
-	cluster.Timeout = 20 * time.Second
-	cluster.ConnectTimeout = 20 * time.Second
-	session, err := cluster.CreateSession()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return session
-}
-
-func insertOnce(t *testing.T, session *gocql.Session, k string, v int) (applied bool) {
-	t.Helper()
-	q := session.Query(`INSERT INTO t.kv (k, v) VALUES (?, ?) IF NOT EXISTS`, k, v).WithContext(t.Context())
-	applied, err := q.MapScanCAS(map[string]any{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return applied
-}
-
-func readSerial(t *testing.T, session *gocql.Session, k string) (v int) {
-	t.Helper()
-	q := session.Query(`SELECT v FROM t.kv WHERE k = ?`, k).WithContext(t.Context())
-	if err := q.Consistency(gocql.Consistency(gocql.Serial)).Scan(&v); err != nil {
-		t.Fatal(err)
-	}
-	return v
 }
 
 // mustBeGone checks that there is no such process any more, not even one that waits to be reaped.

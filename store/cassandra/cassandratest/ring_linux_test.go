@@ -1,7 +1,8 @@
+//go:build integration && campaign
+
 package cassandratest
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -14,9 +15,6 @@ const reconnectTimeout = 2 * time.Minute
 // TestRingWithoutOneNode kills one of three nodes and brings it back: the others notice and serve a quorum meanwhile, and
 // refuse one when a second is gone. It takes a minute or more: it runs in make system-test.
 func TestRingWithoutOneNode(t *testing.T) {
-	if os.Getenv("PLACED_SYSTEM_LONG") == "" {
-		t.Skip("PLACED_SYSTEM_LONG is not set")
-	}
 	ctx := t.Context()
 	ring, err := StartRing(ctx, Options{Dir: t.TempDir()})
 	if err != nil {
@@ -78,4 +76,18 @@ func TestRingWithoutOneNode(t *testing.T) {
 	if err != nil {
 		t.Errorf("all three are back: %v", err)
 	}
+}
+
+func open(t *testing.T, addr string) *gocql.Session {
+	t.Helper()
+	cluster := gocql.NewCluster(addr)
+	cluster.ProtoVersion = 4
+	cluster.DisableInitialHostLookup = true
+	cluster.Timeout = 20 * time.Second
+	cluster.ConnectTimeout = 20 * time.Second
+	session, err := cluster.CreateSession()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return session
 }

@@ -1,6 +1,6 @@
 // Command run keeps a real Cassandra, one node or a ring of three, in the foreground until Ctrl-C, SIGTERM or a lost
 // terminal shuts it down. It implements `make cassandra` and `make cassandra-3`; with -fetch it only downloads the
-// jars.
+// jars. If a command follows the flags, it starts the Cassandra that tests share, runs the command, and removes that Cassandra.
 package main
 
 import (
@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"os/exec"
 	"os/signal"
 	"strings"
 	"syscall"
@@ -35,9 +36,15 @@ func main() {
 	switch {
 	case *fetchOnly:
 		_, err = cassandratest.Fetch(ctx, log)
+	case flag.NArg() > 0:
+		if err := runCommand(ctx, flag.Args()); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
 	case *ring:
 		err = runRing(ctx, opts)
 	default:
+		opts.Optimize = true // bench measures against this node
 		err = run(ctx, opts)
 	}
 	if err != nil && !errors.Is(err, context.Canceled) {
@@ -81,4 +88,16 @@ func runRing(ctx context.Context, opts cassandratest.Options) error {
 	case err := <-ended:
 		return errors.Join(err, ring.Stop())
 	}
+}
+
+// runCommand runs a command with the address of a temporary node in cassandratest.SharedVariable.
+func runCommand(ctx context.Context, command []string) error {
+	addr, remove, err := cassandratest.StartShared(ctx)
+	if err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Env = append(os.Environ(), cassandratest.SharedVariable+"="+addr)
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	return errors.Join(cmd.Run(), remove())
 }
