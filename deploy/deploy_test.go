@@ -3,13 +3,11 @@
 package deploy
 
 import (
-	"context"
 	"io"
 	"log/slog"
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,12 +18,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/internal/testprogram"
 	"github.com/placed-board/placed/store/cassandra"
 )
 
 // Settings of the placed process under test.
 const (
-	buildTimeout = 2 * time.Minute // to build it, on a busy machine
 	readyTimeout = 30 * time.Second
 	token        = "0123456789abcdef0123456789abcdef"
 )
@@ -34,14 +32,7 @@ const (
 var buildDir string
 
 // buildOnce builds placed once for all tests.
-var buildOnce = sync.OnceValues(func() (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), buildTimeout)
-	defer cancel()
-	path := filepath.Join(buildDir, "placed")
-	command := exec.CommandContext(ctx, "go", "build", "-o", path, "../cmd/placed")
-	command.Stderr = os.Stderr
-	return path, command.Run()
-})
+var buildOnce = sync.OnceValues(func() (string, error) { return testprogram.Placed(buildDir) })
 
 func TestMain(m *testing.M) {
 	var err error

@@ -1,4 +1,5 @@
-// Package packaging builds the files of a release. Its tests install them outside the checkout, and serve a board from there.
+//go:build integration
+
 package packaging
 
 import (
@@ -23,7 +24,8 @@ import (
 
 const (
 	module       = "github.com/placed-board/placed"
-	readyTimeout = time.Minute // for a new board to answer, on a busy machine
+	commitDate   = "2026-01-01T00:00:00Z" // fixed, so the same source gets the same version, and builds come from the cache
+	readyTimeout = time.Minute            // for a new board to answer, on a busy machine
 )
 
 // run runs a command in dir, and returns what it printed.
@@ -47,6 +49,7 @@ func repository(t *testing.T) (dir, commit string) {
 	}
 	dir = filepath.Join(t.TempDir(), "placed.git")
 	env := []string{"GIT_CONFIG_GLOBAL=/dev/null", "GIT_DIR=" + dir, "GIT_WORK_TREE=" + root}
+	env = append(env, "GIT_AUTHOR_DATE="+commitDate, "GIT_COMMITTER_DATE="+commitDate)
 	run(t, root, env, "git", "init", "-q")
 	run(t, root, env, "git", "add", "-A")
 	restorePlaceholder(t, root, env)

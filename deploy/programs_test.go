@@ -1,0 +1,129 @@
+//go:build integration
+
+package deploy
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestRules lets promtool check the rules and run their tests.
+func TestRules(t *testing.T) {
+	promtool, err := exec.LookPath("promtool")
+	if err != nil {
+		t.Fatal("promtool is not installed: run make deps")
+	}
+	for _, args := range [][]string{{"check", "rules", "alerts.yml"}, {"test", "rules", "alerts_test.yml"}, {"check", "config", "--syntax-only", "prometheus.yml"}} {
+		command := exec.CommandContext(t.Context(), promtool, args...)
+		command.Dir = "prometheus"
+		if out, err := command.CombinedOutput(); err != nil {
+			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)
+		}
+	}
+	var file struct {
+		Tests []struct {
+			Cases []struct{ Alertname string } `yaml:"alert_rule_test"`
+		}
+	}
+	parseYAML(t, "prometheus/alerts_test.yml", &file)
+	tested := map[string]bool{}
+	for _, test := range file.Tests {
+		for _, c := range test.Cases {
+			tested[c.Alertname] = true
+		}
+	}
+	for _, r := range rules(t) {
+		delete(tested, r.Alert) // a test of an alert that does not exist expects nothing and passes
+	}
+	if len(tested) != 0 {
+		t.Errorf("tests of alerts that do not exist: %v", tested)
+	}
+}
+
+// TestComposeCache applies the compose file's sed command to nginx's configuration, which must then list the three nodes.
+func TestComposeCache(t *testing.T) {
+	expression := regexp.MustCompile(`sed '([^']+)'`).FindStringSubmatch(readFile(t, "compose.yaml"))
+	if expression == nil {
+		t.Fatal("no sed in compose.yaml")
+	}
+	out, err := exec.CommandContext(t.Context(), "sed", expression[1], "../docs/cache/nginx.conf").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(out), "\tserver placed-1:8080; server placed-2:8080; server placed-3:8080;\n") || strings.Contains(string(out), "\tserver 127.0.0.1") {
+		t.Errorf("nginx's upstreams are not the three nodes:\n%s", out)
+	}
+}
+
+// TestSecrets: the script prints the variables that compose.yaml needs, with new values each time.
+func TestSecrets(t *testing.T) {
+	var printed [2]string
+	for i := range printed {
+		out, err := exec.CommandContext(t.Context(), "./secrets").Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		printed[i] = string(out)
+	}
+	lines := regexp.MustCompile(`(?m)^([A-Z_]+)=([0-9a-f]{64})$`).FindAllStringSubmatch(printed[0], -1)
+	for _, l := range lines {
+		if strings.Contains(printed[1], l[2]) || !strings.Contains(readFile(t, "compose.yaml"), "${"+l[1]+":?") {
+			t.Errorf("%s has the same value in two runs, or compose.yaml does not use it", l[1])
+		}
+	}
+	if len(lines) != 4 {
+		t.Errorf("got %d secrets, want 4", len(lines))
+	}
+}
+
+// TestDurable runs the script twice on Cassandra's default configuration, and checks that it rejects other files.
+func TestDurable(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "cassandra.yaml")
+	const shipped = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\ncommitlog_sync: periodic\ncommitlog_sync_period: 10000ms\n" +
+		"# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\npaxos_variant: v1\nseed_provider:\n  - class_name: x\n"
+	const want = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\n# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\n" +
+		"seed_provider:\n  - class_name: x\ncommitlog_sync: batch\npaxos_variant: v2\n"
+	if err := os.WriteFile(path, []byte(shipped), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if out, err := exec.CommandContext(t.Context(), "cassandra/durable", path).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		if got := readFile(t, path); got != want {
+			t.Fatalf("got\n%s", got)
+		}
+	}
+	if out, err := exec.CommandContext(t.Context(), "cassandra/durable", "compose.yaml").CombinedOutput(); err == nil || !strings.Contains(string(out), "not a Cassandra configuration") {
+		t.Errorf("the script did not reject compose.yaml: %v %s", err, out)
+	}
+}
+
+// TestUnit checks the unit's limits, and runs systemd-analyze on it if that is installed.
+func TestUnit(t *testing.T) {
+	unit := readFile(t, "systemd/placed.service")
+	for _, want := range []string{
+		"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nDynamicUser=yes\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n",
+		"\nRestart=on-failure\n", // a drained node must stay stopped
+	} {
+		if !strings.Contains(unit, want) {
+			t.Errorf("the unit lacks %q", want)
+		}
+	}
+	analyze, err := exec.LookPath("systemd-analyze")
+	if err != nil {
+		t.Log("systemd-analyze is not installed: skipping its check")
+		return
+	}
+	path := filepath.Join(t.TempDir(), "placed.service") // with a program that exists
+	if err := os.WriteFile(path, []byte(strings.ReplaceAll(unit, "/usr/local/bin/placed", "/bin/true")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.CommandContext(t.Context(), analyze, "verify", path).CombinedOutput(); err != nil || strings.Contains(string(out), "placed.service:") {
+		t.Errorf("systemd-analyze verify: %v\n%s", err, out)
+	}
+}
