@@ -2,16 +2,16 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/measure"
 	"github.com/placed-board/placed/wire"
 )
@@ -104,6 +104,8 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"tile-details", "--read-rate", "-1"},
 		{"slow-readers", "--readers", "4", "--stopped", "4"},
 		{"slow-readers", "--users", "0"},
+		{"settings", "--sessions", "0"},
+		{"settings", "--changes", "0"},
 	} {
 		code, stdout, stderr := bench(t, args...)
 		if code != measure.ExitUsage || strings.Count(strings.TrimSpace(stderr), "\n") != 0 || !strings.HasPrefix(stderr, "bench: ") || stdout != "" {
@@ -117,7 +119,7 @@ func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "crowd", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "echo", "cassandra", "fanout"} {
+	for _, command := range []string{"storm", "crowd", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "settings", "echo", "cassandra", "fanout"} {
 		if !strings.Contains(stdout, "\n  "+command+" ") {
 			t.Errorf("help does not name %s", command)
 		}
@@ -134,34 +136,11 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 	}
 }
 
-// benchFigures is like benchReport, and checks that the report has these figures. A stall can cover the whole measured time and leave a
-// figure at 0, so it tries three times.
-func benchFigures(t *testing.T, keys []string, args ...string) (report measure.Report, stdout, stderr string) {
-	t.Helper()
-	for range 3 {
-		report, stdout, stderr = benchReport(t, args...)
-		if !slices.ContainsFunc(keys, func(key string) bool { return report.Figures[key] <= 0 }) {
-			break
-		}
-	}
-	wantFigures(t, report, keys...)
-	return report, stdout, stderr
-}
-
 func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
-	report, stdout, stderr := benchFigures(t, []string{"echoRoundTripsPerSecond"}, "echo", "--sessions", "10", "--duration", "1s", "--warmup", "50ms")
+	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--duration", "100ms", "--warmup", "50ms")
+	wantFigures(t, report, "echoRoundTripsPerSecond")
 	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
 		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
-	}
-}
-
-// TestBoardAgainstNginx needs nginx, which make deps installs.
-func TestBoardAgainstNginx(t *testing.T) {
-	figures := []string{"boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns"}
-	_, _, stderr := benchFigures(t, figures, "board", "--pairs", "1", "--duration", "1s", "--warmup", "50ms", "--connections", "4",
-		"--storm-rate", "200", "--storm-time", "1s", "--read-rate", "50")
-	if stderr != "" {
-		t.Errorf("got error %q, want none", stderr)
 	}
 }
 
@@ -182,69 +161,6 @@ func TestClientFrame(t *testing.T) {
 	}
 }
 
-// TestStormAgainstARealNode runs the commands that verify a board end to end against one node.
-func TestStormAgainstARealNode(t *testing.T) {
-	t.Setenv("PLACED_ADMIN_TOKEN", strings.Repeat("a", 32)) // left over from an earlier run; the new node must make its own
-	node, err := target.Start(t.Context(), target.Options{Cooldown: 50 * time.Millisecond, Store: "mem", Width: 300, Height: 200})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := node.Close(); err != nil {
-			t.Error(err)
-		}
-	}()
-	admin, err := node.Admin()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PLACED_ADMIN_TOKEN", admin.Token)
-	results := filepath.Join(t.TempDir(), "results.json")
-	for _, loop := range []string{"--cooldown-aware", "--closed-loop"} {
-		code, stdout, stderr := bench(t, "storm", "--url", node.URL, "--admin", node.AdminURL, loop, "--duration", "4s", "--warmup", "500ms",
-			"--users", "100", "--rate", "300", "--listeners", "5", "--doublers", "4", "--results", results)
-		if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may delay the generator
-			t.Fatalf("%s: exit code %d\n%s%s", loop, code, stdout, stderr)
-		}
-		for _, line := range []string{"extra tiles", "lost acknowledgements", "sequence gaps", "divergent boards", "own replay of its journals"} {
-			if !strings.Contains(stdout, line) {
-				t.Errorf("%s: the output lacks %s:\n%s", loop, line, stdout)
-			}
-		}
-	}
-	t.Run("ended early", func(t *testing.T) { testStormEndedEarly(t, node.URL) })
-}
-
-// bench restart ends its first storm when the journals are long enough. It must not wait for the planned end.
-func testStormEndedEarly(t *testing.T, url string) {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	srv, err := (&targetFlags{URL: url}).open(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	flags := lightStorm(1, time.Hour)
-	flags.Users, flags.ClosedLoop = 2, true
-	if _, err := flags.storm(ctx, srv, stormOptions{background: endAfter(1)}); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// TestStormCountsCPUPastTheLastAnswer: with a placement each second the last answer comes long before the measured time ends.
-func TestStormCountsCPUPastTheLastAnswer(t *testing.T) {
-	benchFigures(t, []string{"serverCPUNsPerPlacement"},
-		"storm", "--users", "2", "--rate", "3", "--cooldown-aware", "--listeners", "1", "--warmup", "10ms", "--duration", "1s")
-}
-
-func TestImport(t *testing.T) {
-	_, stdout, _ := benchReport(t, "import", "--rows", "20000")
-	for _, want := range []string{"bytes resident during the import", "violations found by the server's own replay of its journals  0 in 20000 placements"} {
-		if !strings.Contains(stdout, want) {
-			t.Errorf("the output lacks %q", want)
-		}
-	}
-}
-
 // TestGenerateIsDeterministic: equal seeds give equal histories.
 func TestGenerateIsDeterministic(t *testing.T) {
 	_, one, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50")
@@ -253,4 +169,18 @@ func TestGenerateIsDeterministic(t *testing.T) {
 	if one != two || one == other || strings.Count(one, "\n") != 1001 {
 		t.Errorf("got histories of %d, %d and %d bytes; want 1001 lines, and only the first two equal", len(one), len(two), len(other))
 	}
+}
+
+// TestStormCountsCPUPastTheLastAnswer: in a light storm, the last answer comes long before the measured time ends. Here the server uses
+// one core all the time, and nobody places.
+func TestStormCountsCPUPastTheLastAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		flags, began := lightStorm(1, time.Minute), time.Now()
+		s := load.New(load.Config{Events: slices.Values([]measure.Event{})})
+		run := &stormRun{flags: &flags}
+		err := run.sendLoad(t.Context(), func() time.Duration { return time.Since(began) }, s, &load.Sessions{}, stormOptions{})
+		if err != nil || run.serverCPU != flags.Duration {
+			t.Errorf("got %v of CPU time and error %v, want %v", run.serverCPU, err, flags.Duration)
+		}
+	})
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -86,54 +85,6 @@ func TestSessionsAreReused(t *testing.T) {
 	}
 	if h.noSession == 0 || h.sent+h.noSession != 10 {
 		t.Errorf("%d left out, %d sent", h.noSession, h.sent)
-	}
-}
-
-// TestReplayThroughRealSessions replays a small history and writes the HTML report.
-func TestReplayThroughRealSessions(t *testing.T) {
-	lines := []string{"1490918688000,ann,1,1,1", "1490918689000,ann,2,2,2"} // the second is too early
-	for i := range 200 {
-		lines = append(lines, fmt.Sprintf("%d,user%d,%d,%d,%d", 1490918688000+int64(i)*1000, i, i, i, i%16))
-	}
-	page := filepath.Join(t.TempDir(), "report.html")
-	code, stdout, stderr := bench(t, "replay", historyFile(t, lines...), "--speed", "100", "--sessions", "300", "--listeners", "2", "--results", "", "--report", page)
-	if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may delay the generator
-		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
-	}
-	for _, line := range []string{"extra tiles", "divergent boards", "own replay of its journals", "left out: no session was free", "refused: cooldown"} {
-		if !strings.Contains(stdout, line) {
-			t.Errorf("the output lacks %s:\n%s", line, stdout)
-		}
-	}
-	b, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, part := range []string{"<svg", "Rate", "Acknowledgement", "Fan-out", "extra tiles", "PASS"} {
-		if !strings.Contains(string(b), part) {
-			t.Errorf("the page has no %q", part)
-		}
-	}
-}
-
-// TestReplayOfALargeBoard replays rows of 2023, whose board has 6,000,000 tiles: listeners mirror it in parts.
-func TestReplayOfALargeBoard(t *testing.T) {
-	lines := []string{"timestamp,user,coordinate,pixel_color"}
-	for i := range 200 {
-		lines = append(lines, fmt.Sprintf("2023-07-20 13:%02d:%02d.1 UTC,user%d,\"%d,%d\",#FF4500", i/60, i%60, i, 14*i-1400, 9*i-900))
-	}
-	path := filepath.Join(t.TempDir(), "2023.csv")
-	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	code, stdout, stderr := bench(t, "replay", path, "--speed", "100", "--sessions", "300", "--listeners", "2", "--results", "")
-	if code != measure.ExitPass && code != measure.ExitInvalid {
-		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
-	}
-	for _, line := range []string{`PASS.*extra tiles`, `PASS.*divergent boards`, `replayed +200`, `arrival at listeners.* [1-9][0-9]* `} {
-		if !regexp.MustCompile(line).MatchString(stdout) {
-			t.Errorf("the output lacks %s:\n%s", line, stdout)
-		}
 	}
 }
 

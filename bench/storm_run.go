@@ -86,7 +86,7 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 		runtime.GOMAXPROCS(processors + 1)
 		defer runtime.GOMAXPROCS(processors)
 	}
-	if err := run.sendLoad(ctx, srv, s, sessions, options); err != nil {
+	if err := run.sendLoad(ctx, srv.cpu, s, sessions, options); err != nil {
 		return nil, err
 	}
 	if options.atEnd != nil {
@@ -115,7 +115,8 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 }
 
 // sendLoad sends the storm's placements. Meanwhile it churns connections, measures CPU time, and runs the command's background task.
-func (r *stormRun) sendLoad(ctx context.Context, srv *server, s *load.Storm, sessions *load.Sessions, options stormOptions) error {
+// usedCPU returns the CPU time that the server has used so far.
+func (r *stormRun) sendLoad(ctx context.Context, usedCPU func() time.Duration, s *load.Storm, sessions *load.Sessions, options stormOptions) error {
 	s.Begin()
 	from := s.Start().Add(r.flags.Warmup)
 	to := from.Add(r.flags.Duration)
@@ -124,7 +125,7 @@ func (r *stormRun) sendLoad(ctx context.Context, srv *server, s *load.Storm, ses
 	tasks.Go(func() { r.churned, _ = sessions.Churn(churnCtx) })
 	cpuCtx, stopCPU := context.WithCancel(ctx) // outlives s.Run, since the last answer may come before the measured time ends
 	defer stopCPU()
-	tasks.Go(func() { r.serverCPU, r.clientCPU = cpuBetween(cpuCtx, srv, from, to) })
+	tasks.Go(func() { r.serverCPU, r.clientCPU = cpuDuring(cpuCtx, usedCPU, from, r.flags.Duration) })
 	var backgroundErr error
 	if options.background != nil {
 		tasks.Go(func() { backgroundErr = options.background(ctx, s) })
@@ -156,16 +157,16 @@ func (r *stormRun) check(s *load.Storm, evidence ledger.Evidence, divergent []st
 	}
 }
 
-// cpuBetween returns the CPU time that the server and this process use between two times, or zeros if ctx ends first.
-func cpuBetween(ctx context.Context, srv *server, from, to time.Time) (serverCPU, clientCPU time.Duration) {
+// cpuDuring waits until from. It returns the CPU time that the server and this process use in the next d, or zeros if ctx ends first.
+func cpuDuring(ctx context.Context, usedCPU func() time.Duration, from time.Time, d time.Duration) (serverCPU, clientCPU time.Duration) {
 	if measure.TimerWait(ctx, from) != nil {
 		return 0, 0
 	}
 	clientBefore, _ := measure.ProcessCPU(os.Getpid())
-	serverBefore := srv.cpu()
-	if measure.TimerWait(ctx, to) != nil {
+	serverBefore := usedCPU()
+	if sleep(ctx, d) != nil {
 		return 0, 0
 	}
 	clientAfter, _ := measure.ProcessCPU(os.Getpid())
-	return srv.cpu() - serverBefore, clientAfter - clientBefore
+	return usedCPU() - serverBefore, clientAfter - clientBefore
 }

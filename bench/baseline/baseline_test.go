@@ -1,6 +1,9 @@
 package baseline
 
 import (
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"testing"
 	"time"
@@ -30,7 +33,7 @@ func TestMain(m *testing.M) {
 
 func TestEchoMeasuresRoundTrips(t *testing.T) {
 	config := EchoConfig{
-		Sessions: 20, PlaceBytes: PlaceBytes, AnswerBytes: AnswerBytes, Warmup: 50 * time.Millisecond, Duration: 1500 * time.Millisecond,
+		Sessions: 20, PlaceBytes: PlaceBytes, AnswerBytes: AnswerBytes, Warmup: 50 * time.Millisecond, Duration: 250 * time.Millisecond,
 	}
 	result, err := Echo(t.Context(), config, helperEcho)
 	if err != nil {
@@ -39,7 +42,7 @@ func TestEchoMeasuresRoundTrips(t *testing.T) {
 	if result.Latency.Count < 1 || result.Latency.P50 <= 0 {
 		t.Fatalf("%d round trips with a median of %v", result.Latency.Count, result.Latency.P50)
 	}
-	if want := float64(result.Latency.Count) / 1.5; result.PerSecond != want {
+	if want := float64(result.Latency.Count) / 0.25; result.PerSecond != want {
 		t.Errorf("%v round trips per second, want %v: the warm-up must not count", result.PerSecond, want)
 	}
 	config.AnswerBytes++
@@ -62,5 +65,21 @@ func TestBestStep(t *testing.T) {
 	best, ok := BestStep([]CassandraStep{{Concurrency: 1, PerSecond: 300}, {Concurrency: 8, PerSecond: 900}, {Concurrency: 64, PerSecond: 700}})
 	if !ok || best.Concurrency != 8 {
 		t.Errorf("got %+v, want concurrency 8", best)
+	}
+}
+
+// With a measured time of one nanosecond, each loop meets what a long stall causes: the time is over before the first request.
+func TestNoRunIsEmpty(t *testing.T) {
+	echo, err := Echo(t.Context(), EchoConfig{Sessions: 3, PlaceBytes: PlaceBytes, AnswerBytes: AnswerBytes, Duration: 1}, helperEcho)
+	if err != nil || echo.Latency.Count != 3 {
+		t.Errorf("got %d round trips and error %v, want one for each of 3 sessions", echo.Latency.Count, err)
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "body") }))
+	defer server.Close()
+	for _, every := range []time.Duration{0, time.Second} {
+		config := HTTPConfig{Address: server.Listener.Addr().String(), Path: "/", Status: http.StatusOK, Connections: 1, Duration: 1, Every: every}
+		if got, err := HTTPLoop(t.Context(), config); err != nil || got.Latency.Count != 1 || got.BodyBytes != 4 {
+			t.Errorf("a request every %v: got %+v and error %v, want one request", every, got, err)
+		}
 	}
 }

@@ -198,10 +198,11 @@ type echoLoop struct {
 	failures         atomic.Int64
 }
 
+// run records the round trips that begin in the measured time. If a stall covers all of that time, it records the next one.
 func (l *echoLoop) run(ctx context.Context, session int, conn *websocket.Conn) {
 	// One deadline covers all messages, since the loop ends well before it.
 	_ = conn.SetReadDeadline(l.end.Add(echoTimeout))
-	for sent := time.Now(); sent.Before(l.end) && ctx.Err() == nil; {
+	for sent, recorded := time.Now(), false; (sent.Before(l.end) || !recorded) && ctx.Err() == nil; {
 		if err := conn.WriteMessage(websocket.BinaryMessage, l.message); err != nil {
 			l.failures.Add(1)
 			return
@@ -211,7 +212,7 @@ func (l *echoLoop) run(ctx context.Context, session int, conn *websocket.Conn) {
 			return
 		}
 		answered := time.Now()
-		if !sent.Before(l.measureFrom) && answered.Before(l.end) {
+		if recorded = !sent.Before(l.measureFrom); recorded {
 			l.latency.Record(session, answered.Sub(sent))
 		}
 		sent = answered

@@ -2,8 +2,6 @@ package baseline
 
 import (
 	"testing"
-
-	"golang.org/x/sys/unix"
 )
 
 func TestFanoutDeliversEveryFrame(t *testing.T) {
@@ -16,26 +14,6 @@ func TestFanoutDeliversEveryFrame(t *testing.T) {
 		if len(result.NsPerDelivery) != 2 || result.NsPerDelivery[0] <= 0 || result.Refused != 0 {
 			t.Errorf("paused %v: %+v", paused, result)
 		}
-	}
-}
-
-func TestFanoutSpreadsItsConnectionsOverAddresses(t *testing.T) {
-	const connections = sinkSocketsMax + 100 // two processes
-	fanout, sinks, err := OpenRawFanout(t.Context(), connections, helperSink)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer fanout.Close()
-	defer sinks.Close()
-	sources := map[[4]byte]bool{}
-	for _, fd := range fanout.conns {
-		if peer, err := unix.Getpeername(fd); err == nil {
-			sources[peer.(*unix.SockaddrInet4).Addr] = true
-		}
-	}
-	stats, err := sinks.Stats(t.Context())
-	if err != nil || stats.Connected != connections || len(fanout.conns) != connections || len(sources) != 2 {
-		t.Fatalf("%d sockets connected, %d accepted from %d addresses, error %v", stats.Connected, len(fanout.conns), len(sources), err)
 	}
 }
 

@@ -58,7 +58,8 @@ func (r HTTPResult) PerCore() float64 {
 	return float64(time.Second) / float64(r.CPU)
 }
 
-// HTTPLoop repeats the request and reads each response in full.
+// HTTPLoop repeats the request and reads each response in full. It measures the requests that begin in the measured time. If a stall
+// covers all of that time, it measures the next one.
 func HTTPLoop(ctx context.Context, config HTTPConfig) (HTTPResult, error) {
 	start := time.Now()
 	loop := &httpLoop{
@@ -70,19 +71,14 @@ func HTTPLoop(ctx context.Context, config HTTPConfig) (HTTPResult, error) {
 	for i := range config.Connections {
 		workers.Go(func() { errs[i] = loop.run(ctx, i) })
 	}
-	_ = measure.TimerWait(ctx, loop.measureFrom) // ctx is checked below
-	before, _ := measure.ProcessCPU(config.PID)
-	counted := loop.answered.Load()
-	_ = measure.TimerWait(ctx, loop.end)
-	after, _ := measure.ProcessCPU(config.PID)
-	counted = loop.answered.Load() - counted
 	workers.Wait()
+	cpuAfter, _ := measure.ProcessCPU(config.PID)
 	if err := errors.Join(append(errs, ctx.Err())...); err != nil {
 		return HTTPResult{}, fmt.Errorf("GET %s of %s: %w", config.Path, config.Address, err)
 	}
 	result := HTTPResult{Latency: loop.latency.Summary(), BodyBytes: loop.bodyBytes.Load()}
-	if counted > 0 {
-		result.CPU = (after - before) / time.Duration(counted)
+	if n := result.Latency.Count; n > 0 {
+		result.CPU = (cpuAfter - loop.cpuBefore) / time.Duration(n)
 	}
 	if config.Every > 0 {
 		result.Unsent = max(0, int64((config.Warmup+config.Duration)/config.Every)-loop.nextNumber.Load())
@@ -95,7 +91,8 @@ type httpLoop struct {
 	request                 []byte
 	start, measureFrom, end time.Time
 	latency                 *measure.Recorder
-	answered                atomic.Int64
+	measuring               atomic.Bool   // set by the first measured request
+	cpuBefore               time.Duration // of the serving process, read before that request
 	bodyBytes               atomic.Int64
 	nextNumber              atomic.Int64 // number of the next request
 }
@@ -113,6 +110,10 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 		if !ok {
 			return nil
 		}
+		measured := !sent.Before(l.measureFrom)
+		if measured && l.measuring.CompareAndSwap(false, true) {
+			l.cpuBefore, _ = measure.ProcessCPU(l.config.PID)
+		}
 		request := l.request
 		if l.config.PathOf != nil {
 			request = l.config.request(l.config.PathOf(number))
@@ -127,10 +128,9 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 		if response.Status != l.config.Status {
 			return fmt.Errorf("status %d instead of %d", response.Status, l.config.Status)
 		}
-		l.answered.Add(1)
 		l.bodyBytes.Store(response.BodyBytes)
-		if now := time.Now(); !sent.Before(l.measureFrom) && now.Before(l.end) {
-			l.latency.Record(worker, now.Sub(sent))
+		if measured {
+			l.latency.Record(worker, time.Since(sent))
 		}
 	}
 	return nil
@@ -140,11 +140,12 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 func (l *httpLoop) next(ctx context.Context) (sent time.Time, number int64, ok bool) {
 	now := time.Now()
 	number = l.nextNumber.Add(1) - 1
+	over := !now.Before(l.end) && l.measuring.Load()
 	if l.config.Every <= 0 {
-		return now, number, now.Before(l.end)
+		return now, number, !over
 	}
 	at := l.start.Add(time.Duration(number) * l.config.Every)
-	if !at.Before(l.end) || now.After(l.end) {
+	if !at.Before(l.end) || over {
 		return at, number, false
 	}
 	return at, number, measure.TimerWait(ctx, at) == nil

@@ -1,0 +1,132 @@
+//go:build integration
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/bench/internal/target"
+)
+
+// TestBoardAgainstNginx needs nginx, which make deps installs.
+func TestBoardAgainstNginx(t *testing.T) {
+	report, _, stderr := benchReport(t, "board", "--pairs", "1", "--duration", "100ms", "--warmup", "50ms", "--connections", "4",
+		"--storm-rate", "200", "--storm-time", "500ms", "--read-rate", "50")
+	wantFigures(t, report, "boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns")
+	if stderr != "" {
+		t.Errorf("got error %q, want none", stderr)
+	}
+}
+
+// TestStormAgainstARealNode runs the commands that verify a board end to end against one node.
+func TestStormAgainstARealNode(t *testing.T) {
+	t.Setenv("PLACED_ADMIN_TOKEN", strings.Repeat("a", 32)) // left over from an earlier run; the new node must make its own
+	node, err := target.Start(t.Context(), target.Options{Binary: os.Getenv("BENCH_PLACED"), Cooldown: 50 * time.Millisecond, Store: "mem", Width: 300, Height: 200})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if err := node.Close(); err != nil {
+			t.Error(err)
+		}
+	}()
+	admin, err := node.Admin()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PLACED_ADMIN_TOKEN", admin.Token)
+	for _, loop := range []string{"--cooldown-aware", "--closed-loop"} {
+		_, stdout, _ := benchReport(t, "storm", "--url", node.URL, "--admin", node.AdminURL, loop, "--duration", "1500ms", "--warmup", "100ms",
+			"--users", "100", "--rate", "300", "--listeners", "5", "--doublers", "4")
+		if !regexp.MustCompile(`own replay of its journals +0 in [1-9]\d* placements`).MatchString(stdout) {
+			t.Errorf("%s: the node's journals hold no placements, or wrong ones", loop)
+		}
+		for _, line := range []string{"extra tiles", "lost acknowledgements", "sequence gaps", "divergent boards"} {
+			if !strings.Contains(stdout, line) {
+				t.Errorf("%s: the output lacks %s:\n%s", loop, line, stdout)
+			}
+		}
+	}
+	t.Run("ended early", func(t *testing.T) { testStormEndedEarly(t, node.URL) })
+}
+
+// bench restart ends its first storm when the journals are long enough. It must not wait for the planned end.
+func testStormEndedEarly(t *testing.T, url string) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	srv, err := (&targetFlags{URL: url}).open(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	flags := lightStorm(1, time.Hour)
+	flags.Users, flags.ClosedLoop = 2, true
+	if _, err := flags.storm(ctx, srv, stormOptions{background: endAfter(1)}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestImport(t *testing.T) {
+	_, stdout, _ := benchReport(t, "import", "--rows", "20000")
+	for _, want := range []string{"bytes resident during the import", "violations found by the server's own replay of its journals  0 in 20000 placements"} {
+		if !strings.Contains(stdout, want) {
+			t.Errorf("the output lacks %q", want)
+		}
+	}
+}
+
+// TestReplayThroughRealSessions replays a small history and writes the HTML report.
+func TestReplayThroughRealSessions(t *testing.T) {
+	lines := []string{"1490918688000,ann,1,1,1", "1490918689000,ann,2,2,2"} // the second is too early
+	for i := range 200 {
+		lines = append(lines, fmt.Sprintf("%d,user%d,%d,%d,%d", 1490918688000+int64(i)*1000, i, i, i, i%16))
+	}
+	page := filepath.Join(t.TempDir(), "report.html")
+	_, stdout, _ := benchReport(t, "replay", historyFile(t, lines...), "--speed", "100", "--sessions", "300", "--listeners", "2", "--report", page)
+	for _, line := range []string{"extra tiles", "divergent boards", "own replay of its journals", "left out: no session was free", "refused: cooldown"} {
+		if !strings.Contains(stdout, line) {
+			t.Errorf("the output lacks %s:\n%s", line, stdout)
+		}
+	}
+	b, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, part := range []string{"<svg", "Rate", "Acknowledgement", "Fan-out", "extra tiles", "PASS"} {
+		if !strings.Contains(string(b), part) {
+			t.Errorf("the page has no %q", part)
+		}
+	}
+}
+
+// TestReplayOfALargeBoard replays rows of 2023, whose board has 6,000,000 tiles: listeners mirror it in parts.
+func TestReplayOfALargeBoard(t *testing.T) {
+	lines := []string{"timestamp,user,coordinate,pixel_color"}
+	for i := range 200 {
+		lines = append(lines, fmt.Sprintf("2023-07-20 13:%02d:%02d.1 UTC,user%d,\"%d,%d\",#FF4500", i/60, i%60, i, 14*i-1400, 9*i-900))
+	}
+	path := filepath.Join(t.TempDir(), "2023.csv")
+	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, stdout, _ := benchReport(t, "replay", path, "--speed", "100", "--sessions", "300", "--listeners", "2")
+	for _, line := range []string{`PASS.*extra tiles`, `PASS.*divergent boards`, `replayed +200`, `arrival at listeners.* [1-9][0-9]* `} {
+		if !regexp.MustCompile(line).MatchString(stdout) {
+			t.Errorf("the output lacks %s:\n%s", line, stdout)
+		}
+	}
+}
+
+func TestSettingsReachEverySession(t *testing.T) {
+	report, stdout, _ := benchReport(t, "settings", "--sessions", "5", "--changes", "3", "--rate", "50")
+	wantFigures(t, report, "settingsSlowestNs")
+	if !regexp.MustCompile(`(?m)^ *until the last of 5 sessions has it +3 `).MatchString(stdout) {
+		t.Error("the output lacks a row with three changes")
+	}
+}
