@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/measure"
+	"github.com/placed-board/placed/internal/testprogram"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 // benchTimeout is the timeout of one short bench command.
@@ -20,13 +22,9 @@ const benchTimeout = 4 * time.Minute
 // TestBenchOverCassandra runs the bench commands that need Cassandra. It ignores their figures, since the machine may be busy.
 func TestBenchOverCassandra(t *testing.T) {
 	t.Parallel()
-	server, err := sharedCassandra()
+	bench, err := testprogram.Build(filepath.Join(t.TempDir(), "bench"), "github.com/placed-board/placed/bench")
 	if err != nil {
 		t.Fatal(err)
-	}
-	bench := filepath.Join(t.TempDir(), "bench")
-	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", bench, "github.com/placed-board/placed/bench").CombinedOutput(); err != nil {
-		t.Fatalf("build bench: %v\n%s", err, out)
 	}
 	storm := []string{"--users", "50", "--listeners", "3", "--warmup", "500ms"}
 	for name, c := range map[string]struct {
@@ -51,7 +49,7 @@ func TestBenchOverCassandra(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			report := runBench(t, bench, append(c.args, "--placed", placedBinary(), "--cassandra-hosts", server.Addr(), "--keyspace", "bench_"+name)...)
+			report := runBench(t, bench, append(c.args, "--placed", placedBinary, "--cassandra-hosts", cassandratest.SharedAddr(t), "--keyspace", cassandratest.NewKeyspace())...)
 			for _, figure := range c.figures {
 				if report.Figures[figure] <= 0 {
 					t.Errorf("%s is %v, want more than 0", figure, report.Figures[figure])

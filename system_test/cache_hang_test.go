@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -11,8 +11,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/placed-board/placed/internal/testport"
 )
 
 // staleAllowed is the stale-while-revalidate time in the board's Cache-Control header.
@@ -23,15 +21,8 @@ const staleAllowed = 30 * time.Second
 func TestCachesWithAHungNode(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
-	dir, address := t.TempDir(), testport.System.Free(t)
-	site := configFile(t, "nginx.conf", map[string]string{
-		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
-		"proxy_read_timeout 2s": "proxy_read_timeout 1h",
-	})
-	caches := []*cache{
-		startCache(t, n, address, findProgram(t, "nginx"), nginxArgs(t, dir, site)...),
-		startVarnish(t, n, map[string]string{"first_byte_timeout = 10s": "first_byte_timeout = 1h"}),
-	}
+	nginx := startNginxCache(t, n, map[string]string{"proxy_read_timeout 2s": "proxy_read_timeout 1h"})
+	caches := []*cache{nginx, startVarnish(t, n, map[string]string{"first_byte_timeout = 10s": "first_byte_timeout = 1h"})}
 	get := func(paths ...string) {
 		for _, c := range caches {
 			for _, path := range paths {
@@ -52,7 +43,7 @@ func TestCachesWithAHungNode(t *testing.T) {
 	get("/api/v1/board")
 	eventually(t, cacheClientsWait, "nginx to delete the picture that nobody asks for", func() bool {
 		get("/api/v1/board.png")
-		pictures, err := os.ReadDir(filepath.Join(dir, "cache-pictures"))
+		pictures, err := os.ReadDir(filepath.Join(nginx.dir, "cache-pictures"))
 		return err == nil && len(pictures) == 1
 	})
 }
@@ -62,7 +53,7 @@ func TestBitmapWithAHungNode(t *testing.T) {
 	t.Parallel()
 	const bitmap = "/api/place/board-bitmap"
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
-	nginx, varnish := startNginxCache(t, n), startVarnish(t, n, nil)
+	nginx, varnish := startNginxCache(t, n, nil), startVarnish(t, n, nil)
 	await := func(path string, class int) {
 		for _, c := range []*cache{nginx, varnish} {
 			eventually(t, cacheClientsWait, fmt.Sprintf("status %dxx for %s", class, path), func() bool { return c.get(path).status/100 == class })

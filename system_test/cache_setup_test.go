@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -24,17 +24,28 @@ type cache struct {
 	t    *testing.T
 	node *node
 	url  string
+	dir  string // nginx only: holds its cache folders
 	http *http.Client
 	log  *testlog.Buffer
 }
 
-func startNginxCache(t *testing.T, n *node) *cache {
+// These replacements make the caches wait an hour for the node. A stall of the machine then causes no error.
+var (
+	patientNginx   = map[string]string{"_timeout 2s": "_timeout 1h", "_timeout 10s": "_timeout 1h"}
+	patientVarnish = map[string]string{"timeout = 2s": "timeout = 1h", "timeout = 10s": "timeout = 1h"}
+)
+
+// startNginxCache runs docs/cache/nginx.conf in front of a node, with the given replacements.
+func startNginxCache(t *testing.T, n *node, replace map[string]string) *cache {
 	t.Helper()
 	dir, address := t.TempDir(), testport.System.Free(t)
-	site := configFile(t, "nginx.conf", map[string]string{
+	replacements := map[string]string{
 		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
-	})
-	return startCache(t, n, address, findProgram(t, "nginx"), nginxArgs(t, dir, site)...)
+	}
+	maps.Copy(replacements, replace)
+	c := startCache(t, n, address, findProgram(t, "nginx"), nginxArgs(t, dir, configFile(t, "nginx.conf", replacements))...)
+	c.dir = dir
+	return c
 }
 
 // nginxArgs wraps a site's configuration in a complete one, and returns the arguments to run nginx with it.

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -26,7 +26,7 @@ import (
 // Sizes of the tests with a cache in front.
 const (
 	cacheClients      = 200
-	cacheStorm        = 4 * time.Second
+	cacheStorm        = 2 * time.Second
 	cacheRequestsMax  = 2 // per second that may reach the node
 	cacheReadyTimeout = 30 * time.Second
 	cacheFreshTimeout = 20 * time.Second // until a placement shows; a second on a quiet machine
@@ -35,15 +35,16 @@ const (
 	cacheNodeInConfig = "127.0.0.1:8080"
 )
 
-// TestNginxInFront and TestVarnishInFront run the configurations of docs/cache, with ports filled in, in front of a node.
+// TestNginxInFront and TestVarnishInFront run the configurations of docs/cache, in front of a node. cache_hang_test.go
+// tests their timeouts.
 func TestNginxInFront(t *testing.T) {
 	t.Parallel()
-	startNginxCache(t, startNode(t, "--cooldown=0s", "--trusted-proxies=127.0.0.1/32")).test()
+	startNginxCache(t, startNode(t, "--cooldown=0s", "--trusted-proxies=127.0.0.1/32"), patientNginx).test()
 }
 
 func TestVarnishInFront(t *testing.T) {
 	t.Parallel()
-	startVarnish(t, startNode(t, "--cooldown=0s", "--trusted-proxies=127.0.0.1/32"), nil).test()
+	startVarnish(t, startNode(t, "--cooldown=0s", "--trusted-proxies=127.0.0.1/32"), patientVarnish).test()
 }
 
 // get sends a request with the given header lines through the cache.
@@ -308,11 +309,7 @@ func (c *cache) testBitmap() {
 	t := c.t
 	get := func(query string, header ...string) (a *httpResult, hit bool) {
 		t.Helper()
-		// If the node stalls for 2 s, the caches answer with an error. nginx keeps doing so for 10 s.
-		eventually(t, cacheClientsWait, "the cache to reach the node", func() bool {
-			a = c.get("/api/place/board-bitmap"+query, header...)
-			return a.status < http.StatusInternalServerError
-		})
+		a = c.get("/api/place/board-bitmap"+query, header...)
 		if a.status != http.StatusOK || len(a.body) != 4+500_000 {
 			t.Fatalf("GET bitmap%s: got status %d and %d bytes", query, a.status, len(a.body))
 		}

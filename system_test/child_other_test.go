@@ -1,4 +1,4 @@
-//go:build unix && !linux
+//go:build integration && unix && !linux
 
 package system_test
 

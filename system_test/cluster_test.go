@@ -1,19 +1,15 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -61,41 +57,16 @@ type setup struct {
 	configure func(i int, n *node)   // changes a node before its first start
 }
 
-// sharedCassandra starts one Cassandra for all tests that do not disrupt it. Each test has its own keyspace.
-var sharedCassandra = sync.OnceValues(func() (*cassandratest.Node, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), cassandraTimeout)
-	defer cancel()
-	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: filepath.Join(binaries, "cassandra")})
-	startedCassandra = server
-	return server, err
-})
-
-// startedCassandra is what sharedCassandra has started; it ends with the tests.
-var startedCassandra *cassandratest.Node
-
-// sharedHost returns the address in PLACED_SYSTEM_CASSANDRA, or else that of sharedCassandra.
-func sharedHost(t *testing.T) string {
-	t.Helper()
-	if host := os.Getenv("PLACED_SYSTEM_CASSANDRA"); host != "" {
-		return host
-	}
-	server, err := sharedCassandra()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return server.Addr()
-}
-
 // startCluster starts a cluster's nodes one at a time. The first creates the board.
 func startCluster(t *testing.T, o setup) *testCluster {
 	t.Helper()
 	if len(o.hosts) == 0 {
-		o.hosts = []string{sharedHost(t)}
+		o.hosts = []string{cassandratest.SharedAddr(t)}
 	}
 	if mutant, ok := os.LookupEnv("PLACED_SYSTEM_MUTANT"); ok && o.binary == nil {
 		o.binary, o.env = mutated, append(slices.Clone(o.env), "PLACED_MUTANT="+mutant)
 	}
-	c := &testCluster{t: t, hosts: o.hosts, keyspace: fmt.Sprintf("t%016x", rand.Uint64()), setup: o}
+	c := &testCluster{t: t, hosts: o.hosts, keyspace: cassandratest.NewKeyspace(), setup: o}
 	nodes := cmp.Or(o.nodes, clusterNodes)
 	for range nodes {
 		c.gossip = append(c.gossip, testport.System.Free(t))

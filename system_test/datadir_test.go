@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -120,7 +120,7 @@ func listing(t *testing.T, dir string) string {
 // TestCorruptSnapshots: whichever snapshots are damaged, the node must rebuild the same board from the journal.
 func TestCorruptSnapshots(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, "--width", "200", "--height", "100", "--cooldown", "0s")
+	n := startNode(t, "--width", "200", "--height", "100", "--cooldown", "20ms")
 	l := smallLoad()
 	l.area.Width = 200
 	s := startStorm(t, n, l)

@@ -13,9 +13,9 @@
 //   - `placed ctl verify` finds nothing;
 //   - the history of each user and each polled tile is linearizable, allowing for stale reads.
 //
-// `make test` runs the short scenarios. `make system-test` runs all and writes results/system-test.md; add SCENARIO='killed node' to run one.
+// All tests here have the build tag integration. `make test` runs the short scenarios. `make system-test` runs all and writes results/system-test.md; add SCENARIO='killed node' to run one.
 // Network and edge scenarios need root on Linux. PLACED_SYSTEM_SEED repeats the users' random choices, but not the timing.
-// PLACED_SYSTEM_CASSANDRA names a running Cassandra to use instead of starting the shared one.
+// TEST_CASSANDRA names a running Cassandra to use instead of starting the shared one.
 //
 // TestMutants (`make system-mutants`) proves that the campaign can fail. It breaks one rule of placed at a time, and expects a scenario
 // to report the violated invariant.

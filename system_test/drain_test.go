@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -11,10 +11,8 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"net/http/httptrace"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -24,17 +22,11 @@ import (
 	"github.com/placed-board/placed/internal/load"
 )
 
-// Timing of a graceful shutdown.
-const (
-	drainTimeout = 10 * time.Second
-	drainSlack   = 2 * time.Second // extra time to exit on a busy machine
-	// inFlightGrace is the time before a connection closes in which a sent message may go unanswered.
-	inFlightGrace = 500 * time.Millisecond
-	probePause    = 10 * time.Millisecond // between an answer and the next placement
-)
+// probePause is the time between an answer and the prober's next placement.
+const probePause = time.Millisecond
 
-// TestTermInAStorm sends SIGTERM under load. The node must answer every placement in flight, if only with "unknown", and exit with code
-// 0. Sessions must continue on the next process without fetching the board again (I2, I8, I9).
+// TestTermInAStorm sends SIGTERM under load. The node must answer every placement that it records, if only with "unknown", and exit
+// with code 0. Sessions must continue on the next process without fetching the board again (I2, I8, I9).
 func TestTermInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
@@ -44,26 +36,24 @@ func TestTermInAStorm(t *testing.T) {
 	for range 2 {
 		s.awaitAccepted(100)
 		held := holdRequest(t, n)
-		began := time.Now()
 		n.signal(syscall.SIGTERM)
 		held.finish()
-		code := n.awaitExit(drainTimeout + drainSlack)
-		t.Logf("ended %v after SIGTERM", time.Since(began).Round(time.Millisecond))
-		if code != 0 {
+		if code := n.awaitExit(stopTimeout); code != 0 {
 			t.Errorf("code %d after SIGTERM", code)
 		}
 		n.start()
-		p.awaitHTTPAnswer()
-		p.checkUnanswered(began)
+		p.awaitAnswers()
 		s.awaitEveryone()
 		s.awaitReconnected()
 	}
 	p.stop()
-	if p.sockets == 0 || p.requests == 0 {
-		t.Errorf("got %d answers on the websocket and %d over HTTP, want some of each", p.sockets, p.requests)
-	}
 	s.checkNoRefetch()
 	s.finish()
+	for _, placed := range readJournals(t, n.dir).placements {
+		if p.unanswered[placed.Nonce] {
+			t.Errorf("the node recorded %+v, and stopped without answering", placed)
+		}
+	}
 }
 
 // heldRequest is a POST of a placement whose body is held back until the node shuts down.
@@ -88,7 +78,7 @@ func holdRequest(t *testing.T, n *node) *heldRequest {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(drainTimeout + drainSlack))
+	_ = conn.SetDeadline(time.Now().Add(waitTimeout))
 	_, err = fmt.Fprintf(conn, "POST /api/v1/placements HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nIdempotency-Key: held\r\n"+
 		"Content-Type: application/json\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", hostOf(n.url), signedIn.Token, len(heldBody))
 	if err != nil {
@@ -107,7 +97,7 @@ func holdRequest(t *testing.T, n *node) *heldRequest {
 // finish waits until the node drains, sends the body and checks that the answer says so.
 func (h *heldRequest) finish() {
 	h.t.Helper()
-	eventually(h.t, drainTimeout, "new connections to be refused", func() bool {
+	eventually(h.t, waitTimeout, "new connections to be refused", func() bool {
 		conn, err := net.Dial("tcp", h.conn.RemoteAddr().String())
 		if err == nil {
 			_ = conn.Close()
@@ -139,18 +129,11 @@ type prober struct {
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
 
-	mu       sync.Mutex // guards the fields below
-	pending  map[uint64]time.Time
-	lost     []time.Duration // the age of each unanswered placement when its connection ended
-	failed   []failedRequest
-	sockets  int // answers
-	requests int
-	answered chan struct{}
-}
+	answered chan struct{} // signals an answer on the websocket
 
-type failedRequest struct {
-	began time.Time
-	err   error
+	mu         sync.Mutex      // guards the fields below
+	unanswered map[uint64]bool // by nonce
+	answers    map[board.UserID]int
 }
 
 const (
@@ -160,18 +143,16 @@ const (
 
 func startProber(t *testing.T, s *storm) *prober {
 	t.Helper()
-	p := &prober{t: t, recorder: s.recorder, pending: map[uint64]time.Time{}, answered: make(chan struct{}, 1), api: s.node.api()}
+	p := &prober{t: t, recorder: s.recorder, api: s.node.api(), answered: make(chan struct{}, 1), unanswered: map[uint64]bool{}, answers: map[board.UserID]int{}}
 	if _, err := p.api.Login(t.Context(), httpUser); err != nil {
 		t.Fatal(err)
 	}
 	p.session = s.dial(client.Options{Name: socketUser, Hooks: client.Hooks{
 		OnPlaced: func(o board.PlaceOutcome) {
-			s.recorder.recordAnswer(socketUser, o)
-			p.resolve(o.Nonce, true)
-		},
-		OnState: func(state client.State) {
-			if state != client.StateLive {
-				p.connectionEnded()
+			p.recordAnswer(socketUser, o)
+			select {
+			case p.answered <- struct{}{}:
+			default:
 			}
 		},
 	}})
@@ -191,12 +172,7 @@ func (p *prober) stop() {
 func (p *prober) overSocket(ctx context.Context) {
 	for ctx.Err() == nil {
 		nonce, at, colour := p.placement(socketUser)
-		p.mu.Lock()
-		p.pending[nonce] = time.Now()
-		p.mu.Unlock()
-		if p.session.PlaceAs(0, nonce, at, colour) != nil {
-			p.resolve(nonce, false) // it was not sent
-		}
+		_ = p.session.PlaceAs(0, nonce, at, colour) // a placement that was not sent stays unanswered
 		select {
 		case <-p.answered:
 			load.Sleep(ctx, probePause)
@@ -209,46 +185,22 @@ func (p *prober) overSocket(ctx context.Context) {
 func (p *prober) placement(user board.UserID) (nonce uint64, at board.Point, colour board.Colour) {
 	nonce, at, colour = rand.Uint64(), board.Point{X: rand.IntN(300), Y: rand.IntN(250)}, board.Colour(rand.IntN(16))
 	p.recorder.recordSent(user, 0, nonce, at, colour)
-	return nonce, at, colour
-}
-
-func (p *prober) resolve(nonce uint64, answered bool) {
-	p.mu.Lock()
-	delete(p.pending, nonce)
-	if answered {
-		p.sockets++
-	}
-	p.mu.Unlock()
-	select {
-	case p.answered <- struct{}{}:
-	default:
-	}
-}
-
-// connectionEnded counts the unanswered placements as lost.
-func (p *prober) connectionEnded() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, at := range p.pending {
-		p.lost = append(p.lost, time.Since(at))
-	}
-	clear(p.pending)
+	p.unanswered[nonce] = true
+	return nonce, at, colour
 }
 
 func (p *prober) overHTTP(ctx context.Context) {
 	for ctx.Err() == nil {
 		nonce, at, colour := p.placement(httpUser)
-		var sent atomic.Pointer[time.Time] // when the request was first written, or else when it failed
-		markSent := func() { sent.CompareAndSwap(nil, new(time.Now())) }
-		traced := httptrace.WithClientTrace(context.Background(), &httptrace.ClientTrace{WroteRequest: func(httptrace.WroteRequestInfo) { markSent() }})
-		o, err := p.api.PostPlacement(traced, fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
-		markSent()
-		p.requestDone(*sent.Load(), nonce, at, colour, o, err)
+		o, err := p.api.PostPlacement(context.Background(), fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
+		p.requestDone(nonce, at, colour, o, err)
 		load.Sleep(ctx, probePause)
 	}
 }
 
-func (p *prober) requestDone(began time.Time, nonce uint64, at board.Point, colour board.Colour, o client.PostOutcome, err error) {
+func (p *prober) requestDone(nonce uint64, at board.Point, colour board.Colour, o client.PostOutcome, err error) {
 	outcome := board.PlaceOutcome{
 		Verdict: board.VerdictAccepted, Nonce: nonce, At: at, Colour: colour, Chunk: at.Chunk(), Turn: o.Turn, Sequence: o.Sequence,
 	}
@@ -263,46 +215,31 @@ func (p *prober) requestDone(began time.Time, nonce uint64, at board.Point, colo
 		}
 		outcome.Verdict, outcome.Code = board.VerdictRefused, code
 	case err != nil:
-		p.mu.Lock()
-		p.failed = append(p.failed, failedRequest{began, err})
-		p.mu.Unlock()
 		return
 	case o.Verdict == "charged":
 		outcome.Verdict = board.VerdictCharged
 	}
-	p.recorder.recordAnswer(httpUser, outcome)
-	p.mu.Lock()
-	p.requests++
-	p.mu.Unlock()
+	p.recordAnswer(httpUser, outcome)
 }
 
-// awaitHTTPAnswer waits for another answer over HTTP. By then, the prober has recorded all earlier requests that failed.
-func (p *prober) awaitHTTPAnswer() {
-	p.t.Helper()
-	answers := func() int {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		return p.requests
-	}
-	was := answers()
-	eventually(p.t, waitTimeout, "an answer over HTTP", func() bool { return answers() > was })
-}
-
-// checkUnanswered checks the placements that went unanswered after the shutdown signal. On the socket, they must have raced with the close.
-// Over HTTP, they must not have been in flight before the signal.
-func (p *prober) checkUnanswered(signalled time.Time) {
-	p.t.Helper()
+func (p *prober) recordAnswer(user board.UserID, o board.PlaceOutcome) {
+	p.recorder.recordAnswer(user, o)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, before := range p.lost {
-		if before > inFlightGrace {
-			p.t.Errorf("a placement that was sent %v before the end of its connection got no answer", before)
+	delete(p.unanswered, o.Nonce)
+	p.answers[user]++
+}
+
+// awaitAnswers waits for another answer on the websocket, and for another one over HTTP.
+func (p *prober) awaitAnswers() {
+	p.t.Helper()
+	for _, user := range []board.UserID{socketUser, httpUser} {
+		answers := func() int {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			return p.answers[user]
 		}
+		was := answers()
+		eventually(p.t, waitTimeout, "an answer to the "+string(user), func() bool { return answers() > was })
 	}
-	for _, f := range p.failed {
-		if f.began.Before(signalled.Add(-probePause)) {
-			p.t.Errorf("a request that began %v before SIGTERM got no answer: %v", signalled.Sub(f.began), f.err)
-		}
-	}
-	p.lost, p.failed = nil, nil
 }

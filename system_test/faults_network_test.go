@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -17,8 +17,8 @@ import (
 
 // networkScenarios cut nodes off from each other and from the store.
 var networkScenarios = []scenario{
-	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority, storeCut) }},
-	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(minority, allIsolated, oneLinkCut) }},
+	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority) }},
+	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(allIsolated, oneLinkCut) }},
 	{name: "network cut one way", run: func(tr *trial) { tr.runPartitions(inboundCut, outboundCut) }},
 	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut, allMessagesCut) }},
 	{name: "network cut from the store", run: func(tr *trial) { tr.runPartitions(storeCut, flapping) }},
@@ -201,7 +201,7 @@ func (w *network) setup(t *testing.T) setup {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), cassandraTimeout)
 	defer cancel()
-	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: t.TempDir(), ListenAddress: w.testAddress()})
+	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: t.TempDir(), ListenAddress: w.testAddress(), Disposable: true})
 	if err != nil {
 		t.Fatal(err)
 	}

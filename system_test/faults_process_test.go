@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -13,8 +13,9 @@ import (
 )
 
 // processScenarios kill, pause, restart, add and drain nodes. Most also keep changing the region size.
+// None is short: TestClusterInAStorm covers these faults in `make test`.
 var processScenarios = []scenario{
-	{name: "processes in a row", short: true, run: processesInARow},
+	{name: "processes in a row", run: processesInARow},
 	{name: "killed node", run: killedNode},
 	{name: "all killed at once", run: allKilledAtOnce},
 	{name: "paused for 1 s", run: pausedFor(time.Second)},

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -61,7 +61,7 @@ func (ps storeProxies) delay(d time.Duration) {
 // proxiedSetup is a board whose nodes each reach the shared Cassandra through a proxy of their own.
 func proxiedSetup(t *testing.T) (setup, storeProxies) {
 	t.Helper()
-	host := sharedHost(t)
+	host := cassandratest.SharedAddr(t)
 	var proxies storeProxies
 	for i := range proxies {
 		proxies[i] = testproxy.New(t, host)

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// scenario is a sequence of faults on a cluster under load. Short ones run in `go test`, all of them in `make system-test`.
+// scenario is a sequence of faults on a cluster under load. Short ones run in `make test`, all of them in `make system-test`.
 type scenario struct {
 	name  string
 	short bool

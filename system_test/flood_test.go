@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -10,24 +10,24 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// limitFlags are flags that apply a node's limits to loopback too.
-var limitFlags = []string{"--unlimited", "192.0.2.0/24", "--messages-per-second", "20", "--requests-per-second", "100", "--connections-per-address", "40"}
+// limitLoopback is the flag that applies a node's limits to loopback too.
+const limitLoopback = "--unlimited=192.0.2.0/24"
 
-// TestFloods sends valid traffic beyond the rate limits, which it enables for loopback.
+// TestFloods sends valid traffic beyond the limits of sessions. The rate is so low that any machine exceeds it.
 func TestFloods(t *testing.T) {
 	t.Parallel()
-	b := newBadInputFixture(t, nil, limitFlags...)
+	b := newBadInputFixture(t, nil, limitLoopback, "--messages-per-second", "5", "--connections-per-address", "40")
 	hashes := &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}}
 	b.try("messages above the rate", []string{badMessagesMetric("rate"), `placed_ws_messages_total{kind="get_hashes"}`}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		defer r.conn.Close()
-		for range 40 {
+		for range 12 {
 			r.send(hashes)
 		}
 		if m := awaitMessage[*wire.Notice](r); m.Code != board.CodeRate || m.RetryMs <= 0 {
 			t.Errorf("got %+v, want a rate refusal with a wait", m)
 		}
-		// The limit admits another message every 50 ms. A placement that gets through is refused for its cooldown.
+		// The limit admits another message every 200 ms. A placement that gets through is refused for its cooldown.
 		var o *wire.Placed
 		eventually(t, rawTimeout, "a placement to exceed the rate", func() bool {
 			r.send(&wire.Place{Turn: 2, Nonce: 1, X: 5, Y: 5})
@@ -57,7 +57,6 @@ func TestFloods(t *testing.T) {
 		r.expectClose(wire.CloseFlood)
 	})
 	b.testConnectionLimit()
-	b.testRequestLimit()
 	b.finish()
 }
 
@@ -85,19 +84,22 @@ func (b *badInputFixture) testConnectionLimit() {
 	eventually(b.t, rawTimeout, "only the witness to be left", func() bool { return b.node.metrics()["placed_ws_connections"] == 1 })
 }
 
-// testRequestLimit exceeds the request limit, and checks that a retry after the stated wait succeeds.
-func (b *badInputFixture) testRequestLimit() {
-	b.try("too many requests", []string{`placed_http_refusals_total{code="rate"}`}, func(t *testing.T) {
-		get := func() *httpResult {
-			return b.send(t, b.node.url, badRequest{method: http.MethodGet, path: "/api/v1/config"})
-		}
-		eventually(t, rawTimeout, "a request to be refused", func() bool {
-			a := get()
-			return a.status == http.StatusTooManyRequests && a.problem() == "rate" && a.header.Get("Retry-After") != ""
-		})
-		if a := b.send(t, b.node.url, badRequest{method: http.MethodGet, path: "/readyz"}); a.status != http.StatusOK {
+// TestRequestFlood exceeds the request limit, and checks that probes and a later request still succeed.
+func TestRequestFlood(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, limitLoopback, "--requests-per-second", "1")
+	get := func(path string) *httpResult { return n.fetch(http.MethodGet, path, "") }
+	eventually(t, waitTimeout, "a request to be refused", func() bool {
+		a := get("/api/v1/config")
+		return a.status == http.StatusTooManyRequests && a.problem() == "rate" && a.header.Get("Retry-After") != ""
+	})
+	if refused := n.metrics()[`placed_http_refusals_total{code="rate"}`]; refused != 1 {
+		t.Errorf("the node counts %v refusals, want 1", refused)
+	}
+	for range 3 {
+		if a := get("/readyz"); a.status != http.StatusOK {
 			t.Errorf("a probe is limited: %d", a.status)
 		}
-		eventually(t, rawTimeout, "a request to be served again", func() bool { return get().status == http.StatusOK })
-	})
+	}
+	eventually(t, waitTimeout, "a request to be served again", func() bool { return get("/api/v1/config").status == http.StatusOK })
 }

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -38,19 +38,21 @@ func historyLines(rows int) []string {
 // TestKilledImportResumes kills an import several times. Rerunning the command must complete it with every row.
 func TestKilledImportResumes(t *testing.T) {
 	t.Parallel()
-	n := newNode(t)
 	lines := historyLines(importedRows)
 	path := filepath.Join(t.TempDir(), "history.csv")
 	writeFile(t, path, "ts,user,x_coordinate,y_coordinate,color\n"+strings.Join(lines, ""))
-	killed := 0
-	for round := range killRounds {
-		if killImport(t, n, path, int64(round+1)*bytesPerKill) {
-			killed++
+	var n *node
+	// Nothing can stop the import at an exact point. If it ends before a kill arrives, the test starts over with an empty folder.
+	eventually(t, importTimeout, "an import that every kill interrupts", func() bool {
+		n = newNode(t)
+		for round := range killRounds {
+			killImport(t, n, path, int64(round+1)*bytesPerKill)
+			if settings := readJournals(t, n.dir).settings; len(settings) != 1 { // the import's last commit adds a second version
+				return false
+			}
 		}
-	}
-	if killed == 0 {
-		t.Error("no import was killed: the test proves nothing")
-	}
+		return true
+	})
 	n.launch()
 	if code := n.awaitExit(stopTimeout); code != 1 || !n.logged("has not ended") {
 		t.Fatalf("serving a partly imported board: code %d, %s", code, n.stderr.String())
@@ -71,8 +73,8 @@ func TestKilledImportResumes(t *testing.T) {
 	n.stop()
 }
 
-// killImport starts or resumes an import and kills it once the store reaches bytesMin. It returns false if the import ends first.
-func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
+// killImport starts or resumes an import and kills it once the store reaches bytesMin. The import may end first.
+func killImport(t *testing.T, n *node, path string, bytesMin int64) {
 	t.Helper()
 	cmd := exec.Command(n.binary, "import", "--quiet", "--data-dir", n.dir, path)
 	cmd.SysProcAttr = childAttributes()
@@ -90,7 +92,7 @@ func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 			if err != nil {
 				t.Fatalf("the import failed by itself: %v", err)
 			}
-			return false
+			return
 		case <-limit.C:
 			_ = cmd.Process.Kill()
 			t.Fatalf("the import has not written %d bytes within %v", bytesMin, importTimeout)
@@ -99,7 +101,7 @@ func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 		if dirSize(filepath.Join(n.dir, "board")) >= bytesMin {
 			_ = cmd.Process.Kill()
 			<-ended
-			return true
+			return
 		}
 	}
 }

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -6,19 +6,21 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testprogram"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 // binaries is the directory of the programs under test.
 var binaries string
 
-// placedBinary returns the path of the normal build.
-func placedBinary() string { return filepath.Join(binaries, "placed") }
+// placedBinary is the path of the normal build.
+var placedBinary string
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
@@ -30,7 +32,7 @@ func run(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	binaries = cmp.Or(os.Getenv("PLACED_SYSTEM_BINARIES"), dir) // the children of TestMutants share them, which saves linking
-	if err := build(placedBinary()); err != nil {
+	if placedBinary, err = testprogram.Placed(binaries); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
@@ -38,26 +40,14 @@ func run(m *testing.M) int {
 		if startedRing != nil {
 			_ = startedRing.Kill()
 		}
-		if startedCassandra != nil {
-			_ = startedCassandra.Kill()
-		}
+		_ = cassandratest.RemoveShared()
 	}()
 	return m.Run()
 }
 
-func build(path string, flags ...string) error {
-	args := append([]string{"build", "-ldflags=-w", "-o", path}, flags...) // linking is faster without DWARF
-	out, err := exec.Command("go", append(args, "github.com/placed-board/placed/cmd/placed")...).CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("build placed: %w\n%s", err, out)
-	}
-	return nil
-}
-
 // crashingBinary builds the program that dies at the crash point named by PLACED_CRASH_AT, once.
 var crashingBinary = sync.OnceValues(func() (string, error) {
-	path := filepath.Join(binaries, "placed-crashing")
-	return path, build(path, "-tags", "crashpoints")
+	return testprogram.Build(filepath.Join(binaries, "placed-crashing"), testprogram.PlacedPackage, "-tags", "crashpoints")
 })
 
 // eventually polls ok until it returns true, and fails the test on a timeout.

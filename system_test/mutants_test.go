@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && campaign && unix
 
 package system_test
 
@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 // mutantTimeout bounds one run of a scenario with a mutant.
@@ -35,10 +37,7 @@ var violatedInReport = regexp.MustCompile(`(I\d) \*\*violated\*\*`)
 // TestMutants proves that the campaign can fail: each mutant has to be caught by an invariant, and the scenarios pass with
 // the same build when nothing is broken. Each runs in a process of its own, so that its failure is not this test's.
 func TestMutants(t *testing.T) {
-	if os.Getenv("PLACED_SYSTEM_MUTANTS") == "" {
-		t.Skip("this is make system-mutants")
-	}
-	host := sharedHost(t)
+	host := cassandratest.SharedAddr(t)
 	var baselines []string
 	for _, m := range mutants {
 		if !slices.Contains(baselines, m.scenario) {
@@ -67,8 +66,8 @@ func tryMutant(t *testing.T, host, mutant, scenario string) (violated []string, 
 	ctx, cancel := context.WithTimeout(t.Context(), mutantTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestFaults$", "-test.v", "-test.timeout="+mutantTimeout.String())
-	cmd.Env = append(os.Environ(), "PLACED_SYSTEM_MUTANT="+mutant, "PLACED_SYSTEM_SCENARIO="+scenario, "PLACED_SYSTEM_CASSANDRA="+host,
-		"PLACED_SYSTEM_REPORT="+report, "PLACED_SYSTEM_BINARIES="+binaries, "PLACED_SYSTEM_MUTANTS=")
+	cmd.Env = append(os.Environ(), "PLACED_SYSTEM_MUTANT="+mutant, "PLACED_SYSTEM_SCENARIO="+scenario, cassandratest.SharedVariable+"="+host,
+		"PLACED_SYSTEM_REPORT="+report, "PLACED_SYSTEM_BINARIES="+binaries)
 	out, err := cmd.CombinedOutput()
 	text, readErr := os.ReadFile(report)
 	if readErr != nil {

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testprogram"
 )
 
 // mutantPatches are the changes that call the mutants of testdata/mutants from the product's code.
@@ -26,8 +28,7 @@ var mutated = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	path := filepath.Join(binaries, "placed-mutated")
-	return path, build(path, "-overlay", overlay)
+	return testprogram.Build(filepath.Join(binaries, "placed-mutated"), testprogram.PlacedPackage, "-overlay", overlay)
 })
 
 // writeOverlay writes the patched files into dir and returns the path of a file for `go build -overlay`.

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -25,7 +25,7 @@ import (
 // Timeouts and limits. They allow for a busy machine.
 const (
 	readyTimeout = 90 * time.Second // the first node on a cold Cassandra also creates the schema
-	stopTimeout  = 15 * time.Second
+	stopTimeout  = time.Minute
 	ctlTimeout   = 30 * time.Second
 )
 
@@ -43,7 +43,6 @@ type node struct {
 	ended         chan struct{} // closed when the process is gone
 	stdout        *testlog.Buffer
 	stderr        *testlog.Buffer
-	readyAfter    time.Duration
 }
 
 // crashReport matches the first lines of a Go crash, which the end of a log may lack.
@@ -52,7 +51,7 @@ var crashReport = regexp.MustCompile(`(?m)^(panic|fatal error): (.*\n){1,40}`)
 // newNode returns a node that is not running yet. flags are those of placed serve, beyond addresses and data directory.
 func newNode(t testing.TB, flags ...string) *node {
 	t.Helper()
-	n := &node{t: t, binary: placedBinary(), dir: filepath.Join(t.TempDir(), "data"), flags: flags}
+	n := &node{t: t, binary: placedBinary, dir: filepath.Join(t.TempDir(), "data"), flags: flags}
 	n.url, n.adminURL = "http://"+testport.System.Free(t), "http://"+testport.System.Free(t)
 	t.Cleanup(func() {
 		if n.running() {
@@ -103,10 +102,8 @@ func (n *node) launch() {
 // start starts the process and returns when it is ready.
 func (n *node) start() {
 	n.t.Helper()
-	begin := time.Now()
 	n.launch()
 	n.awaitReady()
-	n.readyAfter = time.Since(begin)
 }
 
 func (n *node) awaitReady() {

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -212,11 +212,11 @@ func TestProxiesStripUserHeader(t *testing.T) {
 	}
 	for name, start := range map[string]func() (hc *http.Client, d websocket.Dialer, address string){
 		"cache/nginx.conf": func() (*http.Client, websocket.Dialer, string) {
-			c := startNginxCache(t, n)
+			c := startNginxCache(t, n, patientNginx)
 			return c.http, websocket.Dialer{}, c.url
 		},
 		"cache/varnish.vcl": func() (*http.Client, websocket.Dialer, string) {
-			c := startVarnish(t, n, nil)
+			c := startVarnish(t, n, patientVarnish)
 			return c.http, websocket.Dialer{}, c.url
 		},
 		"proxy/nginx.conf": func() (*http.Client, websocket.Dialer, string) {
@@ -246,7 +246,7 @@ func TestProxiesStripUserHeader(t *testing.T) {
 func TestHostWithoutAHeader(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1")
-	c, p := startNginxCache(t, n), startProxy(t, n, false)
+	c, p := startNginxCache(t, n, patientNginx), startProxy(t, n, false)
 	for address, dial := range map[string]func() (net.Conn, error){
 		hostOf(c.url): func() (net.Conn, error) { return net.Dial("tcp", hostOf(c.url)) },
 		p.address:     func() (net.Conn, error) { return tls.Dial("tcp", p.address, p.trust) },

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -24,8 +24,8 @@ func TestUpgradeOpensNoTunnel(t *testing.T) {
 	p := startProxy(t, n, false)
 	const sessions = `req.method == "GET" && req.url ~ "^/(api/v1/ws|place)(\?|$)" &&`
 	for name, dial := range map[string]func() (net.Conn, error){
-		"cache/nginx.conf":                plain(startNginxCache(t, n)),
-		"cache/varnish.vcl":               plain(startVarnish(t, n, nil)),
+		"cache/nginx.conf":                plain(startNginxCache(t, n, patientNginx)),
+		"cache/varnish.vcl":               plain(startVarnish(t, n, patientVarnish)),
 		"cache/varnish.vcl without paths": plain(startVarnish(t, n, map[string]string{sessions: ""})),
 		"proxy/nginx.conf":                func() (net.Conn, error) { return tls.Dial("tcp", p.address, p.trust) },
 	} {

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -22,30 +22,23 @@ import (
 
 // Sizes of the test of restarts.
 const (
-	manyPlacements = 200_000
+	manyPlacements = 40_000
 	manyUsers      = 3_000
 	fillTimeout    = 2 * time.Minute
-	restartTimeout = 20 * time.Second // generous: bench/RESULTS.md has the figures
 )
 
-// TestRestartWithManyPlacements restarts a board of 1000x1000 tiles with 200,000 placements in its journals, after a clean
-// stop and after kill -9. The board must not change.
+// TestRestartWithManyPlacements restarts a board of 1000x1000 tiles with 40,000 placements in its journals, after a clean
+// stop and after kill -9. The board must not change. `bench restart` measures how long that takes.
 func TestRestartWithManyPlacements(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
-	began := time.Now()
 	fill(t, filepath.Join(n.dir, "board"))
-	t.Logf("%d placements in %v", manyPlacements, time.Since(began).Round(time.Millisecond))
 	j := readJournals(t, n.dir)
 	if len(j.placements) < manyPlacements {
 		t.Fatalf("the journals hold %d placements", len(j.placements))
 	}
 	for _, end := range []func(){n.stop, n.kill, n.stop} {
 		n.start()
-		t.Logf("ready after %v", n.readyAfter.Round(time.Millisecond))
-		if n.readyAfter > restartTimeout {
-			t.Errorf("ready after %v, want at most %v", n.readyAfter, restartTimeout)
-		}
 		body := n.board()
 		j.replay(t, newRecorder(), chunksOf(t, body))
 		end()

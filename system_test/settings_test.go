@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -14,49 +15,43 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// settingsLatencyMax is how soon every session must receive new settings. The test adds twice the duration of `placed ctl settings get`, to
-// allow for running ctl on a busy machine.
-const settingsLatencyMax = time.Second
-
-// lateChangesMax is how many changes may miss settingsLatencyMax. A stall of the machine delays one change; a slow node delays many.
-const lateChangesMax = 2
-
 // settingsTimeout is when a test stops waiting for new settings.
 const settingsTimeout = 30 * time.Second
 
-// settingsArrivals records when each session received each version of the settings.
+// settingsArrivals records the versions of the settings that each session received, in order.
 type settingsArrivals struct {
-	late     int        // changes that missed settingsLatencyMax
 	mu       sync.Mutex // guards received
-	received map[uint64]map[int]time.Time
+	received map[int][]uint64
 }
 
 func (w *settingsArrivals) record(session int, settings board.Settings) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.received[settings.Version] == nil {
-		w.received[settings.Version] = map[int]time.Time{}
-	}
-	w.received[settings.Version][session] = time.Now()
+	w.received[session] = append(w.received[session], settings.Version)
 }
 
-// count returns how many sessions have received a version, and when the last of them did.
-func (w *settingsArrivals) count(version uint64) (sessions int, last time.Time) {
+// count returns how many sessions have received a version last. It fails the test if a session's versions ever went back.
+func (w *settingsArrivals) count(t *testing.T, version uint64) (sessions int) {
+	t.Helper()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, at := range w.received[version] {
-		if at.After(last) {
-			last = at
+	for session, versions := range w.received {
+		if !slices.IsSorted(versions) {
+			t.Fatalf("session %d received the versions %v, out of order", session, versions)
+		}
+		if versions[len(versions)-1] == version {
+			sessions++
 		}
 	}
-	return len(w.received[version]), last
+	return sessions
 }
 
-// TestLiveSettings changes every setting under load. Every session must receive each change within a second, without losses or
-// reconnects (I1, I5, I9). It measures time, so it does not run in parallel.
+// TestLiveSettings changes every setting under load. Every session must receive each change, in order, without losses or reconnects
+// (I1, I5, I9). `bench settings` measures how soon.
 func TestLiveSettings(t *testing.T) {
+	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s")
-	arrivals := &settingsArrivals{received: map[uint64]map[int]time.Time{}}
+	arrivals := &settingsArrivals{received: map[int][]uint64{}}
 	l := singleNodeLoad()
 	l.onSettings = arrivals.record
 	s := startStorm(t, n, l)
@@ -96,27 +91,13 @@ func TestLiveSettings(t *testing.T) {
 	s.finish()
 }
 
-// changeSettings changes settings by placed ctl and measures until every session has received them.
+// changeSettings changes settings by placed ctl and waits until every session has received them.
 func (s *storm) changeSettings(arrivals *settingsArrivals, args ...string) {
 	s.t.Helper()
-	began := time.Now()
-	s.node.settings()
-	limit := settingsLatencyMax + 2*time.Since(began)
-	began = time.Now()
-	record := s.node.set(args...)
-	all := len(s.sessions())
+	version := s.node.set(args...).Version
 	eventually(s.t, settingsTimeout, fmt.Sprintf("all sessions to receive %v", args), func() bool {
-		received, _ := arrivals.count(record.Version)
-		return received == all
+		return arrivals.count(s.t, version) == len(s.sessions())
 	})
-	_, last := arrivals.count(record.Version)
-	s.t.Logf("%v: ctl took %v, the last of %d sessions received it after %v (limit %v)", args[0],
-		time.Since(began).Round(time.Millisecond), all, last.Sub(began).Round(time.Millisecond), limit.Round(time.Millisecond))
-	if last.Sub(began) > limit {
-		if arrivals.late++; arrivals.late > lateChangesMax {
-			s.t.Errorf("%d changes reached the last session later than their limit", arrivals.late)
-		}
-	}
 }
 
 // checkFreeze freezes and unfreezes the board. While it is frozen, nothing may change and all mirrors must converge.

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build integration && unix
 
 package system_test
 
@@ -16,8 +16,8 @@ import (
 // Sizes of the test of slow readers.
 const (
 	readers     = 200
-	slowReaders = 2 // 1%
-	slowFor     = 3 * time.Second
+	slowReaders = 2                // 1%
+	slowRounds  = 10               // placements of each user while the sockets are full
 	slowTimeout = 30 * time.Second // until the node notices full sockets
 )
 
@@ -54,22 +54,32 @@ func fillSockets(t *testing.T, nodes ...*node) {
 	})
 }
 
-// TestSlowReaders stops 1% of the readers until the node finds their sockets full, and then for some seconds more: nobody is
-// disconnected, the others are served, and in the end all boards are equal (I5, I7).
+// TestSlowReaders stops 1% of the readers until the node finds their sockets full. While they are stopped, the others must place and
+// see every tile. Nobody is disconnected, and in the end all boards are equal (I5, I7). `bench slow-readers` measures the delay.
 func TestSlowReaders(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
+	n := startNode(t, "--width", "250", "--height", "200", "--cooldown", "0s")
 	s := startStorm(t, n, workload{users: 24, mirrors: readers - slowReaders, area: board.Rect{Width: 200, Height: 200}, colours: 16})
 	healthy := s.mirrors[0]
 	slow := s.addSlowReaders(slowReaders)
 	s.awaitEveryone()
 	slow.Stop()
 	fillSockets(t, n)
-	frames, accepted := healthy.Stats().Frames, s.recorder.acceptances()
-	load.Sleep(t.Context(), slowFor) // the fault itself takes this long
-	eventually(t, waitTimeout, "the others to be served while some do not read", func() bool {
-		return healthy.Stats().Frames-frames >= uint64(slowFor/time.Second) && s.recorder.acceptances()-accepted >= len(s.users)
-	})
+	marker := n.connect(client.Options{Name: "marker"})
+	for round := range slowRounds {
+		s.awaitEveryone()
+		at, colour := board.Point{X: 210, Y: round}, board.Colour(1+round) // outside the storm's area
+		o, err := marker.Place(t.Context(), at, colour)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.recorder.recordSent("marker", o.Turn, o.Nonce, at, colour)
+		s.recorder.recordAnswer("marker", o)
+		awaitTile(t, healthy, at, colour)
+	}
+	if lagging := n.metrics()["placed_ws_lagging_sessions"]; lagging < slowReaders {
+		t.Errorf("%v sessions lag, want the %d that do not read", lagging, slowReaders)
+	}
 	slow.Resume()
 	s.awaitEveryone()
 	s.stop()
