@@ -3,19 +3,15 @@ package web
 import (
 	"bytes"
 	"compress/gzip"
-	"context"
 	"encoding/json"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
-	"time"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client/web/internal/source"
 )
 
@@ -189,59 +185,4 @@ func gzipSize(t *testing.T, name string) int {
 		t.Fatal(err)
 	}
 	return packed.Len()
-}
-
-// refusalsJSON encodes board.Refusals for the TypeScript tests.
-func refusalsJSON(t *testing.T) string {
-	type refusal struct {
-		Code  board.Code `json:"code"`
-		Label string     `json:"label"`
-	}
-	var list []refusal
-	for _, r := range board.Refusals {
-		list = append(list, refusal{r.Code, r.Label})
-	}
-	b, err := json.Marshal(list)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
-}
-
-// TestUnitTypeScript bundles the unit tests with esbuild and runs them with node's own test runner.
-func TestUnitTypeScript(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Fatalf("Node.js is needed for the page's unit tests and was not found (%v): install it, or run `make deps`", err)
-	}
-	tests, err := filepath.Glob("test/*.test.ts")
-	if err != nil || len(tests) == 0 {
-		t.Fatalf("no tests in test/: %v", err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
-	out := t.TempDir()
-	args := append([]string{"tool", "-modfile=../../tools.mod", "esbuild"}, tests...)
-	args = append(args, "--bundle", "--platform=node", "--format=esm", "--out-extension:.js=.mjs", "--outdir="+out, "--log-level=warning")
-	if b, err := exec.CommandContext(ctx, "go", args...).CombinedOutput(); err != nil {
-		t.Fatalf("esbuild: %v\n%s", err, b)
-	}
-	testdata, err := filepath.Abs("../../wire/testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
-	run := []string{"--test", "--test-reporter=spec"}
-	for _, name := range tests {
-		run = append(run, filepath.Join(out, strings.TrimSuffix(filepath.Base(name), ".ts")+".mjs"))
-	}
-	cmd := exec.CommandContext(ctx, node, run...)
-	cmd.Env = append(os.Environ(), "PLACED_WIRE_TESTDATA="+testdata, "PLACED_REFUSALS="+refusalsJSON(t))
-	b, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Fatalf("node --test: %v\n%s", err, b)
-	}
-	if !regexp.MustCompile(`(?m)^. pass [1-9]\d*$`).Match(b) {
-		t.Fatalf("node ran no test:\n%s", b)
-	}
-	t.Logf("%s", b[max(0, len(b)-400):])
 }

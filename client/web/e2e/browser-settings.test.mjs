@@ -4,34 +4,54 @@
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
 import {
-  assertAccessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, open, pixel, placeAs, RED, settings, shot, text, until, WAIT,
+  assertAccessible, BLUE, check, DESKTOP, endCooldowns, faults, goTo, open, pixel, placeAs, RED, shot, text, until, WAIT,
   waitIdle, waitLive, waitPixel, waitReady,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;
 
-/** Ends all running cooldowns, and waits until the tabs have noticed. */
-async function skipCooldown(tabs) {
-  await settings({ cooldown_ms: 0 });
-  for (const tab of tabs) await waitReady(tab);
-  await settings({ cooldown_ms: COOLDOWN_MS });
+/**
+ * For addInitScript: counts in window.decisions_ how often the tab has decided whether to ring. It decides under a Web Lock. The tab
+ * then sees the same time as the other tab, and a minute more at each decision, so a stall cannot hide or fake a duplicate alert.
+ */
+function controlDecisions() {
+  window.decisions_ = 0;
+  const request = navigator.locks.request.bind(navigator.locks);
+  navigator.locks.request = async (name, decide) => {
+    await request(name, () => {
+      const { now } = Date;
+      Date.now = () => 60_000 * (window.decisions_ + 1);
+      const decided = decide(); // it reads the time before it first waits
+      Date.now = now;
+      return decided;
+    });
+    window.decisions_++;
+  };
 }
 
-/** Places a tile, and waits until the cooldown has ended in all tabs and one has rung. With skip, it ends early. */
-async function runCooldown(name, x, tabs, { skip = false } = {}) {
-  const before = await tabs[0].evaluate(() => localStorage.getItem("placed.rang"));
+/** Places a tile, ends its cooldown, and waits until every tab has decided whether to ring. */
+async function runCooldown(name, x, tabs) {
+  const before = await tabs[0].evaluate(() => window.decisions_);
   await placeAs(name, x, 20, 5);
   for (const tab of tabs) await tab.waitForSelector('#timer[data-state="waiting"]', WAIT);
-  if (skip) await skipCooldown(tabs);
-  for (const tab of tabs) await waitReady(tab);
-  await tabs[0].waitForFunction((b) => localStorage.getItem("placed.rang") !== b, before, { ...WAIT, polling: 50 });
-  // The other tab decides within half a second, so it has decided when its own one-second timer fires.
-  await Promise.all(tabs.map((tab) => tab.evaluate(() => new Promise((resolve) => setTimeout(resolve, 1000)))));
+  await endCooldowns(...tabs);
+  for (const tab of tabs) await tab.waitForFunction((n) => window.decisions_ > n, before, { ...WAIT, polling: 50 });
+}
+
+/** Opens two tabs of one player, and runs script in each before the page's own. Only the first has had a user gesture: it signed in. */
+async function openTwoTabs(name, script) {
+  const page = await open(DESKTOP, name, async (p) => {
+    for (const init of [controlDecisions, script]) await p.context().addInitScript(init);
+  });
+  const other = await page.context().newPage();
+  await other.goto(page.url(), WAIT);
+  await waitReady(other);
+  return [page, other];
 }
 
 check("only one of two tabs shows a notification", async () => {
-  const prepare = (page) => page.addInitScript(() => {
+  const tabs = await openTwoTabs("ringer", () => {
     localStorage.setItem("placed.prefs", JSON.stringify({ notify: true }));
     window.notifications_ = [];
     window.Notification = class {
@@ -43,17 +63,12 @@ check("only one of two tabs shows a notification", async () => {
       close() {}
     };
   });
-  const page = await open(DESKTOP, "ringer", prepare);
-  const other = await page.context().newPage();
-  await prepare(other);
-  await other.goto(page.url(), WAIT);
-  await waitReady(other);
-  const tabs = [page, other];
   for (const tab of tabs) await tab.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
-  await runCooldown("ringer", 20, tabs, { skip: true });
+  await runCooldown("ringer", 20, tabs);
   const notifications = async () => (await Promise.all(tabs.map((tab) => tab.evaluate(() => window.notifications_)))).flat();
+  await until(async () => (await notifications()).length > 0);
   assert.deepEqual(await notifications(), ["placed: Your next tile is ready."]);
-  await page.context().close();
+  await tabs[0].context().close();
 });
 
 check("notifications go through the service worker, as phones require", async () => {
@@ -73,14 +88,14 @@ check("notifications go through the service worker, as phones require", async ()
   await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
   await placeAs("phoner", 23, 20, 5);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
-  await skipCooldown([page]);
+  await endCooldowns(page);
   await page.waitForFunction(() => window.notifications_.length > 0, null, { ...WAIT, polling: 50 });
   assert.deepEqual(await page.evaluate(() => window.notifications_), ["placed: Your next tile is ready."]);
   await page.context().close();
 });
 
 check("only one of two tabs chimes, and never one that may not play sound", async () => {
-  const prepare = (page) => page.addInitScript(() => {
+  const tabs = await openTwoTabs("chimer", () => {
     localStorage.setItem("placed.prefs", JSON.stringify({ sound: true }));
     window.tones_ = 0;
     const { start } = OscillatorNode.prototype;
@@ -89,15 +104,10 @@ check("only one of two tabs chimes, and never one that may not play sound", asyn
       start.call(this, at);
     };
   });
-  const page = await open(DESKTOP, "chimer", prepare); // signing in counts as a user gesture
-  const other = await page.context().newPage();
-  await prepare(other);
-  await other.goto(page.url(), WAIT);
-  await waitReady(other);
-  const tabs = [page, other];
+  const [page, other] = tabs;
   const tones = () => Promise.all(tabs.map((tab) => tab.evaluate(() => window.tones_)));
   await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true })); // the other one decides first
-  await runCooldown("chimer", 21, tabs, { skip: true });
+  await runCooldown("chimer", 21, tabs);
   assert.deepEqual(await tones(), [2, 0], "the other tab has had no user gesture");
   await other.keyboard.press("ArrowRight");
   await runCooldown("chimer", 22, tabs);

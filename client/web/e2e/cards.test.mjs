@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil,
-  text, WAIT, waitIdle, waitPixel, waitReady,
+  adminApi, ANIMATED, api, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil,
+  text, WAIT, waitDelivered, waitIdle, waitPixel, waitReady,
 } from "./harness.mjs";
 import { fromMenu, pixelArt } from "./panels.mjs";
 
@@ -21,9 +21,16 @@ const redTemplate = async (page, x, y) => `&template=${encodeURIComponent(await 
 check("the card shows who placed its tile, and reloads only when that tile changes, even in a busy chunk", async () => {
   await settings({ cooldown_ms: 0 });
   await placeAs("alice", 410, 710, 5);
-  const page = await open(DESKTOP, "");
-  let requests = 0;
-  page.on("request", (r) => (requests += /\/api\/v1\/tiles\/410\/710$/.test(r.url()) ? 1 : 0));
+  const page = await open(DESKTOP, "", (p) => p.clock.install());
+  await page.evaluate(() => {
+    const { fetch } = window;
+    window.requests_ = 0;
+    window.fetch = (url, init) => {
+      if (String(url).endsWith("api/v1/tiles/410/710")) window.requests_++;
+      return fetch(url, init);
+    };
+  });
+  const requests = () => page.evaluate(() => window.requests_);
   await goTo(page, 410, 710);
   await page.focus("#board");
   await recordAnnouncements(page);
@@ -33,8 +40,9 @@ check("the card shows who placed its tile, and reloads only when that tile chang
   await waitPlacer("alice");
   await placeAs("carol", 411, 710, 5);
   await waitPixel(page, 640 + 24, 400, RED);
-  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 600))); // longer than the card's reload delay
-  assert.equal(requests, 1, "a change of a neighbouring tile causes no request");
+  await waitDelivered(page);
+  await page.clock.runFor(1000); // longer than the card's reload delay
+  assert.equal(await requests(), 1, "a change of a neighbouring tile causes no request");
   let done = false;
   const busy = ["carol", "dave", "erin", "frank"].map(async (name, n) => {
     for (let i = 0; !done; i++) await placeAs(name, 400 + (i % 50), 701 + n, 1 + (i % 15));
@@ -48,10 +56,10 @@ check("the card shows who placed its tile, and reloads only when that tile chang
   const tile = await text(page, "#tile");
   await Promise.all(busy);
   assert.match(tile, /placed by bob/);
-  assert.equal(requests, 2, "once for each of its placements");
+  assert.equal(await requests(), 2, "once for each of its placements");
   const announced = await page.evaluate(() => window.announced_.filter((words) => /placed by/.test(words)));
   assert.deepEqual(announced.map((words) => /placed by \w+/.exec(words)[0]), ["placed by alice", "placed by bob"]);
-  await settings({ cooldown_ms: 6000 });
+  await settings({ cooldown_ms: COOLDOWN_MS });
   await page.focus("#tile-close");
   await page.keyboard.press("Enter");
   await page.waitForSelector("#tile", { state: "hidden", ...WAIT });
@@ -94,20 +102,19 @@ check("a queued tile can be replaced and cancelled", async () => {
   await page.waitForFunction(() => document.getElementById("timer-text").textContent.startsWith("Nächstes Feld in"), null, WAIT);
   await settings({ cooldown_ms: 0 });
   await waitReady(page);
-  await settings({ cooldown_ms: 6000 });
+  await settings({ cooldown_ms: COOLDOWN_MS });
   assert.equal(await user(third), "");
   await page.context().close();
 });
 
 check("the end of the cooldown is not announced on a frozen board", async () => {
-  const page = await open(DESKTOP, "patient");
+  const page = await open(DESKTOP, "patient", (p) => p.clock.install());
   await recordAnnouncements(page);
   await placeAs("patient", 240, 740, 5);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
-  const cooldownEnd = Date.now() + COOLDOWN_MS + 250; // the page checks it every 250 ms
   await settings({ frozen: true });
   await page.waitForSelector('#timer[data-state="frozen"]', WAIT);
-  await page.waitForFunction((end) => Date.now() > end, cooldownEnd, WAIT);
+  await page.clock.fastForward(COOLDOWN_MS + 1000); // the page's countdown ticks once, at the new time
   assert.deepEqual(await page.evaluate(() => window.announced_.filter((words) => /ready/.test(words))), []);
   await settings({ frozen: false });
   await page.context().close();
@@ -139,7 +146,7 @@ check("a phone says in full why a tile cannot be placed", async () => {
 });
 
 check("the camera follows the action until the user moves the view", async () => {
-  const page = await open(DESKTOP, "");
+  const page = await open({ ...DESKTOP, ...ANIMATED }, "");
   const follows = () => page.evaluate(() => document.getElementById("show-follow").checked);
   const inputs = {
     wheel: () => page.mouse.wheel(0, -300),
@@ -172,7 +179,7 @@ check("the camera follows the action until the user moves the view", async () =>
 });
 
 check("a link interrupts a glide", async () => {
-  const page = await open(DESKTOP, "");
+  const page = await open({ ...DESKTOP, ...ANIMATED }, "");
   await goTo(page, 300, 300, 16);
   await page.mouse.move(500, 300);
   await page.mouse.down();
@@ -203,7 +210,7 @@ check("on a huge board, tiles that are not loaded get no colour and keep their t
   await page.waitForFunction((w) => document.getElementById("toasts").textContent.includes(w), done, WAIT);
   assert.equal(await text(page, "#template-progress"), done);
   await page.context().close();
-  await settings({ width: 1000, height: 1000, cooldown_ms: 6000 });
+  await settings({ width: 1000, height: 1000, cooldown_ms: COOLDOWN_MS });
 });
 
 check("without the Clipboard API, a link is still copied, or else shown", async () => {

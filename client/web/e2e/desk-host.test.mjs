@@ -6,7 +6,7 @@ import { checkDesk, closePages, coloursOf, confirmStep, entry, fetchSettings, op
 import { adminApi, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite, until } from "./harness.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
-const PHONE_ON_EDGE = { ...PHONE, deviceScaleFactor: 1, url: process.env.PLACED_EDGE_URL };
+const PHONE_ON_EDGE = { ...PHONE, url: process.env.PLACED_EDGE_URL };
 let host, ada;
 
 /** Presses a button that changes the settings, and returns the new ones. */
@@ -26,7 +26,7 @@ async function previewRollback(page, user) {
 
 check("the host opens the first link, plans the evening in local time, extends it and closes it", async () => {
   const link = new URL(readFileSync(process.env.PLACED_HOST_LINK_FILE, "utf8").trim());
-  host = suite.pages.Hedy = await open({ ...DESKTOP, reducedMotion: "reduce", timezoneId: "Asia/Tokyo" }, "", undefined, link.hash);
+  host = suite.pages.Hedy = await open({ ...DESKTOP, timezoneId: "Asia/Tokyo" }, "", undefined, link.hash);
   await host.fill("#name", "Hedy");
   await host.click("#sign-in-submit");
   await press(host, "Desk");
@@ -235,7 +235,7 @@ check("a moderator is not offered Open now, and loses the desk without waiting f
 });
 
 check("the desk speaks German on a small phone", async () => {
-  const page = await openWithRole({ ...PHONE, viewport: { width: 360, height: 640 }, deviceScaleFactor: 1, locale: "de" }, "Emmy", "host");
+  const page = await openWithRole({ ...PHONE, viewport: { width: 360, height: 640 }, locale: "de" }, "Emmy", "host");
   await tab(page, "event");
   await section(page, "Zeitplan");
   await checkDesk(page, "german");

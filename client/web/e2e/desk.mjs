@@ -40,7 +40,7 @@ export async function openWithRole(device, name, role) {
 }
 
 export async function withLink(device, name, link) {
-  const page = (suite.pages[name] = await open({ reducedMotion: "reduce", ...device }, "", undefined, new URL(link).hash));
+  const page = (suite.pages[name] = await open(device, "", undefined, new URL(link).hash));
   await touch(page, page.locator("#desk-open"));
   return page;
 }

@@ -30,7 +30,7 @@ const previewed = (page, points) => page.$eval(".desk-overlay", (canvas, points)
   return (r << 16) | (g << 8) | b;
 }), points);
 
-const device = process.env.PLACED_DEVICE === "phone" ? { ...PHONE, deviceScaleFactor: 1, colorScheme: "dark" } : DESKTOP;
+const device = process.env.PLACED_DEVICE === "phone" ? { ...PHONE, colorScheme: "dark" } : DESKTOP;
 const [moderator, trolls] = ["Ada", ["Grim", "Snarl", "Blot"]];
 const x = 96;
 const logo = { x, y: 47, width: 8, height: 6 }; // across two blocks and four chunks
@@ -47,7 +47,7 @@ check("a player reports a tile, and a moderator finds it", async () => {
   await placeAs(trolls[0], x + 20, 60, 3);
   vandalised = await coloursOf(logo);
 
-  guest = suite.pages.guest = await open({ ...device, reducedMotion: "reduce" }, trolls[1], undefined, `#${x},47,24`);
+  guest = suite.pages.guest = await open(device, trolls[1], undefined, `#${x},47,24`);
   await openCard(guest, ...first);
   await press(guest, "Report");
   await guest.getByLabel("Offensive picture").check();

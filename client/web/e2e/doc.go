@@ -2,5 +2,5 @@
 // (*.test.mjs), which drives Chromium through playwright-core, or Firefox. Begin reading with page_test.go and harness.mjs.
 //
 // `make deps` installs Node.js, the browsers and the npm packages. PLACED_CHROMIUM and PLACED_FIREFOX select other browser binaries.
-// `go test -artifacts` keeps the screenshots.
+// The tests have the build tag integration. `make page-shots` runs them and keeps screenshots.
 package e2e

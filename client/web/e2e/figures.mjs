@@ -3,11 +3,12 @@
 
 import { test } from "node:test";
 import { chromium } from "playwright-core";
+import { launchOptions } from "./chromium.mjs";
 import { startFakeNode } from "./fake-node.mjs";
-import { BROWSER_ARGS, DESKTOP, goTo, open, placeAs } from "./harness.mjs";
+import { DESKTOP, goTo, open, placeAs } from "./harness.mjs";
 import { waitPainted, workerOf } from "./picture.mjs";
 
-const { PLACED_URL, PLACED_CHROMIUM } = process.env;
+const { PLACED_URL } = process.env;
 const RATE = 5000; // placements a second
 const THROTTLE = 4;
 const SECONDS = 5;
@@ -150,7 +151,7 @@ async function empty(browser) {
 }
 
 test("figures", { timeout: 170_000 }, async () => {
-  const browser = await chromium.launch({ executablePath: PLACED_CHROMIUM, args: BROWSER_ARGS });
+  const browser = await chromium.launch(launchOptions());
   const ms = (v) => `${v.toFixed(1)} ms`;
   const row = (what, { perFrame, longest }, heap) => {
     const all = [...perFrame, ...Array(Math.max(0, SECONDS * 60 - perFrame.length)).fill(0)];

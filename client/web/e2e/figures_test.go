@@ -1,4 +1,4 @@
-//go:build figures
+//go:build integration && figures
 
 package e2e
 

@@ -10,7 +10,7 @@ const WebSocket = createRequire(import.meta.url)("playwright-core/lib/utilsBundl
 
 /** The interval and the limit for polling a condition. */
 const POLL_MS = 100;
-const POLLS_MAX = 300;
+const POLLS_MAX = 600;
 /** These turn off animations and Firefox's own network requests. */
 const PREFS = {
   "ui.prefersReducedMotion": 1,

@@ -1,7 +1,7 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, goTo, open, placeAs, settings, shot, suite, tapUntil, WAIT, waitReady } from "./harness.mjs";
+import { api, check, goTo, open, placeAs, settings, shot, suite, tapUntil, WAIT, waitDelivered, waitReady } from "./harness.mjs";
 import { MOUSE, onEveryScreen, resize, TOUCH, waitText } from "./screens.mjs";
 
 let phone;
@@ -9,8 +9,12 @@ let phone;
 /** Opens the board without a link, and waits until the phone has flown close to a tile. */
 async function startsNear(x, y) {
   await phone.goto(process.env.PLACED_URL, WAIT);
-  await waitText(phone, "#coords", " 12×");
-  const at = (await phone.textContent("#coords")).match(/\d+/g);
+  await arrivesNear(phone, x, y);
+}
+
+async function arrivesNear(page, x, y) {
+  await waitText(page, "#coords", " 12×");
+  const at = (await page.textContent("#coords")).match(/\d+/g);
   assert.ok(Math.hypot(at[0] - x, at[1] - y) < 12, `started at ${at}`);
 }
 
@@ -58,9 +62,25 @@ check("a phone starts where people are painting now", async () => {
   const painter = (async () => {
     while (painting) await placeAs("busy", 125, 875, 3);
   })();
-  // The page watches for one second only, and a busy machine may place nothing in that second.
-  const start = () => startsNear(125, 875);
-  await start().catch(start).catch(start).finally(() => (painting = false));
+  const page = await open(TOUCH, "", (p) => p.addInitScript(() => {
+    // The page watches the board for a second before it chooses. The test ends that second. 1000 is WATCH_MS of first-view.ts.
+    const { setTimeout } = window;
+    const held = [];
+    window.setTimeout = (fn, ms) => (ms === 1000 ? -held.push(fn) : setTimeout(fn, ms));
+    window.endWatch_ = () => {
+      window.setTimeout = setTimeout;
+      for (const fn of held) fn();
+    };
+  }));
+  try {
+    for (let i = 0; i < 20; i++) await placeAs("early", 125, 875, 3);
+    await waitDelivered(page);
+    await page.evaluate(() => window.endWatch_());
+    await arrivesNear(page, 125, 875);
+  } finally {
+    painting = false;
+  }
+  await page.context().close();
   await painter;
 });
 

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
+import { launchOptions } from "./chromium.mjs";
+import { WAIT } from "./server.mjs";
 
-const { PLACED_SITE_URL, PLACED_CHROMIUM } = process.env;
-const WAIT = { timeout: 30_000 };
+const { PLACED_SITE_URL } = process.env;
 let browser;
 before(async () => {
-  const args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-features=LocalNetworkAccessChecks", "--host-resolver-rules=MAP site.test 127.0.0.1"];
-  browser = await chromium.launch({ executablePath: PLACED_CHROMIUM, args });
+  browser = await chromium.launch(launchOptions());
 });
 after(() => browser?.close());
 

@@ -8,17 +8,19 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
+import { launchOptions } from "./chromium.mjs";
 import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
-import { tokens, until } from "./server.mjs";
+import { settings, tokens, until, WAIT } from "./server.mjs";
 
 export { pixel };
 export * from "./server.mjs";
 
-const { PLACED_URL, PLACED_CHROMIUM, PLACED_ARTIFACTS } = process.env;
+const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 export const COOLDOWN_MS = Number(process.env.PLACED_COOLDOWN_MS);
-export const WAIT = { timeout: 15_000 };
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
-export const PHONE = { viewport: { width: 412, height: 915 }, deviceScaleFactor: 2.625, isMobile: true, hasTouch: true };
+export const PHONE = { viewport: { width: 412, height: 915 }, isMobile: true, hasTouch: true };
+/** Pages have reduced motion by default, because drawing animations in software takes most of a test's CPU time. */
+export const ANIMATED = { reducedMotion: "no-preference" };
 export const RED = "229,0,0";
 export const BLUE = "0,0,234";
 export const WHITE = "255,255,255";
@@ -34,16 +36,9 @@ export function ignoreFaults(pattern) {
   faults.splice(0, Infinity, ...faults.filter((fault) => !pattern.test(fault)));
 }
 
-/** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
-export const BROWSER_ARGS = [
-  "--no-sandbox", "--disable-gpu", "--disable-background-networking",
-  "--disable-features=LocalNetworkAccessChecks", "--host-resolver-rules=MAP board.test 127.0.0.1",
-];
-
 before(async () => {
   browser = await chromium.launch({
-    executablePath: PLACED_CHROMIUM,
-    args: BROWSER_ARGS,
+    ...launchOptions(),
     ignoreDefaultArgs: ["--disable-back-forward-cache"], // real browsers have this cache
   });
 });
@@ -54,7 +49,8 @@ export const WIFI = { url: PLACED_URL.replace(/\/\/[^:/]+/, "//board.test") };
 
 /** Opens the page in a new browser context and waits until it is live. It signs in unless name is "". */
 export async function open({ url = PLACED_URL, ...options }, name, prepare, hash = "") {
-  const context = await browser.newContext({ serviceWorkers: "block", ...options });
+  const context = await browser.newContext({ serviceWorkers: "block", reducedMotion: "reduce", ...options });
+  context.setDefaultTimeout(WAIT.timeout);
   const page = await context.newPage();
   page.on("console", (m) => {
     if (m.type() !== "error" && m.type() !== "warning") return;
@@ -88,9 +84,24 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
   return page;
 }
 
-export const waitLive = (page, wait = WAIT) => page.waitForSelector('#status[data-state="live"]', wait);
+export const waitLive = (page) => page.waitForSelector('#status[data-state="live"]', WAIT);
 export const waitReady = (page) => page.waitForSelector('#timer[data-state="ready"]', WAIT);
 export const text = (page, selector) => page.locator(selector).innerText();
+
+/** Ends all running cooldowns, and waits until the pages have noticed. The next placement starts a whole cooldown again. */
+export async function endCooldowns(...pages) {
+  await settings({ cooldown_ms: 0 });
+  for (const page of pages) await waitReady(page);
+  await settings({ cooldown_ms: COOLDOWN_MS });
+}
+
+/** Waits until the page has handled what the node has sent so far. It shows and removes an announcement, which takes the same path. */
+export async function waitDelivered(page) {
+  for (const announcement of ["Hello", ""]) {
+    await settings({ announcement });
+    await page.waitForSelector("#announcement", { state: announcement === "" ? "hidden" : "visible", ...WAIT });
+  }
+}
 
 export async function signIn(page, name) {
   await page.click("#account");
@@ -185,7 +196,10 @@ export async function zoomInAt(page, x, y, touch = false) {
   }
 }
 
-export const shot = (page, name) => page.screenshot({ path: join(PLACED_ARTIFACTS, `${name}.png`) });
+/** Keeps a screenshot for people to look at, if `make page-shots` asks for them. No test depends on one. */
+export async function shot(page, name) {
+  if (process.env.TEST_PAGE_SHOTS) await page.screenshot({ path: join(PLACED_ARTIFACTS, `${name}.png`) });
+}
 
 /** Fails if panels overlap or leave the viewport, or if a button at the top is covered. */
 export async function assertNoOverlap(page, what) {
@@ -210,9 +224,12 @@ export async function assertNoOverlap(page, what) {
 
 /** Fails on any violation that axe-core finds. */
 export async function assertAccessible(page, what) {
-  await page.evaluate(`${axe};0`);
-  const { violations, passes } = await page.evaluate(() => window.axe.run());
-  assert.ok(passes.length > 10, `${what}: axe ran too few checks`);
+  if (await page.evaluate(() => window.axe === undefined)) await page.evaluate(`${axe};0`);
+  const { violations, passed } = await page.evaluate(async () => {
+    const { violations, passes } = await window.axe.run({ resultTypes: ["violations"] }); // details of passed rules are costly
+    return { violations, passed: passes.length };
+  });
+  assert.ok(passed > 10, `${what}: axe ran too few checks`);
   assert.deepEqual(violations.map((v) => `${v.id}: ${v.nodes.map((n) => n.html.slice(0, 120)).join(" | ")}`), [], what);
 }
 
@@ -221,7 +238,7 @@ let checks = 0;
 /** Declares a test that also fails if a page reports a fault. */
 export function check(name, fn) {
   const number = ++checks;
-  test(name, { timeout: 100_000 }, async () => {
+  test(name, { timeout: 5 * WAIT.timeout }, async () => {
     faults.length = 0;
     try {
       await fn();

@@ -103,7 +103,7 @@ check("the queued tile outlasts a crash of the node and is placed once", async (
   await page.waitForSelector('#status[data-state="waiting"]', WAIT);
   await control("start");
   await page.evaluate(() => document.getElementById("retry").click());
-  await waitLive(page, { timeout: 40_000 });
+  await waitLive(page);
   await settings({ cooldown_ms: 0 });
   await nothingWaits();
   await waitText(page, "#spoken", "Placed red at 107, 100");

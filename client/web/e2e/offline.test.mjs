@@ -1,7 +1,7 @@
 // The page while the server or the network is down. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, control, DESKTOP, goTo, open, placeAs, RED, shot, suite, text, WAIT, waitAsync, waitLive, waitPixel } from "./harness.mjs";
+import { check, control, DESKTOP, goTo, open, placeAs, RED, shot, suite, text, until, WAIT, waitAsync, waitLive, waitPixel } from "./harness.mjs";
 
 /** A time zone where it is not near midnight. After midnight, "board as of" would also show a date. */
 const timezoneId = [23, 0].includes(new Date().getUTCHours()) ? "Asia/Tokyo" : "UTC";
@@ -18,19 +18,24 @@ check("an offline page shows the board's age, and recovers by itself", async () 
   await shot(page, "desktop-offline");
   await control("start");
   await page.context().setOffline(false);
-  await waitLive(page, { timeout: 40_000 });
+  await waitLive(page);
   suite.serverDown = false;
   await page.context().close();
 });
 
 check("the status follows the network at once", async () => {
-  const page = await open(DESKTOP, "");
-  const waitStatus = (words, wait) => page.waitForFunction((w) => document.getElementById("status-text").textContent.startsWith(w), words, wait);
+  let sockets = 0;
+  const page = await open(DESKTOP, "", (p) => p.on("websocket", () => sockets++));
+  const waitStatus = (words) => page.waitForFunction((w) => document.getElementById("status-text").textContent.startsWith(w), words, WAIT);
+  // The connection is healthy, so no timeout can end it. Only the event can make the page test the network.
+  await page.evaluate(() => window.dispatchEvent(new Event("offline")));
+  await until(() => sockets === 2);
+  await waitLive(page);
   suite.serverDown = true;
   await page.context().setOffline(true);
-  await waitStatus("Offline", { timeout: 5000 }); // well before the 25 s timeout of a silent connection
+  await waitStatus("Offline");
   await page.context().setOffline(false);
-  await waitStatus("Live", WAIT);
+  await waitStatus("Live");
   suite.serverDown = false;
   await page.context().close();
 });
@@ -58,7 +63,7 @@ check("a page opened while the server is down shows the saved board, and goes li
   assert.deepEqual(await page.evaluate(() => window.pending_.filter((n) => n !== "0")), [], "a saved board takes no placements");
   await control("start");
   await placeAs("later", 600, 600, 13);
-  await waitLive(page, { timeout: 40_000 });
+  await waitLive(page);
   suite.serverDown = false;
   await waitPixel(page, 640, 400, "0,0,234");
   assert.equal(await page.locator("#board.old").count(), 0);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, assertNoOverlap, BLUE, check, control, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pixel, placeAs, RED, settings, shot,
+  adminApi, ANIMATED, api, assertNoOverlap, BLUE, check, control, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pixel, placeAs, RED, settings, shot,
   suite, tapUntil, text, WAIT, waitCanvasSize, waitIdle, waitLive, waitPixel, waitReady, WHITE, zoomInAt, zoomOf,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
@@ -17,7 +17,7 @@ check("the page shows the whole board, the palette and a live connection", async
   for (const [dy, row] of picture.entries()) {
     for (const [dx, c] of [...row].entries()) if (c === "r") await placeAs(`painter${n++}`, 496 + dx, 480 + dy, 5);
   }
-  desktop = await open(DESKTOP, "");
+  desktop = await open({ ...DESKTOP, ...ANIMATED }, "");
   suite.pages.desktop = desktop;
   assert.equal(await text(desktop, "#status-text"), "Live");
   assert.match(await text(desktop, "#account"), /^anon /);
@@ -30,7 +30,6 @@ check("the page shows the whole board, the palette and a live connection", async
 });
 
 check("a click places a tile: a pending mark, then the tile, and the cooldown counts down", async () => {
-  await settings({ cooldown_ms: 50_000 }); // so that the cooldown does not end during the checks on a busy machine
   const page = await open(DESKTOP, "ann", (p) =>
     // Let the test delay the node's messages, to inspect the page while a placement is pending.
     injectScript(p, () => {
@@ -61,21 +60,22 @@ check("a click places a tile: a pending mark, then the tile, and the cooldown co
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
   await waitPixel(page, 600, 330, RED);
   const before = await text(page, "#timer-text");
-  assert.match(before, /^Next tile in 0:(0[1-9]|[1-4]\d|50)$/);
+  assert.match(before, /^Next tile in \d:[0-5]\d$/);
   await page.waitForFunction((t) => document.getElementById("timer-text").textContent < t, before, WAIT);
-  assert.match(await page.title(), /^0:[0-5]\d · placed$/);
+  assert.match(await page.title(), /^\d:[0-5]\d · placed$/);
   // A click during the cooldown queues the next tile.
   await page.mouse.click(600, 360);
   await page.waitForFunction(() => /as soon as/.test(document.getElementById("toasts").textContent), null, WAIT);
-  assert.match(await text(page, "#timer-text"), /^Places in 0:[0-5]\d$/);
+  assert.match(await text(page, "#timer-text"), /^Places in \d:[0-5]\d$/);
   await page.mouse.move(900, 500);
-  await settings({ cooldown_ms: COOLDOWN_MS });
+  await settings({ cooldown_ms: 1000 }); // the queued tile is placed, and its cooldown runs out
   await waitPixel(page, 600, 360, RED);
   await page.waitForFunction(() => window.pending_.join().endsWith("1,0") && window.pending_.filter((n) => n === "0").length >= 2, null, WAIT);
   const details = await api(`/api/v1/tiles/${tile.x}/${tile.y}`);
   assert.equal(details.user, "ann");
   await waitReady(page);
   assert.match(await page.title(), /^Ready/);
+  await settings({ cooldown_ms: COOLDOWN_MS });
   await page.context().close();
 });
 
@@ -129,7 +129,7 @@ check("a refusal takes the pending mark away and says why", async () => {
 });
 
 check("the phone: pinch, pan, choose a spot, confirm", async () => {
-  phone = await open({ ...PHONE, colorScheme: "dark" }, "bob");
+  phone = await open({ ...PHONE, ...ANIMATED, deviceScaleFactor: 2.625, colorScheme: "dark" }, "bob");
   suite.pages.phone = phone;
   await phone.locator("#zoom-fit").tap(); // phones start close up
   await waitIdle(phone);
@@ -214,9 +214,12 @@ check("keys pan and zoom; nothing runs when nothing moves", async () => {
   for (let i = 0; i < 3; i++) await waitIdle(desktop).then(() => desktop.mouse.wheel(0, -600));
   await desktop.waitForFunction(() => document.getElementById("coords").textContent.endsWith(" 64×"), null, WAIT);
   await waitIdle(desktop);
-  const frames = await desktop.evaluate(() => window.frames_);
-  await desktop.evaluate(() => new Promise((resolve) => setTimeout(resolve, 600)));
-  assert.ok((await desktop.evaluate(() => window.frames_)) - frames <= 1, "animation frames while idle");
+  const requested = await desktop.evaluate(async () => {
+    const before = window.frames_;
+    for (let i = 0; i < 40; i++) await window.frame_();
+    return window.frames_ - before;
+  });
+  assert.ok(requested <= 1, `the idle page asked for ${requested} of 40 animation frames`);
 });
 
 check("settings arrive without a reload: announcement, frozen, palette, size", async () => {
@@ -278,8 +281,8 @@ check("the page survives a graceful restart and a crash of the server without a 
     await control("start");
     await placeAs(`missed-${end}`, 500, 500, end === "stop" ? 13 : 5);
     if (end === "kill") await desktop.evaluate(() => document.getElementById("retry").click());
-    await waitLive(desktop, { timeout: 40_000 }); // the backoff grows while a slow machine starts the server
-    await waitLive(phone, { timeout: 40_000 });
+    await waitLive(desktop);
+    await waitLive(phone);
     suite.serverDown = false;
     await desktop.click("#zoom-fit");
     await waitIdle(desktop);

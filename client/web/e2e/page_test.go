@@ -1,3 +1,5 @@
+//go:build integration
+
 package e2e
 
 import (
@@ -13,8 +15,9 @@ import (
 )
 
 const (
-	cooldown      = 6 * time.Second
-	scriptTimeout = 6 * time.Minute
+	// cooldown outlasts the scripts, so none depends on the machine's speed. A script ends a cooldown by lowering the setting.
+	cooldown      = 9 * time.Minute
+	scriptTimeout = 8 * time.Minute
 )
 
 // TestPageInChromium runs each script against its own server. The scripts say what they check.

@@ -7,17 +7,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { chromium } from "playwright-core";
+import { launchOptions } from "./chromium.mjs";
+import { WAIT } from "./server.mjs";
 
-const { PLACED_PROXY_URL, PLACED_CHROMIUM } = process.env;
-const WAIT = { timeout: 30_000 };
+const { PLACED_PROXY_URL } = process.env;
 const profile = mkdtempSync(join(tmpdir(), "placed-chromium-"));
 after(() => rmSync(profile, { recursive: true, force: true }));
 
 /** Starts the browser. The profile keeps the service worker across restarts, but no passwords. */
-const start = () => chromium.launchPersistentContext(profile, {
-  executablePath: PLACED_CHROMIUM,
-  args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--ignore-certificate-errors"],
-});
+const start = () => chromium.launchPersistentContext(profile, launchOptions("--ignore-certificate-errors"));
 
 /** The errors of a navigation that runs into the browser's password dialog. */
 const DIALOG = /ERR_INVALID_AUTH_CREDENTIALS|interrupted by another navigation/;

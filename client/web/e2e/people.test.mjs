@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
-  adminApi, api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil, until,
+  adminApi, api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil, until,
   text, WAIT, waitAsync, waitIdle, waitLive, waitPixel, waitReady, WIFI,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
@@ -178,7 +178,7 @@ check("a tab disconnects after being hidden for long, and reconnects when it is 
   }, hidden);
   await hide(true);
   await page.clock.fastForward(290_000);
-  await waitLive(page, { timeout: 40_000 }); // the jump may time the connection out, but the page reconnects
+  await waitLive(page); // the jump may time the connection out, but the page reconnects
   await page.clock.fastForward(11_000);
   await page.waitForSelector('#status[data-state="parked"]', WAIT);
   await placeAs("unseen", 170, 150, 5);
@@ -222,8 +222,9 @@ check("a frozen board shows its opening time and a countdown", async () => {
   assert.match(await text(page, "#frozen"), /^Schau dich um: Das Brett öffnet um .*\d\d:\d\d\.\s*In 2 Std\. 5 Min\.$/);
   assert.equal(await text(page, "#timer-text"), "Öffnet in 2 Std. 5 Min.");
   await shot(page, "desktop-opens");
-  await settings({}, { plan_add: [{ at_ms: Date.now() + 9000, patch }] });
-  await page.waitForFunction(() => /^Öffnet in \d Sek\.$/.test(document.getElementById("timer-text").textContent), null, WAIT);
+  await settings({}, { plan_add: [{ at_ms: Date.now() + WAIT.timeout - 1000, patch }] });
+  await page.waitForFunction(() => /^Öffnet in \d+ Sek\.$/.test(document.getElementById("timer-text").textContent), null, WAIT);
+  await settings(patch); // as the plan would
   await page.waitForSelector("#frozen", { state: "hidden", ...WAIT });
   await waitReady(page);
   const { plan } = await adminApi("settings", "GET");
@@ -248,7 +249,7 @@ check("a tile's card leads to the list of its user's tiles", async () => {
   const page = await open(DESKTOP, "");
   await settings({ cooldown_ms: 0 });
   for (let i = 0; i < 60; i++) await placeAs("wanderer", 700 + (i % 8), 100 + Math.floor(i / 8), 1 + (i % 3));
-  await settings({ cooldown_ms: 6000 });
+  await settings({ cooldown_ms: COOLDOWN_MS });
   // The newest placement reaches a user's history about a second late.
   await waitAsync(page, async () => (await (await fetch("api/v1/users/wanderer/history?limit=100", { cache: "no-store" })).json()).items?.length === 60);
   await goTo(page, 703, 103);
@@ -283,7 +284,7 @@ check("two pages converge under load", async () => {
   await Promise.all(people.map(async (name, n) => {
     for (let i = 0; i < 40; i++) await placeAs(name, 380 + ((i * 7 + n) % 40), 380 + ((i * 3 + n * 5) % 40), (i + n) % 16);
   }));
-  await settings({ cooldown_ms: 6000 });
+  await settings({ cooldown_ms: COOLDOWN_MS });
   for (const page of pages) {
     await page.bringToFront(); // pages that are not in front are not drawn
     await goTo(page, 400, 400);

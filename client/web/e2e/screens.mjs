@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { assertAccessible, assertNoOverlap, shot, WAIT } from "./harness.mjs";
 import { setLanguage } from "./panels.mjs";
 
-export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, reducedMotion: "reduce" };
-export const MOUSE = { viewport: { width: 1280, height: 640 }, reducedMotion: "reduce" };
+export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+export const MOUSE = { viewport: { width: 1280, height: 640 } };
 
 const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [844, 390, "dark"], [568, 320, "light"], [390, 844, "light"], [320, 568, "dark"]];
 

@@ -4,16 +4,16 @@
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
-import { placeAs } from "./server.mjs";
+import { launchOptions } from "./chromium.mjs";
+import { placeAs, WAIT } from "./server.mjs";
 
-const { PLACED_URL, PLACED_CHROMIUM, PLACED_ARTIFACTS } = process.env;
-const WAIT = { timeout: 30_000 };
+const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 const DESKTOP = { viewport: { width: 1120, height: 760 } };
 const PHONE = { viewport: { width: 390, height: 760 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 
 let browser;
 before(async () => {
-  browser = await chromium.launch({ executablePath: PLACED_CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] });
+  browser = await chromium.launch(launchOptions());
 });
 after(() => browser?.close());
 

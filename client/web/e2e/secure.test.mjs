@@ -3,16 +3,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
+import { launchOptions } from "./chromium.mjs";
+import { WAIT } from "./server.mjs";
 
-const { PLACED_URL, PLACED_CHROMIUM } = process.env;
-const WAIT = { timeout: 15_000 };
+const { PLACED_URL } = process.env;
 let browser;
 
 before(async () => {
-  browser = await chromium.launch({
-    executablePath: PLACED_CHROMIUM,
-    args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking"],
-  });
+  browser = await chromium.launch(launchOptions());
 });
 after(() => browser?.close());
 

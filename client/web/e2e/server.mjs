@@ -6,9 +6,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const { PLACED_URL, PLACED_ADMIN_URL, PLACED_ADMIN_TOKEN, PLACED_CONTROL_URL } = process.env;
 
-/** Polls until an async condition holds, and fails after 15 s. */
+/** The limit of every wait. It only ends a test that hangs, so it allows for a very slow machine. */
+export const WAIT = { timeout: 60_000 };
+
+/** Polls until an async condition holds. */
 export async function until(condition, what = String(condition)) {
-  for (const end = Date.now() + 15_000; !(await condition()); await sleep(30)) assert.ok(Date.now() < end, `timed out: ${what}`);
+  for (const end = Date.now() + WAIT.timeout; !(await condition()); await sleep(30)) assert.ok(Date.now() < end, `timed out: ${what}`);
 }
 
 export async function api(path, init = {}) {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package e2e
 
 import (
@@ -9,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -18,12 +19,13 @@ import (
 
 	"github.com/placed-board/placed/internal/testlog"
 	"github.com/placed-board/placed/internal/testport"
+	"github.com/placed-board/placed/internal/testprogram"
 )
 
 // Timeouts for starting and stopping the server.
 const (
-	readyTimeout = 30 * time.Second
-	stopTimeout  = 30 * time.Second
+	readyTimeout = time.Minute
+	stopTimeout  = time.Minute
 )
 
 // server runs placed, and can restart it with the same addresses and data.
@@ -52,18 +54,7 @@ func TestMain(m *testing.M) {
 }
 
 // buildPlaced builds cmd/placed, once for all tests.
-var buildPlaced = sync.OnceValues(func() (string, error) {
-	program := filepath.Join(binDir, "placed")
-	if runtime.GOOS == "windows" {
-		program += ".exe"
-	}
-	build := exec.Command("go", "build", "-o", program, "./cmd/placed")
-	build.Dir = filepath.Join("..", "..", "..")
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build cmd/placed: %w\n%s", err, out)
-	}
-	return program, nil
-})
+var buildPlaced = sync.OnceValues(func() (string, error) { return testprogram.Placed(binDir) })
 
 // startServer runs cmd/placed on loopback with an empty board and the given cooldown, until the test ends.
 func startServer(t *testing.T, cooldown time.Duration, flags ...string) *server {

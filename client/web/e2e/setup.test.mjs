@@ -5,14 +5,14 @@ import { createHmac } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
+import { launchOptions } from "./chromium.mjs";
 import { installPixelReader, pixel } from "./picture.mjs";
-import { until } from "./server.mjs";
+import { until, WAIT } from "./server.mjs";
 
-const { PLACED_URL, PLACED_CHROMIUM, PLACED_EMBED_URL, PLACED_FOREIGN_URL, PLACED_JWT_SECRET, PLACED_ARTIFACTS } = process.env;
-const WAIT = { timeout: 30_000 };
+const { PLACED_URL, PLACED_EMBED_URL, PLACED_FOREIGN_URL, PLACED_JWT_SECRET, PLACED_ARTIFACTS } = process.env;
 let browser;
 before(async () => {
-  browser = await chromium.launch({ executablePath: PLACED_CHROMIUM, args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking"] });
+  browser = await chromium.launch(launchOptions());
 });
 after(() => browser?.close());
 

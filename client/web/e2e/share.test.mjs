@@ -10,7 +10,7 @@ const HEART = [".rr.rr.", "rrrrrrr", "rrrrrrr", ".rrrrr.", "..rrr..", "...r..."]
 let page;
 
 async function visit(address) {
-  page = suite.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "", (p) => p.addInitScript(() => {
+  page = suite.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD }, "", (p) => p.addInitScript(() => {
     navigator.canShare = () => true;
     navigator.share = async (data) => void (window.shared_ = data);
     window.Notification = { permission: "default", requestPermission: async () => "granted" };
@@ -51,7 +51,7 @@ async function inEveryLanguage(page, fn) {
 }
 
 check("the stream view has no controls, shows people and the time, and follows the action", async () => {
-  const page = await open({ ...TOUCH, ...WIFI, reducedMotion: "reduce", viewport: { width: 1280, height: 800 } }, ""); // large enough for a grid
+  const page = await open({ ...TOUCH, ...WIFI, viewport: { width: 1280, height: 800 } }, ""); // large enough for a grid
   await page.goto(`${WIFI.url}/?view=stream`, WAIT);
   await waitExactText(page, "#stream-clock", /\d:\d\d/);
   await waitExactText(page, "#online-text", /^\d$/);

@@ -35,7 +35,7 @@ function count() {
 /** Runs a storm against a new page, between the callbacks before and after. Returns the counts of its frames. */
 async function storm(hash, before = async () => {}, after = async () => {}) {
   let node;
-  const options = { ...PHONE, deviceScaleFactor: 1, reducedMotion: "reduce", bypassCSP: true }; // the websocket is at another port than the page
+  const options = { ...PHONE, bypassCSP: true }; // the websocket is at another port than the page
   const page = await open(options, "", async (p) => (node = await startFakeNode(p, 1000)), hash);
   await waitIdle(page);
   const painter = workerOf(page);

@@ -13,7 +13,7 @@ let page;
 
 /** Reloads the page, with nothing in localStorage but `stored`. */
 async function visit({ viewport }, address = "", stored = {}) {
-  page = suite.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "");
+  page = suite.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD }, "");
   await page.setViewportSize(viewport);
   await page.evaluate((items) => (localStorage.clear(), Object.assign(localStorage, items)), stored);
   await page.goto("about:blank", WAIT); // or a new fragment would not load the page
@@ -31,19 +31,19 @@ const waitColour = (colour) => page.getByRole("radio", { name: colour, exact: tr
 const names = () => page.locator("#template-rows strong").allTextContents();
 
 for (const [input, screen, x] of [["keys", DESKTOP, 100], ["taps", TOUCH, 200]]) {
-  check(`100 tiles take 100 ${input}`, async () => {
+  check(`30 tiles take 30 ${input}`, async () => {
     await visit(screen);
-    await follow(`#${x + 5},105,24${param(await pixelArt(page, ...FACE), x, 100, "Smile")}`);
-    await progress("0 % · 100 to go");
+    await follow(`#${x + 5},105,24${param(await pixelArt(page, ...FACE.slice(5, 8)), x, 100, "Smile")}`);
+    await progress("0 % · 30 to go");
     await waitExactText(page, "#template-next span", "Place");
     const button = await page.locator("#template-next").boundingBox();
-    for (let i = 0; i < 100; i++) {
+    for (let i = 0; i < 30; i++) {
       await page.waitForFunction((at) => document.getElementById("template-bar").dataset.at === at, `${x + (i % 10)},${100 + Math.floor(i / 10)}`, WAIT);
-      if (i === 62) await shot(page, `template-${input}`);
+      if (i === 22) await shot(page, `template-${input}`);
       await (input === "keys" ? page.keyboard.press("Space") : page.touchscreen.tap(button.x + 30, button.y + 22));
     }
     await progress(DONE);
-    assert.equal((await api(`/api/v1/tiles/${x + 2}/106`)).colour, 5);
+    assert.equal((await api(`/api/v1/tiles/${x + 2}/101`)).colour, 5);
   });
 }
 

@@ -8,7 +8,7 @@ import type { Word } from "../src/protocol/hash.ts";
 /** Reads a file of wire/testdata. */
 export function testdata<T>(name: string): T {
   const dir = process.env["PLACED_WIRE_TESTDATA"];
-  if (dir === undefined) throw new Error("PLACED_WIRE_TESTDATA is not set: run these tests by go test ./client/web");
+  if (dir === undefined) throw new Error("PLACED_WIRE_TESTDATA is not set: run these tests by go test -tags integration ./client/web");
   return JSON.parse(readFileSync(join(dir, name), "utf8")) as T;
 }
 
@@ -66,6 +66,6 @@ export class TestClock implements Clock {
 /** The refusals of board/refusal.go, as the Go test writes them. */
 export function refusals(): { code: number; label: string }[] {
   const list = process.env["PLACED_REFUSALS"];
-  if (list === undefined) throw new Error("PLACED_REFUSALS is not set: run these tests by go test ./client/web");
+  if (list === undefined) throw new Error("PLACED_REFUSALS is not set: run these tests by go test -tags integration ./client/web");
   return JSON.parse(list) as { code: number; label: string }[];
 }
