@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 	"github.com/placed-board/placed/internal/contract"
 )
 
-// TestReleasedJSON: scripts that read what placed ctl prints with -o json still find their fields. It runs every command on one board.
+// TestReleasedJSON: scripts that read what placed ctl prints with -o json still find their fields. It runs every command.
 func TestReleasedJSON(t *testing.T) {
 	s := serve(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--auth", "invite")
 	r := &recorder{s: s}
@@ -22,19 +23,23 @@ func TestReleasedJSON(t *testing.T) {
 	for i := range 3 {
 		place(t, guest, client.PostRequest{X: i, Y: 1, Colour: 3})
 	}
-	r.run("settings set", "--announcement", "Hello", "--announcement-until", "+1h", "--protect", "9,9,9,9", "--why", "a test")
+	r.run("settings set", "--announcement", "Hello", "--announcement-until", "+1h", "--protect", "9,9,9,9", "--why", "a test",
+		"--newcomer-wait", "1s", "--connections-per-address", "500", "--requests-per-second", "5000", "--sign-ins-per-hour", "5000")
 	plan := r.run("settings plan add", "--at", "+1h", "--frozen", "--why", "a test").(map[string]any)["plan"].([]any)
 	r.run("settings get")
 	r.run("settings history")
 	r.run("settings plan list")
 	r.run("settings plan remove", plan[0].(map[string]any)["id"].(string))
-	r.run("ban add", "Ann", "--for", "24h", "--why", "a test")
+	r.run("ban add", "Ann", "--for", "24h", "--reason", "Too loud", "--why", "a test")
 	r.run("ban list")
 	r.run("unban", "Ann")
+	r.run("painters", "0,0,10,10")
+	r.runReports(visitor{t: t, url: s.board, token: guest.Token()})
 	r.run("clear", "0,0,1,100", "--wait", "--why", "a test")
 	picture := filepath.Join(t.TempDir(), "rollback.png")
 	r.run("rollback", "--user", "Ann", "--since", "1h", "--png", picture)
-	r.run("rollback --yes", "--user", "Ann", "--since", "1h", "--why", "a test", "--wait")
+	job := r.run("rollback --yes", "--user", "Ann", "--since", "1h", "--why", "a test", "--wait").(map[string]any)
+	r.run("rollback --yes", "--undo", job["id"].(string), "--why", "a test", "--wait")
 	r.run("jobs")
 	r.run("status")
 	r.run("verify")
@@ -42,11 +47,45 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("region list")
 	r.run("region top")
 	r.run("region size", "200", "--why", "a test")
+	r.run("moderator add", "Mira", "--why", "a test")
+	r.run("moderator link", "Mira")
+	r.run("moderator list")
+	r.run("moderator remove", "Mira", "--why", "a test")
 	r.run("invite list")
 	r.run("invite revoke", "Ann", "--why", "a test")
 	r.run("board reset", "--yes", "--backup", filepath.Join(t.TempDir(), "backup.tar"))
+	r.run("settings set", "--paused")
 	r.run("cluster drain")
+
+	r.s = serve(t, "--store", "mem") // a board with invites has no room code
+	r.run("room new", "--why", "a test")
+	r.run("room show")
+	r.run("room off", "--why", "a test")
 	contract.Check(t, contractDir+"json.txt", r.lines)
+	r.checkEveryCommandRan()
+}
+
+// runReports reports a tile, lists the report and settles it.
+func (r *recorder) runReports(reporter visitor) {
+	r.s.t.Helper()
+	reporter.send("POST", "/api/v1/reports", `{"x":1,"y":1,"reason":"picture","text":"rude"}`).want(202)
+	var open []any
+	eventually(r.s.t, "the report to be listed", func() bool {
+		open = r.run("reports").([]any)
+		return len(open) > 0
+	})
+	r.run("reports --settle", open[0].(map[string]any)["id"].(string))
+}
+
+// checkEveryCommandRan fails for a command of placed ctl whose fields the list cannot hold, because the test does not run it.
+func (r *recorder) checkEveryCommandRan() {
+	r.s.t.Helper()
+	for _, command := range commandModel(r.s.t).Leaves(true) {
+		prefix := strings.TrimPrefix(command.FullPath(), "placed ") + ":"
+		if strings.HasPrefix(prefix, "ctl ") && !slices.ContainsFunc(r.lines, func(line string) bool { return strings.HasPrefix(line, prefix) }) {
+			r.s.t.Errorf("TestReleasedJSON does not run %s: add it", command.FullPath())
+		}
+	}
 }
 
 // recorder runs commands and collects the fields that they print.

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -17,11 +16,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/apidoc"
 	"github.com/placed-board/placed/internal/contract"
+	"github.com/placed-board/placed/internal/testport"
 	"github.com/placed-board/placed/store/cassandra"
 )
 
@@ -30,13 +29,19 @@ const contractDir = "../../internal/contract/testdata/"
 
 // TestReleasedFlags: scripts and unit files that start placed still work.
 func TestReleasedFlags(t *testing.T) {
+	flags, variables := commandLines(commandModel(t))
+	contract.Check(t, contractDir+"flags.txt", flags)
+	contract.Check(t, contractDir+"variables.txt", append(variables, secretVariables(t)...))
+}
+
+// commandModel returns the tree of all commands with their flags.
+func commandModel(t *testing.T) *kong.Node {
+	t.Helper()
 	parser, err := newParser(t.Context(), cli.NewStreams(io.Discard, io.Discard))
 	if err != nil {
 		t.Fatal(err)
 	}
-	flags, variables := commandLines(parser.Model.Node)
-	contract.Check(t, contractDir+"flags.txt", flags)
-	contract.Check(t, contractDir+"variables.txt", append(variables, secretVariables(t)...))
+	return parser.Model.Node
 }
 
 // commandLines returns what can be typed after a command, and the environment variables that stand for flags.
@@ -110,7 +115,10 @@ func secretVariables(t *testing.T) []string {
 
 // TestReleasedMetrics: dashboards and alerts still find their metrics, with the same labels.
 func TestReleasedMetrics(t *testing.T) {
-	s := serve(t, "--public-metrics")
+	remote := testport.Command.Free(t)
+	s := serve(t, "--public-metrics", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	t.Setenv("PLACED_DATA_DIR", s.dir) // the edge needs the owner's session key
+	edge := serve(t, "--public-metrics", "--edge-of", remote)
 	player := s.login("ann")
 	if _, err := player.PostPlacement(t.Context(), "one", client.PostRequest{X: 1, Y: 1, Colour: 3}); err != nil {
 		t.Fatal(err)
@@ -120,23 +128,14 @@ func TestReleasedMetrics(t *testing.T) {
 		text := s.metrics()
 		return strings.Contains(text, `op="commit_shard"`) && strings.Contains(text, `op="commit_block"`) && strings.Contains(text, `op="commit_settings"`)
 	})
-	contract.Check(t, contractDir+"metrics.txt", metricLines(s.metrics()+clusterMetrics(t)))
+	eventually(t, "the edge to report its connection", func() bool { return strings.Contains(edge.metrics(), "placed_edge_connected") })
+	contract.Check(t, contractDir+"metrics.txt", metricLines(s.metrics()+edge.metrics()+cassandraMetrics()))
 }
 
-// clusterMetrics returns the metrics that only nodes of a Cassandra cluster have.
-func clusterMetrics(t *testing.T) string {
-	t.Helper()
+// cassandraMetrics returns the metrics that only nodes on Cassandra have.
+func cassandraMetrics() string {
 	registry := prometheus.NewRegistry()
 	cassandra.RegisterMetrics(registry)
-	config := cluster.DefaultConfig()
-	config.GossipListen, config.RemoteListen, config.Board, config.Incarnation = "127.0.0.1:0", "127.0.0.1:0", "contract", 1
-	config.Protocol, config.Logger = 1, slog.New(slog.DiscardHandler)
-	config.Metrics, config.Receive = registry, func(string, []byte) {}
-	c, err := cluster.Start(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Leave()
 	response := httptest.NewRecorder()
 	promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	return response.Body.String()

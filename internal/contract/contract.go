@@ -1,7 +1,7 @@
 // Package contract checks that the released interface of placed stays compatible: flags, environment variables, routes,
-// metrics, JSON and the exported names of the Go packages. The lists in testdata have one line for each promise. A
-// later version may add lines, but every old one must stay true. Only tests import this package. To add new entries,
-// run:
+// metrics, JSON and the exported names of the Go packages. The lists in testdata have one line for each promise of
+// the releases 8b55da9 and ffb0388. A later version may add lines, but every old one must stay true. Only tests import
+// this package. To add the entries of a new release, run:
 //
 //	go test ./internal/contract ./cmd/placed -run 'TestPackages|TestReleased' -update
 //

@@ -14,7 +14,8 @@ type Range struct{ from, to int }
 
 // Each package has its own range, because their tests may run at the same time.
 var (
-	Cluster = Range{10_100, 12_000}
+	Cluster = Range{10_100, 11_000}
+	Command = Range{11_000, 12_000}
 	Browser = Range{12_000, 20_000} // browsers block some ports up to 10080
 	System  = Range{20_000, 32_000}
 )

@@ -1,0 +1,70 @@
+package contract
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/getkin/kin-openapi/openapi3"
+
+	"github.com/placed-board/placed/internal/apidoc"
+)
+
+// TestReleasedHTTPFields: programs that speak HTTP can still send the same parameters and fields, and find the same fields in the answers.
+// It reads docs/openapi.yaml. The tests of transport/ check that real answers match that document.
+func TestReleasedHTTPFields(t *testing.T) {
+	document, err := apidoc.Load("../../docs/openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var lines []string
+	for path, item := range document.Paths.Map() {
+		for method, operation := range item.Operations() {
+			route := method + " " + path
+			for _, p := range slices.Concat(item.Parameters, operation.Parameters) {
+				lines = append(lines, fmt.Sprintf("%s takes %s in the %s", route, p.Value.Name, p.Value.In))
+			}
+			if operation.RequestBody != nil {
+				lines = append(lines, contentLines(route+" takes", operation.RequestBody.Value.Content)...)
+			}
+			for status, response := range operation.Responses.Map() {
+				if strings.HasPrefix(status, "2") {
+					lines = append(lines, contentLines(route+" answers "+status, response.Value.Content)...)
+				}
+			}
+		}
+	}
+	lines = append(lines, fieldLines("a problem", "", document.Components.Schemas["Problem"].Value)...)
+	Check(t, "testdata/http.txt", lines)
+}
+
+// contentLines returns the media types of a body, and its fields.
+func contentLines(prefix string, content openapi3.Content) (lines []string) {
+	for mediaType, body := range content {
+		lines = append(lines, prefix+" "+mediaType)
+		if body.Schema != nil {
+			lines = append(lines, fieldLines(prefix, "", body.Schema.Value)...)
+		}
+	}
+	return lines
+}
+
+// fieldLines returns every field below a schema, with its type. [] is each element of a list.
+func fieldLines(prefix, path string, schema *openapi3.Schema) (lines []string) {
+	if path != "" {
+		for _, kind := range schema.Type.Slice() {
+			lines = append(lines, prefix+": "+path+" "+kind)
+		}
+	}
+	for name, field := range schema.Properties {
+		lines = append(lines, fieldLines(prefix, path+"."+name, field.Value)...)
+	}
+	if schema.Items != nil {
+		lines = append(lines, fieldLines(prefix, path+"[]", schema.Items.Value)...)
+	}
+	for _, part := range slices.Concat(schema.AllOf, schema.OneOf, schema.AnyOf) {
+		lines = append(lines, fieldLines(prefix, path, part.Value)...)
+	}
+	return lines
+}
