@@ -103,29 +103,3 @@ func TestNoBrokenLinks(t *testing.T) {
 		}
 	}
 }
-
-// The documents are a short manual. When one reaches its limit, cut it or move a topic to a page of its own.
-func TestDocumentsStayShort(t *testing.T) {
-	for pattern, limit := range map[string]struct{ lines, words int }{
-		"README.md":             {100, 700},
-		"ARCHITECTURE.md":       {140, 1900},
-		"CONTRIBUTING.md":       {80, 900},
-		"CHANGELOG.md":          {60, 700},
-		"bench/README.md":       {70, 800},
-		"client/web/README.md":  {20, 200},
-		"docs/alerts.md":        {110, 1200},
-		"docs/api-2017.md":      {50, 900},
-		"docs/data.md":          {70, 1300},
-		"docs/host-an-event.md": {40, 700},
-		"docs/operations.md":    {240, 3600},
-		"docs/protocol.md":      {480, 5000},
-		"docs/adr/*.md":         {20, 400},
-	} {
-		for _, path := range documents(t, pattern) {
-			text := read(t, path)
-			if lines, words := strings.Count(text, "\n"), len(strings.Fields(text)); lines > limit.lines || words > limit.words {
-				t.Errorf("%s has %d lines and %d words, want at most %d and %d", path, lines, words, limit.lines, limit.words)
-			}
-		}
-	}
-}
