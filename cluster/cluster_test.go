@@ -195,9 +195,14 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 		"it serves another board: board-1, this node serves board-2":              func(c *Config) { c.Board = "board-2" },
 		"it speaks another version of the protocol between nodes: 1, this node 2": func(c *Config) { c.Protocol = 2 },
 	} {
-		_, err := tryStart(t, func(c *Config) {
-			c.Join = []string{a.GossipAddress()}
-			change(c)
+		var err error
+		eventually(t, "an answer to the join", func() bool {
+			var n *testNode
+			n, err = tryStart(t, func(c *Config) {
+				c.Join, c.RejoinEvery = []string{a.GossipAddress()}, time.Hour
+				change(c)
+			})
+			return err != nil || len(n.View().Members) > 1 // a node whose join times out starts alone
 		})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)

@@ -14,8 +14,13 @@ import (
 
 // TestDrain drains with a placement in flight and two sessions, one of which leaves when asked.
 func TestDrain(t *testing.T) {
-	const phase = 2 * time.Second // the checks of each phase must fit into this, even on a busy machine
-	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.DrainNotice = phase, phase })
+	bubbleHTTP(t, func(cfg *Config) { cfg.DrainMove, cfg.DrainNotice = drainPhase, drainPhase }, testDrain)
+}
+
+// drainPhase is the length of the notice, and the time that sessions get to move.
+const drainPhase = 2 * time.Second
+
+func testDrain(t *testing.T, h *harness) {
 	leaving, staying := h.dial(h.bearer("ann")), h.dial(h.bearer("bob"))
 	next(t, leaving)
 	next(t, staying)
@@ -45,7 +50,7 @@ func TestDrain(t *testing.T) {
 		contentJSON, "Idempotency-Key: k", h.bearer("dan")), 503, "draining")
 
 	for _, ws := range []*websocket.Conn{leaving, staying} {
-		if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != phase.Milliseconds() {
+		if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != drainPhase.Milliseconds() {
 			t.Errorf("got %+v, want a move", m)
 		}
 	}
@@ -67,9 +72,6 @@ func TestDrain(t *testing.T) {
 	if err := <-drained; err != nil {
 		t.Errorf("drain: %v", err)
 	}
-	if _, err := net.Dial("tcp", h.Addr().String()); err == nil {
-		t.Error("a drained server accepts")
-	}
 	h.awaitSessions(0)
 	if len(h.fake.disconnected) != 2 {
 		t.Errorf("%d disconnected", len(h.fake.disconnected))
@@ -78,16 +80,15 @@ func TestDrain(t *testing.T) {
 
 // TestDrainBounded drains with clients that answer nothing: it ends with its context.
 func TestDrainBounded(t *testing.T) {
-	const longWait = time.Minute // far above the context's timeout, even on a slow machine
+	const longWait = time.Hour // a drain that waited for the clients would exceed the time limit of the test
 	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.Linger = longWait, longWait })
 	h.rawDial()
 	h.awaitSessions(1)
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
-	began := time.Now()
 	h.Drain(ctx)
-	if took := time.Since(began); took >= longWait {
-		t.Errorf("took %v", took)
+	if _, err := net.Dial("tcp", h.Addr().String()); err == nil {
+		t.Error("a drained server accepts")
 	}
 	h.awaitSessions(0)
 }

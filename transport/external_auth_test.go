@@ -33,14 +33,19 @@ func newJWT(t testing.TB, user string, ttl time.Duration) string {
 // startJWT is start with an identity provider.
 func startJWT(t *testing.T, change func(*Config)) *harness {
 	t.Helper()
-	cfg := identity.DefaultConfig()
-	cfg.Algorithm, cfg.Secret, cfg.Issuer, cfg.Audience, cfg.Leeway = identity.HS256, providerSecret, "provider", "board", 0
 	return start(t, func(c *Config) {
-		c.Auth, c.JWT = auth.JWT, cfg
+		useJWT(c)
 		if change != nil {
 			change(c)
 		}
 	})
+}
+
+// useJWT makes a server accept the tokens of newJWT.
+func useJWT(c *Config) {
+	cfg := identity.DefaultConfig()
+	cfg.Algorithm, cfg.Secret, cfg.Issuer, cfg.Audience, cfg.Leeway = identity.HS256, providerSecret, "provider", "board", 0
+	c.Auth, c.JWT = auth.JWT, cfg
 }
 
 // TestJWTSignIn signs in by bearer token, turns it into a cookie, and places with both.
@@ -123,19 +128,21 @@ func TestInvalidJWTs(t *testing.T) {
 
 // TestSessionOutlivesItsToken places on a session whose token has ended.
 func TestSessionOutlivesItsToken(t *testing.T) {
-	h := startJWT(t, nil)
-	ws := h.dial("Authorization: Bearer " + newJWT(t, "Zoë", 2*time.Second))
-	next(t, ws)
-	eventually(t, "a placement is refused", func() bool {
+	bubbleHTTP(t, useJWT, func(t *testing.T, h *harness) {
+		const lifetime = 2 * time.Second
+		ws := h.dial("Authorization: Bearer " + newJWT(t, "Zoë", lifetime))
+		next(t, ws)
 		send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
-		return h.count("placed_ws_bad_messages_total", "reason", "signed_out") > 0
-	})
-	// Placements sent before the expiry went to the fake, which does not reply. Rate notices may arrive first.
-	for {
-		if answer, ok := next(t, ws).(*wire.Placed); ok && answer.Code == board.CodeSignIn {
-			return
+		h.awaitMessages(1) // the fake gets it, and does not reply
+		<-time.After(lifetime)
+		send(t, ws, &wire.Place{Turn: 1, Nonce: 3, X: 3, Y: 4, Colour: 5})
+		if answer, ok := next(t, ws).(*wire.Placed); !ok || answer.Nonce != 3 || answer.Code != board.CodeSignIn {
+			t.Errorf("got %+v, want the second placement refused", answer)
 		}
-	}
+		if n := h.count("placed_ws_bad_messages_total", "reason", "signed_out"); n != 1 {
+			t.Errorf("%v messages were counted as signed out, want 1", n)
+		}
+	})
 }
 
 // TestProxySignIn takes the user from a header of a trusted proxy, and of nobody else.

@@ -75,7 +75,7 @@ func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubble
 	})
 }
 
-// bubbleHTTP is bubble for tests that use harness.do and harness.admin. Their requests go over pipes and come from 127.0.0.1.
+// bubbleHTTP is bubble for tests that use harness.do, harness.admin and harness.dial. Their requests go over pipes and come from 127.0.0.1.
 func bubbleHTTP(t *testing.T, change func(*Config), run func(t *testing.T, h *harness)) {
 	t.Helper()
 	bubble(t, change, func(t *testing.T, b *bubbleServer) {
@@ -89,6 +89,7 @@ func bubbleHTTP(t *testing.T, change func(*Config), run func(t *testing.T, h *ha
 			return b.connect(t, "127.0.0.1"), nil
 		}
 		b.url, b.adminURL = "http://"+publicAddr, "http://"+adminAddr
+		b.netDial = dial
 		b.client = &http.Client{
 			Transport:     &http.Transport{DialContext: dial, DisableCompression: true, DisableKeepAlives: true},
 			CheckRedirect: testClient.CheckRedirect,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/netip"
 	"strings"
@@ -44,6 +45,7 @@ type harness struct {
 	url      string // of the public listener, without a slash at the end
 	adminURL string // of the admin listener
 	client   *http.Client
+	netDial  func(ctx context.Context, network, address string) (net.Conn, error) // for websockets; nil dials TCP
 }
 
 // testConfig listens on free ports and limits nothing by address.

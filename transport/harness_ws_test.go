@@ -47,7 +47,7 @@ func (h *harness) tryDial(header ...string) (*websocket.Conn, *http.Response, er
 		name, value, _ := strings.Cut(line, ": ")
 		lines.Add(name, value)
 	}
-	d := websocket.Dialer{HandshakeTimeout: 10 * time.Second, Subprotocols: []string{subprotocol}}
+	d := websocket.Dialer{HandshakeTimeout: 10 * time.Second, Subprotocols: []string{subprotocol}, NetDialContext: h.netDial}
 	return d.Dial("ws"+strings.TrimPrefix(h.url, "http")+"/api/v1/ws", lines)
 }
 

@@ -19,16 +19,19 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 )
 
-// TestDrainNotice: a stopping node accepts connections while it reports not ready. The drain timeout starts afterwards.
+// TestDrainNotice: a stopping node waits for the notice to end, and the drain timeout starts afterwards. TestDrain in transport/ checks
+// what the node answers meanwhile.
 func TestDrainNotice(t *testing.T) {
-	s := serve(t, "--store", "mem", "--drain-notice", "3s")
-	s.cancel()
-	eventually(t, "readyz to fail while the listener accepts", func() bool { return getStatus(s.board+"/readyz") == http.StatusServiceUnavailable })
+	s := serve(t, "--store", "mem", "--drain-notice", "1s")
+	began := time.Now()
 	if code := s.stop(); code != 0 {
 		t.Errorf("code %d: %s", code, s.stderr.String())
 	}
-	if !strings.Contains(s.stderr.String(), "msg=stopping timeout=13s") {
-		t.Errorf("want timeout=13s (3 s of notice and 10 s of drain), got %s", s.stderr.String())
+	if took := time.Since(began); took < time.Second {
+		t.Errorf("the node stopped after %v, before the end of its notice", took)
+	}
+	if !strings.Contains(s.stderr.String(), "msg=stopping timeout=11s") {
+		t.Errorf("want timeout=11s (1 s of notice and 10 s of drain), got %s", s.stderr.String())
 	}
 }
 
