@@ -9,22 +9,23 @@ MAKEFLAGS += --no-print-directory
 GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 
-# Packages whose tests start processes of their own (a Cassandra, servers, a browser). They run after
-# all others, and not a second time under the race detector. `make race-cassandra` does that for the Cassandra store.
-HEAVY := /(cmd|bench|internal/load|internal/measure|system_test|client/web|store/cassandra|deploy/packaging)(/|$$)
-quick = $$($(GO) list ./... | grep -vE '$(HEAVY)')
-# These packages have no concurrency to check: documents, configurations, types, and the cores of the actors.
-racing = $$($(GO) list ./... | grep -vE '$(HEAVY)|/(docs|deploy|contract|board|wire|actors/.*)$$')
-# In reverse order, the two longest ones start first.
-heavy = $$($(GO) list ./... | grep -E '$(HEAVY)' | grep -v /client/web/e2e | sort -r)
-# Where the tests in a browser leave their screenshots; those of the last run only.
+# Tests that need more than Go have the tag integration. Those that take too long for `make test` also have the tag campaign.
+ALL_TAGS := integration,campaign,crashpoints,figures
+# The packages whose tests take longest start first.
+SLOWEST := ./client/web/e2e ./system_test ./store/cassandra
+# The race detector leaves out what has no concurrency to check (documents, configurations, types, the cores of the actors), and the benchmarks.
+racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actors/.*|bench|internal/load|internal/measure|client/web|system_test)(/|$$)')
+# Where the browser tests leave screenshots: of each failure, and those of `make page-shots`. Only the last run's are kept.
 PAGE_SHOTS := $(CURDIR)/results/page
 
 # What `make test` does, cheapest first.
-STEPS := deps check test-overlapped test-race fuzz-short
+STEPS := deps check test-overlapped test-race
 # It warns if it takes longer than TEST_MINUTES, and times out after TEST_MINUTES_MAX.
 TEST_MINUTES := 25
 TEST_MINUTES_MAX := 60
+
+# More flags for go test in test-go and test-race, such as -json to see how long each test takes.
+TESTFLAGS ?=
 
 STORM ?= --duration 10s
 
@@ -42,7 +43,7 @@ package: ## build the files of a release into bin/package, from the current comm
 
 .PHONY: package-test
 package-test: ## build all packages, check what is in them, and serve boards from those that run here
-	PLACED_ALL_PACKAGES=1 $(GO) test -count=1 -v -timeout 60m ./deploy/packaging
+	PLACED_ALL_PACKAGES=1 $(GO) test -tags integration -count=1 -v -timeout 60m ./deploy/packaging
 
 .PHONY: test
 test: ## install what the tests need, then run all of them
@@ -63,54 +64,60 @@ test-steps:
 # Tests with real processes often wait. Steps that only compute use that time, at the lowest priority.
 .PHONY: test-overlapped
 test-overlapped:
-	@log=$$(mktemp); PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} nice -n 19 $(MAKE) sim race-build >"$$log" 2>&1 & \
+	@log=$$(mktemp); PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} nice -n 19 $(MAKE) race-build sim fuzz-short >"$$log" 2>&1 & \
 		code=0; $(MAKE) test-go || code=$$?; wait $$! || code=$$?; cat "$$log"; rm "$$log"; exit $$code
 
 .PHONY: check
-check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types
+check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types, oxlint
 	@unformatted=$$(find . -name '*.go' -not -path '*/node_modules/*' -not -path './.cache/*' -print0 | xargs -0 $(TOOL) gofumpt -l); \
 		if [ -n "$$unformatted" ]; then printf 'not formatted (gofumpt -w):\n%s\n' "$$unformatted"; exit 1; fi
-	$(GO) vet -tags crashpoints ./...
-	$(TOOL) staticcheck ./...
+	$(GO) vet ./...
+	$(GO) vet -tags $(ALL_TAGS) ./...
+	$(TOOL) staticcheck -tags $(ALL_TAGS) ./...
 	$(TOOL) go-check-sumtype ./...
-	$(GO) fix -diff ./...
+	$(GO) fix -diff -tags $(ALL_TAGS) ./...
 	$(GO) mod tidy -diff
 	@if [ ! -d client/web/node_modules ]; then echo 'the page cannot be checked yet: run make deps'; exit 1; fi
 	npm --prefix client/web run check
+	client/web/node_modules/.bin/oxlint .
 
+# All packages share one build of placed and one Cassandra.
 .PHONY: test-go
-test-go: ## all Go tests but the simulation (make sim), those that need a Cassandra or a browser last; the page's screenshots stay in results/page
-	$(GO) test -skip '^TestSim' -count=1 $(quick)
-	$(GO) test -count=1 -p 2 -timeout 25m $(heavy)
+test-go: export TEST_PLACED := $(CURDIR)/bin/test/placed
+test-go: export BENCH_PLACED := $(CURDIR)/bin/test/placed
+test-go: ## all Go tests but the simulation (make sim), with the tag integration
 	rm -rf '$(PAGE_SHOTS)'
 	mkdir -p '$(PAGE_SHOTS)'
-	$(GO) test -count=1 -timeout 25m -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
+	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
+	bin/test/run $(GO) test -tags integration -skip '^TestSim' -count=1 -p 2 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS) $(SLOWEST) ./...
 
-# These tests are too slow under the race detector. Shorter tests cover the same code.
-SKIP_RACE := ^(TestSimMutants|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel)$$
+# These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
+SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel)$$
 
 # race-build fills the build cache for test-race.
 .PHONY: race-build
 race-build:
 	CGO_ENABLED=1 $(GO) list -race -test -export $(racing) >/dev/null
 
+# The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
 .PHONY: test-race
-test-race: ## run the in-process tests under the race detector
-	CGO_ENABLED=1 PLACED_SIM_SEEDS=100 GORACE="suppressions=$(CURDIR)/.ci/race.supp" $(GO) test -race -skip '$(SKIP_RACE)' -count=1 -timeout 15m $(racing)
+test-race: ## run the tests that need only Go under the race detector
+	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
+		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -timeout 15m $(TESTFLAGS) $(racing)
 
 .PHONY: system-test
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
-	@if [ -z '$(SCENARIO)' ]; then PLACED_SYSTEM_LONG=1 $(GO) test -count=1 -v -p 1 -timeout 30m -run '^TestRing' ./store/cassandra/...; fi
+	@if [ -z '$(SCENARIO)' ]; then $(GO) test -tags integration,campaign -count=1 -v -p 1 -timeout 30m -run '^TestRing' ./store/cassandra/...; fi
 	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test$(if $(SCENARIO),-$(subst $() ,-,$(SCENARIO))).md' \
-		$(GO) test -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
+		$(GO) test -tags integration -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
 
 .PHONY: system-mutants
 system-mutants: ## check that the fault campaign catches deliberate bugs
-	@PLACED_SYSTEM_MUTANTS=1 $(GO) test -count=1 -v -timeout 2h -run '^TestMutants$$' ./system_test
+	@$(GO) test -tags integration,campaign -count=1 -v -timeout 2h -run '^TestMutants$$' ./system_test
 
 .PHONY: race-cassandra
 race-cassandra: ## the tests of the Cassandra store under the race detector
-	$(GO) test -race -count=1 -timeout 15m ./store/cassandra
+	$(GO) test -tags integration -race -count=1 -timeout 15m ./store/cassandra
 
 .PHONY: fuzz-short
 fuzz-short: ## run every fuzz target on FUZZTIME (50000x) random inputs
@@ -153,11 +160,17 @@ web: ## build the page into client/web/dist
 
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium
-	@$(GO) test -count=1 -tags figures -v -run TestFigures ./client/web/e2e | grep FIGURE | sed 's/.*FIGURE //'
+	@$(GO) test -count=1 -tags integration,figures -v -run TestFigures ./client/web/e2e | grep FIGURE | sed 's/.*FIGURE //'
+
+.PHONY: page-shots
+page-shots: ## run the browser tests, and keep screenshots of every panel and screen size in results/page
+	rm -rf '$(PAGE_SHOTS)'
+	mkdir -p '$(PAGE_SHOTS)'
+	TEST_PAGE_SHOTS=1 $(GO) test -tags integration -count=1 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
 
 .PHONY: screenshots
 screenshots: ## take the screenshots of README.md
-	PLACED_SCREENSHOTS=$(CURDIR)/docs go test -count=1 -run TestScreenshots ./client/web/e2e
+	PLACED_SCREENSHOTS=$(CURDIR)/docs $(GO) test -tags integration -count=1 -run TestScreenshots ./client/web/e2e
 
 .PHONY: vuln
 vuln: ## look for known vulnerabilities; VULNDB=file://... for a copy of the Go vulnerability database

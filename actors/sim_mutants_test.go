@@ -1,3 +1,5 @@
+//go:build integration
+
 package actors
 
 import (
@@ -102,7 +104,7 @@ var caught = regexp.MustCompile(`seed \d+: (\w+): .*`)
 // TestSimMutants breaks one rule at a time, and checks that the simulation notices. All mutants share one build.
 func TestSimMutants(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "mutants.exe")
-	build := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-overlay", writeMutants(t), "-o", program)
+	build := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-ldflags=-w", "-overlay", writeMutants(t), "-o", program)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the mutants: %v\n%s", err, out)
 	}

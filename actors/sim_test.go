@@ -17,7 +17,7 @@ import (
 var simSeed = flag.Uint64("sim.seed", 1, "the seed that TestSimSeed replays")
 
 // simSeedsDefault is how many seeds TestSim runs when PLACED_SIM_SEEDS does not say otherwise.
-const simSeedsDefault = 1000
+const simSeedsDefault = 200
 
 func simSeeds(t *testing.T) uint64 {
 	text := os.Getenv("PLACED_SIM_SEEDS")

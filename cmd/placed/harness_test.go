@@ -23,8 +23,14 @@ import (
 
 // This file has the helpers that run placed inside the test process.
 
-// TestMain runs the tests in a zone other than UTC, to expose accidental use of UTC.
+// TestMain runs the tests in a zone other than UTC, to expose accidental use of UTC. It removes the caller's PLACED_ variables, which
+// placed would obey or warn about.
 func TestMain(m *testing.M) {
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PLACED_") {
+			_ = os.Unsetenv(name)
+		}
+	}
 	zone, err := time.LoadLocation("Europe/Warsaw")
 	if err != nil {
 		panic(err)

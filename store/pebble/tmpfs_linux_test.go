@@ -1,3 +1,5 @@
+//go:build integration
+
 package pebble
 
 import (
@@ -23,8 +25,7 @@ func TestRealFullDisk(t *testing.T) {
 	const diskBytes, minFree = 24 << 20, 8 << 20
 	mount, ok := smalldisk.Mount(t, diskBytes)
 	if !ok {
-		t.Log("no permission to mount; only the simulated disk is tested")
-		return
+		t.Skip("no permission to mount a small disk: run the test as root")
 	}
 	c := testConfig(t, vfs.Default, filepath.Join(mount, "store"))
 	c.MemTableBytes, c.MinFreeBytes = 1<<20, minFree
