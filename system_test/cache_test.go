@@ -5,6 +5,7 @@ package system_test
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -20,13 +21,14 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/wire"
 )
 
 // Sizes of the tests with a cache in front.
 const (
 	cacheClients      = 200
-	cacheStorm        = 2 * time.Second
+	cacheRefreshes    = 3 // the crowd goes on until the node has got this many requests
 	cacheRequestsMax  = 2 // per second that may reach the node
 	cacheReadyTimeout = 30 * time.Second
 	cacheFreshTimeout = 20 * time.Second // until a placement shows; a second on a quiet machine
@@ -141,13 +143,14 @@ func (c *cache) testCrowd() {
 	go func() { placed <- c.paint(placing) }()
 	before, began := c.requests(), time.Now()
 	gate := make(chan struct{})
+	crowd, endCrowd := context.WithCancel(t.Context())
 	var clients sync.WaitGroup
 	var mu sync.Mutex // guards sent and failures
 	sent, failures := 0, []string{}
 	for i := range cacheClients {
 		clients.Go(func() {
 			<-gate
-			for round := 0; round < 3 || time.Since(began) < cacheStorm; round++ {
+			for round := 0; round < 3 || crowd.Err() == nil; round++ {
 				_, err := c.tryBoard(fmt.Sprintf("?nocache=%d-%d", i, round), kinds[i%len(kinds)]...)
 				mu.Lock()
 				sent++
@@ -159,6 +162,10 @@ func (c *cache) testCrowd() {
 		})
 	}
 	close(gate)
+	for end := began.Add(cacheClientsWait); c.requests()-before < cacheRefreshes && time.Now().Before(end); {
+		load.Sleep(crowd, scrapePause)
+	}
+	endCrowd()
 	clients.Wait()
 	took, requests := time.Since(began), c.requests()-before
 	close(placing)
@@ -166,8 +173,8 @@ func (c *cache) testCrowd() {
 	for _, failure := range failures {
 		t.Error(failure)
 	}
-	if most := cacheRequestsMax * math.Ceil(took.Seconds()); requests > most || requests < 1 {
-		t.Errorf("the node got %v requests in %v, want 1 to %v", requests, took, most)
+	if most := cacheRequestsMax * math.Ceil(took.Seconds()); requests > most || requests < cacheRefreshes {
+		t.Errorf("the node got %v requests in %v, want %d to %v", requests, took, cacheRefreshes, most)
 	}
 }
 

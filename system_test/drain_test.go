@@ -17,19 +17,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gorilla/websocket"
+
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/wire"
 )
-
-// probePause is the time between an answer and the prober's next placement.
-const probePause = time.Millisecond
 
 // TestTermInAStorm sends SIGTERM under load. The node must answer every placement that it records, if only with "unknown", and exit
 // with code 0. Sessions must continue on the next process without fetching the board again (I2, I8, I9).
 func TestTermInAStorm(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
+	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s") // so the prober nearly always waits for an answer
 	s := startStorm(t, n, singleNodeLoad())
 	p := startProber(t, s)
 	s.awaitEveryone()
@@ -124,12 +124,9 @@ func (h *heldRequest) finish() {
 type prober struct {
 	t        *testing.T
 	recorder *recorder
-	session  *client.Session
 	api      *client.API
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
-
-	answered chan struct{} // signals an answer on the websocket
 
 	mu         sync.Mutex      // guards the fields below
 	unanswered map[uint64]bool // by nonce
@@ -143,23 +140,22 @@ const (
 
 func startProber(t *testing.T, s *storm) *prober {
 	t.Helper()
-	p := &prober{t: t, recorder: s.recorder, api: s.node.api(), answered: make(chan struct{}, 1), unanswered: map[uint64]bool{}, answers: map[board.UserID]int{}}
+	p := &prober{t: t, recorder: s.recorder, api: s.node.api(), unanswered: map[uint64]bool{}, answers: map[board.UserID]int{}}
 	if _, err := p.api.Login(t.Context(), httpUser); err != nil {
 		t.Fatal(err)
 	}
-	p.session = s.dial(client.Options{Name: socketUser, Hooks: client.Hooks{
-		OnPlaced: func(o board.PlaceOutcome) {
-			p.recordAnswer(socketUser, o)
-			select {
-			case p.answered <- struct{}{}:
-			default:
-			}
-		},
-	}})
+	signedIn, err := s.node.api().Login(t.Context(), socketUser)
+	if err != nil {
+		t.Fatal(err)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p.cancel = cancel
 	t.Cleanup(p.stop)
-	p.done.Go(func() { p.overSocket(ctx) })
+	p.done.Go(func() {
+		for ; ctx.Err() == nil; load.Sleep(ctx, refusedPause) {
+			p.overSocket(ctx, signedIn.Token)
+		}
+	})
 	p.done.Go(func() { p.overHTTP(ctx) })
 	return p
 }
@@ -169,15 +165,43 @@ func (p *prober) stop() {
 	p.done.Wait()
 }
 
-func (p *prober) overSocket(ctx context.Context) {
+// overSocket places tiles on one connection, until the node says that it drains or closes the connection. It does not use client.Session,
+// which leaves a draining node at a random moment, even while it waits for an answer.
+func (p *prober) overSocket(ctx context.Context, token string) {
+	dialer := websocket.Dialer{Subprotocols: []string{client.Subprotocol}}
+	socket, _, err := dialer.DialContext(ctx, "ws://"+hostOf(p.api.URL)+"/api/v1/ws", http.Header{"Authorization": {"Bearer " + token}})
+	if err != nil {
+		return // the node is down
+	}
+	defer socket.Close()
 	for ctx.Err() == nil {
+		_ = socket.SetReadDeadline(time.Now().Add(waitTimeout))
 		nonce, at, colour := p.placement(socketUser)
-		_ = p.session.PlaceAs(0, nonce, at, colour) // a placement that was not sent stays unanswered
-		select {
-		case <-p.answered:
-			load.Sleep(ctx, probePause)
-		case <-time.After(retryAfter):
-		case <-ctx.Done():
+		place := &wire.Place{Nonce: nonce, X: at.X, Y: at.Y, Colour: int(colour)}
+		if socket.WriteMessage(websocket.BinaryMessage, wire.AppendClient(nil, place)) != nil {
+			return
+		}
+		if o, ok := p.readAnswer(socket, nonce); !ok || o.Code == board.CodeDraining {
+			return
+		}
+	}
+}
+
+// readAnswer records answers until it reads one with this nonce. It returns false if the connection ends first.
+func (p *prober) readAnswer(socket *websocket.Conn, nonce uint64) (board.PlaceOutcome, bool) {
+	for {
+		_, payload, err := socket.ReadMessage()
+		if err != nil {
+			return board.PlaceOutcome{}, false
+		}
+		m, err := wire.DecodeServer(payload)
+		if err != nil {
+			p.t.Errorf("a message of the node: %v", err)
+		}
+		if answer, ok := m.(*wire.Placed); ok {
+			if p.recordAnswer(socketUser, answer.PlaceOutcome); answer.Nonce == nonce {
+				return answer.PlaceOutcome, true
+			}
 		}
 	}
 }
@@ -196,7 +220,9 @@ func (p *prober) overHTTP(ctx context.Context) {
 		nonce, at, colour := p.placement(httpUser)
 		o, err := p.api.PostPlacement(context.Background(), fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
 		p.requestDone(nonce, at, colour, o, err)
-		load.Sleep(ctx, probePause)
+		if err != nil {
+			load.Sleep(ctx, refusedPause)
+		}
 	}
 }
 

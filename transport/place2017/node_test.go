@@ -59,7 +59,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	cfg.Listen, cfg.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
 	cfg.EmbedOrigins = []string{"https://embed.example"}
 	cfg.AdminToken, cfg.SessionKey, cfg.Web = adminToken, []byte("a-session-key-for-tests-of-32-by"), web.FS()
-	cfg.DrainNotice, cfg.DrainMove, cfg.Linger = 2*time.Second, 100*time.Millisecond, 500*time.Millisecond
+	cfg.DrainMove, cfg.Linger = 100*time.Millisecond, 500*time.Millisecond
 	names, err := invites.Open(t.Context(), invites.Config{Store: mem.New(), SignIn: string(cfg.Auth), Log: log})
 	if err != nil {
 		t.Fatal(err)

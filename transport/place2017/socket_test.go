@@ -256,12 +256,11 @@ func TestDrawRect(t *testing.T) {
 	}
 }
 
-// A resize or an operator's request sends a refresh. A drain closes sessions and refuses new ones.
+// A resize or an operator's request sends a refresh. A drain closes sessions. TestDrain2017 in transport/ checks that it
+// refuses new ones.
 func TestRefreshAndDrain(t *testing.T) {
 	n := startNode(t, nil)
-	b := n.bot()
-	address := b.config("")["place_websocket_url"].(string)
-	l := b.listen()
+	l := n.bot().listen()
 	n.change(func(s *board.Settings) { s.Width = 1100 })
 	if m := l.next(); m.Type != "refresh" {
 		t.Errorf("got %+v", m)
@@ -279,7 +278,6 @@ func TestRefreshAndDrain(t *testing.T) {
 	}
 	drained := make(chan error, 1)
 	go func() { drained <- n.server.Drain(t.Context()) }()
-	eventually(t, "new sessions are refused", func() bool { return upgradeStatus(t, address) == http.StatusGone })
 	l.wantClose(1012)
 	if err := <-drained; err != nil {
 		t.Error(err)
