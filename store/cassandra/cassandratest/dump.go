@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"compress/gzip"
 	"io"
+	"net"
 	"os"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/gocql/gocql"
 )
+
+// loadWaitMax limits the time to run all statements of a dump.
+const loadWaitMax = 2 * time.Minute
 
 // LoadKeyspace creates a keyspace on the shared node from a gzipped dump, and returns its name. The dump has one CQL statement on each
 // line, with $KEYSPACE in place of the name. Lines that begin with "--" are comments.
@@ -28,16 +30,18 @@ func LoadKeyspace(t testing.TB, path string) string {
 	must(err)
 	dump, err := io.ReadAll(unzip)
 	must(err)
-	cluster := gocql.NewCluster(SharedAddr(t))
-	cluster.ProtoVersion, cluster.Timeout, cluster.ConnectTimeout = 4, time.Minute, time.Minute
-	session, err := cluster.CreateSession()
-	must(err)
-	defer session.Close()
 	keyspace := NewKeyspace()
-	for statement := range strings.Lines(strings.ReplaceAll(string(dump), "$KEYSPACE", keyspace)) {
-		if !strings.HasPrefix(statement, "--") {
-			must(session.Query(statement).WithContext(t.Context()).Exec())
+	must(probe{addr: SharedAddr(t)}.withConn(t.Context(), func(conn net.Conn) error {
+		must(conn.SetDeadline(time.Now().Add(loadWaitMax)))
+		for statement := range strings.Lines(strings.ReplaceAll(string(dump), "$KEYSPACE", keyspace)) {
+			if strings.HasPrefix(statement, "--") {
+				continue
+			}
+			reply, err := query(conn, statement, consistencyOne)
+			must(err)
+			must(reply.want(opResult))
 		}
-	}
+		return nil
+	}))
 	return keyspace
 }
