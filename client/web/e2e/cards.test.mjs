@@ -108,15 +108,28 @@ check("a queued tile can be replaced and cancelled", async () => {
 });
 
 check("the end of the cooldown is not announced on a frozen board", async () => {
-  const page = await open(DESKTOP, "patient", (p) => p.clock.install());
-  await recordAnnouncements(page);
+  const page = await open(DESKTOP, "patient", (p) => p.addInitScript(() => {
+    // The test runs the countdown's timer at a later time, in one step, so no message can come between. 250 is TICK_MS of countdowns.ts.
+    const { setInterval } = window;
+    const ticks = [];
+    window.setInterval = (fn, ms) => (ms === 250 && ticks.push(fn), setInterval(fn, ms));
+    window.tickLater_ = (laterMs) => {
+      const at = performance.now() + laterMs;
+      performance.now = () => at;
+      for (const tick of ticks.slice()) tick();
+      delete performance.now;
+      return document.getElementById("spoken").textContent;
+    };
+  }));
+  const spokenAfterCooldown = () => page.evaluate((ms) => window.tickLater_(ms), COOLDOWN_MS + 1000);
   await placeAs("patient", 240, 740, 5);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   await settings({ frozen: true });
   await page.waitForSelector('#timer[data-state="frozen"]', WAIT);
-  await page.clock.fastForward(COOLDOWN_MS + 1000); // the page's countdown ticks once, at the new time
-  assert.deepEqual(await page.evaluate(() => window.announced_.filter((words) => /ready/.test(words))), []);
+  assert.doesNotMatch(await spokenAfterCooldown(), /ready/);
   await settings({ frozen: false });
+  await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
+  assert.match(await spokenAfterCooldown(), /ready/, "an open board announces it");
   await page.context().close();
 });
 

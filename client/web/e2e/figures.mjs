@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { chromium } from "playwright-core";
 import { launchOptions } from "./chromium.mjs";
 import { startFakeNode } from "./fake-node.mjs";
-import { DESKTOP, goTo, open, placeAs } from "./harness.mjs";
+import { ANIMATED, DESKTOP, goTo, open, placeAs } from "./harness.mjs";
 import { waitPainted, workerOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;
@@ -171,7 +171,7 @@ test("figures", { timeout: 170_000 }, async () => {
   const loads = [];
   for (let i = 0; i < LOADS; i++) loads.push(await load(browser));
   await browser.close();
-  const page = await open(DESKTOP, "", (p) => p.addInitScript(watch));
+  const page = await open({ ...DESKTOP, ...ANIMATED }, "", (p) => p.addInitScript(watch));
   await goTo(page, 500, 500);
   const waits = [];
   for (let i = 0; i < 12; i++) {
