@@ -103,7 +103,7 @@ race-build:
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -timeout 15m $(TESTFLAGS) $(racing)
+		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(racing)
 
 .PHONY: system-test
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
