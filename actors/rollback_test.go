@@ -30,6 +30,7 @@ func (n *node) paint(user string, nonce uint64, x, y int, colour board.Colour) {
 
 func (n *node) rollBack(j board.Job) board.Job {
 	n.t.Helper()
+	<-time.After(300 * time.Millisecond) // the dry run draws on the feed's copy, which may get a tile just after its acceptance
 	plan, err := n.PlanRollback(n.t.Context(), j)
 	if err != nil {
 		n.t.Fatal(err)
