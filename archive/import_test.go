@@ -73,7 +73,7 @@ func dumpStore(t *testing.T, st store.Store) (out []string) {
 		out = append(out, fmt.Sprintf("snapshot %d %x", s.Version, s.Data))
 	}
 	for shard := range board.UserShards {
-		for r, err := range st.Rows(t.Context(), store.Shard(shard)) {
+		for r, err := range st.Rows(t.Context(), store.Shard(shard), "") {
 			if err != nil {
 				t.Fatal(err)
 			}

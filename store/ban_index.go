@@ -109,7 +109,7 @@ func readBanIndex(ctx context.Context, st Journals) (users map[board.UserID]bool
 // ScanBans reads all rows of a shard and returns their bans, including lifted ones. After an error it returns those that it has read.
 func ScanBans(ctx context.Context, st Store, shard Partition) (map[board.UserID]Ban, error) {
 	bans := map[board.UserID]Ban{}
-	for row, err := range st.Rows(ctx, shard) {
+	for row, err := range st.Rows(ctx, shard, "") {
 		if err != nil {
 			return bans, fmt.Errorf("%v: %w", shard, err)
 		}

@@ -16,9 +16,9 @@ import (
 // scanCountingStore also counts the rows of scans.
 type scanCountingStore struct{ storetest.CountingStore }
 
-func (c *scanCountingStore) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
+func (c *scanCountingStore) Rows(ctx context.Context, p store.Partition, after string) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
-		for row, err := range c.Store.Rows(ctx, p) {
+		for row, err := range c.Store.Rows(ctx, p, after) {
 			if c.Reads++; !yield(row, err) {
 				return
 			}

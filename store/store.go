@@ -190,8 +190,8 @@ type Store interface {
 	Head(ctx context.Context, p Partition) (Head, error)
 	// Row returns a shard's row, linearizable with commits, or ErrNotFound.
 	Row(ctx context.Context, p Partition, key string) ([]byte, error)
-	// Rows yields a shard's rows by ascending key. The scan may see commits that are made while it runs.
-	Rows(ctx context.Context, p Partition) iter.Seq2[Row, error]
+	// Rows yields the rows whose keys are greater than after, by ascending key. The scan may see commits that are made while it runs.
+	Rows(ctx context.Context, p Partition, after string) iter.Seq2[Row, error]
 	// Journal yields a journal's commits with versions >= from, ascending and without gap, up to the newest at the call.
 	Journal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error]
 

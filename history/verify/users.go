@@ -99,7 +99,7 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 
 // checkRows compares each user's row with the journals. The row must be at the newest turn or later.
 func (c *userCheck) checkRows(ctx context.Context, shard int) error {
-	for row, err := range c.store.Rows(ctx, store.Shard(shard)) {
+	for row, err := range c.store.Rows(ctx, store.Shard(shard), "") {
 		if err != nil {
 			return fmt.Errorf("%v: %w", store.Shard(shard), err)
 		}

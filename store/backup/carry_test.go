@@ -142,7 +142,7 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 		t.Errorf("the list lacks a ban that was carried over (%v)", err)
 	}
 	crowd := 0
-	for row, err := range st.Rows(t.Context(), store.Shard(7)) {
+	for row, err := range st.Rows(t.Context(), store.Shard(7), "") {
 		if err != nil {
 			t.Fatal(err)
 		}

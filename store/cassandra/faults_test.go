@@ -163,7 +163,7 @@ func (o *rivalOwners) stored(t *testing.T, s *Store) map[uint64]string {
 		return out
 	}
 	last := ""
-	for r, err := range s.Rows(t.Context(), o.p) {
+	for r, err := range s.Rows(t.Context(), o.p, "") {
 		if err != nil {
 			t.Fatal(err)
 		}

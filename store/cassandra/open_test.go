@@ -154,7 +154,7 @@ func TestStatementsNameTheirKeyspace(t *testing.T) {
 	s := mustOpen(t, cfg)
 	mustApply(t, s, shardCommit(1, 1, 1, store.Row{Key: "ada", Value: []byte("1")}))
 	mustApply(t, s, blockCommit(2, 1, 1))
-	for range s.Rows(t.Context(), store.Shard(1)) {
+	for range s.Rows(t.Context(), store.Shard(1), "") {
 	}
 	_, errBlocks := s.Blocks(t.Context())
 	errPut := s.PutSnapshot(t.Context(), 2, store.Snapshot{Version: 1, Data: []byte("image")})

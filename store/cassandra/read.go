@@ -33,13 +33,13 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 }
 
 // Rows implements store.Store.
-func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
+func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
 		if !p.Valid() || p.IsJournal() {
 			yield(store.Row{}, fmt.Errorf("cassandra: rows of %s: %w", p, store.ErrInvalid))
 			return
 		}
-		for after := ""; ; {
+		for after := after; ; {
 			page, err := s.shardPage(ctx, p, after)
 			if err != nil {
 				yield(store.Row{}, err)

@@ -137,7 +137,7 @@ func TestReadsFail(t *testing.T) {
 	if _, err := s.Head(t.Context(), store.Shard(1)); !errors.Is(err, errDown) {
 		t.Fatalf("head: %v", err)
 	}
-	for _, err := range s.Rows(t.Context(), store.Shard(1)) {
+	for _, err := range s.Rows(t.Context(), store.Shard(1), "") {
 		if !errors.Is(err, errDown) {
 			t.Fatalf("rows: %v", err)
 		}
@@ -160,7 +160,7 @@ func TestCancelledScanReportsTheError(t *testing.T) {
 	var rowsErr, journalErr error
 	rowsCtx, cancelRows := context.WithCancel(t.Context())
 	defer cancelRows()
-	for _, rowsErr = range s.Rows(rowsCtx, store.Shard(0)) {
+	for _, rowsErr = range s.Rows(rowsCtx, store.Shard(0), "") {
 		cancelRows()
 	}
 	journalCtx, cancelJournal := context.WithCancel(t.Context())

@@ -207,13 +207,16 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 }
 
 // Rows yields a shard's rows by ascending key.
-func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
+func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
 		if err := s.runScript(ctx, Call{Op: OpRows, Partition: p}); err != nil {
 			yield(store.Row{}, err)
 			return
 		}
 		for _, r := range s.data.Rows(p) {
+			if r.Key <= after {
+				continue
+			}
 			r.Value = slices.Clone(r.Value)
 			if err := ctx.Err(); !yield(r, err) || err != nil {
 				return

@@ -169,7 +169,7 @@ func checkJournal(s *Store, p store.Partition, version uint64) error {
 
 func checkRows(s *Store, p store.Partition, version uint64) error {
 	n := uint64(0)
-	for r, err := range s.Rows(background, p) {
+	for r, err := range s.Rows(background, p, "") {
 		if err != nil {
 			return err
 		}

@@ -144,9 +144,9 @@ func (s *Store) Row(ctx context.Context, id store.Partition, key string) ([]byte
 }
 
 // Rows yields a shard's rows page by page; no lock is held while the caller looks at them.
-func (s *Store) Rows(ctx context.Context, id store.Partition) iter.Seq2[store.Row, error] {
+func (s *Store) Rows(ctx context.Context, id store.Partition, after string) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
-		from := rowKey(id, "")
+		from := append(rowKey(id, after), 0)
 		for {
 			page, err := s.rowsPage(ctx, id, from)
 			if err != nil {

@@ -150,7 +150,7 @@ func TestRowsPageIsConsistent(t *testing.T) {
 	p := store.Shard(1)
 	mustCommit(t, s, testCommit(p, 1, 1, 0))
 	seen := 0
-	for range s.Rows(t.Context(), p) {
+	for range s.Rows(t.Context(), p, "") {
 		mustCommit(t, s, testCommit(p, uint64(seen+2), 1, 0)) // a scan must not block commits
 		seen++
 	}

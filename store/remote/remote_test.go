@@ -47,7 +47,7 @@ func TestRowsOfSeveralPages(t *testing.T) {
 	}
 	s, _ := connect(mem.NewShared(core))
 	read := 0
-	for row, err := range s.Rows(t.Context(), store.Shard(0)) {
+	for row, err := range s.Rows(t.Context(), store.Shard(0), "") {
 		if err != nil || row.Key != fmt.Sprintf("%04d", read) {
 			t.Fatalf("row %d: %q, %v", read, row.Key, err)
 		}
@@ -111,7 +111,7 @@ func TestScansAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, server := connect(mem.New())
 		scan := func() error {
-			for _, err := range s.Rows(t.Context(), store.Shard(0)) {
+			for _, err := range s.Rows(t.Context(), store.Shard(0), "") {
 				return err
 			}
 			return nil

@@ -11,7 +11,7 @@ import (
 const (
 	// journalPageBytes ends a page of a journal. An export holds one page of every block in memory.
 	journalPageBytes = 64 << 10
-	// rowsPageBytes ends a page of rows. It is large because each page has to skip the rows of all earlier ones.
+	// rowsPageBytes ends a page of rows.
 	rowsPageBytes = 1 << 20
 	// scansMax is how many pages of scans can be requested at once. One is read while the others wait. More get store.ErrBusy.
 	scansMax = 64
@@ -106,17 +106,15 @@ func (s *Server) run(ctx context.Context, q *request) (r reply, err error) {
 
 func (s *Server) rowsPage(ctx context.Context, q *request) (page reply, _ error) {
 	size := 0
-	for row, err := range s.store.Rows(ctx, q.Partition) {
+	for row, err := range s.store.Rows(ctx, q.Partition, q.Key) {
 		if err != nil {
 			return page, err
 		}
 		if page.More = size >= rowsPageBytes; page.More {
 			break
 		}
-		if row.Key > q.Key {
-			page.Rows = append(page.Rows, row)
-			size += len(row.Key) + len(row.Value)
-		}
+		page.Rows = append(page.Rows, row)
+		size += len(row.Key) + len(row.Value)
 	}
 	return page, nil
 }

@@ -98,9 +98,9 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 }
 
 // Rows implements store.Store.
-func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
+func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
-		next := request{Method: methodRows, Partition: p}
+		next := request{Method: methodRows, Partition: p, Key: after}
 		for {
 			page, err := s.call(ctx, next)
 			for _, row := range page.Rows {

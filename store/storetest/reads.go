@@ -62,8 +62,14 @@ func testRows(t *testing.T, o Opener) {
 		wantNoRow(t, s, p, "nobody")
 		wantNoRow(t, s, p, "zz other")
 		wantNoRow(t, s, store.Shard(1), "a")
+		for r, err := range s.Rows(t.Context(), p, keys[700]) {
+			if r.Key != keys[701] || err != nil {
+				t.Fatalf("the first row after %q: %q, %v; want %q", keys[700], r.Key, err, keys[701])
+			}
+			break
+		}
 		seen := 0
-		for range s.Rows(t.Context(), p) { // a reader may stop in the middle
+		for range s.Rows(t.Context(), p, "") { // a reader may stop in the middle
 			if seen++; seen == 3 {
 				break
 			}
@@ -299,7 +305,7 @@ func testContext(t *testing.T, o Opener) {
 	}
 	mustApply(t, s, shardCommit(1, 1, 2, store.Row{Key: "ada", Value: []byte("1")}))
 	mustApply(t, s, blockCommit(0, 1, 2))
-	for r, err := range s.Rows(ctx, p) {
+	for r, err := range s.Rows(ctx, p, "") {
 		if !errors.Is(err, context.Canceled) {
 			t.Fatalf("rows with a cancelled context: %v, %v", r, err)
 		}
@@ -326,7 +332,7 @@ func testClosed(t *testing.T, o Opener) {
 	if _, err := s.Head(t.Context(), store.Shard(1)); !errors.Is(err, store.ErrClosed) {
 		t.Fatalf("head of a closed store: got %v, want ErrClosed", err)
 	}
-	for _, err := range s.Rows(t.Context(), store.Shard(1)) {
+	for _, err := range s.Rows(t.Context(), store.Shard(1), "") {
 		if !errors.Is(err, store.ErrClosed) {
 			t.Fatalf("rows of a closed store: got %v, want ErrClosed", err)
 		}

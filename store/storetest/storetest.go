@@ -179,7 +179,7 @@ func wantNoRow(t testing.TB, s store.Store, p store.Partition, key string) {
 func allRows(t testing.TB, s store.Store, p store.Partition) []store.Row {
 	t.Helper()
 	var out []store.Row
-	for r, err := range s.Rows(t.Context(), p) {
+	for r, err := range s.Rows(t.Context(), p, "") {
 		if err != nil {
 			t.Fatalf("rows of %s: %v", p, err)
 		}

@@ -127,7 +127,7 @@ func (o *Operator) clip(r board.Rect) (board.Rect, error) {
 // jobRows reads the rows of all jobs of the board.
 func (o *Operator) jobRows(ctx context.Context) ([]store.Row, error) {
 	var rows []store.Row
-	for row, err := range o.node.Store.Rows(ctx, store.Shard(board.OpsShard)) {
+	for row, err := range o.node.Store.Rows(ctx, store.Shard(board.OpsShard), "") {
 		if err != nil {
 			return nil, fmt.Errorf("actors: read the jobs: %w", err)
 		}

@@ -98,7 +98,7 @@ func (o *Operator) FindUsers(ctx context.Context, match func(board.UserID) bool,
 		seen[user] = true
 	}
 	for shard := range board.UserShards {
-		for row, err := range o.node.Store.Rows(ctx, store.Shard(shard)) {
+		for row, err := range o.node.Store.Rows(ctx, store.Shard(shard), "") {
 			if err != nil {
 				return nil, fmt.Errorf("actors: find users: %w", err)
 			}

@@ -38,7 +38,7 @@ func (s *Calls) loadShard(index int, generation uint64) user.ShardLoaded {
 // loadRows adds the rows that a shard needs to start: those of the users in its outbox, or all jobs for the ops shard.
 func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head, loaded *user.ShardLoaded) error {
 	if p.Index == board.OpsShard {
-		for row, err := range s.node.Store.Rows(ctx, p) {
+		for row, err := range s.node.Store.Rows(ctx, p, "") {
 			if err != nil {
 				return err
 			}
