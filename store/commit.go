@@ -17,6 +17,8 @@ func (p Partition) Valid() bool {
 		return board.BlockID(p.Index).Valid()
 	case ClassSettings, ClassPeople, ClassBanIndex:
 		return p.Index == 0
+	case ClassClaims:
+		return p == Claims(uint8(p.Index-claimsFirst))
 	}
 	return false
 }

@@ -31,12 +31,13 @@ const (
 
 	ClassCheckpoints Class = 5 // a journal of a block's past states, derived from the block's journal
 	ClassBanIndex    Class = 6 // a journal of users for whom a ban was requested; their rows say whether it applies
+	ClassClaims      Class = 7 // rows with the names that players have claimed (package people)
 )
 
 // Partition identifies a part of the store with a version of its own, which only conditional commits change.
 type Partition struct {
 	Class Class
-	Index uint16 // shard 0..64, board.BlockID, or 0
+	Index uint16 // shard 0..64, board.BlockID, claims 256..511, or 0
 }
 
 // Shard returns the partition of a shard.
@@ -50,6 +51,12 @@ func Settings() Partition { return Partition{Class: ClassSettings} }
 
 // People returns the partition of package people.
 func People() Partition { return Partition{Class: ClassPeople} }
+
+// claimsFirst is the lowest index of ClassClaims. The stores find rows by index alone, so these indexes must differ from the shards'.
+const claimsFirst = 256
+
+// Claims returns one of the 256 partitions with players' claims.
+func Claims(n uint8) Partition { return Partition{ClassClaims, claimsFirst + uint16(n)} }
 
 // Checkpoints returns the partition with the past states of a block.
 func Checkpoints(id board.BlockID) Partition { return Partition{ClassCheckpoints, uint16(id)} }
@@ -72,6 +79,8 @@ func (p Partition) String() string {
 		return "checkpoints/" + Block(board.BlockID(p.Index)).String()
 	case ClassBanIndex:
 		return "bans"
+	case ClassClaims:
+		return fmt.Sprintf("claims/%d", int(p.Index)-claimsFirst)
 	}
 	return fmt.Sprintf("class%d/%d", p.Class, p.Index)
 }
@@ -188,7 +197,7 @@ type Store interface {
 	Commit(ctx context.Context, c *Commit) (Result, error)
 	// Head returns the newest head of a partition, linearizable with commits; the zero Head when there is none.
 	Head(ctx context.Context, p Partition) (Head, error)
-	// Row returns a shard's row, linearizable with commits, or ErrNotFound.
+	// Row returns a row of a partition that is no journal, linearizable with commits, or ErrNotFound.
 	Row(ctx context.Context, p Partition, key string) ([]byte, error)
 	// Rows yields the rows whose keys are greater than after, by ascending key. The scan may see commits that are made while it runs.
 	Rows(ctx context.Context, p Partition, after string) iter.Seq2[Row, error]

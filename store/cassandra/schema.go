@@ -42,7 +42,7 @@ var tables = []table{
 		added:   []string{"serial_consistency"},
 	},
 	{
-		name:    "shards", // a row for each user or job, replaced in place
+		name:    "shards", // a row for each user or job, replaced in place; from shard 256 on, the rows of store.Claims
 		columns: "shard int, key text, head_version bigint static, head blob static, value blob, PRIMARY KEY (shard, key)",
 	},
 	{

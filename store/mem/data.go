@@ -242,7 +242,7 @@ func (c *Data) Rival(p store.Partition, owner store.Owner, attempt uint64) *stor
 			value = j[0].Value
 		}
 		out.Rows = []store.Row{{Value: value}}
-	case store.ClassShard:
+	case store.ClassShard, store.ClassClaims:
 	default:
 		panic(fmt.Sprintf("mem: rival for %s", p))
 	}

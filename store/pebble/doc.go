@@ -22,7 +22,7 @@
 //
 //	'm'                                   the board: store.Meta as JSON
 //	'h' class(1) index(2)                 a partition's head, see appendHead
-//	'r' index(2) key                      a shard's row, as it was given
+//	'r' index(2) key                      a row of a shard or of claims, as it was given
 //	'j' class(1) index(2) version(8)      a journal's entry, as it was given
 //	's' block(2) slot(1)                  a block's snapshot in slot 0 or 1: CRC-32C over key and rest (4), version (8), data
 //

@@ -78,7 +78,7 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 	err := b.Set(headKey(c.Partition), appendHead(make([]byte, 0, encodedHeadMax+len(c.Head.State)), &c.Head), nil)
 	for i := 0; i < len(c.Rows) && err == nil; i++ {
 		key := journalKey(c.Partition, c.Head.Version)
-		if c.Partition.Class == store.ClassShard {
+		if !c.Partition.IsJournal() {
 			key = rowKey(c.Partition, c.Rows[i].Key)
 		}
 		err = b.Set(key, c.Rows[i].Value, nil)
