@@ -10,15 +10,18 @@ const (
 	ActionRole    ActionKind = "role"
 	ActionRoomOn  ActionKind = "room_on"
 	ActionRoomOff ActionKind = "room_off"
+	ActionRename  ActionKind = "rename"
+	ActionErase   ActionKind = "erase"
+	ActionNewLink ActionKind = "new_link"
 )
 
-// Action is an entry of the moderators' log: a host or an operator changed invites, a role or the room code.
+// Action is an entry of the moderators' log: somebody changed invites, a player, a role or the room code.
 // The room code is a shared password that new players need to join.
 type Action struct {
 	Kind    ActionKind
 	AtMs    int64 // Unix milliseconds
 	By, Why string
 	Count   int    // how many entries changed
-	Name    UserID // the name on the first of these entries, if it has one
+	Name    UserID // the user of the first of these entries, if it has one
 	Role    Role   // with ActionRole: the new role
 }

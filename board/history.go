@@ -17,6 +17,8 @@ type HistoryItem struct {
 	AtMs     int64  `json:"at_ms"`
 	Kind     string `json:"kind"`
 	Sequence uint64 `json:"sequence"` // the placement's number in its chunk
+
+	DisplayName Name `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 }
 
 // HistoryCursor says where the next page of a history starts. Histories are read from newest to oldest.
@@ -53,4 +55,6 @@ type TileDetails struct {
 	AtMs     int64  `json:"at_ms,omitempty"`
 	Kind     string `json:"kind,omitempty"`
 	Sequence uint64 `json:"sequence,omitempty"` // the placement's number in its chunk
+
+	DisplayName Name `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 }

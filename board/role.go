@@ -23,7 +23,7 @@ func (r Role) Includes(needed Role) bool {
 // An impostor could have taken the name of a future moderator. So if the name is in use and gets its first role, the request must say
 // who is meant: it must set Existing or NewLink.
 type RoleRequest struct {
-	Name      UserID `json:"name"`
+	Name      UserID `json:"name"` // may be as long as a Name
 	Role      Role   `json:"role"`
 	Existing  bool   `json:"existing,omitempty"`   // the person who has the name now gets the role
 	NewLink   bool   `json:"new_link,omitempty"`   // issue a new sign-in link for the name; revoke the old link and its sign-ins

@@ -9,7 +9,10 @@ import (
 	"unicode/utf8"
 )
 
-// UserID is a user's name: 1 to 48 bytes of UTF-8. IDs are compared byte by byte, so "Ada" and "ada" are different IDs.
+// UserID identifies a user for ever: 1 to 48 bytes of UTF-8. IDs are compared byte by byte, so "Ada" and "ada" are different IDs.
+// An ID is either the user's first name, or generated ("anon-" and 16 letters and digits).
+//
+// Only nodes see IDs. In everything that they send to clients, a field of this type holds the user's current name (Name.Short).
 type UserID string
 
 // UserBytesMax is the longest user name in bytes of UTF-8.
@@ -25,13 +28,22 @@ var (
 // ParseUserID validates a user name. It rejects control and format characters, except the joiners that some scripts
 // need. It allows only plain and wide spaces, and not at either end. An error that wraps ErrUserLong says how much too long the name is.
 func ParseUserID(name string) (UserID, error) {
+	if len(name) > UserBytesMax && utf8.ValidString(name) {
+		return "", userTooLongError(name)
+	}
+	if err := checkCharacters(name); err != nil {
+		return "", err
+	}
+	return UserID(name), nil
+}
+
+// checkCharacters returns ErrUserEmpty or ErrUserChars unless the text can be an ID or a name, whatever its length.
+func checkCharacters(name string) error {
 	switch {
 	case name == "":
-		return "", ErrUserEmpty
+		return ErrUserEmpty
 	case !utf8.ValidString(name):
-		return "", ErrUserChars
-	case len(name) > UserBytesMax:
-		return "", userTooLongError(name)
+		return ErrUserChars
 	}
 	for i, r := range name {
 		first, last := i == 0, i+utf8.RuneLen(r) == len(name)
@@ -39,18 +51,18 @@ func ParseUserID(name string) (UserID, error) {
 		case '\u3000': // the wide space of Chinese and Japanese
 		case '\u200c', '\u200d': // zero-width non-joiner and joiner
 			if first {
-				return "", ErrUserChars
+				return ErrUserChars
 			}
 		default:
 			if !unicode.IsPrint(r) {
-				return "", ErrUserChars
+				return ErrUserChars
 			}
 		}
 		if (first || last) && unicode.IsSpace(r) {
-			return "", ErrUserChars
+			return ErrUserChars
 		}
 	}
-	return UserID(name), nil
+	return nil
 }
 
 // userTooLongError returns an ErrUserLong that says how many bytes and trailing characters to remove.
