@@ -98,7 +98,7 @@ func benchmarkPlace(b *testing.B, st store.Store) {
 	players := make([]*player, 2000)
 	for i := range players {
 		players[i] = &player{sys: sys, answered: &answered, refused: &refused, limit: int64(b.N), done: done, turn: 1}
-		players[i].id = sys.Sessions.Connect(players[i], board.UserID(fmt.Sprintf("user-%d", i)))
+		players[i].id = sys.Sessions.Connect(players[i], board.UserID(fmt.Sprintf("user-%d", i)), "")
 	}
 	b.ReportAllocs()
 	b.ResetTimer()

@@ -88,7 +88,7 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		for i := range 20 {
 			userID := fmt.Sprintf("user-%d", i)
 			conns[userID] = &recordingConn{}
-			b.node.Connect(conns[userID], board.UserID(userID))
+			b.node.Connect(conns[userID], board.UserID(userID), board.Name(userID))
 		}
 		waitForAll := func(what string, match func(wire.ServerMessage) bool) {
 			t.Helper()

@@ -38,7 +38,7 @@ func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 	withNode(t, mem.New(), nil, func(n *testNode) {
 		crowd := make([]slowConn, 2*feed.PaceAboveViewers*len(n.router.Local.Subscribers))
 		for i := range crowd {
-			n.Receive(n.Connect(&crowd[i], ""), &wire.Subscribe{Whole: true})
+			n.Receive(n.Connect(&crowd[i], "", ""), &wire.Subscribe{Whole: true})
 		}
 		healthy := &crowd[1] // it has another subscriber than crowd[0]
 		placeAndSee := func(user string) {

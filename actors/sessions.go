@@ -23,11 +23,12 @@ type Sessions struct {
 }
 
 // Connect hands a connection to a subscriber and returns the ID of the new session. An empty userID is a spectator.
-func (s *Sessions) Connect(conn wire.Conn, userID board.UserID) wire.SessionID {
+// The name is only for the session's Hello.
+func (s *Sessions) Connect(conn wire.Conn, userID board.UserID, name board.Name) wire.SessionID {
 	id := s.router.NewSessionID()
 	s.users.add(id, userID)
 	s.node.Online.Add(userID)
-	s.router.ToSubscriber(s.router.SubscriberOf(id), feed.SessionOpened{Session: id, Conn: conn, User: userID})
+	s.router.ToSubscriber(s.router.SubscriberOf(id), feed.SessionOpened{Session: id, Conn: conn, User: userID, Name: name})
 	return id
 }
 

@@ -236,7 +236,7 @@ type simBody struct{ body []byte }
 func (s *simSession) open() {
 	w := s.c.w
 	s.conn = &simConn{s: s}
-	s.id = s.n.sys.Sessions.Connect(s.conn, s.c.id)
+	s.id = s.n.sys.Sessions.Connect(s.conn, s.c.id, board.Name(s.c.id))
 	s.mailbox = w.newMailbox(nil, fmt.Sprintf("%s/session%d of %s", s.n.node.Address, s.id, s.c.id), s.receive)
 }
 

@@ -134,7 +134,7 @@ func TestReadsForNewSessionsAreBounded(t *testing.T) {
 			n.store.ReadRow(n.router.Local.Feed, 0, "bob", func(user.RowRead) any { return struct{}{} }) // the feed ignores the result
 		}
 		for range 10 {
-			id := n.Connect(&recordingConn{}, "alice")
+			id := n.Connect(&recordingConn{}, "alice", "alice")
 			synctest.Wait()
 			n.Disconnect(id)
 		}
@@ -148,8 +148,8 @@ func TestReadsForNewSessionsAreBounded(t *testing.T) {
 func TestIdleUsersKeepTheirSessions(t *testing.T) {
 	withNode(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *testNode) {
 		conn := &recordingConn{}
-		id := n.Connect(conn, "alice")
-		other := n.Connect(&recordingConn{}, "alice")
+		id := n.Connect(conn, "alice", "alice")
+		other := n.Connect(&recordingConn{}, "alice", "alice")
 		eventually(t, "the session receives its turn", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		})

@@ -260,7 +260,7 @@ type stageSession struct {
 // connect opens a session. The user called viewer also subscribes to the board.
 func (s *stage) connect(userID board.UserID, n *stageNode) {
 	session := &stageSession{node: n, user: userID}
-	session.id = n.sys.Sessions.Connect(session, userID)
+	session.id = n.sys.Sessions.Connect(session, userID, board.Name(userID))
 	s.sessions[string(userID)] = session
 	if userID == "viewer" {
 		n.sys.Sessions.Receive(session.id, &wire.Subscribe{Whole: true})

@@ -41,6 +41,8 @@ type ExportConfig struct {
 	Format Format
 	Span   history.Span
 	Names  bool // export real names instead of pseudonyms
+	// NameOf returns a user's current name, for Names. If it is nil, the export has the users' IDs.
+	NameOf func(context.Context, board.UserID) (board.Name, error)
 	// PseudonymKey keys the pseudonyms: exports with the same key give a user the same one. If it is empty, a random key is
 	// used and discarded.
 	PseudonymKey []byte
@@ -107,7 +109,7 @@ func Export(ctx context.Context, j history.Reader, w io.Writer, c ExportConfig) 
 				c.Progress(Progress{Phase: PhaseExport, Done: e.report.Placements})
 			}
 		}
-		if err := e.write(&p); err != nil {
+		if err := e.write(ctx, &p); err != nil {
 			return e.report, fmt.Errorf("archive: export: %w", err)
 		}
 	}
@@ -147,7 +149,7 @@ type exporter struct {
 	report ExportReport
 }
 
-func (e *exporter) write(p *board.Placement) error {
+func (e *exporter) write(ctx context.Context, p *board.Placement) error {
 	chunk := e.last[p.Chunk]
 	if chunk == nil {
 		chunk = new([board.ChunkTiles]int64)
@@ -162,6 +164,12 @@ func (e *exporter) write(p *board.Placement) error {
 	user := string(p.User)
 	if !e.config.Names {
 		user = e.names.of(p.User)
+	} else if e.config.NameOf != nil {
+		name, err := e.config.NameOf(ctx, p.User)
+		if err != nil {
+			return err
+		}
+		user = string(name.Short())
 	}
 	if e.config.Format == FormatNDJSON {
 		e.line = appendJSON(e.line[:0], p, user)

@@ -60,6 +60,8 @@ type User struct {
 	WaitMs        int64        `json:"wait_ms"`
 	BannedUntilMs int64        `json:"banned_until_ms"` // Unix milliseconds; board.BannedForever: permanent
 	Reason        string       `json:"reason"`          // of the ban, if the moderators gave one
+
+	DisplayName board.Name `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 }
 
 // PostRequest is a placement over HTTP.
@@ -89,6 +91,8 @@ type SignedIn struct {
 	Anonymous bool         `json:"anonymous"`
 	Token     string       `json:"token"`
 	ExpiresMs int64        `json:"expires_ms"` // Unix milliseconds
+
+	DisplayName board.Name `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 }
 
 // pathSegment returns a name as one segment of a path. Servers and proxies normalize ".", ".." and "/" away, so these get

@@ -29,7 +29,7 @@ func (a *Admin) CreateInvites(ctx context.Context, count int, names []string, ex
 	}{count, names, expiresMs, a.By, why})
 }
 
-// Invites returns all invites, in the order in which they were made.
+// Invites returns all invites and claimed names, oldest first. A board with more than 100,000 refuses; see People.
 func (a *Admin) Invites(ctx context.Context) ([]Invitation, error) {
 	return adminCall[[]Invitation](ctx, a, http.MethodGet, "/admin/v1/invites", nil)
 }

@@ -159,7 +159,7 @@ paths:
       tags: [board]
       operationId: getTileHistory
       summary: A tile's placements, newest first
-      description: Counts as ten requests. With the `page` parameter, the response never changes and may be cached forever.
+      description: Counts as ten requests.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
         - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
@@ -173,7 +173,7 @@ paths:
       tags: [board]
       operationId: getUserHistory
       summary: A user's placements, newest first
-      description: Counts as ten requests. With the `page` parameter, the response never changes and may be cached forever.
+      description: Counts as ten requests.
       parameters:
         - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
         - {$ref: "#/components/parameters/Page"}
@@ -336,11 +336,13 @@ paths:
       summary: Sign in with a chosen name
       description: >-
         A request with a form body gets a response in the 2017 format (api-2017.md).
+        An anonymous visitor keeps their tiles, cooldown and ban.
         A name with an owner needs the owner's token or the form field passwd.
-        Otherwise it gets 409 name_taken, as do names that look like it.
+        A program, which sends no Origin, also gets a name without a password again at the address where it claimed it.
+        Everybody else gets 409 name_taken, as do names that look like it.
       parameters:
         - {$ref: "#/components/parameters/Room"}
-        - {name: name, in: path, required: true, description: "1 to 48 bytes of UTF-8, normalised to NFC. It must not look like a generated name such as anon-4fpc.", schema: {type: string, minLength: 1}}
+        - {name: name, in: path, required: true, description: "1 to 48 characters, normalised to NFC. It must not look like a generated name such as anon-4fpc.", schema: {type: string, minLength: 1}}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
         default: {$ref: "#/components/responses/Problem"}
@@ -396,8 +398,42 @@ paths:
                 additionalProperties: false
                 properties:
                   user: {type: string, description: Empty if not signed in.}
+                  display_name: {$ref: "#/components/schemas/DisplayName"}
                   anonymous: {type: boolean}
                   link: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/link/replace:
+    post:
+      tags: [people]
+      operationId: postReplaceLink
+      summary: Replace the caller's personal link
+      description: The old link, its tokens and its password end. The caller keeps name, role and tiles. Counts as a sign-in.
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The new identity, which is also set as a cookie, with its link.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SignedIn"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/me/erase:
+    post:
+      tags: [people]
+      operationId: postErase
+      summary: Erase the caller
+      description: This cannot be undone (privacy.md). The only host gets 409 refused, and a name without an owner 403 forbidden.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              additionalProperties: false
+              properties:
+                name: {type: string, description: "The caller's name, as a confirmation."}
+      responses:
+        "204": {description: The caller is erased and signed out.}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/qr:
     post:
@@ -819,12 +855,64 @@ paths:
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1settings/put/responses/200"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people:
+    get:
+      tags: [desk]
+      operationId: deskGetPeople
+      summary: Search the people who own a name (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: search, in: query, description: A part of the name. Case does not matter., schema: {type: string}}
+        - {name: page, in: query, description: The `next` of the page before., schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/People"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people/rename:
+    post:
+      tags: [desk]
+      operationId: deskPostRename
+      summary: Give a player another name (moderator)
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/PersonChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people/erase:
+    post:
+      tags: [desk]
+      operationId: deskPostErase
+      summary: Erase a player (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/PersonChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people/link:
+    post:
+      tags: [desk]
+      operationId: deskPostNewLink
+      summary: Replace a player's link (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/NewLink"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/invites:
     get:
       tags: [desk]
       operationId: deskGetInvites
       summary: All invites, in the order in which they were made (host)
       security: [{cookie: []}, {token: []}]
+      parameters: [{$ref: "#/components/parameters/Claims"}]
       responses:
         "200": {$ref: "#/components/responses/Invites"}
         default: {$ref: "#/components/responses/Problem"}
@@ -953,14 +1041,79 @@ paths:
           content:
             application/json: {schema: {type: array, items: {$ref: "#/components/schemas/SettingsRecord"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/people:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetPeople
+      summary: Search the people who own a name
+      description: >-
+        A page has up to 50 people, and looks at up to 100,000. So it may be empty although another follows.
+        The first page begins with those whose current or former name looks like the whole text. Moderators get no links.
+      security: [{admin: []}]
+      parameters:
+        - {name: search, in: query, description: A part of the name. Case does not matter., schema: {type: string}}
+        - {name: page, in: query, description: The `next` of the page before., schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/People"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/people/rename:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostRename
+      summary: Give a player another name
+      description: The old name leaves all public answers within a second, and stays reserved. 409 name_taken if the new one is not free.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/PersonChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/people/erase:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostErase
+      summary: Erase a player
+      description: This cannot be undone (privacy.md). 409 refused for the only host.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/PersonChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/people/link:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostNewLink
+      summary: Replace a player's link
+      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/NewLink"}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/invites:
     servers: [{url: "http://localhost:8081"}]
     get:
       tags: [operators]
       operationId: adminGetInvites
       summary: All invites, in the order in which they were made
-      description: Names that players claimed are included. 409 refused with auth jwt and proxy.
+      description: 409 refused with auth jwt and proxy, and if the list would have more than 100,000 entries. /people has no such limit.
       security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Claims"}]
       responses:
         "200": {$ref: "#/components/responses/Invites"}
         default: {$ref: "#/components/responses/Problem"}
@@ -1499,6 +1652,7 @@ components:
     admin: {type: http, scheme: bearer, description: The admin token.}
     metrics: {type: http, scheme: bearer, description: "The metrics token, valid only for /metrics."}
   parameters:
+    Claims: {name: claims, in: query, description: "false leaves out the names that players have claimed.", schema: {type: boolean}}
     Room: {name: Placed-Room, in: header, description: Required if the board has a room code. A missing or wrong code gets 403 room., schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: Cached ETags. A match gets 304 without a body., schema: {type: string}}
     Page: {name: page, in: query, description: "The `next` of the previous page.", schema: {type: string}}
@@ -1527,7 +1681,7 @@ components:
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
     History:
       description: One page; without `next` it is the last.
-      headers: {Cache-Control: {required: true, schema: {enum: ["public, max-age=1", "public, max-age=31536000, immutable"]}}}
+      headers: {Cache-Control: {required: true, schema: {const: "public, max-age=1"}}}
       content:
         application/json:
           schema:
@@ -1571,6 +1725,25 @@ components:
       content:
         application/json:
           schema: {type: array, items: {$ref: "#/components/schemas/Invite"}}
+    People:
+      description: One page of people.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/PeoplePage"}}
+    PersonChanged:
+      description: The player's name from now on.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [user]
+            additionalProperties: false
+            properties:
+              user: {$ref: "#/components/schemas/UserName"}
+              display_name: {$ref: "#/components/schemas/DisplayName"}
+    NewLink:
+      description: The player's new entry, with its link.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Invite"}}
     BanSet:
       description: The ban as it is now.
       content:
@@ -1596,9 +1769,11 @@ components:
       additionalProperties: false
       properties:
         user: {$ref: "#/components/schemas/UserName"}
+        display_name: {$ref: "#/components/schemas/DisplayName"}
         anonymous: {type: boolean}
         token: {type: string}
         expires_ms: {type: integer, description: Unix milliseconds.}
+        link: {type: string, description: Only after the link was replaced.}
         json: {$ref: "#/components/schemas/FormAnswer2017"}
     Form2017:
       description: Validation errors in the 2017 format. An empty list means success.
@@ -1626,12 +1801,29 @@ components:
       type: string
       minLength: 1
       description: >-
-        At most 48 bytes. In a path, it is one percent-encoded segment.
+        In answers, at most 48 bytes (see DisplayName). Requests may also have the whole name. In a path, it is one percent-encoded segment.
         There, append a space to the names ".", ".." and "/" ("..%20"), which browsers and proxies would treat as path syntax.
     BannedUntil: {type: integer, description: "Unix milliseconds; 9007199254740991: permanent."}
     BanReason: {type: string, description: "What the banned user reads about the ban, if the moderators gave a reason."}
     Why: {type: string, description: At most 300 bytes of printable text.}
     Count: {type: integer, minimum: 0}
+    DisplayName: {type: string, description: "The whole name, if it has more than 48 bytes. The field beside it then has only its beginning."}
+    PeoplePage:
+      type: object
+      required: [people]
+      additionalProperties: false
+      properties:
+        people: {type: array, items: {$ref: "#/components/schemas/Invite"}}
+        next: {type: string, description: Missing on the last page.}
+    PersonChange:
+      type: object
+      required: [user]
+      additionalProperties: false
+      properties:
+        user: {type: string, description: A current or former name.}
+        name: {type: string, description: "The new name, for a rename."}
+        by: {type: string}
+        why: {$ref: "#/components/schemas/Why"}
     Rect:
       type: object
       required: [x, y, width, height]
@@ -1787,6 +1979,7 @@ components:
         colour: {type: integer, minimum: 0, maximum: 255}
         placed: {type: boolean, description: "false: nobody has placed this tile, and the fields below are absent."}
         user: {$ref: "#/components/schemas/UserName"}
+        display_name: {$ref: "#/components/schemas/DisplayName"}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
         sequence: {type: integer, description: The placement's sequence number in its chunk.}
@@ -1799,6 +1992,7 @@ components:
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
         user: {type: string, description: Always "moderator" for a clear or a rollback.}
+        display_name: {$ref: "#/components/schemas/DisplayName"}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
         sequence: {type: integer, description: The placement's sequence number in its chunk.}
@@ -1808,6 +2002,7 @@ components:
       additionalProperties: false
       properties:
         user: {type: string, description: "Empty: not signed in, and the rest is missing or 0."}
+        display_name: {$ref: "#/components/schemas/DisplayName"}
         anonymous: {type: boolean}
         role: {type: string, enum: [moderator, host]}
         turn: {type: integer, description: The number of the user's next placement.}
@@ -1853,6 +2048,7 @@ components:
       properties:
         id: {$ref: "#/components/schemas/Hex64"}
         name: {$ref: "#/components/schemas/UserName"}
+        display_name: {$ref: "#/components/schemas/DisplayName"}
         at_ms: {type: integer, description: Unix milliseconds.}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
@@ -1963,7 +2159,7 @@ components:
       properties:
         at_ms: {type: integer}
         by: {type: string}
-        what: {type: string, enum: [rollback, clear, undo, ban, unban, settings, role, invite, revoke, room, settled, dismissed]}
+        what: {type: string, enum: [rollback, clear, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed]}
         target: {type: string, description: "Names of users; for room, on or off."}
         why: {type: string}
         job: {$ref: "#/components/schemas/Job"}
@@ -2091,6 +2287,7 @@ components:
         newest:
           $ref: "#/components/schemas/SettingsRecord"
           description: The newest settings after a conflict.
+        similar: {type: boolean, description: "With name_taken: the name only looks like somebody else's."}
         faults: {type: array, description: One message for each invalid setting., items: {type: string}}
     ProblemCode:
       type: string

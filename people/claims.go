@@ -5,58 +5,159 @@ import (
 	"context"
 	"crypto/subtle"
 	"fmt"
+	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 )
 
-const (
-	// claimsMax is the size of the registry at which claims are refused. The rest of CountMax stays free for invites and moderators.
-	claimsMax = CountMax - 1000
-	// claimRetryMs is how long a claim can be retried after a lost response.
-	claimRetryMs = 10 * 60 * 1000
-)
+// claimRetryMs is how long a claim can be retried after a lost response.
+const claimRetryMs = 10 * 60 * 1000
 
-// ClaimName gives the name to the first caller who claims it. It returns board.ErrNameTaken if the name, or one that looks like it, has an owner.
-func (s *Service) ClaimName(ctx context.Context, c board.Claim) (board.NameEntry, error) {
-	c.ID = cmp.Or(c.ID, randomHex(idBytes))
-	var id string
-	err := s.submitPublic(ctx, func(reg *Registry, nowMs int64) (e *event, err error) {
-		id, e, err = reg.claim(&c, nowMs)
-		return e, err
+// ClaimName gives a name to the first user who claims it. The error wraps board.ErrNameTaken if the name, or one that looks like it, is reserved.
+// A user who has an entry gets it again if the claim is a retry, or has their account, password or address.
+//
+// A claim reserves the name, then inserts the user's row, then that of their account. A retry finishes whatever a crash has left undone.
+func (s *Service) ClaimName(ctx context.Context, c board.Claim) (entry board.NameEntry, err error) {
+	c.User, c.ID = cmp.Or(c.User, board.Name(c.Name).Short()), cmp.Or(c.ID, randomHex(idBytes))
+	err = s.claims.run(ctx, string(c.User), func(ctx context.Context) (err error) {
+		if c.Account != "" {
+			entry, err = s.claimForAccount(ctx, &c)
+		} else {
+			entry, err = s.claim(ctx, &c)
+		}
+		return err
 	})
 	if err != nil {
 		return board.NameEntry{}, err
 	}
-	return s.copies([]string{id})[0], nil
+	return entry, nil
 }
 
-// claim returns the ID of the claimant's entry, and the event that creates it unless it exists.
-func (reg *Registry) claim(c *board.Claim, nowMs int64) (string, *event, error) {
-	if entry := reg.byAccount[c.Account]; entry != nil {
-		return entry.ID, nil, reg.check(entry, nowMs)
+func (s *Service) claim(ctx context.Context, c *board.Claim) (board.NameEntry, error) {
+	if err := s.upgrade(ctx); err != nil { // this also reads all names that older nodes have given out
+		return board.NameEntry{}, err
 	}
-	passwordHash := c.Password // package auth has hashed it
-	if entry := reg.byName[c.Name]; entry != nil && reg.hasPassword(entry, passwordHash) {
-		return entry.ID, nil, reg.check(entry, nowMs)
+	row, err := s.rows.loadVersioned(ctx, userKey(c.User))
+	if err != nil {
+		return board.NameEntry{}, err
 	}
-	if entry := reg.byID[c.ID]; entry != nil {
-		if entry.Name != c.Name || entry.Role != board.RoleNone || nowMs > entry.UsedMs+claimRetryMs {
-			return "", nil, fmt.Errorf("%w: you have already chosen the name %q", board.ErrRefused, entry.Name)
+	if row.value == nil && !read(s, func(reg *Registry) bool { return reg.hasEntryOrErased(c.User) }) {
+		row.value, err = s.writeClaim(ctx, c, row)
+	}
+	record, err := decodeRecord[claimRecord](row.value, err)
+	if err != nil {
+		return board.NameEntry{}, err
+	}
+	p := person{c.User, record}
+	entry, invalid := s.entryOf(p)
+	name := board.Name(c.Name)
+	switch {
+	case read(s, func(reg *Registry) bool { return reg.proves(c, p, time.Now().UnixMilli()) }):
+		return entry, invalid
+	case hasName(entry.FullName(), name) || c.User == name.Short() || record != nil && hasName(record.Name, name):
+		return board.NameEntry{}, takenError(name, "")
+	}
+	return board.NameEntry{}, fmt.Errorf("%w: you have already chosen the name %q", board.ErrRefused, entry.FullName())
+}
+
+// writeClaim reserves the name and inserts the user's row. It returns that row, which is another claim's if that was faster.
+func (s *Service) writeClaim(ctx context.Context, c *board.Claim, row versionedRow) ([]byte, error) {
+	name, nowMs := board.Name(c.Name), time.Now().UnixMilli()
+	own := func(user board.UserID, _ board.Name) bool { return user == c.User }
+	if err := read(s, func(reg *Registry) error { return reg.names.checkFree(name, own) }); err != nil {
+		return nil, err
+	}
+	wanted := &reservation{name: name, holder: holder{User: c.User}}
+	if c.User == c.Name { // look-alike names of one address share a row, so only their IDs can tell them apart
+		wanted.holder.Address = c.Address
+	}
+	if read(s, func(reg *Registry) bool { return reg.names.current[c.User] == name }) {
+		wanted.shares = func(_ context.Context, other holder) (bool, error) { return other == holder{}, nil } // staff gave the user this name
+	}
+	if err := s.reserve(ctx, wanted); err != nil {
+		return nil, err
+	}
+	record := claimRecord{
+		Name: name, Link: linkID(c.User, c.ID), SignIn: s.cfg.SignIn, AtMs: cmp.Or(c.SinceMs, nowMs), UsedMs: nowMs, WaitMs: c.WaitMs,
+		Password: c.Password, // package auth has hashed it
+	}
+	switch {
+	case c.Account != "":
+		record.Account = accountKey(c.Account).key
+	case c.Password == "":
+		record.Address = c.Address
+	}
+	link, _ := linkKey(record.Link)
+	return s.rows.insert(ctx, row, encodeRecord(record), store.Row{Key: link.key, Value: encodeRecord(holder{User: c.User})})
+}
+
+// claimForAccount returns the entry of an account, and claims the name if the account has none.
+func (s *Service) claimForAccount(ctx context.Context, c *board.Claim) (board.NameEntry, error) {
+	if user, err := s.userOfAccount(ctx, c.Account); user != "" || err != nil {
+		return s.ByAccount(ctx, c.Account)
+	}
+	if _, err := s.claim(ctx, c); err != nil {
+		return board.NameEntry{}, err
+	}
+	row, err := s.rows.loadVersioned(ctx, accountKey(c.Account))
+	if err == nil {
+		_, err = s.rows.insert(ctx, row, encodeRecord(holder{User: c.User}))
+	}
+	if err != nil {
+		return board.NameEntry{}, err
+	}
+	return s.ByAccount(ctx, c.Account)
+}
+
+func (reg *Registry) hasEntryOrErased(user board.UserID) bool {
+	return reg.byUser[user] != nil || reg.names.isErased(user)
+}
+
+// proves reports whether a claim comes from the person who has the user's entry.
+func (reg *Registry) proves(c *board.Claim, p person, nowMs int64) bool {
+	entry := reg.entryOf(p)
+	switch {
+	case entry == nil:
+		return false
+	case c.Password != "" && subtle.ConstantTimeCompare([]byte(reg.passwordHash(p, entry)), []byte(c.Password)) == 1:
+		return true
+	case p.claim == nil || reg.byUser[p.user] != nil: // the proofs below are too weak for a role, and end with a new link
+		return false
+	case c.Account != "":
+		return p.claim.Account == accountKey(c.Account).key
+	case c.Address != "" && p.claim.Address == c.Address:
+		return true
+	}
+	return entry.ID == linkID(c.User, c.ID) && p.claim.Name == board.Name(c.Name) && nowMs <= entry.UsedMs+claimRetryMs
+}
+
+// passwordHash returns the hash of the password with which an entry was claimed, or "".
+func (reg *Registry) passwordHash(p person, entry *board.NameEntry) string {
+	if p.claim != nil && p.claim.Link == entry.ID {
+		return p.claim.Password
+	}
+	return reg.passwordHashes[entry.ID]
+}
+
+// forgetAddress ends the rule that a program gets its name again at its address.
+func (s *Service) forgetAddress(ctx context.Context, user board.UserID) error {
+	return s.changeClaim(ctx, user, func(record *claimRecord) { record.Address = "" })
+}
+
+// changeClaim changes a user's row. A user without one gets a row that no claim can replace.
+func (s *Service) changeClaim(ctx context.Context, user board.UserID, change func(*claimRecord)) error {
+	row, err := s.rows.loadVersioned(ctx, userKey(user))
+	if err != nil {
+		return err
+	}
+	_, err = s.rows.update(ctx, row, func(current []byte) []byte {
+		before, _ := decodeRecord[claimRecord](current, nil) // a corrupt row is replaced
+		after := *cmp.Or(before, &claimRecord{})
+		if change(&after); before != nil && *before == after {
+			return nil
 		}
-		return entry.ID, nil, reg.check(entry, nowMs)
-	}
-	if err := reg.checkFree(c.Name); err != nil {
-		return "", nil, err
-	}
-	if len(reg.list) >= claimsMax {
-		return "", nil, fmt.Errorf("%w: this board has no room for more names", board.ErrRegistryFull)
-	}
-	return c.ID, &event{
-		Kind: kindClaimed, IDs: []string{c.ID}, Names: []board.UserID{c.Name}, AtMs: nowMs,
-		SinceMs: c.SinceMs, WaitMs: c.WaitMs, Account: c.Account, PasswordHash: passwordHash,
-	}, nil
-}
-
-func (reg *Registry) hasPassword(entry *board.NameEntry, hash string) bool {
-	return hash != "" && subtle.ConstantTimeCompare([]byte(reg.passwordHashes[entry.ID]), []byte(hash)) == 1
+		return encodeRecord(after)
+	})
+	return err
 }

@@ -2,6 +2,7 @@ package people
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -17,10 +18,16 @@ const (
 	kindCreated   kind = "made"  // a host or operator created entries: invites, or one entry with a role
 	kindLinkUsed  kind = "taken" // a link was used for the first time
 	kindRevoked   kind = "revoked"
-	kindClaimed   kind = "claimed" // somebody took a name without an invite
+	kindClaimed   kind = "claimed" // somebody took a name without an invite. Only the second release wrote these; now a claim is a row
 	kindFirstHost kind = "hosted"  // the first host used the link printed at startup
 	kindRole      kind = "role"
 	kindRoom      kind = "room"
+
+	// The first two releases stop reading at the events below. kindUpgraded precedes the first row, which they would not see.
+	kindUpgraded kind = "upgraded"
+	kindNewLink  kind = "relinked" // a user got an entry in the place of their old one
+	kindRenamed  kind = "renamed"
+	kindErased   kind = "erased" // the event's name is the one that shows instead
 
 	// Moderation events change no entry.
 	kindReported      kind = "reported"
@@ -29,24 +36,29 @@ const (
 )
 
 // kinds are the kinds that this version can read.
-var kinds = []kind{kindCreated, kindLinkUsed, kindRevoked, kindClaimed, kindFirstHost, kindRole, kindRoom, kindReported, kindReportHandled, kindBanned}
+var kinds = []kind{
+	kindCreated, kindLinkUsed, kindRevoked, kindClaimed, kindFirstHost, kindRole, kindRoom,
+	kindUpgraded, kindNewLink, kindRenamed, kindErased, kindReported, kindReportHandled, kindBanned,
+}
 
 // event is one commit of the journal, as JSON.
 type event struct {
 	Kind      kind           `json:"kind"`
 	Attempt   string         `json:"attempt"`           // random: no two events have the same bytes
 	SignIn    string         `json:"sign_in,omitempty"` // the writer's sign-in mode; old events have none, which means invite
-	IDs       []string       `json:"ids"`
-	Names     []board.UserID `json:"names,omitempty"` // one for each ID, or none
-	AtMs      int64          `json:"at_ms"`           // Unix milliseconds
+	IDs       []string       `json:"ids"`               // of entries
+	Names     []board.Name   `json:"names,omitempty"`   // one for each ID, or none. kindRenamed and kindErased have one name, one user and no ID
+	Users     []board.UserID `json:"users,omitempty"`   // one for each ID, or none; see user
+	Modes     []string       `json:"modes,omitempty"`   // one for each ID, or none: the NameEntry.SignIn of an entry that a claim began
+	AtMs      int64          `json:"at_ms"`             // Unix milliseconds
 	ExpiresMs int64          `json:"expires_ms,omitempty"`
 	By        string         `json:"by,omitempty"`
 	Why       string         `json:"why,omitempty"`
 
-	Role         board.Role `json:"role,omitempty"`     // kindCreated, kindFirstHost, kindRole
+	Role         board.Role `json:"role,omitempty"`     // kindCreated, kindFirstHost, kindRole, kindNewLink
 	External     bool       `json:"external,omitempty"` // kindCreated: the name comes from an identity provider or a proxy
-	SinceMs      int64      `json:"since_ms,omitempty"` // kindClaimed: see board.Claim
-	WaitMs       int64      `json:"wait_ms,omitempty"`  // kindClaimed
+	SinceMs      int64      `json:"since_ms,omitempty"` // kindClaimed, kindNewLink: see board.Claim
+	WaitMs       int64      `json:"wait_ms,omitempty"`  // kindClaimed, kindNewLink
 	Replaces     string     `json:"replaces,omitempty"` // kindFirstHost: the ID of the entry that the host had as a player
 	Account      string     `json:"account,omitempty"`  // kindClaimed
 	PasswordHash string     `json:"password,omitempty"` // kindClaimed
@@ -57,13 +69,49 @@ type event struct {
 	Ban    *board.Ban    `json:"ban,omitempty"`    // kindBanned
 }
 
-// creates reports whether the event adds entries to the registry.
-func (e *event) creates() bool {
-	return e.Kind == kindCreated || e.Kind == kindClaimed || e.Kind == kindFirstHost
+// user returns the user of the i-th entry, or "" if the event does not say. Unless Users has an ID, the name is the ID.
+func (e *event) user(i int) board.UserID {
+	return cmp.Or(at(e.Users, i), at(e.Names, i).Short())
 }
 
-// overridesOwner reports whether the event takes a name away from its owner. Only hosts and operators cause such events.
-func (e *event) overridesOwner() bool { return e.Kind == kindCreated || e.Kind == kindFirstHost }
+// at returns the i-th element of a list that may be empty.
+func at[T any](list []T, i int) (element T) {
+	if len(list) > 0 {
+		element = list[i]
+	}
+	return element
+}
+
+// creates reports whether the event adds entries to the registry.
+func (e *event) creates() bool {
+	return e.Kind == kindCreated || e.Kind == kindClaimed || e.Kind == kindFirstHost || e.Kind == kindNewLink
+}
+
+// overridesOwner reports whether the event replaces the entry that a user has.
+func (e *event) overridesOwner() bool { return e.creates() && e.Kind != kindClaimed }
+
+// changesName reports whether the event gives a user another name.
+func (e *event) changesName() bool { return e.Kind == kindRenamed || e.Kind == kindErased }
+
+// validate checks that the event is well formed.
+func (e *event) validate() error {
+	needsReport := e.Kind == kindReported || e.Kind == kindReportHandled
+	needsBan := e.Kind == kindBanned
+	needsIDs := e.Kind != kindRoom && e.Kind != kindUpgraded && !e.changesName() && !needsReport && !needsBan
+	fits := func(n int) bool { return n == 0 || n == len(e.IDs) }
+	switch hasReport, hasBan, hasIDs := e.Report != nil, e.Ban != nil, len(e.IDs) > 0; {
+	case hasReport != needsReport || hasBan != needsBan:
+		return fmt.Errorf("%s: a report or ban is missing or misplaced", e.Kind)
+	case hasIDs != needsIDs:
+		return fmt.Errorf("%s: %d entries", e.Kind, len(e.IDs))
+	case e.changesName() && (len(e.Names) != 1 || len(e.Users) != 1),
+		!e.changesName() && !(fits(len(e.Names)) && fits(len(e.Users)) && fits(len(e.Modes))):
+		return fmt.Errorf("%s: %d names and %d users for %d entries", e.Kind, len(e.Names), len(e.Users), len(e.IDs))
+	case (e.Kind == kindClaimed || e.Kind == kindFirstHost || e.Kind == kindNewLink) && (len(e.IDs) != 1 || e.user(0) == ""):
+		return fmt.Errorf("%s: it needs one entry with a user", e.Kind)
+	}
+	return nil
+}
 
 func (e *event) encode() ([]byte, error) {
 	var b bytes.Buffer

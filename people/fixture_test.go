@@ -51,16 +51,16 @@ func makeInvites(t testing.TB, s *Service, r board.InviteRequest) []board.NameEn
 	return list
 }
 
-func mustUse(t testing.TB, s *Service, id string, name, want board.UserID) {
+func mustUse(t testing.TB, s *Service, id string, name board.Name, want board.UserID) {
 	t.Helper()
-	if got, err := s.UseLink(t.Context(), id, name); err != nil || got.Name != want || got.UsedMs == 0 {
+	if got, err := s.UseLink(t.Context(), id, "", name); err != nil || got.Name != want || got.UsedMs == 0 {
 		t.Fatalf("%s as %q: got %+v, %v; want %q", id, name, got, err, want)
 	}
 }
 
-func useFails(t testing.TB, s *Service, id string, name board.UserID, want error) {
+func useFails(t testing.TB, s *Service, id string, name board.Name, want error) {
 	t.Helper()
-	if got, err := s.UseLink(t.Context(), id, name); !errors.Is(err, want) || got != (board.NameEntry{}) {
+	if got, err := s.UseLink(t.Context(), id, "", name); !errors.Is(err, want) || got != (board.NameEntry{}) {
 		t.Fatalf("%s as %q: got %+v, %v; want %v", id, name, got, err, want)
 	}
 }
@@ -83,4 +83,23 @@ func storeWithEvent(value []byte) *mem.Store {
 	core := mem.NewData()
 	core.Commit(&store.Commit{Partition: store.People(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: value}}})
 	return mem.NewShared(core)
+}
+
+// checkUser returns nil if the name has a valid entry on a node that has read all events.
+func checkUser(t testing.TB, s *Service, name board.Name) error {
+	t.Helper()
+	if err := s.refresh(t.Context(), s.submitPublic); err != nil {
+		return err
+	}
+	_, err := s.Owner(t.Context(), name)
+	return err
+}
+
+func entries(t testing.TB, s *Service) []board.NameEntry {
+	t.Helper()
+	list, err := s.Entries(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return list
 }

@@ -40,7 +40,7 @@ func TestInterruptedReadKeepsItsEvents(t *testing.T) {
 	if len(signedOut) == 0 || !slices.Equal(<-signedOut, []board.UserID{"Ann"}) {
 		t.Error("Ann's sessions stay open")
 	}
-	if list := open(t, st).Entries(); len(list) != 1 {
+	if list := entries(t, open(t, st)); len(list) != 1 {
 		t.Errorf("after a restart: %v", list)
 	}
 }

@@ -12,131 +12,173 @@ import (
 	"github.com/placed-board/placed/internal/names"
 )
 
-// CreateInvites makes invites, all of them or none.
-func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.NameEntry, error) {
-	ids := make([]string, r.Count)
-	for i := range ids {
-		ids[i] = randomHex(idBytes)
-	}
-	err := s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(&r, ids, nowMs) })
-	if err != nil {
-		return nil, err
-	}
-	return s.copies(ids), nil
-}
-
 // UseLink returns the entry of a link. An invite without a name gets the given one at its first use.
-func (s *Service) UseLink(ctx context.Context, id string, name board.UserID) (board.NameEntry, error) {
-	s.mu.RLock()
-	e, err := s.registry.use(id, name, time.Now().UnixMilli())
-	s.mu.RUnlock()
-	maybeStale := errors.Is(err, board.ErrEntryUnknown) || errors.Is(err, board.ErrNameNeeded) // another node may have newer events
-	if (err == nil && e != nil) || (maybeStale && s.cfg.Store.Capabilities().Shared) {
-		err = s.submitPublic(ctx, s.afterReading(func(reg *Registry, nowMs int64) (*event, error) { return reg.use(id, name, nowMs) }))
+// user is then the ID that the guest has had so far; "" makes the name the ID.
+func (s *Service) UseLink(ctx context.Context, id string, user board.UserID, name board.Name) (board.NameEntry, error) {
+	p, entry, err := s.byLink(ctx, id)
+	if err == nil && (entry == nil || entry.UsedMs == 0) { // another node may have newer events
+		if err = s.refresh(ctx, s.submitPublic); err == nil {
+			p, entry, err = s.byLink(ctx, id)
+		}
+	}
+	if err == nil {
+		err = read(s, func(reg *Registry) error { return reg.check(entry, time.Now().UnixMilli()) })
+	}
+	switch {
+	case err != nil:
+	case entry.UsedMs == 0:
+		if err = s.firstUse(ctx, entry, user, name); err == nil {
+			p, entry, err = s.byLink(ctx, id)
+		}
+	case p.claim != nil && p.claim.Address != "": // a person has taken over a program's name
+		err = s.forgetAddress(ctx, p.user)
 	}
 	if err != nil {
 		return board.NameEntry{}, err
 	}
-	return s.copies([]string{id})[0], nil
+	return read(s, func(reg *Registry) board.NameEntry { return reg.describe(p, entry) }), nil
 }
 
-// Revoke revokes all of the named entries or none, and returns those that were not revoked before.
-func (s *Service) Revoke(ctx context.Context, idsOrNames []string, by, why string) ([]board.NameEntry, error) {
-	var ids []string
-	err := s.submit(ctx, s.afterReading(func(reg *Registry, nowMs int64) (*event, error) {
-		e, err := reg.revoke(idsOrNames, by, why, nowMs)
-		ids = nil // another node may have revoked them since the last attempt
-		if e != nil {
-			ids = e.IDs
+// firstUse records that an invite's link was used.
+func (s *Service) firstUse(ctx context.Context, invite *board.NameEntry, user board.UserID, name board.Name) error {
+	use := func(reg *Registry, nowMs int64) (*event, error) { return reg.use(invite.ID, user, name, nowMs) }
+	if invite.User != "" {
+		return s.submitPublic(ctx, use)
+	}
+	return s.claims.run(ctx, invite.ID, func(ctx context.Context) error {
+		if err := s.dryRun(use); err != nil || s.copyOf(invite.ID).UsedMs != 0 {
+			return err
 		}
-		return e, err
-	}))
-	if err != nil {
-		return nil, err
-	}
-	return s.copies(ids), nil
-}
-
-// Entries returns all entries, oldest first.
-func (s *Service) Entries() []board.NameEntry {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	list := make([]board.NameEntry, 0, len(s.registry.list))
-	for _, entry := range s.registry.list {
-		list = append(list, *entry)
-	}
-	return list
-}
-
-// createInvites returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
-func (reg *Registry) createInvites(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
-	if err := reg.checkCapacity(len(ids)); err != nil {
-		return nil, err
-	}
-	requested := names.NewIndex()
-	for _, name := range r.Names {
-		owned := slices.DeleteFunc(reg.names.Like(name), func(other board.UserID) bool { return !reg.validInMode(reg.byName[other]) })
-		if like := append(owned, requested.Like(name)...); len(like) > 0 {
-			return nil, nameTakenError(name, like)
+		if err := s.reserve(ctx, &reservation{name: name}); err != nil {
+			return err
 		}
-		requested.Add(name)
-	}
-	return &event{Kind: kindCreated, IDs: ids, Names: r.Names, AtMs: nowMs, ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}, nil
+		return s.submitPublic(ctx, use)
+	})
 }
 
 // use returns the event for a use of the link, or nil if the link was used before.
-func (reg *Registry) use(id string, name board.UserID, nowMs int64) (*event, error) {
+func (reg *Registry) use(id string, user board.UserID, name board.Name, nowMs int64) (*event, error) {
 	entry := reg.byID[id]
 	if err := reg.check(entry, nowMs); err != nil {
 		return nil, err
 	}
+	e := &event{Kind: kindLinkUsed, IDs: []string{id}, AtMs: nowMs}
 	switch {
 	case entry.UsedMs != 0:
 		return nil, nil
-	case entry.Name != "":
-		name = entry.Name
+	case entry.User != "":
+		e.Names = []board.Name{board.Name(entry.User)} // the first two releases need one
+		return e, nil
 	case name == "":
 		return nil, board.ErrNameNeeded
-	default:
-		if err := reg.checkFree(name); err != nil {
-			return nil, err
-		}
 	}
-	return &event{Kind: kindLinkUsed, IDs: []string{id}, Names: []board.UserID{name}, AtMs: nowMs}, nil
-}
-
-// revoke returns the event that revokes entries, named by ID or by user, or nil if all of them are revoked already.
-func (reg *Registry) revoke(idsOrNames []string, by, why string, nowMs int64) (*event, error) {
-	e := &event{Kind: kindRevoked, AtMs: nowMs, By: by, Why: why}
-	for _, name := range idsOrNames {
-		entry, err := reg.find(name)
-		if err != nil {
-			return nil, err
-		}
-		if entry.RevokedMs == 0 && !slices.Contains(e.IDs, entry.ID) {
-			e.IDs = append(e.IDs, entry.ID)
-		}
+	e.Names = []board.Name{name}
+	if user != "" && !reg.hasEntryOrErased(user) {
+		e.Users = []board.UserID{user}
 	}
-	if len(e.IDs) == 0 {
-		return nil, nil
+	if err := reg.names.checkFree(name, nil); err != nil {
+		return nil, err
 	}
 	return e, nil
 }
 
-// find returns the entry that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter;
-// a name that only looks like somebody else's is refused, because it may be a typo.
-func (reg *Registry) find(name string) (*board.NameEntry, error) {
-	user := board.UserID(name)
-	if entry := cmp.Or(reg.byID[name], reg.byName[user]); entry != nil {
-		return entry, nil
+// ReplaceLink gives a user a new entry, and returns it. The old link, its sign-ins and its password end. The user keeps everything else.
+func (s *Service) ReplaceLink(ctx context.Context, c board.PersonChange) (board.NameEntry, error) {
+	id := randomHex(idBytes)
+	if err := s.changePerson(ctx, &c, func(reg *Registry, p person, nowMs int64) (*event, error) { return reg.newLink(p, c.Link, id, nowMs) }); err != nil {
+		return board.NameEntry{}, err
 	}
-	like := reg.names.Like(user)
-	same := slices.DeleteFunc(slices.Clone(like), func(other board.UserID) bool { return !names.Same(other, user) })
+	return s.described(ctx, []string{id})[0], nil
+}
+
+// newLink returns the event that replaces a person's entry by one with newID. If oldID is not empty, their entry must be valid and have it.
+func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event, error) {
+	old := reg.describe(p, reg.entryOf(p))
+	switch {
+	case reg.names.isErased(p.user):
+		return nil, erasedError(old.FullName())
+	case oldID != "" && (old.ID != oldID || old.RevokedMs != 0):
+		return nil, board.ErrEntryRevoked
+	case old.ID == "":
+		return nil, fmt.Errorf("%w: %q has no link. Make an invite with that name", board.ErrRefused, old.FullName())
+	case old.Expired(nowMs) || !reg.validInMode(&old):
+		return nil, fmt.Errorf("%w: the link of %q has expired, and a new one would too. Make a new invite", board.ErrRefused, old.FullName())
+	case old.RevokedMs != 0:
+		old.Role = board.RoleNone // the revocation has ended it
+	}
+	return &event{
+		Kind: kindNewLink, IDs: []string{newID}, Users: []board.UserID{p.user}, Modes: []string{old.SignIn},
+		Role: old.Role, ExpiresMs: old.ExpiresMs, SinceMs: old.AtMs, WaitMs: old.WaitMs,
+	}, nil
+}
+
+// Revoke revokes all of the named entries or none, and returns those that were not revoked before.
+func (s *Service) Revoke(ctx context.Context, idsOrNames []string, by, why string) ([]board.NameEntry, error) {
+	if err := s.refresh(ctx, s.submit); err != nil {
+		return nil, err
+	}
+	entries := make([]*board.NameEntry, len(idsOrNames))
+	if err := forEach(len(entries), func(i int) (err error) {
+		entries[i], err = s.findEntry(ctx, idsOrNames[i])
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	var ids []string
+	err := s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) {
+		e := reg.about(kindRevoked, reg.notRevoked(entries)...)
+		e.AtMs, e.By, e.Why = nowMs, by, why
+		if ids = e.IDs; len(ids) == 0 {
+			return nil, nil
+		}
+		return e, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.described(ctx, ids), nil
+}
+
+// notRevoked returns the entries that are not revoked now, each once.
+func (reg *Registry) notRevoked(entries []*board.NameEntry) (left []*board.NameEntry) {
+	for _, entry := range entries {
+		repeated := slices.ContainsFunc(left, func(other *board.NameEntry) bool { return other.ID == entry.ID })
+		if cmp.Or(reg.byID[entry.ID], entry).RevokedMs == 0 && !repeated {
+			left = append(left, entry)
+		}
+	}
+	return left
+}
+
+// findEntry returns the entry that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter.
+// A name that only looks like somebody else's is refused, because it may be a typo.
+func (s *Service) findEntry(ctx context.Context, text string) (*board.NameEntry, error) {
+	if _, entry, err := s.byLink(ctx, text); entry != nil || err != nil {
+		return entry, err
+	}
+	name := board.Name(text)
+	p, err := s.findNow(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if owner, _ := s.entryOf(p); owner.ID != "" {
+		return &owner, nil
+	}
+	like, err := s.Like(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	same := slices.DeleteFunc(slices.Clone(like), func(other board.NameEntry) bool { return !names.Same(other.FullName(), name) })
 	switch {
 	case len(same) == 1:
-		return reg.byName[same[0]], nil
+		return &same[0], nil
 	case len(like) > 0:
-		return nil, fmt.Errorf("%w: %q; did you mean one of these? %q", board.ErrEntryUnknown, name, like)
+		return nil, fmt.Errorf("%w: %q; did you mean %q?", board.ErrEntryUnknown, text, like[0].FullName())
 	}
-	return nil, fmt.Errorf("%w: %q", board.ErrEntryUnknown, name)
+	return nil, fmt.Errorf("%w: %q", board.ErrEntryUnknown, text)
+}
+
+// isStoreError reports whether a lookup has failed, rather than found no valid entry.
+func isStoreError(err error) bool {
+	return err != nil && !errors.Is(err, board.ErrEntryUnknown) && !errors.Is(err, board.ErrEntryRevoked) && !errors.Is(err, board.ErrEntryExpired)
 }

@@ -41,7 +41,7 @@ func TestInviteLifecycle(t *testing.T) {
 
 	var notified []board.UserID
 	s.WatchRevoked(func(users []board.UserID) { notified = append(notified, users...) })
-	if _, err := s.Revoke(t.Context(), []string{"Bob", "nobody"}, "zoe", ""); !errors.Is(err, board.ErrEntryUnknown) || s.CheckUser(t.Context(), "Bob") != nil {
+	if _, err := s.Revoke(t.Context(), []string{"Bob", "nobody"}, "zoe", ""); !errors.Is(err, board.ErrEntryUnknown) || checkUser(t, s, "Bob") != nil {
 		t.Errorf("revoking Bob and an unknown name: got %v, want ErrEntryUnknown and no change", err)
 	}
 	revoked, err := s.Revoke(t.Context(), []string{"bob", c, b}, "zoe", "spam")
@@ -60,7 +60,7 @@ func TestInviteLifecycle(t *testing.T) {
 		t.Errorf("the same name twice: got %v, want ErrNameTaken", err)
 	}
 
-	before := fmt.Sprint(s.Entries())
+	before := fmt.Sprint(entries(t, s))
 	s.Close()
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
@@ -70,10 +70,10 @@ func TestInviteLifecycle(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = st.Close() })
 	s = open(t, st)
-	if after := fmt.Sprint(s.Entries()); after != before {
+	if after := fmt.Sprint(entries(t, s)); after != before {
 		t.Errorf("after a restart\n%s, before\n%s", after, before)
 	}
-	if err := s.CheckUser(t.Context(), "Bob"); !errors.Is(err, board.ErrEntryRevoked) {
+	if err := checkUser(t, s, "Bob"); !errors.Is(err, board.ErrEntryRevoked) {
 		t.Errorf("revoked guest after a restart: got %v, want ErrEntryRevoked", err)
 	}
 	mustUse(t, s, a, "", "Ann")
@@ -83,14 +83,14 @@ func TestInviteLifecycle(t *testing.T) {
 func TestExpiredInvite(t *testing.T) {
 	const end = 1000
 	b := newRegistry()
-	made, err := b.createInvites(&board.InviteRequest{Count: 2, ExpiresMs: end}, []string{"a", "b"}, 1)
+	made, err := b.createInvites(event{Kind: kindCreated, IDs: []string{"a", "b"}, ExpiresMs: end}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := b.apply(1, made); err != nil {
 		t.Fatal(err)
 	}
-	taken, err := b.use("a", "ann", end-1)
+	taken, err := b.use("a", "", "ann", end-1)
 	if err != nil || taken == nil {
 		t.Fatal(taken, err)
 	}
@@ -98,11 +98,11 @@ func TestExpiredInvite(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, id := range []string{"a", "b"} {
-		if _, err := b.use(id, "bob", end); !errors.Is(err, board.ErrEntryExpired) {
+		if _, err := b.use(id, "", "bob", end); !errors.Is(err, board.ErrEntryExpired) {
 			t.Errorf("%s: %v", id, err)
 		}
 	}
-	if before, after := b.check(b.byName["ann"], end-1), b.check(b.byName["ann"], end); before != nil || !errors.Is(after, board.ErrEntryExpired) {
+	if before, after := b.check(b.byUser["ann"], end-1), b.check(b.byUser["ann"], end); before != nil || !errors.Is(after, board.ErrEntryExpired) {
 		t.Errorf("ann's invite: %v, then %v", before, after)
 	}
 	if state := b.list[0].State(end - 1); state != "used" {
@@ -124,7 +124,7 @@ func TestOneNameOneInvite(t *testing.T) {
 		for _, node := range nodes {
 			wg.Go(func() {
 				for attempt := 0; ; attempt++ { // a guest whose name is taken tries the next one
-					used, err := node.UseLink(t.Context(), invite.ID, board.UserID(fmt.Sprintf("guest %d", (i/3+attempt)%12)))
+					used, err := node.UseLink(t.Context(), invite.ID, "", board.Name(fmt.Sprintf("guest %d", (i/3+attempt)%12)))
 					if errors.Is(err, board.ErrNameTaken) {
 						continue
 					}
@@ -147,8 +147,8 @@ func TestOneNameOneInvite(t *testing.T) {
 		t.Errorf("got %d distinct names, want %d", len(names), len(list))
 	}
 	eventually(t, "all nodes list the same invites", func() bool {
-		first := fmt.Sprint(nodes[0].Entries())
-		return fmt.Sprint(nodes[1].Entries()) == first && fmt.Sprint(nodes[2].Entries()) == first
+		first := fmt.Sprint(entries(t, nodes[0]))
+		return fmt.Sprint(entries(t, nodes[1])) == first && fmt.Sprint(entries(t, nodes[2])) == first
 	})
 }
 
@@ -156,7 +156,7 @@ func TestOneNameOneInvite(t *testing.T) {
 // alike both stay, and a host can revoke either of them.
 func TestConfusableNames(t *testing.T) {
 	const cyrillic, composed, decomposed = "\u0410da", "Ren\u00e9", "Rene\u0301"
-	old := event{Kind: kindCreated, IDs: []string{"a", "b", "c"}, Names: []board.UserID{"Ada", cyrillic, decomposed}, AtMs: 1}
+	old := event{Kind: kindCreated, IDs: []string{"a", "b", "c"}, Names: []board.Name{"Ada", cyrillic, decomposed}, AtMs: 1}
 	value, err := old.encode()
 	if err != nil {
 		t.Fatal(err)
@@ -164,16 +164,16 @@ func TestConfusableNames(t *testing.T) {
 	st := storeWithEvent(value)
 	s := open(t, st)
 	for i, user := range old.Names {
-		mustUse(t, s, old.IDs[i], "", user)
-		if err := s.CheckUser(t.Context(), user); err != nil {
+		mustUse(t, s, old.IDs[i], "", user.Short())
+		if err := checkUser(t, s, user); err != nil {
 			t.Errorf("%+q: %v", user, err)
 		}
 	}
-	if err := s.CheckUser(t.Context(), composed); !errors.Is(err, board.ErrEntryUnknown) {
+	if err := checkUser(t, s, composed); !errors.Is(err, board.ErrEntryUnknown) {
 		t.Errorf("another spelling is another user: %v", err)
 	}
 	free := makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID
-	for _, name := range []board.UserID{"ADA", "Ada\u034f", composed} {
+	for _, name := range []board.Name{"ADA", "Ada\u034f", composed} {
 		useFails(t, s, free, name, board.ErrNameTaken)
 	}
 	if _, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 2, Names: []board.UserID{"Tom", "T\u043em"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) || !strings.Contains(err.Error(), `looks like "Tom"`) {

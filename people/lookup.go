@@ -1,103 +1,195 @@
 package people
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"github.com/placed-board/placed/board"
 )
 
-// CheckFree returns board.ErrNameTaken if the name, or one that looks like it, has an owner. It reads only memory.
-func (s *Service) CheckFree(name board.UserID) error {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.registry.checkFree(name)
+// The methods that look for an entry return board.ErrEntryUnknown if there is none, and board.ErrEntryRevoked or board.ErrEntryExpired if it
+// is no longer valid. Even then, the result has the user's ID and name. Any other error is the store's.
+
+// person is a user together with their row. The Registry decides on the basis of this, so it needs no I/O.
+type person struct {
+	user  board.UserID
+	claim *claimRecord // nil if there is none
 }
 
-// Has reports whether the registry has an entry with this ID, valid or not. It reads only memory.
-func (s *Service) Has(id string) bool {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.registry.byID[id] != nil
-}
-
-// LinkReplaced reports whether a host has ever moved the name to a new link. It reads only memory.
-func (s *Service) LinkReplaced(name board.UserID) bool {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.registry.linkReplaced[name]
-}
-
-// Owner returns the entry that owns exactly this name. It reads only memory. The error is board.ErrEntryUnknown if there is none;
-// an entry that is no longer valid comes with ErrEntryRevoked or ErrEntryExpired.
-func (s *Service) Owner(name board.UserID) (board.NameEntry, error) {
-	return s.lookUpInMemory(func(reg *Registry) *board.NameEntry { return reg.byName[name] })
-}
-
-// Entry returns the entry with this ID, if it has a name. Errors are those of Owner, or the store's.
-func (s *Service) Entry(ctx context.Context, id string) (board.NameEntry, error) {
-	return s.lookUp(ctx, func(reg *Registry) *board.NameEntry {
-		if entry := reg.byID[id]; entry != nil && entry.Name != "" {
-			return entry
-		}
-		return nil
-	})
-}
-
-// ByAccount returns the entry of an account. Errors are those of Entry.
-func (s *Service) ByAccount(ctx context.Context, account string) (board.NameEntry, error) {
-	return s.lookUp(ctx, func(reg *Registry) *board.NameEntry { return reg.byAccount[account] })
-}
-
-// ByPassword returns the entry that claimed the name with this password hash. It reads only memory. Errors are those of Owner.
-func (s *Service) ByPassword(name board.UserID, hash string) (board.NameEntry, error) {
-	return s.lookUpInMemory(func(reg *Registry) *board.NameEntry {
-		if entry := reg.byName[name]; entry != nil && reg.hasPassword(entry, hash) {
-			return entry
-		}
-		return nil
-	})
-}
-
-// CheckUser returns nil if the name has a valid entry. Errors are those of Entry.
-func (s *Service) CheckUser(ctx context.Context, user board.UserID) error {
-	_, err := s.lookUp(ctx, func(reg *Registry) *board.NameEntry { return reg.byName[user] })
-	return err
-}
-
-// lookUp searches the registry, and rereads a shared store on a miss: another node may have made the entry a moment ago.
-func (s *Service) lookUp(ctx context.Context, find func(*Registry) *board.NameEntry) (board.NameEntry, error) {
-	entry, err := s.lookUpInMemory(find)
-	if !errors.Is(err, board.ErrEntryUnknown) || !s.cfg.Store.Capabilities().Shared {
-		return entry, err
+// entryOf returns a person's newest entry, or nil.
+func (reg *Registry) entryOf(p person) *board.NameEntry {
+	if entry := reg.byUser[p.user]; entry != nil || p.claim == nil || p.claim.Link == "" {
+		return entry
 	}
-	err = s.submitPublic(ctx, func(reg *Registry, _ int64) (_ *event, err error) {
-		if find(reg) == nil {
-			err = s.catchUp(s.ctx)
-		}
-		return nil, err
-	})
+	return p.claim.entry(p.user)
+}
+
+// nameOf returns a person's current name.
+func (reg *Registry) nameOf(p person) board.Name {
+	if name := reg.names.current[p.user]; name != "" || p.claim == nil {
+		return cmp.Or(name, board.Name(p.user))
+	}
+	return cmp.Or(p.claim.Name, board.Name(p.user))
+}
+
+// describe returns a copy of one of a person's entries, with everything that is kept elsewhere. entry may be nil.
+func (reg *Registry) describe(p person, entry *board.NameEntry) board.NameEntry {
+	out := *cmp.Or(entry, &board.NameEntry{User: p.user})
+	out.SetName(reg.nameOf(p))
+	out.RevokedMs = cmp.Or(out.RevokedMs, reg.names.erasedMs[p.user])
+	if p.claim != nil && p.claim.Link == out.ID {
+		out.AtMs, out.UsedMs, out.WaitMs = p.claim.AtMs, p.claim.UsedMs, p.claim.WaitMs
+	}
+	return out
+}
+
+// entryOf describes a person's newest entry, and says why it is invalid.
+func (s *Service) entryOf(p person) (board.NameEntry, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	reg := s.registry
+	entry := reg.entryOf(p)
+	if reg.names.isErased(p.user) {
+		return reg.describe(p, entry), board.ErrEntryRevoked
+	}
+	return reg.describe(p, entry), reg.check(entry, time.Now().UnixMilli())
+}
+
+// person reads a user's row through the cache. After an error, the result still has the user.
+func (s *Service) person(ctx context.Context, user board.UserID) (person, error) {
+	inJournal := func(reg *Registry) bool { // an invite has no row, so hosts stay signed in while the store is down
+		entry := reg.byUser[user]
+		return entry != nil && entry.AtMs != 0 && reg.names.current[user] != ""
+	}
+	if user == "" || !s.hasRows() || read(s, inJournal) {
+		return person{user: user}, nil
+	}
+	claim, err := decodeRecord[claimRecord](s.rows.get(ctx, userKey(user)))
+	return person{user, claim}, err
+}
+
+// loadPerson is person without the cache.
+func (s *Service) loadPerson(ctx context.Context, user board.UserID) (person, error) {
+	claim, err := decodeRecord[claimRecord](s.rows.load(ctx, userKey(user)))
+	return person{user, claim}, err
+}
+
+// Owner returns the entry of the user who has or had exactly this name. If nobody has, the name is the ID of a user without an entry.
+func (s *Service) Owner(ctx context.Context, name board.Name) (board.NameEntry, error) {
+	p, err := s.find(ctx, name)
+	if err == nil && s.cfg.SignIn == "invite" && p.claim == nil && !read(s, func(reg *Registry) bool { return reg.hasEntryOrErased(p.user) }) {
+		err = s.refresh(ctx, s.submitPublic) // everybody here has an invite, and another node may have made it a moment ago
+	}
 	if err != nil {
 		return board.NameEntry{}, err
 	}
-	return s.lookUpInMemory(find)
+	return s.entryOf(p)
 }
 
-// lookUpInMemory returns a copy of the entry that find picks, and an error unless it is valid.
-func (s *Service) lookUpInMemory(find func(*Registry) *board.NameEntry) (board.NameEntry, error) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	entry := find(s.registry)
-	if entry == nil {
-		return board.NameEntry{}, board.ErrEntryUnknown
+// EntryOf returns a user's newest entry. If link is not empty, the caller expects that ID.
+// EntryOf then reads the store again before it returns anything else, because another node may have made the entry a moment ago.
+func (s *Service) EntryOf(ctx context.Context, user board.UserID, link string) (board.NameEntry, error) {
+	p, readErr := s.person(ctx, user)
+	entry, err := s.entryOf(p)
+	if readErr != nil || link == "" || entry.ID == link {
+		return entry, cmp.Or(readErr, err)
 	}
-	return *entry, s.registry.check(entry, time.Now().UnixMilli())
+	p, readErr = s.loadPerson(ctx, user)
+	if entry, _ = s.entryOf(p); readErr == nil && entry.ID != link {
+		readErr = s.refresh(ctx, s.submitPublic)
+	}
+	entry, err = s.entryOf(p)
+	return entry, cmp.Or(readErr, err)
 }
 
-// copies returns copies of the entries with the IDs.
-func (s *Service) copies(ids []string) []board.NameEntry {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.registry.copies(ids)
+// Recorded is EntryOf without I/O. It sees only the journal, so board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
+func (s *Service) Recorded(user board.UserID) (board.NameEntry, error) {
+	return s.entryOf(person{user: user})
+}
+
+// Has reports whether the journal has an entry with this ID, valid or not.
+func (s *Service) Has(id string) bool {
+	return read(s, func(reg *Registry) bool { return reg.byID[id] != nil })
+}
+
+// LinkReplaced reports whether a user has ever got a new link. It reads only memory.
+func (s *Service) LinkReplaced(user board.UserID) bool {
+	return read(s, func(reg *Registry) bool { return reg.linkReplaced[user] })
+}
+
+// ByAccount returns the entry of an account.
+func (s *Service) ByAccount(ctx context.Context, account string) (board.NameEntry, error) {
+	user, err := s.userOfAccount(ctx, account)
+	switch {
+	case err != nil:
+		return board.NameEntry{}, err
+	case user == "":
+		return board.NameEntry{}, board.ErrEntryUnknown
+	case read(s, func(reg *Registry) bool { return reg.takenOver[user] }):
+		return board.NameEntry{}, board.ErrEntryRevoked
+	}
+	p, err := s.loadPerson(ctx, user)
+	if err != nil {
+		return board.NameEntry{}, err
+	}
+	return s.entryOf(p)
+}
+
+// userOfAccount returns "" for an account without a name.
+func (s *Service) userOfAccount(ctx context.Context, account string) (board.UserID, error) {
+	if user := read(s, func(reg *Registry) board.UserID { return reg.byAccount[account] }); user != "" {
+		return user, nil
+	}
+	held, err := decodeRecord[holder](s.rows.load(ctx, accountKey(account)))
+	return cmp.Or(held, &holder{}).User, err
+}
+
+// byLink returns the entry with an ID as it is stored, and its person. The entry is nil if there is none.
+// If the journal has replaced a claim's entry, the result is revoked.
+func (s *Service) byLink(ctx context.Context, id string) (person, *board.NameEntry, error) {
+	if entry := s.copyOf(id); entry != nil {
+		p, err := s.person(ctx, entry.User)
+		return p, entry, err
+	}
+	key, ok := linkKey(id)
+	if !ok {
+		return person{}, nil, nil
+	}
+	held, err := decodeRecord[holder](s.rows.load(ctx, key))
+	if held == nil {
+		return person{}, nil, err
+	}
+	p, err := s.loadPerson(ctx, held.User)
+	if err != nil || p.claim == nil || p.claim.Link != id {
+		return person{}, nil, err
+	}
+	return p, read(s, func(reg *Registry) *board.NameEntry {
+		entry := p.claim.entry(p.user)
+		if newer := reg.byUser[p.user]; newer != nil {
+			entry.RevokedMs = newer.AtMs
+		}
+		return entry
+	}), nil
+}
+
+// copyOf returns a copy of the journal's entry with an ID, or nil.
+func (s *Service) copyOf(id string) *board.NameEntry {
+	return read(s, func(reg *Registry) *board.NameEntry {
+		if entry := reg.byID[id]; entry != nil {
+			return new(*entry)
+		}
+		return nil
+	})
+}
+
+// described returns the journal's entries with these IDs. If the store fails, an ID may stand in for a name.
+func (s *Service) described(ctx context.Context, ids []string) []board.NameEntry {
+	list := make([]board.NameEntry, len(ids))
+	_ = forEach(len(ids), func(i int) error {
+		p, entry, _ := s.byLink(ctx, ids[i])
+		list[i] = read(s, func(reg *Registry) board.NameEntry { return reg.describe(p, entry) })
+		return nil
+	})
+	return list
 }

@@ -1,9 +1,3 @@
-// Package people records who owns which name, who has a role, and what players have reported. Together, these records are the registry.
-// An entry (board.NameEntry) begins as a host's invite, as a name that a player claims, or as an account at a provider.
-//
-// The registry is a journal of events in the store, one conditional commit each (ADR 0014). A node writes version n only after it has read
-// all earlier ones, so a name has one owner even with several nodes. Registry is the state after all events; Service commits and reads them.
-// Begin reading at Registry.
 package people
 
 import (
@@ -12,49 +6,54 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/store"
 )
 
-// CountMax is how many entries a board may have, revoked ones included.
+// CountMax is how many invites a board may have, revoked ones included. Claims do not count.
 const CountMax = 100_000
 
 // idBytes is the size of an entry's ID, which is written in hexadecimal.
 const idBytes = 8
 
-// Registry is the state after the events up to a version. It does no I/O and reads no clock.
+// Registry is the state after the journal's events up to a version. It does no I/O and reads no clock.
+// Its entries have no names: the journal or a row says what their users are called now.
 type Registry struct {
-	signIn         string // the node's sign-in mode: open, invite, accounts, jwt or proxy. It affects decisions, never how events are applied
-	version        uint64
+	signIn   string // the node's sign-in mode: open, invite, accounts, jwt or proxy. It affects decisions, never how events are applied
+	version  uint64
+	upgraded bool // the store may have rows
+
 	list           []*board.NameEntry // oldest first
+	invites        int                // how many of them hosts and operators have created
 	byID           map[string]*board.NameEntry
-	byName         map[board.UserID]*board.NameEntry
-	byAccount      map[string]*board.NameEntry
-	passwordHashes map[string]string     // by entry ID
-	names          *names.Index          // of byName; old registries may have names that look alike
-	linkReplaced   map[board.UserID]bool // names that a host has moved to a new link
-	room           string                // the seed of the room code, which is a shared password for new players
-	hadHost        bool
-	actions        []board.Action
-	reports        reports
-	bans           []board.Ban // see RecordBan
+	byUser         map[board.UserID]*board.NameEntry // each user's newest entry
+	byAccount      map[string]board.UserID           // only for claims in the journal, as is passwordHashes
+	passwordHashes map[string]string                 // by entry ID
+	linkReplaced   map[board.UserID]bool             // users who have got a new link
+	takenOver      map[board.UserID]bool             // those whose new link went to another person. Their accounts no longer sign them in
+	names          journalNames
+
+	room    string // the seed of the room code, which is a shared password for new players
+	hadHost bool
+	actions []board.Action
+	reports reports
+	bans    []board.Ban // see RecordBan
 }
 
 // newRegistry returns the registry before the first event.
 func newRegistry() *Registry {
 	return &Registry{
-		byID: map[string]*board.NameEntry{}, byName: map[board.UserID]*board.NameEntry{}, byAccount: map[string]*board.NameEntry{},
-		passwordHashes: map[string]string{}, linkReplaced: map[board.UserID]bool{}, names: names.NewIndex(),
+		byID: map[string]*board.NameEntry{}, byUser: map[board.UserID]*board.NameEntry{}, byAccount: map[string]board.UserID{},
+		passwordHashes: map[string]string{}, linkReplaced: map[board.UserID]bool{}, takenOver: map[board.UserID]bool{}, names: newJournalNames(),
 		reports: reports{sentMs: map[board.UserID][]int64{}},
 	}
 }
 
-// external reports whether names come from an identity provider or a proxy. The registry then holds only their roles.
-func (reg *Registry) external() bool { return reg.signIn == "jwt" || reg.signIn == "proxy" }
+// isExternal reports whether names come from an identity provider or a proxy in a sign-in mode.
+func isExternal(signIn string) bool { return signIn == "jwt" || signIn == "proxy" }
 
 // apply applies the next event, and returns the users whose sign-ins it ends. An event that contradicts the state is corrupt, and changes
 // nothing.
-func (reg *Registry) apply(version uint64, e *event) ([]board.UserID, error) {
+func (reg *Registry) apply(version uint64, e *event) (signedOut []board.UserID, _ error) {
 	if version != reg.version+1 {
 		return nil, fmt.Errorf("people: event %d after %d: %w", version, reg.version, store.ErrCorrupt)
 	}
@@ -64,6 +63,13 @@ func (reg *Registry) apply(version uint64, e *event) ([]board.UserID, error) {
 	reg.version = version
 	reg.hadHost = reg.hadHost || e.Role == board.RoleHost
 	switch e.Kind {
+	case kindUpgraded:
+		reg.upgraded = true
+	case kindRenamed:
+		reg.names.rename(e.Users[0], e.Names[0], isExternal(e.SignIn))
+	case kindErased:
+		reg.names.erase(e.Users[0], e.Names[0], e.AtMs)
+		signedOut = e.Users
 	case kindRoom:
 		reg.room = e.Room
 	case kindReported, kindReportHandled:
@@ -71,7 +77,6 @@ func (reg *Registry) apply(version uint64, e *event) ([]board.UserID, error) {
 	case kindBanned:
 		reg.bans = appendLatest(reg.bans, *e.Ban, actionsMax)
 	}
-	var signedOut []board.UserID
 	for i := range e.IDs {
 		if user := reg.applyTo(e, i); user != "" {
 			signedOut = append(signedOut, user)
@@ -84,97 +89,93 @@ func (reg *Registry) apply(version uint64, e *event) ([]board.UserID, error) {
 // applyTo applies the event to its i-th entry, and returns the user whose sign-ins end, if any.
 func (reg *Registry) applyTo(e *event, i int) (signedOut board.UserID) {
 	entry := reg.byID[e.IDs[i]]
-	switch {
-	case entry == nil: // the event creates it; validate allows no other unknown ID
-		entry = reg.addEntry(e, e.IDs[i])
-	case e.Kind == kindLinkUsed:
+	if entry == nil {
+		entry = reg.addEntry(e, i)
+	}
+	if entry.User == "" && e.user(i) != "" { // a new entry, or an invite without a name at its first use
+		signedOut = reg.assignUser(entry, e, i)
+	}
+	switch e.Kind {
+	case kindLinkUsed:
 		entry.UsedMs = e.AtMs
-	case e.Kind == kindRole:
+	case kindRole:
 		entry.Role = e.Role
-	case e.Kind == kindRevoked:
-		entry.RevokedMs = e.AtMs
-		return entry.Name
+	case kindRevoked:
+		entry.RevokedMs, signedOut = e.AtMs, entry.User
 	}
 	entry.HadRole = entry.HadRole || entry.Role != board.RoleNone
-	if entry.Name == "" && len(e.Names) > 0 { // a new entry, or an invite without a name at its first use
-		return reg.assignName(entry, e.Names[i], e)
-	}
-	return ""
+	return signedOut
 }
 
-// addEntry adds an entry without a name.
-func (reg *Registry) addEntry(e *event, id string) *board.NameEntry {
-	entry := &board.NameEntry{ID: id, AtMs: cmp.Or(e.SinceMs, e.AtMs), By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs, Role: e.Role, WaitMs: e.WaitMs}
-	if e.Kind != kindCreated {
-		entry.UsedMs = e.AtMs
+// addEntry adds an entry without a user. If the event does not create the entry, it is the first event about a claim.
+// The entry's times then stay in the claim's row.
+func (reg *Registry) addEntry(e *event, i int) *board.NameEntry {
+	entry := &board.NameEntry{ID: e.IDs[i], SignIn: at(e.Modes, i), UsedMs: e.AtMs}
+	reg.list = append(reg.list, entry)
+	reg.byID[entry.ID] = entry
+	if !e.creates() {
+		return entry
+	}
+	entry.AtMs, entry.WaitMs, entry.ExpiresMs = cmp.Or(e.SinceMs, e.AtMs), e.WaitMs, e.ExpiresMs
+	entry.By, entry.Why, entry.Role = e.By, e.Why, e.Role
+	if e.Kind == kindCreated {
+		reg.invites++
+	}
+	if e.Kind == kindCreated || e.Kind == kindNewLink && e.By != string(e.user(i)) {
+		entry.UsedMs = 0 // somebody else has made the link, and still has to hand it over
 	}
 	if e.Kind == kindClaimed || e.External {
 		entry.SignIn = e.SignIn
 	}
 	if e.PasswordHash != "" {
-		reg.passwordHashes[id] = e.PasswordHash
+		reg.passwordHashes[entry.ID] = e.PasswordHash
 	}
-	reg.list = append(reg.list, entry)
-	reg.byID[id] = entry
 	return entry
 }
 
-// assignName gives an entry its name. It returns the name if that ends the sign-ins of an earlier owner.
-func (reg *Registry) assignName(entry *board.NameEntry, name board.UserID, e *event) (signedOut board.UserID) {
-	entry.Name = name
-	owner := reg.byName[name]
-	nameLost := owner != nil && !e.overridesOwner()
-	accountTaken := reg.byAccount[e.Account] != nil
-	if nameLost || accountTaken {
+// assignUser gives an entry to its user. It returns the user if that ends the sign-ins by an earlier entry.
+func (reg *Registry) assignUser(entry *board.NameEntry, e *event, i int) (signedOut board.UserID) {
+	user := e.user(i)
+	entry.User = user
+	previous := reg.byUser[user]
+	if previous != nil && !e.overridesOwner() || reg.byAccount[e.Account] != "" {
 		// This happens only after a restore, which appends the newer events of the replaced board to the journal of the backup.
 		// The earlier owner keeps the name or the account.
 		entry.RevokedMs = e.AtMs
 		return ""
 	}
-	reg.byName[name] = entry
+	reg.byUser[user] = entry
+	reg.names.setFirst(user, at(e.Names, i))
 	if e.Account != "" {
-		reg.byAccount[e.Account] = entry
+		reg.byAccount[e.Account] = user
 	}
-	if owner == nil {
-		reg.names.Add(name)
+	hadEntry := previous != nil || at(e.Users, i) != "" // the earlier entry of a user whom the event names may be a row
+	if !hadEntry || !e.overridesOwner() {
 		return ""
 	}
-	// The event overrides the owner, whose entry is revoked.
-	owner.RevokedMs = cmp.Or(owner.RevokedMs, e.AtMs)
-	reg.linkReplaced[name] = true
-	if owner.ID != e.Replaces {
-		return name
+	if previous != nil {
+		previous.RevokedMs = cmp.Or(previous.RevokedMs, e.AtMs)
 	}
-	// A player has become the first host. Their page reconnects by itself, and their account now leads to the new entry.
-	for account, old := range reg.byAccount {
-		if old == owner {
-			reg.byAccount[account] = entry
-		}
+	reg.linkReplaced[user] = true
+	switch {
+	case e.Kind == kindFirstHost && (len(e.Users) > 0 || previous.ID == e.Replaces):
+		return "" // a player has become the first host, and their page reconnects by itself
+	case e.Kind != kindNewLink:
+		reg.takenOver[user] = true
 	}
-	return ""
+	return user
 }
 
 // validate checks that the event is well formed and can be applied to the registry.
 func (reg *Registry) validate(e *event) error {
-	needsReport := e.Kind == kindReported || e.Kind == kindReportHandled
-	needsBan := e.Kind == kindBanned
-	needsIDs := e.Kind != kindRoom && !needsReport && !needsBan
-	switch hasReport, hasBan, hasIDs := e.Report != nil, e.Ban != nil, len(e.IDs) > 0; {
-	case hasReport != needsReport || hasBan != needsBan:
-		return fmt.Errorf("%s: a report or ban is missing or misplaced", e.Kind)
-	case hasIDs != needsIDs:
-		return fmt.Errorf("%s: %d entries", e.Kind, len(e.IDs))
-	case len(e.Names) != 0 && len(e.Names) != len(e.IDs):
-		return fmt.Errorf("%d names for %d entries", len(e.Names), len(e.IDs))
-	case (e.Kind == kindLinkUsed || e.Kind == kindClaimed || e.Kind == kindFirstHost) && len(e.Names) != 1:
-		return fmt.Errorf("%s: %d names", e.Kind, len(e.Names))
+	if err := e.validate(); err != nil {
+		return err
 	}
 	for i, id := range e.IDs {
-		// The caller may choose the ID of a claim, and always chooses that of the first host. Such an ID may appear twice
-		// after a restore appends one journal to another. The repeat changes nothing.
+		// The ID of a claim or of the first host may appear twice after a restore appends one journal to another. The repeat changes nothing.
 		_, exists := reg.byID[id]
 		duplicate := exists && e.Kind == kindCreated || slices.Contains(e.IDs[:i], id)
-		missing := !exists && !e.creates()
+		missing := !exists && !e.creates() && at(e.Users, i) == ""
 		if duplicate || missing {
 			return fmt.Errorf("%s: entry %q", e.Kind, id)
 		}
@@ -182,18 +183,24 @@ func (reg *Registry) validate(e *event) error {
 	return nil
 }
 
-// checkCapacity returns an error unless count more entries fit.
-func (reg *Registry) checkCapacity(count int) error {
-	if len(reg.list)+count > CountMax {
-		return fmt.Errorf("%w: %d of %d", board.ErrRegistryFull, len(reg.list), CountMax)
+// about returns an event about entries. If the journal does not know one of them, the event also says whose they are, but not their names.
+func (reg *Registry) about(k kind, entries ...*board.NameEntry) *event {
+	e := &event{Kind: k}
+	for _, entry := range entries {
+		e.IDs = append(e.IDs, entry.ID)
 	}
-	return nil
+	if slices.ContainsFunc(e.IDs, func(id string) bool { return reg.byID[id] == nil }) {
+		for _, entry := range entries {
+			e.Users, e.Modes = append(e.Users, entry.User), append(e.Modes, entry.SignIn)
+		}
+	}
+	return e
 }
 
-// checkFree returns an error if the name, or one that looks like it, has an owner.
-func (reg *Registry) checkFree(name board.UserID) error {
-	if like := reg.names.Like(name); len(like) > 0 {
-		return nameTakenError(name, like)
+// checkCapacity returns an error unless count more invites fit.
+func (reg *Registry) checkCapacity(count int) error {
+	if reg.invites+count > CountMax {
+		return fmt.Errorf("%w: the board has %d of at most %d. Players can still choose names without an invite", board.ErrRegistryFull, reg.invites, CountMax)
 	}
 	return nil
 }
@@ -201,15 +208,7 @@ func (reg *Registry) checkFree(name board.UserID) error {
 // validInMode reports whether an entry is valid in the node's sign-in mode. A name claimed in open mode gives no access in invite mode.
 func (reg *Registry) validInMode(entry *board.NameEntry) bool {
 	madeByHost := entry.SignIn == "" // such an entry is valid in every mode that has links
-	return entry.SignIn == reg.signIn || madeByHost && !reg.external()
-}
-
-// nameTakenError returns the error for a name that equals or resembles the names in like.
-func nameTakenError(name board.UserID, like []board.UserID) error {
-	if slices.Contains(like, name) {
-		return fmt.Errorf("%w: %q is taken", board.ErrNameTaken, name)
-	}
-	return fmt.Errorf("%w: %q looks like %q", board.ErrNameTaken, name, like[0])
+	return entry.SignIn == reg.signIn || madeByHost && !isExternal(reg.signIn)
 }
 
 // check returns nil for a valid entry, or else the reason why it is invalid. entry may be nil.
@@ -217,7 +216,7 @@ func (reg *Registry) check(entry *board.NameEntry, nowMs int64) error {
 	switch {
 	case entry == nil:
 		return board.ErrEntryUnknown
-	case entry.RevokedMs != 0:
+	case entry.RevokedMs != 0 || reg.names.isErased(entry.User):
 		return board.ErrEntryRevoked
 	case entry.Expired(nowMs):
 		return board.ErrEntryExpired
@@ -225,13 +224,4 @@ func (reg *Registry) check(entry *board.NameEntry, nowMs int64) error {
 		return fmt.Errorf("%w: people sign in to this board in another way now", board.ErrEntryExpired)
 	}
 	return nil
-}
-
-// copies returns copies of the entries with the IDs.
-func (reg *Registry) copies(ids []string) []board.NameEntry {
-	var list []board.NameEntry
-	for _, id := range ids {
-		list = append(list, *reg.byID[id])
-	}
-	return list
 }

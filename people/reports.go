@@ -2,6 +2,7 @@ package people
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -134,10 +135,17 @@ func (r *reports) decideSettle(id string, state board.ReportState, by string, no
 	}
 	for _, done := range r.handled {
 		if done.ID == id {
-			return nil, fmt.Errorf("%w: %s has already %s this report. There is nothing left to do", board.ErrRefused, done.By, done.State)
+			return nil, handledError{done}
 		}
 	}
 	return nil, fmt.Errorf("%w: there is no open report %.20q. Reload the list", board.ErrRefused, id)
+}
+
+// handledError says that a report was closed before.
+type handledError struct{ board.Report }
+
+func (e handledError) Error() string {
+	return fmt.Sprintf("%s has already %s this report. There is nothing left to do", e.By, e.State)
 }
 
 // AddReport stores a player's report, or merges it into an open one nearby. Sending it again changes nothing. A refusal is a
@@ -163,6 +171,11 @@ func (s *Service) SettleReport(ctx context.Context, id string, state board.Repor
 		e, err = reg.reports.decideSettle(id, state, by, nowMs)
 		return e, err
 	}))
+	if handled, ok := errors.AsType[handledError](err); ok {
+		name, _ := s.NameOf(ctx, board.UserID(handled.By))
+		handled.By = string(name)
+		err = fmt.Errorf("%w: %w", board.ErrRefused, handled)
+	}
 	if err != nil {
 		return board.Report{}, err
 	}

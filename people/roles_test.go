@@ -55,12 +55,12 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 
 func TestRepeatedClaimsGetOneName(t *testing.T) {
 	s := openInMode(t, mem.NewData(), "open")
-	for _, c := range []board.Claim{{ID: "01", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
+	for _, c := range []board.Claim{{ID: "0000000000000001", User: "anon-1", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
 		if first, again := claim(t, s, c, nil), claim(t, s, c, nil); first != again {
 			t.Errorf("got %+v, then %+v; want the same entry", first, again)
 		}
 	}
-	claim(t, s, board.Claim{ID: "01", Name: "Eve"}, board.ErrRefused)
+	claim(t, s, board.Claim{ID: "0000000000000001", User: "anon-1", Name: "Eve"}, board.ErrRefused)
 	claim(t, s, board.Claim{Password: "wrong", Name: "bot"}, board.ErrNameTaken)
 	claim(t, s, board.Claim{Account: "github:2", Name: "Bob"}, board.ErrNameTaken)
 	if got := claim(t, s, board.Claim{Account: "github:1", Name: "Eve"}, nil); got.Name != "Bob" {
@@ -85,8 +85,8 @@ func TestRoleForANameInUse(t *testing.T) {
 	setRole(t, b, board.RoleRequest{Name: "Bob", Role: board.RoleModerator, Existing: true}, nil)
 	setRole(t, a, board.RoleRequest{Name: "Bob", By: "Ada"}, nil)
 	eventually(t, "the other node drops the role", func() bool { return b.RoleOf("Bob") == board.RoleNone })
-	if actions := b.Actions(); len(b.Moderators()) != 1 || len(actions) != 3 || actions[2].By != "Ada" || actions[2].Name != "Bob" {
-		t.Errorf("got moderators %+v and actions %+v, want 1 and 3", b.Moderators(), actions)
+	if actions := b.Actions(); len(b.Moderators(t.Context())) != 1 || len(actions) != 3 || actions[2].By != "Ada" || actions[2].Name != "Bob" {
+		t.Errorf("got moderators %+v and actions %+v, want 1 and 3", b.Moderators(t.Context()), actions)
 	}
 }
 
@@ -114,7 +114,7 @@ func TestOnlyOneFirstHost(t *testing.T) {
 	core := mem.NewData()
 	a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 	for i, s := range []*Service{a, b} {
-		if got, err := s.UseHostLink(t.Context(), "01", "", board.UserID(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
+		if got, err := s.UseHostLink(t.Context(), "01", "", board.Name(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
 			t.Fatalf("got %+v, %v; want the host Zoe0", got, err)
 		}
 	}
@@ -131,33 +131,33 @@ func TestOnlyOneFirstHost(t *testing.T) {
 func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
 	b := newRegistry()
 	for i, e := range []*event{
-		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, AtMs: 1},
-		{Kind: kindClaimed, IDs: []string{"b"}, Names: []board.UserID{"Ada"}, AtMs: 2},
-		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.UserID{"Eve"}, Role: board.RoleHost, AtMs: 3},
+		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.Name{"Ada"}, Role: board.RoleHost, AtMs: 1},
+		{Kind: kindClaimed, IDs: []string{"b"}, Names: []board.Name{"Ada"}, AtMs: 2},
+		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.Name{"Eve"}, Role: board.RoleHost, AtMs: 3},
 	} {
 		if _, err := b.apply(uint64(i+1), e); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if b.byName["Ada"].ID != "a" || b.check(b.byID["b"], 4) == nil || b.byName["Eve"] != nil {
-		t.Errorf("got %+v, want a to own Ada and b to be revoked", b.copies([]string{"a", "b"}))
+	if b.byUser["Ada"].ID != "a" || b.check(b.byID["b"], 4) == nil || b.byUser["Eve"] != nil {
+		t.Errorf("got %+v, want a to own Ada and b to be revoked", b.byID)
 	}
 }
 
 // The first host keeps their own account. After a restore they keep their name, but another player's account must not lead to it.
 func TestFirstHostTakesOverAName(t *testing.T) {
-	for replaces, accountLeadsTo := range map[string]string{"player": "host", "": "player"} {
+	for replaces, keepsAccount := range map[string]bool{"player": true, "": false} {
 		b := newRegistry()
 		for i, e := range []*event{
-			{Kind: kindClaimed, IDs: []string{"player"}, Names: []board.UserID{"Ada"}, Account: "discord:1", AtMs: 1},
-			{Kind: kindFirstHost, IDs: []string{"host"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, Replaces: replaces, AtMs: 2},
+			{Kind: kindClaimed, IDs: []string{"player"}, Names: []board.Name{"Ada"}, Account: "discord:1", AtMs: 1},
+			{Kind: kindFirstHost, IDs: []string{"host"}, Names: []board.Name{"Ada"}, Role: board.RoleHost, Replaces: replaces, AtMs: 2},
 		} {
 			if _, err := b.apply(uint64(i+1), e); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if name, account := b.byName["Ada"].ID, b.byAccount["discord:1"].ID; name != "host" || account != accountLeadsTo {
-			t.Errorf("replacing %q: the name belongs to %s, the account to %s", replaces, name, account)
+		if name := b.byUser["Ada"].ID; name != "host" || b.takenOver["Ada"] == keepsAccount {
+			t.Errorf("replacing %q: the name belongs to %s, and the account has ended: %v", replaces, name, b.takenOver["Ada"])
 		}
 	}
 }

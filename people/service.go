@@ -44,19 +44,23 @@ type Config struct {
 	Epoch uint64
 }
 
-// Service keeps the registry of one node. Its methods are safe for concurrent use. A single goroutine makes all changes, in order.
+// Service keeps the registry of one node. Its methods are safe for concurrent use. A single goroutine appends all events, in order.
+// Claims run beside it, on the goroutines of their callers.
 type Service struct {
 	cfg         Config
 	queue       chan change
 	publicQueue chan change
 	ctx         context.Context
 	cancel      context.CancelFunc
-	stopped     chan struct{}
+	running     sync.WaitGroup
+	rows        *rows
+	claims      *gate
+	erasures    chan struct{} // capacity 1: the registry has new erasures
 
 	mu        sync.RWMutex // guards the fields below. Only the service's goroutine changes registry, so it reads that without the lock
 	registry  *Registry
 	onRevoked func([]board.UserID) // may be nil
-	onRoles   func([]board.UserID) // may be nil
+	onChanged func([]board.UserID) // may be nil
 }
 
 // decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
@@ -68,10 +72,10 @@ type change struct {
 	done   chan error
 }
 
-// Open reads the whole registry and starts the service. ctx bounds the reading.
+// Open reads the whole journal and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{
-		cfg: cfg, registry: newRegistry(), stopped: make(chan struct{}),
+		cfg: cfg, registry: newRegistry(), rows: newRows(cfg.Store), claims: newGate(cfg.Log), erasures: make(chan struct{}, 1),
 		queue: make(chan change, queueMax), publicQueue: make(chan change, publicQueueMax),
 	}
 	s.registry.signIn, s.registry.reports.epoch = cfg.SignIn, cfg.Epoch
@@ -79,18 +83,18 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 		return nil, err
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	go s.run()
+	s.running.Go(s.run)
+	s.running.Go(s.finishErasures)
 	return s, nil
 }
 
 // Close stops the service. Pending changes end with an unknown outcome.
 func (s *Service) Close() {
 	s.cancel()
-	<-s.stopped
+	s.running.Wait()
 }
 
 func (s *Service) run() {
-	defer close(s.stopped)
 	failing := false // an outage is logged once
 	var poll <-chan time.Time
 	if s.cfg.Store.Capabilities().Shared {
@@ -141,6 +145,29 @@ func (s *Service) afterReading(decide decision) decision {
 	}
 }
 
+// refresh reads the events of other nodes now. submit is Service.submit or Service.submitPublic.
+func (s *Service) refresh(ctx context.Context, submit func(context.Context, decision) error) error {
+	if !s.cfg.Store.Capabilities().Shared {
+		return nil
+	}
+	return submit(ctx, s.afterReading(func(*Registry, int64) (*event, error) { return nil, nil }))
+}
+
+// dryRun returns the error that a decision would give now. A request checks that before it reserves a name, which cannot be undone.
+func (s *Service) dryRun(decide decision) error {
+	return read(s, func(reg *Registry) error {
+		_, err := decide(reg, time.Now().UnixMilli())
+		return err
+	})
+}
+
+// read returns what f reads from the registry.
+func read[T any](s *Service, f func(*Registry) T) T {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return f(s.registry)
+}
+
 // enqueue queues a change and waits for its outcome. If the wait ends early, the error wraps board.ErrUnknown.
 func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decision) error {
 	c := change{decide: decide, done: make(chan error, 1)}
@@ -154,7 +181,7 @@ func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decis
 		return err
 	case <-ctx.Done():
 		return fmt.Errorf("people: %w: the store did not answer in time (%w)", board.ErrUnknown, ctx.Err())
-	case <-s.stopped:
+	case <-s.ctx.Done():
 		return fmt.Errorf("people: %w: the node is stopping", board.ErrUnknown)
 	}
 }
@@ -210,11 +237,8 @@ func (s *Service) commit(value []byte) (bool, error) {
 		case !maybeApplied:
 			return false, fmt.Errorf("people: %w", err)
 		}
-		select {
-		case <-time.After(pause):
-			pause = min(2*pause, retryMax)
-		case <-s.ctx.Done():
-			return false, fmt.Errorf("people: %w: %w", board.ErrUnknown, s.ctx.Err())
+		if err := sleep(s.ctx, &pause); err != nil {
+			return false, fmt.Errorf("people: %w: %w", board.ErrUnknown, err)
 		}
 	}
 }
@@ -227,8 +251,8 @@ func (s *Service) catchUp(ctx context.Context) error {
 
 // catchUpAndFind is catchUp that also reports whether one of the new events has the bytes of value.
 func (s *Service) catchUpAndFind(ctx context.Context, value []byte) (found bool, err error) {
-	var signedOut, roleChanged []board.UserID
-	defer func() { s.notify(signedOut, roleChanged) }() // also after an error: no later call returns these events again
+	var signedOut, changed []board.UserID
+	defer func() { s.notify(signedOut, changed) }() // also after an error: no later call returns these events again
 	for entry, err := range s.cfg.Store.Journal(ctx, store.People(), s.registry.version+1) {
 		if err != nil {
 			return found, fmt.Errorf("people: read: %w", err)
@@ -244,8 +268,14 @@ func (s *Service) catchUpAndFind(ctx context.Context, value []byte) (found bool,
 			return found, err
 		}
 		signedOut = append(signedOut, revoked...)
-		if e.Kind == kindRole || (e.External && e.Role != board.RoleNone) {
-			roleChanged = append(roleChanged, s.registry.byID[e.IDs[0]].Name)
+		switch {
+		case e.Kind == kindRole || (e.External && e.Role != board.RoleNone):
+			changed = append(changed, s.registry.byID[e.IDs[0]].User)
+		case e.changesName():
+			changed = append(changed, e.Users[0])
+		}
+		if e.Kind == kindErased {
+			s.wakeErasures()
 		}
 		found = found || bytes.Equal(entry.Value, value)
 	}

@@ -30,7 +30,7 @@ func TestRevocationReachesOtherNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the other node notifies its watcher", func() bool { return notified.Load() != nil })
-	if err := there.CheckUser(t.Context(), "ann"); !errors.Is(err, board.ErrEntryRevoked) {
+	if err := checkUser(t, there, "ann"); !errors.Is(err, board.ErrEntryRevoked) {
 		t.Errorf("on the other node: got %v, want ErrEntryRevoked", err)
 	}
 	useFails(t, there, invite.ID, "", board.ErrEntryRevoked)
@@ -42,18 +42,19 @@ func TestNewInviteWorksOnOtherNodes(t *testing.T) {
 	here, there := open(t, mem.NewShared(core)), open(t, mem.NewShared(core))
 	for i := range 20 {
 		user := board.UserID(fmt.Sprintf("guest %d", i))
-		mustUse(t, here, makeInvites(t, here, board.InviteRequest{Count: 1})[0].ID, user, user)
-		if err := there.CheckUser(t.Context(), user); err != nil {
+		id := makeInvites(t, here, board.InviteRequest{Count: 1})[0].ID
+		mustUse(t, here, id, board.Name(user), user)
+		if _, err := there.EntryOf(t.Context(), user, id); err != nil {
 			t.Fatalf("%s: %v", user, err)
 		}
 	}
-	if err := there.CheckUser(t.Context(), "ann"); !errors.Is(err, board.ErrEntryUnknown) {
+	if err := checkUser(t, there, "ann"); !errors.Is(err, board.ErrEntryUnknown) {
 		t.Errorf("user without an invite: got %v, want ErrEntryUnknown", err)
 	}
 	failing := mem.NewShared(core)
 	isolated := open(t, failing)
 	failing.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(store.ErrBusy) })
-	if err := isolated.CheckUser(t.Context(), "ann"); !errors.Is(err, store.ErrBusy) {
+	if _, err := isolated.EntryOf(t.Context(), "ann", "01"); !errors.Is(err, store.ErrBusy) {
 		t.Errorf("while the store fails: got %v, want ErrBusy", err)
 	}
 }
@@ -63,22 +64,23 @@ func TestLostConflict(t *testing.T) {
 	st := mem.New()
 	s := open(t, st)
 	id := makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID
-	loseNextCommit := func(version uint64, e event) {
+	loseNextCommit := func(e event) {
 		t.Helper()
 		value, err := e.encode()
 		if err != nil {
 			t.Fatal(err)
 		}
+		version := st.Data().Head(store.People()).Version + 1
 		rival := &store.Commit{Partition: store.People(), Head: store.Head{Version: version, Attempt: 7}, Rows: []store.Row{{Value: value}}}
 		scriptCommits(st, 1, mem.Conflict(rival))
 	}
-	loseNextCommit(2, event{Kind: kindLinkUsed, IDs: []string{id}, Names: []board.UserID{"Bob"}, AtMs: 1})
+	loseNextCommit(event{Kind: kindLinkUsed, IDs: []string{id}, Names: []board.Name{"Bob"}, AtMs: 1})
 	mustUse(t, s, id, "Ann", "Bob") // the same person's other device was faster
-	loseNextCommit(3, event{Kind: kindCreated, IDs: []string{"00000000000000aa"}, Names: []board.UserID{"Cleo"}, AtMs: 1})
-	if list := makeInvites(t, s, board.InviteRequest{Count: 1}); list[0].State(1) != "open" || len(s.Entries()) != 3 {
-		t.Errorf("got %+v among %+v, want a third, open invite", list, s.Entries())
+	loseNextCommit(event{Kind: kindCreated, IDs: []string{"00000000000000aa"}, Names: []board.Name{"Cleo"}, AtMs: 1})
+	if list := makeInvites(t, s, board.InviteRequest{Count: 1}); list[0].State(1) != "open" || len(entries(t, s)) != 3 {
+		t.Errorf("got %+v among %+v, want a third, open invite", list, entries(t, s))
 	}
-	loseNextCommit(5, event{Kind: kindRevoked, IDs: []string{id}, AtMs: 1})
+	loseNextCommit(event{Kind: kindRevoked, IDs: []string{id}, AtMs: 1})
 	if revoked, err := s.Revoke(t.Context(), []string{"Bob", "Cleo"}, "zoe", ""); err != nil || len(revoked) != 1 || revoked[0].Name != "Cleo" {
 		t.Errorf("got %+v, %v; want only Cleo revoked", revoked, err)
 	}
@@ -94,11 +96,11 @@ func TestUnknownOutcomes(t *testing.T) {
 		scriptCommits(st, 1, outcome)
 		invite := makeInvites(t, s, board.InviteRequest{Count: 1})[0]
 		mustUse(t, s, invite.ID, "ann", "ann")
-		if list := s.Entries(); len(list) != 1 || list[0].Name != "ann" {
+		if list := entries(t, s); len(list) != 1 || list[0].Name != "ann" {
 			t.Errorf("%s: got %+v, want only ann's invite", name, list)
 		}
-		if n := len(st.Data().Journal(store.People(), 1)); n != 2 {
-			t.Errorf("%s: got %d events, want 2", name, n)
+		if n := len(st.Data().Journal(store.People(), 1)); n != 3 {
+			t.Errorf("%s: got %d events, want the invite, the upgrade and the use", name, n)
 		}
 	}
 }
@@ -117,11 +119,11 @@ func TestStoreUnavailable(t *testing.T) {
 	if list, err := s.CreateInvites(ctx, board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, board.ErrUnknown) || list != nil {
 		t.Errorf("got %v, %v; want ErrUnknown", list, err)
 	}
-	if len(s.Entries()) != 0 {
+	if len(entries(t, s)) != 0 {
 		t.Error("an uncommitted invite is listed")
 	}
 	st.SetScript(nil)
-	eventually(t, "the retried commit succeeds", func() bool { return len(s.Entries()) == 1 })
+	eventually(t, "the retried commit succeeds", func() bool { return len(entries(t, s)) == 1 })
 }
 
 // TestQueueIsBounded overfills the queue while the store hangs.

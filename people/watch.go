@@ -10,21 +10,21 @@ func (s *Service) WatchRevoked(f func([]board.UserID)) {
 	s.onRevoked = f
 }
 
-// WatchRoles is like WatchRevoked, for users who get or lose a role without a new link.
-func (s *Service) WatchRoles(f func([]board.UserID)) {
+// WatchChanged is like WatchRevoked, for users who stay signed in, but get another name or role.
+func (s *Service) WatchChanged(f func([]board.UserID)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.onRoles = f
+	s.onChanged = f
 }
 
-func (s *Service) notify(revoked, roleChanged []board.UserID) {
+func (s *Service) notify(revoked, changed []board.UserID) {
 	s.mu.RLock()
-	onRevoked, onRoles := s.onRevoked, s.onRoles
+	onRevoked, onChanged := s.onRevoked, s.onChanged
 	s.mu.RUnlock()
 	if onRevoked != nil && len(revoked) > 0 {
 		onRevoked(revoked)
 	}
-	if onRoles != nil && len(roleChanged) > 0 {
-		onRoles(roleChanged)
+	if onChanged != nil && len(changed) > 0 {
+		onChanged(changed)
 	}
 }

@@ -40,11 +40,9 @@ func (s *Server) assemble() error {
 }
 
 func (s *Server) assembleAuth(set *counters.Set) (err error) {
-	registry := s.deps.Names
 	deps := auth.Deps{
 		Users: s.deps.Admin, History: s.deps.History, Status: s.deps.Placer, Board: s.deps.Board, PublicURL: s.publicURL,
-		Owners: registry, Entries: registry, Claims: registry, Links: registry,
-		Clients: s.clients, Log: s.log, Metrics: set,
+		Registry: s.deps.Names, Clients: s.clients, Log: s.log, Metrics: set,
 	}
 	if s.cfg.Auth == auth.JWT {
 		deps.Tokens, err = jwt.NewJWT(s.cfg.JWT, s.onReload(reloadKeys))

@@ -44,15 +44,14 @@ type BoardReader interface {
 
 // NameRegistry holds names, links, roles and reports (package people). The server passes each of its parts only the methods that the part needs.
 type NameRegistry interface {
-	auth.NameOwners
-	auth.Entries
-	auth.Claims
-	auth.Links
+	auth.Registry
 	admin.Registry
+	// UserCalled returns the user who has a name now, or "" if it is a former name.
+	UserCalled(ctx context.Context, name board.Name) (board.UserID, error)
 	// WatchRevoked sets the function to call with the users whose sign-ins are revoked from now on.
 	WatchRevoked(f func([]board.UserID))
-	// WatchRoles does the same for users who get or lose a role.
-	WatchRoles(f func([]board.UserID))
+	// WatchChanged does the same for users who get another name or role.
+	WatchChanged(f func([]board.UserID))
 }
 
 // Deps are the dependencies of a Server. Drain, Exporter and LegacyAPI are optional.

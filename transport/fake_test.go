@@ -80,7 +80,7 @@ func (f *fakeSystem) WatchPlacements(notify func(placed []board.PlacedTile, lost
 	f.notify = notify
 }
 
-func (f *fakeSystem) Connect(conn wire.Conn, user board.UserID) wire.SessionID {
+func (f *fakeSystem) Connect(conn wire.Conn, user board.UserID, _ board.Name) wire.SessionID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.connected++

@@ -158,7 +158,7 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 	wantProblem(t, "an operator's name", open.do("POST", "/api/login/0perator", ""), 422, problem.Reserved)
 	wantProblem(t, "an operator's name", byProxy.do("GET", "/api/v1/me", "", "Remote-User: operator"), 422, problem.UserName)
 	wantProblem(t, "an operator's name", byJWT.do("GET", "/api/v1/me", "", "Authorization: Bearer "+newJWT(t, "placed", time.Hour)), 401, problem.Token)
-	if p := wantProblem(t, "a long name", open.do("POST", "/api/login/"+strings.Repeat("x", 50), ""), 422, problem.UserName); !strings.Contains(p.Detail, "by 2") {
+	if p := wantProblem(t, "a long name", open.do("POST", "/api/login/"+strings.Repeat("x", 50), ""), 422, problem.UserName); !strings.Contains(p.Detail, "remove 2") {
 		t.Errorf("a long name: %q", p.Detail)
 	}
 }

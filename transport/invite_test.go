@@ -206,7 +206,8 @@ func TestBadInvites(t *testing.T) {
 	wantProblem(t, "a taken name", h.admin("POST", "/admin/v1/invites", `{"names":["ada"]}`), 409, problem.NameTaken)
 	st.Close()
 	wantProblem(t, "no store", h.admin("POST", "/admin/v1/invites", `{"count":1}`), 503, "store")
-	if res := h.admin("GET", "/admin/v1/invites", ""); res.StatusCode != 200 || strings.Count(string(res.body), `"id"`) != 2 {
+	wantProblem(t, "claims without a store", h.admin("GET", "/admin/v1/invites", ""), 503, "store")
+	if res := h.admin("GET", "/admin/v1/invites?claims=false", ""); res.StatusCode != 200 || strings.Count(string(res.body), `"id"`) != 2 {
 		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 }

@@ -3,6 +3,7 @@ package transport
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
@@ -88,6 +89,11 @@ func (h *LegacyHost) Visitor(r *http.Request) (user board.UserID, bearer bool) {
 		return "", false
 	}
 	return who.User, who.By == auth.ByBearer
+}
+
+// NamesOf returns the names of users. After an error, IDs stand in for those that it could not read.
+func (h *LegacyHost) NamesOf(ctx context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
+	return h.s.deps.Names.NamesOf(ctx, users)
 }
 
 // Upgrade turns a request into a websocket that only listens, or answers why not. See ws.Server.Serve2017.

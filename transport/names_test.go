@@ -24,6 +24,7 @@ func startNamed(t *testing.T, core *mem.Data, mode auth.Mode, change func(*Confi
 			change(cfg)
 		}
 	}, func(deps *Deps) { deps.Names = openRegistry(t, mem.NewShared(core), mode) })
+	h.fake.known = []board.UserID{}
 	h.patchSettings(`"keep_names":true`)
 	return h
 }

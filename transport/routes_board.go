@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
 	"github.com/placed-board/placed/wire"
@@ -110,7 +110,9 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return problem.Store(err)
 	}
-	details.User = admin.PublicName(details.Kind, details.User)
+	if err := naming.Apply(ctx, s.deps.Names, func(n naming.Namer) { n.Painter(details.Kind, &details.User, &details.DisplayName) }); err != nil {
+		return problem.Store(err)
+	}
 	return httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", details)
 }
 

@@ -10,9 +10,9 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -51,16 +51,20 @@ func (s *Server) getTileHistory(w http.ResponseWriter, r *http.Request) error {
 
 // getUserHistory answers GET /api/v1/users/{user}/history: what the user placed, the newest placement first.
 func (s *Server) getUserHistory(w http.ResponseWriter, r *http.Request) error {
-	user, err := board.ParseUserID(auth.PathName(r, "user"))
+	name, err := board.ParseName(auth.PathName(r, "user"))
 	if err != nil {
 		return problem.New(problem.UserName, err.Error())
 	}
-	return s.serveHistory(w, r, "user "+string(user), func(ctx context.Context, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
+	return s.serveHistory(w, r, "user "+string(name), func(ctx context.Context, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
+		user, err := s.deps.Names.UserCalled(ctx, name)
+		if user == "" {
+			return []board.HistoryItem{}, board.HistoryCursor{}, err
+		}
 		return s.deps.History.UserHistory(ctx, user, from, limit)
 	})
 }
 
-// serveHistory answers with one page. A page that begins at a cursor never changes.
+// serveHistory answers with one page. Caches may keep it for a second only, because names change.
 func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject string,
 	read func(context.Context, board.HistoryCursor, int) ([]board.HistoryItem, board.HistoryCursor, error),
 ) error {
@@ -75,13 +79,12 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject st
 	if !ok || limit < 1 || limit > historyPageMax {
 		return problem.New(problem.BadRequest, fmt.Sprintf("limit is a whole number from 1 to %d", historyPageMax))
 	}
-	from, cache := board.HistoryCursor{}, "public, max-age=1"
+	var from board.HistoryCursor
 	epoch := s.deps.Board.Epoch()
 	if text, given := query["page"]; given {
 		if from, ok = decodePageToken(text, epoch, subject); !ok {
 			return problem.New(problem.Page, "")
 		}
-		cache = cacheForever
 	}
 	if err := s.clients.TakeCost(r, historyCost); err != nil {
 		return err
@@ -92,17 +95,19 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject st
 	if errors.Is(err, board.ErrCursor) {
 		return problem.New(problem.Page, "")
 	}
+	if err == nil {
+		err = naming.Apply(ctx, s.deps.Names, func(n naming.Namer) {
+			naming.Each(items, func(item *board.HistoryItem) { n.Painter(item.Kind, &item.User, &item.DisplayName) })
+		})
+	}
 	if err != nil {
 		return problem.Store(err)
-	}
-	for i, item := range items {
-		items[i].User = admin.PublicName(item.Kind, item.User)
 	}
 	page := historyPage{Items: items}
 	if !next.End() {
 		page.Next = encodePageToken(next, epoch, subject)
 	}
-	return httpjson.WriteCached(w, http.StatusOK, cache, page)
+	return httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", page)
 }
 
 // A page token is a cursor plus a checksum of the cursor, the epoch, and the tile or user. It needs no key, so any node can read it.

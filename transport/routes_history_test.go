@@ -39,7 +39,7 @@ func TestHistoryPages(t *testing.T) {
 			if page.Next == "" {
 				break
 			}
-			page = getHistory(t, h, path+"?limit=2&page="+page.Next, cacheForever)
+			page = getHistory(t, h, path+"?limit=2&page="+page.Next, "public, max-age=1")
 		}
 		if fmt.Sprint(got) != "[5 4 3 2 1]" {
 			t.Errorf("%s: pages of two: %v", path, got)

@@ -26,7 +26,8 @@ func (s *Server) postLogin(w http.ResponseWriter, r *http.Request) error {
 
 // meResponse is the answer to GET /api/v1/me.
 type meResponse struct {
-	User          board.UserID `json:"user"` // "" when not signed in; then the rest is missing
+	User          board.UserID `json:"user"`                   // "" when not signed in; then the rest is missing
+	DisplayName   board.Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 	Anonymous     bool         `json:"anonymous"`
 	Role          board.Role   `json:"role,omitempty"`
 	Turn          uint64       `json:"turn,omitempty"`
@@ -52,7 +53,7 @@ func (s *Server) getMe(w http.ResponseWriter, r *http.Request) error {
 		return problem.Store(err)
 	}
 	return httpjson.Write(w, http.StatusOK, meResponse{
-		User: who.User, Anonymous: who.Anonymous, Role: who.Role, Turn: status.Turn,
+		User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous, Role: who.Role, Turn: status.Turn,
 		WaitMs: max(status.WaitMs, s.auth.NewcomerWaitMs(who, time.Now())), BannedUntilMs: status.BannedUntil, Reason: status.BanReason,
 	})
 }
@@ -87,7 +88,7 @@ func (s *Server) writeLogin(w http.ResponseWriter, r *http.Request, in auth.Sign
 		return httpjson.Write(w, http.StatusOK, in)
 	}
 	s.auth.SetCookie2017(w, r, in.Token)
-	answer := s.legacy.SignIn(in.User, in.Token, "")
+	answer := s.legacy.SignIn(in.ID, in.Token, "")
 	if s.isForm2017(r) {
 		return httpjson.Write(w, http.StatusOK, formLoginResponse{answer})
 	}

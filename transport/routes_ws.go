@@ -34,7 +34,7 @@ func (s *Server) sessionUser(who auth.Identity) ws.User {
 	if who.User == "" {
 		return ws.User{}
 	}
-	user := ws.User{ID: who.User, SignedOut: func(now time.Time) bool { return s.auth.SignedOut(who, now) }}
+	user := ws.User{ID: who.User, Name: who.Name, SignedOut: func(now time.Time) bool { return s.auth.SignedOut(who, now) }}
 	if s.auth.NewcomerWaitMs(who, time.Now()) > 0 {
 		user.WaitMs = func(now time.Time) int64 { return s.auth.NewcomerWaitMs(who, now) }
 	}

@@ -54,6 +54,7 @@ var scenarios = []scenario{
 	{anyone, "POST /api/login/zoe", "", 200},
 	{anyone, "POST /api/v1/invite", `{"invite":"x"}`, 403}, // this is no link of the board
 	{anyone, "POST /api/v1/link", "", 200},
+	{anyone, "POST /api/v1/me/erase", `{"name":"somebody else"}`, 409},
 	{anyone, "POST /api/v1/session", "", 403},
 	{anyone, "GET /api/v1/accounts/x", "", 403},
 	{anyone, "GET /api/v1/accounts/x/back", "", 403},
@@ -75,9 +76,13 @@ var scenarios = []scenario{
 	{moderator, "DELETE /bans/bob?why=sorry", "", 200},
 	{moderator, "GET /reports", "", 200},
 	{moderator, "POST /reports/{report}", `{"state":"settled"}`, 200},
+	{moderator, "GET /people?search=bo", "", 200},
+	{moderator, "POST /people/rename", `{"user":"bob","name":"Robert"}`, 200},
 
 	{host, "POST /invites", `{"names":["Gus"]}`, 201},
 	{host, "GET /invites", "", 200},
+	{host, "POST /people/link", `{"user":"Gus"}`, 200},
+	{host, "POST /people/erase", `{"user":"bob"}`, 200},
 	{host, "POST /invites/revoke", `{"invites":["Gus"]}`, 200},
 	{host, "POST /moderators", `{"name":"Mo","role":"moderator"}`, 200},
 	{host, "GET /moderators", "", 200},
@@ -102,10 +107,12 @@ var scenarios = []scenario{
 	{operator, "POST /debug/pprof/symbol", "", 200},
 	{operator, "GET /debug/pprof/trace?seconds=0.01", "", 200},
 	{operator, "POST /debug/free-memory", "", 204},
+
+	{anyone, "POST /api/v1/link/replace", "", 200}, // last, because it ends the caller's token
 }
 
 var (
-	needSignIn = []string{"POST /api/v1/placements", "POST /api/v1/reports", "POST /api/v1/qr"}
+	needSignIn = []string{"POST /api/v1/placements", "POST /api/v1/reports", "POST /api/v1/qr", "POST /api/v1/me/erase", "POST /api/v1/link/replace"}
 	deskOnly   = []string{"GET /", "GET /log"}
 )
 
@@ -134,7 +141,7 @@ func TestScenarios(t *testing.T) {
 			h.paint("bob", 1, 2)
 			wantStatus(t, "a report", h.do("POST", "/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, contentJSON, h.bearer("eve")), 202)
 			credentials := map[route.Role]string{
-				0: "X-Nothing: none", anyone: h.bearer("ann"), operator: asAdmin,
+				0: "X-Nothing: none", anyone: bearerHeader(h.useLink(h.invite(`{"names":["ann"]}`))), operator: asAdmin,
 				moderator: bearerHeader(h.withRole("Ada", board.RoleModerator)), host: bearerHeader(h.withRole("Hal", board.RoleHost)),
 			}[role]
 			send := func(listener, request, body string, want ...int) {

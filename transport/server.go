@@ -101,7 +101,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s.publicMux, s.adminMux = s.newPublicMux(), s.newAdminMux()
 	deps.Names.WatchRevoked(s.sessions.SignOut)
-	deps.Names.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
+	deps.Names.WatchChanged(s.sessions.Reconnect) // the page learns its name and role whenever it connects
 
 	s.public = s.newHTTPServer(s)
 	s.public.WriteTimeout = responseTimeout

@@ -216,7 +216,7 @@ func (f *subscriberFixture) frame(chunk board.ChunkID, sequence uint64, tiles ..
 
 func (f *subscriberFixture) open(id wire.SessionID, userID board.UserID) *testConn {
 	c := &testConn{}
-	f.toSubscriber(SessionOpened{Session: id, Conn: c, User: userID})
+	f.toSubscriber(SessionOpened{Session: id, Conn: c, User: userID, Name: board.Name(userID)})
 	return c
 }
 

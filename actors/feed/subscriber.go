@@ -139,7 +139,7 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 	s.order = append(s.order, sess)
 	s.reply(sess, wire.Prepare(&wire.Hello{
 		Protocol: wire.Protocol, Epoch: s.hello.Epoch, Incarnation: s.hello.Incarnation, Tick: s.tick, ServerTimeMs: wallMs,
-		HeartbeatMs: HeartbeatMs, Settings: s.rules.Record.Public(), User: m.User,
+		HeartbeatMs: HeartbeatMs, Settings: s.rules.Record.Public(), User: m.Name.Short(),
 	}))
 	if m.User != "" {
 		s.register(wallMs, sess)

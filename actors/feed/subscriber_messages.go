@@ -18,6 +18,7 @@ type SessionOpened struct {
 	Session wire.SessionID
 	Conn    wire.Conn
 	User    board.UserID // "" for a spectator
+	Name    board.Name   // for the Hello
 }
 
 // SessionClosed says that the connection is gone. From: transport.

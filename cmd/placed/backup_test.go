@@ -98,7 +98,7 @@ func TestRestoreKeepsNewerBansAndRevocations(t *testing.T) {
 	s.mustCtl("invite", "create", "1", "--why", "late")
 	s.stop()
 	r := runPlaced(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
-	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, and 2 changes to invites") {
+	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, and 2 changes to names and invites") {
 		t.Fatalf("got %+v, want a restore that keeps the newer changes", r)
 	}
 	s = serveInviteOnly(t, home)

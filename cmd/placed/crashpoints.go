@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -13,7 +14,30 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/actors/crashpoint"
+	"github.com/placed-board/placed/store"
 )
+
+// afterPeopleCommit is the crash point after each commit of the registry of names. Every step of a claim, a rename or an erasure is one commit.
+const afterPeopleCommit = "after-people-commit"
+
+// withPeopleCrashPoint returns a store that passes afterPeopleCommit.
+func withPeopleCrashPoint(st store.Store) store.Store {
+	if pass := crashPoint(); pass != nil {
+		return crashingStore{st, pass}
+	}
+	return st
+}
+
+type crashingStore struct {
+	store.Store
+	pass func(point string)
+}
+
+// Commit implements store.Store.
+func (s crashingStore) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
+	defer s.pass(afterPeopleCommit)
+	return s.Store.Commit(ctx, c)
+}
 
 // crashPoint returns a hook that kills the process, like kill -9, at the point in PLACED_CRASH_AT.
 // The value is "name", or "name:n" for the nth pass. Only test builds have this.
@@ -26,7 +50,7 @@ func crashPoint() func(point string) {
 	if count != "" {
 		times, _ = strconv.Atoi(count)
 	}
-	if times < 1 || !slices.Contains(crashpoint.All, name) {
+	if times < 1 || !slices.Contains(crashpoint.All, name) && name != afterPeopleCommit {
 		panic(fmt.Sprintf("PLACED_CRASH_AT: no crash point %q", os.Getenv("PLACED_CRASH_AT")))
 	}
 	left := atomic.Int64{}

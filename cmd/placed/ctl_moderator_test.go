@@ -18,6 +18,17 @@ func serveOpen(t *testing.T, dir string) *testNode {
 	return serve(t, "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
 }
 
+// elsewhere is a client behind a proxy that the node does not trust, so the node cannot tell its address.
+var elsewhere = &http.Client{Transport: forwarded{}}
+
+type forwarded struct{}
+
+func (forwarded) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("X-Forwarded-For", "198.51.100.7")
+	return http.DefaultTransport.RoundTrip(r)
+}
+
 // wantRole checks the role that a link grants. An unnamed link gets the name Zoe.
 func (s *testNode) wantRole(link string, want board.Role) {
 	s.t.Helper()
@@ -51,7 +62,7 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 		t.Helper()
 		s.wantRole(hostLink, board.RoleHost)
 		s.wantRole(ada.Link, board.RoleNone)
-		if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusConflict {
+		if _, err := (&client.API{URL: s.board, HTTPClient: elsewhere}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusConflict {
 			t.Errorf("Ann's name is free: %v", err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, hostLinkFile)); err == nil {
@@ -91,8 +102,8 @@ func TestBotsReconnectWithATokenFile(t *testing.T) {
 			}
 			s.ctlJSON(&room, "room", "new")
 		}
-		if o.TokenFile = ""; dial(o) == nil {
-			t.Errorf("%+v signed in again without its token", o)
+		if o.TokenFile, o.HTTPClient = "", elsewhere; dial(o) == nil {
+			t.Errorf("%+v signed in again from another address without its token", o)
 		}
 	}
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
@@ -70,7 +69,7 @@ func serveMember(t *testing.T, m *member) *deskNode {
 	m.config.AllowedOrigins = []string{allowedOrigin}
 	deps := transport.Deps{
 		Sessions: m.system.Sessions, Placer: m.system.Sessions, Board: m.system.Reader, Admin: m.system.Operator, ClusterInfo: m.system.Operator, History: m.system.Reader,
-		Past: struct{ transport.Past }{}, Maintenance: m.servedBoard, Exporter: transfer.NewExporter(m.store, m.system.Operator), Log: m.log, Metrics: prometheus.NewRegistry(),
+		Past: struct{ transport.Past }{}, Maintenance: m.servedBoard, Log: m.log, Metrics: prometheus.NewRegistry(),
 	}
 	closeRegistry, err := m.setUpSignIn(t.Context(), m.servedBoard, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
 	t.Cleanup(closeRegistry)

@@ -19,7 +19,6 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/gctune"
 	"github.com/placed-board/placed/store"
@@ -129,7 +128,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) (restar
 	}
 	deps := transport.Deps{
 		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, Admin: system.Operator, ClusterInfo: system.Operator, Drain: drain, History: system.Reader,
-		Past: past, Maintenance: served, Exporter: transfer.NewExporter(st, system.Operator), Log: log, Metrics: registry,
+		Past: past, Maintenance: served, Log: log, Metrics: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
 	closeRegistry, err := c.setUpSignIn(ctx, served, actorsConfig.Node, &config, &deps)

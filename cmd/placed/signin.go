@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
@@ -130,13 +131,13 @@ func (f *accessFlags) setUpSignIn(ctx context.Context, b *servedBoard, node acto
 		return noop, err
 	}
 	service, err := people.Open(ctx, people.Config{
-		SignIn: string(config.Auth), Store: b.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: b.log,
+		SignIn: string(config.Auth), Store: withPeopleCrashPoint(b.store), Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: b.log,
 		Epoch: b.system.Reader.Epoch(),
 	})
 	if err != nil {
 		return noop, err
 	}
-	deps.Names = service
+	deps.Names, deps.Exporter = service, transfer.NewExporter(b.store, b.system.Operator, service)
 	return service.Close, nil
 }
 

@@ -1,7 +1,6 @@
 // Package names normalizes the user names that people enter, and finds names that look alike. Begin with Choose.
 //
-// Only new names come through here. Users are identified by the exact bytes of their names, so stored names are never
-// normalized (board.ParseUserID).
+// Only new names come through here. Stored names are never normalized, because many of them are also the IDs of their users.
 package names
 
 import (
@@ -18,15 +17,21 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// AnonymousPrefix begins the names of users who have not chosen one.
-const AnonymousPrefix = "anon-"
+// The beginnings of the names that placed gives.
+const (
+	AnonymousPrefix = "anon-"          // generated IDs, which are also the names of users who have not chosen one
+	ErasedPrefix    = "former player " // users who were erased
+)
+
+// IsGenerated reports whether an ID was generated, rather than taken from a name.
+func IsGenerated(user board.UserID) bool { return strings.HasPrefix(string(user), AnonymousPrefix) }
 
 // ErrReserved means that a name looks like one that placed assigns itself.
 var ErrReserved = errors.New("only placed itself gives names like that")
 
 // Choose normalizes a name that somebody enters, and rejects reserved ones. The error is ErrReserved or one of
-// board.ParseUserID.
-func Choose(text string) (board.UserID, error) {
+// board.ParseName.
+func Choose(text string) (board.Name, error) {
 	name, err := Parse(text)
 	if err == nil && reserved(name) {
 		return "", ErrReserved
@@ -36,27 +41,27 @@ func Choose(text string) (board.UserID, error) {
 
 // Parse returns the canonical form of a name: composed (Unicode NFC), without invisible characters, and with plain
 // spaces in place of other narrow ones. Wide spaces stay, as do joiners where they change how a name looks. Errors are
-// those of board.ParseUserID.
-func Parse(text string) (board.UserID, error) {
+// those of board.ParseName.
+func Parse(text string) (board.Name, error) {
 	if !utf8.ValidString(text) || strings.ContainsRune(text, utf8.RuneError) { // another encoding, or a failed conversion from one
 		return "", board.ErrUserChars
 	}
 	for { // composing can move characters, so that others no longer change how the name looks
 		next := norm.NFC.String(visible(text))
 		if next == text {
-			return board.ParseUserID(text)
+			return board.ParseName(text)
 		}
 		text = next
 	}
 }
 
 // Same reports whether two names differ at most in case, in invisible characters, or in how their accents are stored.
-func Same(a, b board.UserID) bool {
-	canonical := func(name board.UserID) string {
+func Same(a, b board.Name) bool {
+	canonical := func(name board.Name) string {
 		if normalised, err := Parse(string(name)); err == nil {
 			name = normalised
 		}
-		return name.FoldName()
+		return strings.ToLower(string(name))
 	}
 	return canonical(a) == canonical(b)
 }
@@ -89,9 +94,9 @@ func visible(text string) string {
 
 // Existing parses the name of an existing user. It keeps a valid name as typed, because older boards have names that
 // are not normalized. Otherwise it calls Parse.
-func Existing(text string) (board.UserID, error) {
-	if user, err := board.ParseUserID(text); err == nil {
-		return user, nil
+func Existing(text string) (board.Name, error) {
+	if name, err := board.ParseName(text); err == nil {
+		return name, nil
 	}
 	return Parse(text)
 }
@@ -141,11 +146,22 @@ var anonymous = regexp.MustCompile(`^anon[a-z]{0,3}\.? [a-z2-7]{4}$`)
 // reservedNames are names that placed itself writes into journals.
 var reservedNames = NewIndex("operator", "placed")
 
+// erasedLabels are how the page begins the name of an erased user, in each of its languages.
+var erasedLabels = skeletonsOf(ErasedPrefix, "ehemaliger Spieler", "ancien joueur", "antiguo jugador", "były gracz")
+
+func skeletonsOf(names ...board.Name) (keys []string) {
+	for _, name := range names {
+		keys = append(keys, Skeletons(name)...)
+	}
+	return keys
+}
+
 // reserved reports whether a name looks like one that placed assigns itself.
-func reserved(name board.UserID) bool {
-	return len(reservedNames.Like(name)) > 0 || slices.ContainsFunc(skeletons(name), func(key string) bool {
+func reserved(name board.Name) bool {
+	return len(reservedNames.Like(name)) > 0 || slices.ContainsFunc(Skeletons(name), func(key string) bool {
 		bare := strings.ReplaceAll(strings.ReplaceAll(key, "rn", "m"), "\u0301", "") // "anón. 4fpm"
-		return strings.HasPrefix(bare, AnonymousPrefix) || anonymous.MatchString(bare)
+		return strings.HasPrefix(bare, AnonymousPrefix) || anonymous.MatchString(bare) ||
+			slices.ContainsFunc(erasedLabels, func(label string) bool { return strings.HasPrefix(key+" ", label+" ") })
 	})
 }
 
@@ -157,16 +173,16 @@ var staffTitles = NewIndex(
 
 // IsStaffTitle reports whether a name looks like "moderator", "host" or "admin". Guests may not pick such a name.
 // Choose accepts it, because hosts, operators and identity providers may give it to somebody.
-func IsStaffTitle(name board.UserID) bool { return len(staffTitles.Like(name)) > 0 }
+func IsStaffTitle(name board.Name) bool { return len(staffTitles.Like(name)) > 0 }
 
 // Index holds names and finds those that look alike.
 type Index struct {
-	bySkeleton map[string][]board.UserID
+	bySkeleton map[string][]board.Name
 }
 
 // NewIndex returns an index of the names.
-func NewIndex(names ...board.UserID) *Index {
-	x := &Index{bySkeleton: map[string][]board.UserID{}}
+func NewIndex(names ...board.Name) *Index {
+	x := &Index{bySkeleton: map[string][]board.Name{}}
 	for _, name := range names {
 		x.Add(name)
 	}
@@ -174,17 +190,17 @@ func NewIndex(names ...board.UserID) *Index {
 }
 
 // Add adds a name.
-func (x *Index) Add(name board.UserID) {
-	for _, key := range skeletons(name) {
+func (x *Index) Add(name board.Name) {
+	for _, key := range Skeletons(name) {
 		x.bySkeleton[key] = append(x.bySkeleton[key], name)
 	}
 }
 
 // Like returns the names that people could mistake for this one, the same name included: they differ in case, in spaces
 // or invisible characters, or by letters that look alike (the skeletons of Unicode Technical Standard 39).
-func (x *Index) Like(name board.UserID) []board.UserID {
-	var found []board.UserID
-	for _, key := range skeletons(name) {
+func (x *Index) Like(name board.Name) []board.Name {
+	var found []board.Name
+	for _, key := range Skeletons(name) {
 		for _, other := range x.bySkeleton[key] {
 			if !slices.Contains(found, other) {
 				found = append(found, other)
@@ -194,20 +210,30 @@ func (x *Index) Like(name board.UserID) []board.UserID {
 	return found
 }
 
-// skeletons returns one or two keys. Names that look alike share a key (Unicode calls it a skeleton, UTS 39). The first ignores case before
-// letters are compared, so that ALICE is Alice; the second compares them first, so that AIice with a capital i is Alice, too.
-func skeletons(name board.UserID) []string {
+// Alike reports whether people could mistake one name for the other.
+func Alike(a, b board.Name) bool { return len(NewIndex(a).Like(b)) > 0 }
+
+// Skeletons returns the keys of a name, sorted. Names that look alike share a key (Unicode calls it a skeleton, UTS 39).
+// A long name also has the keys of its short form. Boards store hashes of these keys, so they must never change.
+func Skeletons(name board.Name) []string {
+	keys := caseSkeletons(string(name))
+	if name.Long() != "" {
+		keys = append(keys, caseSkeletons(string(name.Short()))...)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// caseSkeletons returns two keys, which are usually equal. The first ignores case before letters are compared, so that ALICE is Alice.
+// The second compares them first, so that AIice with a capital i is Alice, too.
+func caseSkeletons(name string) []string {
 	shown := strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		if invisible(r) {
 			return -1
 		}
 		return r
-	}, string(name))), " ")
-	first, second := skeleton(fold(shown)), skeleton(skeleton(shown))
-	if first == second {
-		return []string{first}
-	}
-	return []string{first, second}
+	}, name)), " ")
+	return []string{skeleton(fold(shown)), skeleton(skeleton(shown))}
 }
 
 func skeleton(text string) string { return fold(confusable.Skeleton(text)) }

@@ -14,7 +14,7 @@ import (
 
 // TestChooseNormalizes: inputs that look the same are normalized to the same name.
 func TestChooseNormalizes(t *testing.T) {
-	for text, want := range map[string]board.UserID{
+	for text, want := range map[string]board.Name{
 		"Ada":                              "Ada",
 		"Ada\u034f":                        "Ada",
 		"Ada\u3164":                        "Ada",
@@ -32,8 +32,8 @@ func TestChooseNormalizes(t *testing.T) {
 		"മോഹന്\u200d":                      "മോഹന്\u200d",   // Malayalam Mohan: at the end
 		"Zoë 👩🏽\u200d🚀":                    "Zoë 👩🏽\u200d🚀",
 		"❤\ufe0f\u200d🔥":                   "❤\ufe0f\u200d🔥",
-		strings.Repeat("e\u0301", 24):      board.UserID(strings.Repeat("\u00e9", 24)), // 72 bytes become 48
-		strings.Repeat("ก", 16) + "\u200b": board.UserID(strings.Repeat("ก", 16)),
+		strings.Repeat("e\u0301", 24):      board.Name(strings.Repeat("\u00e9", 24)), // 72 bytes become 48
+		strings.Repeat("ก", 16) + "\u200b": board.Name(strings.Repeat("ก", 16)),
 	} {
 		got, err := Choose(text)
 		if err != nil || got != want {
@@ -48,7 +48,7 @@ func TestChooseNormalizes(t *testing.T) {
 		"Ada\tB":                board.ErrUserChars,
 		"Jos\xe9":               board.ErrUserChars,
 		"Jos\ufffd":             board.ErrUserChars,
-		strings.Repeat("é", 25): board.ErrUserLong,
+		strings.Repeat("é", 49): board.ErrNameLong,
 	} {
 		if got, err := Choose(text); !errors.Is(err, want) || got != "" {
 			t.Errorf("%+q: %q, %v; want %v", text, got, err, want)
@@ -69,8 +69,8 @@ func FuzzParse(f *testing.F) {
 		if again, err := Parse(string(name)); again != name || err != nil {
 			t.Errorf("Parse(%+q) = %+q, but parsing that gives %+q, %v", text, name, again, err)
 		}
-		if stored, err := board.ParseUserID(string(name)); stored != name || err != nil {
-			t.Errorf("board.ParseUserID does not preserve %+q: %v", name, err)
+		if _, err := board.ParseUserID(string(name.Short())); err != nil || !strings.HasPrefix(string(name), string(name.Short())) {
+			t.Errorf("%+q is no valid beginning of %+q: %v", name.Short(), name, err)
 		}
 	})
 }
@@ -78,7 +78,7 @@ func FuzzParse(f *testing.F) {
 // TestNamesThatLookAlike: Like finds the names that look the same on screen, and no others.
 func TestNamesThatLookAlike(t *testing.T) {
 	x := NewIndex("Ada", "René", "Alice", "Tom", "O'Hara", "山田 太郎", "علی\u200cرضا", "Bob0")
-	for name, want := range map[board.UserID]string{
+	for name, want := range map[board.Name]string{
 		"ADA":        "[Ada]",
 		"Аda":        "[Ada]", // Cyrillic А
 		"Ada\u034f":  "[Ada]", // stored by an older board
@@ -106,7 +106,7 @@ func TestNamesThatLookAlike(t *testing.T) {
 
 // TestReservedNames: nobody can pose as a user without a name, in any language of the page, or as an operator.
 func TestReservedNames(t *testing.T) {
-	refused := []string{"anon-", "anon-abc", "ANON-abc", "аnоn-abc", "anon\u2011abc", "anon 4fpc", "Anon  4FPM", "Аnon 4fpc", "operator", "Operator", "0perat0r", "placed", "Рlaced", "placed\u200b"}
+	refused := []string{"anon-", "anon-abc", "ANON-abc", "аnоn-abc", "anon\u2011abc", "anon 4fpc", "Anon  4FPM", "Аnon 4fpc", "operator", "Operator", "0perat0r", "placed", "Рlaced", "placed\u200b", "Former Player", "former player k3f9x"}
 	files, err := filepath.Glob("../../client/web/lang/*.json")
 	if err != nil || len(files) < 5 {
 		t.Fatal(files, err)
@@ -128,9 +128,26 @@ func TestReservedNames(t *testing.T) {
 			t.Errorf("%+q: got %q, %v; want ErrReserved", text, got, err)
 		}
 	}
-	for _, text := range []string{"Anon", "Anonymous", "Anona Lee", "Anonymous Mark", "anon 4fpcd", "Operator 7", "misplaced", "Anna 4fpc"} {
+	for _, text := range []string{"Anon", "Anonymous", "Anona Lee", "Anonymous Mark", "anon 4fpcd", "Operator 7", "misplaced", "former players", "Anna 4fpc"} {
 		if _, err := Choose(text); err != nil {
 			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+// Boards store hashes of the skeletons. If a library or a new version of Unicode changes one, a second person could get a name that is taken.
+func TestSkeletonsNeverChange(t *testing.T) {
+	for name, want := range map[board.Name]string{
+		"Ada Lovelace":       "ada lovelace",
+		"Ian  M0m":           "ian rnorn|lan rnorn",
+		"Ren\u00e9":          "rene\u0301",
+		"\u0422\u041e\u041c": "torn|\u1d1bo\u028d",
+		"山田\u3000太郎":         "山田 太郎",
+		"Zoë 👩🏽\u200d🚀":      "zoe\u0308 👩🏽🚀",
+		"สมชาย รักเรียนเก่งมาก": "สฆชาย รักเรียนเ|สฆชาย รักเรียนเก่งฆาก",
+	} {
+		if got := strings.Join(Skeletons(name), "|"); got != want {
+			t.Errorf("%+q has the skeletons %+q, want %+q", name, got, want)
 		}
 	}
 }

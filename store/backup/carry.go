@@ -16,14 +16,17 @@ import (
 // Carried says what was copied from the replaced board because it was newer there.
 type Carried struct {
 	Bans   int    // users with a newer ban or unban
-	People int    // events of the registry of names
+	People int    // events and claims of the registry of names
 	SignIn string // the sign-in mode, if it differs from the new board's own
 }
+
+// CarryClaims copies the names that players have claimed from one board to another, and returns how many. Package people has it.
+type CarryClaims func(ctx context.Context, from, to store.Store, log *slog.Logger) (int, error)
 
 // carryOver copies the newer bans, unbans and names of the board that is about to be replaced. Otherwise a restore
 // would bring back everybody who was banned since the backup. It can be interrupted and called again. Unreadable parts
 // of the old board are logged and skipped, since damage may be the reason for the restore.
-func (d DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, err error) {
+func (d DataDir) carryOver(ctx context.Context, carryClaims CarryClaims, log *slog.Logger) (c Carried, err error) {
 	unreadable := func(err error) {
 		log.Warn("cannot read all bans and invites of the replaced board, so newer ones may be lost: check placed ctl ban list", "error", err)
 	}
@@ -58,7 +61,11 @@ func (d DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 	if err != nil {
 		unreadable(err)
 	}
-	c.People, err = carryPeople(ctx, next, events)
+	if c.People, err = carryPeople(ctx, next, events); err != nil {
+		return c, err
+	}
+	claims, err := carryClaims(ctx, old, next, log)
+	c.People += claims
 	return c, err
 }
 

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"log/slog"
 	"os"
@@ -49,6 +50,8 @@ func unbanned(atMs int64) store.Ban {
 	return store.Ban{BanNote: &store.BanNote{By: "op", Why: "mistake", AtMs: atMs}}
 }
 
+func noClaims(context.Context, store.Store, store.Store, *slog.Logger) (int, error) { return 0, nil }
+
 func writeEvents(t testing.TB, st store.Store, events ...string) {
 	t.Helper()
 	for _, event := range events {
@@ -89,7 +92,7 @@ func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *sl
 	if _, err := dataDir.Restore(t.Context(), &archive, Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	result, err := dataDir.FinishRestoreOrReset(log)
+	result, err := dataDir.FinishRestoreOrReset(noClaims, log)
 	if err != nil || result.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", result, err)
 	}
@@ -207,11 +210,11 @@ func TestInterruptedCarryOver(t *testing.T) {
 	writeEvents(t, next, "made", "used") // copied before the crash
 	mustClose(t, next)
 	for range 2 {
-		if _, err := dataDir.carryOver(t.Context(), discardLog); err != nil {
+		if _, err := dataDir.carryOver(t.Context(), noClaims, discardLog); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if result, err := dataDir.FinishRestoreOrReset(discardLog); err != nil || result.Replaced == "" {
+	if result, err := dataDir.FinishRestoreOrReset(noClaims, discardLog); err != nil || result.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", result, err)
 	}
 	st = mustOpen(t, dataDir.Board())

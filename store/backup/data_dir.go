@@ -56,7 +56,7 @@ type Replacement struct {
 // FinishRestoreOrReset finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
 // replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or unban, and the
 // names of both boards.
-func (d DataDir) FinishRestoreOrReset(log *slog.Logger) (s Replacement, err error) {
+func (d DataDir) FinishRestoreOrReset(carryClaims CarryClaims, log *slog.Logger) (s Replacement, err error) {
 	if err := os.RemoveAll(d.restoring()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
 	}
@@ -67,7 +67,7 @@ func (d DataDir) FinishRestoreOrReset(log *slog.Logger) (s Replacement, err erro
 		if err := d.checkUnused(); err != nil {
 			return s, err
 		}
-		if s.Carried, err = d.carryOver(context.Background(), log); err != nil {
+		if s.Carried, err = d.carryOver(context.Background(), carryClaims, log); err != nil {
 			return s, fmt.Errorf("copy bans and invites from the old board: %w", err)
 		}
 		replaced := d.Board() + ".replaced-" + time.Now().UTC().Format("20060102T150405.000")

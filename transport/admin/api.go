@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -30,6 +31,9 @@ type Operations interface {
 
 // Registry is the registry of names (package people).
 type Registry interface {
+	naming.Directory
+	People
+	PersonChanges
 	Invites
 	Roles
 	Room
@@ -93,7 +97,7 @@ func New(deps Deps) *API {
 // Routes returns the routes of operators, without the prefix /admin/v1.
 func (a *API) Routes() []route.Route {
 	return slices.Concat(
-		a.settingsRoutes(), a.banRoutes(), a.jobRoutes(), a.painterRoutes(), a.reportRoutes(), a.inviteRoutes(), a.roleRoutes(), a.roomRoutes(),
-		a.clusterRoutes(), a.exportRoutes(), a.maintenanceRoutes(), a.verifyRoutes(),
+		a.settingsRoutes(), a.banRoutes(), a.jobRoutes(), a.painterRoutes(), a.reportRoutes(),
+		a.peopleRoutes(), a.inviteRoutes(), a.roleRoutes(), a.roomRoutes(), a.clusterRoutes(), a.exportRoutes(), a.maintenanceRoutes(), a.verifyRoutes(),
 	)
 }

@@ -5,9 +5,9 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -44,7 +44,7 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, append([]board.Ban{}, bans...))
+	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Ban, bans))
 }
 
 func (a *API) postBan(w http.ResponseWriter, r *http.Request) error {
@@ -80,19 +80,11 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, until
 	if err := ban.CheckTexts(); err != nil {
 		return problem.New(problem.BadRequest, err.Error())
 	}
-	user, err := names.Existing(b.User)
-	if err != nil {
-		return problem.New(problem.UserName, err.Error())
-	}
-	if b.Unseen {
-		user, _, err = a.resolveSpelling(r.Context(), user)
-	} else {
-		user, err = a.resolveUser(r.Context(), user)
-	}
+	user, err := a.resolveUser(r.Context(), b.User, b.Unseen)
 	if err != nil {
 		return err
 	}
-	if err := a.checkMayBan(r, user); err != nil {
+	if err := a.checkOutranks(r, user); err != nil {
 		return err
 	}
 	ban.User = user
@@ -100,7 +92,7 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, until
 	if untilMs, err = a.applyBan(r, ban, mayShorten); err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, map[string]any{"user": user, "until_ms": untilMs})
+	return httpjson.Write(w, http.StatusOK, map[string]any{"user": a.nameOf(r.Context(), user), "until_ms": untilMs})
 }
 
 // applyBan stores a ban, and returns the end of the one that is now in force. Without mayShorten, a longer ban stays as it is.

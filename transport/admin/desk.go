@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -47,13 +48,13 @@ func (a *API) identifyAtDesk(w http.ResponseWriter, r *http.Request, needed rout
 		return route.Caller{}, problem.New(problem.Origin, "open the board at its own address to moderate")
 	}
 	who, err := a.deps.Auth.Identify(r)
-	caller := route.Caller{Name: who.User, Role: route.RoleOf(who.Role)}
+	caller := route.Caller{User: who.User, Role: route.RoleOf(who.Role)}
 	switch {
 	case err != nil:
 	case who.User == "":
 		err = problem.New(problem.Token, "open your personal link to sign in")
 	case who.Role == board.RoleNone:
-		err = problem.New(problem.Role, a.whyNoRole(who.User))
+		err = problem.New(problem.Role, a.whyNoRole(r.Context(), who.User))
 	case !caller.Has(needed):
 		err = problem.New(problem.Role, "ask a host to do this")
 	case r.Method != http.MethodGet && a.banned(r.Context(), who.User):
@@ -63,13 +64,13 @@ func (a *API) identifyAtDesk(w http.ResponseWriter, r *http.Request, needed rout
 }
 
 // whyNoRole tells a user without a role who removed it, or how to get one.
-func (a *API) whyNoRole(user board.UserID) string {
+func (a *API) whyNoRole(ctx context.Context, user board.UserID) string {
 	for _, action := range slices.Backward(a.deps.Registry.Actions()) {
 		if action.Kind != board.ActionRole || action.Name != user {
 			continue
 		}
 		if action.Role == board.RoleNone {
-			return action.By + " removed your role. Ask a host if you need it again"
+			return named(ctx, a, naming.Namer.By, action.By) + " removed your role. Ask a host if you need it again"
 		}
 		break
 	}

@@ -13,12 +13,13 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 // Log keeps the parts of the moderators' log that the board's settings, jobs and bans do not show.
 type Log interface {
-	// Actions returns the latest changes of invites, roles and the room code, oldest first.
+	// Actions returns the latest changes of invites, players, roles and the room code, oldest first.
 	Actions() []board.Action
 	// RecordBan keeps a copy of a ban or its lifting.
 	RecordBan(ctx context.Context, ban board.Ban) error
@@ -59,7 +60,37 @@ func (a *API) getLog(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, page(entries, cmp.Or(beforeMs, math.MaxInt64)))
+	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, nameLogEntry, page(entries, cmp.Or(beforeMs, math.MaxInt64))))
+}
+
+// nameLogEntry replaces the IDs in an entry of the log.
+func nameLogEntry(n naming.Namer, e *LogEntry) {
+	n.By(&e.By)
+	if plan, changed := e.Changes["plan"].([]board.PlannedChange); changed {
+		e.Changes["plan"] = n.Plan(plan)
+	}
+	if e.Ban != nil {
+		n.Ban(e.Ban)
+	}
+	if e.Report != nil {
+		n.Report(e.Report)
+	}
+	switch {
+	case e.Job != nil:
+		n.Job(e.Job)
+		e.Target = jobTarget(e.Job)
+	case e.What != "room":
+		n.User((*board.UserID)(&e.Target))
+	}
+}
+
+// jobTarget lists the users whose placements a job reverts.
+func jobTarget(job *board.Job) string {
+	var users []string
+	for _, user := range job.Users.Users() {
+		users = append(users, string(user))
+	}
+	return strings.Join(users, ", ")
 }
 
 // readLog returns the entries of all sources, those of each source oldest first.
@@ -106,11 +137,7 @@ func jobEntries(jobs []board.Job) []LogEntry {
 	var entries []LogEntry
 	undone := map[string]bool{}
 	for _, job := range jobs {
-		var users []string
-		for _, user := range job.Users.Users() {
-			users = append(users, string(user))
-		}
-		e := LogEntry{AtMs: job.AtMs, By: job.By, What: job.Kind, Target: strings.Join(users, ", "), Why: job.Why, Job: &job}
+		e := LogEntry{AtMs: job.AtMs, By: job.By, What: job.Kind, Target: jobTarget(&job), Why: job.Why, Job: &job}
 		if job.Undoes != "" {
 			e.What = "undo"
 		}

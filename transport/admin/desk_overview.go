@@ -6,6 +6,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/route"
 )
 
@@ -38,7 +39,7 @@ func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
 	defer cancel()
 	status := a.deps.Status(ctx)
 	o := Overview{
-		Role: a.deps.Registry.RoleOf(route.CallerOf(r).Name), URL: a.deps.GuestURL(r), People: status.Online, Settings: a.deps.Board.Settings(),
+		Role: a.deps.Registry.RoleOf(route.CallerOf(r).User), URL: a.deps.GuestURL(r), People: status.Online, Settings: a.deps.Board.Settings(),
 		Ready: status.Readiness.Ready, Reasons: status.Readiness.Reasons, Warnings: status.Warnings,
 	}
 	if o.Role == board.RoleHost {
@@ -59,6 +60,10 @@ func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
 			o.JobsRunning++
 		}
 	}
+	a.name(ctx, func(n naming.Namer) {
+		n.Settings(&o.Settings)
+		n.By(&o.FrozenBy)
+	})
 	return httpjson.Write(w, http.StatusOK, o)
 }
 

@@ -65,7 +65,7 @@ func (a *API) getExport(w http.ResponseWriter, r *http.Request) error {
 	n, err := a.deps.Exporter.Export(r.Context(), out, query)
 	switch {
 	case err == nil:
-		a.log.Info("exported", "by", cmp.Or(string(route.CallerOf(r).Name), OperatorName(r)), "format", query.Format, "placements", n, "names", query.Names)
+		a.log.Info("exported", "by", cmp.Or(string(route.CallerOf(r).User), OperatorName(r)), "format", query.Format, "placements", n, "names", query.Names)
 		w.Header().Set(headerPlacements, strconv.FormatInt(n, 10))
 	case !out.started:
 		w.Header().Del("Trailer")

@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -18,17 +19,19 @@ import (
 type Invites interface {
 	// CreateInvites creates all of the requested invites or none.
 	CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.NameEntry, error)
-	// Entries returns all invites and claimed names, oldest first.
-	Entries() []board.NameEntry
+	// Entries returns all invites and claimed names, oldest first. If they are too many, the error wraps board.ErrRefused.
+	Entries(ctx context.Context) ([]board.NameEntry, error)
+	// Invites returns only the entries that hosts and operators have made, oldest first.
+	Invites(ctx context.Context) []board.NameEntry
 	// Revoke revokes entries by ID or name, all or none. It returns those that were not revoked before.
 	Revoke(ctx context.Context, names []string, by, why string) ([]board.NameEntry, error)
 }
 
 func (a *API) inviteRoutes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/invites", Role: route.Host, Handle: a.needsLinks(a.getInvites)},
-		{Method: "POST", Path: "/invites", Role: route.Host, Handle: a.needsLinks(a.postInvites)},
-		{Method: "POST", Path: "/invites/revoke", Role: route.Host, Handle: a.needsLinks(a.postRevoke)},
+		{Method: "GET", Path: "/invites", Role: route.Host, Timeout: searchTimeout, Handle: a.needsLinks(a.getInvites)},
+		{Method: "POST", Path: "/invites", Role: route.Host, Timeout: searchTimeout, Handle: a.needsLinks(a.postInvites)},
+		{Method: "POST", Path: "/invites/revoke", Role: route.Host, Timeout: searchTimeout, Handle: a.needsLinks(a.postRevoke)},
 	}
 }
 
@@ -83,7 +86,7 @@ func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, er
 		if err != nil {
 			return q, problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", name, err))
 		}
-		q.Names = append(q.Names, user)
+		q.Names = append(q.Names, board.UserID(user))
 	}
 	if len(b.Names) > 0 && b.Count != 0 && b.Count != len(b.Names) {
 		return q, problem.New(problem.BadRequest, "count and names do not agree: give one of them")
@@ -100,8 +103,16 @@ func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, er
 	return q, nil
 }
 
+// getInvites answers GET /invites. With claims=false, it leaves out the names that players have claimed.
 func (a *API) getInvites(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, a.withLinks(r, a.deps.Registry.Entries()))
+	if r.URL.Query().Get("claims") == "false" {
+		return httpjson.Write(w, http.StatusOK, a.withLinks(r, a.deps.Registry.Invites(r.Context())))
+	}
+	entries, err := a.deps.Registry.Entries(r.Context())
+	if err != nil {
+		return err
+	}
+	return httpjson.Write(w, http.StatusOK, a.withLinks(r, entries))
 }
 
 // revokeRequest is the body of POST /invites/revoke.
@@ -151,10 +162,11 @@ type EntryWithLink struct {
 	Link  string `json:"link,omitempty"` // only for a valid entry
 }
 
-// withLinks adds states and links. The desk never shows a used link that has or had a role. Otherwise a host could
+// withLinks adds states, and links unless the caller is only a moderator. The desk never shows a used link that has or had a role. Otherwise a host could
 // remove the role, copy the link, restore the role, and act under that name.
 func (a *API) withLinks(r *http.Request, entries []board.NameEntry) []EntryWithLink {
-	atDesk := !route.CallerOf(r).Has(route.Operator)
+	atDesk, isHost := !route.CallerOf(r).Has(route.Operator), route.CallerOf(r).Has(route.Host)
+	entries = namedList(r.Context(), a, func(n naming.Namer, entry *board.NameEntry) { n.By(&entry.By) }, entries)
 	now, mode := time.Now().UnixMilli(), a.deps.Auth.Mode()
 	list := make([]EntryWithLink, 0, len(entries))
 	for _, entry := range entries {
@@ -162,7 +174,7 @@ func (a *API) withLinks(r *http.Request, entries []board.NameEntry) []EntryWithL
 		if entry.RevokedMs == 0 && entry.SignIn != "" && entry.SignIn != string(mode) {
 			v.State = "expired" // it was claimed in another sign-in mode
 		}
-		secret := atDesk && entry.HadRole && entry.UsedMs != 0
+		secret := !isHost || atDesk && entry.HadRole && entry.UsedMs != 0
 		if !secret && mode.HasLinks() && (v.State == "open" || v.State == "used") {
 			v.Link = a.deps.Auth.Link(entry.ID)
 		}

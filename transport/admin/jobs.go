@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -64,18 +64,20 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	users := job.Users.Users()
-	for i := range users {
-		var err error
-		if users[i], err = a.resolveUser(r.Context(), users[i]); err != nil {
+	var users []board.UserID
+	for _, name := range body.names() {
+		user, err := a.resolveUser(r.Context(), name, false)
+		if err != nil {
 			return err
 		}
+		users = append(users, user)
 	}
-	if users = distinct(users); len(users) > 0 { // two short names may stand for one user
+	if users = distinct(users); len(users) > 0 { // two names may stand for one user
 		job.User, job.Users = users[0], board.NewUserList(users...)
 	}
 	if *body.DryRun {
 		plan, err := a.deps.Operations.PlanRollback(r.Context(), job)
+		plan.Job = named(r.Context(), a, naming.Namer.Job, plan.Job)
 		response := RollbackPreview{RollbackPlan: plan}
 		if err == nil {
 			response.PNG, err = picture.PNG(plan.Picture, plan.Colours, settings.Palette)
@@ -91,10 +93,18 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	}
 	a.log.Info("rolling back", "job", job.ID, "users", job.Users.Users(), "rect", job.Rect, "since_ms", job.SinceMs, "undoes", job.Undoes,
 		"by", job.By, "why", job.Why)
-	return httpjson.Write(w, http.StatusAccepted, job)
+	return httpjson.Write(w, http.StatusAccepted, named(r.Context(), a, naming.Namer.Job, job))
 }
 
-// job validates the request and returns its job.
+// names returns the names of the users whose placements are reverted.
+func (b *rollbackRequest) names() []string {
+	if b.User != "" {
+		return distinct(append([]string{b.User}, b.Users...))
+	}
+	return distinct(b.Users)
+}
+
+// job validates the request and returns its job, still without users.
 func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, error) {
 	by, why, err := authorAndReason(r, b.By, b.Why)
 	if err != nil {
@@ -104,11 +114,7 @@ func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, er
 	bad := func(format string, a ...any) (board.Job, error) {
 		return job, problem.New(problem.BadRequest, fmt.Sprintf(format, a...))
 	}
-	users := b.Users
-	if b.User != "" {
-		users = append([]string{b.User}, users...)
-	}
-	users = distinct(users)
+	users := b.names()
 	switch {
 	case b.DryRun == nil:
 		return bad("dry_run is needed: true to see what would happen, false to do it")
@@ -128,14 +134,6 @@ func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, er
 	if b.Rect != nil {
 		job.Rect = *b.Rect
 	}
-	found := make([]board.UserID, len(users))
-	for i, name := range users {
-		var err error
-		if found[i], err = names.Existing(name); err != nil {
-			return job, problem.New(problem.UserName, fmt.Sprintf("%q: %v", name, err))
-		}
-	}
-	job.Users = board.NewUserList(found...)
 	return job, nil
 }
 
@@ -191,5 +189,5 @@ func (a *API) getJobs(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, append([]board.Job{}, jobs...))
+	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Job, jobs))
 }

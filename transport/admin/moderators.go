@@ -13,12 +13,10 @@ import (
 
 // Roles keeps track of moderators and hosts.
 type Roles interface {
-	// Owner returns the entry that owns a name, and an error unless it is valid.
-	Owner(name board.UserID) (board.NameEntry, error)
-	// RoleOf returns the role of a name's owner.
-	RoleOf(name board.UserID) board.Role
+	// RoleOf returns a user's role.
+	RoleOf(user board.UserID) board.Role
 	// Moderators returns the valid entries that have a role, oldest first.
-	Moderators() []board.NameEntry
+	Moderators(ctx context.Context) []board.NameEntry
 	// SetRole gives a name a role or removes it, and returns the name's entry.
 	SetRole(ctx context.Context, r board.RoleRequest) (board.NameEntry, error)
 }
@@ -32,7 +30,7 @@ func (a *API) roleRoutes() []route.Route {
 
 // getModerators answers GET /moderators.
 func (a *API) getModerators(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, a.withLinks(r, a.deps.Registry.Moderators()))
+	return httpjson.Write(w, http.StatusOK, a.withLinks(r, a.deps.Registry.Moderators(r.Context())))
 }
 
 // postModerator answers POST /moderators with the entry of the name. Other nodes follow within a second.
@@ -53,10 +51,12 @@ func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.R
 	if err = httpjson.Read(w, r, BodyBytesMax, &q); err != nil {
 		return q, err
 	}
-	if _, err := a.deps.Registry.Owner(q.Name); err != nil { // an owner's name may have an older spelling
-		if q.Name, err = names.Choose(string(q.Name)); err != nil {
+	if owner, _ := a.deps.Registry.Owner(r.Context(), board.Name(q.Name)); owner.ID == "" { // an owner's name may have an older spelling
+		name, err := names.Choose(string(q.Name))
+		if err != nil {
 			return q, problem.New(problem.UserName, err.Error())
 		}
+		q.Name = board.UserID(name)
 	}
 	if q.ExpiresMs != 0 && !inFuture(q.ExpiresMs) {
 		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for a role that never expires")

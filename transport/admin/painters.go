@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -49,6 +50,7 @@ func (a *API) getPainters(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return searchError(r, err)
 	}
+	painters.People = namedList(r.Context(), a, func(n naming.Namer, p *board.Painter) { n.User(&p.User) }, painters.People)
 	return httpjson.Write(w, http.StatusOK, painters)
 }
 

@@ -81,10 +81,10 @@ func checkMayOpenOrClose(r *http.Request, current, next *board.Settings) error {
 
 func isClosed(s *board.Settings) bool { return s.Frozen && !s.Paused }
 
-// checkMayBan refuses to ban or unban somebody whose role is as high as the caller's.
-func (a *API) checkMayBan(r *http.Request, user board.UserID) error {
+// checkOutranks refuses to act on somebody whose role is as high as the caller's.
+func (a *API) checkOutranks(r *http.Request, user board.UserID) error {
 	if role := a.deps.Registry.RoleOf(user); route.RoleOf(role) >= route.CallerOf(r).Role {
-		return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", user, role))
+		return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", a.nameOf(r.Context(), user), role))
 	}
 	return nil
 }
@@ -95,8 +95,12 @@ func (a *API) checkNotSelf(r *http.Request, targets ...string) error {
 	if caller.Has(route.Operator) {
 		return nil
 	}
-	own, err := a.deps.Registry.Owner(caller.Name)
-	if err == nil && slices.ContainsFunc(targets, func(t string) bool { return t == own.ID || names.Same(board.UserID(t), own.Name) }) {
+	own, _ := a.deps.Registry.EntryOf(r.Context(), caller.User, "")
+	isOwn := func(target string) bool {
+		owner, _ := a.deps.Registry.Owner(r.Context(), board.Name(target)) // finds former names too
+		return target == own.ID || owner.User == caller.User || names.Same(board.Name(target), own.FullName())
+	}
+	if slices.ContainsFunc(targets, isOwn) {
 		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -111,7 +112,7 @@ func (a *API) painterOf(ctx context.Context, at board.Point) (board.UserID, erro
 	switch {
 	case err != nil || !tile.Placed || tile.Kind == board.KindClear.String():
 		return "", err
-	case byPlayer(tile.Kind):
+	case naming.ByPlayer(tile.Kind):
 		return tile.User, nil
 	}
 	history, _, err := a.deps.History.TileHistory(ctx, at, board.HistoryCursor{}, reportLookBack)
@@ -119,7 +120,7 @@ func (a *API) painterOf(ctx context.Context, at board.Point) (board.UserID, erro
 		return "", err
 	}
 	for _, item := range history {
-		if byPlayer(item.Kind) && item.Colour == tile.Colour {
+		if naming.ByPlayer(item.Kind) && item.Colour == tile.Colour {
 			return item.User, nil
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -27,8 +28,8 @@ func (a *API) reportRoutes() []route.Route {
 	}
 }
 
-func (a *API) getReports(w http.ResponseWriter, _ *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, a.deps.Registry.Reports())
+func (a *API) getReports(w http.ResponseWriter, r *http.Request) error {
+	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Report, a.deps.Registry.Reports()))
 }
 
 // settleReport answers POST /reports/{id} with the closed report, or 409 if it is not open.
@@ -51,5 +52,5 @@ func (a *API) settleReport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return a.deps.Auth.RegistryError(err)
 	}
-	return httpjson.Write(w, http.StatusOK, report)
+	return httpjson.Write(w, http.StatusOK, named(r.Context(), a, naming.Namer.Report, report))
 }

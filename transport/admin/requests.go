@@ -21,12 +21,12 @@ const (
 )
 
 // authorAndReason checks who makes a change and why. An operator may give any name, because the admin token does not say which operator it is.
-// For everybody else, the signed-in name replaces whatever the request says.
+// For everybody else, the signed-in user's ID replaces whatever the request says.
 func authorAndReason(r *http.Request, by, why string) (string, string, error) {
 	if caller := route.CallerOf(r); caller.Has(route.Operator) {
 		by = cmp.Or(by, r.Header.Get(operatorHeader), operatorDefault)
 	} else {
-		by = string(caller.Name)
+		by = string(caller.User)
 	}
 	if _, err := board.ParseUserID(by); err != nil {
 		return "", "", problem.New(problem.BadRequest, "by: "+err.Error())

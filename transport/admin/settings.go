@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -34,8 +35,8 @@ func (a *API) settingsRoutes() []route.Route {
 	}
 }
 
-func (a *API) getSettings(w http.ResponseWriter, _ *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, a.deps.Board.Settings())
+func (a *API) getSettings(w http.ResponseWriter, r *http.Request) error {
+	return httpjson.Write(w, http.StatusOK, a.namedSettings(r.Context()))
 }
 
 func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) error {
@@ -43,7 +44,7 @@ func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, append([]board.SettingsRecord{}, history...))
+	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Settings, history))
 }
 
 // settingsChange is the body of PUT /settings: all settings, or a patch. It may also add or cancel planned changes.
@@ -95,7 +96,7 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if current.Version != *change.Base {
-		return a.conflict()
+		return a.conflict(r)
 	}
 	change.By, change.Why = by, why
 	next, err := nextSettings(&current.Settings, &change, time.Now().UnixMilli())
@@ -107,22 +108,22 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	}
 	record, err := a.deps.Operations.ChangeSettings(r.Context(), *change.Base, next, by, why)
 	if err != nil {
-		return a.changeError(&next, err)
+		return a.changeError(r, &next, err)
 	}
-	return httpjson.Write(w, http.StatusOK, record)
+	return httpjson.Write(w, http.StatusOK, named(r.Context(), a, naming.Namer.Settings, record))
 }
 
 // conflict returns the problem for a change whose base is outdated.
-func (a *API) conflict() error {
+func (a *API) conflict(r *http.Request) error {
 	conflict := problem.New(problem.Conflict, "")
-	conflict.Newest = new(a.deps.Board.Settings())
+	conflict.Newest = new(a.namedSettings(r.Context()))
 	return conflict
 }
 
 // changeError explains why next was not stored. Somebody else may have changed the settings since next was validated.
-func (a *API) changeError(next *board.Settings, err error) error {
+func (a *API) changeError(r *http.Request, next *board.Settings, err error) error {
 	if errors.Is(err, board.ErrConflict) {
-		return a.conflict()
+		return a.conflict(r)
 	}
 	newest := a.deps.Board.Settings()
 	if fault := newest.ValidateChange(next); fault != nil {

@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/spelling"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // Users finds the users that the board has seen.
@@ -27,63 +29,97 @@ const suggestionsMax = 5
 // shortPartChars is how many random characters of an anonymous name the page shows.
 const shortPartChars = 4
 
-// resolveSpelling returns the user for a name, and whether the board knows them. It tries the exact spelling first, then the normalised one.
-func (a *API) resolveSpelling(ctx context.Context, user board.UserID) (board.UserID, bool, error) {
-	known, err := a.deps.Operations.KnownUser(ctx, user)
-	normalised, invalid := names.Parse(string(user))
-	if err != nil || known || invalid != nil || normalised == user {
-		return user, known, err
+// resolveUser returns the user for a name that the staff has typed: a current or former name, or an ID. It expands the short name of an
+// anonymous user if that is unique. An unknown name is probably a typo. Unless unseen is set, the error then wraps board.ErrRefused and
+// suggests similar names.
+func (a *API) resolveUser(ctx context.Context, text string, unseen bool) (board.UserID, error) {
+	name, err := names.Existing(text)
+	if err != nil {
+		return "", problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", text, err))
 	}
-	known, err = a.deps.Operations.KnownUser(ctx, normalised)
-	return normalised, known, err
+	user, known, err := a.userCalled(ctx, name)
+	if normalised, invalid := names.Parse(text); err == nil && !known && invalid == nil && normalised != name {
+		name = normalised
+		user, known, err = a.userCalled(ctx, name)
+	}
+	if err != nil || known || unseen && user != "" {
+		return user, err
+	}
+	return a.guessUser(ctx, name)
 }
 
-// resolveUser resolves a name that an operator typed. It expands the short name of an anonymous user if that is unique. An unknown name is
-// probably a typo: the error then wraps board.ErrRefused and suggests similar names.
-func (a *API) resolveUser(ctx context.Context, user board.UserID) (board.UserID, error) {
-	user, known, err := a.resolveSpelling(ctx, user)
-	if err != nil || known {
-		return user, err
+// userCalled returns the user for exactly this name, and whether the board knows them.
+func (a *API) userCalled(ctx context.Context, name board.Name) (user board.UserID, known bool, err error) {
+	owner, err := a.deps.Registry.Owner(ctx, name)
+	switch {
+	case owner.ID != "" || owner.User != "" && owner.FullName() != name:
+		return owner.User, true, nil
+	case owner.User != "":
+		known, err = a.deps.Operations.KnownUser(ctx, owner.User)
+		return owner.User, known || owner.User != name.Short(), err
+	case errors.Is(err, board.ErrEntryUnknown):
+		return "", false, nil
 	}
-	prefix, short := anonymousPrefixOf(string(user))
-	var candidates []board.UserID // anonymous users with this short name
-	similar := similarNames{name: string(user), lookalikes: names.NewIndex(user), distance: map[board.UserID]int{}}
+	return "", false, err
+}
+
+// guessUser returns the one anonymous user with this short name, or else an error with suggestions.
+func (a *API) guessUser(ctx context.Context, name board.Name) (board.UserID, error) {
+	prefix, short := anonymousPrefixOf(string(name))
+	var candidates []board.Name // anonymous users with this short name
+	similar := similarNames{name: string(name), lookalikes: names.NewIndex(name), distance: map[board.Name]int{}}
 	// FindUsers only scans here. With a limit of 1, returning true ends the scan.
-	if _, err = a.deps.Operations.FindUsers(ctx, func(other board.UserID) bool {
-		if short && strings.HasPrefix(string(other), prefix) && !slices.Contains(candidates, other) {
-			candidates = append(candidates, other)
+	if _, err := a.deps.Operations.FindUsers(ctx, func(user board.UserID) bool {
+		if short && strings.HasPrefix(string(user), prefix) && !slices.Contains(candidates, board.Name(user)) {
+			candidates = append(candidates, board.Name(user))
 		}
-		similar.add(other)
+		similar.add(board.Name(user))
 		return len(candidates) >= suggestionsMax
 	}, 1); err != nil {
-		return user, err
+		return "", err
 	}
 	if len(candidates) == 1 {
-		return candidates[0], nil
+		return candidates[0].Short(), nil
 	}
 	if len(candidates) == 0 {
+		a.addOwnedNames(ctx, &similar)
 		candidates = similar.best()
 	}
 	if len(candidates) == 0 {
-		return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; the name has to be exact", board.ErrRefused, user)
+		return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; the name has to be exact", board.ErrRefused, name)
 	}
 	slices.Sort(candidates)
 	quoted := make([]string, len(candidates))
 	for i, other := range candidates {
 		quoted[i] = fmt.Sprintf("%q", other)
 	}
-	return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, user, strings.Join(quoted, " or "))
+	return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, name, strings.Join(quoted, " or "))
+}
+
+// addOwnedNames adds the names in the registry, as far as it can read them within lookupTimeout.
+func (a *API) addOwnedNames(ctx context.Context, similar *similarNames) {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	add := func(entry *board.NameEntry) bool {
+		similar.add(entry.FullName())
+		return false
+	}
+	alike, _ := a.deps.Registry.Like(ctx, board.Name(similar.name))
+	for i := range alike {
+		add(&alike[i])
+	}
+	_, _, _ = a.deps.Registry.Search(ctx, add, "", 1)
 }
 
 // similarNames collects the users whose names are most similar to name.
 type similarNames struct {
 	name       string
-	lookalikes *names.Index         // finds lookalikes of name
-	distance   map[board.UserID]int // spelling distance from name
+	lookalikes *names.Index       // finds lookalikes of name
+	distance   map[board.Name]int // spelling distance from name
 }
 
 // add records a user with a similar name. When there are many, it keeps only the closest.
-func (l *similarNames) add(other board.UserID) {
+func (l *similarNames) add(other board.Name) {
 	distance := spelling.Difference(l.name, string(other))
 	if len(l.lookalikes.Like(other)) > 0 {
 		distance = 0
@@ -94,12 +130,12 @@ func (l *similarNames) add(other board.UserID) {
 	l.distance[other] = distance
 	if len(l.distance) > 10*suggestionsMax {
 		best := l.best()
-		maps.DeleteFunc(l.distance, func(name board.UserID, _ int) bool { return !slices.Contains(best, name) })
+		maps.DeleteFunc(l.distance, func(name board.Name, _ int) bool { return !slices.Contains(best, name) })
 	}
 }
 
-func (l *similarNames) best() []board.UserID {
-	users := slices.SortedFunc(maps.Keys(l.distance), func(a, b board.UserID) int {
+func (l *similarNames) best() []board.Name {
+	users := slices.SortedFunc(maps.Keys(l.distance), func(a, b board.Name) int {
 		return cmp.Or(cmp.Compare(l.distance[a], l.distance[b]), cmp.Compare(a, b))
 	})
 	return users[:min(len(users), suggestionsMax)]

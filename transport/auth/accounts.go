@@ -124,7 +124,7 @@ func (a *Authenticator) getAccountCallback(w http.ResponseWriter, r *http.Reques
 	}
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	entry, err := a.deps.Entries.ByAccount(ctx, person.Account)
+	entry, err := a.deps.Registry.ByAccount(ctx, person.Account)
 	switch {
 	case errors.Is(err, board.ErrEntryUnknown):
 		a.setStepCookie(w, r, stepAccount, person.Account)
@@ -160,15 +160,21 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 	if account == "" {
 		return Identity{}, problem.New(problem.Token, "choose a name within ten minutes of signing in")
 	}
-	user, err := names.Choose(body.Name)
+	name, err := names.Choose(body.Name)
 	if err != nil {
 		return Identity{}, nameProblem(err)
 	}
-	if err := a.checkChoice(r, user, true); err != nil {
+	known, err := a.checkChoice(r, name, true)
+	if err != nil {
 		return Identity{}, err
+	}
+	user := generatedID(a.signer.derive("user of account", account))
+	if known { // from another sign-in mode, with its cooldown and ban
+		user = name.Short()
 	}
 	who, err := a.admit(r, user)
 	if err == nil {
+		who.Name = name
 		who, err = a.claim(r, who, board.Claim{Account: account})
 	}
 	if err == nil {

@@ -74,10 +74,7 @@ type Deps struct {
 	History   History
 	Status    Status
 	Board     Board
-	Owners    NameOwners
-	Entries   Entries
-	Claims    Claims
-	Links     Links
+	Registry  Registry
 	PublicURL func() string                    // the page's address, without a slash at the end
 	Providers *reload.Value[[]*oauth.Provider] // only in mode Accounts
 	Tokens    jwt.Verifier                     // only in mode JWT
@@ -116,6 +113,8 @@ func (a *Authenticator) Routes() []route.Route {
 		{Method: "POST", Path: "/api/v1/session", Role: route.Anyone, Handle: a.Only(JWT, a.signIn(signInToken, a.postSession))},
 		{Method: "POST", Path: "/api/v1/invite", Role: route.Anyone, Handle: a.onlyIf(a.cfg.Mode.HasLinks(), a.signIn(signInInvite, a.useLink))},
 		{Method: "POST", Path: "/api/v1/link", Role: route.Anyone, Handle: a.postLink},
+		{Method: "POST", Path: "/api/v1/link/replace", Role: route.Anyone, Handle: a.onlyIf(a.cfg.Mode.HasLinks(), a.postReplaceLink)},
+		{Method: "POST", Path: "/api/v1/me/erase", Role: route.Anyone, Handle: a.postErase},
 		{Method: "POST", Path: "/api/v1/qr", Role: route.Anyone, Handle: a.postQR},
 		{Method: "GET", Path: "/api/v1/accounts/{provider}", Role: route.Anyone, Handle: a.withProvider(a.getAccount)},
 		{Method: "GET", Path: "/api/v1/accounts/{provider}/back", Role: route.Anyone, Handle: a.withProvider(a.getAccountCallback)},

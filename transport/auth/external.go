@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -23,26 +24,36 @@ func (a *Authenticator) byJWT(r *http.Request, token string, by Source) (Identit
 		a.metrics.tokens[string(reason)].Inc()
 		return Identity{By: by}, problem.New(problem.Token, detail)
 	}
-	user, err := a.resolveName(r, person.Name)
+	who, err := a.external(r, Identity{By: by, Expires: person.Expires}, person.Name)
 	if isBadName(err) {
 		a.metrics.tokens[string(jwt.ReasonUser)].Inc()
 		err = problem.New(problem.Token, problem.From(err).Title)
 	}
-	return a.withRole(Identity{User: user, By: by, Expires: person.Expires}, person.Name), err
+	return who, err
 }
 
-// withRole adds the user's role. name is the name exactly as the JWT or the proxy gave it.
+// external adds the user with their current name and role. given is the name exactly as the JWT or the proxy has it.
 // If it differs from the normalised name, it may belong to another account there. That user then gets no role, and
 // sinceMs stays 0, so a cookie made from this identity is name-only and grants none either.
-func (a *Authenticator) withRole(who Identity, name string) Identity {
-	if name != string(who.User) {
-		return who
+func (a *Authenticator) external(r *http.Request, who Identity, given string) (Identity, error) {
+	name, err := a.resolveName(r, given)
+	if err != nil {
+		return who, err
 	}
-	if owner, err := a.deps.Owners.Owner(who.User); err == nil {
-		who.Role = owner.Role
+	id, err := board.ParseUserID(string(name)) // a longer name would have to be cut, and two accounts could become one user
+	if err != nil {
+		return who, nameProblem(err)
 	}
-	who.sinceMs = time.Now().UnixMilli()
-	return who
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	user, err := a.deps.Registry.UserOfProvider(ctx, id)
+	if err != nil {
+		return who, problem.Store(err)
+	}
+	if who.User = user; given == string(name) {
+		who.sinceMs = time.Now().UnixMilli()
+	}
+	return a.lookUp(r, who)
 }
 
 // byJWTCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board cannot delete it, and
@@ -74,12 +85,12 @@ func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, error) {
 		a.metrics.tokens[tokenUntrusted].Inc()
 		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" came more than once: the proxy must remove it from clients' requests")
 	}
-	user, err := a.resolveName(r, values[0])
+	who, err := a.external(r, Identity{By: ByProxy}, values[0])
 	if isBadName(err) {
 		a.metrics.tokens[string(jwt.ReasonUser)].Inc()
 		err = problem.New(problem.UserName, strings.TrimSuffix("the header "+a.cfg.AuthHeader+" has an invalid name: "+problem.From(err).Detail, ": "))
 	}
-	return a.withRole(Identity{User: user, By: ByProxy}, values[0]), err
+	return who, err
 }
 
 // postSession answers POST /api/v1/session.

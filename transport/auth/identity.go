@@ -13,6 +13,7 @@ import (
 // Identity is who a request says it comes from.
 type Identity struct {
 	User      board.UserID // "" for nobody
+	Name      board.Name   // at the time of the request; the ID if the store did not answer
 	Anonymous bool
 	By        Source
 	Expires   time.Time  // when it ends; zero: not known
@@ -21,6 +22,8 @@ type Identity struct {
 	entry   string // ID of the name's entry in the name registry; "" if the user does not own the name
 	sinceMs int64  // when the user arrived, in Unix milliseconds
 	waitMs  int64  // delay before a new user's first placement, as configured at sinceMs
+	// unowned is set for a guest who uses a name that somebody may claim later. It is not set at unlimited addresses, where load tests run.
+	unowned bool
 
 	// formerAnonymous is set, and User is empty, if the token belongs to an anonymous visitor who has since chosen a name.
 	// Such a token can only retry that choice, in case the response was lost.
@@ -33,7 +36,7 @@ func (who Identity) nameOnly() bool { return who.entry == "" && who.sinceMs == 0
 
 // identityOf returns the identity of an entry's owner.
 func identityOf(entry board.NameEntry) Identity {
-	who := Identity{User: entry.Name, Role: entry.Role, entry: entry.ID, sinceMs: entry.AtMs, waitMs: entry.WaitMs}
+	who := Identity{User: entry.User, Name: entry.FullName(), Role: entry.Role, entry: entry.ID, sinceMs: entry.AtMs, waitMs: entry.WaitMs}
 	if entry.ExpiresMs != 0 {
 		who.Expires = time.UnixMilli(entry.ExpiresMs)
 	}
@@ -85,68 +88,28 @@ func (a *Authenticator) openToken(r *http.Request, token string, by Source) (Ide
 		return a.byJWT(r, token, by)
 	}
 	found, err := a.signer.open(token, time.Now())
+	found.By = by
+	who := found
+	if err == nil {
+		who, err = a.lookUp(r, found)
+	}
 	refused, reason, detail := Identity{By: by}, "", ""
 	switch {
+	case err == nil:
+		return who, nil
 	case errors.Is(err, errTokenExpired):
 		reason, detail = tokenExpired, "the token has expired"
-	case err != nil:
+	case errors.Is(err, errTokenForged):
 		reason, detail = tokenForged, "the token was not made by this board, or for another way to sign in"
-	case found.Anonymous && a.hasChosenName(found.User):
+	case errors.Is(err, errHasName):
 		refused.formerAnonymous, reason, detail = found.User, tokenReplaced, "this anonymous visitor has since chosen a name"
-	default:
-		found.By = by
-		if found, err = a.lookUp(r, found); err == nil {
-			return found, nil
-		}
-		if !isInvalidEntry(err) && !errors.Is(err, board.ErrNameTaken) {
-			return refused, problem.Refusal(board.CodeStore, 0) // the token may be valid, so its cookie has to stay
-		}
+	case isInvalidEntry(err) || errors.Is(err, board.ErrNameTaken):
 		reason, detail = tokenRevoked, err.Error()
+	default:
+		return refused, problem.Refusal(board.CodeStore, 0) // the token may be valid, so its cookie has to stay
 	}
 	a.metrics.tokens[reason].Inc()
 	return refused, problem.New(problem.Token, detail)
-}
-
-// lookUp is checkOwner, but reads the store before it refuses: another node may have made the entry a moment ago.
-func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error) {
-	who, err := a.checkOwner(token)
-	if err == nil {
-		return who, nil
-	}
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	if token.entry != "" {
-		_, err = a.deps.Entries.Entry(ctx, token.entry)
-	} else {
-		err = a.deps.Entries.CheckUser(ctx, token.User)
-	}
-	if err != nil {
-		return Identity{}, err
-	}
-	return a.checkOwner(token)
-}
-
-// checkOwner checks a signed identity against the name's owner in the registry of names, and adds the current role. It does no I/O.
-func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
-	owner, err := a.deps.Owners.Owner(who.User)
-	switch {
-	case !a.cfg.Mode.HasLinks(): // the provider or the proxy vouches for the name
-		if err == nil && !who.nameOnly() {
-			who.Role = owner.Role
-		}
-		return who, nil
-	case a.cfg.Mode == Open && who.entry == "" && errors.Is(err, board.ErrEntryUnknown): // nobody owns the name
-		return who, nil
-	case err != nil:
-		return Identity{}, err
-	case who.nameOnly() && !a.deps.Owners.LinkReplaced(who.User):
-		// Such a token may still paint under the name, without its role, until a host gives the name a new link.
-		return who, nil
-	case who.entry != owner.ID:
-		return Identity{}, board.ErrNameTaken
-	}
-	who.Role, who.sinceMs, who.waitMs = owner.Role, owner.AtMs, owner.WaitMs
-	return who, nil
 }
 
 // visitor is Identify for requests that sign in: an invalid token counts as none. A token that cannot be checked now is still an error,
@@ -166,19 +129,6 @@ func CutBearer(header string) (string, bool) {
 		return "", false
 	}
 	return strings.TrimSpace(token), true
-}
-
-// SignedOut reports whether an identity that Identify returned has ended since: its token has expired, the anonymous visitor has
-// chosen a name, or the name was revoked or has a new owner. It does no I/O.
-func (a *Authenticator) SignedOut(who Identity, now time.Time) bool {
-	switch {
-	case !who.Expires.IsZero() && now.Unix() >= who.Expires.Unix():
-		return true
-	case who.Anonymous:
-		return a.hasChosenName(who.User)
-	}
-	_, err := a.checkOwner(who)
-	return err != nil
 }
 
 // PathName returns a user name from the path, without a trailing space.

@@ -79,7 +79,7 @@ func (a *Authenticator) hostID() string { return fmt.Sprintf("%016x", a.deps.Boa
 
 // HostCode returns the code of the link that makes somebody the first host, or "" if the board has had a host or has no links.
 func (a *Authenticator) HostCode() string {
-	if !a.cfg.Mode.HasLinks() || a.deps.Links.HadHost() {
+	if !a.cfg.Mode.HasLinks() || a.deps.Registry.HadHost() {
 		return ""
 	}
 	return a.signer.LinkCode(a.hostID())
@@ -100,35 +100,67 @@ func (a *Authenticator) useLink(w http.ResponseWriter, r *http.Request) (Identit
 	if err != nil && body.Name != "" {
 		return Identity{}, nameProblem(err)
 	}
-	if name != "" && id != a.hostID() {
-		if err := a.checkChoice(r, name, true); err != nil {
-			return Identity{}, err
-		}
-	}
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	var entry board.NameEntry
-	if id == a.hostID() {
-		player, _ := a.Identify(r)
-		entry, err = a.deps.Links.UseHostLink(ctx, id, player.entry, name)
-	} else {
-		entry, err = a.deps.Links.UseLink(ctx, id, name)
+	player, err := a.playerFor(r, id, name)
+	if err != nil {
+		return Identity{}, err
 	}
+	use := a.deps.Registry.UseLink
+	if id == a.hostID() {
+		use = a.deps.Registry.UseHostLink
+	}
+	entry, err := use(ctx, id, player, name)
 	if err != nil {
 		return Identity{}, a.signInProblem(err)
 	}
 	return identityOf(entry), nil
 }
 
-// postLink answers POST /api/v1/link with the caller's personal link, or "" if they own no name. It is a POST so that nothing caches it.
+// playerFor checks the name that somebody chooses at the first use of a link. It returns their ID as a player, if they can keep that.
+func (a *Authenticator) playerFor(r *http.Request, id string, name board.Name) (board.UserID, error) {
+	if name == "" {
+		return "", nil
+	}
+	player, _ := a.Identify(r)
+	if id == a.hostID() && player.entry != "" {
+		return player.User, nil
+	}
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	if owner, _ := a.deps.Registry.Owner(ctx, name); owner.ID != "" {
+		return "", nil // the link is either the owner's or refused
+	}
+	var known bool
+	var err error
+	if id == a.hostID() { // the host may have any name
+		known, _ = a.deps.Users.KnownUser(ctx, name.Short())
+	} else {
+		known, err = a.checkChoice(r, name, true)
+	}
+	if known || !player.Anonymous {
+		return "", err
+	}
+	return player.User, err
+}
+
+// ownLink is the answer to POST /api/v1/link.
+type ownLink struct {
+	User        board.UserID `json:"user"`
+	DisplayName board.Name   `json:"display_name,omitempty"`
+	Anonymous   bool         `json:"anonymous"`
+	Link        string       `json:"link"` // "" unless the caller owns their name
+}
+
+// postLink answers POST /api/v1/link with the caller's personal link. It is a POST so that nothing caches it.
 func (a *Authenticator) postLink(w http.ResponseWriter, r *http.Request) error {
 	who, err := a.visitor(r)
 	if err != nil {
 		return err
 	}
-	link := ""
+	answer := ownLink{User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous}
 	if who.entry != "" {
-		link = a.Link(who.entry)
+		answer.Link = a.Link(who.entry)
 	}
-	return httpjson.Write(w, http.StatusOK, map[string]any{"user": who.User, "anonymous": who.Anonymous, "link": link})
+	return httpjson.Write(w, http.StatusOK, answer)
 }

@@ -17,10 +17,12 @@ import (
 
 // SignedIn is the answer to signing in.
 type SignedIn struct {
-	User      board.UserID `json:"user"`
-	Anonymous bool         `json:"anonymous"`
-	Token     string       `json:"token"`
-	ExpiresMs int64        `json:"expires_ms"` // Unix milliseconds
+	ID          board.UserID `json:"-"`
+	User        board.UserID `json:"user"`                   // the name
+	DisplayName board.Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
+	Anonymous   bool         `json:"anonymous"`
+	Token       string       `json:"token"`
+	ExpiresMs   int64        `json:"expires_ms"` // Unix milliseconds
 }
 
 // signIn turns a function that establishes an identity into a handler. kind labels the metric.
@@ -49,14 +51,24 @@ func (a *Authenticator) issue(w http.ResponseWriter, r *http.Request, who Identi
 	}
 	http.SetCookie(w, a.cookie(r, token, maxAge))
 	a.dropShared(w, r, CookieName) // the new one takes its place
-	return SignedIn{User: who.User, Anonymous: who.Anonymous, Token: token, ExpiresMs: who.Expires.UnixMilli()}
+	return SignedIn{
+		ID: who.User, User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous, Token: token, ExpiresMs: who.Expires.UnixMilli(),
+	}
 }
 
-// newAnonymous admits a newcomer under a random name of 80 bits.
+// generatedIDBytes is the size of a generated ID before it is encoded.
+const generatedIDBytes = 10
+
+// generatedID returns the ID that random or derived bytes stand for.
+func generatedID(b []byte) board.UserID {
+	return board.UserID(names.AnonymousPrefix + strings.ToLower(base32.StdEncoding.EncodeToString(b[:generatedIDBytes])))
+}
+
+// newAnonymous admits a newcomer under a random ID, which is also their name.
 func (a *Authenticator) newAnonymous(r *http.Request) (Identity, error) {
-	var b [10]byte
+	var b [generatedIDBytes]byte
 	rand.Read(b[:])
-	who, err := a.admit(r, board.UserID(names.AnonymousPrefix+strings.ToLower(base32.StdEncoding.EncodeToString(b[:]))))
+	who, err := a.admit(r, generatedID(b[:]))
 	if err == nil {
 		err = a.deps.Clients.TakeSignIn(r)
 	}
@@ -93,7 +105,7 @@ func (a *Authenticator) Welcome(w http.ResponseWriter, r *http.Request) board.Us
 	if err != nil {
 		return ""
 	}
-	return a.issue(w, r, who).User
+	return a.issue(w, r, who).ID
 }
 
 // wantsIdentity reports whether a browser opens the page and nobody is signed in there. Programs ask for an identity if they

@@ -2,9 +2,6 @@ package auth
 
 import (
 	"cmp"
-	"crypto/pbkdf2"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"net/http"
 	"time"
@@ -14,18 +11,14 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// passwordRounds is the cost of hashing a password. It is low, because programs sign in by the hundred. What protects a stolen backup is
-// the salt, which comes from the session key.
-const passwordRounds = 10_000
-
 // Login signs the client in under a name of its choice and sets the cookie. The caller writes the response. A name that has an owner
-// needs the owner's token, or the password with which it was claimed.
-func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, name, password string) (SignedIn, error) {
-	user, err := a.resolveName(r, name)
+// needs the owner's token, or the password or address with which a program has claimed it.
+func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, text, password string) (SignedIn, error) {
+	name, err := a.resolveName(r, text)
 	if err != nil {
 		return SignedIn{}, err
 	}
-	who, err := a.takeName(r, user, password)
+	who, err := a.takeName(r, name, password)
 	if err != nil {
 		return SignedIn{}, err
 	}
@@ -34,68 +27,120 @@ func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, name, pass
 }
 
 // takeName returns the identity of a client that asks for a name.
-func (a *Authenticator) takeName(r *http.Request, user board.UserID, password string) (Identity, error) {
+func (a *Authenticator) takeName(r *http.Request, name board.Name, password string) (Identity, error) {
 	current, err := a.visitor(r)
 	if err != nil {
 		return Identity{}, err
 	}
-	if owner, err := a.deps.Owners.Owner(user); err == nil {
-		switch {
-		case owner.ID == current.entry:
-			return identityOf(owner), nil
-		case current.formerAnonymous != "" && owner.ID == a.claimID(current.formerAnonymous): // the answer to the claim was lost
-			return a.claim(r, Identity{User: user}, board.Claim{ID: owner.ID})
-		case password != "":
-			return a.byPassword(r, user, password)
-		}
-	}
-	if err := a.deps.Claims.CheckFree(user); err != nil {
-		return Identity{}, a.signInProblem(err)
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	var owner board.NameEntry
+	if current.entry != "" && current.Name == name {
+		owner, err = a.deps.Registry.EntryOf(ctx, current.User, current.entry)
+	} else {
+		owner, err = a.deps.Registry.Owner(ctx, name)
 	}
 	claims := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
-	if current.User != user { // people keep the name that they are using
-		if err := a.checkChoice(r, user, claims); err != nil {
+	switch {
+	case storeFailed(err):
+		return Identity{}, a.signInProblem(err)
+	case err == nil && owner.ID == current.entry:
+		return identityOf(owner), nil
+	case err == nil:
+		return a.comeBack(r, current, Identity{User: owner.User, Name: name}, password)
+	case !errors.Is(err, board.ErrEntryUnknown):
+		return Identity{}, a.signInProblem(board.ErrNameTaken)
+	case claims || name.Long() != "": // a long name cannot be an ID, so it needs an owner
+		return a.claimFreeName(r, current, name, password)
+	}
+	return a.useFreeName(r, current, name)
+}
+
+// comeBack signs in the owner of a name who has no valid token. They have a password or an address, or the answer to their claim was lost.
+// Every attempt with a password counts against the sign-in quota, which bounds guessing.
+func (a *Authenticator) comeBack(r *http.Request, current, owner Identity, password string) (Identity, error) {
+	if password != "" {
+		if err := a.deps.Clients.TakeSignIn(r); err != nil {
 			return Identity{}, err
 		}
 	}
-	// An anonymous visitor's first name costs no sign-in quota. The claim ID, or else replacedSet, allows only one such name.
-	who, err := a.rename(r, current, user, current.Anonymous)
-	if err == nil && current.Anonymous && !claims && !a.replaced.add(current.User) {
-		who, err = a.rename(r, current, user, false) // a parallel request was faster
+	who, err := a.claim(r, owner, a.proofs(r, current, owner.User, password))
+	if password != "" && problem.Is(err, problem.NameTaken) {
+		problem.From(err).Title = "That name is taken, and this is not its password. Check the password, or choose another name."
 	}
-	if err != nil || !claims {
-		return who, err
+	return who, err
+}
+
+// claimFreeName makes the client the owner of a name.
+func (a *Authenticator) claimFreeName(r *http.Request, current Identity, name board.Name, password string) (Identity, error) {
+	user := current.User
+	if keepsName := current.Name == name; !keepsName {
+		known, err := a.checkChoice(r, name, true)
+		switch {
+		case err != nil:
+			return Identity{}, err
+		case known: // the name has tiles, a cooldown or a ban
+			user = name.Short()
+		case current.Anonymous: // the visitor keeps theirs
+		case a.programAddress(r) != "" && name.Long() == "":
+			user = name.Short()
+		default: // derived, so that a retry finds its reservation
+			user = generatedID(a.signer.derive("user", string(name)))
+		}
 	}
-	c := board.Claim{Password: a.hashPassword(user, password)}
-	if current.Anonymous {
-		c.ID = a.claimID(current.User)
+	// An anonymous visitor's name costs no sign-in quota, because a user can claim only one.
+	who, err := a.become(r, current, user, current.Anonymous && user == current.User)
+	if err != nil {
+		return Identity{}, err
 	}
-	return a.claim(r, who, c)
+	who.Name = name
+	return a.claim(r, who, a.proofs(r, current, user, password))
+}
+
+// useFreeName lets the client use a name without owning it. The name is then the user's ID.
+func (a *Authenticator) useFreeName(r *http.Request, current Identity, name board.Name) (Identity, error) {
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	if err := a.deps.Registry.CheckFree(ctx, name); err != nil {
+		return Identity{}, a.signInProblem(err)
+	}
+	if current.Name != name { // people keep the name that they are using
+		if _, err := a.checkChoice(r, name, false); err != nil {
+			return Identity{}, err
+		}
+	}
+	// An anonymous visitor's first name costs no sign-in quota. replacedSet allows only one such name.
+	who, err := a.become(r, current, name.Short(), current.Anonymous)
+	if err == nil && current.Anonymous && !a.replaced.add(current.User) {
+		return a.become(r, current, name.Short(), false) // a parallel request was faster
+	}
+	return who, err
 }
 
 // checkChoice refuses the names that guests may not pick for themselves: titles of the staff, and the names of imported painters.
 // claims is false if the guest will only use the name, without owning it. Such guests may go on using a title that the board knows.
-func (a *Authenticator) checkChoice(r *http.Request, user board.UserID, claims bool) error {
-	if _, err := a.deps.Owners.Owner(user); !errors.Is(err, board.ErrEntryUnknown) {
-		return nil // the registry admits only the owner
+// For a claim, known says whether the board has seen a user with this name as their ID.
+func (a *Authenticator) checkChoice(r *http.Request, name board.Name, claims bool) (known bool, err error) {
+	title := names.IsStaffTitle(name)
+	if name.Long() == "" && (claims || title) {
+		ctx, cancel := a.readContext(r)
+		defer cancel()
+		if known, err = a.deps.Users.KnownUser(ctx, name.Short()); err != nil {
+			return false, a.signInProblem(err)
+		}
 	}
+	switch {
+	case title && (claims || !known):
+		return false, nameProblem(names.ErrReserved)
+	case known && claims && a.deps.Board.Settings().KeepNames:
+		return true, a.checkNotImported(r, name.Short())
+	}
+	return known, nil
+}
+
+func (a *Authenticator) checkNotImported(r *http.Request, user board.UserID) error {
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	if names.IsStaffTitle(user) {
-		if claims {
-			return nameProblem(names.ErrReserved)
-		}
-		known, err := a.deps.Users.KnownUser(ctx, user)
-		if err != nil {
-			return a.signInProblem(err)
-		}
-		if !known {
-			return nameProblem(names.ErrReserved)
-		}
-	}
-	if !claims || !a.deps.Board.Settings().KeepNames {
-		return nil
-	}
 	newest, _, err := a.deps.History.UserHistory(ctx, user, board.HistoryCursor{}, 1)
 	if err != nil {
 		return a.signInProblem(err)
@@ -106,12 +151,12 @@ func (a *Authenticator) checkChoice(r *http.Request, user board.UserID, claims b
 	return nil
 }
 
-// rename returns the identity with the new name. People keep their place in the room and their wait if they keep their name, or replace
-// an anonymous one that is not banned. Everybody else is a newcomer.
-// It takes one sign-in from the network's quota, unless replacesAnonymous is set.
-func (a *Authenticator) rename(r *http.Request, current Identity, user board.UserID, replacesAnonymous bool) (Identity, error) {
-	stays := replacesAnonymous || current.User == user
-	if replacesAnonymous && (a.RoomCode() != "" || a.deps.Board.Settings().NewcomerWaitMs > 0) {
+// become returns the identity of the user whom the client is from now on. People keep their place in the room and their wait if they stay the
+// same user, or leave an anonymous identity that is not banned. Everybody else is a newcomer.
+// It takes one sign-in from the network's quota, unless leavesAnonymous is set.
+func (a *Authenticator) become(r *http.Request, current Identity, user board.UserID, leavesAnonymous bool) (Identity, error) {
+	stays := leavesAnonymous || current.User == user
+	if leavesAnonymous && (a.RoomCode() != "" || a.deps.Board.Settings().NewcomerWaitMs > 0) {
 		ctx, cancel := a.readContext(r)
 		defer cancel()
 		status, err := a.deps.Status.UserStatus(ctx, current.User)
@@ -120,12 +165,12 @@ func (a *Authenticator) rename(r *http.Request, current Identity, user board.Use
 		}
 		stays = status.BannedUntil <= time.Now().UnixMilli()
 	}
-	who := Identity{User: user, sinceMs: cmp.Or(current.sinceMs, time.Now().UnixMilli()), waitMs: current.waitMs}
+	who := Identity{User: user, Name: board.Name(user), sinceMs: cmp.Or(current.sinceMs, time.Now().UnixMilli()), waitMs: current.waitMs}
 	var err error
 	if !stays {
 		who, err = a.admit(r, user)
 	}
-	if err == nil && !replacesAnonymous {
+	if err == nil && !leavesAnonymous {
 		err = a.deps.Clients.TakeSignIn(r)
 	}
 	return who, err
@@ -135,55 +180,12 @@ func (a *Authenticator) rename(r *http.Request, current Identity, user board.Use
 func (a *Authenticator) claim(r *http.Request, who Identity, c board.Claim) (Identity, error) {
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	c.Name, c.SinceMs, c.WaitMs = who.User, who.sinceMs, who.waitMs
-	entry, err := a.deps.Claims.ClaimName(ctx, c)
+	c.User, c.Name, c.SinceMs, c.WaitMs = who.User, board.UserID(who.Name), who.sinceMs, who.waitMs
+	entry, err := a.deps.Registry.ClaimName(ctx, c)
 	if err != nil {
 		return Identity{}, a.signInProblem(err)
 	}
 	return identityOf(entry), nil
-}
-
-// claimID returns the ID of the one entry that an anonymous visitor can claim.
-func (a *Authenticator) claimID(anonymous board.UserID) string {
-	return hex.EncodeToString(a.signer.derive("claim", string(anonymous))[:entryIDBytes])
-}
-
-// hasChosenName reports whether an anonymous visitor has chosen a name since.
-func (a *Authenticator) hasChosenName(anonymous board.UserID) bool {
-	return a.replaced.has(anonymous) || a.deps.Owners.Has(a.claimID(anonymous))
-}
-
-// isUnlimitedBot reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
-// Such programs use free names without claiming them. This grants nothing, so it does no harm if a proxy makes a remote client look local.
-func (a *Authenticator) isUnlimitedBot(r *http.Request) bool {
-	peer := a.deps.Clients.Of(r)
-	return peer.Unlimited && r.Header.Get("Origin") == "" && (peer.Proxied() || r.Header.Get("X-Forwarded-For") == "")
-}
-
-// byPassword signs in the owner of a name. Every attempt counts against the sign-in quota, which bounds guessing.
-func (a *Authenticator) byPassword(r *http.Request, user board.UserID, password string) (Identity, error) {
-	if err := a.deps.Clients.TakeSignIn(r); err != nil {
-		return Identity{}, err
-	}
-	entry, err := a.deps.Entries.ByPassword(user, a.hashPassword(user, password))
-	if err != nil {
-		taken := problem.New(problem.NameTaken, "")
-		taken.Title = "That name is taken, and this is not its password. Check the password, or choose another name."
-		return Identity{}, taken
-	}
-	return identityOf(entry), nil
-}
-
-// hashPassword returns the stored form of a password, or "" for none.
-func (a *Authenticator) hashPassword(user board.UserID, password string) string {
-	if password == "" {
-		return ""
-	}
-	hash, err := pbkdf2.Key(sha256.New, password, a.signer.derive("password", string(user)), passwordRounds, sha256.Size)
-	if err != nil {
-		panic(err) // only invalid lengths of salt and hash fail
-	}
-	return hex.EncodeToString(hash)
 }
 
 // nameProblem converts an error from package names to a problem.
@@ -199,14 +201,14 @@ func isBadName(err error) bool {
 	return problem.Is(err, problem.Reserved) || problem.Is(err, problem.UserName)
 }
 
-// resolveName returns the user for a name, normally in its canonical spelling.
+// resolveName returns a name that a client has sent, normally in its canonical spelling.
 // A user whom the board already knows by the given spelling keeps it, along with their cooldown and bans.
-func (a *Authenticator) resolveName(r *http.Request, name string) (board.UserID, error) {
-	user, err := names.Choose(name)
-	if err == nil && string(user) == name {
-		return user, nil
+func (a *Authenticator) resolveName(r *http.Request, text string) (board.Name, error) {
+	name, err := names.Choose(text)
+	if err == nil && string(name) == text {
+		return name, nil
 	}
-	if exact, parseErr := board.ParseUserID(name); parseErr == nil && !errors.Is(err, names.ErrReserved) {
+	if exact, parseErr := board.ParseUserID(text); parseErr == nil && !errors.Is(err, names.ErrReserved) {
 		ctx, cancel := a.readContext(r)
 		defer cancel()
 		known, readErr := a.deps.Users.KnownUser(ctx, exact)
@@ -215,11 +217,11 @@ func (a *Authenticator) resolveName(r *http.Request, name string) (board.UserID,
 			return "", problem.Refusal(board.CodeStore, 0)
 		}
 		if known {
-			return exact, nil
+			return board.Name(exact), nil
 		}
 	}
 	if err != nil {
 		return "", nameProblem(err)
 	}
-	return user, nil
+	return name, nil
 }

@@ -28,7 +28,7 @@ var roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
 
 // RoomCode returns the eight letters that newcomers need, or "" if they need none.
 func (a *Authenticator) RoomCode() string {
-	seed := a.deps.Claims.RoomSeed()
+	seed := a.deps.Registry.RoomSeed()
 	if seed == "" || !a.cfg.Mode.HasNewcomers() {
 		return ""
 	}
@@ -41,7 +41,7 @@ func (a *Authenticator) admit(r *http.Request, user board.UserID) (Identity, err
 	if code := a.RoomCode(); code != "" && !hmac.Equal([]byte(given), []byte(code)) {
 		return Identity{}, problem.New(problem.Room, "")
 	}
-	return Identity{User: user, sinceMs: time.Now().UnixMilli(), waitMs: a.deps.Board.Settings().NewcomerWaitMs}, nil
+	return Identity{User: user, Name: board.Name(user), sinceMs: time.Now().UnixMilli(), waitMs: a.deps.Board.Settings().NewcomerWaitMs}, nil
 }
 
 // NewcomerWaitMs returns how long somebody still waits before their first tile. As with cooldowns, a shorter setting helps those who wait,

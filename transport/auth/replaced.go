@@ -14,7 +14,7 @@ import (
 const replacedMax = 65_536
 
 // replacedSet remembers anonymous identities whose owners chose a name that they did not claim, as when Settings.KeepNames is off.
-// If the name is claimed, its entry in the registry of names records the replaced identity instead.
+// A visitor who claims a name keeps their ID, so nothing is replaced.
 type replacedSet struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}
@@ -48,4 +48,9 @@ func (s *replacedSet) hasLocked(user board.UserID) bool {
 	_, recent := s.recent[user]
 	_, older := s.older[user]
 	return recent || older
+}
+
+// wasReplaced reports whether an anonymous visitor has become another user. The second release recorded that with each claim.
+func (a *Authenticator) wasReplaced(anonymous board.UserID) bool {
+	return a.replaced.has(anonymous) || a.deps.Registry.Has(a.claimID(anonymous))
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // Signer makes and checks session tokens. A token is base64url of version, flags, expiry (Unix seconds), 8 bytes that the flags explain,
-// the user's name, and an HMAC-SHA256 of all these. Older nodes ignore the newer flags, so tokens work during a rolling upgrade.
+// the user's ID, and an HMAC-SHA256 of all these. Older nodes ignore the newer flags, so tokens work during a rolling upgrade.
 type Signer struct {
 	key    []byte
 	domain string

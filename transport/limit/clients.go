@@ -201,3 +201,6 @@ const AdminFailuresPerMinute = 10
 func (l *Clients) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	return l.failures.take(prefixOf(addr, addressBits4, addressBits6), now, 1, AdminFailuresPerMinute)
 }
+
+// Prefix returns the addresses that count as the client's own: one for IPv4, and a /64 for IPv6.
+func (c *Conn) Prefix() netip.Prefix { return prefixOf(c.Addr, addressBits4, addressBits6) }

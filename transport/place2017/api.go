@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/route"
 	"github.com/placed-board/placed/wire"
 )
@@ -53,6 +54,7 @@ type Watcher interface {
 
 // Host is the server that the API is part of.
 type Host interface {
+	naming.Directory
 	// Visitor returns the user of a request, or "" without a valid token.
 	// bearer reports a bearer token, which other sites cannot make a browser send.
 	Visitor(r *http.Request) (user board.UserID, bearer bool)
@@ -135,7 +137,7 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 	if api.metrics, err = newMetrics(deps.Registry, api); err != nil {
 		return nil, fmt.Errorf("place2017: register metrics: %w", err)
 	}
-	api.hub = newHub(deps.Board, api.metrics)
+	api.hub = newHub(deps.Board, deps.Host, api.metrics)
 	deps.Watcher.WatchPlacements(api.hub.enqueue)
 	return api, nil
 }
@@ -164,4 +166,12 @@ func (api *LegacyAPI) Refresh() { api.hub.refresh() }
 // readContext applies QueryTimeout to a query.
 func (api *LegacyAPI) readContext(r *http.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(r.Context(), api.cfg.QueryTimeout)
+}
+
+// nameOf returns a user's name, or their ID with an error.
+func (api *LegacyAPI) nameOf(r *http.Request, user board.UserID) (string, error) {
+	ctx, cancel := api.readContext(r)
+	defer cancel()
+	err := naming.Apply(ctx, api.deps.Host, func(n naming.Namer) { n.User(&user) })
+	return string(user), err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/naming"
 )
 
 // coloursMax is how many colours a board of 2017 has: a tile is four bits.
@@ -162,16 +163,16 @@ func (api *LegacyAPI) getPixel(w http.ResponseWriter, r *http.Request) {
 		api.failCode(w, board.CodeStore, 0)
 		return
 	}
-	if !tile.Placed || tile.User == "" || !hasAuthor(tile.Kind) {
+	if !tile.Placed || tile.User == "" || !naming.ByPlayer(tile.Kind) {
 		writeJSON(w, http.StatusOK, bodyOf(nil))
 		return
 	}
-	writeJSON(w, http.StatusOK, pixel{UserName: string(tile.User), Colour: tile.Colour, X: at.X, Y: at.Y, Timestamp: secondsOf(tile.AtMs)})
-}
-
-// hasAuthor reports whether a placement of the kind is a user's own: other placements have no author, as in 2017.
-func hasAuthor(kind string) bool {
-	return kind == board.KindUser.String() || kind == board.KindImport.String()
+	name, err := api.nameOf(r, tile.User)
+	if err != nil {
+		api.failCode(w, board.CodeStore, 0)
+		return
+	}
+	writeJSON(w, http.StatusOK, pixel{UserName: name, Colour: tile.Colour, X: at.X, Y: at.Y, Timestamp: secondsOf(tile.AtMs)})
 }
 
 // rectSideMax is the largest side of a rectangle.

@@ -6,12 +6,14 @@ package place2017
 // Writes never block: a session with a full socket misses messages, and gets a "refresh" when it recovers.
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -23,6 +25,8 @@ const (
 	writeBytesMax = 64 * 1024
 	// roundEvery is how often the hub retries full sockets and checks its timers.
 	roundEvery = 50 * time.Millisecond
+	// namesTimeout is how long a round waits for the names of authors. The others then show as anonymous.
+	namesTimeout = 100 * time.Millisecond
 	// activityEvery is the time between "activity" messages.
 	activityEvery = 15 * time.Second
 	// stalledMax is how long a socket may stay full before its session is closed.
@@ -32,6 +36,7 @@ const (
 // hub fans frames out to the sessions. Its goroutine lives while there are sessions.
 type hub struct {
 	board   Board
+	names   naming.Directory
 	metrics *metrics
 	joined  atomic.Int64  // number of sessions, readable without a lock
 	wake    chan struct{} // something is pending
@@ -57,9 +62,9 @@ type session struct {
 	since  time.Time // when its socket became full
 }
 
-func newHub(b Board, m *metrics) *hub {
+func newHub(b Board, names naming.Directory, m *metrics) *hub {
 	return &hub{
-		board: b, metrics: m, wake: make(chan struct{}, 1),
+		board: b, names: names, metrics: m, wake: make(chan struct{}, 1),
 		sessions: map[wire.Conn]*session{}, lagging: map[*session]struct{}{},
 	}
 }
@@ -166,12 +171,9 @@ func (h *hub) run() {
 
 // round retries slow sessions and broadcasts pending placements. It returns false when no sessions are left.
 func (h *hub) round(now time.Time) bool {
+	placed, lost := h.takePending()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.pendingMu.Lock()
-	placed, lost := h.pending, h.lost
-	h.pending, h.lost = nil, false
-	h.pendingMu.Unlock()
 	if len(h.sessions) == 0 {
 		h.running, h.batcher = false, batcher{}
 		return false
@@ -191,6 +193,20 @@ func (h *hub) round(now time.Time) bool {
 		h.sendLocked(activityFrame(h.board.Online()+len(h.sessions)), now)
 	}
 	return true
+}
+
+// takePending returns the placements that wait, with names in the place of IDs, and whether some were lost.
+func (h *hub) takePending() ([]board.PlacedTile, bool) {
+	h.pendingMu.Lock()
+	placed, lost := h.pending, h.lost
+	h.pending, h.lost = nil, false
+	h.pendingMu.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), namesTimeout)
+	defer cancel()
+	_ = naming.Apply(ctx, h.names, func(n naming.Namer) {
+		naming.Each(placed, func(p *board.PlacedTile) { n.User(&p.User) })
+	})
+	return placed, lost
 }
 
 // checkSettings sends a refresh when the board's size changes. It closes all sessions when colours no longer fit in four bits.
@@ -232,7 +248,7 @@ func (h *hub) encode(placed []board.PlacedTile, now time.Time) (frames encoded) 
 		p := &placed[i]
 		switch {
 		case !bounds.Contains(p.At) || p.Colour >= coloursMax:
-		case p.User != "" && hasAuthor(p.Kind.String()):
+		case p.User != "" && naming.ByPlayer(p.Kind.String()):
 			h.batcher.userPlaced(p.At)
 			frames.add(func(dst []byte) []byte { return appendPlace(dst, p) })
 			h.metrics.frames[framePlace].Inc()

@@ -1,6 +1,7 @@
 package place2017
 
 import (
+	"context"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -139,7 +140,7 @@ func inBubble(t *testing.T, do func(r *fixture)) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := &fixture{hub: newHub(b, m), t: t, b: b}
+		r := &fixture{hub: newHub(b, idsAsNames{}, m), t: t, b: b}
 		do(r)
 		for conn := range r.sessions {
 			r.leave(conn)
@@ -344,4 +345,15 @@ func TestFramesAndWrites(t *testing.T) {
 	if splitWrites(encoded{}) != nil {
 		t.Error("a write of nothing")
 	}
+}
+
+// idsAsNames is a directory in which every user is called by their ID.
+type idsAsNames struct{}
+
+func (idsAsNames) NamesOf(_ context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
+	found := map[board.UserID]board.Name{}
+	for _, user := range users {
+		found[user] = board.Name(user)
+	}
+	return found, nil
 }

@@ -34,7 +34,8 @@ func (api *LegacyAPI) getMe(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, http.StatusOK, struct{}{})
 		return
 	}
-	writeJSON(w, http.StatusOK, me{Kind: "t2", Data: meData{Name: string(user), Modhash: api.Modhash(user)}})
+	name, _ := api.nameOf(r, user) // the modhash matters more
+	writeJSON(w, http.StatusOK, me{Kind: "t2", Data: meData{Name: name, Modhash: api.Modhash(user)}})
 }
 
 // login is the data in a sign-in response.
@@ -127,7 +128,8 @@ func (api *LegacyAPI) config(r *http.Request, user board.UserID) []byte {
 		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil { // after an error, draw.json still reports the cooldown
 			waitMs = max(waitMs, status.WaitMs)
 		}
-		c.WaitSeconds, c.Logged, c.Modhash = new(secondsOf(waitMs)), string(user), api.Modhash(user)
+		c.Logged, _ = api.nameOf(r, user)
+		c.WaitSeconds, c.Modhash = new(secondsOf(waitMs)), api.Modhash(user)
 	}
 	body, err := json.Marshal(c)
 	if err != nil {

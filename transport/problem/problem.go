@@ -24,6 +24,8 @@ type Problem struct {
 	// For a banned user: the end of the ban in Unix milliseconds, and its reason, if any.
 	BannedUntilMs int64  `json:"banned_until_ms,omitempty"`
 	Reason        string `json:"reason,omitempty"`
+	// For a name that is taken: it is not somebody else's, but looks like it.
+	Similar bool `json:"similar,omitempty"`
 	// For a conflict: the newest settings.
 	Newest *board.SettingsRecord `json:"newest,omitempty"`
 	// For invalid settings: every fault.

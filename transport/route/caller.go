@@ -30,7 +30,7 @@ func RoleOf(role board.Role) Role {
 
 // Caller is who has sent a request. The zero Caller may do nothing.
 type Caller struct {
-	Name board.UserID // empty for an operator, because all operators share one token
+	User board.UserID // empty for an operator, because all operators share one token
 	Role Role
 }
 

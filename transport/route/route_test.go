@@ -28,7 +28,7 @@ func TestMuxChecksTheRole(t *testing.T) {
 		for needed := Moderator; needed <= Operator; needed++ {
 			var got Caller
 			mux := newTestMux()
-			mux.Add(as(Caller{Name: "ann", Role: has}), Route{Method: "GET", Path: "/x", Role: needed, Handle: func(_ http.ResponseWriter, r *http.Request) error {
+			mux.Add(as(Caller{User: "ann", Role: has}), Route{Method: "GET", Path: "/x", Role: needed, Handle: func(_ http.ResponseWriter, r *http.Request) error {
 				got = CallerOf(r)
 				return nil
 			}})
@@ -36,7 +36,7 @@ func TestMuxChecksTheRole(t *testing.T) {
 			mux.ServeHTTP(res, httptest.NewRequest("GET", "/x", nil))
 			wantStatus, want := 403, Caller{}
 			if has >= needed {
-				wantStatus, want = 200, Caller{Name: "ann", Role: has}
+				wantStatus, want = 200, Caller{User: "ann", Role: has}
 			}
 			if res.Code != wantStatus || got != want {
 				t.Errorf("role %d at a route for %d: status %d, the handler saw %+v", has, needed, res.Code, got)

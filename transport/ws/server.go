@@ -35,8 +35,8 @@ const (
 
 // Sessions handles websocket sessions and their messages. No method blocks.
 type Sessions interface {
-	// Connect takes over the write half of a new session; user "" is a spectator. The session's Hello is sent at once.
-	Connect(conn wire.Conn, user board.UserID) wire.SessionID
+	// Connect takes over the write half of a new session; user "" is a spectator. The session's Hello is sent at once, with the name.
+	Connect(conn wire.Conn, user board.UserID, name board.Name) wire.SessionID
 	// Receive hands over one decoded message that is within the session's rate.
 	Receive(id wire.SessionID, m wire.ClientMessage)
 	// Disconnect says that the session is over. It is called exactly once for every Connect.
@@ -105,14 +105,14 @@ func (s *Server) Close() {
 	}
 }
 
-// SignOut closes the users' sessions with wire.CloseSignedOut.
+// SignOut closes the users' sessions with wire.CloseSignedOut, except those that a new link has opened already.
 func (s *Server) SignOut(users []board.UserID) {
 	gone := make(map[board.UserID]bool, len(users))
 	for _, user := range users {
 		gone[user] = user != ""
 	}
 	for _, session := range s.sessionList() {
-		if gone[session.user.ID] {
+		if gone[session.user.ID] && session.user.SignedOut(time.Now()) {
 			session.Close(wire.CloseSignedOut, "you are signed out")
 		}
 	}

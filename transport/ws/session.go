@@ -78,7 +78,7 @@ func (s *session) start(ws *websocket.Conn) {
 		}()
 		return
 	}
-	s.id = s.server.deps.Sessions.Connect(s.user.wrap(&s.conn), s.user.ID)
+	s.id = s.server.deps.Sessions.Connect(s.user.wrap(&s.conn), s.user.ID, s.user.Name)
 	if s.server.deps.Draining() { // Drain may have started during the upgrade and missed this session
 		s.Close(wire.CloseRestart, "this server is going down")
 	}

@@ -20,8 +20,9 @@ const Subprotocol = "placed.v1"
 
 // User is the person behind a session. The zero value is a spectator.
 type User struct {
-	ID board.UserID
-	// SignedOut reports whether the sign-in has ended. It is called for every placement and must not block.
+	ID   board.UserID
+	Name board.Name
+	// SignedOut reports whether the sign-in has ended. The session's goroutine calls it for every placement.
 	SignedOut func(now time.Time) bool
 	// WaitMs returns how long a newcomer still waits before the first tile, and must not block. It is nil for everybody else.
 	WaitMs func(now time.Time) int64

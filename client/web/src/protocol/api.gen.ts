@@ -8,10 +8,13 @@ export type PastSpan = {
 };
 export type SignedIn = {
     readonly user: UserName;
+    readonly display_name?: DisplayName;
     readonly anonymous: boolean;
     readonly token: string;
     /** @description Unix milliseconds. */
     readonly expires_ms: number;
+    /** @description Only after the link was replaced. */
+    readonly link?: string;
     readonly json?: FormAnswer2017;
 };
 export type Form2017 = {
@@ -27,6 +30,20 @@ export type BannedUntil = number;
 export type BanReason = string;
 export type Why = string;
 export type Count = number;
+export type DisplayName = string;
+export type PeoplePage = {
+    readonly people: readonly Invite[];
+    /** @description Missing on the last page. */
+    readonly next?: string;
+};
+export type PersonChange = {
+    /** @description A current or former name. */
+    readonly user: string;
+    /** @description The new name, for a rename. */
+    readonly name?: string;
+    readonly by?: string;
+    readonly why?: Why;
+};
 export type Rect = {
     readonly x: number;
     readonly y: number;
@@ -185,6 +202,7 @@ export type TileDetails = {
     /** @description false: nobody has placed this tile, and the fields below are absent. */
     readonly placed: boolean;
     readonly user?: UserName;
+    readonly display_name?: DisplayName;
     /** @description Unix milliseconds. */
     readonly at_ms?: number;
     /** @enum {string} */
@@ -198,6 +216,7 @@ export type HistoryItem = {
     readonly colour: number;
     /** @description Always "moderator" for a clear or a rollback. */
     readonly user: string;
+    readonly display_name?: DisplayName;
     /** @description Unix milliseconds. */
     readonly at_ms: number;
     /** @enum {string} */
@@ -208,6 +227,7 @@ export type HistoryItem = {
 export type Me = {
     /** @description Empty: not signed in, and the rest is missing or 0. */
     readonly user: string;
+    readonly display_name?: DisplayName;
     readonly anonymous: boolean;
     /** @enum {string} */
     readonly role?: "moderator" | "host";
@@ -252,6 +272,7 @@ export type Readiness = {
 export type Invite = {
     readonly id: Hex64;
     readonly name?: UserName;
+    readonly display_name?: DisplayName;
     /** @description Unix milliseconds. */
     readonly at_ms: number;
     readonly by: string;
@@ -364,7 +385,7 @@ export type LogEntry = {
     readonly at_ms: number;
     readonly by: string;
     /** @enum {string} */
-    readonly what: "rollback" | "clear" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "room" | "settled" | "dismissed";
+    readonly what: "rollback" | "clear" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed";
     /** @description Names of users; for room, on or off. */
     readonly target: string;
     readonly why: string;
@@ -494,6 +515,8 @@ export type Problem = {
     readonly true_colour?: number;
     /** @description The newest settings after a conflict. */
     readonly newest?: SettingsRecord;
+    /** @description With name_taken: the name only looks like somebody else's. */
+    readonly similar?: boolean;
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };

@@ -43,7 +43,7 @@ func (c *banAdd) Run(ctx context.Context, root *Command, s *terminal.Streams) er
 		end = "until " + terminal.FormatTime(until)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (map[string]any, error) {
-		user, err := a.BanUser(ctx, client.BanRequest{User: user, UntilMs: until, Why: c.Why, Reason: c.Reason, Unseen: c.Unseen})
+		user, err := a.BanUser(ctx, client.BanRequest{User: board.UserID(user), UntilMs: until, Why: c.Why, Reason: c.Reason, Unseen: c.Unseen})
 		if p, ok := errors.AsType[*client.Problem](err); ok && strings.HasPrefix(p.Detail, "nobody called") {
 			err = fmt.Errorf("%w (to ban somebody who has not joined yet, add --unseen)", err)
 		}
@@ -98,7 +98,7 @@ func (c *unbanCommand) Run(ctx context.Context, root *Command, s *terminal.Strea
 		return terminal.UsageError(err)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (map[string]any, error) {
-		user, err := a.Unban(ctx, user, c.Why)
+		user, err := a.Unban(ctx, board.UserID(user), c.Why)
 		return map[string]any{"user": user}, err
 	}, func(w *tabwriter.Writer, result map[string]any) {
 		fmt.Fprintf(w, "%s may place again\n", result["user"])

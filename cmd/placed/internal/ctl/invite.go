@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"text/tabwriter"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 type inviteCommand struct {
@@ -69,6 +71,9 @@ func (c *inviteCreate) Run(ctx context.Context, root *Command, s *terminal.Strea
 	return errors.Join(err, c.print(root, s, created))
 }
 
+// longNamesPerRequest is how many of the longest names fit into one commit.
+const longNamesPerRequest = 100
+
 // create creates count invites in batches. guests is empty, or has a name for each. If a batch fails, it also returns the earlier ones.
 func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, guests []string) ([]client.Invitation, error) {
 	var expiresMs int64
@@ -76,15 +81,19 @@ func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, g
 		expiresMs = time.Now().Add(c.ValidFor).UnixMilli()
 	}
 	existing, err := a.Invites(ctx)
-	if err != nil {
+	if p, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || p.Code != problem.Refused) { // the node still checks each batch
 		return nil, err
 	}
 	if err := checkAvailable(count, guests, existing); err != nil {
 		return nil, terminal.UsageError(err)
 	}
 	var created, batch []client.Invitation
-	for from := 0; from < count; from += client.InvitesAskedMax {
-		to := min(from+client.InvitesAskedMax, count)
+	batchSize := client.InvitesAskedMax
+	if slices.ContainsFunc(guests, func(name string) bool { return board.Name(name).Long() != "" }) {
+		batchSize = longNamesPerRequest
+	}
+	for from := 0; from < count; from += batchSize {
+		to := min(from+batchSize, count)
 		if len(guests) > 0 {
 			batch, err = a.CreateInvites(ctx, 0, guests[from:to], expiresMs, c.Why)
 		} else {
@@ -113,18 +122,24 @@ func (c *inviteCreate) checkOverwrite() error {
 
 // checkAvailable returns an error if the invites would exceed the board's limit, or if a name already has one.
 func checkAvailable(count int, wanted []string, existing []client.Invitation) error {
-	if room := people.CountMax - len(existing); count > room {
+	room := people.CountMax
+	for i := range existing {
+		if existing[i].SignIn == "" { // claims do not count
+			room--
+		}
+	}
+	if count > room {
 		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in total, including revoked ones)", count, room, people.CountMax)
 	}
 	known := names.NewIndex()
 	for i := range existing {
 		if existing[i].SignIn == "" || existing[i].Link != "" { // names claimed in another sign-in mode can be handed out
-			known.Add(existing[i].Name)
+			known.Add(existing[i].FullName())
 		}
 	}
 	var taken []string
 	for _, name := range wanted {
-		if len(known.Like(board.UserID(name))) > 0 {
+		if len(known.Like(board.Name(name))) > 0 {
 			taken = append(taken, strconv.Quote(name))
 		}
 	}
@@ -175,7 +190,7 @@ func (c *inviteList) Run(ctx context.Context, root *Command, s *terminal.Streams
 func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
 	fmt.Fprintln(w, "ID\tSTATE\tNAME\tMADE\tBY\tUSED\tEXPIRES\tWHY")
 	for _, i := range invites {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.Name, terminal.FormatTime(i.AtMs), i.By, optionalTime(i.UsedMs), optionalTime(i.ExpiresMs), i.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.FullName(), terminal.FormatTime(i.AtMs), i.By, optionalTime(i.UsedMs), optionalTime(i.ExpiresMs), i.Why)
 	}
 }
 

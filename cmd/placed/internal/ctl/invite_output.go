@@ -78,7 +78,7 @@ func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
 	c := csv.NewWriter(w)
 	rows := [][]string{{"id", "name", "state", "expires", "link"}}
 	for _, i := range invites {
-		rows = append(rows, []string{i.ID, parse.EscapeCell(string(i.Name)), i.State, optionalTime(i.ExpiresMs), i.Link})
+		rows = append(rows, []string{i.ID, parse.EscapeCell(string(i.FullName())), i.State, optionalTime(i.ExpiresMs), i.Link})
 	}
 	return c.WriteAll(rows)
 }

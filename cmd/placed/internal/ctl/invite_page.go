@@ -47,7 +47,7 @@ func writeInvitePage(w io.Writer, title string, invites []client.Invitation) err
 		if err != nil {
 			return fmt.Errorf("QR code of invite %s: %w", i.ID, err)
 		}
-		cards = append(cards, card{Name: string(i.Name), Link: i.Link, Code: template.HTML(code)}) // safe: only numbers and fixed text
+		cards = append(cards, card{Name: string(i.FullName()), Link: i.Link, Code: template.HTML(code)}) // safe: only numbers and fixed text
 	}
 	return invitePage.Execute(w, struct {
 		Title string

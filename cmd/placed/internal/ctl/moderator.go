@@ -40,10 +40,10 @@ func (c *personalLink) show(ctx context.Context, root *Command, s *terminal.Stre
 		return list[0], err
 	}, func(_ *tabwriter.Writer, entry client.Invitation) {
 		if entry.Link == "" {
-			fmt.Fprintf(s.Out, "%s is a %s, and signs in as usual.\n", entry.Name, entry.Role)
+			fmt.Fprintf(s.Out, "%s is a %s, and signs in as usual.\n", entry.FullName(), entry.Role)
 			return
 		}
-		fmt.Fprintf(s.Out, "%s is a %s. This link is their password:\n%s\n", entry.Name, entry.Role, entry.Link)
+		fmt.Fprintf(s.Out, "%s is a %s. This link is their password:\n%s\n", entry.FullName(), cmp.Or(entry.Role, "player"), entry.Link)
 		terminal.PrintQR(s, entry.Link)
 	})
 }
@@ -83,7 +83,7 @@ func (c *moderatorLink) Run(ctx context.Context, root *Command, s *terminal.Stre
 			return client.Invitation{}, err
 		}
 		for _, entry := range list {
-			if string(entry.Name) == c.Name {
+			if string(entry.Name) == c.Name || string(entry.DisplayName) == c.Name {
 				return entry, nil
 			}
 		}
@@ -105,7 +105,7 @@ func (moderatorList) Run(ctx context.Context, root *Command, s *terminal.Streams
 		fmt.Fprintln(w, "NAME\tROLE\tEXPIRES")
 		for _, entry := range list {
 			expires := cmp.Or(optionalTime(entry.ExpiresMs), "never")
-			fmt.Fprintf(w, "%s\t%s\t%s\n", entry.Name, entry.Role, expires)
+			fmt.Fprintf(w, "%s\t%s\t%s\n", entry.FullName(), entry.Role, expires)
 		}
 	})
 }
@@ -121,6 +121,6 @@ func (c *moderatorRemove) Run(ctx context.Context, root *Command, s *terminal.St
 		entry, err := a.SetRole(ctx, board.RoleRequest{Name: board.UserID(c.Name), Why: c.Why})
 		return entry.Invite, err
 	}, func(w *tabwriter.Writer, entry board.NameEntry) {
-		fmt.Fprintf(w, "%s no longer has a role, and can still play.\n", entry.Name)
+		fmt.Fprintf(w, "%s no longer has a role, and can still play.\n", entry.FullName())
 	})
 }

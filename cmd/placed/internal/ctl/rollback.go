@@ -90,7 +90,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 		if err != nil {
 			return r, fmt.Errorf("--user %q: %w", name, err)
 		}
-		users[i] = user
+		users[i] = board.UserID(user)
 	}
 	if len(users) == 1 { // older nodes know only this field
 		r.User = users[0]

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/pebble"
@@ -81,7 +82,7 @@ func Open(dir string, log *slog.Logger) (_ *Store, err error) {
 			err = errors.Join(err, lock.Close())
 		}
 	}()
-	result, err := dataDir.FinishRestoreOrReset(log)
+	result, err := dataDir.FinishRestoreOrReset(people.CarryClaims, log)
 	if err != nil {
 		return nil, err
 	}

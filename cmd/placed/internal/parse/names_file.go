@@ -37,7 +37,7 @@ func NamesFile(path string) (list []string, encoding textfile.Encoding, err erro
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}
 	var duplicates, invalid []string
-	seen, lines := names.NewIndex(), map[board.UserID]int{}
+	seen, lines := names.NewIndex(), map[board.Name]int{}
 	for _, g := range guests {
 		user, err := names.Choose(g.name)
 		if strings.ContainsRune(g.name, '\ufffd') {

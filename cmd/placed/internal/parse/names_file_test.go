@@ -66,7 +66,7 @@ func TestAmbiguousNameLists(t *testing.T) {
 		"a name on two lines":   {"name\n\"Ada\nLovelace\"\n", []string{"line 2", "one line"}},
 		"lost letters":          {"Ann\nJos\ufffd\n", []string{"line 2", "UTF-8"}},
 		"a workbook":            {"PK\x03\x04\x00\x00", []string{"CSV"}},
-		"too long":              {"Ann\n" + strings.Repeat("x", 50) + "\n", []string{"in line 2", "by 2"}},
+		"too long":              {"Ann\n" + strings.Repeat("x", 50) + "\n", []string{"in line 2", "remove 2"}},
 		"placed's own names":    {"operator\n", []string{"line 1", "only placed itself"}},
 		"look alike":            {"Ada\n\u0410da\n", []string{"in line 2", "first in line 1"}},
 		"twice":                 {"name;table\nAnn;1\n\nann;2\n", []string{`"ann" in line 4`, "first in line 2"}},

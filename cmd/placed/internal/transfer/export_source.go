@@ -5,11 +5,13 @@ import (
 	"errors"
 	"io"
 	"iter"
+	"log/slog"
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 )
 
@@ -50,6 +52,14 @@ func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
 }
 
 func (l *localSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
+	if c.Names {
+		names, err := people.Open(ctx, people.Config{Store: l.store, Log: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			return archive.ExportReport{}, err
+		}
+		defer names.Close()
+		c.NameOf = names.NameOf
+	}
 	return archive.Export(ctx, l.store, w, c)
 }
 

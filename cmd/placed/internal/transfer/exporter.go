@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/admin"
 )
@@ -17,11 +18,12 @@ import (
 type exporter struct {
 	store    store.Store
 	operator *actors.Operator
+	names    *people.Service
 }
 
 // NewExporter returns the exporter for the downloads that a running node serves.
-func NewExporter(st store.Store, operator *actors.Operator) admin.Exporter {
-	return exporter{st, operator}
+func NewExporter(st store.Store, operator *actors.Operator, names *people.Service) admin.Exporter {
+	return exporter{st, operator, names}
 }
 
 // enlargedSideMax is the longest side of an enlarged picture or film, in pixels. A scale that exceeds it is refused.
@@ -31,7 +33,7 @@ const enlargedSideMax = 4096
 func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(query.Format), Span: history.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
-		Scale: max(query.Scale, 1),
+		Scale: max(query.Scale, 1), NameOf: e.names.NameOf,
 	}
 	records, err := store.ReadSettings(ctx, e.store, 1)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store/backup"
 )
 
@@ -45,7 +46,7 @@ func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
 		return err
 	}
 	defer lock.Close()
-	if _, err := dir.FinishRestoreOrReset(log); err != nil {
+	if _, err := dir.FinishRestoreOrReset(people.CarryClaims, log); err != nil {
 		return err
 	}
 	confirmReplace := func(m *backup.Manifest) error {
@@ -67,13 +68,13 @@ func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	if err != nil {
 		return err
 	}
-	result, err := dir.FinishRestoreOrReset(log)
+	result, err := dir.FinishRestoreOrReset(people.CarryClaims, log)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, terminal.FormatTime(m.AtMs))
 	if result.Bans+result.People > 0 {
-		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: the bans or unbans of %s, and %s to invites.\n",
+		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: the bans or unbans of %s, and %s to names and invites.\n",
 			terminal.FormatCount(result.Bans, "user"), terminal.FormatCount(result.People, "change"))
 	}
 	if result.SignIn != "" {

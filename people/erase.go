@@ -1,0 +1,124 @@
+package people
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/store"
+)
+
+// An erasure has two steps. An event hides the name on every node and ends the user's sign-ins. Then every node that has read the event
+// blanks the user's rows. Nodes read all events at startup, so they also finish after a crash, and after the restore of an older backup.
+
+// labelChars is the length of the random part in the name of an erased user.
+const labelChars = 6
+
+// Erase erases a user, and returns their entry with the name that shows from now on. Their tiles and bans stay. Erasing again changes nothing.
+func (s *Service) Erase(ctx context.Context, c board.PersonChange) (board.NameEntry, error) {
+	if err := s.changePerson(ctx, &c, (*Registry).erase); err != nil {
+		return board.NameEntry{}, err
+	}
+	entry, _ := s.EntryOf(ctx, c.User, "") // the journal has all that matters
+	return entry, nil
+}
+
+// erase returns the event that erases a person, or nil if they are erased.
+func (reg *Registry) erase(p person, nowMs int64) (*event, error) {
+	if reg.names.isErased(p.user) {
+		return nil, nil
+	}
+	hosts := slices.DeleteFunc(reg.withRole(nowMs), func(entry board.NameEntry) bool { return entry.Role != board.RoleHost })
+	if len(hosts) == 1 && hosts[0].User == p.user {
+		return nil, fmt.Errorf("%w: %q is the only host. Make somebody else a host first", board.ErrRefused, reg.nameOf(p))
+	}
+	for {
+		label := board.Name(names.ErasedPrefix + strings.ToLower(rand.Text()[:labelChars]))
+		if reg.names.users[label] == "" {
+			return &event{Kind: kindErased, Users: []board.UserID{p.user}, Names: []board.Name{label}}, nil
+		}
+	}
+}
+
+func (s *Service) wakeErasures() {
+	select {
+	case s.erasures <- struct{}{}:
+	default:
+	}
+}
+
+// finishErasures blanks the rows of all erased users, one after the other, until the service stops.
+func (s *Service) finishErasures() {
+	for done := 0; ; {
+		select {
+		case <-s.ctx.Done():
+			return
+		case <-s.erasures:
+		}
+		for _, user := range read(s, func(reg *Registry) []board.UserID { return reg.names.erased[done:] }) {
+			s.blankUntilDone(user)
+			done++
+		}
+	}
+}
+
+func (s *Service) blankUntilDone(user board.UserID) {
+	for pause := retryMin; ; {
+		ctx, cancel := context.WithTimeout(s.ctx, commitTimeout)
+		err := s.blank(ctx, user)
+		cancel()
+		if err == nil || s.ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
+			return
+		}
+		if pause == retryMin {
+			s.cfg.Log.Warn("cannot remove an erased player's name from the store. It is hidden meanwhile; retrying", "err", err)
+		}
+		if sleep(s.ctx, &pause) != nil {
+			return
+		}
+	}
+}
+
+// blank removes a user's name and proofs from the rows. It changes the name's rows first, because only the user's row leads to them.
+// They stay, so that no guest takes the name, but no longer say whose it was.
+func (s *Service) blank(ctx context.Context, user board.UserID) error {
+	p, err := s.loadPerson(ctx, user)
+	if err != nil && !errors.Is(err, store.ErrCorrupt) {
+		return err
+	}
+	if p.claim != nil && *p.claim == p.claim.blanked() {
+		return nil
+	}
+	if p.claim != nil {
+		for _, key := range nameKeys(p.claim.Name) {
+			if err := s.dropHolder(ctx, key, user); err != nil {
+				return err
+			}
+		}
+	}
+	return s.changeClaim(ctx, user, func(record *claimRecord) { *record = record.blanked() })
+}
+
+func (c *claimRecord) blanked() claimRecord {
+	return claimRecord{Link: c.Link, SignIn: c.SignIn, AtMs: c.AtMs, UsedMs: c.UsedMs}
+}
+
+// dropHolder gives a name's row the zero holder, if it is the user's.
+func (s *Service) dropHolder(ctx context.Context, key rowKey, user board.UserID) error {
+	row, err := s.rows.loadVersioned(ctx, key)
+	if err != nil {
+		return err
+	}
+	_, err = s.rows.update(ctx, row, func(current []byte) []byte {
+		if held, _ := decodeRecord[holder](current, nil); held == nil || held.User != user {
+			return nil
+		}
+		return encodeRecord(holder{})
+	})
+	return err
+}

@@ -1,0 +1,96 @@
+package people
+
+import (
+	"context"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+)
+
+// CreateInvites makes invites, all of them or none. A host may hand out names that were claimed in another sign-in mode.
+func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.NameEntry, error) {
+	e := event{Kind: kindCreated, ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}
+	for range r.Count {
+		e.IDs = append(e.IDs, randomHex(idBytes))
+	}
+	for _, name := range r.Names {
+		e.Names = append(e.Names, board.Name(name))
+	}
+	create := func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(e, nowMs) }
+	var err error
+	if len(e.Names) > 0 {
+		e.Users, err = s.reserveInvites(ctx, e)
+	}
+	if err == nil {
+		err = s.submit(ctx, create)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.described(ctx, e.IDs), nil
+}
+
+// createInvites checks an event that creates invites, and returns it with its time.
+func (reg *Registry) createInvites(e event, nowMs int64) (*event, error) {
+	if err := reg.checkCapacity(len(e.IDs)); err != nil {
+		return nil, err
+	}
+	requested := names.NewIndex()
+	for _, name := range e.Names {
+		if like := requested.Like(name); len(like) > 0 {
+			return nil, takenError(name, like[0])
+		}
+		requested.Add(name)
+		if err := reg.names.checkFree(name, func(user board.UserID, theirs board.Name) bool { return reg.mayHandOut(person{user: user}, theirs) }); err != nil {
+			return nil, err
+		}
+	}
+	e.AtMs = nowMs
+	return &e, nil
+}
+
+// mayHandOut reports whether a name is a person's current one, and counts only in another sign-in mode.
+func (reg *Registry) mayHandOut(p person, name board.Name) bool {
+	entry := reg.entryOf(p)
+	return entry != nil && !reg.validInMode(entry) && !reg.names.isErased(p.user) && names.Alike(reg.nameOf(p), name)
+}
+
+// reserveInvites reserves the names in an event that creates invites. It returns the event's Users: those whose names are handed out again.
+func (s *Service) reserveInvites(ctx context.Context, e event) ([]board.UserID, error) {
+	if err := s.refresh(ctx, s.submit); err != nil {
+		return nil, err
+	}
+	if err := s.dryRun(func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(e, nowMs) }); err != nil {
+		return nil, err
+	}
+	users, wanted := make([]board.UserID, len(e.Names)), make([]*reservation, len(e.Names))
+	err := forEach(len(e.Names), func(i int) error {
+		name := e.Names[i]
+		mayHandOut := func(p person) bool { return read(s, func(reg *Registry) bool { return reg.mayHandOut(p, name) }) }
+		wanted[i] = &reservation{name: name, shares: func(ctx context.Context, other holder) (bool, error) {
+			p, err := s.person(ctx, other.User)
+			return mayHandOut(p), err
+		}}
+		p, err := s.find(ctx, name)
+		switch {
+		case err != nil || read(s, func(reg *Registry) bool { return reg.entryOf(p) == nil }):
+			return err
+		case !mayHandOut(p):
+			return takenError(name, "")
+		}
+		users[i] = p.user
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(users, func(user board.UserID) bool { return user != "" }) {
+		users = nil
+	}
+	e.Users = users
+	if _, tooLarge := e.encode(); tooLarge != nil {
+		return nil, tooLarge
+	}
+	return users, s.reserve(ctx, wanted...)
+}

@@ -1,0 +1,120 @@
+package people
+
+import (
+	"context"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Whoever gives out a name first reserves it: it inserts a row for each of the name's skeletons. The store lets only one insert succeed, so
+// two people never get names that look alike. A reservation is never released. After a crash, a retry finds its own rows and continues.
+
+// reservation is a name that is being reserved.
+type reservation struct {
+	name   board.Name
+	holder holder
+	// shares reports whether the name may be given out although another holder has one of its rows. It may be nil.
+	shares func(ctx context.Context, other holder) (bool, error)
+	rows   []versionedRow
+}
+
+// reserve reserves all the names, or returns an error that wraps board.ErrNameTaken.
+// It reads all rows before it writes one, so only a race leaves names reserved in vain.
+func (s *Service) reserve(ctx context.Context, wanted ...*reservation) error {
+	if len(wanted) == 0 {
+		return nil
+	}
+	err := forEach(len(wanted), func(i int) error { return s.readReservation(ctx, wanted[i]) })
+	if err == nil {
+		err = s.upgrade(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return forEach(len(wanted), func(i int) error { return s.writeReservation(ctx, wanted[i]) })
+}
+
+func (s *Service) readReservation(ctx context.Context, r *reservation) error {
+	for _, key := range nameKeys(r.name) {
+		row, err := s.rows.loadVersioned(ctx, key)
+		if err == nil {
+			err = s.checkHolder(ctx, r, row.value)
+		}
+		if err != nil {
+			return err
+		}
+		r.rows = append(r.rows, row)
+	}
+	return nil
+}
+
+func (s *Service) writeReservation(ctx context.Context, r *reservation) error {
+	for _, row := range r.rows {
+		value, err := s.rows.insert(ctx, row, encodeRecord(r.holder))
+		if err == nil {
+			err = s.checkHolder(ctx, r, value)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkHolder returns an error if the value of a name's row stands in the way of the reservation.
+func (s *Service) checkHolder(ctx context.Context, r *reservation, value []byte) error {
+	other, err := decodeRecord[holder](value, nil)
+	if other == nil || other.User == r.holder.User || other.Address != "" && other.Address == r.holder.Address {
+		return err
+	}
+	if r.shares != nil {
+		if shared, err := r.shares(ctx, *other); shared || err != nil {
+			return err
+		}
+	}
+	return s.heldError(ctx, r.name, *other)
+}
+
+// heldError returns the error for a name that somebody else has reserved.
+func (s *Service) heldError(ctx context.Context, name board.Name, by holder) error {
+	theirs, _ := s.NameOf(ctx, by.User) // without it, the error only says less
+	return takenError(name, theirs)
+}
+
+// upgrade makes sure that the journal has kindUpgraded. Nodes of the first two releases then give out no more names.
+func (s *Service) upgrade(ctx context.Context) error {
+	if s.hasRows() {
+		return nil
+	}
+	return s.submitPublic(ctx, func(reg *Registry, nowMs int64) (*event, error) {
+		if reg.upgraded {
+			return nil, nil
+		}
+		return &event{Kind: kindUpgraded, AtMs: nowMs}, nil
+	})
+}
+
+// hasRows reports whether the store may have rows. A board without any, such as one with an identity provider, never reads them.
+func (s *Service) hasRows() bool { return read(s, func(reg *Registry) bool { return reg.upgraded }) }
+
+// checkJournal returns an error if the journal has the name, or one that looks like it.
+func (s *Service) checkJournal(name board.Name) error {
+	return read(s, func(reg *Registry) error { return reg.names.checkFree(name, nil) })
+}
+
+// CheckFree returns an error that wraps board.ErrNameTaken if the name, or one that looks like it, is reserved.
+func (s *Service) CheckFree(ctx context.Context, name board.Name) error {
+	if err := s.checkJournal(name); err != nil || !s.hasRows() {
+		return err
+	}
+	for _, key := range nameKeys(name) {
+		other, err := decodeRecord[holder](s.rows.load(ctx, key))
+		if err != nil {
+			return err
+		}
+		if other != nil {
+			return s.heldError(ctx, name, *other)
+		}
+	}
+	return nil
+}

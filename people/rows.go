@@ -1,0 +1,150 @@
+package people
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	// cachedRowsMax is how many rows a node keeps in memory. Beyond that, it evicts the least recently used.
+	cachedRowsMax = 1 << 17
+	// missingFor is how long a node remembers that a row does not exist. So a newly chosen name can take that long to show on other nodes.
+	missingFor = 5 * time.Second
+)
+
+// rows reads and writes the partitions of store.Claims, through a cache. records.go says what the rows hold.
+type rows struct {
+	store store.Store
+	cache *lru.Cache // by rowKey: the row's []byte, or the time.Time until which it counts as missing
+}
+
+// rowKey is where a row is.
+type rowKey struct {
+	partition store.Partition
+	key       string
+}
+
+// versionedRow is a row as of a version of its partition, or later. A commit of the next version proves that the row has not changed.
+type versionedRow struct {
+	rowKey
+	version uint64
+	value   []byte // nil if the row does not exist
+}
+
+func newRows(st store.Store) *rows {
+	cache, err := lru.New(cachedRowsMax)
+	if err != nil {
+		panic(err) // only a size below 1 fails
+	}
+	return &rows{store: st, cache: cache}
+}
+
+// get returns a row from the cache or else from the store; nil if it does not exist.
+func (r *rows) get(ctx context.Context, at rowKey) ([]byte, error) {
+	cached, _ := r.cache.Get(at)
+	switch cached := cached.(type) {
+	case []byte:
+		return cached, nil
+	case time.Time:
+		if time.Now().Before(cached) {
+			return nil, nil
+		}
+	}
+	return r.load(ctx, at)
+}
+
+// load is get without reading the cache.
+func (r *rows) load(ctx context.Context, at rowKey) ([]byte, error) {
+	value, err := r.store.Row(ctx, at.partition, at.key)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		cached, _ := r.cache.Peek(at)
+		if _, insertedMeanwhile := cached.([]byte); !insertedMeanwhile {
+			r.cache.Add(at, time.Now().Add(missingFor))
+		}
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("people: read: %w", err)
+	}
+	r.cache.Add(at, value)
+	return value, nil
+}
+
+// loadVersioned reads a row in order to update it. It must read the version first.
+func (r *rows) loadVersioned(ctx context.Context, at rowKey) (versionedRow, error) {
+	head, err := r.store.Head(ctx, at.partition)
+	if err != nil {
+		return versionedRow{}, fmt.Errorf("people: read: %w", err)
+	}
+	value, err := r.load(ctx, at)
+	return versionedRow{at, head.Version, value}, err
+}
+
+// insert writes a row unless it exists, and returns the row's value. Further rows of the same partition are written with it.
+func (r *rows) insert(ctx context.Context, row versionedRow, value []byte, with ...store.Row) ([]byte, error) {
+	return r.update(ctx, row, func(current []byte) []byte {
+		if current != nil {
+			return nil
+		}
+		return value
+	}, with...)
+}
+
+// update replaces a row by what change returns for it, and returns the row's final value. If change returns nil, the row stays.
+// After a conflict or an unknown outcome, update reads the row again and starts over. So change must return nil for its own result.
+// An error wraps board.ErrUnknown if the row may have changed.
+func (r *rows) update(ctx context.Context, row versionedRow, change func(current []byte) []byte, with ...store.Row) ([]byte, error) {
+	maybeApplied := false
+	for pause := retryMin; ; {
+		value := change(row.value)
+		if value == nil {
+			return row.value, nil
+		}
+		result, err := r.commit(ctx, row.partition, row.version+1, append([]store.Row{{Key: row.key, Value: value}}, with...))
+		switch {
+		case result.Applied:
+			r.cache.Add(row.rowKey, value)
+			return value, nil
+		case err == nil: // another commit came first
+			row.version = result.Head.Version
+			row.value, err = r.load(ctx, row.rowKey)
+		case errors.Is(err, store.ErrUnknown):
+			maybeApplied = true
+			if err = sleep(ctx, &pause); err == nil {
+				row, err = r.loadVersioned(ctx, row.rowKey)
+			}
+		}
+		switch {
+		case err != nil && maybeApplied:
+			return nil, fmt.Errorf("people: %w: %w", board.ErrUnknown, err)
+		case err != nil:
+			return nil, err
+		}
+	}
+}
+
+func (r *rows) commit(ctx context.Context, p store.Partition, version uint64, rows []store.Row) (store.Result, error) {
+	result, err := r.store.Commit(ctx, &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: randomAttempt()}, Rows: rows})
+	if err != nil {
+		return store.Result{}, fmt.Errorf("people: write: %w", err)
+	}
+	return result, nil
+}
+
+// sleep waits for a pause, and doubles it up to retryMax.
+func sleep(ctx context.Context, pause *time.Duration) error {
+	select {
+	case <-time.After(*pause):
+		*pause = min(2*(*pause), retryMax)
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,94 @@
+// Package naming replaces the IDs of users by their current names, in answers that are about to be sent. Begin with Apply.
+package naming
+
+import (
+	"context"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Directory knows the names of users (package people).
+type Directory interface {
+	// NamesOf returns the names of all the users. After an error, IDs stand in for those that it could not read.
+	NamesOf(ctx context.Context, users []board.UserID) (map[board.UserID]board.Name, error)
+}
+
+// Namer returns the name of a user. Its methods replace IDs in place.
+type Namer func(board.UserID) board.Name
+
+// Apply looks up all users that visit passes to its Namer, and lets visit replace them. It calls visit twice.
+// The first Namer only collects the users, and changes nothing. After an error, some IDs remain.
+func Apply(ctx context.Context, d Directory, visit func(Namer)) error {
+	var users []board.UserID
+	visit(func(user board.UserID) board.Name {
+		users = append(users, user)
+		return board.Name(user)
+	})
+	found, err := d.NamesOf(ctx, users)
+	visit(func(user board.UserID) board.Name { return found[user] })
+	return err
+}
+
+// User replaces an ID by the short form of its name.
+func (n Namer) User(user *board.UserID) { *user = n(*user).Short() }
+
+// By is User for the fields that say who has made a change. An operator's free text stays as it is.
+func (n Namer) By(by *string) { n.User((*board.UserID)(by)) }
+
+// Painter is User for the placement that everybody may see. It also sets the whole name, if that is longer.
+// It hides who moderated, so that trolls cannot single them out. Released clients expect some name there.
+func (n Namer) Painter(kind string, user *board.UserID, long *board.Name) {
+	name := board.Name("moderator")
+	if *user == "" || ByPlayer(kind) {
+		name = n(*user)
+	}
+	*user, *long = name.Short(), name.Long()
+}
+
+// ByPlayer reports whether a placement of this kind is a player's own.
+func ByPlayer(kind string) bool {
+	return kind == board.KindUser.String() || kind == board.KindImport.String()
+}
+
+// Ban replaces the IDs in a ban.
+func (n Namer) Ban(b *board.Ban) {
+	n.User(&b.User)
+	n.User(&b.By)
+}
+
+// Job replaces the IDs in a job.
+func (n Namer) Job(j *board.Job) {
+	users := j.Users.Users()
+	Each(users, n.User)
+	j.Users = board.NewUserList(users...)
+	n.User(&j.User)
+	n.By(&j.By)
+}
+
+// Report replaces the IDs in a report.
+func (n Namer) Report(r *board.Report) {
+	n.User(&r.User)
+	n.User(&r.Reporter)
+	n.By(&r.By)
+}
+
+// Settings replaces the IDs in a version of the settings. It copies the plan, which other readers share.
+func (n Namer) Settings(s *board.SettingsRecord) {
+	n.By(&s.By)
+	s.Plan = n.Plan(s.Plan)
+}
+
+// Plan returns a copy of a plan, with names.
+func (n Namer) Plan(plan []board.PlannedChange) []board.PlannedChange {
+	plan = slices.Clone(plan)
+	Each(plan, func(change *board.PlannedChange) { n.By(&change.By) })
+	return plan
+}
+
+// Each calls replace for every element of a list.
+func Each[T any](list []T, replace func(*T)) {
+	for i := range list {
+		replace(&list[i])
+	}
+}
