@@ -33,6 +33,7 @@ type Command struct {
 	Settings  settingsCommand  `cmd:"" help:"Read and change the live settings."`
 	Ban       banCommand       `cmd:"" help:"Keep a user from placing; list who is banned."`
 	Unban     unbanCommand     `cmd:"" help:"Lift a ban."`
+	People    peopleCommand    `cmd:"" help:"Find, rename and erase players; replace a lost link."`
 	Invite    inviteCommand    `cmd:"" help:"Make, list and revoke guests' links."`
 	Moderator moderatorCommand `cmd:"" help:"Give and remove the roles moderator and host."`
 	Room      roomCommand      `cmd:"" help:"Manage the room code that new players must enter."`
