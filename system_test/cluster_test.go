@@ -208,6 +208,12 @@ func TestClusterInAStorm(t *testing.T) {
 	s.finishOn(c)
 }
 
+// TestNamesInACluster is checkNamesAcross for three nodes on Cassandra.
+func TestNamesInACluster(t *testing.T) {
+	t.Parallel()
+	checkNamesAcross(t, startCluster(t, setup{flags: defaultFlags}).nodes, board.Point{})
+}
+
 // checkReports checks that every node reports the same members and regions.
 func (c *testCluster) checkReports() {
 	c.t.Helper()

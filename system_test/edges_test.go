@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -228,27 +227,15 @@ func TestEdgeInvites(t *testing.T) {
 	})
 }
 
-// TestEdgeNamesAndRoles: if people on all nodes claim one name at once, only one gets it. A moderator can use the desk through an edge.
+// TestEdgeNamesAndRoles: names work across an owner and its edges, and a moderator can use the desk through an edge.
 func TestEdgeNamesAndRoles(t *testing.T) {
 	t.Parallel()
 	const asGuests = "--unlimited=127.0.0.2" // programs at an unlimited address claim no names
 	o := startOwner(t, asGuests)
 	o.set("--keep-names")
 	edge := o.startEdge(asGuests)
-	tokens := make(chan string, 3)
-	var claims sync.WaitGroup
-	for _, n := range []*node{o.node, edge, o.startEdge(asGuests)} {
-		claims.Go(func() {
-			if who, err := n.api().Login(t.Context(), "ada"); err == nil {
-				tokens <- who.Token
-			}
-		})
-	}
-	claims.Wait()
-	if len(tokens) != 1 {
-		t.Fatalf("%d people got the same name", len(tokens))
-	}
-	token := <-tokens
+	checkNamesAcross(t, []*node{o.node, o.startEdge(asGuests), edge}, board.Point{X: 1})
+	_, token := edge.claim("ada", "")
 	placeUntil(t, edge.connect(client.Options{Token: token}), board.Point{}, 1, board.CodeOK)
 	awaitDesk := func(path string, status int) {
 		t.Helper()

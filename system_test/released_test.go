@@ -160,6 +160,10 @@ func (n *node) checkNamesAreOwned(path string) {
 			n.t.Errorf("the password %q of old-bot gets %d %s", password, a.status, a.body)
 		}
 	}
+	n.ctl(nil, "people", "rename", "old-bot", "new-bot")
+	if a := mustRequest(n.t, http.DefaultClient, http.MethodPost, n.url+"/api/login/new-bot?passwd=secret", ""); !strings.Contains(string(a.body), `"user":"new-bot"`) {
+		n.t.Errorf("after a rename, the password gets %d %s", a.status, a.body)
+	}
 }
 
 // jsonDiff describes a value of the old output that the new output lacks, or returns "".

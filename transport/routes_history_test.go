@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-func getHistory(t *testing.T, h *harness, path, cache string) historyPage {
+func getHistory(t testing.TB, h *harness, path, cache string) historyPage {
 	t.Helper()
 	res := h.do("GET", path, "")
 	var page historyPage

@@ -1,0 +1,231 @@
+package people
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+func rename(t *testing.T, s *Service, user board.UserID, name board.Name, want error) {
+	t.Helper()
+	if _, err := s.Rename(t.Context(), board.PersonChange{User: user, Name: name, By: "zoe"}); !errors.Is(err, want) {
+		t.Fatalf("%s to %q: %v, want %v", user, name, err, want)
+	}
+}
+
+func erase(t *testing.T, s *Service, user board.UserID, want error) board.Name {
+	t.Helper()
+	entry, err := s.Erase(t.Context(), board.PersonChange{User: user, By: "zoe"})
+	if !errors.Is(err, want) {
+		t.Fatalf("erase %s: %v, want %v", user, err, want)
+	}
+	return entry.FullName()
+}
+
+// everyKindOfOwner gives the name Slur to a user in each way that exists, and returns the user's ID.
+var everyKindOfOwner = map[string]func(*testing.T, *Service) board.UserID{
+	"a browser": func(t *testing.T, s *Service) board.UserID { return claim(t, s, visitor(1, "Slur"), nil).User },
+	"a program": func(t *testing.T, s *Service) board.UserID {
+		return claim(t, s, board.Claim{Name: "Slur", Address: "a"}, nil).User
+	},
+	"a guest": func(t *testing.T, s *Service) board.UserID {
+		return makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Slur"}})[0].User
+	},
+	"nobody": func(*testing.T, *Service) board.UserID { return "Slur" },
+}
+
+func TestFormerNamesAreGoneWithinASecond(t *testing.T) {
+	for kind, own := range everyKindOfOwner {
+		for _, erased := range []bool{false, true} {
+			t.Run(fmt.Sprint(kind, erased), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					core := mem.NewData()
+					here, there := openInMode(t, core, "open"), openInMode(t, core, "open")
+					user, name := own(t, here), board.Name("Robin")
+					<-time.After(time.Second)
+					wantName(t, there, user, "Slur") // now the cache has it
+					if erased {
+						name = erase(t, here, user, nil)
+					} else {
+						rename(t, here, user, name, nil)
+					}
+					<-time.After(time.Second)
+					wantName(t, there, user, name)
+					for text, want := range map[board.Name]board.UserID{name: user, "Slur": ""} {
+						if got, err := there.UserCalled(t.Context(), text); got != want && got != "Slur" || got == user && want == "" || err != nil {
+							t.Errorf("%q leads to %q, %v; want %q", text, got, err, want)
+						}
+					}
+					for _, text := range []board.UserID{"Slur", "SLUR", name.Short()} {
+						if _, err := there.ClaimName(t.Context(), visitor(2, text)); !errors.Is(err, board.ErrNameTaken) || text == "SLUR" && strings.Contains(err.Error(), "Slur") {
+							t.Errorf("somebody else asks for %q: %v", text, err)
+						}
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestRenameRefusesTakenNames(t *testing.T) {
+	core := mem.NewData()
+	s := openInMode(t, core, "open")
+	ann := claim(t, s, visitor(1, "ann"), nil)
+	claim(t, s, visitor(2, "Bob"), nil)
+	makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Cleo"}})
+	before := dumpRows(core)
+	rename(t, s, ann.User, "Bob", board.ErrNameTaken)
+	rename(t, s, ann.User, "B0b", board.ErrNameSimilar)
+	rename(t, s, ann.User, "cleo", board.ErrNameSimilar)
+	rename(t, s, "anon-3", "Dee", board.ErrRefused)
+	if dumpRows(core) != before {
+		t.Error("a refused rename has reserved a name")
+	}
+	for _, name := range []board.Name{"Ann", "Anna", "Anna", "ann"} { // her own names are free for her
+		rename(t, s, ann.User, name, nil)
+		mustUse(t, s, ann.ID, "", name.Short())
+	}
+	rename(t, s, "anon-2", "Anna", board.ErrNameTaken)
+}
+
+func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
+	core := mem.NewData()
+	st := mem.NewShared(core)
+	s := openWith(t, Config{Store: st, SignIn: "open"})
+	c := visitor(1, "Slur")
+	c.Password = "secret-hash"
+	entry := claim(t, s, c, nil)
+	setRole(t, s, board.RoleRequest{Name: "Slur", Role: board.RoleModerator, NewLink: true}, nil)
+	st.SetScript(func(call mem.Call) mem.Outcome { // the node dies between the two steps
+		if call.Op == mem.OpCommit && call.Partition.Class == store.ClassClaims {
+			return mem.Refuse(store.ErrFull)
+		}
+		return mem.Normal()
+	})
+	label := erase(t, s, c.User, nil)
+	s.Close()
+
+	s = openInMode(t, core, "open")
+	eventually(t, "the next node to blank the rows", func() bool { return !strings.Contains(dumpRows(core), "Slur") })
+	stored := dumpRows(core) + fmt.Sprintf("%s", core.Journal(store.People(), 1))
+	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].key+" {}") {
+		t.Errorf("the store still has:\n%s", stored)
+	}
+	if again := erase(t, s, c.User, nil); again != label || !strings.HasPrefix(string(label), names.ErasedPrefix) || s.RoleOf(c.User) != board.RoleNone {
+		t.Errorf("erased as %q, then as %q, with the role %q", label, again, s.RoleOf(c.User))
+	}
+	useFails(t, s, entry.ID, "", board.ErrEntryRevoked)
+	rename(t, s, c.User, "Back", board.ErrRefused)
+	claim(t, s, visitor(1, "Back"), board.ErrRefused)
+	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User}); !errors.Is(err, board.ErrRefused) {
+		t.Errorf("a new link for an erased player: %v", err)
+	}
+}
+
+func TestTheOnlyHostCannotBeErased(t *testing.T) {
+	s := openInMode(t, mem.NewData(), "open")
+	setRole(t, s, board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
+	setRole(t, s, board.RoleRequest{Name: "Mo", Role: board.RoleModerator}, nil)
+	erase(t, s, "Ada", board.ErrRefused)
+	setRole(t, s, board.RoleRequest{Name: "Hal", Role: board.RoleHost}, nil)
+	erase(t, s, "Ada", nil)
+	erase(t, s, "Hal", board.ErrRefused)
+}
+
+func TestNewLinkKeepsEverythingButTheOldProofs(t *testing.T) {
+	core := mem.NewData()
+	s := openInMode(t, core, "open")
+	c := visitor(1, "Ann")
+	c.Password, c.SinceMs, c.WaitMs = "hash", 5, 60_000
+	old := claim(t, s, c, nil)
+	var signedOut []board.UserID
+	s.WatchRevoked(func(users []board.UserID) { signedOut = users })
+	entry, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User, By: "zoe"})
+	if err != nil || entry.Name != "Ann" || entry.User != c.User || entry.AtMs != 5 || entry.WaitMs != 60_000 || !slices.Equal(signedOut, []board.UserID{c.User}) {
+		t.Fatalf("got %+v, %v, and %v is signed out", entry, err, signedOut)
+	}
+	other := openInMode(t, core, "open")
+	mustUse(t, other, entry.ID, "", "Ann")
+	useFails(t, other, old.ID, "", board.ErrEntryRevoked)
+	claim(t, other, c, board.ErrNameTaken)
+	useFails(t, openInMode(t, core, "invite"), entry.ID, "", board.ErrEntryExpired) // it is still a player's link, and no invite
+	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User, Link: old.ID, By: string(c.User)}); !errors.Is(err, board.ErrEntryRevoked) {
+		t.Errorf("the old link takes the name back: %v", err)
+	}
+}
+
+// An account stays with its person through a new link. It must not lead to the moderator who is given the name.
+func TestAccountsFollowThePerson(t *testing.T) {
+	s := openInMode(t, mem.NewData(), "accounts")
+	c := visitor(1, "Ada")
+	c.Account = "discord:1"
+	claim(t, s, c, nil)
+	replaced, _ := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User})
+	if entry, err := s.ByAccount(t.Context(), c.Account); entry.ID != replaced.ID || err != nil {
+		t.Errorf("after a new link: %+v, %v", entry, err)
+	}
+	setRole(t, s, board.RoleRequest{Name: "Ada", Role: board.RoleHost, NewLink: true}, nil)
+	if entry, err := s.ByAccount(t.Context(), c.Account); !errors.Is(err, board.ErrEntryRevoked) {
+		t.Errorf("after the name went to a host: %+v, %v", entry, err)
+	}
+}
+
+// A provider's user keeps the ban of their earlier name, but never becomes the colleague whom the staff has given their name.
+func TestNamesOfAProvider(t *testing.T) {
+	core := mem.NewData()
+	open := openInMode(t, core, "open")
+	claim(t, open, visitor(1, "ann"), nil)
+	rename(t, open, "anon-1", "anna", nil)
+	s := openInMode(t, core, "jwt")
+	rename(t, s, "bob", "robert", nil)
+	for name, want := range map[board.UserID]board.UserID{"ann": "anon-1", "anna": "anon-1", "bob": "bob", "robert": "robert", "cy": "cy"} {
+		if got, err := s.UserOfProvider(t.Context(), name); got != want || err != nil {
+			t.Errorf("%s is %q, %v; want %q", name, got, err, want)
+		}
+	}
+}
+
+func TestSearchListsEverybodyOnce(t *testing.T) {
+	s := openInMode(t, mem.NewData(), "open")
+	want := []board.UserID{"guest"}
+	makeInvites(t, s, board.InviteRequest{Names: want})
+	for i := range 600 { // so that pages end inside partitions
+		want = append(want, claim(t, s, visitor(i, board.UserID(fmt.Sprint("player ", i))), nil).Name)
+	}
+	rename(t, s, "anon-1", "Robin", nil)
+	want[2] = "Robin"
+	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: "anon-2"}); err != nil {
+		t.Fatal(err)
+	}
+	setRole(t, s, board.RoleRequest{Name: "player 3", Role: board.RoleModerator, Existing: true}, nil)
+	var got []board.UserID
+	for page, more := "", true; more; more = page != "" {
+		found, next, err := s.Search(t.Context(), func(*board.NameEntry) bool { return true }, page, 7)
+		if err != nil || len(found) > 7 {
+			t.Fatal(len(found), err)
+		}
+		for _, entry := range found {
+			got = append(got, entry.Name)
+		}
+		page = next
+	}
+	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		t.Errorf("got %d names, want %d: %v", len(got), len(want), got)
+	}
+	if like, err := s.Like(t.Context(), "PLAYER l"); len(like) != 1 || like[0].Name != "Robin" || err != nil {
+		t.Errorf("a former name finds %+v, %v", like, err)
+	}
+	if _, _, err := s.Search(t.Context(), nil, "made up", math.MaxInt); !errors.Is(err, board.ErrCursor) {
+		t.Errorf("a page that is made up: %v", err)
+	}
+}
