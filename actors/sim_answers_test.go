@@ -33,7 +33,11 @@ func (k *checker) answerSent(id board.UserID, o *board.PlaceOutcome) {
 			w.fail("I8", "charged %+v, which is not durable", o)
 		}
 	case board.VerdictRefused:
-		if r := k.requests[o.Nonce]; r != nil && k.isRetryOfAccepted(r, o.Nonce) {
+		r := k.requests[o.Nonce]
+		if r != nil && !r.accepted {
+			k.earlyCopies[earlyCopy{w.running, o.Nonce}]--
+		}
+		if r != nil && k.isRetryOfAccepted(r, o.Nonce) {
 			switch o.Code {
 			case board.CodeSuperseded, board.CodeBusy, board.CodeStore, board.CodeClock, board.CodeDraining:
 			default:
@@ -53,12 +57,12 @@ type earlyCopy struct {
 // requestReceived records that a user actor has received a request.
 func (k *checker) requestReceived(a *simActor, nonce uint64) {
 	if r := k.requests[nonce]; r != nil && !r.accepted {
-		k.earlyCopies[earlyCopy{a, nonce}] = true
+		k.earlyCopies[earlyCopy{a, nonce}]++
 	}
 }
 
 // isRetryOfAccepted reports whether the running user actor answers a retry that it must not refuse. It may refuse a copy that it received
-// before the acceptance. A retry without a turn is safe only until the user places again.
+// before the acceptance and had not refused by then. A retry without a turn is safe only until the user places again.
 func (k *checker) isRetryOfAccepted(r *simRequest, nonce uint64) bool {
 	switch {
 	case !r.accepted:
@@ -66,7 +70,7 @@ func (k *checker) isRetryOfAccepted(r *simRequest, nonce uint64) bool {
 	case r.turn != 0 && len(k.w.nodes) == 1:
 		return true
 	}
-	return !k.earlyCopies[earlyCopy{k.w.running, nonce}] && k.shard(r.user.Shard()).rows[r.user].Nonce == nonce
+	return k.earlyCopies[earlyCopy{k.w.running, nonce}] == 0 && k.shard(r.user.Shard()).rows[r.user].Nonce == nonce
 }
 
 // jobReads checks that a job reads the board only after the placements that earlier settings allowed are on it. Otherwise a clear would leave

@@ -16,23 +16,25 @@ import (
 
 // checker sees every commit that the store applies and every answer at the moment it is given.
 type checker struct {
-	w            *world
-	rules        *partition.Rules
-	records      map[uint64]*board.SettingsRecord
-	blocks       map[board.BlockID]*store.BlockState // full replay of the journals
-	shards       map[int]*shardModel
-	requests     map[uint64]*simRequest // by nonce
-	recorded     map[placementKey]store.OutboxRecord
-	earlyCopies  map[earlyCopy]bool
-	placed       map[placementKey]board.Placement
-	tickets      map[board.Ticket]bool
-	newest       map[board.UserID]board.Placement
-	commitOfTurn map[userTurn]board.CommitRef
-	sealers      map[uint64]coreInstance // by attempt id
-	attempts     map[attemptKey][]byte   // sealed heads and rows
-	written      map[board.UserID]int    // how often each user's row was written
-	placements   int
-	heartbeats   int // how many matched a session's mirror
+	w              *world
+	rules          *partition.Rules
+	records        map[uint64]*board.SettingsRecord
+	blocks         map[board.BlockID]*store.BlockState // full replay of the journals
+	shards         map[int]*shardModel
+	requests       map[uint64]*simRequest // by nonce
+	recorded       map[placementKey]store.OutboxRecord
+	earlyCopies    map[earlyCopy]int // how many were received and not refused
+	placed         map[placementKey]board.Placement
+	tickets        map[board.Ticket]bool
+	newest         map[board.UserID]board.Placement
+	commitOfTurn   map[userTurn]board.CommitRef
+	sealers        map[uint64]coreInstance // by attempt id
+	sealings       map[uint64]sealing      // by attempt id
+	cooldownStarts map[board.UserID]sealing
+	attempts       map[attemptKey][]byte // sealed heads and rows
+	written        map[board.UserID]int  // how often each user's row was written
+	placements     int
+	heartbeats     int // how many matched a session's mirror
 }
 
 type userTurn struct {
@@ -66,18 +68,19 @@ type shardModel struct {
 func newChecker(w *world) *checker {
 	return &checker{
 		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardModel{},
-		requests: map[uint64]*simRequest{}, earlyCopies: map[earlyCopy]bool{}, recorded: map[placementKey]store.OutboxRecord{}, placed: map[placementKey]board.Placement{},
+		requests: map[uint64]*simRequest{}, earlyCopies: map[earlyCopy]int{}, recorded: map[placementKey]store.OutboxRecord{}, placed: map[placementKey]board.Placement{},
 		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, commitOfTurn: map[userTurn]board.CommitRef{}, sealers: map[uint64]coreInstance{},
-		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{},
+		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{}, sealings: map[uint64]sealing{}, cooldownStarts: map[board.UserID]sealing{},
 	}
 }
 
 // sealed checks that an attempt ID belongs to only one commit.
-func (k *checker) sealed(instance coreInstance, c *store.Commit) {
+func (k *checker) sealed(n *simNode, instance coreInstance, c *store.Commit) {
 	if _, twice := k.sealers[c.Head.Attempt]; twice {
 		k.w.fail("commits", "%v: attempt %x sealed twice", c.Partition, c.Head.Attempt)
 	}
 	k.sealers[c.Head.Attempt] = instance
+	k.sealings[c.Head.Attempt] = sealing{k.w.nowMs, n.skewMs, n.comparedClocks}
 	k.attempts[attemptKey{c.Partition, c.Head.Attempt}] = commitBytes(c)
 }
 
@@ -226,6 +229,7 @@ func (k *checker) outbox(c *store.Commit, seen *shardModel, state *store.ShardSt
 		if entry.Kind != board.KindUser {
 			continue
 		}
+		k.trueCooldown(entry, c.Head.Attempt)
 		if row := rows[entry.User]; row.Turn != entry.Turn || row.Nonce != entry.Nonce || row.AtMs != entry.AtMs || row.At != entry.At {
 			w.fail("I3", "%v: placement %+v without its row: %+v", c.Partition, entry, row)
 		}

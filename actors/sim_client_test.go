@@ -78,7 +78,7 @@ func (c *simClient) act() {
 	switch {
 	case c.current == nil:
 		turn := c.turn
-		if w.chance(0.1) {
+		if w.chance(0.1) || w.faultHappens(w.scenario.noTurn) {
 			turn = 0
 		} else if w.chance(0.03) {
 			turn += uint64(w.between(1, 3))
@@ -160,6 +160,9 @@ func (c *simClient) answered(o *board.PlaceOutcome) {
 	}
 	switch o.Verdict {
 	case board.VerdictAccepted:
+		if c.w.faultHappens(c.w.scenario.retryAccepted) {
+			c.submit(c.current) // as if the answer had been lost
+		}
 		c.endRequest()
 	case board.VerdictRefused:
 		switch o.Code {

@@ -48,6 +48,8 @@ func (w *world) faults() {
 		{o.crashActor, w.crashOne},
 		{o.crashNode, w.crashNode},
 		{o.wrongView, w.giveWrongView},
+		{o.claim, w.claimAll},
+		{o.status, (*simNode).sendStatus},
 		{o.cut, w.cut},
 		{o.drain, w.drainNode},
 		{o.pause, w.pauseNode},

@@ -31,11 +31,13 @@ var mutants = map[string][]patch{
 		"user/user.go", "u.emit(RequestPlacement{",
 		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
 	}},
-	"checks not repeated at sealing": {{"user/commit_builder.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
-	"removal over a newer placement": {fullCommits, {"user/commit_builder.go", "entry.previous != nil", "!MUTANT && OLD"}},
-	"ban forgotten by a removal":     {{"user/commit_builder.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
-	"shard clock runs backwards":     {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
-	"stale row used":                 {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
+	"checks not repeated at sealing":               {{"user/commit_builder.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
+	"removal over a newer placement":               {fullCommits, {"user/commit_builder.go", "entry.previous != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":                   {{"user/commit_builder.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
+	"shard clock runs backwards":                   {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
+	"stale row used":                               {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
+	"retry without a turn refused from an old row": {{"user/user.go", "if needsFreshRow(code) &&", "OLD !(MUTANT && r.Turn == 0 && code == board.CodeCooldown) &&"}},
+	"no allowance for another node's clock":        {{"user/user.go", "if row.Node != node.ID", "OLD && !MUTANT"}},
 	"stale generation accepted": {
 		{"user/shard_load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
 		{"user/shard_load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
@@ -80,7 +82,11 @@ var mutants = map[string][]patch{
 		{"internal/router/regions.go", "&& !m.NoForward {", "&& (!m.NoForward || MUTANT) {"},
 	},
 	"clear does not wait for pending placements": {{"shard_jobs.go", "if a.jobsAwaitSettings != 0", "OLD && !MUTANT"}},
-	"region stops while a slot is on its way":    {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
+	"clocks compared only with the median": {{
+		"internal/membership/clocks.go", "_, trusted := h.node.Clock.Now()",
+		"OLD; if MUTANT { return len(skews) > 2 && max(median, -median) > user.MaxClockSkewMs || !trusted && h.node.OthersServe() }",
+	}},
+	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
 
 	// What the actors expect of the network and the store.
 	"packet for an earlier process accepted": {{"sim_net_test.go", "own := n.identity()", "OLD; if MUTANT { p.to.Incarnation = own.Incarnation }"}},

@@ -31,13 +31,14 @@ type simNode struct {
 	shards, regions, subscribers []*simActor
 	feed, writer                 *simActor
 
-	view          *cluster.View
-	up            bool
-	serving       bool
-	arriving      bool // a packet is being delivered
-	feedCrashed   bool
-	cutUntilMs    int64
-	pausedUntilMs int64
+	view           *cluster.View
+	up             bool
+	serving        bool
+	arriving       bool // a packet is being delivered
+	feedCrashed    bool
+	comparedClocks bool // it knew all clocks when it last checked its own
+	cutUntilMs     int64
+	pausedUntilMs  int64
 }
 
 // simMetrics are required by the product's code, and never read.
@@ -47,6 +48,9 @@ func newSimNode(w *world, index int) *simNode {
 	n := &simNode{w: w, index: index, node: Node{ID: uint64(100 + index), Address: fmt.Sprintf("node%d", index), Shared: true}}
 	if w.faultHappens(w.scenario.skewedClock) {
 		n.skewMs = w.between(-20_000, 20_000)
+	}
+	if skews := w.scenario.skewsMs; skews != nil {
+		n.skewMs = skews[index]
 	}
 	return n
 }
@@ -131,10 +135,11 @@ func (w *world) byAddress(address string) *simNode {
 
 func (n *simNode) feedCore() *feed.Feed { return n.feed.shell.(*feedActor).core }
 
-// sendStatus sends the node's status to the others.
+// sendStatus sends the node's status to the others. The node then checks its clock.
 func (n *simNode) sendStatus() {
 	if n.w.scenario.nodes > 1 {
 		n.sys.Member.SendStatus(n.feedCore().Counts())
+		n.comparedClocks = n.w.scenario.skewsMs != nil && n.knowsAllClocks()
 	}
 }
 

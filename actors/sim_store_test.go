@@ -20,6 +20,9 @@ func (w *world) createBoard() {
 	w.stored.Create(store.Meta{Format: store.FormatVersion, Epoch: simEpoch, Shards: board.UserShards})
 	s := board.DefaultSettings()
 	s.Width, s.Height, s.CooldownMs = simSide, simSide, []int64{0, 50, 400, 2500}[w.rand.IntN(4)]
+	if w.scenario.skewsMs != nil {
+		s.CooldownMs = 400 // long enough to end early, and short enough to end often
+	}
 	value, err := store.EncodeSettings(board.SettingsRecord{Settings: s, By: "sim", AtMs: w.nowMs})
 	if err != nil {
 		panic(err)
@@ -60,7 +63,7 @@ func (s simStore) Commit(_ context.Context, c *store.Commit) (store.Result, erro
 	}
 	if t.sealer.core == nil { // not a retry
 		t.sealer = w.running.sealer(c.Partition)
-		w.check.sealed(t.sealer, c)
+		w.check.sealed(s.n, t.sealer, c)
 	}
 	switch {
 	case w.storeDown:

@@ -13,6 +13,7 @@ package actors
 // sim_client_test.go   users and their sessions
 // sim_mirror_test.go   what a session knows of the board
 // sim_faults_test.go   crashes, two owners, wrong clocks
+// sim_clocks_test.go   nodes with different clocks that contest the shards
 // sim_operator_test.go settings, bans, jobs
 // sim_check_test.go    what must hold at every commit
 // sim_answers_test.go  what must hold at every answer
@@ -60,6 +61,12 @@ type scenario struct {
 	skewedClock  float64 // per node: its clock is seconds off
 	slowActor    float64 // per actor: it rarely gets to run
 	staleRequest float64 // per request of a user to its shard: it arrives again after a reload
+
+	// Only contested seeds set these (see sim_clocks_test.go).
+	skewsMs       []int64 // per node: how far its clock is ahead
+	claim, status float64 // per step: a node claims all shards and regions, or sends its status
+	noTurn        float64 // per placement: it names no turn, in addition to the usual tenth
+	retryAccepted float64 // per accepted placement: the user sends it again
 }
 
 // simFailure is what a check panics with.
@@ -352,6 +359,9 @@ func newWorld(seed uint64, tracing bool) *world {
 
 // drawScenario draws the fault rates of a seed. Each kind of fault is on or off, so that some seeds test it alone.
 func (w *world) drawScenario() scenario {
+	if w.seed%simContestedEvery == 0 {
+		return w.drawContestedScenario()
+	}
 	p := func(most float64) float64 {
 		if w.chance(0.4) {
 			return 0
