@@ -86,6 +86,7 @@ const CASES: [name: string, picture: Pixels, want?: Pixels][] = [
   ["dots that were enlarged by a fraction", enlarged(dotted(ART, 3, 1), 2.78)],
   ["a few dots on an overlay of the whole board", dotted(ISLAND, 3, 1), ISLAND],
   ["wide art in the board's colours", art(300, 6), art(300, 6)],
+  ["wide art with noise against fingerprinting", noisy(art(300, 6), (value, random) => value ^ (4 * random)), art(300, 6)],
   ["small art on an overlay of the whole board", padded(ISLAND, 300, 0), padded(ISLAND, 300, 0)],
 ];
 
