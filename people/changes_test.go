@@ -229,3 +229,12 @@ func TestSearchListsEverybodyOnce(t *testing.T) {
 		t.Errorf("a page that is made up: %v", err)
 	}
 }
+
+// The staff has renamed somebody who never owned their name. Only that user can claim it now, and only the new one.
+func TestRenamedUserWithoutAnEntry(t *testing.T) {
+	s := openInMode(t, mem.NewData(), "open")
+	rename(t, s, "Slur", "Robin", nil)
+	claim(t, s, board.Claim{Name: "Slur"}, board.ErrNameTaken)
+	claim(t, s, board.Claim{Name: "Robin"}, board.ErrNameTaken)
+	claim(t, s, board.Claim{User: "Slur", Name: "Robin"}, nil)
+}

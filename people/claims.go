@@ -35,14 +35,8 @@ func (s *Service) ClaimName(ctx context.Context, c board.Claim) (entry board.Nam
 }
 
 func (s *Service) claim(ctx context.Context, c *board.Claim) (board.NameEntry, error) {
-	if err := s.upgrade(ctx); err != nil { // this also reads all names that older nodes have given out
-		return board.NameEntry{}, err
-	}
 	row, err := s.rows.loadVersioned(ctx, userKey(c.User))
-	if err != nil {
-		return board.NameEntry{}, err
-	}
-	if row.value == nil && !read(s, func(reg *Registry) bool { return reg.hasEntryOrErased(c.User) }) {
+	if err == nil && row.value == nil && !s.inJournal(c.User) {
 		row.value, err = s.writeClaim(ctx, c, row)
 	}
 	record, err := decodeRecord[claimRecord](row.value, err)
@@ -63,17 +57,18 @@ func (s *Service) claim(ctx context.Context, c *board.Claim) (board.NameEntry, e
 
 // writeClaim reserves the name and inserts the user's row. It returns that row, which is another claim's if that was faster.
 func (s *Service) writeClaim(ctx context.Context, c *board.Claim, row versionedRow) ([]byte, error) {
-	name, nowMs := board.Name(c.Name), time.Now().UnixMilli()
-	own := func(user board.UserID, _ board.Name) bool { return user == c.User }
-	if err := read(s, func(reg *Registry) error { return reg.names.checkFree(name, own) }); err != nil {
+	if err := s.upgrade(ctx); err != nil || s.inJournal(c.User) { // the upgrade reads all names that older nodes have given out
 		return nil, err
 	}
+	name, nowMs := board.Name(c.Name), time.Now().UnixMilli()
 	wanted := &reservation{name: name, holder: holder{User: c.User}}
 	if c.User == c.Name { // look-alike names of one address share a row, so only their IDs can tell them apart
 		wanted.holder.Address = c.Address
 	}
-	if read(s, func(reg *Registry) bool { return reg.names.current[c.User] == name }) {
-		wanted.shares = func(_ context.Context, other holder) (bool, error) { return other == holder{}, nil } // staff gave the user this name
+	if read(s, func(reg *Registry) bool { return reg.names.current[c.User] == name }) { // the staff gave it to a user without an entry
+		wanted.shares = func(_ context.Context, other holder) (bool, error) { return other == holder{}, nil }
+	} else if err := s.checkJournal(name); err != nil {
+		return nil, err
 	}
 	if err := s.reserve(ctx, wanted); err != nil {
 		return nil, err
@@ -108,6 +103,11 @@ func (s *Service) claimForAccount(ctx context.Context, c *board.Claim) (board.Na
 		return board.NameEntry{}, err
 	}
 	return s.ByAccount(ctx, c.Account)
+}
+
+// inJournal reports whether the journal has an entry of the user, or has erased them.
+func (s *Service) inJournal(user board.UserID) bool {
+	return read(s, func(reg *Registry) bool { return reg.hasEntryOrErased(user) })
 }
 
 func (reg *Registry) hasEntryOrErased(user board.UserID) bool {

@@ -264,3 +264,20 @@ func dumpRows(core *mem.Data) string {
 	}
 	return b.String()
 }
+
+// Nodes of the second release stop at the upgrade. So it must precede the first row, and a mere sign-in must not cause it.
+func TestUpgradeComesWithTheFirstNewName(t *testing.T) {
+	st := storeWithEvent([]byte(`{"kind":"claimed","sign_in":"open","ids":["00000000000000aa"],"names":["bot"],"password":"hash","at_ms":1}`))
+	s := openWith(t, Config{Store: st, SignIn: "open"})
+	if entry := claim(t, s, board.Claim{Name: "bot", Password: "hash"}, nil); entry.ID != "00000000000000aa" || s.hasRows() {
+		t.Errorf("got %+v; upgraded: %v", entry, s.hasRows())
+	}
+	st.SetScript(func(c mem.Call) mem.Outcome {
+		if c.Op == mem.OpCommit && c.Partition.Class == store.ClassClaims && !s.hasRows() {
+			t.Error("a row comes before the upgrade")
+		}
+		return mem.Normal()
+	})
+	claim(t, s, visitor(1, "B0T"), board.ErrNameSimilar)
+	claim(t, s, visitor(1, "Ann"), nil)
+}

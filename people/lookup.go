@@ -58,11 +58,11 @@ func (s *Service) entryOf(p person) (board.NameEntry, error) {
 
 // person reads a user's row through the cache. After an error, the result still has the user.
 func (s *Service) person(ctx context.Context, user board.UserID) (person, error) {
-	inJournal := func(reg *Registry) bool { // an invite has no row, so hosts stay signed in while the store is down
+	invited := func(reg *Registry) bool { // an invite has no row, so hosts stay signed in while the store is down
 		entry := reg.byUser[user]
 		return entry != nil && entry.AtMs != 0 && reg.names.current[user] != ""
 	}
-	if user == "" || !s.hasRows() || read(s, inJournal) {
+	if user == "" || !s.hasRows() || read(s, invited) {
 		return person{user: user}, nil
 	}
 	claim, err := decodeRecord[claimRecord](s.rows.get(ctx, userKey(user)))
@@ -78,7 +78,7 @@ func (s *Service) loadPerson(ctx context.Context, user board.UserID) (person, er
 // Owner returns the entry of the user who has or had exactly this name. If nobody has, the name is the ID of a user without an entry.
 func (s *Service) Owner(ctx context.Context, name board.Name) (board.NameEntry, error) {
 	p, err := s.find(ctx, name)
-	if err == nil && s.cfg.SignIn == "invite" && p.claim == nil && !read(s, func(reg *Registry) bool { return reg.hasEntryOrErased(p.user) }) {
+	if err == nil && s.cfg.SignIn == "invite" && p.claim == nil && !s.inJournal(p.user) {
 		err = s.refresh(ctx, s.submitPublic) // everybody here has an invite, and another node may have made it a moment ago
 	}
 	if err != nil {

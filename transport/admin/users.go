@@ -88,11 +88,11 @@ func (a *API) guessUser(ctx context.Context, name board.Name) (board.UserID, err
 	if len(candidates) == 0 {
 		return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; the name has to be exact", board.ErrRefused, name)
 	}
-	slices.Sort(candidates)
-	quoted := make([]string, len(candidates))
-	for i, other := range candidates {
-		quoted[i] = fmt.Sprintf("%q", other)
+	var quoted []string
+	for _, other := range candidates { // an ID may be a former name
+		quoted = append(quoted, fmt.Sprintf("%q", a.nameOf(ctx, other.Short())))
 	}
+	quoted = distinct(slices.Sorted(slices.Values(quoted)))
 	return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, name, strings.Join(quoted, " or "))
 }
 
@@ -101,7 +101,9 @@ func (a *API) addOwnedNames(ctx context.Context, similar *similarNames) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	add := func(entry *board.NameEntry) bool {
-		similar.add(entry.FullName())
+		if entry.User != "" {
+			similar.add(entry.FullName())
+		}
 		return false
 	}
 	alike, _ := a.deps.Registry.Like(ctx, board.Name(similar.name))

@@ -134,7 +134,7 @@ func (a *Authenticator) playerFor(r *http.Request, id string, name board.Name) (
 	var known bool
 	var err error
 	if id == a.hostID() { // the host may have any name
-		known, _ = a.deps.Users.KnownUser(ctx, name.Short())
+		known, _ = a.deps.Users.KnownUser(ctx, name.Short()) // they then paint on as that user
 	} else {
 		known, err = a.checkChoice(r, name, true)
 	}

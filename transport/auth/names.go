@@ -122,7 +122,7 @@ func (a *Authenticator) useFreeName(r *http.Request, current Identity, name boar
 // For a claim, known says whether the board has seen a user with this name as their ID.
 func (a *Authenticator) checkChoice(r *http.Request, name board.Name, claims bool) (known bool, err error) {
 	title := names.IsStaffTitle(name)
-	if name.Long() == "" && (claims || title) {
+	if claims || title {
 		ctx, cancel := a.readContext(r)
 		defer cancel()
 		if known, err = a.deps.Users.KnownUser(ctx, name.Short()); err != nil {
@@ -132,6 +132,8 @@ func (a *Authenticator) checkChoice(r *http.Request, name board.Name, claims boo
 	switch {
 	case title && (claims || !known):
 		return false, nameProblem(names.ErrReserved)
+	case known && name.Long() != "": // both would show under the same short form
+		return false, problem.New(problem.NameTaken, "")
 	case known && claims && a.deps.Board.Settings().KeepNames:
 		return true, a.checkNotImported(r, name.Short())
 	}
