@@ -39,6 +39,7 @@ type commands struct {
 	Cluster     clusterCommand     `cmd:"" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
 	SlowReaders slowReadersCommand `cmd:"" help:"Measure how much stalled readers delay the others."`
 	Settings    settingsCommand    `cmd:"" help:"Measure how soon changed settings reach every session during a storm."`
+	People      peopleCommand      `cmd:"" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
 	Import      importCommand      `cmd:"" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
 	Generate    generateCommand    `cmd:"" help:"Write a history in the 2017 format, for import."`
 	Echo        echoCommand        `cmd:"" help:"Baseline: round trips of a bare websocket echo."`

@@ -106,6 +106,11 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"slow-readers", "--users", "0"},
 		{"settings", "--sessions", "0"},
 		{"settings", "--changes", "0"},
+		{"people", "--names", "9"},
+		{"people", "--claim-rate", "0"},
+		{"people", "--parts", "all"},
+		{"people", "--parts", "embedded"},
+		{"people", "--against-placed", "no-such-file"},
 	} {
 		code, stdout, stderr := bench(t, args...)
 		if code != measure.ExitUsage || strings.Count(strings.TrimSpace(stderr), "\n") != 0 || !strings.HasPrefix(stderr, "bench: ") || stdout != "" {
@@ -119,7 +124,7 @@ func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "crowd", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "settings", "echo", "cassandra", "fanout"} {
+	for _, command := range []string{"storm", "crowd", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "settings", "people", "echo", "cassandra", "fanout"} {
 		if !strings.Contains(stdout, "\n  "+command+" ") {
 			t.Errorf("help does not name %s", command)
 		}
