@@ -66,19 +66,15 @@ type carrier struct {
 // copy writes those of the rows that the new board lacks.
 func (c *carrier) copy(ctx context.Context, p store.Partition, batch []store.Row) error {
 	for {
-		head, err := c.to.cfg.Store.Head(ctx, p)
-		if err != nil {
-			return fmt.Errorf("people: read: %w", err)
-		}
 		missing, claims, err := c.missing(ctx, p, batch)
 		if err != nil || len(missing) == 0 {
 			return err
 		}
-		result, err := c.to.rows.commit(ctx, p, head.Version+1, missing)
+		result, err := c.to.cfg.Store.Commit(ctx, &store.Commit{Partition: p, Rows: missing})
 		if err != nil {
-			return err
+			return fmt.Errorf("people: write: %w", err)
 		}
-		if result.Applied { // otherwise a rename or an erasure came first
+		if result.Applied { // otherwise an erasure came first
 			c.claims += claims
 			return nil
 		}

@@ -35,11 +35,15 @@ func (s *Service) ClaimName(ctx context.Context, c board.Claim) (entry board.Nam
 }
 
 func (s *Service) claim(ctx context.Context, c *board.Claim) (board.NameEntry, error) {
-	row, err := s.rows.loadVersioned(ctx, userKey(c.User))
-	if err == nil && row.value == nil && !s.inJournal(c.User) {
-		row.value, err = s.writeClaim(ctx, c, row)
+	value, err := s.rows.get(ctx, userKey(c.User))
+	switch {
+	case err != nil:
+	case value != nil: // its proofs may have ended since it was cached
+		value, err = s.rows.load(ctx, userKey(c.User))
+	case !s.inJournal(c.User):
+		value, err = s.writeClaim(ctx, c)
 	}
-	record, err := decodeRecord[claimRecord](row.value, err)
+	record, err := decodeRecord[claimRecord](value, err)
 	if err != nil {
 		return board.NameEntry{}, err
 	}
@@ -56,7 +60,7 @@ func (s *Service) claim(ctx context.Context, c *board.Claim) (board.NameEntry, e
 }
 
 // writeClaim reserves the name and inserts the user's row. It returns that row, which is another claim's if that was faster.
-func (s *Service) writeClaim(ctx context.Context, c *board.Claim, row versionedRow) ([]byte, error) {
+func (s *Service) writeClaim(ctx context.Context, c *board.Claim) ([]byte, error) {
 	if err := s.upgrade(ctx); err != nil || s.inJournal(c.User) { // the upgrade reads all names that older nodes have given out
 		return nil, err
 	}
@@ -84,7 +88,7 @@ func (s *Service) writeClaim(ctx context.Context, c *board.Claim, row versionedR
 		record.Address = c.Address
 	}
 	link, _ := linkKey(record.Link)
-	return s.rows.insert(ctx, row, encodeRecord(record), store.Row{Key: link.key, Value: encodeRecord(holder{User: c.User})})
+	return s.rows.insert(ctx, userKey(c.User), encodeRecord(record), store.Row{Key: link.key, Value: encodeRecord(holder{User: c.User})})
 }
 
 // claimForAccount returns the entry of an account, and claims the name if the account has none.
@@ -95,11 +99,7 @@ func (s *Service) claimForAccount(ctx context.Context, c *board.Claim) (board.Na
 	if _, err := s.claim(ctx, c); err != nil {
 		return board.NameEntry{}, err
 	}
-	row, err := s.rows.loadVersioned(ctx, accountKey(c.Account))
-	if err == nil {
-		_, err = s.rows.insert(ctx, row, encodeRecord(holder{User: c.User}))
-	}
-	if err != nil {
+	if _, err := s.rows.insert(ctx, accountKey(c.Account), encodeRecord(holder{User: c.User})); err != nil {
 		return board.NameEntry{}, err
 	}
 	return s.ByAccount(ctx, c.Account)
@@ -147,11 +147,7 @@ func (s *Service) forgetAddress(ctx context.Context, user board.UserID) error {
 
 // changeClaim changes a user's row. A user without one gets a row that no claim can replace.
 func (s *Service) changeClaim(ctx context.Context, user board.UserID, change func(*claimRecord)) error {
-	row, err := s.rows.loadVersioned(ctx, userKey(user))
-	if err != nil {
-		return err
-	}
-	_, err = s.rows.update(ctx, row, func(current []byte) []byte {
+	_, err := s.rows.update(ctx, userKey(user), func(current []byte) []byte {
 		before, _ := decodeRecord[claimRecord](current, nil) // a corrupt row is replaced
 		after := *cmp.Or(before, &claimRecord{})
 		if change(&after); before != nil && *before == after {

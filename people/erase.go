@@ -110,11 +110,10 @@ func (c *claimRecord) blanked() claimRecord {
 
 // dropHolder gives a name's row the zero holder, if it is the user's.
 func (s *Service) dropHolder(ctx context.Context, key rowKey, user board.UserID) error {
-	row, err := s.rows.loadVersioned(ctx, key)
-	if err != nil {
+	if _, err := s.rows.load(ctx, key); err != nil { // the cache may remember the row as missing
 		return err
 	}
-	_, err = s.rows.update(ctx, row, func(current []byte) []byte {
+	_, err := s.rows.update(ctx, key, func(current []byte) []byte {
 		if held, _ := decodeRecord[holder](current, nil); held == nil || held.User != user {
 			return nil
 		}

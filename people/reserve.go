@@ -15,7 +15,6 @@ type reservation struct {
 	holder holder
 	// shares reports whether the name may be given out although another holder has one of its rows. It may be nil.
 	shares func(ctx context.Context, other holder) (bool, error)
-	rows   []versionedRow
 }
 
 // reserve reserves all the names, or returns an error that wraps board.ErrNameTaken.
@@ -24,33 +23,24 @@ func (s *Service) reserve(ctx context.Context, wanted ...*reservation) error {
 	if len(wanted) == 0 {
 		return nil
 	}
-	err := forEach(len(wanted), func(i int) error { return s.readReservation(ctx, wanted[i]) })
+	err := forEach(len(wanted), func(i int) error { return s.checkHolders(ctx, wanted[i], s.rows.get) })
 	if err == nil {
 		err = s.upgrade(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	return forEach(len(wanted), func(i int) error { return s.writeReservation(ctx, wanted[i]) })
+	return forEach(len(wanted), func(i int) error {
+		return s.checkHolders(ctx, wanted[i], func(ctx context.Context, key rowKey) ([]byte, error) {
+			return s.rows.insert(ctx, key, encodeRecord(wanted[i].holder))
+		})
+	})
 }
 
-func (s *Service) readReservation(ctx context.Context, r *reservation) error {
+// checkHolders gets each row of a name by calling row, and stops at the first one that stands in the way.
+func (s *Service) checkHolders(ctx context.Context, r *reservation, row func(context.Context, rowKey) ([]byte, error)) error {
 	for _, key := range nameKeys(r.name) {
-		row, err := s.rows.loadVersioned(ctx, key)
-		if err == nil {
-			err = s.checkHolder(ctx, r, row.value)
-		}
-		if err != nil {
-			return err
-		}
-		r.rows = append(r.rows, row)
-	}
-	return nil
-}
-
-func (s *Service) writeReservation(ctx context.Context, r *reservation) error {
-	for _, row := range r.rows {
-		value, err := s.rows.insert(ctx, row, encodeRecord(r.holder))
+		value, err := row(ctx, key)
 		if err == nil {
 			err = s.checkHolder(ctx, r, value)
 		}

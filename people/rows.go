@@ -31,13 +31,6 @@ type rowKey struct {
 	key       string
 }
 
-// versionedRow is a row as of a version of its partition, or later. A commit of the next version proves that the row has not changed.
-type versionedRow struct {
-	rowKey
-	version uint64
-	value   []byte // nil if the row does not exist
-}
-
 func newRows(st store.Store) *rows {
 	cache, err := lru.New(cachedRowsMax)
 	if err != nil {
@@ -77,19 +70,9 @@ func (r *rows) load(ctx context.Context, at rowKey) ([]byte, error) {
 	return value, nil
 }
 
-// loadVersioned reads a row in order to update it. It must read the version first.
-func (r *rows) loadVersioned(ctx context.Context, at rowKey) (versionedRow, error) {
-	head, err := r.store.Head(ctx, at.partition)
-	if err != nil {
-		return versionedRow{}, fmt.Errorf("people: read: %w", err)
-	}
-	value, err := r.load(ctx, at)
-	return versionedRow{at, head.Version, value}, err
-}
-
 // insert writes a row unless it exists, and returns the row's value. Further rows of the same partition are written with it.
-func (r *rows) insert(ctx context.Context, row versionedRow, value []byte, with ...store.Row) ([]byte, error) {
-	return r.update(ctx, row, func(current []byte) []byte {
+func (r *rows) insert(ctx context.Context, at rowKey, value []byte, with ...store.Row) ([]byte, error) {
+	return r.update(ctx, at, func(current []byte) []byte {
 		if current != nil {
 			return nil
 		}
@@ -100,42 +83,31 @@ func (r *rows) insert(ctx context.Context, row versionedRow, value []byte, with 
 // update replaces a row by what change returns for it, and returns the row's final value. If change returns nil, the row stays.
 // After a conflict or an unknown outcome, update reads the row again and starts over. So change must return nil for its own result.
 // An error wraps board.ErrUnknown if the row may have changed.
-func (r *rows) update(ctx context.Context, row versionedRow, change func(current []byte) []byte, with ...store.Row) ([]byte, error) {
+func (r *rows) update(ctx context.Context, at rowKey, change func(current []byte) []byte, with ...store.Row) ([]byte, error) {
+	current, err := r.get(ctx, at) // if the cache is outdated, the commit fails
 	maybeApplied := false
-	for pause := retryMin; ; {
-		value := change(row.value)
+	for pause := retryMin; err == nil; {
+		value := change(current)
 		if value == nil {
-			return row.value, nil
+			return current, nil
 		}
-		result, err := r.commit(ctx, row.partition, row.version+1, append([]store.Row{{Key: row.key, Value: value}}, with...))
-		switch {
-		case result.Applied:
-			r.cache.Add(row.rowKey, value)
+		var result store.Result
+		result, err = r.store.Commit(ctx, &store.Commit{Partition: at.partition, Rows: append([]store.Row{{Key: at.key, Value: value}}, with...), Expected: current})
+		if result.Applied {
+			r.cache.Add(at, value)
 			return value, nil
-		case err == nil: // another commit came first
-			row.version = result.Head.Version
-			row.value, err = r.load(ctx, row.rowKey)
-		case errors.Is(err, store.ErrUnknown):
-			maybeApplied = true
-			if err = sleep(ctx, &pause); err == nil {
-				row, err = r.loadVersioned(ctx, row.rowKey)
-			}
 		}
-		switch {
-		case err != nil && maybeApplied:
-			return nil, fmt.Errorf("people: %w: %w", board.ErrUnknown, err)
-		case err != nil:
-			return nil, err
+		if errors.Is(err, store.ErrUnknown) {
+			maybeApplied, err = true, sleep(ctx, &pause)
+		}
+		if err == nil {
+			current, err = r.load(ctx, at)
 		}
 	}
-}
-
-func (r *rows) commit(ctx context.Context, p store.Partition, version uint64, rows []store.Row) (store.Result, error) {
-	result, err := r.store.Commit(ctx, &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: randomAttempt()}, Rows: rows})
-	if err != nil {
-		return store.Result{}, fmt.Errorf("people: write: %w", err)
+	if maybeApplied {
+		return nil, fmt.Errorf("people: %w: %w", board.ErrUnknown, err)
 	}
-	return result, nil
+	return nil, fmt.Errorf("people: write: %w", err)
 }
 
 // sleep waits for a pause, and doubles it up to retryMax.

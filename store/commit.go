@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 )
@@ -41,9 +42,11 @@ func (c *Commit) problem() string {
 	switch {
 	case !c.Partition.Valid():
 		return "no such partition"
-	case c.Head.Version == 0:
+	case c.Partition.Class == ClassClaims && (c.Head.Version != 0 || len(c.Rows) == 0 || len(c.Rows[0].Value) == 0):
+		return "claims take a first row with a value, and no head"
+	case c.Partition.Class != ClassClaims && c.Head.Version == 0:
 		return "version 0"
-	case c.Head.Attempt == 0:
+	case c.Partition.Class != ClassClaims && c.Head.Attempt == 0:
 		return "attempt id 0"
 	case len(c.Head.Owner.Address) > OwnerAddressMax:
 		return fmt.Sprintf("owner's address of %d bytes, at most %d", len(c.Head.Owner.Address), OwnerAddressMax)
@@ -96,7 +99,7 @@ func (s *Snapshot) Validate() error {
 
 // Clone returns a copy of the commit that shares no memory with it.
 func (c *Commit) Clone() *Commit {
-	out := &Commit{Partition: c.Partition, Head: c.Head.Clone(), Rows: make([]Row, len(c.Rows))}
+	out := &Commit{Partition: c.Partition, Head: c.Head.Clone(), Rows: make([]Row, len(c.Rows)), Expected: slices.Clone(c.Expected)}
 	for i, r := range c.Rows {
 		out.Rows[i] = Row{Key: r.Key, Value: append([]byte(nil), r.Value...)}
 	}

@@ -2,7 +2,7 @@
 //
 // The store consists of partitions, which Class lists. Each has a version, and only numbered conditional commits change it. So if two
 // nodes believe that they own a partition, only one of them can make its next version (I1, I2, I4). Snapshots are derived data, and plain
-// writes may replace them.
+// writes may replace them. Only the partitions of claims have no owner and no version: there, a commit depends on the value of one row.
 //
 // Packages pebble, cassandra, remote and mem implement Store. Package storetest tests all of them in the same way.
 //
@@ -124,12 +124,15 @@ type Commit struct {
 	Partition Partition
 	Head      Head
 	Rows      []Row // exactly one for a journal
+	// Expected takes the place of Head in a partition of claims, so that commits of different rows never conflict.
+	// The commit applies if its first row has this value now. nil means that the row must not exist.
+	Expected []byte
 }
 
 // Result is the known outcome of a commit.
 type Result struct {
 	Applied bool // this call wrote the commit; if false, an earlier send may have
-	Head    Head // if not Applied, the current head. Its Attempt identifies the commit that wrote it
+	Head    Head // if not Applied, the current head, unless the partition has none. Its Attempt identifies the commit that wrote it
 }
 
 // NewerFormat returns the error for data that a newer release has written. label names what is versioned.

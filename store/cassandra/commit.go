@@ -15,6 +15,8 @@ const (
 	shardFirst    = "UPDATE KEYSPACE.shards SET head_version = ?, head = ? WHERE shard = ? IF head_version = null"
 	shardUpdate   = "UPDATE KEYSPACE.shards SET head_version = ?, head = ? WHERE shard = ? IF head_version = ?"
 	shardRowWrite = "UPDATE KEYSPACE.shards SET value = ? WHERE shard = ? AND key = ?"
+	claimInsert   = shardRowWrite + " IF value = null"
+	claimUpdate   = shardRowWrite + " IF value = ?"
 
 	journalFirst    = "UPDATE KEYSPACE.journals SET head_version = ?, head = ? WHERE journal = ? AND bucket = ? IF head_version = null"
 	journalUpdate   = "UPDATE KEYSPACE.journals SET head_version = ?, head = ? WHERE journal = ? AND bucket = ? IF head_version = ?"
@@ -65,6 +67,9 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		}
 		return store.Result{Applied: true}, nil
 	}
+	if p.Class == store.ClassClaims {
+		return store.Result{}, nil
+	}
 	// A rejected batch returns only the version, so read the head. It may be newer by now, which is fine for the caller.
 	head, err := s.Head(ctx, p)
 	return store.Result{Head: head}, err
@@ -103,14 +108,21 @@ func (s *Store) batch(ctx context.Context, c *store.Commit) *gocql.Batch {
 		b.Query(s.cql(journalRowWrite), notNull(c.Rows[0].Value), name, bucket, version)
 		return b
 	}
-	shard := int(c.Partition.Index)
-	if version == 1 {
+	shard, rows := int(c.Partition.Index), c.Rows
+	switch isClaim := c.Partition.Class == store.ClassClaims; {
+	case isClaim && c.Expected == nil:
+		b.Query(s.cql(claimInsert), rows[0].Value, shard, rows[0].Key)
+		rows = rows[1:]
+	case isClaim:
+		b.Query(s.cql(claimUpdate), rows[0].Value, shard, rows[0].Key, c.Expected)
+		rows = rows[1:]
+	case version == 1:
 		b.Query(s.cql(shardFirst), version, head, shard)
-	} else {
+	default:
 		b.Query(s.cql(shardUpdate), version, head, shard, version-1)
 	}
-	for i := range c.Rows {
-		b.Query(s.cql(shardRowWrite), notNull(c.Rows[i].Value), shard, c.Rows[i].Key)
+	for i := range rows {
+		b.Query(s.cql(shardRowWrite), notNull(rows[i].Value), shard, rows[i].Key)
 	}
 	return b
 }
@@ -124,7 +136,7 @@ func notNull(b []byte) []byte {
 }
 
 // notAppliedColumns is the number of columns after [applied] in the result of a rejected batch: the primary key and
-// head_version.
+// the column of the condition.
 func notAppliedColumns(p store.Partition) int {
 	if p.IsJournal() {
 		return 4

@@ -4,7 +4,8 @@
 // conditional batch in it: it moves head_version from n-1 to n and writes the rows, or does nothing, and Paxos orders
 // it among all others. A journal continues in a new Cassandra partition, its next bucket, every store.BucketCommits
 // commits, so that none grows without bound. bucket.go explains why that is safe with two owners. Reads of partitions
-// are serial reads, linearizable with the commits. Nothing is ever deleted.
+// are serial reads, linearizable with the commits. Nothing is ever deleted. A partition of claims has no head, and the
+// condition of its batches is on their first row.
 //
 // When a request times out or its connection breaks, the commit may have been applied, or may be later: Commit returns
 // store.ErrUnknown, and the caller sends the same commit again until the outcome is known. The store itself never

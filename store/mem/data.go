@@ -7,6 +7,7 @@
 package mem
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"hash/crc32"
@@ -62,7 +63,11 @@ func (c *Data) Commit(commit *store.Commit) store.Result {
 	if p == nil {
 		p = &partition{rows: map[string][]byte{}}
 	}
-	if p.head.Version != commit.Head.Version-1 {
+	applies := p.head.Version == commit.Head.Version-1
+	if commit.Partition.Class == store.ClassClaims {
+		applies = bytes.Equal(p.rows[commit.Rows[0].Key], commit.Expected)
+	}
+	if !applies {
 		return store.Result{Head: p.head}
 	}
 	c.partitions[commit.Partition] = p
@@ -242,7 +247,7 @@ func (c *Data) Rival(p store.Partition, owner store.Owner, attempt uint64) *stor
 			value = j[0].Value
 		}
 		out.Rows = []store.Row{{Value: value}}
-	case store.ClassShard, store.ClassClaims:
+	case store.ClassShard:
 	default:
 		panic(fmt.Sprintf("mem: rival for %s", p))
 	}

@@ -1,6 +1,7 @@
 package pebble
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -29,10 +30,9 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	if err != nil {
 		return store.Result{}, err
 	}
-	if *p.synced.Load() != c.Head.Version-1 {
-		defer p.release()
-		found, err := s.readHead(c.Partition)
-		return store.Result{Head: found}, err
+	if applies, head, err := s.applies(c, p); !applies {
+		p.release()
+		return store.Result{Head: head}, err
 	}
 	batch, err := s.batch(c)
 	if err != nil {
@@ -40,6 +40,19 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		return store.Result{}, err
 	}
 	return s.write(ctx, c, p, batch)
+}
+
+// applies checks a commit's condition. If that fails, it returns the current head. The caller holds p.
+func (s *Store) applies(c *store.Commit, p *partition) (bool, store.Head, error) {
+	if c.Partition.Class == store.ClassClaims {
+		value, err := s.get(rowKey(c.Partition, c.Rows[0].Key))
+		return err == nil && bytes.Equal(value, c.Expected), store.Head{}, err
+	}
+	if *p.synced.Load() == c.Head.Version-1 {
+		return true, store.Head{}, nil
+	}
+	head, err := s.readHead(c.Partition)
+	return false, head, err
 }
 
 // write applies the batch and releases p. It does so in a separate goroutine, which goes on if ctx ends first.
@@ -75,7 +88,10 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 		size += len(c.Rows[i].Key) + len(c.Rows[i].Value) + 32
 	}
 	b := s.db.NewBatchWithSize(size)
-	err := b.Set(headKey(c.Partition), appendHead(make([]byte, 0, encodedHeadMax+len(c.Head.State)), &c.Head), nil)
+	var err error
+	if c.Partition.Class != store.ClassClaims {
+		err = b.Set(headKey(c.Partition), appendHead(make([]byte, 0, encodedHeadMax+len(c.Head.State)), &c.Head), nil)
+	}
 	for i := 0; i < len(c.Rows) && err == nil; i++ {
 		key := journalKey(c.Partition, c.Head.Version)
 		if !c.Partition.IsJournal() {

@@ -50,6 +50,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener) {
 		{"Race", testRace},
 		{"ManyPartitions", testManyPartitions},
 		{"Rows", testRows},
+		{"Claims", testClaims},
 		{"Journal", testJournal},
 		{"OtherJournals", testOtherJournals},
 		{"Blocks", testBlocks},
