@@ -178,11 +178,11 @@ func (b *browser) claim(ctx context.Context, name string) (string, error) {
 	return in.Token, nil
 }
 
-// signIn is post, retried while the answer is busy.
+// signIn is post, retried while the answer is busy. A node whose queue took too long answers outcome_unknown, which counts as busy.
 func (b *browser) signIn(ctx context.Context, path, token string) (client.SignedIn, error) {
 	for attempt := 1; ; attempt++ {
 		in, err := b.post(path, token)
-		if problem, ok := errors.AsType[*client.Problem](err); !ok || problem.Code != "busy" || attempt == busyAttempts {
+		if problem, ok := errors.AsType[*client.Problem](err); !ok || problem.Code != "busy" && problem.Code != "outcome_unknown" || attempt == busyAttempts {
 			return in, err
 		}
 		b.busy++
