@@ -147,7 +147,8 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 	o := &engine.Options{
 		FS: s.guard, Lock: s.lock, FormatMajorVersion: version,
 		Logger: logger{s}, EventListener: listener,
-		CacheSize: c.CacheBytes, MemTableSize: uint64(c.MemTableBytes), MemTableStopWritesThreshold: memTables,
+		// The engine subtracts its memtables from the cache. It usually has two, and without room for them every read would miss.
+		CacheSize: c.CacheBytes + 2*c.MemTableBytes, MemTableSize: uint64(c.MemTableBytes), MemTableStopWritesThreshold: memTables,
 		MaxOpenFiles:               maxOpenFiles,
 		CompactionConcurrencyRange: func() (int, int) { return 1, compactionsMax },
 		// A burst of writes can outrun compactions. Accept slower reads before stalling commits.
