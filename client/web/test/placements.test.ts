@@ -253,6 +253,25 @@ test("an invalid placement is refused without being sent", async () => {
   assert.deepEqual(f.placements.place(1, 1, 1), { ok: false, code: Code.signIn });
 });
 
+test("a new name keeps the waiting tile, but a later change of user does not", async () => {
+  const f = await liveFixture();
+  f.me = { turn: 1, waitMs: 60_000 };
+  const helloAs = (user: string) => {
+    f.user = user;
+    f.hello();
+  };
+  f.receive({ type: "move", withinMs: 0 });
+  f.placements.place(60, 60, 4, 3000);
+  f.clock.advance(1);
+  helloAs("annie");
+  assert.deepEqual([f.session.user, f.placements.armed], ["annie", { x: 60, y: 60, colour: 4 }]);
+  f.receive({ type: "move", withinMs: 1000 }); // the node stops, and another tab has signed somebody else in
+  f.clock.advance(1000);
+  helloAs("bob");
+  assert.equal(f.placements.armed, null);
+  assert.deepEqual(f.log.filter((line) => line.startsWith("renamed")), ["renamed ann"]);
+});
+
 test("a change of user drops the pending placement", async () => {
   const f = await liveFixture();
   f.placements.place(60, 60, 4);

@@ -68,6 +68,7 @@ export class Fixture {
         accepted: (p) => this.log.push(`accepted ${p.x},${p.y}`),
         refused: (code) => this.refused.push(code),
         alreadyRight: ({ x, y }) => this.log.push(`already right ${x},${y}`),
+        renamed: (former) => this.log.push(`renamed ${former}`),
         placedElsewhere: (m) => this.log.push(`elsewhere ${m.x},${m.y}`),
       },
     );

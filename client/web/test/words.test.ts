@@ -34,6 +34,8 @@ test("an error message is translated by its code", () => {
   setLanguage("de", de);
   try {
     assert.equal(problemWords({ title, detail: "anon- is ours", code: "user_reserved" }), de["problem.user_reserved"]);
+    assert.equal(problemWords({ title, code: "name_taken", similar: true }), de["problem.similar"]);
+    assert.equal(userWords("former player k3f9xa"), "ehemaliger Spieler k3f9xa");
     assert.equal(problemWords({ title: "Slow down.", code: "rate" }), de["refusal.rate"]);
     assert.equal(problemWords({ title: "Sign in.", code: "sign_in" }), de["refusal.signIn"]);
     for (const code of ["a_new_one", "constructor", 7]) assert.equal(problemWords({ title, code }), title);
@@ -138,6 +140,7 @@ test("a tile's text says who placed it and when, for every kind of placement", (
   assert.match(tileWords({ ...t, kind: "clear" }, 0), /^cleared by a moderator/);
   assert.match(tileWords({ ...t, kind: "import" }, 0), /imported/);
   assert.match(tileWords({ ...t, placed: false }, 0), /^Nobody/);
+  assert.equal(tileWords({ ...t, displayName: "ann lee" }, 0), "placed by ann lee, just now");
   assert.equal(userWords("ann"), "ann");
   assert.equal(agoWords(3 * 3600_000), "3 hours ago");
   assert.equal(agoWords(2 * 86_400_000), "2 days ago");

@@ -59,9 +59,10 @@ export class Engine {
           this.#scheduleReport(true); // a board that grows has a new scope, although no tile changes
         },
         me: () => emit({ kind: "me" }),
+        renamed: (former) => emit({ kind: "renamed", former }),
         online: (people) => emit({ kind: "online", people }),
         pending: () => emit({ kind: "pending" }),
-        accepted: ({ x, y, colour }) => emit({ kind: "accepted", tile: { x, y, colour } }),
+        accepted: ({ x, y, colour, turn }) => emit({ kind: "accepted", tile: { x, y, colour }, turn }),
         refused: (code) => emit({ kind: "refused", code }),
         alreadyRight: (tile) => emit({ kind: "alreadyRight", tile }),
         placedElsewhere: ({ x, y }) => emit({ kind: "placedElsewhere", tile: { x, y } }),
@@ -127,6 +128,8 @@ export class Engine {
     switch (c.name) {
       case "connect":
         return s.connect();
+      case "expectRename":
+        return s.expectRename();
       case "reconnect":
         return s.reconnect();
       case "retryNow":

@@ -25,11 +25,13 @@ export function socketURL(): URL {
 export class Refused extends Error {
   readonly code: string;
   readonly retryMs: number; // the wait before a retry; 0 if the server gave none
+  readonly similar: boolean; // with name_taken: the name only looks like somebody else's
 
-  constructor(message: string, code: string, retryMs = 0) {
+  constructor(message: string, code: string, retryMs = 0, similar = false) {
     super(message);
     this.code = code;
     this.retryMs = retryMs;
+    this.similar = similar;
   }
 }
 

@@ -53,6 +53,8 @@ export interface SessionEvents {
   settings(s: Settings): void;
   /** The signed-in user, their turn, their ban or the cooldown changed. */
   me(): void;
+  /** The same player has another name, and keeps their waiting and pending tiles. */
+  renamed(former: string): void;
   online(people: number): void;
   /** The list of pending placements changed. */
   pending(): void;

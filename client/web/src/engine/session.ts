@@ -46,6 +46,7 @@ export class Session {
   #newestTick = 0;
   #settings: Settings | null = null;
   #user = "";
+  #renameExpected = false; // another name in the next Hello is the same player's
   #bannedUntilMs = 0;
   #view = NO_CHUNKS; // the chunks to subscribe to if the board is too large to send whole
 
@@ -146,6 +147,11 @@ export class Session {
     this.#checkTimeout();
   }
 
+  /** Hello has only a name, so it cannot tell a new name from another player. After this call, the next Hello counts as the same player's. */
+  expectRename(): void {
+    this.#renameExpected = true;
+  }
+
   /** Drops a connection that is silent for too long. Messages only update a timestamp, which is cheaper than resetting a timer. */
   #checkTimeout(): void {
     const timeoutMs = this.#hasHello ? this.#heartbeatMs * SILENT_HEARTBEATS_MAX : HELLO_MS_MAX;
@@ -238,6 +244,7 @@ export class Session {
       case "notice":
         return this.#onNotice(m);
       case "move": // the node keeps serving for withinMs; jitter spreads the reconnects
+        if (m.withinMs === 0) this.expectRename(); // only a new name or role is this urgent
         if (!this.#timers.has("reconnect")) this.#timers.after("reconnect", m.withinMs * this.#deps.random(), () => this.connect());
         return;
     }
@@ -250,6 +257,7 @@ export class Session {
     this.#checkTimeout();
     if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#resetBoard();
     if (m.user !== this.#user) this.#setUser(m.user);
+    this.#renameExpected = false;
     const scope = this.#wantedScope(m.settings);
     const sameNode = this.#incarnation !== null && sameWord(this.#incarnation, m.incarnation);
     this.#epoch = m.epoch;
@@ -274,7 +282,9 @@ export class Session {
   }
 
   #setUser(user: string): void {
+    const former = this.#user;
     this.#user = user;
+    if (this.#renameExpected && former !== "" && user !== "") return this.#events.renamed(former);
     this.#bannedUntilMs = 0;
     this.placements.reset();
   }

@@ -35,7 +35,7 @@ export type Drawing =
 
 /** A method call from the page to the session. */
 export type Call =
-  | { readonly name: "connect" | "reconnect" | "retryNow" | "park" | "disarm" }
+  | { readonly name: "connect" | "expectRename" | "reconnect" | "retryNow" | "park" | "disarm" }
   | { readonly name: "wake"; readonly sleptMs: number }
   | { readonly name: "hottest"; readonly id: number; readonly from: Point }
   | { readonly name: "place"; readonly id: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
@@ -50,7 +50,9 @@ export type EngineEvent =
   | { readonly kind: "state" | "me" | "pending" | "drawn" }
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
-  | { readonly kind: "accepted" | "alreadyRight"; readonly tile: Mark }
+  | { readonly kind: "renamed"; readonly former: string }
+  | { readonly kind: "accepted"; readonly tile: Mark; readonly turn: number }
+  | { readonly kind: "alreadyRight"; readonly tile: Mark }
   | { readonly kind: "refused"; readonly code: Refusal }
   | { readonly kind: "placedElsewhere"; readonly tile: Point }
   | { readonly kind: "answer"; readonly id: number; readonly answer: Answer };

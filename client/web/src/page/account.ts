@@ -1,40 +1,73 @@
 // The account button, and links that sign people in. The dialog is in features/account and loads on first use.
 
 import { Refused } from "../engine/http.ts";
-import { signInAnonymously, type Config } from "./base/api.ts";
+import { fetchWholeName, signInAnonymously, type Config } from "./base/api.ts";
 import { element, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
+import { isAnonymous } from "./base/names.ts";
+import { saveObject } from "./base/prefs.ts";
 import { isNamed, userWords } from "./base/words.ts";
 import { loadFeature } from "./features.ts";
 
 /** A personal link, a room code, or the result of signing in at a provider. */
 const SIGN_IN_LINK = /^#(invite|room|name|sign-in)=/;
 
-/** What the dialog needs of the page. */
-export interface AccountPage {
+/** Where a tab tells the others that they have to stay disconnected. */
+const HOLD_KEY = "placed.hold";
+/** A tab reconnects after this long, in case the tab that asked it to wait was closed. */
+const HOLD_MS_MAX = 60_000;
+
+/** "named": an anonymous player has chosen a name, and keeps their things. "erased": the player is gone. */
+export type Change = "named" | "erased";
+
+/** What the account button needs of the page. */
+export interface AccountHost {
   /** Reconnects after signing in or out. */
-  changed(): void;
+  changed(change?: Change): void;
+  /** Disconnects until changed is called. */
+  hold(): void;
   toast(text: string): void;
+}
+
+/** What the dialog needs of the page. */
+export interface AccountPage extends Omit<AccountHost, "hold"> {
+  /** Runs a request that ends the current cookie, and then reconnects. change applies if it succeeds. */
+  disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T>;
 }
 
 export class Account {
   readonly #button = element("account", HTMLButtonElement);
-  readonly #page: AccountPage;
+  readonly #page: AccountHost;
+  #user = "";
+  #name = ""; // the whole name, once it is known
+  #keepsNames = false;
+  #holdTimer = 0;
   #anonymousAllowed = false;
   #mayJoin = false; // may ask for an anonymous identity
   #queue = Promise.resolve(); // sign-ins run one at a time, or an anonymous cookie could replace that of a link
 
-  constructor(page: AccountPage) {
+  constructor(page: AccountHost) {
     this.#page = page;
     this.#button.addEventListener("click", () => this.open());
     this.show("");
     this.#follow(location.hash);
     // The address follows the view, so it may have changed again since the event.
     window.addEventListener("hashchange", (e) => this.#follow(new URL(e.newURL).hash));
+    window.addEventListener("storage", (e) => {
+      if (e.key !== HOLD_KEY || e.newValue === null) return;
+      const { held, change } = JSON.parse(e.newValue) as { held: boolean; change?: Change };
+      this.#setHeld(held, change);
+    });
   }
 
   setConfig(c: Config): void {
     this.#mayJoin = this.#anonymousAllowed = c.auth === "open" && !c.room;
+    this.#keepsNames = c.auth === "open" && c.keepsNames;
+  }
+
+  /** Whether the player is anonymous, and would keep their tiles under a name. */
+  get mayKeepTiles(): boolean {
+    return this.#keepsNames && isAnonymous(this.#user);
   }
 
   /** Handles a sign-in link, and removes it from the address bar so that nobody shares it by accident. */
@@ -48,7 +81,7 @@ export class Account {
   join(): void {
     if (!this.#mayJoin) return;
     this.#mayJoin = false;
-    this.#queue = this.#queue.then(signInAnonymously).then(this.#page.changed, (err) => {
+    this.#queue = this.#queue.then(signInAnonymously).then(() => this.#page.changed(), (err) => {
       this.#mayJoin = !(err instanceof Refused); // the next connection tries again
     });
   }
@@ -56,15 +89,57 @@ export class Account {
   /** Shows who is signed in; "" for nobody. */
   show(user: string): void {
     if (user !== "") this.#mayJoin = this.#anonymousAllowed;
+    if (user !== this.#user) void this.#setUser(user);
     this.#button.dataset["user"] = user;
-    setText(this.#button, user === "" ? t("account.signIn") : userWords(user));
+    setText(this.#button, user === "" ? t("account.signIn") : userWords(this.#name));
     this.#button.title = user === "" ? "" : isNamed(user) ? t("account.change") : t("account.chooseTitle");
   }
 
+  /** Tells the player that the staff has renamed them. */
+  renamed(former: string, user: string): void {
+    if (isNamed(former)) void this.#setUser(user).then(() => this.#page.toast(t("account.renamed", { user: this.#name })));
+  }
+
+  async #setUser(user: string): Promise<void> {
+    this.#user = this.#name = user;
+    const name = await fetchWholeName(user);
+    if (user !== this.#user) return;
+    this.#name = name;
+    this.show(user);
+  }
+
+  /**
+   * The server closes the user's sessions before its answer arrives. A tab that reconnected then would send the old cookie, and the
+   * refusal would delete the new one. So all tabs of this browser stay disconnected until the answer is in.
+   */
+  async #disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T> {
+    const setHeldInAllTabs = (held: boolean, change?: Change) => {
+      saveObject(HOLD_KEY, { held, change, atMs: Date.now() }); // only a new value fires the event
+      this.#setHeld(held, change);
+    };
+    setHeldInAllTabs(true);
+    try {
+      const answer = await request();
+      setHeldInAllTabs(false, change);
+      return answer;
+    } catch (err) {
+      setHeldInAllTabs(false);
+      throw err;
+    }
+  }
+
+  #setHeld(held: boolean, change?: Change): void {
+    clearTimeout(this.#holdTimer);
+    if (!held) return this.#page.changed(change);
+    this.#page.hold();
+    this.#holdTimer = window.setTimeout(() => this.#page.changed(), HOLD_MS_MAX);
+  }
+
   open(hash = ""): void {
+    const page: AccountPage = { ...this.#page, disconnected: (request, change) => this.#disconnected(request, change) };
     this.#queue = this.#queue
       .then(() => loadFeature("account"))
-      .then((feature) => feature.open(this.#page, hash))
+      .then((feature) => feature.open(page, hash))
       .catch((err) => this.#page.toast(err instanceof Refused ? err.message : t("error.unreachable")));
   }
 }

@@ -38,6 +38,12 @@ export class ArmedTile {
     });
   }
 
+  /** Cancels the waiting tile, and removes the one that an earlier visit has stored. */
+  forget(): void {
+    this.#page.session.disarm();
+    saveObject(KEY, {});
+  }
+
   frame(): void {
     pointAt(this.#callout, this.#page.stage, this.#page.stage.renderer.scene.armed);
   }

@@ -55,7 +55,7 @@ export interface MyTilesCard {
 }
 
 /** What the page can offer a player in a banner. */
-export type Offer = "notify" | "install" | "homeScreen";
+export type Offer = "name" | "notify" | "install" | "homeScreen";
 
 /** The templates of a player, and their panels. */
 export interface TemplateTools {

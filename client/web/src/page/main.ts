@@ -13,6 +13,7 @@ import { fetchConfig } from "./base/api.ts";
 import { element, translate } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
+import { isErased } from "./base/names.ts";
 import { loadPrefs, type Prefs } from "./base/prefs.ts";
 import { Presence, watch } from "./base/presence.ts";
 import { UI } from "./base/ui.ts";
@@ -52,9 +53,15 @@ class Page {
   readonly #userHistory: UserHistory;
   readonly #moderation: Moderation;
   readonly #account = new Account({
-    changed: () => {
+    changed: (change) => {
+      if (change === "named") this.#session.expectRename();
+      if (change === "erased") this.#forgetUser();
       this.#moderation.show(""); // the role may change while the name stays
       this.#session.connect();
+    },
+    hold: () => {
+      this.#session.hold();
+      this.#showUser();
     },
     toast: (text) => this.#ui.toast(text),
   });
@@ -166,6 +173,8 @@ class Page {
         return this.#onSettings(event.settings);
       case "me":
         return this.#showUser();
+      case "renamed":
+        return this.#onRenamed(event.former);
       case "online":
         this.#onlineRequest++; // the reply to a pending config request is now stale
         this.#ui.setOnline(event.people);
@@ -179,7 +188,7 @@ class Page {
         const { x, y, colour } = event.tile;
         this.#nextStep.placed();
         this.#visits.placed();
-        this.#actions.offers.placed(this.#session.settings?.cooldownMs ?? 0);
+        this.#actions.offers.placed(this.#session.settings?.cooldownMs ?? 0, event.turn, this.#account.mayKeepTiles ? () => this.#account.open() : null);
         return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
       }
       case "refused":
@@ -253,11 +262,25 @@ class Page {
   }
 
   #showUser(): void {
-    const { state, user } = this.#session;
+    const { state, user, held } = this.#session;
     this.#account.show(user);
-    this.#moderation.show(user);
+    this.#moderation.show(held ? "" : user); // the desk's requests would carry the cookie that is ending
     if (user === "" && isConnected(state)) this.#account.join();
     this.#countdowns.show();
+  }
+
+  #onRenamed(former: string): void {
+    if (isErased(this.#session.user)) return this.#forgetUser(); // a provider or a proxy keeps an erased user signed in
+    this.#visits.renamed(former);
+    this.#account.renamed(former, this.#session.user);
+  }
+
+  /** The user was erased. Their name leaves the browser's storage and the open cards. */
+  #forgetUser(): void {
+    this.#visits.forget();
+    this.#armedTile.forget();
+    this.#userHistory.close();
+    this.#placing.select(null);
   }
 
   #showPending(): void {

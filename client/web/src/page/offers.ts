@@ -1,10 +1,12 @@
-// Offers notifications and installing the page once each, right after a tile, when the player has to wait anyway.
+// Offers a name, notifications and installing the page once each, right after a tile, when the player has to wait anyway.
 
 import { usesTouch } from "./board/input.ts";
 import { loadFeature, type Offer } from "./features.ts";
 
 /** Nobody leaves the page during a shorter cooldown. */
 const NOTIFY_COOLDOWN_MS_MIN = 60_000;
+/** An anonymous player's tiles, in all visits, after which a name is worth having. */
+const NAME_TILES_MIN = 3;
 /** Tiles in one visit that show that the player is staying. */
 const INSTALL_TILES_MIN = 3;
 
@@ -26,10 +28,12 @@ export class Offers {
     window.addEventListener("appinstalled", () => (this.#install = null));
   }
 
-  /** Call this after each of the player's tiles. */
-  placed(cooldownMs: number): void {
+  /** Call this after each of the player's tiles. turn counts their tiles from 1. chooseName is null unless a name would keep them. */
+  placed(cooldownMs: number, turn: number, chooseName: (() => void) | null): void {
     this.#tiles++;
-    if (document.hidden || window.top !== window || !isSecureContext) return;
+    if (document.hidden) return;
+    if (chooseName !== null && turn >= NAME_TILES_MIN && offerOnce("name", chooseName)) return;
+    if (window.top !== window || !isSecureContext) return;
     // Phones and tablets suspend a hidden page within a minute, so it could not send the notification.
     const mayNotify = !usesTouch() && cooldownMs >= NOTIFY_COOLDOWN_MS_MIN && window.Notification?.permission === "default";
     if (mayNotify && offerOnce("notify", this.#enableNotifications)) return;

@@ -59,6 +59,19 @@ export class Visits {
     this.card?.close();
   }
 
+  /** The same player has another name. Call this before update. */
+  renamed(former: string): void {
+    this.#user = this.#host.session.user;
+    const last = lastVisit();
+    if (last.user === former) saveObject(KEY, { ...last, user: this.#user });
+  }
+
+  /** Removes what the browser has stored about the player. */
+  forget(): void {
+    saveObject(KEY, {});
+    this.card?.close();
+  }
+
   #leave(): void {
     if (this.#present && lastVisit().user === this.#user) this.#record();
     this.#present = false;

@@ -21,9 +21,18 @@ export function close(): void {
   dialog.close();
 }
 
-/** Shows a step. With submit, it gets a button that runs it. */
-export function show(step: { title?: string; text: string; parts: Part[]; actions?: Part[]; submit?: false | (() => Promise<void>) }): void {
-  const { title = t("account.signIn"), text, parts, actions = [], submit = false } = step;
+interface Step {
+  readonly title?: string;
+  readonly text: string;
+  readonly parts: Part[];
+  readonly actions?: Part[];
+  /** Adds a button that runs it. */
+  readonly submit?: false | (() => Promise<void>);
+  /** Makes the first button go back instead of closing the dialog. */
+  readonly back?: () => void;
+}
+
+export function show({ title = t("account.signIn"), text, parts, actions = [], submit = false, back }: Step): void {
   const present = (list: Part[]) => list.filter((part) => part !== false);
   const form = h("form", {},
     h("h2", { id: "account-title" }, title),
@@ -31,7 +40,7 @@ export function show(step: { title?: string; text: string; parts: Part[]; action
     ...present(parts),
     error,
     h("div", { class: "actions" }, ...present([
-      h("button", { type: "button", id: "account-cancel", click: close }, t("account.close")),
+      h("button", { type: "button", id: "account-cancel", click: back ?? close }, t(back ? "account.back" : "account.close")),
       ...actions,
       submit && h("button", { id: "sign-in-submit", class: "primary" }, t("account.signIn")),
     ])));
@@ -63,14 +72,27 @@ async function attempt(action: () => Promise<void>): Promise<void> {
   }
 }
 
+/** Asks before an action that cannot be undone. The focus starts on Back. */
+export function confirm(label: string, texts: string[], back: () => void, action: () => Promise<void>): void {
+  const yes = button("account-confirm", label, action);
+  yes.className = "primary";
+  const [text = "", ...more] = texts;
+  show({ title: t("account.question", { action: label }), text, parts: more.map((line) => h("p", {}, line)), actions: [yes], back });
+}
+
+/** Reports whether a request has failed in the server's store, so that it may have taken effect. */
+export const unsaved = (err: Refused) => err.code === "store" || err.code === "outcome_unknown";
+
 export function errorWords(err: unknown): string {
   if (!(err instanceof Refused)) return t("error.unreachable");
-  if (err.code === "store" || err.code === "outcome_unknown") return t("account.unsaved");
+  if (unsaved(err)) return t("account.unsaved");
+  if (err.similar) return t("account.similar");
   return err.code === "name_taken" ? t("account.taken") : err.code === "room" ? t("account.wrongRoom") : err.message;
 }
 
 export function button(id: string, text: string, action: () => Promise<void>): HTMLButtonElement {
-  return h("button", { type: "button", id, click: () => void attempt(action) }, text);
+  // The second half of a double click would hit whatever the first half brought up.
+  return h("button", { type: "button", id, click: (e) => void ((e as MouseEvent).detail > 1 || attempt(action)) }, text);
 }
 
 /** A labelled text field. */
@@ -80,9 +102,9 @@ export function field(id: string, label: string, attributes: Record<string, stri
 }
 
 /** The player's own link. It stays hidden until they ask, because their screen may be on a stream. */
-export function linkPanel(link: string): HTMLElement {
-  const shown = h("div", { role: "status" });
+export function linkPanel(link: string, revealed = false): HTMLElement {
   const text = field("my-link", t("account.myLink"), { value: link, readonly: true });
+  const shown = h("div", { role: "status" }, revealed ? text.row : "");
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(link);

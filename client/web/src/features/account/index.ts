@@ -1,9 +1,10 @@
 // Signing in and out: by a chosen name, a personal link, a room code, or an account at a provider.
 
-import { addTexts, h, Refused, t, url } from "../../app.js";
-import type { AccountPage } from "../../page/account.ts";
-import { button, close, errorWords, field, linkPanel, show, showError } from "./dialog.ts";
+import { addTexts, h, Refused, t, url, userWords } from "../../app.js";
+import type { AccountPage, Change } from "../../page/account.ts";
+import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
+import { isExternal, ownAccountButtons } from "./own-account.ts";
 import { fetchState, post, roomCode, setRoomCode, type State } from "./server.ts";
 import texts from "./texts.json";
 
@@ -30,7 +31,8 @@ export async function open(page: AccountPage, hash: string): Promise<void> {
   }
 }
 
-const nameField = (value = "", label = t("account.name")) => field("name", label, { value, maxlength: 48, autocomplete: "nickname" });
+/** The server checks a name's length. maxlength counts UTF-16 units, so it would cut some valid names. */
+const nameField = (value = "", label = t("account.name")) => field("name", label, { value, autocomplete: "nickname" });
 
 function roomField(needed: boolean): HTMLElement {
   const { input, row } = field("room-code", t("account.room"), { value: roomCode(), autocapitalize: "characters" });
@@ -40,10 +42,12 @@ function roomField(needed: boolean): HTMLElement {
 }
 
 const refusedAs = (err: unknown, code: string) => err instanceof Refused && err.code === code;
+const nameOf = (who: Pick<State, "user" | "display_name">) => userWords(who.display_name ?? who.user);
 
 class Steps {
   readonly #page: AccountPage;
   readonly #state: State;
+  #entered = false; // this dialog has got an anonymous identity
 
   constructor(page: AccountPage, state: State) {
     this.#page = page;
@@ -64,33 +68,47 @@ class Steps {
     const { auth, user, link, room = false, keep_names } = this.#state;
     const name = nameField("", t("account.otherName"));
     const unclaimed = auth === "open" && link === "";
-    const external = auth === "jwt" || auth === "proxy";
     if (unclaimed && keep_names) return this.#chooseName(user);
     show({
-      title: t("account.youAre", { user }),
+      title: t("account.youAre", { user: nameOf(this.#state) }),
       text: link !== "" ? t(auth === "accounts" ? "account.linkOfAccount" : "account.link") : "",
-      parts: [link !== "" && linkPanel(link), unclaimed && name.row, unclaimed && roomField(room)],
-      actions: [external ? this.#elsewhere() : this.#signOut()],
+      parts: [link !== "" && linkPanel(link), unclaimed && name.row, unclaimed && roomField(room), this.#ownAccount()],
+      actions: [isExternal(this.#state) ? this.#elsewhere() : this.#signOut()],
       submit: unclaimed && (() => this.#takeName(name.value())),
     });
   }
 
   /** current is a name that the player uses without owning it yet. */
   #chooseName(current = ""): void {
-    const { user, room = false, keep_names } = this.#state;
+    const { user, anonymous, room = false, keep_names } = this.#state;
     const outside = room && user === "";
     const name = nameField(current, t(outside ? "account.nameOptional" : "account.name"));
+    const text = t(outside ? "account.byRoom" : keep_names ? "account.chooseOwn" : "account.choose");
     show({
-      text: t(outside ? "account.byRoom" : keep_names ? "account.chooseOwn" : "account.choose"),
-      parts: outside ? [roomField(true), name.row] : [name.row, roomField(false)],
+      text: anonymous && keep_names ? `${text} ${t("account.keepTiles")}` : text,
+      parts: outside ? [roomField(true), name.row] : [name.row, roomField(false), this.#ownAccount()],
       actions: [current !== "" && this.#signOut()],
-      submit: async () => void (await (outside && name.value() === "" ? this.#send("anonymous") : this.#takeName(name.value()))),
+      submit: () => (outside ? this.#enterAs(name.value()) : this.#takeName(name.value())),
     });
+  }
+
+  /** Enters the room anonymously, and then takes the name. If that answer is lost, the anonymous cookie proves whose name it is. */
+  async #enterAs(name: string): Promise<void> {
+    if (name === "") return this.#send("anonymous");
+    if (!this.#entered) await post("anonymous"); // asking again would replace that proof
+    this.#entered = true;
+    try {
+      await this.#takeName(name);
+    } catch (err) {
+      if (err instanceof Refused && err.code !== "" && !unsaved(err)) this.#page.changed(); // the name was refused, but the player is in
+      throw err;
+    }
   }
 
   async #takeName(name: string): Promise<void> {
     if (name === "") return showError(t("account.missing"));
-    await this.#send(`../login/${encodeURIComponent(name)}%20`); // the server drops the space, which keeps ".." a name
+    const change = this.#state.anonymous && this.#state.keep_names ? "named" : undefined;
+    await this.#send(`../login/${encodeURIComponent(name)}%20`, {}, change); // the server drops the space, which keeps ".." a name
   }
 
   #pasteInvite(): void {
@@ -101,9 +119,9 @@ class Steps {
 
   /** On an open board, the cookie may be the only proof of a name. So a link replaces it only after the player agrees. */
   async followInvite(invite: string): Promise<void> {
-    const { auth, user, link } = this.#state;
+    const { auth, link } = this.#state;
     if (auth !== "open" || link === "" || link.endsWith(`=${invite}`)) return this.#useInvite(invite);
-    show({ text: t("account.switch", { user }), parts: [linkPanel(link)], submit: () => this.#useInvite(invite) });
+    show({ text: t("account.switch", { user: nameOf(this.#state) }), parts: [linkPanel(link)], submit: () => this.#useInvite(invite) });
   }
 
   async #useInvite(invite: string): Promise<void> {
@@ -162,21 +180,25 @@ class Steps {
     return /^https?:\/\//.test(href) && h("a", { id: "sign-in-elsewhere", class: "primary", href }, t("account.signIn"));
   }
 
+  #ownAccount(): Part {
+    return ownAccountButtons(this.#page, this.#state, () => this.start());
+  }
+
   #signOut(): HTMLElement {
     return button("sign-out", t("account.signOut"), () => this.#send("../logout"));
   }
 
   async #welcome(path: string, body: object): Promise<void> {
-    const { user } = await this.#send<{ user: string }>(path, body);
-    this.#page.toast(t("account.welcome", { user }));
+    const who = await this.#send<{ user: string; display_name?: string }>(path, body);
+    this.#page.toast(t("account.welcome", { user: nameOf(who) }));
   }
 
   /** Sends a request that changes who is signed in. */
-  async #send<Answer = void>(path: string, body: object = {}): Promise<Answer> {
+  async #send<Answer = void>(path: string, body: object = {}, change?: Change): Promise<Answer> {
     try {
       const answer = await post<Answer>(path, body);
       close();
-      this.#page.changed();
+      this.#page.changed(change);
       return answer;
     } catch (err) {
       if (refusedAs(err, "room")) document.getElementById("room-code")?.parentElement?.removeAttribute("hidden");

@@ -14,6 +14,7 @@ export interface State {
   readonly room?: boolean;
   readonly keep_names?: boolean;
   readonly user: string; // "" for nobody
+  readonly display_name?: string; // the whole name, if user is only its beginning
   readonly anonymous: boolean;
   readonly link: string; // the personal link; "" unless the user owns the name
 }
@@ -51,9 +52,12 @@ export async function post<Answer>(path: string, body: object = {}): Promise<Ans
 
 /** Fetches the state each time, because the host can change the rules while the page is open. */
 export async function fetchState(): Promise<State> {
-  const [config, who] = await Promise.all([fetch(url("config"), { cache: "no-cache" }), post<Pick<State, "user" | "anonymous" | "link">>("link")]);
+  const [config, who] = await Promise.all([fetch(url("config"), { cache: "no-cache" }), post<Pick<State, "user" | "display_name" | "anonymous" | "link">>("link")]);
   if (!config.ok) throw await problem(config);
-  // The server may not know the address by which this browser reaches it.
-  const link = who.link === "" ? "" : new URL(`./${new URL(who.link).hash}`, document.baseURI).href;
-  return { ...((await config.json()) as State), ...who, link };
+  return { ...((await config.json()) as State), ...who, link: who.link && localLink(who.link) };
+}
+
+/** Gives a link this page's address. The server may not know the address by which this browser reaches it. */
+export function localLink(link: string): string {
+  return new URL(`./${new URL(link).hash}`, document.baseURI).href;
 }

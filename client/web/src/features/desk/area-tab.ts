@@ -6,6 +6,7 @@ import type { Point } from "../../protocol/grid.ts";
 import { pickArea } from "./area-picker.ts";
 import { banText, confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { nameButton } from "./person.ts";
 import { BEGINNING_MS, confirmRollback } from "./rollback.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { duration, field, hint, keyed, list, rectText, row, select, stack, timeText, type Child, type Part } from "./widgets.ts";
@@ -102,7 +103,11 @@ function painterList(desk: Desk, people: readonly Painter[], remembered: Set<str
     const rollback = () => confirmRollback(desk, { users, rect: everywhere.checked ? undefined : rect, since_ms: sinceMs });
     return [
       h("label", { class: "desk-check" }, everywhere, t("desk.everywhere")),
-      row(desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, users)), desk.button(`${t("desk.rollback")} (${users.length})…`, rollback, "main")),
+      row(
+        users.length === 1 ? nameButton(desk, users[0]!) : "",
+        desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, users)),
+        desk.button(`${t("desk.rollback")} (${users.length})…`, rollback, "main"),
+      ),
     ];
   });
   actions.update();

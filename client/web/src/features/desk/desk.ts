@@ -95,6 +95,15 @@ export class Desk {
     return Object.assign(this.button(label, work, variant), { type: "submit" });
   }
 
+  /** A button that explains its effect, and posts a request once the moderator agrees. */
+  confirmButton(label: string, effect: string, path: string, body: object): HTMLButtonElement {
+    const run = async () => {
+      await this.server.send("POST", path, body);
+      this.showNotice("good", t("desk.saved"));
+    };
+    return this.button(`${label}…`, () => this.openStep({ title: question(label), body: [h("p", {}, effect)], action: { label, run } }));
+  }
+
   /** An element that fills itself with an answer of the server, or offers another try. */
   load<T>(path: string, build: (answer: T) => Child[]): HTMLElement {
     const holder = stack(hint(t("desk.loading")));

@@ -1,6 +1,6 @@
 // Showing links to pass on: as text, as a QR code, and as cards to print.
 
-import { h, problem, t, url } from "../../app.js";
+import { h, problem, t, url, userWords } from "../../app.js";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
@@ -86,7 +86,13 @@ export function networkChoice(desk: Desk, onChange = () => {}): Child[] {
   return [field(t("desk.network"), network), hint(t("desk.networkHint"))];
 }
 
-export const inviteName = (invite: Invite) => invite.name || t("desk.unused", { id: invite.id.slice(0, 4) });
+const wholeName = (invite: Invite) => userWords(invite.display_name ?? invite.name ?? "");
+export const inviteName = (invite: Invite) => wholeName(invite) || t("desk.unused", { id: invite.id.slice(0, 4) });
+
+export const linkButton = (desk: Desk, invite: Invite) => (invite.link ? desk.button(t("desk.link"), () => showPersonalLink(desk, invite)) : "");
+
+export const revokeButton = (desk: Desk, invite: Invite) =>
+  desk.confirmButton(t("desk.revoke"), t("desk.revokeEffect", { user: inviteName(invite) }), "invites/revoke", { invites: [invite.id] });
 
 export function showPersonalLink(desk: Desk, invite: Invite): void {
   desk.openStep({ title: inviteName(invite), body: [hint(t("desk.personal")), ...linkView(desk, shareable(desk, invite.link))] });
@@ -96,7 +102,7 @@ export function showPersonalLink(desk: Desk, invite: Invite): void {
 export async function printCards(desk: Desk, invites: readonly Invite[]): Promise<void> {
   const cards = h("div", { id: "desk-cards" });
   for (const invite of invites) {
-    cards.append(h("div", {}, h("p", {}, t("desk.scan")), await qrCode(shareable(desk, invite.link)), h("p", {}, invite.name || invite.id.slice(0, 4))));
+    cards.append(h("div", {}, h("p", {}, t("desk.scan")), await qrCode(shareable(desk, invite.link)), h("p", {}, wholeName(invite) || invite.id.slice(0, 4))));
   }
   // The cards stay in the page, because phones print long after print() has returned.
   document.getElementById("desk-cards")?.remove();

@@ -26,7 +26,7 @@ function logItem(desk: Desk, e: LogEntry): HTMLElement {
     e.ban?.until_ms ? banText(e.ban.until_ms) : "",
     quoted(e.ban?.reason),
     e.why ?? "",
-    `${isolate(e.by)} · ${timeText(e.at_ms)}`,
+    `${isolate(userWords(e.by))} · ${timeText(e.at_ms)}`,
   ];
   return item(title(e), lines, control);
 }

@@ -7,6 +7,7 @@ import type { Desk } from "./desk.ts";
 import { eventTab } from "./event-tab.ts";
 import { logTab } from "./log-tab.ts";
 import { peopleTab } from "./people-tab.ts";
+import { openName } from "./person.ts";
 import { reportsTab } from "./reports-tab.ts";
 import { strip } from "./strip.ts";
 import { hint, type Part } from "./widgets.ts";
@@ -54,6 +55,7 @@ export class Panel {
     this.#cardButtons = [
       this.#cardButton(t("desk.rollback"), (user) => confirmUserRollback(desk, user)),
       this.#cardButton(t("desk.ban"), (user) => confirmBan(desk, [user])),
+      this.#cardButton(t("desk.name"), (user, name) => openName(desk, user, name)),
       Object.assign(desk.button(t("desk.whoPainted"), () => this.#showPainters()), { id: "tile-painters" }),
     ];
     element("account", HTMLElement).before(this.#opener);
@@ -116,15 +118,15 @@ export class Panel {
     if (this.#desk.notice.dataset["tone"] === "good") this.#desk.notice.replaceChildren();
   }
 
-  /** A button on a tile's card that acts on the tile's painter. */
-  #cardButton(label: string, action: (user: string) => void): HTMLElement {
+  /** A button on a tile's card that acts on the tile's painter. name is the whole name, of which user may be only the beginning. */
+  #cardButton(label: string, action: (user: string, name: string) => void): HTMLElement {
     return this.#desk.button(`${label}…`, () => {
       const { placing } = this.#desk.page;
-      const user = placing.placer;
+      const { placer: user, placerName } = placing;
       if (user === "") return;
       placing.select(null);
       this.setOpen(true);
-      action(user);
+      action(user, placerName);
     });
   }
 

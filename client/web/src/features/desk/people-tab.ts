@@ -1,12 +1,14 @@
-// The tab "People": bans, and for hosts who gets in and who moderates.
+// The tab "People": players and bans, and for hosts who gets in and who moderates.
 
 import { h, Refused, t } from "../../app.js";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { bansSection } from "./bans.ts";
 import type { Desk } from "./desk.ts";
-import { guestLinkView, inviteName, networkChoice, printCards, showPersonalLink } from "./links.ts";
+import { guestLinkView, inviteName, linkButton, networkChoice, printCards, revokeButton, showPersonalLink } from "./links.ts";
+import { isMe, nameInput } from "./person.ts";
+import { playersSection } from "./players.ts";
 import { codeOf } from "./server.ts";
-import { duration, durationSelect, field, group, hint, item, list, numberInput, question, row, section, select, type Child, type Part } from "./widgets.ts";
+import { duration, durationSelect, field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
 
 /** The server creates at most this many invites at once. */
 const INVITES_MAX = 250;
@@ -22,15 +24,16 @@ export function peopleTab(desk: Desk): Part {
   const bans = bansSection(desk);
   if (!desk.isHost) {
     bans.element.setAttribute("open", "");
-    return group(bans);
+    return group(playersSection(desk), bans);
   }
   const loaded = <T>(title: string, path: string, build: (desk: Desk, answer: T) => Child[]) =>
     section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], () => desk.revision);
   const only = (modes: string[], part: Part) => (modes.includes(desk.settings.sign_in ?? "open") ? [part] : []);
   return group(
     ...only(["open", "accounts"], loaded<Room>(t("desk.guestLink"), "room", (desk, room) => guestLinkView(desk, room.link))),
+    playersSection(desk),
     loaded(t("desk.moderators"), "moderators", moderators),
-    ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites", invites)),
+    ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites?claims=false", invites)),
     ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
     ...only(["open", "accounts"], section(t("desk.newcomers"), () => duration(desk.settings.newcomer_wait_ms ?? 0), () => newcomers(desk))),
     ...only(["open"], section(t("desk.names"), () => (desk.settings.keep_names ? t("desk.namesKept") : t("desk.namesShared")), () => nameRule(desk))),
@@ -38,27 +41,15 @@ export function peopleTab(desk: Desk): Part {
   );
 }
 
-/** A button that explains its effect, and posts a request once the host agrees. */
-function confirmButton(desk: Desk, label: string, effect: string, path: string, body: object): HTMLElement {
-  const run = async () => {
-    await desk.server.send("POST", path, body);
-    desk.showNotice("good", t("desk.saved"));
-  };
-  return desk.button(`${label}…`, () => desk.openStep({ title: question(label), body: [h("p", {}, effect)], action: { label, run } }));
-}
-
-const linkButton = (desk: Desk, invite: Invite) => (invite.link ? desk.button(t("desk.link"), () => showPersonalLink(desk, invite)) : "");
-
 function moderators(desk: Desk, all: Invite[]): Child[] {
-  const isMe = (name = "") => name.toLowerCase() === desk.page.session.user.toLowerCase();
-  const items = all.filter((m) => m.name).map((m) => item(m.name!, [t(`desk.role.${m.role}`)],
+  const items = all.filter((m) => m.name).map((m) => item(inviteName(m), [t(`desk.role.${m.role}`)],
     linkButton(desk, m),
-    isMe(m.name) ? "" : confirmButton(desk, t("desk.remove"), t("desk.unroleEffect", { user: m.name! }), "moderators", { name: m.name, role: "" }),
+    isMe(desk, m.name) ? "" : desk.confirmButton(t("desk.remove"), t("desk.unroleEffect", { user: inviteName(m) }), "moderators", { name: m.name, role: "" }),
   ));
-  const name = h("input", { required: true, maxlength: 48, autocomplete: "off" });
+  const name = nameInput();
   const role = select(["moderator", "host"].map((r) => [r, t(`desk.role.${r}`)]));
   const add = () => {
-    if (isMe(name.value.trim())) throw new Refused(t("desk.yourself"), "");
+    if (isMe(desk, name.value.trim())) throw new Refused(t("desk.yourself"), "");
     return addModerator(desk, name.value.trim(), role.value);
   };
   const fields = h("div", { class: "desk-inline" }, field(t("desk.name"), name), field(t("desk.roleLabel"), role));
@@ -106,8 +97,7 @@ function invites(desk: Desk, all: Invite[]): Child[] {
   const more = hint(t("desk.moreInvites", { n: LISTED_MAX }));
   const filter = () => {
     const found = valid.filter((i) => inviteName(i).toLowerCase().includes(search.value.toLowerCase()));
-    const revoke = (i: Invite) => confirmButton(desk, t("desk.revoke"), t("desk.revokeEffect", { user: inviteName(i) }), "invites/revoke", { invites: [i.id] });
-    items.replaceChildren(...found.slice(0, LISTED_MAX).map((i) => item(inviteName(i), [], linkButton(desk, i), revoke(i))));
+    items.replaceChildren(...found.slice(0, LISTED_MAX).map((i) => item(inviteName(i), [], linkButton(desk, i), revokeButton(desk, i))));
     more.hidden = found.length <= LISTED_MAX;
   };
   const search = h("input", { type: "search", input: filter });
@@ -123,11 +113,11 @@ function invites(desk: Desk, all: Invite[]): Child[] {
 }
 
 function roomCode(desk: Desk, { code }: Room): Child[] {
-  const remove = code && confirmButton(desk, t("desk.remove"), t("desk.roomOff"), "room", { on: false });
+  const remove = code && desk.confirmButton(t("desk.remove"), t("desk.roomOff"), "room", { on: false });
   return [
     h("p", { class: "desk-code" }, code),
     hint(code ? t("desk.roomOn") : t("desk.roomOff")),
-    row(remove, confirmButton(desk, t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
+    row(remove, desk.confirmButton(t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
   ];
 }
 

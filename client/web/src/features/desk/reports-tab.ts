@@ -5,6 +5,7 @@ import type { Report } from "../../protocol/api.gen.ts";
 import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { nameButton } from "./person.ts";
 import { hint, item, keyed, list, quoted, row, stack, type Part } from "./widgets.ts";
 
 export function reportsTab(desk: Desk): Part {
@@ -47,7 +48,7 @@ function reportItem(desk: Desk, r: Report): HTMLElement {
   return item(
     reasonText(r.reason),
     [t("desk.paintedBy", { at, user: userWords(r.user) }), reported, quoted(r.text), ...laterLines(r)],
-    row(desk.button(t("desk.show"), show, "main"), rollback, ban),
+    row(desk.button(t("desk.show"), show, "main"), rollback, ban, nameButton(desk, r.user)),
     row(desk.button(t("desk.settle"), () => settle("settled")), desk.button(t("desk.nothingWrong"), () => settle("dismissed"))),
   );
 }

@@ -1,6 +1,6 @@
 // The desk's requests, and the summary that it polls.
 
-import { problem, Refused, t, url } from "../../app.js";
+import { problem, Refused, t, url, userWords } from "../../app.js";
 import type { DeskOverview, SettingsRecord } from "../../protocol/api.gen.ts";
 import type { Change } from "./schedule.ts";
 import { conflicts } from "./schedule.ts";
@@ -67,7 +67,7 @@ export class Server {
     try {
       await retryOn("conflict", async () => {
         const current = await this.get<SettingsRecord>("settings");
-        if (conflicts(change, seen, current)) throw new Refused(t("desk.stale", { user: current.by }), "stale");
+        if (conflicts(change, seen, current)) throw new Refused(t("desk.stale", { user: userWords(current.by) }), "stale");
         await this.send("PUT", "settings", { base: current.version, ...change });
       });
     } finally {

@@ -1,6 +1,6 @@
 // The strip at the top of the desk: whether the board is open, what happens next, and Pause.
 
-import { h, leftWords, Refused, t } from "../../app.js";
+import { h, leftWords, Refused, t, userWords } from "../../app.js";
 import type { Desk } from "./desk.ts";
 import { closeNow, MINUTE_MS, nextChange, nextClosing, openNow, planAt } from "./schedule.ts";
 import { messageOf } from "./server.ts";
@@ -29,7 +29,7 @@ function stateOf(desk: Desk): "open" | "paused" | "closed" {
   return desk.settings.paused ? "paused" : "closed";
 }
 
-const stateText = (desk: Desk) => t(`desk.state.${stateOf(desk)}`, { user: desk.server.summary.frozen_by ?? "" });
+const stateText = (desk: Desk) => t(`desk.state.${stateOf(desk)}`, { user: userWords(desk.server.summary.frozen_by ?? "") });
 
 function nextText(desk: Desk): string {
   if (!desk.server.reachable) return t("desk.unreachable");

@@ -1,4 +1,4 @@
-// The banner that offers notifications or installing the page. page/offers.ts decides when.
+// The banner that offers a name, notifications or installing the page. page/offers.ts decides when.
 
 import { addTexts, h, translate } from "../../app.js";
 import type { Offer } from "../../page/features.ts";
@@ -6,10 +6,10 @@ import texts from "./texts.json";
 
 addTexts(texts);
 
-/** "homeScreen" explains installing on iOS, where a page cannot ask for it. */
 /** A banner that the player ignores goes away after this long. */
 const SHOWN_MS = 30_000;
 
+/** "homeScreen" explains installing on iOS, where a page cannot ask for it. */
 export function showOffer(offer: Offer, accept: (() => void) | null): void {
   const close = () => banner.remove();
   const click = () => {

@@ -17,6 +17,7 @@ export interface TileDetails {
   readonly placed: boolean; // false: nobody has
   readonly colour: number;
   readonly user: string;
+  readonly displayName?: string; // the whole name, if user is only its beginning
   readonly atMs: number;
   readonly kind: string; // user, clear, rollback, restore, import
 }
@@ -30,7 +31,7 @@ export async function problem(r: Response): Promise<Refused> {
     // The body is not JSON, so use the status.
   }
   const message = problemWords(p) || t("error.status", { status: String(r.status) });
-  return new Refused(message, typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0));
+  return new Refused(message, typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0), p.similar === true);
 }
 
 /** Sends a request to a route below /api/v1. Throws Refused unless it succeeds. */
@@ -63,6 +64,7 @@ function parseTileDetails(json: Record<string, unknown>): TileDetails {
     placed: json["placed"] === true,
     colour: Number(json["colour"] ?? 0),
     user: String(json["user"] ?? ""),
+    ...(typeof json["display_name"] === "string" && { displayName: json["display_name"] }),
     atMs: Number(json["at_ms"] ?? 0),
     kind: String(json["kind"] ?? "user"),
   };
@@ -78,19 +80,30 @@ export async function fetchOverview(): Promise<ImageBitmap> {
 export interface Config {
   readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
   readonly room: boolean; // newcomers need a room code
+  readonly keepsNames: boolean; // a name has one owner, who keeps the tiles that they placed anonymously
   readonly online: number;
 }
 
 export async function fetchConfig(): Promise<Config> {
   const r = await request("config", { cache: "no-cache" });
   const c = (await r.json()) as Record<string, unknown>;
-  return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, online: Number(c["online"] ?? 0) };
+  return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, keepsNames: c["keep_names"] === true, online: Number(c["online"] ?? 0) };
 }
 
 /** Fetches the reason for the signed-in user's ban, or "" if the moderators gave none. */
 export async function fetchBanReason(): Promise<string> {
   const r = await request("me", { cache: "no-store" });
   return String(((await r.json()) as { reason?: unknown }).reason ?? "");
+}
+
+/** A name that the server has shortened still has at least this many bytes. It cuts at 48, but not within a letter. */
+const SHORTENED_BYTES_MIN = 32;
+
+/** Returns the whole name of the signed-in user, or the given short form if that fails. Most names need no request. */
+export async function fetchWholeName(user: string): Promise<string> {
+  if (new Blob([user]).size < SHORTENED_BYTES_MIN) return user;
+  const me: { user?: string; display_name?: string } = await request("me", { cache: "no-store" }).then((r) => r.json()).catch(() => ({}));
+  return (me.user === user && me.display_name) || user;
 }
 
 /** Fetches a tile's latest placements, newest first. */

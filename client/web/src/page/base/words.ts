@@ -6,6 +6,7 @@ import { Code, CODE_NAMES, type Refusal } from "../../protocol/refusals.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import type { TileDetails } from "./api.ts";
 import { numberText, spoken, t, textOf } from "./i18n.ts";
+import { ANONYMOUS, ERASED, isAnonymous, isErased } from "./names.ts";
 
 /** Describes the connection. boardTime is when an outdated board was last live, or "". onLine is navigator.onLine. */
 export function stateWords(s: SessionState, nowMs: number, boardTime: string, onLine = true): string {
@@ -155,24 +156,22 @@ export function agoWords(ms: number): string {
   return format.format(-Math.round(s / 86400), "day");
 }
 
-/** The name prefix of anonymous users. */
-const ANONYMOUS = "anon-";
-
-/** Returns a user's display name. Anonymous names are shortened. */
+/** Returns a name as people read it: the names that the server gives are translated. Requests need the original. */
 export function userWords(user: string): string {
-  return user.startsWith(ANONYMOUS) ? t("account.anon", { part: user.slice(ANONYMOUS.length, ANONYMOUS.length + 4) }) : user;
+  if (isErased(user)) return t("account.former", { part: user.slice(ERASED.length) });
+  return isAnonymous(user) ? t("account.anon", { part: user.slice(ANONYMOUS.length, ANONYMOUS.length + 4) }) : user;
 }
 
 /** Whether the user has chosen a name. */
 export function isNamed(user: string): boolean {
-  return user !== "" && !user.startsWith(ANONYMOUS);
+  return user !== "" && !isAnonymous(user);
 }
 
 /** Who placed a tile and when. */
 export function tileWords(d: TileDetails, wallMs: number): string {
   if (!d.placed) return t("tile.nobody");
   const known = ["user", "clear", "rollback", "import"].includes(d.kind) ? d.kind : "restore";
-  return t(`tile.${known}`, { user: userWords(d.user), ago: agoWords(wallMs - d.atMs) });
+  return t(`tile.${known}`, { user: userWords(d.displayName ?? d.user), ago: agoWords(wallMs - d.atMs) });
 }
 
 /** The body of an error response (RFC 9457). */
@@ -181,14 +180,15 @@ export interface ProblemDocument {
   readonly detail?: unknown;
   readonly code?: unknown;
   readonly retry_after_ms?: unknown;
+  readonly similar?: unknown;
 }
 
 /**
  * Returns the message for a failed request, or "". Outside English, it translates the code if it can. Otherwise it joins the server's
  * title and detail, leaving out a one-word detail, which is meant for programs.
  */
-export function problemWords({ title, detail, code }: ProblemDocument): string {
-  const translated = spoken() === "en" || typeof code !== "string" ? "" : textOf(`problem.${code}`) || refusalOf(code);
+export function problemWords({ title, detail, code, similar }: ProblemDocument): string {
+  const translated = spoken() === "en" || typeof code !== "string" ? "" : textOf(`problem.${similar ? "similar" : code}`) || refusalOf(code);
   if (translated !== "") return translated;
   const parts = [title, detail].filter((s): s is string => typeof s === "string" && s !== "");
   if (typeof detail === "string" && parts.length === 2 && !detail.trim().includes(" ")) parts.pop();

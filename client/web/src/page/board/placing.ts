@@ -108,6 +108,11 @@ export class Placing {
     return this.#card.placer;
   }
 
+  /** The whole name of that user. */
+  get placerName(): string {
+    return this.#card.placerName;
+  }
+
   get cursor(): Point | null {
     return this.#cursor;
   }

@@ -31,6 +31,7 @@ export class RemoteSession {
   readonly #answers = new Map<number, (a: Answer) => void>();
   #lastCallID = 0;
   #undoUntilMs = 0;
+  #held = false;
   #unloadedChunks: ReadonlySet<number> = new Set();
   #status: Status = {
     state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0, hasBoard: false, divergences: 0, leftMs: null, serverMs: null,
@@ -93,6 +94,11 @@ export class RemoteSession {
     return Math.max(0, this.#undoUntilMs - this.#clock.now());
   }
 
+  /** Whether hold keeps the session parked. */
+  get held(): boolean {
+    return this.#held;
+  }
+
   /** Reports whether a chunk is subscribed and fully loaded. */
   knows(chunk: number): boolean {
     return rectHas(this.board.scope, chunk) && !this.#unloadedChunks.has(chunk);
@@ -102,7 +108,19 @@ export class RemoteSession {
 
   /** Opens a new connection, whatever the state. The page calls this at the start, and after signing in or out. */
   connect(): void {
+    this.#held = false;
     this.#send({ name: "connect" });
+  }
+
+  /** Makes the next Hello count as the same player's, even with another name. */
+  expectRename(): void {
+    this.#send({ name: "expectRename" });
+  }
+
+  /** Parks the session until the next call of connect. Meanwhile, wake does nothing. */
+  hold(): void {
+    this.#held = true;
+    this.park();
   }
 
   /** Replaces the current connection, if any. A socket is slow to notice that the network is gone. */
@@ -125,7 +143,7 @@ export class RemoteSession {
    * monotonic clock may not count.
    */
   wake(sleptMs: number): void {
-    this.#send({ name: "wake", sleptMs });
+    if (!this.#held) this.#send({ name: "wake", sleptMs });
   }
 
   /** Cancels the armed placement. */

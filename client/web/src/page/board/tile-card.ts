@@ -32,6 +32,8 @@ export class TileCard {
   readonly element = element("tile", HTMLElement);
   /** The user who placed the tile; "" if there is none, or while the details load. */
   placer = "";
+  /** The whole name of that user; placer may be only its beginning. */
+  placerName = "";
 
   readonly #chip = element("tile-chip", HTMLElement);
   readonly #title = element("tile-title", HTMLElement);
@@ -51,7 +53,7 @@ export class TileCard {
     this.#palette = palette;
     this.#events = events;
     this.#place.addEventListener("click", () => events.place());
-    this.#userButton.addEventListener("click", () => events.openUser(this.placer));
+    this.#userButton.addEventListener("click", () => events.openUser(this.placerName));
     this.#past.addEventListener("toggle", () => void this.#loadPast());
     element("tile-close", HTMLButtonElement).addEventListener("click", () => events.close());
   }
@@ -90,8 +92,9 @@ export class TileCard {
     this.#reloadTimer ||= window.setTimeout(() => void this.#load(), RELOAD_MS);
   }
 
-  #setDetails(who: string, when = "", placer = ""): void {
+  #setDetails(who: string, when = "", placer = "", placerName = placer): void {
     this.placer = placer;
+    this.placerName = placerName;
     this.element.classList.toggle("no-painter", when !== "" && placer === ""); // placed by a rollback, for example
     setText(this.#who, who);
     this.#who.title = when;
@@ -100,7 +103,7 @@ export class TileCard {
 
   #labelUserButton(): void {
     this.#userButton.hidden = this.placer === "";
-    setText(this.#userButton, this.placer === "" ? "" : t("trail.open", { user: userWords(this.placer) }));
+    setText(this.#userButton, this.placer === "" ? "" : t("trail.open", { user: userWords(this.placerName) }));
   }
 
   async #load(): Promise<void> {
@@ -113,7 +116,8 @@ export class TileCard {
     if (request !== this.#request) return;
     if (details === null) this.#reloadTimer = window.setTimeout(() => void this.#load(), RETRY_MS);
     const who = details === null ? t("tile.away") : tileWords(details, Date.now());
-    this.#setDetails(who, details?.placed ? timeWords(details.atMs) : "", details?.kind === "user" ? details.user : "");
+    const byUser = details?.kind === "user" ? details : null;
+    this.#setDetails(who, details?.placed ? timeWords(details.atMs) : "", byUser?.user, byUser?.displayName);
     const identity = JSON.stringify(details);
     if (identity !== this.#reported) this.#events.loaded(tile, who);
     this.#reported = identity;
