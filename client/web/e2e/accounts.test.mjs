@@ -1,7 +1,7 @@
 // Signing in at a provider on loopback. Run by signin_test.go.
 
 import assert from "node:assert/strict";
-import { checkDialog, signedInAs, waitDialogText } from "./account.mjs";
+import { ask, checkDialog, signedInAs, waitDialogText } from "./account.mjs";
 import { hostAs } from "./desk.mjs";
 import { adminApi, check, DESKTOP, ignoreFaults, open, PHONE, waitReady } from "./harness.mjs";
 
@@ -36,3 +36,15 @@ check("an account keeps its name, and failures at the provider are explained", a
 });
 
 check("an account can host", () => hostAs(desktop, "Ann Lee", { links: true }));
+
+check("an erased account cannot join again, as its confirmation says", async () => {
+  await adminApi("moderators", "POST", { name: "Hedy", role: "host" });
+  await ask(desktop, "#erase-me");
+  await waitDialogText(desktop, "cannot join this board again");
+  await checkDialog(desktop, "erase-account");
+  await desktop.click("#account-confirm");
+  await desktop.click('#account[data-user=""]');
+  await visit(desktop, "oidc", "Yes");
+  await waitDialogText(desktop, "was removed from the board");
+  ignoreFaults(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`));
+});

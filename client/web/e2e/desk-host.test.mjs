@@ -2,10 +2,11 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { SMALL_PHONE, THAI } from "./account.mjs";
 import {
-  checkDesk, checkLayout, closePages, coloursOf, confirmStep, entry, fetchSettings, openWithRole, press, section, tab, waitVisible, withLink,
+  checkDesk, checkLayout, closePages, coloursOf, confirmStep, entry, fetchSettings, lookAt, openWithRole, press, section, tab, waitVisible, withLink,
 } from "./desk.mjs";
-import { adminApi, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite, until } from "./harness.mjs";
+import { adminApi, api, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite, until } from "./harness.mjs";
 import { inEveryLanguage } from "./panels.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
@@ -298,6 +299,90 @@ check("the desk fits the smallest phone in every language", async () => {
     }
   });
   await closePages("Emmy");
+});
+
+check("the host searches the players, replaces a link, revokes it, renames and erases", async () => {
+  const names = Array.from({ length: 50 }, (_, i) => `Guest ${"abcdefghjk"[i % 10]}${"pqstu"[Math.floor(i / 10)]}`);
+  const [thai] = await adminApi("invites", "POST", { names: [THAI, ...names] });
+  const search = (text) => host.getByLabel("Find a player").fill(text);
+  const listed = (n) => host.waitForFunction((want) => document.querySelectorAll("#desk details[open] li").length === want, n);
+  await tab(host, "people");
+  await Promise.all([host.waitForRequest(/desk\/invites\?claims=false$/), section(host, "Invitations")]);
+  await section(host, "Players");
+  await listed(50);
+  await press(host, "More");
+  await entry(host, "Hedy").waitFor();
+  await checkDesk(host, "players");
+
+  let slow;
+  await host.route("**/desk/people?search=Guest*", (route) => void (slow = route));
+  await search("Guest");
+  await until(() => slow);
+  const { next } = await adminApi("people", "GET");
+  await host.route("**/desk/people?*", (route) => route.fulfill({ json: { people: [], next } }), { times: 1 }); // as on a board of millions
+  await search("Hed");
+  await press(host, "Search further");
+  await listed(1);
+  await Promise.all([host.waitForEvent("requestfinished", (r) => r === slow.request()), slow.continue()]);
+  assert.deepEqual(await host.locator("#desk details[open] li button").allInnerTexts(), ["Rename…"], "only Hedy, who cannot lock herself out");
+
+  await search(THAI.slice(-6));
+  await press(host, "New link…", entry(host, THAI));
+  await waitVisible(host, `The old link of ${THAI}`);
+  await press(host, "New link");
+  assert.notEqual(new URL(await host.getByLabel("Link", { exact: true }).inputValue()).hash, new URL(thai.link).hash);
+  await press(host, "Back");
+  await press(host, "Revoke…", entry(host, THAI));
+  await confirmStep(host);
+  await waitVisible(host, "Access has ended");
+  await press(host, "Rename…", entry(host, THAI));
+  await host.getByLabel("New name").fill("H\u0435dy");
+  await press(host, "Rename");
+  await waitVisible(host, "looks too much like");
+  await checkDesk(host, "rename");
+  await host.getByLabel("New name").fill(`${THAI} 2`);
+  await confirmStep(host);
+  await press(host, "Erase…", entry(host, `${THAI} 2`));
+  await waitVisible(host, `Erase ${THAI} 2?`);
+  await checkDesk(host, "erase");
+  await confirmStep(host);
+  await tab(host, "log");
+  for (const what of ["Replaced the link of", "Renamed a player, now", "Erased a player, now"]) await waitVisible(host, `${what} former player`);
+  ignoreFaults(/409/);
+});
+
+check("a name without an owner is changed at its tile, and erased in the list of painters", async () => {
+  await adminApi("room", "POST", { on: false });
+  await settings({ newcomer_wait_ms: 0 });
+  await placeAs("Blot", 700, 700, 5);
+  const painter = async () => (await api("/api/v1/tiles/700/700")).user;
+  await adminApi("invites", "POST", { names: ["W".repeat(48)] });
+  const page = await openWithRole(SMALL_PHONE, "Lise", "moderator");
+  await tab(page, "people");
+  await section(page, "Players");
+  await page.getByLabel("Find a player").fill("WWW");
+  await page.waitForFunction(() => document.querySelectorAll("#desk details[open] li").length === 1);
+  assert.deepEqual(await entry(page, "WWW").getByRole("button").allInnerTexts(), ["Rename…"]);
+  await checkDesk(page, "players");
+  await lookAt(page, 700, 700, 24);
+  await page.locator("#board").press("i");
+  await waitVisible(page, "Blot", "#tile");
+  await checkDesk(page, "card");
+  await press(page, "Name…", page.locator("#tile"));
+  await page.getByLabel("New name").fill("Dot");
+  assert.equal(await page.getByRole("button", { name: "Erase…" }).count(), 0);
+  await checkDesk(page, "rename");
+  await confirmStep(page);
+  assert.equal(await painter(), "Dot");
+  await closePages("Lise");
+
+  await tab(host, "area");
+  await entry(host, "Dot").getByRole("checkbox").check();
+  await checkDesk(host, "painter");
+  await press(host, "Name…");
+  await press(host, "Erase…");
+  await confirmStep(host);
+  assert.match(await painter(), /^former player /);
 });
 
 check("an edge says where to get a backup and, while the store is down, that the board is not paused", async () => {

@@ -1,9 +1,17 @@
-// Names, personal links, the room code and the newcomers' wait on an open board. Run by signin_test.go.
+// Names, personal links, renaming, erasure, the room code and the newcomers' wait on an open board. Run by signin_test.go.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { checkDialog, signedInAs, submit, waitDialogText } from "./account.mjs";
-import { adminApi, check, DESKTOP, ignoreFaults, open, PHONE, settings, WAIT, WIFI } from "./harness.mjs";
+import { ask, checkDialog, signedInAs, SMALL_PHONE, submit, THAI, waitDialogText } from "./account.mjs";
+import {
+  adminApi, api, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, ignoreFaults, open, PHONE, settings, shot, suite, text, WAIT, waitLive, waitReady, WIFI,
+} from "./harness.mjs";
+import { assertFits, fromMenu, setLanguage, waitExactText } from "./panels.mjs";
+import { waitText } from "./screens.mjs";
+
+const me = (page) => page.evaluate(async () => (await fetch("api/v1/me")).json());
+const stored = (page) => page.evaluate(() => JSON.stringify(localStorage));
+let player;
 
 check("a name belongs to its first taker, on a second device too, and the host keeps it", async () => {
   const desktop = await open({ ...DESKTOP, ...WIFI }, "Ann");
@@ -19,7 +27,7 @@ check("a name belongs to its first taker, on a second device too, and the host k
   const phone = await open({ ...PHONE, ...WIFI, colorScheme: "dark" }, "");
   await phone.click("#account");
   await submit(phone, "#name", "\u0410nn");
-  await waitDialogText(phone, "one that looks like it");
+  await waitDialogText(phone, "looks too much like somebody else’s");
   await checkDialog(phone, "name-taken");
   await phone.goto(link);
   await signedInAs(phone, "Ann");
@@ -30,9 +38,119 @@ check("a name belongs to its first taker, on a second device too, and the host k
   await phone.click("#sign-in-submit");
   await submit(phone, "#name", "Ann");
   await phone.getByRole("button", { name: /^Desk/ }).first().waitFor(WAIT);
-  assert.equal(await phone.evaluate(async () => (await (await fetch("api/v1/me")).json()).role), "host");
+  assert.equal((await me(phone)).role, "host");
+  await setLanguage(phone, "de");
+  await ask(phone, "#erase-me");
+  await phone.click("#account-confirm");
+  await waitDialogText(phone, "Du bist der einzige Gastgeber");
+  await waitLive(phone);
   await phone.context().close();
   ignoreFaults(/status of (401|409|422)|WebSocket/);
+});
+
+check("after three tiles a name is offered, and it keeps the tiles, the cooldown and the waiting tile", async () => {
+  await settings({ cooldown_ms: 0 });
+  player = suite.pages.player = await open({ ...SMALL_PHONE, ...WIFI }, "", undefined, "#300,300,24");
+  await waitReady(player);
+  await player.locator("#board").press("6");
+  const placeNext = async () => {
+    await player.locator("#board").press("ArrowRight");
+    await player.keyboard.press("Enter");
+  };
+  for (const last of [false, false, true]) {
+    assert.ok(await player.isHidden("#offer"));
+    if (last) await settings({ cooldown_ms: COOLDOWN_MS });
+    await player.evaluate(() => (window.pending_.length = 0));
+    await placeNext();
+    await player.waitForFunction(() => window.pending_.includes("1") && window.pending_.at(-1) === "0", null, WAIT);
+  }
+  await waitText(player, "#offer", "Your tiles stay yours");
+  await assertNoOverlap(player, "the offer of a name");
+  await checkDialog(player, "name-offer");
+  await placeNext();
+  await waitText(player, "#timer-text", "Places in");
+  await player.tap("#offer-accept");
+  await waitDialogText(player, "Your tiles stay yours");
+  await checkDialog(player, "anonymous");
+  await submit(player, "#name", THAI);
+  await waitExactText(player, "#account", THAI);
+  await waitLive(player);
+  assert.match(await text(player, "#timer-text"), /^Places in/);
+  assert.equal(await player.evaluate(() => JSON.parse(localStorage["placed.visit"]).user), (await me(player)).user);
+  await fromMenu(player, "#mine-open");
+  await player.waitForFunction(() => document.querySelectorAll("#mine li").length === 3, null, WAIT);
+  await player.click("#mine .close");
+});
+
+check("a renamed player is told, and keeps the waiting tile", async () => {
+  const name = "\u{20BB7}".repeat(48); // the longest name, with 96 UTF-16 units
+  await adminApi("people/rename", "POST", { user: THAI, name });
+  await waitText(player, "#toasts", `Your name was changed to ${name}.`);
+  await waitLive(player);
+  assert.match(await text(player, "#timer-text"), /^Places in/);
+  await player.click("#disarm");
+  await player.locator("#board").press("ArrowLeft");
+  await player.keyboard.press("i");
+  await waitText(player, "#tile-who", name);
+  await assertNoOverlap(player, "a long name on a card");
+  await shot(player, "long-name-card");
+  await player.click("#tile-whose");
+  await player.waitForFunction(() => document.querySelectorAll("#trail-list li").length === 3, null, WAIT);
+  assert.equal(await text(player, "#trail-title"), `Tiles of ${name}`);
+  await assertFits(player, "#trail");
+  await player.click("#account");
+  await waitDialogText(player, `You are ${name}`);
+  await assertFits(player, "#account-dialog");
+  await checkDialog(player, "long-name");
+  await player.keyboard.press("Escape");
+  await adminApi("people/rename", "POST", { user: name, name: "Somchai" });
+  await signedInAs(player, "Somchai");
+});
+
+check("a new link ends the old one, and no tab reconnects before the new cookie is in", async () => {
+  const { link } = await player.evaluate(async () => (await fetch("api/v1/link", { method: "POST" })).json());
+  const otherTab = await player.context().newPage();
+  await otherTab.goto(WIFI.url, WAIT);
+  await signedInAs(otherTab, "Somchai");
+  await ask(player, "#replace-link");
+  await checkDialog(player, "replace-link");
+  await player.route("**/link/replace", async (route) => {
+    for (const tab of [player, otherTab]) await tab.waitForSelector('#status[data-state="parked"]', WAIT);
+    await route.continue();
+  });
+  await player.press("#account-confirm", "Enter");
+  await waitDialogText(player, "The old link no longer works");
+  await checkDialog(player, "new-link");
+  for (const tab of [player, otherTab]) await waitLive(tab);
+  assert.equal((await me(otherTab)).user, "Somchai");
+  await otherTab.close();
+  const use = (invite) => api("/api/v1/invite", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ invite }) });
+  await assert.rejects(use(link), /403/);
+  assert.equal((await use(await player.inputValue("#my-link"))).user, "Somchai");
+  await player.keyboard.press("Escape");
+});
+
+check("an erased player leaves nothing in the browser, and their tiles show a former player", async () => {
+  assert.match(await stored(player), /Somchai/);
+  await setLanguage(player, "fr");
+  await ask(player, "#erase-me");
+  await waitDialogText(player, "irréversible");
+  await assertFits(player, "#account-dialog");
+  await checkDialog(player, "erase-me");
+  await player.tap("#account-confirm");
+  await signedInAs(player, "anon-");
+  assert.doesNotMatch(await stored(player), /Somchai/);
+  await waitLive(player);
+  await player.locator("#board").press("i");
+  await waitText(player, "#tile-who", /ancien joueur \w{6}/);
+  await player.click("#tile-whose");
+  await player.waitForFunction(() => document.querySelectorAll("#trail-list li").length === 3, null, WAIT);
+  const { user } = await me(player);
+  await ask(player, "#erase-me"); // anonymous players can leave too
+  await player.click("#account-confirm");
+  await player.waitForSelector(`#account[data-user^="anon-"]:not([data-user="${user}"])`, WAIT);
+  await player.context().close();
+  delete suite.pages.player;
 });
 
 check("newcomers need the room code, typed or in a link, and see their wait", async () => {
@@ -47,6 +165,22 @@ check("newcomers need the room code, typed or in a link, and see their wait", as
   const desktop = await open(DESKTOP, "", undefined, new URL(room.link).hash);
   await signedInAs(desktop, "anon-");
   await desktop.waitForSelector('#timer[data-state="waiting"]', WAIT);
+
+  await desktop.context().clearCookies();
+  await desktop.reload(WAIT);
+  await desktop.click("#account");
+  await desktop.fill("#room-code", room.code);
+  // The node gives the name, but the browser gets neither the answer nor its cookie.
+  await desktop.route("**/login/*", async (route) => {
+    const { cookie, origin } = await route.request().allHeaders();
+    await fetch(route.request().url(), { method: "POST", headers: { cookie: cookie ?? "", origin, "Placed-Room": room.code } });
+    await route.abort();
+  }, { times: 1 });
+  await submit(desktop, "#name", "Latecomer");
+  await waitDialogText(desktop, "cannot be reached");
+  assert.equal((await adminApi("people?search=Latecomer", "GET")).people.length, 1);
+  await desktop.click("#sign-in-submit");
+  await signedInAs(desktop, "Latecomer");
   for (const page of [phone, desktop]) await page.context().close();
-  ignoreFaults(/status of 403/);
+  ignoreFaults(/status of 403|ERR_FAILED/);
 });

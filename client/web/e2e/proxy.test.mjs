@@ -1,8 +1,9 @@
 // The page when a proxy or a JWT signs people in. Run by proxy_test.go, which passes the cookie that stands for "grace".
 
 import assert from "node:assert/strict";
-import { hostAs } from "./desk.mjs";
-import { api, check, coords, DESKTOP, open, WAIT } from "./harness.mjs";
+import { ask, signedInAs } from "./account.mjs";
+import { entry, hostAs, section, tab } from "./desk.mjs";
+import { adminApi, api, check, coords, DESKTOP, open, WAIT } from "./harness.mjs";
 
 const { PLACED_PAGE_URL, PLACED_COOKIE } = process.env;
 
@@ -27,5 +28,14 @@ check("a visitor is shown where to sign in, then paints and hosts under the name
   const details = await api(`/api/v1/tiles/${x}/${y}`);
   assert.equal(details.user, "grace");
   await hostAs(page, "grace", { links: false });
+  await tab(page, "people");
+  await section(page, "Players");
+  await entry(page, "Ada").getByRole("button", { name: "Erase…" }).waitFor();
+  assert.deepEqual(await entry(page, "Ada").getByRole("button").allInnerTexts(), ["Rename…", "Erase…"], "there are no links");
+  await adminApi("moderators", "POST", { name: "Hedy", role: "host" });
+  await ask(page, "#erase-me");
+  await page.click("#account-confirm");
+  await signedInAs(page, "former player ");
+  assert.match((await api(`/api/v1/tiles/${x}/${y}`)).user, /^former player /);
   await context.close();
 });

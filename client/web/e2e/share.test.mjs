@@ -99,17 +99,20 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
   await waitExactText(page, "#share-note", /Nothing has changed here/);
 });
 
-check("installing is offered after three tiles, and notifications before a long wait, but not on a phone", async () => {
+check("a name is offered after three tiles, installing after the next, and notifications before a long wait, but not on a phone", async () => {
   await visit("?at=600,600,24");
   await page.evaluate(() => window.dispatchEvent(Object.assign(new Event("beforeinstallprompt"), { prompt: () => (window.prompted_ = true) })));
   await page.keyboard.press("6");
   const place = async (i) => {
-    assert.ok(await page.isHidden("#offer"), `an offer before tile ${i + 1}`);
+    assert.ok(await page.isHidden("#offer"), `an offer before the tile at ${600 + i}`);
     await waitReady(page);
     await page.mouse.click(195 + 24 * i, 422);
     await waitExactText(page, "#spoken", `Placed red at ${600 + i}, 600.`);
   };
   for (const i of [0, 1, 2]) await place(i);
+  await waitExactText(page, "#offer span", /Choose a name/);
+  await page.tap("#offer-close");
+  await place(-1);
   await waitExactText(page, "#offer span", /Install/);
   await page.tap("#offer-accept");
   await page.waitForSelector("#offer", { state: "detached", ...WAIT });
