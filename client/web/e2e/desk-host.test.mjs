@@ -6,11 +6,12 @@ import { SMALL_PHONE, THAI } from "./account.mjs";
 import {
   checkDesk, checkLayout, closePages, coloursOf, confirmStep, entry, fetchSettings, lookAt, openWithRole, press, section, tab, waitVisible, withLink,
 } from "./desk.mjs";
-import { adminApi, api, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, suite, until } from "./harness.mjs";
-import { inEveryLanguage } from "./panels.mjs";
+import { adminApi, api, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, settings, shot, suite, until } from "./harness.mjs";
+import { assertFits, inEveryLanguage } from "./panels.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
 const PHONE_ON_EDGE = { ...PHONE, url: process.env.PLACED_EDGE_URL };
+const texts = JSON.parse(readFileSync("../src/features/desk/texts.json", "utf8"));
 let host, ada;
 
 /** Presses a button that changes the settings, and returns the new ones. */
@@ -271,7 +272,6 @@ check("the host chooses the network of all links, and the choice outlasts a relo
 });
 
 check("the desk fits the smallest phone in every language", async () => {
-  const texts = JSON.parse(readFileSync("../src/features/desk/texts.json", "utf8"));
   await settings({}, { plan_add: [{ at_ms: Date.now() + 86_400_000, patch: { frozen: true } }] }); // the strip gets its third button
   const page = await openWithRole({ ...PHONE, viewport: { width: 320, height: 568 }, locale: "de" }, "Emmy", "host");
   await tab(page, "event");
@@ -368,6 +368,11 @@ check("a name without an owner is changed at its tile, and erased in the list of
   await page.locator("#board").press("i");
   await waitVisible(page, "Blot", "#tile");
   await checkDesk(page, "card");
+  await inEveryLanguage(page, async (language) => {
+    await waitVisible(page, `${texts[language]["desk.ban"]}…`, "#tile");
+    await assertFits(page, "#tile");
+    await shot(page, `card-${language}`);
+  });
   await press(page, "Name…", page.locator("#tile"));
   await page.getByLabel("New name").fill("Dot");
   assert.equal(await page.getByRole("button", { name: "Erase…" }).count(), 0);

@@ -95,9 +95,12 @@ export class Account {
     this.#button.title = user === "" ? "" : isNamed(user) ? t("account.change") : t("account.chooseTitle");
   }
 
-  /** Tells the player that the staff has renamed them. */
-  renamed(former: string, user: string): void {
-    if (isNamed(former)) void this.#setUser(user).then(() => this.#page.toast(t("account.renamed", { user: this.#name })));
+  /** Tells the player that the staff has renamed them. A hidden page waits until it is shown. */
+  async renamed(former: string, user: string): Promise<void> {
+    if (!isNamed(former)) return; // they chose the name themselves
+    await this.#setUser(user);
+    if (document.hidden) await new Promise((shown) => document.addEventListener("visibilitychange", shown, { once: true }));
+    if (user === this.#user) this.#page.toast(t("account.renamed", { user: this.#name }));
   }
 
   async #setUser(user: string): Promise<void> {

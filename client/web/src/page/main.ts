@@ -272,7 +272,7 @@ class Page {
   #onRenamed(former: string): void {
     if (isErased(this.#session.user)) return this.#forgetUser(); // a provider or a proxy keeps an erased user signed in
     this.#visits.renamed(former);
-    this.#account.renamed(former, this.#session.user);
+    void this.#account.renamed(former, this.#session.user);
   }
 
   /** The user was erased. Their name leaves the browser's storage and the open cards. */
