@@ -1,6 +1,7 @@
 package people
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -88,19 +89,37 @@ func (c *carrier) missing(ctx context.Context, p store.Partition, batch []store.
 		if err != nil {
 			return nil, 0, err
 		}
-		if existing != nil {
+		if existing == nil {
+			missing = append(missing, row)
+		}
+		user, isClaim := strings.CutPrefix(row.Key, userPrefix)
+		if !isClaim || bytes.Equal(existing, row.Value) {
 			continue
 		}
-		missing = append(missing, row)
-		user, isClaim := strings.CutPrefix(row.Key, userPrefix)
-		if claim, _ := decodeRecord[claimRecord](row.Value, nil); isClaim && claim != nil && claim.Name != "" {
+		switch claim, _ := decodeRecord[claimRecord](row.Value, nil); {
+		case claim == nil || claim.Name == "":
+		case existing == nil:
 			claims++
-			if err := c.separateClaim(ctx, person{board.UserID(user), claim}); err != nil {
-				return nil, 0, err
-			}
+			err = c.separateClaim(ctx, person{board.UserID(user), claim})
+		default:
+			err = c.to.changeClaim(ctx, board.UserID(user), claim.passOnRestrictions)
+		}
+		if err != nil {
+			return nil, 0, err
 		}
 	}
 	return missing, claims, nil
+}
+
+// passOnRestrictions changes an older copy of the same claim, so that a restore does not make its address a proof again.
+func (c *claimRecord) passOnRestrictions(older *claimRecord) {
+	if older.Link != c.Link {
+		return
+	}
+	older.Reissued = older.Reissued || c.Reissued
+	if c.Address == "" {
+		older.Address = ""
+	}
 }
 
 // separateJournalNames renames the users in events whose names somebody has claimed on the new board.

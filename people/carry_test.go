@@ -67,3 +67,12 @@ func TestTheBackupKeepsANameOfBothBoards(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoreDoesNotReviveAnAddress(t *testing.T) {
+	replaced, backup := mem.NewData(), mem.NewData()
+	old := openInMode(t, replaced, "open")
+	c := board.Claim{ID: "0000000000000001", Name: "bot", Address: "a"}
+	claim(t, openInMode(t, backup, "open"), c, nil)
+	mustUse(t, old, claim(t, old, c, nil).ID, "", "bot")
+	claim(t, restoreOver(t, replaced, backup), board.Claim{Name: "bot", Address: "a"}, board.ErrNameTaken)
+}

@@ -96,6 +96,7 @@ func TestRenameRefusesTakenNames(t *testing.T) {
 		mustUse(t, s, ann.ID, "", name.Short())
 	}
 	rename(t, s, "anon-2", "Anna", board.ErrNameTaken)
+	claim(t, s, board.Claim{User: ann.User, Name: "Anna"}, board.ErrNameTaken) // a stranger's sign-in must not reveal her current name
 }
 
 func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
@@ -118,13 +119,15 @@ func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
 	s = openInMode(t, core, "open")
 	eventually(t, "the next node to blank the rows", func() bool { return !strings.Contains(dumpRows(core), "Slur") })
 	stored := dumpRows(core) + fmt.Sprintf("%s", core.Journal(store.People(), 1))
-	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].key+" {}") {
+	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].key+` {"erased":true}`) {
 		t.Errorf("the store still has:\n%s", stored)
 	}
 	if again := erase(t, s, c.User, nil); again != label || !strings.HasPrefix(string(label), names.ErasedPrefix) || s.RoleOf(c.User) != board.RoleNone {
 		t.Errorf("erased as %q, then as %q, with the role %q", label, again, s.RoleOf(c.User))
 	}
 	useFails(t, s, entry.ID, "", board.ErrEntryRevoked)
+	useFails(t, s, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "Slur", board.ErrNameTaken)
+	claim(t, s, board.Claim{User: c.User, Name: "Slur"}, board.ErrNameTaken)
 	rename(t, s, c.User, "Back", board.ErrRefused)
 	claim(t, s, visitor(1, "Back"), board.ErrRefused)
 	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User}); !errors.Is(err, board.ErrRefused) {
@@ -188,9 +191,31 @@ func TestNamesOfAProvider(t *testing.T) {
 	rename(t, open, "anon-1", "anna", nil)
 	s := openInMode(t, core, "jwt")
 	rename(t, s, "bob", "robert", nil)
-	for name, want := range map[board.UserID]board.UserID{"ann": "anon-1", "anna": "anon-1", "bob": "bob", "robert": "robert", "cy": "cy"} {
-		if got, err := s.UserOfProvider(t.Context(), name); got != want || err != nil {
-			t.Errorf("%s is %q, %v; want %q", name, got, err, want)
+	users := map[board.UserID]bool{}
+	for name, want := range map[board.UserID]board.UserID{"anna": "anon-1", "bob": "bob", "cy": "cy", "ann": "", "robert": ""} {
+		got, err := s.UserOfProvider(t.Context(), name)
+		if err != nil || users[got] || got != want && (want != "" || !names.IsGenerated(got)) {
+			t.Errorf("%s is %q, %v; want %q, or else an anonymous user of its own", name, got, err, want)
+		}
+		users[got] = true
+	}
+}
+
+// A renamed player who has no valid link must be able to get an invite.
+func TestInvitesForRenamedPlayers(t *testing.T) {
+	core := mem.NewData()
+	open := openInMode(t, core, "open")
+	claim(t, open, visitor(1, "ann"), nil)
+	rename(t, open, "anon-1", "Anna", nil)
+	rename(t, open, "bob", "Robert", nil)
+	s := openInMode(t, core, "invite")
+	list := makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Anna", "Robert", "Cy"}})
+	if got := fmt.Sprint(list[0].User, " ", list[1].User, " ", list[2].User); got != "anon-1 bob Cy" {
+		t.Errorf("the invites are for %s", got)
+	}
+	for _, name := range []board.UserID{"Anna", "Robert", "ann", "bob"} {
+		if _, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{name}}); !errors.Is(err, board.ErrNameTaken) {
+			t.Errorf("another invite for %s: %v", name, err)
 		}
 	}
 }

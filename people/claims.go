@@ -47,16 +47,27 @@ func (s *Service) claim(ctx context.Context, c *board.Claim) (board.NameEntry, e
 	if err != nil {
 		return board.NameEntry{}, err
 	}
-	p := person{c.User, record}
+	return s.admit(ctx, c, person{c.User, record})
+}
+
+// admit returns a person's entry if the claim comes from them.
+func (s *Service) admit(ctx context.Context, c *board.Claim, p person) (board.NameEntry, error) {
 	entry, invalid := s.entryOf(p)
-	name := board.Name(c.Name)
-	switch {
-	case read(s, func(reg *Registry) bool { return reg.proves(c, p, time.Now().UnixMilli()) }):
+	sameClaim := p.claim != nil && p.claim.Link == linkID(c.User, c.ID)
+	switch read(s, func(reg *Registry) proof { return reg.proofOf(c, p, time.Now().UnixMilli()) }) {
+	case byAddress:
+		if err := s.changeClaim(ctx, p.user, func(record *claimRecord) { record.Reissued = true }); err != nil {
+			return board.NameEntry{}, err
+		}
 		return entry, invalid
-	case hasName(entry.FullName(), name) || c.User == name.Short() || record != nil && hasName(record.Name, name):
-		return board.NameEntry{}, takenError(name, "")
+	case bySecret:
+		return entry, invalid
+	case noProof:
 	}
-	return board.NameEntry{}, fmt.Errorf("%w: you have already chosen the name %q", board.ErrRefused, entry.FullName())
+	if sameClaim && p.claim.Name != board.Name(c.Name) { // anybody else must not learn what the owner of a former name is called now
+		return board.NameEntry{}, fmt.Errorf("%w: you have already chosen the name %q", board.ErrRefused, entry.FullName())
+	}
+	return board.NameEntry{}, takenError(board.Name(c.Name), "")
 }
 
 // writeClaim reserves the name and inserts the user's row. It returns that row, which is another claim's if that was faster.
@@ -114,22 +125,31 @@ func (reg *Registry) hasEntryOrErased(user board.UserID) bool {
 	return reg.byUser[user] != nil || reg.names.isErased(user)
 }
 
-// proves reports whether a claim comes from the person who has the user's entry.
-func (reg *Registry) proves(c *board.Claim, p person, nowMs int64) bool {
+// proof says how a claim shows that it comes from the person who has an entry.
+type proof uint8
+
+const (
+	noProof   proof = iota
+	bySecret        // a password, an account, or the ID of the claim that made the entry
+	byAddress       // other people may share it
+)
+
+func (reg *Registry) proofOf(c *board.Claim, p person, nowMs int64) proof {
 	entry := reg.entryOf(p)
 	switch {
 	case entry == nil:
-		return false
+		return noProof
 	case c.Password != "" && subtle.ConstantTimeCompare([]byte(reg.passwordHash(p, entry)), []byte(c.Password)) == 1:
-		return true
-	case p.claim == nil || reg.byUser[p.user] != nil: // the proofs below are too weak for a role, and end with a new link
-		return false
-	case c.Account != "":
-		return p.claim.Account == accountKey(c.Account).key
+		return bySecret
+	case p.claim == nil || reg.byUser[p.user] != nil: // after a role, a revocation or a new link, the proofs below no longer count
+		return noProof
+	case c.Account != "" && p.claim.Account == accountKey(c.Account).key,
+		entry.ID == linkID(c.User, c.ID) && p.claim.Name == board.Name(c.Name) && nowMs <= entry.UsedMs+claimRetryMs:
+		return bySecret
 	case c.Address != "" && p.claim.Address == c.Address:
-		return true
+		return byAddress
 	}
-	return entry.ID == linkID(c.User, c.ID) && p.claim.Name == board.Name(c.Name) && nowMs <= entry.UsedMs+claimRetryMs
+	return noProof
 }
 
 // passwordHash returns the hash of the password with which an entry was claimed, or "".

@@ -146,8 +146,10 @@ func TestProgramsGetTheirNamesAtTheirAddress(t *testing.T) {
 	claim(t, s, visitor(2, "Ann"), nil)
 	claim(t, s, board.Claim{Name: "guarded", Address: "a", Password: "hash"}, nil)
 	mustUse(t, s, n1.ID, "", "n1")
-	setRole(t, s, board.RoleRequest{Name: "nl", Role: board.RoleModerator, Existing: true}, nil)
-	for _, name := range []board.UserID{"Ann", "guarded", "n1", "nl"} { // a browser's, with a password, opened by its link, with a role
+	claim(t, s, board.Claim{Name: "helper", Address: "a"}, nil)
+	setRole(t, s, board.RoleRequest{Name: "helper", Role: board.RoleModerator, Existing: true}, nil)
+	setRole(t, s, board.RoleRequest{Name: "nl", Role: board.RoleModerator, Existing: true}, board.ErrRefused) // a stranger may have its second token
+	for _, name := range []board.UserID{"Ann", "guarded", "n1", "helper"} {                                   // a browser's, with a password, opened by its link, with a role
 		claim(t, s, board.Claim{Name: name, Address: "a"}, board.ErrNameTaken)
 	}
 }

@@ -108,7 +108,7 @@ func (c *claimRecord) blanked() claimRecord {
 	return claimRecord{Link: c.Link, SignIn: c.SignIn, AtMs: c.AtMs, UsedMs: c.UsedMs}
 }
 
-// dropHolder gives a name's row the zero holder, if it is the user's.
+// dropHolder removes a user from a name's row, if it is theirs.
 func (s *Service) dropHolder(ctx context.Context, key rowKey, user board.UserID) error {
 	if _, err := s.rows.load(ctx, key); err != nil { // the cache may remember the row as missing
 		return err
@@ -117,7 +117,7 @@ func (s *Service) dropHolder(ctx context.Context, key rowKey, user board.UserID)
 		if held, _ := decodeRecord[holder](current, nil); held == nil || held.User != user {
 			return nil
 		}
-		return encodeRecord(holder{})
+		return encodeRecord(holder{Erased: true})
 	})
 	return err
 }

@@ -37,12 +37,15 @@ func (reg *Registry) createInvites(e event, nowMs int64) (*event, error) {
 		return nil, err
 	}
 	requested := names.NewIndex()
-	for _, name := range e.Names {
+	for i, name := range e.Names {
 		if like := requested.Like(name); len(like) > 0 {
 			return nil, takenError(name, like[0])
 		}
 		requested.Add(name)
-		if err := reg.names.checkFree(name, func(user board.UserID, theirs board.Name) bool { return reg.mayHandOut(person{user: user}, theirs) }); err != nil {
+		mayHandOut := func(user board.UserID, theirs board.Name) bool {
+			return user == at(e.Users, i) && reg.byUser[user] == nil || reg.mayHandOut(person{user: user}, theirs)
+		}
+		if err := reg.names.checkFree(name, mayHandOut); err != nil {
 			return nil, err
 		}
 	}
@@ -61,36 +64,45 @@ func (s *Service) reserveInvites(ctx context.Context, e event) ([]board.UserID, 
 	if err := s.refresh(ctx, s.submit); err != nil {
 		return nil, err
 	}
-	if err := s.dryRun(func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(e, nowMs) }); err != nil {
-		return nil, err
-	}
 	users, wanted := make([]board.UserID, len(e.Names)), make([]*reservation, len(e.Names))
-	err := forEach(len(e.Names), func(i int) error {
+	err := forEach(len(e.Names), func(i int) (err error) {
 		name := e.Names[i]
-		mayHandOut := func(p person) bool { return read(s, func(reg *Registry) bool { return reg.mayHandOut(p, name) }) }
 		wanted[i] = &reservation{name: name, shares: func(ctx context.Context, other holder) (bool, error) {
 			p, err := s.person(ctx, other.User)
-			return mayHandOut(p), err
+			return other.User != "" && other.User == users[i] || read(s, func(reg *Registry) bool { return reg.mayHandOut(p, name) }), err
 		}}
-		p, err := s.find(ctx, name)
-		switch {
-		case err != nil || read(s, func(reg *Registry) bool { return reg.entryOf(p) == nil }):
-			return err
-		case !mayHandOut(p):
-			return takenError(name, "")
-		}
-		users[i] = p.user
-		return nil
+		users[i], err = s.earlierUser(ctx, name)
+		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(users, func(user board.UserID) bool { return user != "" }) {
-		users = nil
+	if slices.ContainsFunc(users, func(user board.UserID) bool { return user != "" }) {
+		e.Users = users
 	}
-	e.Users = users
+	if err := s.dryRun(func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(e, nowMs) }); err != nil {
+		return nil, err
+	}
 	if _, tooLarge := e.encode(); tooLarge != nil {
 		return nil, tooLarge
 	}
-	return users, s.reserve(ctx, wanted...)
+	return e.Users, s.reserve(ctx, wanted...)
+}
+
+// earlierUser returns the user who has a name, if an invite may hand it out. That is somebody from another sign-in mode, or a renamed
+// user without an entry. The result is "" if the name is new.
+func (s *Service) earlierUser(ctx context.Context, name board.Name) (board.UserID, error) {
+	p, err := s.find(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	switch reg := s.registry; {
+	case reg.entryOf(p) == nil && reg.names.current[p.user] == name, reg.mayHandOut(p, name):
+		return p.user, nil
+	case reg.entryOf(p) != nil:
+		return "", takenError(name, "")
+	}
+	return "", nil
 }

@@ -12,16 +12,17 @@ type journalNames struct {
 	current map[board.UserID]board.Name
 	users   map[board.Name]board.UserID // by current and former names, whole and short
 	alike   *names.Index                // of all these names. Boards of the first release may have some that look alike
-	// aliases are the names that staff gave while a provider signed people in. The provider may give them to other people.
-	aliases  map[board.Name]bool
-	erasedMs map[board.UserID]int64
-	erased   []board.UserID // the keys of erasedMs, oldest first
+	// A rename does not change what an identity provider or a proxy calls the user. These two maps say in which kind of mode it happened.
+	aliases     map[board.Name]bool         // the new names of renames under a provider
+	lastOwnName map[board.UserID]board.Name // the new name of each user's last rename in another mode
+	erasedMs    map[board.UserID]int64
+	erased      []board.UserID // the keys of erasedMs, oldest first
 }
 
 func newJournalNames() journalNames {
 	return journalNames{
 		current: map[board.UserID]board.Name{}, users: map[board.Name]board.UserID{}, alike: names.NewIndex(),
-		aliases: map[board.Name]bool{}, erasedMs: map[board.UserID]int64{},
+		aliases: map[board.Name]bool{}, lastOwnName: map[board.UserID]board.Name{}, erasedMs: map[board.UserID]int64{},
 	}
 }
 
@@ -33,27 +34,38 @@ func (n *journalNames) setFirst(user board.UserID, name board.Name) {
 	}
 }
 
-// rename gives a user another name, unless they are erased.
-func (n *journalNames) rename(user board.UserID, name board.Name, alias bool) {
-	if n.isErased(user) {
+// rename gives a user another name, unless they are erased. underProvider says whether an identity provider or a proxy signs people in.
+func (n *journalNames) rename(user board.UserID, name board.Name, underProvider bool) {
+	switch {
+	case n.isErased(user):
 		return
-	}
-	if n.current[user] == "" && !names.IsGenerated(user) {
-		n.reserve(user, board.Name(user)) // the ID was the name until now
-	}
-	if alias && n.users[name] == "" {
+	case !underProvider:
+		n.lastOwnName[user] = name
+	case n.users[name] == "":
 		n.aliases[name], n.aliases[board.Name(name.Short())] = true, true
 	}
-	n.current[user] = name
-	n.reserve(user, name)
+	n.setCurrent(user, name)
+}
+
+// answersTo reports whether a provider means this user by one of their names.
+func (n *journalNames) answersTo(user board.UserID, name board.Name) bool {
+	return !n.aliases[name] && (n.lastOwnName[user] == "" || hasName(n.lastOwnName[user], name))
 }
 
 // erase gives a user their last name.
 func (n *journalNames) erase(user board.UserID, label board.Name, atMs int64) {
 	if !n.isErased(user) {
-		n.rename(user, label, false)
+		n.setCurrent(user, label)
 		n.erasedMs[user], n.erased = atMs, append(n.erased, user)
 	}
+}
+
+func (n *journalNames) setCurrent(user board.UserID, name board.Name) {
+	if n.current[user] == "" && !names.IsGenerated(user) {
+		n.reserve(user, board.Name(user)) // the ID was the name until now
+	}
+	n.current[user] = name
+	n.reserve(user, name)
 }
 
 func (n *journalNames) isErased(user board.UserID) bool { return n.erasedMs[user] != 0 }

@@ -3,6 +3,7 @@ package people
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
@@ -83,10 +84,14 @@ func (s *Service) find(ctx context.Context, name board.Name) (person, error) {
 	return s.person(ctx, cmp.Or(inJournal, asID))
 }
 
-// findNow is find for changes by staff. It does not rely on the cache's memory of missing rows.
+// findNow is find for changes by the staff. It reads the store, because the cache may be outdated.
 func (s *Service) findNow(ctx context.Context, name board.Name) (person, error) {
 	s.rows.cache.Remove(nameKeys(name)[0])
-	return s.find(ctx, name)
+	p, err := s.find(ctx, name)
+	if err != nil || p.claim == nil {
+		return p, err
+	}
+	return s.loadPerson(ctx, p.user)
 }
 
 // UserCalled returns the user who has this name now, or "" if it is a former name. The public must not learn whose that was.
@@ -98,11 +103,13 @@ func (s *Service) UserCalled(ctx context.Context, name board.Name) (board.UserID
 	return p.user, nil
 }
 
-// UserOfProvider returns the user whom an identity provider or a proxy means by a name. That keeps the tiles and bans of another sign-in mode.
+// UserOfProvider returns the user whom an identity provider or a proxy means by a name. So people keep the tiles and bans of another sign-in mode.
+// Each user answers to one such name. If a name is reserved for a user who answers to another, it stands for an anonymous user of its own.
 func (s *Service) UserOfProvider(ctx context.Context, name board.UserID) (board.UserID, error) {
-	if read(s, func(reg *Registry) bool { return reg.names.aliases[board.Name(name)] }) {
-		return name, nil
-	}
 	p, err := s.find(ctx, board.Name(name))
+	if err == nil && !read(s, func(reg *Registry) bool { return reg.names.answersTo(p.user, board.Name(name)) }) {
+		sum := sha256.Sum256([]byte(name))
+		return names.GeneratedID(sum[:]), nil
+	}
 	return p.user, err
 }

@@ -33,6 +33,8 @@ type claimRecord struct {
 	Account  string `json:"account,omitempty"`
 	Password string `json:"password,omitempty"`
 	Address  string `json:"address,omitempty"`
+	// Reissued is set once the address has served as a proof. Strangers at that address may then have a token.
+	Reissued bool `json:"reissued,omitempty"`
 }
 
 // entry returns the entry that the claim has made.
@@ -45,6 +47,7 @@ func (c *claimRecord) entry(user board.UserID) *board.NameEntry {
 type holder struct {
 	User    board.UserID `json:"user,omitempty"`
 	Address string       `json:"address,omitempty"` // see board.Claim
+	Erased  bool         `json:"erased,omitempty"`  // the name's user was erased, and nobody gets it again
 }
 
 func userKey(user board.UserID) rowKey {

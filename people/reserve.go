@@ -54,7 +54,7 @@ func (s *Service) checkHolders(ctx context.Context, r *reservation, row func(con
 // checkHolder returns an error if the value of a name's row stands in the way of the reservation.
 func (s *Service) checkHolder(ctx context.Context, r *reservation, value []byte) error {
 	other, err := decodeRecord[holder](value, nil)
-	if other == nil || other.User == r.holder.User || other.Address != "" && other.Address == r.holder.Address {
+	if other == nil || other.User == r.holder.User && !other.Erased || other.Address != "" && other.Address == r.holder.Address {
 		return err
 	}
 	if r.shares != nil {

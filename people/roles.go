@@ -61,6 +61,8 @@ func (reg *Registry) setRole(r *board.RoleRequest, p person, newID string, nowMs
 		return nil, fmt.Errorf("%w: somebody is already called %q. Give the role to that person, or make a new link", board.ErrNameTaken, r.Name)
 	case reg.passwordHash(p, entry) != "":
 		return nil, fmt.Errorf("%w: %q signs in with a password, which is too weak for a role. Make a new link", board.ErrRefused, r.Name)
+	case p.claim != nil && p.claim.Reissued && p.claim.Link == entry.ID:
+		return nil, fmt.Errorf("%w: %q has signed in by its address, which strangers may share. Make a new link", board.ErrRefused, r.Name)
 	case r.ExpiresMs != 0:
 		return nil, fmt.Errorf("%w: %q has a link, and only a new link can get an end time", board.ErrRefused, r.Name)
 	}

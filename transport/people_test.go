@@ -345,3 +345,22 @@ func TestClaimEndsTheSessionsOfEarlierUsers(t *testing.T) {
 		t.Errorf("got %+v, want a refusal", m)
 	}
 }
+
+// The answer to a claim is lost, so the browser still has its anonymous cookie. Whatever it does next must not cost the name.
+func TestLostAnswerKeepsTheName(t *testing.T) {
+	h := startNamed(t, mem.NewData(), auth.Open, nil)
+	cookie := h.cookieOf(h.stringField(h.do("POST", "/api/v1/anonymous", ""), "token"))
+	h.login("Ann", cookie)
+	for _, res := range []response{h.do("GET", "/", "", cookie, "Accept: text/html"), h.do("POST", "/api/v1/anonymous", "", cookie), h.do("GET", "/api/v1/me", "", cookie)} {
+		h.wantMe(h.cookieOf(res.Cookies()[0].Value), "Ann/")
+	}
+}
+
+func TestRenamedPlayerRenewsANameWithoutAnOwner(t *testing.T) {
+	h := start(t, nil)
+	h.fake.known = []board.UserID{"bob"}
+	bob := h.authHeader(h.login("bob"))
+	wantStatus(t, "the rename", h.admin("POST", "/admin/v1/people/rename", `{"user":"bob","name":"Robert"}`), 200)
+	h.wantMe(h.authHeader(h.login("Robert", bob)), "Robert/")
+	wantProblem(t, "a stranger", h.login("Robert"), 409, problem.NameTaken)
+}

@@ -49,7 +49,7 @@ const (
 func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) error {
 	who, err := s.auth.Identify(r)
 	if err != nil {
-		s.auth.DropBadCookie(w, r, err)
+		s.auth.DropBadCookie(w, r, who, err)
 		return err
 	}
 	if who.User == "" {

@@ -24,7 +24,7 @@ func (s *Server) serveWS(w http.ResponseWriter, r *http.Request) error {
 		err = s.sessions.Serve(w, r, s.sessionUser(who))
 	}
 	if err != nil {
-		s.auth.DropBadCookie(w, r, err)
+		s.auth.DropBadCookie(w, r, who, err)
 	}
 	return err
 }

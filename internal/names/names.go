@@ -4,6 +4,7 @@
 package names
 
 import (
+	"encoding/base32"
 	"errors"
 	"regexp"
 	"slices"
@@ -22,6 +23,14 @@ const (
 	AnonymousPrefix = "anon-"          // generated IDs, which are also the names of users who have not chosen one
 	ErasedPrefix    = "former player " // users who were erased
 )
+
+// GeneratedIDBytes is how many random or derived bytes a generated ID has.
+const GeneratedIDBytes = 10
+
+// GeneratedID returns the ID that the first GeneratedIDBytes of b stand for.
+func GeneratedID(b []byte) board.UserID {
+	return board.UserID(AnonymousPrefix + strings.ToLower(base32.StdEncoding.EncodeToString(b[:GeneratedIDBytes])))
+}
 
 // IsGenerated reports whether an ID was generated, rather than taken from a name.
 func IsGenerated(user board.UserID) bool { return strings.HasPrefix(string(user), AnonymousPrefix) }

@@ -168,7 +168,7 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 	if err != nil {
 		return Identity{}, err
 	}
-	user := generatedID(a.signer.derive("user of account", account))
+	user := names.GeneratedID(a.signer.derive("user of account", account))
 	if known { // from another sign-in mode, with its cooldown and ban
 		user = name.Short()
 	}

@@ -43,9 +43,15 @@ func (a *Authenticator) sharedCookie(r *http.Request, name string) string {
 }
 
 // DropBadCookie deletes an invalid cookie, so that the next request counts as not signed in instead of being refused.
+// refused and err are the results of Identify. The cookie of a visitor whose claim lost its answer is replaced instead.
 // If the request has an Authorization header, Identify has refused that header and not the cookie, so the cookie stays.
-func (a *Authenticator) DropBadCookie(w http.ResponseWriter, r *http.Request, err error) {
-	if problem.Is(err, problem.Token) && r.Header.Get("Authorization") == "" {
+func (a *Authenticator) DropBadCookie(w http.ResponseWriter, r *http.Request, refused Identity, err error) {
+	if !problem.Is(err, problem.Token) || r.Header.Get("Authorization") != "" {
+		return
+	}
+	if who, ok := a.finishClaim(r, refused); ok {
+		a.issue(w, r, who)
+	} else {
 		a.dropCookies(w, r)
 	}
 }

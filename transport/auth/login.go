@@ -2,7 +2,6 @@ package auth
 
 import (
 	"crypto/rand"
-	"encoding/base32"
 	"net/http"
 	"strings"
 	"time"
@@ -56,19 +55,14 @@ func (a *Authenticator) issue(w http.ResponseWriter, r *http.Request, who Identi
 	}
 }
 
-// generatedIDBytes is the size of a generated ID before it is encoded.
-const generatedIDBytes = 10
-
-// generatedID returns the ID that random or derived bytes stand for.
-func generatedID(b []byte) board.UserID {
-	return board.UserID(names.AnonymousPrefix + strings.ToLower(base32.StdEncoding.EncodeToString(b[:generatedIDBytes])))
-}
-
-// newAnonymous admits a newcomer under a random ID, which is also their name.
-func (a *Authenticator) newAnonymous(r *http.Request) (Identity, error) {
-	var b [generatedIDBytes]byte
+// newAnonymous admits a newcomer under a random ID, which is also their name. visitor is the result of Authenticator.visitor.
+func (a *Authenticator) newAnonymous(r *http.Request, visitor Identity) (Identity, error) {
+	if who, ok := a.finishClaim(r, visitor); ok {
+		return who, nil
+	}
+	var b [names.GeneratedIDBytes]byte
 	rand.Read(b[:])
-	who, err := a.admit(r, generatedID(b[:]))
+	who, err := a.admit(r, names.GeneratedID(b[:]))
 	if err == nil {
 		err = a.deps.Clients.TakeSignIn(r)
 	}
@@ -84,7 +78,7 @@ func (a *Authenticator) newAnonymous(r *http.Request) (Identity, error) {
 func (a *Authenticator) postAnonymous(w http.ResponseWriter, r *http.Request) error {
 	who, err := a.visitor(r)
 	if err == nil && who.User == "" {
-		who, err = a.newAnonymous(r)
+		who, err = a.newAnonymous(r, who)
 	}
 	if err != nil {
 		return err
@@ -98,24 +92,17 @@ func (a *Authenticator) postAnonymous(w http.ResponseWriter, r *http.Request) er
 // Welcome gives a new anonymous identity to a browser that opens the page without one, and returns its user. It returns "" for
 // other requests, when the room needs a code, and when the network's sign-in quota is used up.
 func (a *Authenticator) Welcome(w http.ResponseWriter, r *http.Request) board.UserID {
-	if !a.wantsIdentity(r) {
+	if a.cfg.Mode != Open || r.Method != http.MethodGet || !opensPage(r) || r.Header.Get("Authorization") != "" {
+		return "" // programs ask for an identity if they want one
+	}
+	who, err := a.visitor(r)
+	if err != nil || who.User != "" {
 		return ""
 	}
-	who, err := a.newAnonymous(r)
-	if err != nil {
+	if who, err = a.newAnonymous(r, who); err != nil {
 		return ""
 	}
 	return a.issue(w, r, who).ID
-}
-
-// wantsIdentity reports whether a browser opens the page and nobody is signed in there. Programs ask for an identity if they
-// want one.
-func (a *Authenticator) wantsIdentity(r *http.Request) bool {
-	if a.cfg.Mode != Open || r.Method != http.MethodGet || !opensPage(r) || r.Header.Get("Authorization") != "" {
-		return false
-	}
-	who, err := a.visitor(r)
-	return err == nil && who.User == ""
 }
 
 // opensPage reports whether a browser will show the response as a page.

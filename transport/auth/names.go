@@ -50,6 +50,10 @@ func (a *Authenticator) takeName(r *http.Request, name board.Name, password stri
 		return a.comeBack(r, current, Identity{User: owner.User, Name: name}, password)
 	case !errors.Is(err, board.ErrEntryUnknown):
 		return Identity{}, a.signInProblem(board.ErrNameTaken)
+	case !claims && current.Name == name && current.User != name.Short(): // the staff has given this name to a user without an entry
+		who, err := a.become(r, current, current.User, false)
+		who.Name = name
+		return who, err
 	case claims || name.Long() != "": // a long name cannot be an ID, so it needs an owner
 		return a.claimFreeName(r, current, name, password)
 	}
@@ -85,7 +89,7 @@ func (a *Authenticator) claimFreeName(r *http.Request, current Identity, name bo
 		case a.programAddress(r) != "" && name.Long() == "":
 			user = name.Short()
 		default: // derived, so that a retry finds its reservation
-			user = generatedID(a.signer.derive("user", string(name)))
+			user = names.GeneratedID(a.signer.derive("user", string(name)))
 		}
 	}
 	// An anonymous visitor's name costs no sign-in quota, because a user can claim only one.

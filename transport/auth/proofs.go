@@ -27,6 +27,22 @@ func (a *Authenticator) proofs(r *http.Request, current Identity, user board.Use
 	return c
 }
 
+// finishClaim signs in an anonymous visitor who has chosen a name, but never got the answer. A new identity would lose both name and tiles.
+func (a *Authenticator) finishClaim(r *http.Request, visitor Identity) (Identity, bool) {
+	user := visitor.formerAnonymous
+	if user == "" {
+		return Identity{}, false
+	}
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	entry, err := a.deps.Registry.EntryOf(ctx, user, "")
+	if err != nil {
+		return Identity{}, false
+	}
+	who, err := a.claim(r, identityOf(entry), board.Claim{ID: a.claimID(user)})
+	return who, err == nil
+}
+
 // claimID returns the ID of an anonymous visitor's claim, which is the same in each retry.
 func (a *Authenticator) claimID(anonymous board.UserID) string {
 	return hex.EncodeToString(a.signer.derive("claim", string(anonymous))[:entryIDBytes])
