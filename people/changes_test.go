@@ -118,7 +118,11 @@ func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
 
 	s = openInMode(t, core, "open")
 	eventually(t, "the next node to blank the rows", func() bool { return !strings.Contains(dumpRows(core), "Slur") })
-	stored := dumpRows(core) + fmt.Sprintf("%s", core.Journal(store.People(), 1))
+	parts := []string{dumpRows(core)}
+	for _, entry := range core.Journal(store.People(), 1) {
+		parts = append(parts, string(entry.Value))
+	}
+	stored := strings.Join(parts, "")
 	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].key+` {"erased":true}`) {
 		t.Errorf("the store still has:\n%s", stored)
 	}
