@@ -17,11 +17,11 @@ import (
 // carriedPerCommit is how many rows of the largest size fit into a commit.
 const carriedPerCommit = 48
 
-// CarryClaims copies the claims of a board that a restore or a reset replaces to the new board, and returns how many that did not have.
+// CarryClaims copies the claims of a board that a restore or a reset replaces to the new board, and returns how many it copied.
 // The new board must have the old one's events already. CarryClaims can be interrupted and called again.
 // It logs and skips what it cannot read of the old board, because damage may be the reason for the restore.
 //
-// If the boards are unrelated, two people may have one name. The new board's keeps it, and the other one's gets a suffix.
+// If the boards are unrelated, two people may have one name. The new board's user keeps the name, and the other user gets a suffix.
 func CarryClaims(ctx context.Context, from, to store.Store, log *slog.Logger) (int, error) {
 	s, err := Open(ctx, Config{Store: to, Log: log})
 	if err != nil {
@@ -67,9 +67,26 @@ type carrier struct {
 // copy writes those of the rows that the new board lacks.
 func (c *carrier) copy(ctx context.Context, p store.Partition, batch []store.Row) error {
 	for {
-		missing, claims, err := c.missing(ctx, p, batch)
-		if err != nil || len(missing) == 0 {
-			return err
+		var missing []store.Row
+		claims := 0
+		for _, row := range batch {
+			existing, err := c.to.rows.load(ctx, rowKey{p, row.Key})
+			user, isClaim := strings.CutPrefix(row.Key, userPrefix)
+			if err == nil && isClaim && !bytes.Equal(existing, row.Value) {
+				err = c.resolveConflicts(ctx, board.UserID(user), row.Value, existing != nil)
+			}
+			if err != nil {
+				return err
+			}
+			if existing == nil {
+				missing = append(missing, row)
+			}
+			if existing == nil && isClaim {
+				claims++
+			}
+		}
+		if len(missing) == 0 {
+			return nil
 		}
 		result, err := c.to.cfg.Store.Commit(ctx, &store.Commit{Partition: p, Rows: missing})
 		if err != nil {
@@ -82,33 +99,19 @@ func (c *carrier) copy(ctx context.Context, p store.Partition, batch []store.Row
 	}
 }
 
-// missing returns the rows that the new board lacks, and how many of them are claims. It renames those claims whose names are taken there.
-func (c *carrier) missing(ctx context.Context, p store.Partition, batch []store.Row) (missing []store.Row, claims int, _ error) {
-	for _, row := range batch {
-		existing, err := c.to.rows.load(ctx, rowKey{p, row.Key})
-		if err != nil {
-			return nil, 0, err
-		}
-		if existing == nil {
-			missing = append(missing, row)
-		}
-		user, isClaim := strings.CutPrefix(row.Key, userPrefix)
-		if !isClaim || bytes.Equal(existing, row.Value) {
-			continue
-		}
-		switch claim, _ := decodeRecord[claimRecord](row.Value, nil); {
-		case claim == nil || claim.Name == "":
-		case existing == nil:
-			claims++
-			err = c.separateClaim(ctx, person{board.UserID(user), claim})
-		default:
-			err = c.to.changeClaim(ctx, board.UserID(user), claim.passOnRestrictions)
-		}
-		if err != nil {
-			return nil, 0, err
-		}
+// resolveConflicts prepares the new board for a user's row of the old one. It renames a new user whose name is taken there.
+// If the user is on both boards, their row on the new one stays, with the restrictions of the other.
+func (c *carrier) resolveConflicts(ctx context.Context, user board.UserID, value []byte, onBoth bool) error {
+	claim, _ := decodeRecord[claimRecord](value, nil) // a corrupt row is copied as it is
+	switch {
+	case claim == nil || claim.Name == "":
+		return nil
+	case onBoth:
+		return c.to.changeClaim(ctx, user, claim.passOnRestrictions)
+	case read(c.to, func(reg *Registry) bool { return reg.names.current[user] != "" }):
+		return nil // the name in the row no longer shows
 	}
-	return missing, claims, nil
+	return c.separate(ctx, user, claim.Name, c.to.checkJournal(claim.Name) != nil)
 }
 
 // passOnRestrictions changes an older copy of the same claim, so that a restore does not make its address a proof again.
@@ -133,15 +136,7 @@ func (c *carrier) separateJournalNames(ctx context.Context) error {
 	return nil
 }
 
-// separateClaim renames a person of the old board if somebody has their name on the new one.
-func (c *carrier) separateClaim(ctx context.Context, p person) error {
-	if read(c.to, func(reg *Registry) bool { return reg.names.current[p.user] != "" }) {
-		return nil // the name in the row no longer shows
-	}
-	return c.separate(ctx, p.user, p.claim.Name, c.to.checkJournal(p.claim.Name) != nil)
-}
-
-// separate renames a user if taken is set, or if the new board has reserved their name for a user whom the old board has not.
+// separate renames a user if taken is set, or if their name belongs to somebody else on the new board, but did not on the old one.
 func (c *carrier) separate(ctx context.Context, user board.UserID, name board.Name, taken bool) error {
 	for _, key := range nameKeys(name) {
 		here, err := decodeRecord[holder](c.to.rows.load(ctx, key))

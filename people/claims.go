@@ -64,7 +64,7 @@ func (s *Service) admit(ctx context.Context, c *board.Claim, p person) (board.Na
 		return entry, invalid
 	case noProof:
 	}
-	if sameClaim && p.claim.Name != board.Name(c.Name) { // anybody else must not learn what the owner of a former name is called now
+	if sameClaim && p.claim.Name != board.Name(c.Name) { // only the original claimant may learn the current name
 		return board.NameEntry{}, fmt.Errorf("%w: you have already chosen the name %q", board.ErrRefused, entry.FullName())
 	}
 	return board.NameEntry{}, takenError(board.Name(c.Name), "")
@@ -77,7 +77,9 @@ func (s *Service) writeClaim(ctx context.Context, c *board.Claim) ([]byte, error
 	}
 	name, nowMs := board.Name(c.Name), time.Now().UnixMilli()
 	wanted := &reservation{name: name, holder: holder{User: c.User}}
-	if c.User == c.Name { // look-alike names of one address share a row, so only their IDs can tell them apart
+	// Bots at one network address may take names that look alike, such as bot1 and botl. These share a reservation, so it cannot lead to
+	// each of the users. That is why the name has to be the ID.
+	if c.User == c.Name {
 		wanted.holder.Address = c.Address
 	}
 	if read(s, func(reg *Registry) bool { return reg.names.current[c.User] == name }) { // the staff gave it to a user without an entry
@@ -160,7 +162,7 @@ func (reg *Registry) passwordHash(p person, entry *board.NameEntry) string {
 	return reg.passwordHashes[entry.ID]
 }
 
-// forgetAddress ends the rule that a program gets its name again at its address.
+// forgetAddress stops accepting a bot's network address as proof that it owns its name.
 func (s *Service) forgetAddress(ctx context.Context, user board.UserID) error {
 	return s.changeClaim(ctx, user, func(record *claimRecord) { record.Address = "" })
 }

@@ -42,10 +42,10 @@ func (reg *Registry) createInvites(e event, nowMs int64) (*event, error) {
 			return nil, takenError(name, like[0])
 		}
 		requested.Add(name)
-		mayHandOut := func(user board.UserID, theirs board.Name) bool {
-			return user == at(e.Users, i) && reg.byUser[user] == nil || reg.mayHandOut(person{user: user}, theirs)
+		reassigned := func(user board.UserID, theirs board.Name) bool {
+			return user == at(e.Users, i) && reg.byUser[user] == nil || reg.canReassign(person{user: user}, theirs)
 		}
-		if err := reg.names.checkFree(name, mayHandOut); err != nil {
+		if err := reg.names.checkFree(name, reassigned); err != nil {
 			return nil, err
 		}
 	}
@@ -53,8 +53,8 @@ func (reg *Registry) createInvites(e event, nowMs int64) (*event, error) {
 	return &e, nil
 }
 
-// mayHandOut reports whether a name is a person's current one, and counts only in another sign-in mode.
-func (reg *Registry) mayHandOut(p person, name board.Name) bool {
+// canReassign reports whether a host may give out a person's current name again, because their entry is from another sign-in mode.
+func (reg *Registry) canReassign(p person, name board.Name) bool {
 	entry := reg.entryOf(p)
 	return entry != nil && !reg.validInMode(entry) && !reg.names.isErased(p.user) && names.Alike(reg.nameOf(p), name)
 }
@@ -69,7 +69,7 @@ func (s *Service) reserveInvites(ctx context.Context, e event) ([]board.UserID, 
 		name := e.Names[i]
 		wanted[i] = &reservation{name: name, shares: func(ctx context.Context, other holder) (bool, error) {
 			p, err := s.person(ctx, other.User)
-			return other.User != "" && other.User == users[i] || read(s, func(reg *Registry) bool { return reg.mayHandOut(p, name) }), err
+			return other.User != "" && other.User == users[i] || read(s, func(reg *Registry) bool { return reg.canReassign(p, name) }), err
 		}}
 		users[i], err = s.earlierUser(ctx, name)
 		return err
@@ -99,7 +99,7 @@ func (s *Service) earlierUser(ctx context.Context, name board.Name) (board.UserI
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	switch reg := s.registry; {
-	case reg.entryOf(p) == nil && reg.names.current[p.user] == name, reg.mayHandOut(p, name):
+	case reg.entryOf(p) == nil && reg.names.current[p.user] == name, reg.canReassign(p, name):
 		return p.user, nil
 	case reg.entryOf(p) != nil:
 		return "", takenError(name, "")

@@ -12,7 +12,8 @@ type journalNames struct {
 	current map[board.UserID]board.Name
 	users   map[board.Name]board.UserID // by current and former names, whole and short
 	alike   *names.Index                // of all these names. Boards of the first release may have some that look alike
-	// A rename does not change what an identity provider or a proxy calls the user. These two maps say in which kind of mode it happened.
+	// A rename does not change what an identity provider or a proxy calls the user. Suppose that the provider says alice, and a
+	// moderator renames her to Ally. The provider's alice is still that user, and the provider's Ally is somebody else. See answersTo.
 	aliases     map[board.Name]bool         // the new names of renames under a provider
 	lastOwnName map[board.UserID]board.Name // the new name of each user's last rename in another mode
 	erasedMs    map[board.UserID]int64
@@ -52,7 +53,7 @@ func (n *journalNames) answersTo(user board.UserID, name board.Name) bool {
 	return !n.aliases[name] && (n.lastOwnName[user] == "" || hasName(n.lastOwnName[user], name))
 }
 
-// erase gives a user their last name.
+// erase replaces a user's name by the label, for good.
 func (n *journalNames) erase(user board.UserID, label board.Name, atMs int64) {
 	if !n.isErased(user) {
 		n.setCurrent(user, label)

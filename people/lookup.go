@@ -60,7 +60,7 @@ func (s *Service) entryOf(p person) (board.NameEntry, error) {
 func (s *Service) person(ctx context.Context, user board.UserID) (person, error) {
 	invited := func(reg *Registry) bool { // an invite has no row, so hosts stay signed in while the store is down
 		entry := reg.byUser[user]
-		return entry != nil && entry.AtMs != 0 && reg.names.current[user] != ""
+		return entry != nil && createdByEvent(entry) && reg.names.current[user] != ""
 	}
 	if user == "" || !s.hasRows() || read(s, invited) {
 		return person{user: user}, nil
@@ -68,6 +68,9 @@ func (s *Service) person(ctx context.Context, user board.UserID) (person, error)
 	claim, err := decodeRecord[claimRecord](s.rows.get(ctx, userKey(user)))
 	return person{user, claim}, err
 }
+
+// createdByEvent reports whether an event has created an entry of the journal. The others began as claims, and have their times in a row.
+func createdByEvent(entry *board.NameEntry) bool { return entry.AtMs != 0 }
 
 // loadPerson is person without the cache.
 func (s *Service) loadPerson(ctx context.Context, user board.UserID) (person, error) {
@@ -103,8 +106,8 @@ func (s *Service) EntryOf(ctx context.Context, user board.UserID, link string) (
 	return entry, cmp.Or(readErr, err)
 }
 
-// Recorded is EntryOf without I/O. It sees only the journal, so board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
-func (s *Service) Recorded(user board.UserID) (board.NameEntry, error) {
+// JournalEntryOf is EntryOf without I/O. It sees only the journal, so board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
+func (s *Service) JournalEntryOf(user board.UserID) (board.NameEntry, error) {
 	return s.entryOf(person{user: user})
 }
 

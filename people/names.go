@@ -55,6 +55,7 @@ func (s *Service) NamesOf(ctx context.Context, users []board.UserID) (map[board.
 }
 
 // find returns who has or had exactly this name. If nobody has, the name is the ID. The user is "" if it cannot be an ID either.
+// It tries, in this order: a current name in the journal, a generated ID, a claimed name, a former name in the journal, the name as an ID.
 func (s *Service) find(ctx context.Context, name board.Name) (person, error) {
 	var inJournal board.UserID
 	if read(s, func(reg *Registry) bool {

@@ -149,7 +149,7 @@ func (reg *Registry) assignUser(entry *board.NameEntry, e *event, i int) (signed
 	if e.Account != "" {
 		reg.byAccount[e.Account] = user
 	}
-	hadEntry := previous != nil || at(e.Users, i) != "" // the earlier entry of a user whom the event names may be a row
+	hadEntry := previous != nil || at(e.Users, i) != "" // the event has Users if the earlier entry may be in a row
 	if !hadEntry || !e.overridesOwner() {
 		return ""
 	}
@@ -158,7 +158,7 @@ func (reg *Registry) assignUser(entry *board.NameEntry, e *event, i int) (signed
 	}
 	reg.linkReplaced[user] = true
 	switch {
-	case e.Kind == kindFirstHost && (len(e.Users) > 0 || previous.ID == e.Replaces):
+	case e.Kind == kindFirstHost && (len(e.Users) > 0 || previous != nil && previous.ID == e.Replaces):
 		return "" // a player has become the first host, and their page reconnects by itself
 	case e.Kind != kindNewLink:
 		reg.takenOver[user] = true

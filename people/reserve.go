@@ -7,7 +7,8 @@ import (
 )
 
 // Whoever gives out a name first reserves it: it inserts a row for each of the name's skeletons. The store lets only one insert succeed, so
-// two people never get names that look alike. A reservation is never released. After a crash, a retry finds its own rows and continues.
+// two people never get names that look alike. Bots at one address count as one person. A reservation is never released.
+// After a crash, a retry finds its own rows and continues.
 
 // reservation is a name that is being reserved.
 type reservation struct {
@@ -54,8 +55,13 @@ func (s *Service) checkHolders(ctx context.Context, r *reservation, row func(con
 // checkHolder returns an error if the value of a name's row stands in the way of the reservation.
 func (s *Service) checkHolder(ctx context.Context, r *reservation, value []byte) error {
 	other, err := decodeRecord[holder](value, nil)
-	if other == nil || other.User == r.holder.User && !other.Erased || other.Address != "" && other.Address == r.holder.Address {
+	if other == nil || err != nil {
 		return err
+	}
+	ours := other.User == r.holder.User && !other.Erased
+	sameAddress := other.Address != "" && other.Address == r.holder.Address
+	if ours || sameAddress {
+		return nil
 	}
 	if r.shares != nil {
 		if shared, err := r.shares(ctx, *other); shared || err != nil {

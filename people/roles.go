@@ -110,7 +110,7 @@ func (reg *Registry) withRole(nowMs int64) (list []board.NameEntry) {
 // RoleOf returns the role of a user's entry, for example to protect moderators from bans. It must not authorise a request: somebody who
 // signed in before the user had an entry may still be using the name.
 func (s *Service) RoleOf(user board.UserID) board.Role {
-	if entry, err := s.Recorded(user); err == nil {
+	if entry, err := s.JournalEntryOf(user); err == nil {
 		return entry.Role
 	}
 	return board.RoleNone
@@ -148,7 +148,8 @@ func (s *Service) createFirstHost(ctx context.Context, id string, player board.U
 	}
 	if keepsName {
 		err = s.upgrade(ctx)
-	} else if e.Names, err = []board.Name{name}, s.checkJournal(name); err == nil {
+	} else if err = s.checkJournal(name); err == nil {
+		e.Names = []board.Name{name}
 		err = s.reserve(ctx, &reservation{name: name})
 	}
 	if err != nil {

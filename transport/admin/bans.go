@@ -44,7 +44,7 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Ban, bans))
+	return httpjson.Write(w, http.StatusOK, listWithNames(r.Context(), a, naming.Namer.Ban, bans))
 }
 
 func (a *API) postBan(w http.ResponseWriter, r *http.Request) error {

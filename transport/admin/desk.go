@@ -70,7 +70,7 @@ func (a *API) whyNoRole(ctx context.Context, user board.UserID) string {
 			continue
 		}
 		if action.Role == board.RoleNone {
-			return named(ctx, a, naming.Namer.By, action.By) + " removed your role. Ask a host if you need it again"
+			return withNames(ctx, a, naming.Namer.By, action.By) + " removed your role. Ask a host if you need it again"
 		}
 		break
 	}

@@ -60,7 +60,7 @@ func (a *API) getLog(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, nameLogEntry, page(entries, cmp.Or(beforeMs, math.MaxInt64))))
+	return httpjson.Write(w, http.StatusOK, listWithNames(r.Context(), a, nameLogEntry, page(entries, cmp.Or(beforeMs, math.MaxInt64))))
 }
 
 // nameLogEntry replaces the IDs in an entry of the log.

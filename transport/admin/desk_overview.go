@@ -60,7 +60,7 @@ func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
 			o.JobsRunning++
 		}
 	}
-	a.name(ctx, func(n naming.Namer) {
+	a.replaceIDs(ctx, func(n naming.Namer) {
 		n.Settings(&o.Settings)
 		n.By(&o.FrozenBy)
 	})

@@ -166,7 +166,7 @@ type EntryWithLink struct {
 // remove the role, copy the link, restore the role, and act under that name.
 func (a *API) withLinks(r *http.Request, entries []board.NameEntry) []EntryWithLink {
 	atDesk, isHost := !route.CallerOf(r).Has(route.Operator), route.CallerOf(r).Has(route.Host)
-	entries = namedList(r.Context(), a, func(n naming.Namer, entry *board.NameEntry) { n.By(&entry.By) }, entries)
+	entries = listWithNames(r.Context(), a, func(n naming.Namer, entry *board.NameEntry) { n.By(&entry.By) }, entries)
 	now, mode := time.Now().UnixMilli(), a.deps.Auth.Mode()
 	list := make([]EntryWithLink, 0, len(entries))
 	for _, entry := range entries {

@@ -66,7 +66,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	}
 	var users []board.UserID
 	for _, name := range body.names() {
-		user, err := a.resolveUser(r.Context(), name, false)
+		user, err := a.resolveKnownUser(r.Context(), name)
 		if err != nil {
 			return err
 		}
@@ -77,7 +77,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	}
 	if *body.DryRun {
 		plan, err := a.deps.Operations.PlanRollback(r.Context(), job)
-		plan.Job = named(r.Context(), a, naming.Namer.Job, plan.Job)
+		plan.Job = withNames(r.Context(), a, naming.Namer.Job, plan.Job)
 		response := RollbackPreview{RollbackPlan: plan}
 		if err == nil {
 			response.PNG, err = picture.PNG(plan.Picture, plan.Colours, settings.Palette)
@@ -93,7 +93,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	}
 	a.log.Info("rolling back", "job", job.ID, "users", job.Users.Users(), "rect", job.Rect, "since_ms", job.SinceMs, "undoes", job.Undoes,
 		"by", job.By, "why", job.Why)
-	return httpjson.Write(w, http.StatusAccepted, named(r.Context(), a, naming.Namer.Job, job))
+	return httpjson.Write(w, http.StatusAccepted, withNames(r.Context(), a, naming.Namer.Job, job))
 }
 
 // names returns the names of the users whose placements are reverted.
@@ -189,5 +189,5 @@ func (a *API) getJobs(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Job, jobs))
+	return httpjson.Write(w, http.StatusOK, listWithNames(r.Context(), a, naming.Namer.Job, jobs))
 }

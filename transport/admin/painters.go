@@ -50,7 +50,7 @@ func (a *API) getPainters(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return searchError(r, err)
 	}
-	painters.People = namedList(r.Context(), a, func(n naming.Namer, p *board.Painter) { n.User(&p.User) }, painters.People)
+	painters.People = listWithNames(r.Context(), a, func(n naming.Namer, p *board.Painter) { n.User(&p.User) }, painters.People)
 	return httpjson.Write(w, http.StatusOK, painters)
 }
 

@@ -96,7 +96,7 @@ type personRequest struct {
 
 // PersonChanged is the answer to a rename or an erasure.
 type PersonChanged struct {
-	User        board.UserID `json:"user"` // the name from now on
+	User        board.UserID `json:"user"` // the name from now on; as in all answers, it takes the place of the ID
 	DisplayName board.Name   `json:"display_name,omitempty"`
 }
 
@@ -110,7 +110,7 @@ func (a *API) readPersonChange(w http.ResponseWriter, r *http.Request) (c board.
 		return c, err
 	}
 	c.Name = board.Name(body.Name)
-	c.User, err = a.resolveUser(r.Context(), body.User, false)
+	c.User, err = a.resolveKnownUser(r.Context(), body.User)
 	return c, err
 }
 

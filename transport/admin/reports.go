@@ -29,7 +29,7 @@ func (a *API) reportRoutes() []route.Route {
 }
 
 func (a *API) getReports(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Report, a.deps.Registry.Reports()))
+	return httpjson.Write(w, http.StatusOK, listWithNames(r.Context(), a, naming.Namer.Report, a.deps.Registry.Reports()))
 }
 
 // settleReport answers POST /reports/{id} with the closed report, or 409 if it is not open.
@@ -52,5 +52,5 @@ func (a *API) settleReport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return a.deps.Auth.RegistryError(err)
 	}
-	return httpjson.Write(w, http.StatusOK, named(r.Context(), a, naming.Namer.Report, report))
+	return httpjson.Write(w, http.StatusOK, withNames(r.Context(), a, naming.Namer.Report, report))
 }

@@ -36,7 +36,7 @@ func (a *API) settingsRoutes() []route.Route {
 }
 
 func (a *API) getSettings(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, a.namedSettings(r.Context()))
+	return httpjson.Write(w, http.StatusOK, a.settingsWithNames(r.Context()))
 }
 
 func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) error {
@@ -44,7 +44,7 @@ func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, namedList(r.Context(), a, naming.Namer.Settings, history))
+	return httpjson.Write(w, http.StatusOK, listWithNames(r.Context(), a, naming.Namer.Settings, history))
 }
 
 // settingsChange is the body of PUT /settings: all settings, or a patch. It may also add or cancel planned changes.
@@ -110,13 +110,13 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return a.changeError(r, &next, err)
 	}
-	return httpjson.Write(w, http.StatusOK, named(r.Context(), a, naming.Namer.Settings, record))
+	return httpjson.Write(w, http.StatusOK, withNames(r.Context(), a, naming.Namer.Settings, record))
 }
 
 // conflict returns the problem for a change whose base is outdated.
 func (a *API) conflict(r *http.Request) error {
 	conflict := problem.New(problem.Conflict, "")
-	conflict.Newest = new(a.namedSettings(r.Context()))
+	conflict.Newest = new(a.settingsWithNames(r.Context()))
 	return conflict
 }
 

@@ -48,6 +48,11 @@ func (a *API) resolveUser(ctx context.Context, text string, unseen bool) (board.
 	return a.guessUser(ctx, name)
 }
 
+// resolveKnownUser is resolveUser for requests that make no sense for somebody whom the board has not seen.
+func (a *API) resolveKnownUser(ctx context.Context, text string) (board.UserID, error) {
+	return a.resolveUser(ctx, text, false)
+}
+
 // userCalled returns the user for exactly this name, and whether the board knows them.
 func (a *API) userCalled(ctx context.Context, name board.Name) (user board.UserID, known bool, err error) {
 	owner, err := a.deps.Registry.Owner(ctx, name)

@@ -21,7 +21,7 @@ func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error
 	var entry board.NameEntry
 	var err error
 	if token.entry == "" && !token.Anonymous && a.cfg.Mode.HasLinks() { // the token has only a name, which another user may own by now
-		token.unowned = !token.nameOnly() && !a.deps.Clients.Of(r).Unlimited
+		token.watchForClaim = !token.nameOnly() && !a.deps.Clients.Of(r).Unlimited
 		entry, err = a.deps.Registry.Owner(ctx, board.Name(token.User))
 	} else {
 		entry, err = a.deps.Registry.EntryOf(ctx, token.User, token.entry)
@@ -37,8 +37,8 @@ func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error
 
 // checkInMemory is lookUp without the names that players have claimed. Everything that ends such a name's sign-ins is in memory.
 func (a *Authenticator) checkInMemory(who Identity) (Identity, error) {
-	entry, err := a.deps.Registry.Recorded(who.User)
-	if errors.Is(err, board.ErrEntryUnknown) && who.entry != "" && a.cfg.Mode.HasNewcomers() {
+	entry, err := a.deps.Registry.JournalEntryOf(who.User)
+	if errors.Is(err, board.ErrEntryUnknown) && who.entry != "" && a.cfg.Mode.HasNewcomers() { // the entry is a claim, and a revocation would be in the journal
 		who.Name = entry.FullName()
 		return who, nil
 	}
@@ -62,7 +62,7 @@ func (a *Authenticator) checkOwner(who Identity, owner board.NameEntry, invalid 
 	case invalid != nil:
 		return Identity{}, invalid
 	case who.nameOnly() && !a.deps.Registry.LinkReplaced(owner.User):
-		// Such a token may still paint under the name, without its role, until the name gets a new link.
+		// A token from before roles existed has only a name. It may still paint under the name, without its role, until the name gets a new link.
 		who.User = owner.User
 		return who, nil
 	case who.entry != owner.ID:
@@ -81,7 +81,7 @@ func (a *Authenticator) SignedOut(who Identity, now time.Time) bool {
 	if _, ended := a.checkInMemory(who); ended != nil {
 		return true
 	}
-	if !who.unowned || !a.deps.Board.Settings().KeepNames {
+	if !who.watchForClaim || !a.deps.Board.Settings().KeepNames {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), a.cfg.QueryTimeout)

@@ -22,8 +22,9 @@ type Identity struct {
 	entry   string // ID of the name's entry in the name registry; "" if the user does not own the name
 	sinceMs int64  // when the user arrived, in Unix milliseconds
 	waitMs  int64  // delay before a new user's first placement, as configured at sinceMs
-	// unowned is set for a guest who uses a name that somebody may claim later. It is not set at unlimited addresses, where load tests run.
-	unowned bool
+	// watchForClaim is set for a guest who only uses a name, which somebody may claim later. Checking for that costs reads of the store.
+	// So it is not set at unlimited addresses, where load tests run.
+	watchForClaim bool
 
 	// formerAnonymous is set, and User is empty, if the token belongs to an anonymous visitor who has since chosen a name.
 	// Such a token can only retry that choice, in case the response was lost.

@@ -40,7 +40,8 @@ func (a *Authenticator) takeName(r *http.Request, name board.Name, password stri
 	} else {
 		owner, err = a.deps.Registry.Owner(ctx, name)
 	}
-	claims := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
+	willOwn := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
+	renamedByStaff := current.Name == name && current.User != name.Short()
 	switch {
 	case storeFailed(err):
 		return Identity{}, a.signInProblem(err)
@@ -50,11 +51,11 @@ func (a *Authenticator) takeName(r *http.Request, name board.Name, password stri
 		return a.comeBack(r, current, Identity{User: owner.User, Name: name}, password)
 	case !errors.Is(err, board.ErrEntryUnknown):
 		return Identity{}, a.signInProblem(board.ErrNameTaken)
-	case !claims && current.Name == name && current.User != name.Short(): // the staff has given this name to a user without an entry
+	case !willOwn && renamedByStaff: // the name has no owner, but is reserved for this user
 		who, err := a.become(r, current, current.User, false)
 		who.Name = name
 		return who, err
-	case claims || name.Long() != "": // a long name cannot be an ID, so it needs an owner
+	case willOwn || name.Long() != "": // a long name cannot be an ID, so it needs an owner
 		return a.claimFreeName(r, current, name, password)
 	}
 	return a.useFreeName(r, current, name)
@@ -85,7 +86,7 @@ func (a *Authenticator) claimFreeName(r *http.Request, current Identity, name bo
 			return Identity{}, err
 		case known: // the name has tiles, a cooldown or a ban
 			user = name.Short()
-		case current.Anonymous: // the visitor keeps theirs
+		case current.Anonymous: // the visitor keeps their ID, and so their tiles, cooldown and ban
 		case a.programAddress(r) != "" && name.Long() == "":
 			user = name.Short()
 		default: // derived, so that a retry finds its reservation
@@ -122,11 +123,11 @@ func (a *Authenticator) useFreeName(r *http.Request, current Identity, name boar
 }
 
 // checkChoice refuses the names that guests may not pick for themselves: titles of the staff, and the names of imported painters.
-// claims is false if the guest will only use the name, without owning it. Such guests may go on using a title that the board knows.
+// willOwn is false if the guest will only use the name, without owning it. Such guests may go on using a title that the board knows.
 // For a claim, known says whether the board has seen a user with this name as their ID.
-func (a *Authenticator) checkChoice(r *http.Request, name board.Name, claims bool) (known bool, err error) {
+func (a *Authenticator) checkChoice(r *http.Request, name board.Name, willOwn bool) (known bool, err error) {
 	title := names.IsStaffTitle(name)
-	if claims || title {
+	if willOwn || title {
 		ctx, cancel := a.readContext(r)
 		defer cancel()
 		if known, err = a.deps.Users.KnownUser(ctx, name.Short()); err != nil {
@@ -134,11 +135,11 @@ func (a *Authenticator) checkChoice(r *http.Request, name board.Name, claims boo
 		}
 	}
 	switch {
-	case title && (claims || !known):
+	case title && (willOwn || !known):
 		return false, nameProblem(names.ErrReserved)
 	case known && name.Long() != "": // both would show under the same short form
 		return false, problem.New(problem.NameTaken, "")
-	case known && claims && a.deps.Board.Settings().KeepNames:
+	case known && willOwn && a.deps.Board.Settings().KeepNames:
 		return true, a.checkNotImported(r, name.Short())
 	}
 	return known, nil
@@ -157,12 +158,12 @@ func (a *Authenticator) checkNotImported(r *http.Request, user board.UserID) err
 	return nil
 }
 
-// become returns the identity of the user whom the client is from now on. People keep their place in the room and their wait if they stay the
-// same user, or leave an anonymous identity that is not banned. Everybody else is a newcomer.
-// It takes one sign-in from the network's quota, unless leavesAnonymous is set.
-func (a *Authenticator) become(r *http.Request, current Identity, user board.UserID, leavesAnonymous bool) (Identity, error) {
-	stays := leavesAnonymous || current.User == user
-	if leavesAnonymous && (a.RoomCode() != "" || a.deps.Board.Settings().NewcomerWaitMs > 0) {
+// become returns the identity of the user whom the client is from now on. It takes one sign-in from the network's quota, unless freeFirstName
+// says that an anonymous visitor chooses a name. Such visitors, unless they are banned, and people who stay the same user need no room code
+// again, and their newcomers' wait does not start over. Everybody else is a newcomer.
+func (a *Authenticator) become(r *http.Request, current Identity, user board.UserID, freeFirstName bool) (Identity, error) {
+	stays := freeFirstName || current.User == user
+	if freeFirstName && (a.RoomCode() != "" || a.deps.Board.Settings().NewcomerWaitMs > 0) {
 		ctx, cancel := a.readContext(r)
 		defer cancel()
 		status, err := a.deps.Status.UserStatus(ctx, current.User)
@@ -176,7 +177,7 @@ func (a *Authenticator) become(r *http.Request, current Identity, user board.Use
 	if !stays {
 		who, err = a.admit(r, user)
 	}
-	if err == nil && !leavesAnonymous {
+	if err == nil && !freeFirstName {
 		err = a.deps.Clients.TakeSignIn(r)
 	}
 	return who, err

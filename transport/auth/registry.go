@@ -32,8 +32,8 @@ type Owners interface {
 
 // Journal is the part of the registry that is in memory, so every placement can be checked against it.
 type Journal interface {
-	// Recorded is EntryOf for that part. board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
-	Recorded(user board.UserID) (board.NameEntry, error)
+	// JournalEntryOf is EntryOf for that part. board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
+	JournalEntryOf(user board.UserID) (board.NameEntry, error)
 	// LinkReplaced reports whether a user has ever got a new link.
 	LinkReplaced(user board.UserID) bool
 	// Has reports whether an entry with this ID exists, valid or not.
