@@ -124,7 +124,7 @@ func (a *API) postRename(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if c.Name, err = names.Choose(string(c.Name)); err != nil {
-		return problem.New(problem.UserName, "name: "+err.Error())
+		return problem.New(problem.UserName, err.Error())
 	}
 	other, known, err := a.userCalled(r.Context(), c.Name) // somebody may have painted under it without owning it
 	if err != nil {

@@ -3,6 +3,7 @@ package auth
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -65,6 +66,8 @@ func (a *Authenticator) checkOwner(who Identity, owner board.NameEntry, invalid 
 		// A token from before roles existed has only a name. It may still paint under the name, without its role, until the name gets a new link.
 		who.User = owner.User
 		return who, nil
+	case who.entry != "" && who.entry != owner.ID:
+		return Identity{}, fmt.Errorf("%w: the name has a new link", board.ErrEntryRevoked)
 	case who.entry != owner.ID:
 		return Identity{}, board.ErrNameTaken
 	}
