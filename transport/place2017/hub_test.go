@@ -267,12 +267,16 @@ func TestStalledSession(t *testing.T) {
 func TestLostPlacementsCauseRefresh(t *testing.T) {
 	inBubble(t, func(r *fixture) {
 		c := r.connect(unlimitedRoom)
-		r.mu.Lock() // a long round
+		slow := idsAsNames{release: make(chan struct{})}
+		synctest.Wait()
+		r.names = slow
+		r.wakeUp() // a long round
+		synctest.Wait()
 		many := make([]board.PlacedTile, pendingMax/2+1)
 		r.enqueue(many, false)
 		r.enqueue(many, false)
 		pending := len(r.pending)
-		r.mu.Unlock()
+		close(slow.release)
 		r.settle()
 		if got := c.frames(t); len(got) != 1 || !strings.Contains(got[0], "refresh") || pending != 0 {
 			t.Errorf("%d pending, %d frames", pending, len(got))
@@ -348,9 +352,14 @@ func TestFramesAndWrites(t *testing.T) {
 }
 
 // idsAsNames is a directory in which every user is called by their ID.
-type idsAsNames struct{}
+type idsAsNames struct {
+	release chan struct{} // if not nil, lookups wait until it is closed
+}
 
-func (idsAsNames) NamesOf(_ context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
+func (d idsAsNames) NamesOf(_ context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
+	if d.release != nil {
+		<-d.release
+	}
 	found := map[board.UserID]board.Name{}
 	for _, user := range users {
 		found[user] = board.Name(user)
