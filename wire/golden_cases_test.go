@@ -12,12 +12,13 @@ const (
 	fromClient = "client"
 	fromNode   = "node"
 	overHTTP   = "http"
+	liveFeed   = "live"
 )
 
 type goldenCase struct {
 	name      string
 	direction string
-	message   any // ClientMessage, ServerMessage or *BoardBody
+	message   any // ClientMessage, ServerMessage, *BoardBody or *Second
 }
 
 // counterMax is the largest counter of the golden messages, and the largest that a browser's number holds exactly.

@@ -18,7 +18,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 type goldenEntry struct {
 	Name      string          `json:"name"`
-	Direction string          `json:"direction"` // client, node, http
+	Direction string          `json:"direction"` // client, node, http, live
 	Type      string          `json:"type"`
 	Hex       string          `json:"hex"`
 	Value     json.RawMessage `json:"value"`
@@ -30,6 +30,8 @@ func encodeAny(m any) []byte {
 		return AppendClient(nil, m)
 	case ServerMessage:
 		return AppendServer(nil, m)
+	case *Second:
+		return AppendSecond(nil, m)
 	}
 	return AppendBoard(nil, m.(*BoardBody))
 }
@@ -40,6 +42,8 @@ func decodeAny(direction string, b []byte) (any, error) {
 		return DecodeClient(b)
 	case fromNode:
 		return DecodeServer(b)
+	case liveFeed:
+		return DecodeSecond(b)
 	}
 	return DecodeBoard(b)
 }
@@ -84,14 +88,16 @@ func golden[T any](t *testing.T, file string, list []T) []T {
 	return read
 }
 
-func TestGoldenMessages(t *testing.T) {
-	cases := goldenCases()
+func TestGoldenMessages(t *testing.T) { checkGolden(t, "golden.json", goldenCases()) }
+
+// checkGolden compares the encoded cases with a file, and checks that the file decodes to the cases.
+func checkGolden(t *testing.T, file string, cases []goldenCase) {
 	var list []goldenEntry
 	for _, c := range cases {
 		kind, value := goldenValue(c.message)
 		list = append(list, goldenEntry{c.name, c.direction, kind, hex.EncodeToString(encodeAny(c.message)), plainJSON(t, value)})
 	}
-	read := golden(t, "golden.json", list)
+	read := golden(t, file, list)
 	if len(read) != len(cases) {
 		t.Fatalf("%d entries in the file, %d messages here", len(read), len(cases))
 	}
@@ -152,9 +158,11 @@ type rejectEntry struct {
 	Why       string `json:"why"`
 }
 
-func TestGoldenRejects(t *testing.T) {
+func TestGoldenRejects(t *testing.T) { checkRejects(t, "rejects.json", rejectCases()) }
+
+func checkRejects(t *testing.T, file string, cases []rejectCase) {
 	var list []rejectEntry
-	for _, c := range rejectCases() {
+	for _, c := range cases {
 		_, err := decodeAny(c.direction, c.bytes)
 		if !errors.Is(err, ErrMalformed) {
 			t.Errorf("%s: %v, want ErrMalformed", c.name, err)
@@ -166,5 +174,5 @@ func TestGoldenRejects(t *testing.T) {
 		}
 		list = append(list, rejectEntry{c.name, c.direction, hex.EncodeToString(c.bytes), why})
 	}
-	golden(t, "rejects.json", list)
+	golden(t, file, list)
 }

@@ -76,6 +76,8 @@ func goldenValue(m any) (string, object) {
 		return "groups", object{"followed": m.Followed.ID, "followedVersion": u64(m.Followed.Version), "pinned": m.Pinned.ID, "pinnedVersion": u64(m.Pinned.Version)}
 	case *BoardBody:
 		return "board", bodyValue(m)
+	case *Second:
+		return "second", secondValue(m)
 	}
 	panic(fmt.Sprintf("no golden value of %T", m))
 }

@@ -1,4 +1,4 @@
-// Package wire encodes and decodes the binary websocket protocol of placed, both ways, and the packed board body of HTTP.
+// Package wire encodes and decodes the binary websocket protocol of placed, both ways, and two bodies of HTTP: the board and a second of the live feed.
 // docs/protocol.md describes every byte; wire/testdata holds golden messages that the Go and the TypeScript tests share.
 // Begin with the types in messages.go. client.go, server.go and frame.go encode them.
 //
