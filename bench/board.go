@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"time"
 
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/internal/testkit/testcache"
 )
 
 // Limits for full boards: requests per CPU second as a fraction of nginx's, and the latency during a storm.
@@ -72,12 +72,9 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	nginx, err := exec.LookPath(c.Nginx)
+	nginx, err := testcache.Find(c.Nginx)
 	if err != nil {
-		nginx, err = exec.LookPath("/usr/sbin/" + c.Nginx) // Debian keeps servers there
-	}
-	if err != nil {
-		return fmt.Errorf("this command needs nginx to compare with: %w", err)
+		return err
 	}
 	out.results = c.Results
 	srv, err := c.open(ctx, boardSide, boardSide, 50*time.Millisecond)

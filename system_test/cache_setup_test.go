@@ -3,18 +3,13 @@
 package system_test
 
 import (
-	"fmt"
-	"maps"
-	"net"
 	"net/http"
-	"os"
 	"os/exec"
-	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testcache"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
@@ -24,7 +19,7 @@ type cache struct {
 	t    *testing.T
 	node *node
 	url  string
-	dir  string // nginx only: holds its cache folders
+	dir  string // holds nginx's cache folders
 	http *http.Client
 	log  *testlog.Buffer
 }
@@ -35,88 +30,48 @@ var (
 	patientVarnish = map[string]string{"timeout = 2s": "timeout = 1h", "timeout = 10s": "timeout = 1h"}
 )
 
+// nginxConnections is enough for the largest crowd of a test.
+const nginxConnections = 2048
+
 // startNginxCache runs docs/cache/nginx.conf in front of a node, with the given replacements.
 func startNginxCache(t *testing.T, n *node, replace map[string]string) *cache {
 	t.Helper()
-	dir, address := t.TempDir(), testport.System.Free(t)
-	replacements := map[string]string{
-		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
-	}
-	maps.Copy(replacements, replace)
-	c := startCache(t, n, address, findProgram(t, "nginx"), nginxArgs(t, dir, configFile(t, "nginx.conf", replacements))...)
-	c.dir = dir
-	return c
-}
-
-// nginxArgs wraps a site's configuration in a complete one, and returns the arguments to run nginx with it.
-func nginxArgs(t *testing.T, dir, site string) []string {
-	t.Helper()
-	user := ""
-	if os.Getuid() == 0 {
-		user = "user root;\n" // other users cannot read the test's folders
-	}
-	var main strings.Builder
-	fmt.Fprintf(&main, "%sdaemon off;\npid %[2]s/pid;\nerror_log stderr warn;\nevents { worker_connections 2048; }\nhttp {\naccess_log off;\n", user, dir)
-	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
-		fmt.Fprintf(&main, "%s_temp_path %s/%s;\n", kind, dir, kind)
-	}
-	path := filepath.Join(dir, "nginx.conf")
-	writeFile(t, path, main.String()+site+"}\n")
-	return []string{"-p", dir, "-e", "stderr", "-c", path}
+	return startCache(t, n, "nginx", testcache.Nginx, replace)
 }
 
 // startVarnish runs docs/cache/varnish.vcl in front of a node, with the given replacements.
 func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 	t.Helper()
-	dir, address := t.TempDir(), testport.System.Free(t)
-	host, port, err := net.SplitHostPort(hostOf(n.url))
+	return startCache(t, n, "varnishd", testcache.Varnish, replace)
+}
+
+// findProgram returns the path of an installed program.
+func findProgram(t *testing.T, name string) string {
+	t.Helper()
+	path, err := testcache.Find(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	path := filepath.Join(dir, "placed.vcl")
-	replacements := map[string]string{`.host = "127.0.0.1"`: `.host = "` + host + `"`, `.port = "8080"`: `.port = "` + port + `"`}
-	maps.Copy(replacements, replace)
-	vcl := configFile(t, "varnish.vcl", replacements)
-	writeFile(t, path, vcl)
-	// Disable the jail and the console, which need privileges that a test may lack.
-	return startCache(t, n, address, findProgram(t, "varnishd"), "-F", "-j", "none", "-T", "none", "-n", filepath.Join(dir, "work"), "-s", "malloc,64m", "-a", address, "-f", path)
+	return path
 }
 
-// configFile returns a file of docs/cache with the given replacements, each of which must match.
-func configFile(t *testing.T, name string, replace map[string]string) string {
+func startCache(t *testing.T, n *node, program string, prepare func(testcache.Options) ([]string, error), replace map[string]string) *cache {
 	t.Helper()
-	text := readFile(t, filepath.Join("..", "docs", "cache", name))
-	for old, value := range replace {
-		if !strings.Contains(text, old) {
-			t.Fatalf("docs/cache/%s has no %q", name, old)
-		}
-		text = strings.ReplaceAll(text, old, value)
+	o := testcache.Options{
+		Configs: "../docs/cache", Dir: t.TempDir(), Listen: testport.System.Free(t), Node: hostOf(n.url), Connections: nginxConnections, Replace: replace,
 	}
-	return text
-}
-
-// findProgram returns the path of an installed server program.
-func findProgram(t *testing.T, name string) string {
-	t.Helper()
-	for _, path := range []string{name, "/usr/sbin/" + name} {
-		if found, err := exec.LookPath(path); err == nil {
-			return found
-		}
+	args, err := prepare(o)
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Fatalf("%s is needed and not installed: run `make deps`", name)
-	return ""
-}
-
-func startCache(t *testing.T, n *node, address, binary string, args ...string) *cache {
-	t.Helper()
-	ended, log := startProgram(t, binary, args...)
-	c := &cache{t: t, node: n, url: "http://" + address, log: log}
+	ended, log := startProgram(t, findProgram(t, program), args...)
+	c := &cache{t: t, node: n, url: "http://" + o.Listen, dir: o.Dir, log: log}
 	c.http = &http.Client{Timeout: cacheClientsWait, Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: cacheClients}}
 	t.Cleanup(c.http.CloseIdleConnections)
 	eventually(t, cacheReadyTimeout, "the cache to serve the board", func() bool {
 		select {
 		case <-ended:
-			t.Fatalf("%s ended:\n%s", binary, log)
+			t.Fatalf("%s ended:\n%s", program, log)
 		default:
 		}
 		a, err := tryRequest(t.Context(), c.http, http.MethodGet, c.url+"/api/v1/board", "")

@@ -35,7 +35,6 @@ const (
 	cacheFreshTimeout = 20 * time.Second // until a placement shows; a second on a quiet machine
 	cacheStaleFor     = 5 * time.Second  // longer than max-age, and than the probe in varnish.vcl needs to mark a node down
 	cacheClientsWait  = 60 * time.Second
-	cacheNodeInConfig = "127.0.0.1:8080"
 )
 
 // TestNginxInFront and TestVarnishInFront run the configurations of docs/cache, in front of a node. cache_hang_test.go

@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testcache"
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/wire"
@@ -45,13 +46,17 @@ func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	users := filepath.Join(dir, "users")
 	writeFile(t, users, "ada:{PLAIN}lovelace\nbob:{PLAIN}builder\n")
 	replace := map[string]string{
-		cacheNodeInConfig: hostOf(n.url), "listen 443 ssl;": "listen " + p.address + " ssl;",
+		testcache.NodeInNginx: hostOf(n.url), "listen 443 ssl;": "listen " + p.address + " ssl;",
 		"/etc/ssl/placed/fullchain.pem": pair.CertFile, "/etc/ssl/placed/privkey.pem": pair.KeyFile, "/etc/nginx/placed.users": users,
 	}
 	if signsIn {
 		replace["#auth: "] = ""
 	}
-	ended, log := startProgram(t, findProgram(t, "nginx"), nginxArgs(t, dir, configFile(t, "../proxy/nginx.conf", replace))...)
+	args, err := testcache.NginxSite(dir, "../docs/proxy/nginx.conf", nginxConnections, replace)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ended, log := startProgram(t, findProgram(t, "nginx"), args...)
 	eventually(t, cacheReadyTimeout, "nginx to pass requests on", func() bool {
 		select {
 		case <-ended:
