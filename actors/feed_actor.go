@@ -39,15 +39,18 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		if a.node.Watchers.Any() {
 			a.core.Watch()
 		}
+		a.cutSeconds(wallMs, true)
 		a.node.Env.Go(a.loadAllBlocks)
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("feed").Inc()
 	case router.WatchFeed:
 		a.core.Watch()
 	case feedPoll:
+		loading := a.node.Loading.Count() > 0 // before the tick, whose images are no changes if they complete the board
 		if a.fanout.Poll(a.monoMs()) {
 			a.tick(wallMs)
 		}
+		a.cutSeconds(wallMs, loading)
 		a.grantPermits()
 	case writePermitWanted:
 		a.fanout.Ask(a.monoMs(), m.subscriber)
@@ -87,6 +90,15 @@ func (a *feedActor) tick(wallMs int64) {
 		a.node.Loading.Done(block)
 	}
 	a.newBlocks = a.newBlocks[:0]
+}
+
+// cutSeconds publishes the seconds of the live feed that have ended. With restart, it begins them anew instead.
+func (a *feedActor) cutSeconds(wallMs int64, restart bool) {
+	if restart {
+		a.core.RestartSeconds(wallMs)
+	}
+	cut := a.core.CutSeconds(wallMs, a.node.Network != nil)
+	a.node.Seconds.Update(a.core.OpenSecond(), cut)
 }
 
 func (a *feedActor) grantPermits() {

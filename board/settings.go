@@ -72,6 +72,8 @@ type Settings struct {
 
 	// RankingsOff turns rankings off: nothing is counted, and their routes answer 404.
 	RankingsOff bool `json:"rankings_off,omitempty"`
+	// Polling makes pages follow the live feed, which caches can serve, instead of opening a websocket.
+	Polling bool `json:"polling,omitempty"`
 	// GroupsOff hides all groups from players. The groups are kept.
 	GroupsOff bool `json:"groups_off,omitempty"`
 	// PinnedGroup is the group whose templates everybody sees; "": none.

@@ -26,6 +26,7 @@ type SettingsPatch struct {
 	LogoID  *string `json:"logo_id,omitempty"`
 
 	RankingsOff *bool    `json:"rankings_off,omitempty"`
+	Polling     *bool    `json:"polling,omitempty"`
 	GroupsOff   *bool    `json:"groups_off,omitempty"`
 	PinnedGroup *GroupID `json:"pinned_group,omitempty"`
 

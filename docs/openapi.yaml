@@ -43,6 +43,7 @@ paths:
             ETag: {$ref: "#/components/headers/ETag"}
             Cache-Control: {$ref: "#/components/headers/CacheBoard"}
             Vary: {schema: {enum: [Accept-Encoding, "Origin, Accept-Encoding"]}}
+            Placed-Second: {$ref: "#/components/headers/PlacedSecond"}
           content:
             application/octet-stream: {}
         "304": {$ref: "#/components/responses/NotModified"}
@@ -168,9 +169,54 @@ paths:
             Placed-Sequence: {description: Placements in this chunk so far., required: true, schema: {type: integer, minimum: 0}}
             Placed-Width: {description: Bits per colour., required: true, schema: {type: integer, enum: [4, 8]}}
             Placed-Epoch: {required: true, schema: {$ref: "#/components/schemas/Hex64"}}
+            Placed-Second: {$ref: "#/components/headers/PlacedSecond"}
           content:
             application/octet-stream: {}
         "304": {$ref: "#/components/responses/NotModified"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/live/{epoch}/{second}:
+    get:
+      tags: [board]
+      operationId: getSecond
+      summary: One second of the live feed
+      description: >-
+        The changes of one second, the same for everybody (protocol.md, section 14). A node keeps 60 seconds.
+        A request up to 1.5 s early waits until the second exists.
+      parameters:
+        - {name: epoch, in: path, required: true, schema: {$ref: "#/components/schemas/Hex64"}}
+        - {name: second, in: path, required: true, description: Unix seconds without leading zeros., schema: {type: integer, minimum: 0}}
+      responses:
+        "200":
+          description: The second.
+          headers: {Cache-Control: {required: true, schema: {const: "public, max-age=60, immutable"}}}
+          content:
+            application/octet-stream: {}
+        "404":
+          description: The node does not have this second, or the board has another epoch.
+          headers:
+            Cache-Control: {required: true, schema: {const: "public, max-age=1"}}
+            Placed-Second: {description: The newest second that exists., required: true, schema: {type: integer}}
+            Placed-Epoch: {required: true, schema: {$ref: "#/components/schemas/Hex64"}}
+          content:
+            application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
+        "503":
+          description: The board is loading, the node has stalled, or too many pages poll it without a cache. Only the last is private.
+          headers:
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=1", "private, no-store"]}}
+            Retry-After: {required: true, schema: {type: integer}}
+          content:
+            application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/watchers:
+    post:
+      tags: [board]
+      operationId: postWatcher
+      summary: Report that a page polls the live feed
+      description: Once a minute, a page sends this with probability 1/report. The node estimates the watchers from these requests.
+      parameters:
+        - {name: report, in: query, required: true, description: The value of the newest second., schema: {type: integer, minimum: 1}}
+      responses:
+        "204": {description: The report has arrived.}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/tiles/{x}/{y}:
     get:
@@ -805,7 +851,9 @@ paths:
       tags: [node]
       operationId: getIndex
       summary: The page
-      description: With open sign-in, a new browser normally gets an anonymous identity too. The page's files are under /assets/.
+      description: >-
+        With open sign-in, a new browser normally gets an anonymous identity too. The page's files are under /assets/.
+        While the config has `poll`, nobody gets an identity here, and caches may keep the page (protocol.md, section 14).
       responses:
         "200":
           description: The page, or plain text if placed was built without it.
@@ -2520,6 +2568,7 @@ components:
     Operator: {name: Placed-Operator, in: header, description: "The operator's name for the audit log. `by` takes precedence.", schema: {type: string}}
   headers:
     ETag: {required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
+    PlacedSecond: {description: The body is current with this second of the live feed and all later ones. A 304 has it too., required: true, schema: {type: integer}}
     CacheBoard: {required: true, schema: {const: "public, max-age=1, stale-while-revalidate=30"}}
   responses:
     Attached:
@@ -2748,6 +2797,7 @@ components:
         links_id: {type: string, description: The same for the links.}
         logo_id: {type: string, description: The same for the logo.}
         rankings_off: {type: boolean, description: The host has turned rankings off.}
+        polling: {type: boolean, description: Pages poll the live feed instead of opening a websocket.}
         groups_off: {type: boolean, description: Players can neither see nor change groups. The groups are kept.}
         pinned_group: {type: string, description: "The ID of a group whose templates everybody sees. Empty or absent: none."}
         plan: {type: array, maxItems: 64, description: Scheduled changes. Not in the public settings., items: {$ref: "#/components/schemas/PlannedChange"}}
@@ -2777,6 +2827,7 @@ components:
         links_id: {$ref: "#/components/schemas/Settings/properties/links_id"}
         logo_id: {$ref: "#/components/schemas/Settings/properties/logo_id"}
         rankings_off: {$ref: "#/components/schemas/Settings/properties/rankings_off"}
+        polling: {$ref: "#/components/schemas/Settings/properties/polling"}
         groups_off: {$ref: "#/components/schemas/Settings/properties/groups_off"}
         pinned_group: {$ref: "#/components/schemas/Settings/properties/pinned_group"}
         plan: {$ref: "#/components/schemas/Settings/properties/plan"}
@@ -2811,6 +2862,7 @@ components:
         links_id: {$ref: "#/components/schemas/Settings/properties/links_id"}
         logo_id: {$ref: "#/components/schemas/Settings/properties/logo_id"}
         rankings_off: {$ref: "#/components/schemas/Settings/properties/rankings_off"}
+        polling: {$ref: "#/components/schemas/Settings/properties/polling"}
         groups_off: {$ref: "#/components/schemas/Settings/properties/groups_off"}
         pinned_group: {$ref: "#/components/schemas/Settings/properties/pinned_group"}
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
@@ -2872,6 +2924,8 @@ components:
         whole: {type: boolean, description: The board is small enough to be sent whole.}
         chunk_size: {const: 50}
         online: {$ref: "#/components/schemas/Count"}
+        watchers: {type: integer, minimum: 0, description: "Estimated pages that poll the live feed. With several nodes, this node's share."}
+        poll: {type: boolean, description: "Pages should poll: the setting polling is on, or the node has over 90 % of its sessions."}
         server_time_ms: {type: integer, description: Unix milliseconds.}
         message_bytes_max: {type: integer}
         messages_per_second: {type: integer}
@@ -3433,6 +3487,7 @@ components:
         readiness: {$ref: "#/components/schemas/Readiness"}
         sessions: {$ref: "#/components/schemas/Count"}
         online: {$ref: "#/components/schemas/Count"}
+        watchers: {$ref: "#/components/schemas/Config/properties/watchers"}
         settings_version: {$ref: "#/components/schemas/Count"}
         in_force: {type: boolean, description: Every shard has committed the newest settings.}
         frozen_fully: {type: boolean, description: "The board is frozen, and no earlier placement is pending."}

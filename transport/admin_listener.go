@@ -102,7 +102,7 @@ func freeMemory(w http.ResponseWriter, _ *http.Request) error {
 // status returns the board's status, completed with what only the server knows.
 func (s *Server) status(ctx context.Context) board.Status {
 	status := s.deps.Admin.Status(ctx)
-	status.Sessions = s.sessions.Count()
+	status.Sessions, status.Watchers = s.sessions.Count(), s.live.Watchers()
 	status.Readiness = s.withDraining(status.Readiness)
 	status.Warnings = append(s.clients.Warnings(), slices.Concat(s.certificateWarnings(), s.deps.Groups.Warnings())...)
 	if s.deps.Warnings != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
@@ -32,6 +33,10 @@ func (s *Server) assemble() error {
 	})
 	s.streams = stream.New(stream.Config{StreamsMax: cfg.EventStreamsMax, StreamsPerAddress: cfg.EventStreamsPerAddress}, stream.Deps{
 		Journal: deps.Events, Epoch: deps.Board.Epoch, Names: deps.Names, Clients: s.clients, Metrics: set,
+	})
+	s.live = live.New(live.Deps{
+		Feed: deps.Board, Epoch: deps.Board.Epoch, Online: deps.Board.Online, Poll: s.pagesPoll,
+		GroupsEdited: groupMessages{deps.Groups, deps.Board.Settings}.Edited, Clients: s.clients, Metrics: set,
 	})
 	s.attachments, s.attachmentCache.queueMax = &attachment.Store{Blobs: deps.Admin}, attachmentQueueMax
 	s.adminAPI = admin.New(admin.Deps{
@@ -74,6 +79,7 @@ func limitConfig(cfg *Config) limit.Config {
 		RequestsPerSecond:     cfg.RequestsPerSecond,
 		SignInsPerHour:        cfg.SignInsPerHour,
 		SessionsMax:           cfg.SessionsMax,
+		DirectWatchersMax:     cfg.DirectWatchersMax,
 	}
 }
 

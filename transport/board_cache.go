@@ -30,6 +30,7 @@ type rendition struct {
 	mediaType []string // header values
 	tag       []string
 	length    []string
+	second    *currentSecond // shared by all forms of one board body; nil for a chunk
 }
 
 func newRendition(body []byte, etag, mediaType string) *rendition {
@@ -72,6 +73,7 @@ func (c *boardCache) current(s *Server) *plainRendition {
 		generation = p.generation + 1
 	}
 	p = &plainRendition{newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), wire.BoardType), generation, tick}
+	p.second = new(currentSecond)
 	c.newest.Store(p)
 	return p
 }
@@ -137,6 +139,7 @@ func (r *renderCache) get(s *Server, source *plainRendition, variant uint64, eve
 		rendition:  newRendition(body, fmt.Sprintf(`"%s-%d.%d-%s"`, s.salt, source.generation, variant, suffix), mediaType),
 		generation: source.generation, variant: variant, keepUntil: now.Add(max(every, renderShare*now.Sub(began))),
 	}
+	f.second = source.second
 	r.newest.Store(f)
 	return f.rendition, false, nil
 }

@@ -76,11 +76,14 @@ type Config struct {
 	// get an error response. Above twice the limit, they are closed without one.
 	ConnectionsPerAddress int
 	// RequestsPerSecond bounds the HTTP requests of one address, with a burst of one second's worth.
+	// Seconds of the live feed and chunks have a larger bucket of their own.
 	RequestsPerSecond int
 	// SignInsPerHour bounds the identities handed out to one IPv4 /24 or IPv6 /48, with a burst of one hour's worth.
 	SignInsPerHour int
 	// SessionsMax bounds the websocket sessions of the node.
 	SessionsMax int
+	// DirectWatchersMax bounds the pages that poll the live feed of the node without a cache in between. More get 503.
+	DirectWatchersMax int
 	// EventStreamsMax bounds the event streams of the node, and EventStreamsPerAddress those of one address. More get 429.
 	EventStreamsMax, EventStreamsPerAddress int
 
@@ -136,6 +139,7 @@ func DefaultConfig() Config {
 		RequestsPerSecond:     1000,
 		SignInsPerHour:        500,
 		SessionsMax:           100_000,
+		DirectWatchersMax:     2000,
 
 		EventStreamsMax:        500,
 		EventStreamsPerAddress: 50,
@@ -207,6 +211,7 @@ func (c *Config) validateCounts(fail func(format string, a ...any)) {
 		{"requests per second", c.RequestsPerSecond},
 		{"sign-ins per hour", c.SignInsPerHour},
 		{"sessions", c.SessionsMax},
+		{"direct watchers", c.DirectWatchersMax},
 		{"event streams", c.EventStreamsMax},
 		{"event streams per address", c.EventStreamsPerAddress},
 		{"messages per second", c.MessagesPerSecond},

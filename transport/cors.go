@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/live"
 )
 
 // anyOrigin in Config.AllowedOrigins lets the pages of all sites read, without credentials.
@@ -17,7 +18,7 @@ const headerAllowedOrigins = "Placed-Allowed-Origins"
 
 // The headers are listed by name, because browsers ignore the wildcard in requests with cookies.
 const (
-	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + headerEpoch + ", " + headerSequence + ", " + headerWidth
+	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + live.HeaderEpoch + ", " + headerSequence + ", " + headerWidth + ", " + live.HeaderSecond
 	corsReadHeaders  = "Cache-Control, If-None-Match, Last-Event-ID"
 	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room"
 	// corsMaxAgeSeconds is how long a browser may skip the preflight. Chromium allows no more.

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
 )
@@ -24,6 +25,7 @@ type Placer interface {
 
 // BoardReader answers questions about the board. Only Tile reads the store.
 type BoardReader interface {
+	live.Feed
 	// BoardBody returns the encoded board (wire.BoardBody) and its tick, the number of its newest frame. The body is nil until the
 	// board is loaded. Nobody changes the bytes after they were returned; a changed board comes in another slice.
 	BoardBody() (body []byte, tick uint64)

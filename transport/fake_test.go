@@ -1,11 +1,13 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
@@ -36,6 +38,8 @@ type fakeSystem struct {
 	ready        board.Readiness
 
 	othersServe atomic.Bool
+	stalledAt   atomic.Int64 // the second that never ends, or 0
+	seconds     sync.Map     // *wire.Second by number
 
 	outcome func(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
 	readErr error
@@ -141,6 +145,29 @@ func (f *fakeSystem) Loaded() bool {
 
 func (f *fakeSystem) ChunkImage(c board.ChunkID) (uint64, board.Width, []byte, bool) {
 	return 9, board.Width4, make([]byte, board.Width4.ImageBytes()), true
+}
+
+// Seconds follows the clock, unless the test has stalled the feed.
+func (f *fakeSystem) Seconds() (oldest, open int64) {
+	open = cmp.Or(f.stalledAt.Load(), time.Now().Unix())
+	if !f.Loaded() {
+		return open, open
+	}
+	return open - wire.SecondsKept, open
+}
+
+func (f *fakeSystem) Second(ctx context.Context, n int64) *wire.Second {
+	ended := time.After(time.Until(time.Unix(n+1, 0)))
+	if at := f.stalledAt.Load(); at != 0 && n >= at {
+		ended = nil
+	}
+	select {
+	case <-ended:
+		second, _ := f.seconds.LoadOrStore(n, &wire.Second{Second: n, SettingsVersion: f.Settings().Version})
+		return second.(*wire.Second)
+	case <-ctx.Done():
+		return nil
+	}
 }
 
 func (f *fakeSystem) Tile(_ context.Context, p board.Point) (board.TileDetails, error) {

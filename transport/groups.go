@@ -12,6 +12,7 @@ type Groups interface {
 	groups.Service
 	admin.Groups
 	Progress() uint64
+	Edited(sinceMs int64) []board.GroupVersion
 	Warnings() []string
 }
 
@@ -33,4 +34,12 @@ func (g groupMessages) Message(user board.UserID) (m wire.Groups) {
 		m.Followed, m.Pinned = g.groups.Versions(user, settings.PinnedGroup)
 	}
 	return m
+}
+
+// Edited is for the live feed. It names no group while groups are off.
+func (g groupMessages) Edited(sinceMs int64) []board.GroupVersion {
+	if g.settings().GroupsOff {
+		return nil
+	}
+	return g.groups.Edited(sinceMs)
 }

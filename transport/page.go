@@ -133,9 +133,15 @@ const (
 
 // getIndex answers GET /. A browser without a valid cookie gets an anonymous identity, so that its user can place at once. When the
 // sign-in quota of its network is used up, the page comes without one.
+// While pages poll, nobody gets an identity here, so that caches can keep the index.
 func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) error {
-	s.auth.Welcome(w, r)
-	s.serveFile(w, r, s.indexFor(r), "private, no-cache") // it may come with a cookie
+	poll, cache := s.pagesPoll(), "private, no-cache"
+	if !poll {
+		s.auth.Welcome(w, r)
+	} else if s.mayShareIndex(r) {
+		cache = cacheIndex
+	}
+	s.serveFile(w, r, s.indexFor(r, poll), cache)
 	return nil
 }
 

@@ -44,14 +44,18 @@ type taggedIndex struct {
 	file    *file
 }
 
-// indexFor returns the index with Open Graph tags for the link that r follows. Most visitors follow the same link, so it keeps the last one.
-func (s *Server) indexFor(r *http.Request) *file {
+// indexFor returns the index with Open Graph tags for the link that r follows, and with pollTag if pages poll.
+// Most visitors follow the same link, so it keeps the last one.
+func (s *Server) indexFor(r *http.Request, poll bool) *file {
 	head, rest, ok := bytes.Cut(s.page.index.body, []byte("</head>"))
 	if !ok {
 		return s.page.index
 	}
 	settings := s.deps.Board.Settings().Settings
 	tags := s.previewTags(r, &settings)
+	if poll {
+		tags += pollTag
+	}
 	index := s.previews.index.Load()
 	if index == nil || index.tags != tags || index.version != settings.Version {
 		head = withEvent(head, settings.Title, settings.LogoID)

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -21,7 +22,7 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: boardPath, Role: route.Anyone, Handle: s.getBoard},
 		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.getBoardPNG},
 		{Method: "GET", Path: "/api/v1/overview.png", Role: route.Anyone, Handle: s.getOverview},
-		{Method: "GET", Path: "/api/v1/chunks/{col}/{row}", Role: route.Anyone, Handle: s.getChunk},
+		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.getChunk},
 		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Handle: s.getTile},
 		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}/history", Role: route.Anyone, Handle: s.getTileHistory},
 		{Method: "GET", Path: "/api/v1/users/{user}/history", Role: route.Anyone, Handle: s.getUserHistory},
@@ -75,7 +76,8 @@ func (s *Server) metricsRoute() route.Route {
 // newPublicMux returns all routes of the public listener.
 func (s *Server) newPublicMux() *route.Mux {
 	mux := route.NewMux(s.problems)
-	mux.Add(route.Mount{}, slices.Concat(s.boardRoutes(), s.healthRoutes(), s.auth.Routes(), s.adminAPI.PlayerRoutes(), s.groupsAPI.Routes(), s.routes2017())...)
+	mux.Add(route.Mount{}, slices.Concat(s.boardRoutes(), s.healthRoutes(), s.live.Routes(), s.auth.Routes(), s.adminAPI.PlayerRoutes(),
+		s.groupsAPI.Routes(), s.routes2017())...)
 	s.adminAPI.AddDesk(mux, s.staffRoutes()...)
 	if s.cfg.PublicMetrics {
 		mux.Add(route.Mount{}, s.metricsRoute())
@@ -95,6 +97,7 @@ const (
 	readyzPath = "/readyz"
 
 	metricsPath    = "/metrics"
+	chunksPrefix   = "/api/v1/chunks/"
 	placementsPath = "/api/v1/placements"
 	// routeFile is the label of requests for any file of the page.
 	routeFile = "GET /{name}"
@@ -111,12 +114,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r = s.clients.Resolve(r)
-	preflight := s.setCORS(w.Header(), r)                    // first, so that pages can read refusals too
-	if r.URL.Path != livezPath && r.URL.Path != readyzPath { // health checks are not rate-limited
-		if err := s.clients.TakeRequest(w, r); err != nil {
-			s.refuse(w, r, err)
-			return
-		}
+	preflight := s.setCORS(w.Header(), r) // first, so that pages can read refusals too
+	if err := s.takeRequest(w, r); err != nil {
+		s.refuse(w, r, err)
+		return
 	}
 	if preflight {
 		w.WriteHeader(http.StatusNoContent)
@@ -144,6 +145,21 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.metrics.requests.WithLabelValues(pattern).Inc()
 	s.publicMux.ServeHTTP(w, r)
+}
+
+// takeRequest counts a request against the limits for its path. Health checks have none.
+func (s *Server) takeRequest(w http.ResponseWriter, r *http.Request) error {
+	path := r.URL.Path
+	isSecond := strings.HasPrefix(path, live.Prefix)
+	switch {
+	case path == livezPath || path == readyzPath:
+		return nil
+	case isSecond && r.Method == http.MethodGet && s.live.Has(path): // nothing else may use up a cache's allowance
+		return s.clients.TakeSecond(w, r, s.sessions.Count())
+	case isSecond || strings.HasPrefix(path, chunksPrefix):
+		return s.clients.TakeRead(w, r)
+	}
+	return s.clients.TakeRequest(w, r)
 }
 
 // checkSite rejects cross-site requests from browsers (CSRF).

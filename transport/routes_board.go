@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
 	"github.com/placed-board/placed/wire"
@@ -24,6 +25,7 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) error {
 	}
 	varyByEncoding(w.Header())
 	if !acceptsGzip(r) {
+		plain.second.addTo(w.Header())
 		s.serveRendition(w, r, plain.rendition, true, nil)
 		return nil
 	}
@@ -31,17 +33,20 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return problem.Bug(err)
 	}
+	out.second.addTo(w.Header())
 	s.serveRendition(w, r, out, cached, valueGzip)
 	return nil
 }
 
 // plainBoard returns the newest uncompressed board, or an error while the board is loading.
 func (s *Server) plainBoard() (*plainRendition, error) {
+	second := s.openSecond()
 	plain := s.board.current(s)
 	if plain == nil {
 		s.metrics.boardAnswers[boardNotLoaded].Inc()
 		return nil, problem.Refusal(board.CodeLoading, 0)
 	}
+	plain.second.set(second)
 	return plain, nil
 }
 
@@ -69,7 +74,6 @@ func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) error {
 const (
 	headerSequence = "Placed-Sequence" // of the chunk
 	headerWidth    = "Placed-Width"    // bits of a colour: 4 or 8
-	headerEpoch    = "Placed-Epoch"    // 16 hexadecimal digits
 )
 
 // getChunk answers GET /api/v1/chunks/{col}/{row}: the packed image of one chunk, with its sequence, width and epoch in
@@ -85,6 +89,7 @@ func (s *Server) getChunk(w http.ResponseWriter, r *http.Request) error {
 	if col < 0 || row < 0 || col >= side || row >= side || !settings.HasChunk(board.NewChunkID(col, row)) {
 		return problem.Refusal(board.CodeBounds, 0)
 	}
+	second := s.openSecond()
 	sequence, width, packed, ok := s.deps.Board.ChunkImage(board.NewChunkID(col, row))
 	if !ok {
 		return problem.Refusal(board.CodeLoading, 0)
@@ -93,7 +98,8 @@ func (s *Server) getChunk(w http.ResponseWriter, r *http.Request) error {
 	h := w.Header()
 	h.Set(headerSequence, strconv.FormatUint(sequence, 10))
 	h.Set(headerWidth, strconv.Itoa(int(width)))
-	h.Set(headerEpoch, epoch)
+	h.Set(live.HeaderEpoch, epoch)
+	h.Set(live.HeaderSecond, strconv.FormatInt(second, 10))
 	s.serveRendition(w, r, newRendition(packed, fmt.Sprintf(`"%s-%d-%d"`, epoch, sequence, width), wire.BoardType), true, nil)
 	return nil
 }
@@ -138,6 +144,8 @@ type configResponse struct {
 	Whole          bool            `json:"whole"`
 	ChunkSize      int             `json:"chunk_size"`
 	Online         int             `json:"online"`
+	Watchers       int             `json:"watchers"` // estimated pages that poll; not part of Online
+	Poll           bool            `json:"poll"`     // pages should poll the live feed
 	ServerTimeMs   int64           `json:"server_time_ms"`
 	MessageBytes   int             `json:"message_bytes_max"`
 	MessagesPerSec int             `json:"messages_per_second"`
@@ -153,7 +161,7 @@ func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) error {
 	return httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", configResponse{
 		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: ws.Subprotocol,
 		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Whole: settings.Whole(), ChunkSize: board.ChunkSize, Online: s.deps.Board.Online(),
-		Accounts: s.auth.Providers(), Room: s.auth.RoomCode() != "", KeepNames: record.KeepNames,
+		Accounts: s.auth.Providers(), Room: s.auth.RoomCode() != "", KeepNames: record.KeepNames, Watchers: s.live.Watchers(), Poll: s.pagesPoll(),
 		ServerTimeMs: time.Now().UnixMilli(), MessageBytes: wire.ClientMessageBytesMax, MessagesPerSec: s.cfg.MessagesPerSecond,
 		PingAfterMs: s.cfg.PingAfter.Milliseconds(), DeadAfterMs: s.cfg.DeadAfter.Milliseconds(), Settings: settings,
 	})

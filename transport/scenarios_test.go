@@ -17,7 +17,7 @@ import (
 // A path that needs a role is relative: the test tries it under /admin/v1 and under /api/v1/desk.
 type scenario struct {
 	role          route.Role
-	request, body string // {epoch}, {version}, {report}, {removal} and {group} stand for values of the board
+	request, body string // {epoch}, {second}, {version}, {report}, {removal} and {group} stand for values of the board
 	status        int
 }
 
@@ -45,6 +45,8 @@ var scenarios = []scenario{
 	{anyone, "GET /api/v1/attachments/logo/x", "", 404}, // the board has no logo
 	{anyone, "GET /api/v1/manifest.webmanifest", "", 200},
 	{anyone, "GET /api/v1/chunks/1/0", "", 200},
+	{anyone, "GET /api/v1/live/{epoch}/{second}", "", 200},
+	{anyone, "POST /api/v1/watchers?report=1", "", 204},
 	{anyone, "GET /api/v1/tiles/1/2", "", 200},
 	{anyone, "GET /api/v1/tiles/1/2/history?limit=2", "", 200},
 	{anyone, "GET /api/v1/users/bob/history", "", 200},
@@ -277,8 +279,9 @@ func (h *harness) fill(text string) string {
 	if list, _ := h.deps.Groups.List(h.t.Context(), func(*board.Group) bool { return true }); len(list) > 0 {
 		group = string(list[0].ID)
 	}
+	oldest, open := h.deps.Board.Seconds()
 	return strings.NewReplacer(
-		"{group}", group,
+		"{group}", group, "{second}", fmt.Sprint(max(oldest, open-1)),
 		"{epoch}", epochText(h.deps.Board.Epoch()), "{version}", fmt.Sprint(h.deps.Board.Settings().Version), "{report}", report, "{removal}", removal,
 	).Replace(text)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 	"github.com/placed-board/placed/transport/stream"
@@ -38,6 +39,7 @@ type Server struct {
 	auth      *auth.Authenticator
 	sessions  *ws.Server
 	streams   *stream.Server
+	live      *live.Server
 	adminAPI  *admin.API
 	groupsAPI *groups.API
 

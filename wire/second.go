@@ -10,6 +10,9 @@ import (
 // SecondVersion is the version of the layout of a Second.
 const SecondVersion = 1
 
+// SecondsKept is how many of the newest seconds a node serves.
+const SecondsKept = 60
+
 // Limits of a Second. Decoders reject longer lists.
 const (
 	// SecondChunksMax is the most chunks whose sequences one Second lists.

@@ -40,6 +40,7 @@ type Feed struct {
 	hashes      board.Hashes            // combined hashes of all chunks on the board
 	ring        []ringEntry             // recent frames, for clients that reconnect
 	ringBytes   int
+	seconds     seconds            // for the live feed
 	sections    []wire.Section     // scratch space for repairs
 	watched     bool               // the 2017 API wants every placement; see Watch
 	placed      []board.PlacedTile // placements since the newest frame, collected only after Watch
@@ -189,6 +190,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 		}
 		f.hashes.Tiles ^= hash ^ c.hash
 		f.hashes.Sequences ^= board.SequenceHash(c.id, before) ^ board.SequenceHash(c.id, c.sequence)
+		f.seconds.recordChange(c.id, before)
 		sections = append(sections, section)
 		versions = append(versions, ChunkVersion{Chunk: c.id, Before: before, Sequence: c.sequence, TilesHash: c.hash})
 	}
@@ -248,9 +250,11 @@ func (f *Feed) table() ([]ChunkVersion, board.Hashes) {
 
 // applySettings applies new settings from the next frame on.
 func (f *Feed) applySettings() {
+	old := f.rules.Settings()
 	f.rules, f.next = f.next, nil
 	var table []ChunkVersion
 	table, f.hashes = f.table()
+	f.seconds.recordReappeared(table, old)
 	prepared := wire.Prepare(&wire.SettingsChanged{Tick: f.frameNumber, Settings: f.rules.Record.Public()})
 	f.ring, f.ringBytes = nil, 0 // a client that missed the change cannot resume, and starts like a new one
 	f.resumable = f.frameNumber + 1

@@ -25,9 +25,18 @@ func (f *Feed) resume(m GetResume) ResumeReply {
 	return r
 }
 
-// repair returns one frame that brings chunks of a client up to date. It contains the missed placements if the feed still has them,
-// otherwise an image.
+// repair returns one frame that brings chunks of a client up to date, or nil if they are current.
 func (f *Feed) repair(chunks []wire.ChunkAt) wire.Prepared {
+	sections := f.repairSections(chunks)
+	if len(sections) == 0 {
+		return nil
+	}
+	return wire.Prepare(&wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections})
+}
+
+// repairSections returns a section for each chunk that is behind: the missed placements if the feed still has them, otherwise an image.
+// The next call reuses the slice.
+func (f *Feed) repairSections(chunks []wire.ChunkAt) []wire.Section {
 	chunks = slices.Clone(chunks)
 	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return cmp.Compare(a.Chunk, b.Chunk) })
 	chunks = slices.CompactFunc(chunks, func(a, b wire.ChunkAt) bool { return a.Chunk == b.Chunk })
@@ -48,10 +57,7 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Prepared {
 		sections = append(sections, c.imageSection())
 	}
 	f.sections = sections
-	if len(sections) == 0 {
-		return nil
-	}
-	return wire.Prepare(&wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections})
+	return sections
 }
 
 // withColour adds the current colour of the tile to a refusal.

@@ -72,6 +72,7 @@ type serveCommand struct {
 	MessagesPerSecond     int        `default:"20" group:"Limits:" help:"Maximum message rate per session."`
 	SessionsMax           int        `default:"100000" group:"Limits:" help:"Maximum websocket sessions on this node."`
 
+	DirectWatchersMax      int `default:"2000" group:"Limits:" help:"Maximum pages that poll the live feed of this node without a cache in between."`
 	EventStreamsMax        int `default:"500" group:"Limits:" help:"Maximum open streams of /api/v1/events on this node."`
 	EventStreamsPerAddress int `default:"50" group:"Limits:" help:"Maximum open streams of /api/v1/events per address."`
 

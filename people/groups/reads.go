@@ -98,6 +98,18 @@ func (s *Service) Versions(user board.UserID, id board.GroupID) (followed, other
 	return versionOf(s.state.following[user]), versionOf(s.state.groups[id])
 }
 
+// Edited returns the groups that were edited or removed since a Unix time in milliseconds, newest first, and at most editsMax.
+func (s *Service) Edited(sinceMs int64) (groups []board.GroupVersion) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for _, e := range s.state.edits {
+		if e.atMs >= sinceMs {
+			groups = append(groups, e.GroupVersion)
+		}
+	}
+	return groups
+}
+
 func versionOf(g *group) board.GroupVersion {
 	if g == nil {
 		return board.GroupVersion{}

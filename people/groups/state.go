@@ -50,6 +50,15 @@ type group struct {
 	pictureBytes int // of all pictures that it has ever stored
 }
 
+// editsMax is how many edited groups a node remembers for the live feed. Beyond that, pages that poll can miss an edit.
+const editsMax = 64
+
+// edit says when a group got a version.
+type edit struct {
+	board.GroupVersion
+	atMs int64
+}
+
 // state is the result of the journal up to a version.
 type state struct {
 	version    uint64
@@ -58,6 +67,7 @@ type state struct {
 	bySkeleton map[string]board.GroupID // see nameKeys
 	following  map[board.UserID]*group
 	removals   []board.GroupRemoval // by the staff, oldest first
+	edits      []edit               // the latest edit of each of the groups that were edited last, newest first
 	// erased comes from the registry of names, not from this journal. A request of such a user may still have been on its way.
 	erased map[board.UserID]bool
 
@@ -85,7 +95,7 @@ func (st *state) apply(e *event) error {
 			st.follow(user, st.groups[id])
 		}
 	case kindErased:
-		st.erase(e.User)
+		st.erase(e.User, e.AtMs)
 	default:
 		if err := st.applyToGroup(e); err != nil {
 			return err
@@ -127,8 +137,14 @@ func (st *state) applyToGroup(e *event) error {
 	default:
 		return fmt.Errorf("%w: an event of the unknown kind %q", store.ErrFormat, e.Kind)
 	}
-	g.Version++
+	st.raiseVersion(g, e.AtMs)
 	return nil
+}
+
+func (st *state) raiseVersion(g *group, atMs int64) {
+	g.Version++
+	others := slices.DeleteFunc(st.edits, func(e edit) bool { return e.ID == g.ID })
+	st.edits = slices.Insert(others[:min(len(others), editsMax-1)], 0, edit{versionOf(g), atMs})
 }
 
 // follow makes a user follow a group, or none if g is nil.
@@ -168,14 +184,14 @@ func (st *state) remove(g *group) {
 }
 
 // erase takes a user out of all groups. A name that they chose goes too, because it may contain their own.
-func (st *state) erase(user board.UserID) {
+func (st *state) erase(user board.UserID, atMs int64) {
 	st.follow(user, nil)
 	for _, g := range st.groups {
 		if !g.shows(user) {
 			continue
 		}
 		g.Editors = without(g.Editors, user)
-		g.Version++
+		st.raiseVersion(g, atMs)
 		switch {
 		case len(g.Editors) == 0:
 			st.remove(g)

@@ -25,6 +25,7 @@ type Config struct {
 	RequestsPerSecond     int
 	SignInsPerHour        int
 	SessionsMax           int
+	DirectWatchersMax     int
 }
 
 // Clients tracks what each client address has used. It is safe for concurrent use.
@@ -39,6 +40,9 @@ type Clients struct {
 	addresses *clientTable // keyed by IPv4 address or IPv6 /64: connections and requests
 	signIns   *clientTable // keyed by IPv4 /24 or IPv6 /48: identities
 	failures  *clientTable // keyed by address: wrong admin tokens
+	reads     *clientTable // keyed by address: seconds and chunks
+	caches    *clientTable // keyed by a trusted proxy's address: seconds
+	direct    directWatchers
 
 	forwardOnce       sync.Once   // the warning about X-Forwarded-For from a limited address
 	proxyHidesClients atomic.Bool // a proxy on this machine hides its clients' addresses
@@ -58,6 +62,8 @@ func NewClients(cfg Config, settings func() board.SettingsRecord, problems *prob
 		addresses:  newClientTable(addressesMax, time.Second),
 		signIns:    newClientTable(addressesMax, time.Hour),
 		failures:   newClientTable(addressesMax, time.Minute),
+		reads:      newClientTable(addressesMax, readsWindow),
+		caches:     newClientTable(addressesMax, cacheWindow),
 	}
 }
 
@@ -124,6 +130,11 @@ func (l *Clients) connect(addr netip.Addr, now time.Time) (*client, usage) {
 
 // TakeRequest counts a request against the limit of its address.
 func (l *Clients) TakeRequest(w http.ResponseWriter, r *http.Request) error {
+	return l.take(w, r, func(client *Conn) (time.Duration, bool) { return l.takeRequests(client.Addr, time.Now(), 1) })
+}
+
+// take checks the connections of a request's address, and then takes a token from one of its buckets.
+func (l *Clients) take(w http.ResponseWriter, r *http.Request, token func(*Conn) (wait time.Duration, ok bool)) error {
 	client := l.Of(r)
 	if client.Unlimited {
 		return nil
@@ -132,7 +143,7 @@ func (l *Clients) TakeRequest(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Connection", "close")
 		return problem.New(problem.Connections, "")
 	}
-	if wait, ok := l.takeRequests(client.Addr, time.Now(), 1); !ok {
+	if wait, ok := token(client); !ok {
 		return problem.Rate(wait)
 	}
 	return nil

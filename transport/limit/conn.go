@@ -62,6 +62,7 @@ type Conn struct {
 	Unlimited bool
 	overLimit bool // above ConnectionsPerAddress when it came
 	closed    atomic.Bool
+	watcher   atomic.Bool // it is counted among the connections of direct watchers
 
 	// For a request from a trusted proxy, Resolve creates a stand-in Conn with the client's address and these fields.
 	proxy *Conn // the proxy's connection; nil for all others
@@ -72,6 +73,7 @@ type Conn struct {
 func (c *Conn) Close() error {
 	c.closed.Store(true)
 	c.release()
+	c.releaseWatcher()
 	return c.Conn.Close()
 }
 

@@ -21,6 +21,7 @@ const (
 	SignIns        = "sign_ins_per_hour"
 	Messages       = "messages_per_second"
 	Sessions       = "sessions_max"
+	DirectWatchers = "direct_watchers_max"
 	Streams        = "event_streams_max"
 	AddressStreams = "event_streams_per_address"
 	Files          = "open_files" // of the operating system
@@ -33,6 +34,7 @@ var limitAdvice = map[string]string{
 	SignIns:        "new guests are turned away: too many from one network. To allow more: placed ctl settings set --sign-ins-per-hour NUMBER",
 	Messages:       "messages are refused: too many in one session. To allow more, start placed with a higher --messages-per-second",
 	Sessions:       "people are turned away: this node has too many sessions. To allow more, start placed with a higher --sessions-max",
+	DirectWatchers: "people are turned away: too many pages poll this node directly. Put a cache in front of it (docs/cache), and name the cache in --trusted-proxies",
 	Streams:        "programs are turned away: this node has too many event streams. To allow more, start placed with a higher --event-streams-max",
 	AddressStreams: "programs are turned away: too many event streams from one address. To allow more, start placed with a higher --event-streams-per-address",
 	Files:          "people are turned away: this process may not open more files and sockets. Raise ulimit -n, or LimitNOFILE of the systemd unit, and restart",

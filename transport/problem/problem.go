@@ -33,7 +33,14 @@ type Problem struct {
 	// For invalid settings: every fault.
 	Faults []string `json:"faults,omitempty"`
 
-	cause error // for the log; the client never sees it
+	cause  error // for the log; the client never sees it
+	forAll bool  // caches may keep it
+}
+
+// ForAll lets caches keep the problem for a second, and returns it. Use it only if everybody who asks for that URL gets the same problem.
+func (p *Problem) ForAll() *Problem {
+	p.forAll = true
+	return p
 }
 
 // Error implements error.

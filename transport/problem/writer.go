@@ -30,7 +30,7 @@ func NewWriter(log *slog.Logger, set *counters.Set) *Writer {
 // Count counts a problem that is not sent by Write. It panics if the code is not one of Codes.
 func (pw *Writer) Count(code string) { pw.refusals[code].Inc() }
 
-// Write answers with the problem for an error, counts it, and logs its cause. Problems are never cached.
+// Write answers with the problem for an error, counts it, and logs its cause. Caches may keep only a problem that is marked by ForAll.
 func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := From(err)
 	switch {
@@ -41,10 +41,15 @@ func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	pw.Count(p.Code)
 	h := w.Header()
-	for _, name := range []string{"ETag", "Vary", "Content-Disposition", "Content-Encoding", "Content-Length", "Last-Modified"} {
+	for _, name := range []string{"ETag", "Content-Disposition", "Content-Encoding", "Content-Length", "Last-Modified"} {
 		h.Del(name)
 	}
-	h.Set("Cache-Control", "private, no-store")
+	if p.forAll {
+		h.Set("Cache-Control", "public, max-age=1")
+	} else {
+		h.Set("Cache-Control", "private, no-store")
+		h.Del("Vary")
+	}
 	h.Set("Content-Type", "application/problem+json")
 	if p.RetryAfterMs > 0 {
 		h.Set("Retry-After", strconv.FormatInt((p.RetryAfterMs+999)/1000, 10))

@@ -33,6 +33,7 @@ type State struct {
 	Blocks              atomic.Int64  // blocks of the running regions
 	FrameNumber         atomic.Uint64 // of the newest frame
 	FeedSettingsVersion atomic.Uint64 // the settings version of that frame
+	Seconds             Seconds
 	Loading             LoadingBlocks
 	Shards              ShardSettings
 	Subscribers         SubscriberCounters

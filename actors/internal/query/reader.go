@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/wire"
 )
 
 // FeedTimeout is how long a reader waits for the feed.
@@ -94,6 +95,15 @@ func (r *Reader) newestBody() *cachedBody {
 		return b
 	}
 	return nil
+}
+
+// Seconds returns the oldest second of the live feed that the node keeps, and the open one, which will hold the next changes.
+func (r *Reader) Seconds() (oldest, open int64) { return r.node.Seconds.Range() }
+
+// Second waits until a second of the live feed exists. It returns nil if the second is too old, or if ctx ends first.
+// Nobody may change the result.
+func (r *Reader) Second(ctx context.Context, n int64) *wire.Second {
+	return r.node.Seconds.Wait(ctx, n)
 }
 
 // Chunk returns a chunk as the feed has it, or false if the feed does not answer.

@@ -95,6 +95,8 @@ export type Settings = {
     readonly logo_id?: string;
     /** @description The host has turned rankings off. */
     readonly rankings_off?: boolean;
+    /** @description Pages poll the live feed instead of opening a websocket. */
+    readonly polling?: boolean;
     /** @description Players can neither see nor change groups. The groups are kept. */
     readonly groups_off?: boolean;
     /** @description The ID of a group whose templates everybody sees. Empty or absent: none. */
@@ -126,6 +128,7 @@ export type SettingsRecord = {
     readonly links_id?: Settings["links_id"];
     readonly logo_id?: Settings["logo_id"];
     readonly rankings_off?: Settings["rankings_off"];
+    readonly polling?: Settings["polling"];
     readonly groups_off?: Settings["groups_off"];
     readonly pinned_group?: Settings["pinned_group"];
     readonly plan?: Settings["plan"];
@@ -161,6 +164,7 @@ export type SettingsPatch = {
     readonly links_id?: Settings["links_id"];
     readonly logo_id?: Settings["logo_id"];
     readonly rankings_off?: Settings["rankings_off"];
+    readonly polling?: Settings["polling"];
     readonly groups_off?: Settings["groups_off"];
     readonly pinned_group?: Settings["pinned_group"];
     readonly connections_per_address?: AddressLimit;
@@ -226,6 +230,10 @@ export type Config = {
     /** @constant */
     readonly chunk_size: 50;
     readonly online: Count;
+    /** @description Estimated pages that poll the live feed. With several nodes, this node's share. */
+    readonly watchers?: number;
+    /** @description Pages should poll: the setting polling is on, or the node has over 90 % of its sessions. */
+    readonly poll?: boolean;
     /** @description Unix milliseconds. */
     readonly server_time_ms: number;
     readonly message_bytes_max: number;
@@ -785,6 +793,7 @@ export type Status = {
     readonly readiness: Readiness;
     readonly sessions: Count;
     readonly online: Count;
+    readonly watchers?: Config["watchers"];
     readonly settings_version: Count;
     /** @description Every shard has committed the newest settings. */
     readonly in_force: boolean;

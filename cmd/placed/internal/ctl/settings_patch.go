@@ -37,6 +37,7 @@ type patchFlags struct {
 
 	AnnouncementUntil parse.When `env:"-" placeholder:"TIME" help:"When the announcement ends."`
 
+	Polling     *bool          `env:"-" setting:"polling" help:"Let pages poll the live feed instead of opening a websocket. Put a cache in front first; --polling=false ends it."`
 	GroupsOff   *bool          `env:"-" setting:"groups_off" help:"Hide all groups from players; --groups-off=false shows them again."`
 	PinnedGroup *board.GroupID `env:"-" placeholder:"ID" help:"The group whose templates everybody sees; empty for none."`
 
