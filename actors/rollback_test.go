@@ -37,6 +37,14 @@ func (n *testNode) rollBack(j board.Job) board.Job {
 	if err != nil {
 		n.t.Fatal(err)
 	}
+	area := plan.Picture
+	want, err := n.Picture(n.t.Context(), area)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	for at, colour := range plan.Changes {
+		want[(at.Y-area.Y)*area.Width+at.X-area.X] = colour
+	}
 	job, err := n.Rollback(n.t.Context(), j)
 	if err != nil {
 		n.t.Fatal(err)
@@ -52,8 +60,8 @@ func (n *testNode) rollBack(j board.Job) board.Job {
 		n.t.Errorf("the dry run %+v differs from the job %+v", plan, job)
 	}
 	<-time.After(time.Second)
-	picture, err := n.Picture(n.t.Context(), plan.Picture)
-	if err != nil || !slices.Equal(picture, plan.Colours) {
+	picture, err := n.Picture(n.t.Context(), area)
+	if err != nil || !slices.Equal(picture, want) {
 		n.t.Errorf("the picture of the dry run differs from the board (%v)", err)
 	}
 	return job

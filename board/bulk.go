@@ -41,9 +41,10 @@ type Removal struct {
 
 // Preview shows what several jobs would do together.
 type Preview struct {
-	Tiles   int    `json:"tiles"`         // how many would change
-	Picture Rect   `json:"picture"`       // the area that PNG shows
-	PNG     []byte `json:"png,omitempty"` // the result; none if the area is too large
+	Tiles   int    `json:"tiles"`            // how many would change
+	Picture Rect   `json:"picture"`          // the area that PNG shows
+	PNG     []byte `json:"png,omitempty"`    // the result
+	Shrink  int    `json:"shrink,omitempty"` // see RollbackPlan
 }
 
 // RemovalPlan is the result of a dry run of a removal, or of its undo.

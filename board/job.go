@@ -41,8 +41,12 @@ type RollbackPlan struct {
 	Tiles      int      `json:"tiles"`      // how many would change
 	Placements int      `json:"placements"` // how many would be reverted
 	Hidden     int      `json:"hidden"`     // how many would leave the public past, even if no tile changes; for an undo, how many would return
-	Picture    Rect     `json:"picture"`    // the area that Colours covers; empty if it is too large to preview
-	Colours    []Colour `json:"-"`          // a preview of the result, row by row
+	Picture    Rect     `json:"picture"`    // the area that the preview shows; empty if there is none
+	Colours    []Colour `json:"-"`          // for a stamp, a preview of the result, row by row
+	// Shrink is the side of a pixel in tiles, if the preview is scaled down. Otherwise it is 0.
+	Shrink int `json:"shrink,omitempty"`
+	// Changes has the tiles that a rollback or an undo would write, with their new colours.
+	Changes map[Point]Colour `json:"-"`
 	// StaysProtected is true if the job undoes a stamp in a protected area. The undo does not remove the protection.
 	StaysProtected bool `json:"stays_protected,omitempty"`
 }

@@ -8,14 +8,14 @@ type PastBoard struct {
 	Settled bool
 }
 
-// PastChunk is a chunk of a PastBoard.
+// PastChunk is a chunk as it was at some time.
 type PastChunk struct {
 	Chunk    ChunkID
 	Sequence uint64 // the chunk's highest sequence number at that time
 	Tiles    *Tiles
 }
 
-// Heat is a heat map. It counts users' placements per tile over a period.
+// Heat is a heat map. It counts users' placements per tile over a period, or per square of tiles if it is scaled down.
 type Heat struct {
 	Width, Height int
 	Counts        []uint32 // row by row

@@ -53,14 +53,21 @@ paths:
       tags: [board]
       operationId: getBoardPng
       summary: The board as a picture
-      description: One pixel per tile, rendered at most once a second. Boards of over 4,000,000 tiles get 422 board_large.
-      parameters: [{$ref: "#/components/parameters/IfNoneMatch"}]
+      description: >-
+        The whole board is rendered at most once a second. Above 4,000,000 tiles it is scaled down.
+        Any other view counts as twenty requests, has no ETag, and may be cached for four seconds. The node draws one of them at a time,
+        and answers 503 busy if eight wait. It ignores other parameters than rect and shrink, so a cache's key needs only these two.
+      parameters:
+        - {$ref: "#/components/parameters/ViewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+        - {$ref: "#/components/parameters/IfNoneMatch"}
       responses:
         "200":
           description: The picture.
           headers:
-            ETag: {$ref: "#/components/headers/ETag"}
-            Cache-Control: {$ref: "#/components/headers/CacheBoard"}
+            ETag: {schema: {type: string, pattern: '^"[^"]+"$'}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=1, stale-while-revalidate=30", "public, max-age=4"]}}
+            Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
         "304": {$ref: "#/components/responses/NotModified"}
@@ -80,6 +87,7 @@ paths:
           headers:
             ETag: {$ref: "#/components/headers/ETag"}
             Cache-Control: {$ref: "#/components/headers/CacheBoard"}
+            Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
         "304": {$ref: "#/components/responses/NotModified"}
@@ -316,15 +324,20 @@ paths:
         Shows each tile's last placement up to that time, without those that were rolled back. Counts as twenty requests.
         The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag.
         The node answers 503 busy with a retry hint while it computes another past board, or works out what a rollback hides.
+        With rect, the body has only the chunks in that area. With shrink, it holds the scaled-down board, with that board's size and chunks.
+        A body is never scaled down unasked: without shrink, an area of over 4,000,000 tiles gets 422 board_large.
       parameters:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
         - {name: at_ms, in: query, required: true, description: Unix milliseconds in the past., schema: {type: integer, minimum: 0, multipleOf: 1000}}
+        - {$ref: "#/components/parameters/ViewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
         - {$ref: "#/components/parameters/IfNoneMatch"}
       responses:
         "200":
           description: The board.
           headers:
             Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             application/octet-stream: {}
         "304": {$ref: "#/components/responses/NotModified"}
@@ -341,12 +354,15 @@ paths:
       parameters:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
         - {name: at_ms, in: query, required: true, description: Unix milliseconds in the past., schema: {type: integer, minimum: 0, multipleOf: 1000}}
+        - {$ref: "#/components/parameters/ViewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
         - {$ref: "#/components/parameters/IfNoneMatch"}
       responses:
         "200":
           description: The board.
           headers:
             Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
         "304": {$ref: "#/components/responses/NotModified"}
@@ -357,15 +373,18 @@ paths:
       operationId: getHeat
       summary: A heat map of recent placements
       description: >-
-        One pixel per tile. Busier tiles are brighter, and untouched ones are transparent. Counts as twenty requests.
+        Each pixel counts the placements on its tiles. Busier pixels are brighter, and untouched ones are transparent. Counts as twenty requests.
         The node computes one heat map at a time; requests for others get 503 busy.
       parameters:
         - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 1440, default: 60}}
+        - {$ref: "#/components/parameters/ViewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       responses:
         "200":
           description: The picture.
           headers:
             Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
         default: {$ref: "#/components/responses/Problem"}
@@ -1186,6 +1205,9 @@ paths:
       operationId: deskPostRollback
       summary: Revert placements (moderator)
       security: [{cookie: []}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody: {$ref: "#/paths/~1admin~1v1~1rollback/post/requestBody"}
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1rollback/post/responses/200"}
@@ -1208,6 +1230,9 @@ paths:
       operationId: deskPostRemoval
       summary: Ban and roll back many users (moderator)
       security: [{cookie: []}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody: {$ref: "#/paths/~1admin~1v1~1removals/post/requestBody"}
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1removals/post/responses/200"}
@@ -1232,6 +1257,8 @@ paths:
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody: {$ref: "#/paths/~1admin~1v1~1removals~1%7Bid%7D~1undo/post/requestBody"}
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1removals~1%7Bid%7D~1undo/post/responses/200"}
@@ -1243,6 +1270,9 @@ paths:
       operationId: deskPostModeratorUndo
       summary: Undo what a moderator did (host)
       security: [{cookie: []}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody: {$ref: "#/paths/~1admin~1v1~1moderators~1undo/post/requestBody"}
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1moderators~1undo/post/responses/200"}
@@ -1545,8 +1575,10 @@ paths:
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
+        - {$ref: "#/components/parameters/AnyRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       responses:
-        "200": {description: The board., content: {application/octet-stream: {}}}
+        "200": {description: The board., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {application/octet-stream: {}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/past/board.png:
     get:
@@ -1556,9 +1588,10 @@ paths:
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
-        - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT. It is cut to the board.", schema: {type: string}}
+        - {$ref: "#/components/parameters/AnyRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       responses:
-        "200": {description: One pixel a tile., content: {image/png: {}}}
+        "200": {description: The picture., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {image/png: {}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/export:
     get:
@@ -2092,7 +2125,10 @@ paths:
         Each tile then shows its newest remaining placement, so later work by others stays.
         Send either undo, or since_ms with at least one of user, users and rect.
       security: [{admin: []}]
-      parameters: [{$ref: "#/components/parameters/Operator"}]
+      parameters:
+        - {$ref: "#/components/parameters/Operator"}
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody:
         required: true
         content:
@@ -2132,7 +2168,10 @@ paths:
         The work continues after the answer. Repeating the request gives the same removal, and completes it if it was interrupted.
         A request for much the same users within 10 minutes joins that removal too.
       security: [{admin: []}]
-      parameters: [{$ref: "#/components/parameters/Operator"}]
+      parameters:
+        - {$ref: "#/components/parameters/Operator"}
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/RemovalRequest"}}}
@@ -2169,6 +2208,8 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/Operator"}
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody:
         required: true
         content:
@@ -2199,7 +2240,10 @@ paths:
         Reverses the user's rollbacks, removals, undos, bans, lifted bans and closed reports since a time. The user may have lost the role already.
         The work continues after the answer. Repeating the request changes nothing more.
       security: [{admin: []}]
-      parameters: [{$ref: "#/components/parameters/Operator"}]
+      parameters:
+        - {$ref: "#/components/parameters/Operator"}
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       requestBody:
         required: true
         content:
@@ -2421,8 +2465,10 @@ paths:
       security: [{admin: []}]
       parameters:
         - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
+        - {$ref: "#/components/parameters/AnyRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       responses:
-        "200": {description: The board., content: {application/octet-stream: {}}}
+        "200": {description: The board., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {application/octet-stream: {}}}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/past/board.png:
     servers: [{url: "http://localhost:8081"}]
@@ -2433,9 +2479,10 @@ paths:
       security: [{admin: []}]
       parameters:
         - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
-        - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT. It is cut to the board.", schema: {type: string}}
+        - {$ref: "#/components/parameters/AnyRect"}
+        - {$ref: "#/components/parameters/Shrink"}
       responses:
-        "200": {description: One pixel a tile., content: {image/png: {}}}
+        "200": {description: The picture., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {image/png: {}}}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/export:
     servers: [{url: "http://localhost:8081"}]
@@ -2563,12 +2610,35 @@ components:
     Group: {name: group, in: path, required: true, schema: {$ref: "#/components/schemas/GroupID"}}
     Room: {name: Placed-Room, in: header, description: Required if the board has a room code. A missing or wrong code gets 403 room., schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: Cached ETags. A match gets 304 without a body., schema: {type: string}}
+    ViewRect:
+      name: rect
+      in: query
+      description: >-
+        An area as X,Y,WIDTH,HEIGHT in tiles, such as 0,500,1000,1000. Each number is a multiple of 500, without a sign or leading zeros.
+        It is cut to the board. If it is absent or empty, the area is the whole board.
+      schema: {type: string}
+    AnyRect: {name: rect, in: query, description: "The area to show, as X,Y,WIDTH,HEIGHT. It is cut to the board.", schema: {type: string}}
+    PreviewRect:
+      name: rect
+      in: query
+      description: >-
+        The area that the picture of a dry run shows, as X,Y,WIDTH,HEIGHT. It does not limit the action. By default the picture shows the
+        action's rectangle, or only the blocks around the changes if that has over 4,000,000 tiles.
+      schema: {type: string}
+    Shrink:
+      name: shrink
+      in: query
+      description: >-
+        The side of a pixel in tiles. A pixel has the most common colour of its tiles. A result of over 4,000,000 pixels gets 422 board_large.
+        If shrink is absent or empty, a picture gets the smallest value that fits.
+      schema: {type: integer, enum: [1, 2, 5, 10]}
     Page: {name: page, in: query, description: "The `next` of the previous page.", schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 50}}
     Operator: {name: Placed-Operator, in: header, description: "The operator's name for the audit log. `by` takes precedence.", schema: {type: string}}
   headers:
     ETag: {required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
     PlacedSecond: {description: The body is current with this second of the live feed and all later ones. A 304 has it too., required: true, schema: {type: integer}}
+    Shrink: {description: "The side of a pixel in tiles, if the result is scaled down.", schema: {type: integer, enum: [2, 5, 10]}}
     CacheBoard: {required: true, schema: {const: "public, max-age=1, stale-while-revalidate=30"}}
   responses:
     Attached:
@@ -3254,7 +3324,8 @@ components:
         tiles: {type: integer, description: Tiles that would change.}
         hidden: {type: integer, description: "Placements that would leave the public past. For an undo, those that would return."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
-        png: {type: string, description: "The result, base64; none when the rectangle is too large."}
+        png: {type: string, description: "The result, base64."}
+        shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}
     ModeratorUndo:
       type: object
       description: What undoing a moderator reverses.
@@ -3270,7 +3341,8 @@ components:
         reports: {type: integer, description: Closed reports that open again.}
         tiles: {type: integer, description: "In a preview, the tiles that would change."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
-        png: {type: string, description: "In a preview, the result, base64; none when the rectangle is too large."}
+        png: {type: string, description: "In a preview, the result, base64."}
+        shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}
     Report:
       type: object
       required: [id, x, y, user, count, reason, text, reporter, at_ms, state]
@@ -3428,7 +3500,8 @@ components:
         off_palette: {type: integer, description: "For a stamp, the tiles that get the nearest colour instead of their own."}
         stays_protected: {type: boolean, description: The job undoes a stamp in a protected area. An undo changes no settings.}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
-        png: {type: string, description: "The result, base64; none when the rectangle is too large."}
+        png: {type: string, description: "The result, base64."}
+        shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}
     ClusterReport:
       type: object
       required: [node, members]

@@ -51,7 +51,7 @@ func BenchmarkBoardAt(b *testing.B) {
 		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
 	}
 	query := func(p *Past) {
-		if _, err := p.BoardAt(b.Context(), r.Int64N(placements*10)); err != nil {
+		if _, err := publicAt(b.Context(), p, r.Int64N(placements*10)); err != nil {
 			b.Fatal(err)
 		}
 	}

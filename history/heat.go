@@ -9,14 +9,16 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// heatWindowsMax is how many windows of different lengths are kept, with 4 bytes a tile each. The least recently used one is evicted.
+// heatWindowsMax is how many windows of different lengths or views are kept, with 4 bytes a pixel each. The least recently used one is evicted.
 const heatWindowsMax = 3
 
 // heatWindow counts the placements of a sliding window of time. To move, it reads only the commits that enter or leave.
 type heatWindow struct {
 	span   Span
 	rule   *Rule
-	counts []uint32 // by tile, row by row
+	shrink int      // the side of a pixel in tiles
+	width  int      // in pixels
+	counts []uint32 // by pixel, row by row
 	blocks map[board.BlockID]*countedRange
 }
 
@@ -29,41 +31,39 @@ type position struct {
 	index   int
 }
 
-// Heat counts people's public placements by tile, from fromMs up to, but not including, toMs. A placement that reached its journal after a newer one
-// counts at the time of that one. If an earlier call had the same rule and an overlapping span of the same length, Heat reads only the difference.
-func (p *Past) Heat(ctx context.Context, fromMs, toMs int64) (*board.Heat, error) {
-	settings, err := p.settingsAt(ctx, toMs)
-	if err != nil {
-		return nil, fmt.Errorf("history: heat: %w", err)
-	}
-	span := Span{FromMs: fromMs, ToMs: toMs, Rect: settings.Bounds()}
+// Heat counts people's public placements from fromMs up to, but not including, toMs. It divides a valid rectangle into pixels of shrink by
+// shrink tiles. A placement that reached its journal after a newer one counts at the time of that one.
+// If an earlier call had the same rule, the same pixels and an overlapping span of the same length, Heat reads only the difference.
+func (p *Past) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error) {
+	span := Span{FromMs: fromMs, ToMs: toMs, Rect: area}
 	p.heatMu.Lock()
 	defer p.heatMu.Unlock()
 	rule, err := p.rules.Current(ctx)
 	if err != nil {
 		return nil, err
 	}
-	w := p.takeWindow(span, rule)
+	w := p.takeWindow(span, shrink, rule)
 	if err := w.moveTo(ctx, p.store, span); err != nil {
 		return nil, fmt.Errorf("history: heat: %w", err)
 	}
 	if p.windows = append(p.windows, w); len(p.windows) > heatWindowsMax {
 		p.windows = slices.Delete(p.windows, 0, 1)
 	}
-	return &board.Heat{Width: span.Rect.Width, Height: span.Rect.Height, Counts: slices.Clone(w.counts)}, nil
+	return &board.Heat{Width: w.width, Height: len(w.counts) / w.width, Counts: slices.Clone(w.counts)}, nil
 }
 
 // takeWindow removes and returns a window that can slide forward to the span, or returns a new one.
-func (p *Past) takeWindow(s Span, rule *Rule) *heatWindow {
+func (p *Past) takeWindow(s Span, shrink int, rule *Rule) *heatWindow {
 	p.windows = slices.DeleteFunc(p.windows, func(w *heatWindow) bool { return w.rule != rule }) // a window counted under another rule would subtract placements that it never added
 	for i, w := range p.windows {
 		shiftMs := s.FromMs - w.span.FromMs
-		if w.span.Rect == s.Rect && shiftMs >= 0 && shiftMs == s.ToMs-w.span.ToMs && s.FromMs < w.span.ToMs {
+		if w.span.Rect == s.Rect && w.shrink == shrink && shiftMs >= 0 && shiftMs == s.ToMs-w.span.ToMs && s.FromMs < w.span.ToMs {
 			p.windows = slices.Delete(p.windows, i, i+1)
 			return w
 		}
 	}
-	return &heatWindow{rule: rule, counts: make([]uint32, s.Rect.Width*s.Rect.Height), blocks: map[board.BlockID]*countedRange{}}
+	width, height := (s.Rect.Width+shrink-1)/shrink, (s.Rect.Height+shrink-1)/shrink
+	return &heatWindow{rule: rule, shrink: shrink, width: width, counts: make([]uint32, width*height), blocks: map[board.BlockID]*countedRange{}}
 }
 
 func (w *heatWindow) moveTo(ctx context.Context, j Reader, s Span) error {
@@ -103,7 +103,7 @@ func (w *heatWindow) moveTo(ctx context.Context, j Reader, s Span) error {
 
 func (w *heatWindow) add(p *board.Placement, n int) {
 	if at := p.Point(); p.Kind == board.KindUser && w.span.Rect.Contains(at) && w.rule.Public(p) && w.rule.InEvent(p) {
-		w.counts[at.Y*w.span.Rect.Width+at.X] += uint32(n)
+		w.counts[(at.Y-w.span.Rect.Y)/w.shrink*w.width+(at.X-w.span.Rect.X)/w.shrink] += uint32(n)
 	}
 }
 

@@ -15,13 +15,13 @@ func TestHeatAgreesWithTheJournals(t *testing.T) {
 	storetest.CommitPlacements(t, st, placements)
 	past := newTestPast(st, 10_000_000)
 	for _, span := range [][2]int64{{0, 7000}, {5000, 12_000}, {5003, 12_003}, {4000, 11_000}, {6000, 8000}, {12_500, 19_500}, {14_000, 21_000}, {20_000, 27_000}, {26_000, 33_000}, {32_000, 39_000}} {
-		heat, err := past.Heat(t.Context(), span[0], span[1])
-		if err != nil {
-			t.Fatal(err)
-		}
 		side := 200
 		if span[1] >= 20_000 {
 			side = 150
+		}
+		heat, err := past.Heat(t.Context(), span[0], span[1], board.Rect{Width: side, Height: side}, 1)
+		if err != nil {
+			t.Fatal(err)
 		}
 		want, latest := make([]uint32, side*side), map[board.BlockID]int64{}
 		for _, p := range placements {
@@ -47,7 +47,7 @@ func TestHeatReadsOnlyWhatChanged(t *testing.T) {
 	var reads []int
 	for _, fromMs := range []int64{2000, 2100} {
 		st.Reads = 0
-		if _, err := past.Heat(t.Context(), fromMs, fromMs+17_000); err != nil {
+		if _, err := past.Heat(t.Context(), fromMs, fromMs+17_000, board.Rect{Width: 200, Height: 200}, 1); err != nil {
 			t.Fatal(err)
 		}
 		reads = append(reads, st.Reads)
@@ -66,7 +66,7 @@ func TestLastHourIsCountedInAdvance(t *testing.T) {
 		t.Fatal(err)
 	}
 	st.Reads = 0
-	heat, err := past.Heat(t.Context(), 500, hourMs+500)
+	heat, err := past.Heat(t.Context(), 500, hourMs+500, board.Rect{Width: 150, Height: 150}, 1)
 	if err != nil || slices.Max(heat.Counts) == 0 || st.Reads > 10 {
 		t.Errorf("the first request took %d reads (%v)", st.Reads, err)
 	}

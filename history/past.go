@@ -1,11 +1,9 @@
 package history
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -54,7 +52,8 @@ func NewPast(st Store, settings func(context.Context) ([]board.SettingsRecord, e
 	}
 }
 
-// Run keeps the checkpoints and the last hour's heat map current until ctx ends, so that no request has to read a long journal.
+// Run keeps the checkpoints current until ctx ends, so that no request has to read a long journal. On a board that is sent whole, it does
+// the same for the last hour's heat map. A larger board has no single view that everybody asks for.
 func (p *Past) Run(ctx context.Context, log *slog.Logger) {
 	for {
 		select {
@@ -69,12 +68,15 @@ func (p *Past) Run(ctx context.Context, log *slog.Logger) {
 }
 
 func (p *Past) catchUp(ctx context.Context) error {
-	newest, err := p.BoardAt(ctx, p.now().UnixMilli())
-	if err != nil || !newest.Settings.Whole() {
+	now := p.now()
+	settings, err := p.SettingsAt(ctx, now.UnixMilli())
+	if err != nil {
 		return err
 	}
-	now := p.now()
-	_, err = p.Heat(ctx, now.Add(-time.Hour).UnixMilli(), now.UnixMilli())
+	if _, err := p.BoardAt(ctx, now.UnixMilli(), settings.Bounds(), func(board.PastChunk) {}); err != nil || !settings.Whole() {
+		return err
+	}
+	_, err = p.Heat(ctx, now.Add(-time.Hour).UnixMilli(), now.UnixMilli(), settings.Bounds(), 1)
 	return err
 }
 
@@ -96,41 +98,34 @@ func (p *Past) RuleVersion(ctx context.Context) (int, error) {
 	return rule.Version(), nil
 }
 
-// BoardAt returns the public board at a time in Unix milliseconds. Each tile shows its last public placement, in journal order, with
-// that timestamp or an earlier one. For a board that is too large to be sent whole, it returns only the settings.
+// BoardAt visits the public board at a time in Unix milliseconds: the painted chunks of the blocks that overlap a valid rectangle. Each tile
+// shows its last public placement, in journal order, with that timestamp or an earlier one. The caller may keep and change the tiles.
+// settled reports that the board is final: no placement of that time can still arrive.
 //
 // Cost: in each block it reads the new commits, one checkpoint, and about a thousand placements. The first call after a job or a restart
 // also replays the journals from the earliest placement that the new jobs may hide.
-func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error) {
+func (p *Past) BoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, _ error) {
 	rule, err := p.currentRule(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("history: board at %d: %w", atMs, err)
+		return false, fmt.Errorf("history: board at %d: %w", atMs, err)
 	}
-	return p.boardAt(ctx, atMs, everywhere, func(t *timeline) (blockChunks, error) { return t.publicAt(ctx, rule, atMs) })
+	return p.boardAt(ctx, atMs, area, visit, func(t *timeline) (blockChunks, error) { return t.publicAt(ctx, rule, atMs) })
 }
 
-// UnfilteredBoardAt is like BoardAt, but returns the board as it really was, for the staff. It has only the blocks that overlap a valid rectangle.
-func (p *Past) UnfilteredBoardAt(ctx context.Context, atMs int64, area board.Rect) (*board.PastBoard, error) {
-	return p.boardAt(ctx, atMs, area, func(t *timeline) (blockChunks, error) { return t.at(ctx, atMs) })
+// UnfilteredBoardAt is like BoardAt, but visits the board as it really was, for the staff.
+func (p *Past) UnfilteredBoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, _ error) {
+	return p.boardAt(ctx, atMs, area, visit, func(t *timeline) (blockChunks, error) { return t.at(ctx, atMs) })
 }
 
-// boardAt joins what read returns for each block of an area. If the area is too large, it returns only the settings.
-func (p *Past) boardAt(ctx context.Context, atMs int64, area board.Rect, read func(*timeline) (blockChunks, error)) (*board.PastBoard, error) {
+// boardAt visits what read returns for each block of an area. It holds one block at a time.
+func (p *Past) boardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk), read func(*timeline) (blockChunks, error)) (bool, error) {
 	settled, err := p.settled(ctx, atMs) // before reading the journals, so that they contain all that is settled
 	if err != nil {
-		return nil, fmt.Errorf("history: board at %d: %w", atMs, err)
-	}
-	settings, err := p.settingsAt(ctx, atMs)
-	if err != nil {
-		return nil, fmt.Errorf("history: board at %d: %w", atMs, err)
-	}
-	out := &board.PastBoard{Settings: settings, Settled: settled}
-	if area = area.Intersect(settings.Bounds()); !area.Valid() || area.Width*area.Height > board.WholeBoardTilesMax {
-		return out, nil
+		return false, fmt.Errorf("history: board at %d: %w", atMs, err)
 	}
 	blocks, err := blocksOf(ctx, p.store, area)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	for _, b := range blocks {
 		t := p.timeline(b)
@@ -138,16 +133,15 @@ func (p *Past) boardAt(ctx context.Context, atMs int64, area board.Rect, read fu
 		chunks, err := read(t)
 		t.mu.Unlock()
 		if err != nil {
-			return nil, fmt.Errorf("history: board at %d: %w", atMs, err)
+			return false, fmt.Errorf("history: board at %d: %w", atMs, err)
 		}
 		for _, c := range chunks {
-			if c != nil && settings.HasChunk(c.Chunk) {
-				out.Chunks = append(out.Chunks, *c)
+			if c != nil {
+				visit(*c)
 			}
 		}
 	}
-	slices.SortFunc(out.Chunks, func(a, b board.PastChunk) int { return cmp.Compare(a.Chunk, b.Chunk) })
-	return out, nil
+	return settled, nil
 }
 
 func (p *Past) timeline(b board.BlockID) *timeline {
@@ -159,14 +153,14 @@ func (p *Past) timeline(b board.BlockID) *timeline {
 	return p.timelines[b]
 }
 
-// settingsAt returns the settings that were active at a time.
-func (p *Past) settingsAt(ctx context.Context, atMs int64) (board.Settings, error) {
+// SettingsAt returns the settings that were active at a time.
+func (p *Past) SettingsAt(ctx context.Context, atMs int64) (board.Settings, error) {
 	records, err := p.settings(ctx)
 	if err != nil {
-		return board.Settings{}, fmt.Errorf("read the settings: %w", err)
+		return board.Settings{}, fmt.Errorf("history: read the settings: %w", err)
 	}
 	if len(records) == 0 {
-		return board.Settings{}, fmt.Errorf("read the settings: no version: %w", store.ErrNotFound)
+		return board.Settings{}, fmt.Errorf("history: read the settings: no version: %w", store.ErrNotFound)
 	}
 	return SettingsAt(records, atMs), nil
 }

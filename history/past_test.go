@@ -28,13 +28,33 @@ func newTestPast(st Store, nowMs int64) *Past {
 	return p
 }
 
+// wholeAt collects what Past.BoardAt or Past.UnfilteredBoardAt visits on the whole board.
+func wholeAt(ctx context.Context, p *Past, read func(context.Context, int64, board.Rect, func(board.PastChunk)) (bool, error), atMs int64) (*board.PastBoard, error) {
+	settings, err := p.SettingsAt(ctx, atMs)
+	if err != nil {
+		return nil, err
+	}
+	b := &board.PastBoard{Settings: settings}
+	b.Settled, err = read(ctx, atMs, settings.Bounds(), func(c board.PastChunk) {
+		if settings.HasChunk(c.Chunk) {
+			b.Chunks = append(b.Chunks, c)
+		}
+	})
+	slices.SortFunc(b.Chunks, func(x, y board.PastChunk) int { return int(x.Chunk) - int(y.Chunk) })
+	return b, err
+}
+
+func publicAt(ctx context.Context, p *Past, atMs int64) (*board.PastBoard, error) {
+	return wholeAt(ctx, p, p.BoardAt, atMs)
+}
+
 // TestPastBoards compares boards at several times with a replay (I6).
 func TestPastBoards(t *testing.T) {
 	st, placements := mem.New(), randomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
 	p := newTestPast(st, 10_000_000)
 	for _, atMs := range []int64{0, 999, 1500, 15_000, 25_000, 1e9} {
-		got, err := p.BoardAt(t.Context(), atMs)
+		got, err := publicAt(t.Context(), p, atMs)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -82,7 +102,7 @@ func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 		for n := range 30 {
 			p := nodes[n%len(nodes)]
 			atMs := int64(r.IntN(70_000))
-			got, err := p.BoardAt(t.Context(), atMs)
+			got, err := publicAt(t.Context(), p, atMs)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -137,7 +157,7 @@ func TestPastBoardsOfALongHistory(t *testing.T) {
 		restarted := pastWithStep(st, step)
 		for i, limit := range []int{placements/step + 2*blocks*step, blocks * step} {
 			st.Reads = 0
-			if _, err := restarted.BoardAt(t.Context(), int64(placements*(3+i))); err != nil {
+			if _, err := publicAt(t.Context(), restarted, int64(placements*(3+i))); err != nil {
 				t.Fatal(err)
 			}
 			if st.Reads > limit {
@@ -147,15 +167,18 @@ func TestPastBoardsOfALongHistory(t *testing.T) {
 	}
 }
 
-// TestPastOfALargeBoard: it is too large to be sent whole, so its journals are not read.
+// TestPastOfALargeBoard: an area costs only the journals of its blocks, and the background work covers all of them.
 func TestPastOfALargeBoard(t *testing.T) {
 	st := mem.New()
 	storetest.CommitPlacements(t, st, randomPlacements(10))
 	large := board.SettingsRecord{Settings: board.DefaultSettings()}
 	large.Width = 10_000
 	p := NewPast(st, func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil })
-	if got, err := p.BoardAt(t.Context(), 5000); err != nil || got.Settings.Whole() || len(got.Chunks) != 0 || len(p.timelines) != 0 {
-		t.Errorf("%d chunks of %d blocks, %v", len(got.Chunks), len(p.timelines), err)
+	if _, err := p.BoardAt(t.Context(), 5000, board.Rect{X: 500, Width: 500, Height: 500}, func(board.PastChunk) {}); err != nil || len(p.timelines) != 0 {
+		t.Errorf("%d blocks were read for an empty area, %v", len(p.timelines), err)
+	}
+	if err := p.catchUp(t.Context()); err != nil || len(p.timelines) != len(must(st.Blocks(t.Context()))) || len(p.windows) != 0 {
+		t.Errorf("%d blocks and %d heat maps are kept current, %v", len(p.timelines), len(p.windows), err)
 	}
 	if first, last, ok, err := p.Span(t.Context()); err != nil || !ok || first > last || first < 1000 {
 		t.Errorf("from %d to %d, %v, %v", first, last, ok, err)
@@ -185,7 +208,7 @@ func TestSettledBoards(t *testing.T) {
 			}
 			core.Commit(&store.Commit{Partition: store.Shard(shard), Head: store.Head{Version: 1, Attempt: 1, State: state.AppendTo(nil)}})
 		}
-		got, err := newTestPast(mem.NewShared(core), nowMs).BoardAt(t.Context(), c.atMs)
+		got, err := publicAt(t.Context(), newTestPast(mem.NewShared(core), nowMs), c.atMs)
 		if err != nil || got.Settled != c.want {
 			t.Errorf("%s: settled %v, want %v (%v)", name, got.Settled, c.want, err)
 		}

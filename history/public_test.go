@@ -180,10 +180,10 @@ func (e *event) randomJob(r *rand.Rand, people []board.UserID) store.Job {
 func (e *event) check(past *Past, atMs int64) error {
 	ctx, public := e.t.Context(), e.public()
 	want := replayOf(public, atMs)
-	if got := stageOf(must(past.BoardAt(ctx, atMs))); !slices.Equal(got, want) {
+	if got := stageOf(must(publicAt(ctx, past, atMs))); !slices.Equal(got, want) {
 		return fmt.Errorf("the board at %d is %v, want %v", atMs, got, want)
 	}
-	if got, want := stageOf(must(past.UnfilteredBoardAt(ctx, atMs, stage))), must(BoardAt(ctx, e.Store, stage, atMs)); !slices.Equal(got, want.Colours) {
+	if got, want := stageOf(must(wholeAt(ctx, past, past.UnfilteredBoardAt, atMs))), must(BoardAt(ctx, e.Store, stage, atMs)); !slices.Equal(got, want.Colours) {
 		return fmt.Errorf("the staff's board at %d is %v, want %v", atMs, got, want.Colours)
 	}
 	film := NewPicture(stage)
@@ -195,7 +195,7 @@ func (e *event) check(past *Past, atMs int64) error {
 		return fmt.Errorf("the film at %d shows %v, want %v", atMs, film.Colours, want)
 	}
 	const windowMs = 5 * hourMs
-	heat := must(past.Heat(ctx, e.nowMs+1-windowMs, e.nowMs+1))
+	heat := must(past.Heat(ctx, e.nowMs+1-windowMs, e.nowMs+1, board.Rect{Width: 200, Height: 200}, 1))
 	for _, l := range byPlayers(public) {
 		if l.atMs > e.nowMs-windowMs {
 			heat.Counts[l.at.Y*heat.Width+l.at.X]--
@@ -250,11 +250,11 @@ func TestRollbackReplaysOnlyItsScope(t *testing.T) {
 		}
 		for _, j := range []store.Job{{Rect: stage, SinceMs: 1, Users: []board.UserID{"troll"}}, {Rect: stage, SinceMs: e.nowMs - hourMs}} {
 			e.paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
-			must(past.BoardAt(t.Context(), e.nowMs))
+			must(publicAt(t.Context(), past, e.nowMs))
 			e.run(j)
 			time.Sleep(ruleMaxAge + 1)
 			st.Reads = 0
-			got := stageOf(must(past.BoardAt(t.Context(), j.SinceMs+placements*hourMs)))
+			got := stageOf(must(publicAt(t.Context(), past, j.SinceMs+placements*hourMs)))
 			if st.Reads > placements/8 || !slices.Equal(got, replayOf(e.public(), e.nowMs)) {
 				t.Errorf("after the rollback of %v, the board %v took %d reads", j.Users, got, st.Reads)
 			}
@@ -282,12 +282,12 @@ func TestNoPastWithoutTheRule(t *testing.T) {
 		e, past := newEvent(t, st), pastWithStep(st, 4)
 		e.paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
 		paintedMs := e.nowMs
-		must(past.BoardAt(t.Context(), paintedMs))
+		must(publicAt(t.Context(), past, paintedMs))
 		e.run(store.Job{Rect: stage, SinceMs: 1})
 		st.down = true
 		time.Sleep(ruleMaxAge + 1)
-		_, boardErr := past.BoardAt(t.Context(), paintedMs)
-		_, heatErr := past.Heat(t.Context(), 0, e.nowMs)
+		_, boardErr := publicAt(t.Context(), past, paintedMs)
+		_, heatErr := past.Heat(t.Context(), 0, e.nowMs, stage, 1)
 		if !errors.Is(boardErr, board.ErrRollbacksUnknown) || !errors.Is(heatErr, board.ErrRollbacksUnknown) {
 			t.Errorf("board: %v; heat map: %v", boardErr, heatErr)
 		}

@@ -30,7 +30,8 @@ type rendition struct {
 	mediaType []string // header values
 	tag       []string
 	length    []string
-	second    *currentSecond // shared by all forms of one board body; nil for a chunk
+	second    *currentSecond // shared by all forms of one board body; nil for a chunk or a picture
+	shrink    int            // of a picture; see picture.View
 }
 
 func newRendition(body []byte, etag, mediaType string) *rendition {
@@ -43,7 +44,7 @@ type boardCache struct {
 	newest    atomic.Pointer[plainRendition]
 	mu        sync.Mutex // held while replacing newest
 	gzip, png renderCache
-	overview  renderCache // also available for large boards
+	overview  renderCache
 }
 
 // plainRendition is a board body with its number, which is part of all its ETags.
@@ -89,7 +90,7 @@ type renderCache struct {
 	mu     sync.Mutex // held while rendering
 }
 
-// cachedRendition is a rendition with the body that it was made from, and the time until which it stays in use.
+// cachedRendition is a rendition with the generation of the board that it was made from, and the time until which it stays in use.
 type cachedRendition struct {
 	*rendition
 	generation uint64
@@ -112,12 +113,11 @@ func (r *renderCache) fresh(generation, variant uint64) *cachedRendition {
 	return nil
 }
 
-// get returns a rendition of the body, and makes a new one if the cached one is old enough. While one request renders, others get the cached
-// one. variant is a number that the rendition also depends on.
-func (r *renderCache) get(s *Server, source *plainRendition, variant uint64, every time.Duration, suffix, mediaType string,
-	render func([]byte) ([]byte, error),
+// get returns a rendition of the board, and makes a new one if the cached one is old enough. While one request renders, others get the cached
+// one. generation grows when the board changes. variant is a number that the rendition also depends on.
+func (r *renderCache) get(s *Server, generation, variant uint64, every time.Duration, suffix string, render func(etag string) (*rendition, error),
 ) (out *rendition, cached bool, err error) {
-	if f := r.fresh(source.generation, variant); f != nil {
+	if f := r.fresh(generation, variant); f != nil {
 		return f.rendition, true, nil
 	}
 	if last := r.newest.Load(); last == nil {
@@ -126,22 +126,17 @@ func (r *renderCache) get(s *Server, source *plainRendition, variant uint64, eve
 		return last.rendition, true, nil
 	}
 	defer r.mu.Unlock()
-	if f := r.fresh(source.generation, variant); f != nil {
+	if f := r.fresh(generation, variant); f != nil {
 		return f.rendition, true, nil
 	}
 	began := time.Now()
-	body, err := render(source.body)
+	out, err = render(fmt.Sprintf(`"%s-%d.%d-%s"`, s.salt, generation, variant, suffix))
 	if err != nil {
 		return nil, false, err
 	}
 	now := time.Now()
-	f := &cachedRendition{
-		rendition:  newRendition(body, fmt.Sprintf(`"%s-%d.%d-%s"`, s.salt, source.generation, variant, suffix), mediaType),
-		generation: source.generation, variant: variant, keepUntil: now.Add(max(every, renderShare*now.Sub(began))),
-	}
-	f.second = source.second
-	r.newest.Store(f)
-	return f.rendition, false, nil
+	r.newest.Store(&cachedRendition{out, generation, variant, now.Add(max(every, renderShare*now.Sub(began)))})
+	return out, false, nil
 }
 
 // serveRendition answers with a whole body, or with 304 when the client has it. encoding is that of the body, nil for none.

@@ -1,57 +1,95 @@
 package transport
 
 import (
-	"image"
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/internal/picture"
-	"github.com/placed-board/placed/wire"
+	"github.com/placed-board/placed/transport/problem"
 )
 
-// fullScale draws each tile as one pixel, whatever the board's size.
-func fullScale(_, _ int) int { return 1 }
+// Bounds of the overview.
+const (
+	overviewPixelsMax = 1_600_000       // of the picture
+	overviewEvery     = 5 * time.Second // minimum time between renderings; longer if they are slow
+)
 
-// renderPNG draws an encoded board, at the scale that scaleOf returns for its size. Each pixel has the most common colour of its tiles.
-// Colours outside the palette are drawn as colour 0.
-func renderPNG(encoded []byte, entries []board.PaletteEntry, scaleOf func(width, height int) int) ([]byte, error) {
-	body, err := wire.DecodeBoard(encoded)
+// pictureQueueMax is how many pictures of areas may wait while one is drawn. Further ones get "busy".
+const pictureQueueMax = 8
+
+// headerShrink has the side of a pixel in tiles, if the response is scaled down.
+const headerShrink = "Placed-Shrink"
+
+// getBoardPNG answers GET /api/v1/board.png?rect=&shrink=. It ignores other parameters, which old programs add to bypass caches.
+func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) error {
+	query := r.URL.Query()
+	if len(query["rect"]) > 1 || len(query["shrink"]) > 1 {
+		return problem.New(problem.BadRequest, "send rect and shrink at most once each")
+	}
+	view, err := picture.ParsePublicView(query.Get("rect"), query.Get("shrink"))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	palette := picture.Palette(entries)
-	scale := scaleOf(body.Width, body.Height)
-	img := image.NewPaletted(image.Rect(0, 0, (body.Width+scale-1)/scale, (body.Height+scale-1)/scale), palette)
-	var tiles board.Tiles
-	for _, c := range body.Chunks {
-		if err := tiles.SetImage(c.Image, body.ColourWidth); err != nil {
-			return nil, err
-		}
-		origin := c.Chunk.Origin()
-		for y := 0; y < board.ChunkSize && origin.Y+y < body.Height; y += scale {
-			for x := 0; x < board.ChunkSize && origin.X+x < body.Width; x += scale {
-				if colour := mostCommonColour(&tiles, x, y, scale); int(colour) < len(palette) {
-					img.SetColorIndex((origin.X+x)/scale, (origin.Y+y)/scale, uint8(colour))
-				}
-			}
-		}
+	settings := s.deps.Board.Settings().Settings
+	if view, err = view.Within(settings.Bounds()); err != nil {
+		return err
 	}
-	return picture.Encode(img)
+	if view == wholeBoard(&settings, picture.PixelsMax) {
+		return s.serveWholeBoard(w, r, &s.board.png, "png", s.cfg.RenderEvery, picture.PixelsMax)
+	}
+	return s.serveSlow(w, r, &s.pictures, slowKey{view: view}, "", "image/png", func(ctx context.Context) (slowResponse, error) {
+		png, err := s.drawBoard(ctx, view, settings.Palette)
+		return slowResponse{body: png, shrink: view.Shrink}, err
+	})
 }
 
-// mostCommonColour returns the most common colour in a square of a chunk. The lower colour wins a tie.
-func mostCommonColour(tiles *board.Tiles, x, y, scale int) board.Colour {
-	best := tiles[y*board.ChunkSize+x]
-	if scale == 1 {
-		return best
+// getOverview answers GET /api/v1/overview.png: a small picture of the whole board, for pages that follow only the chunks in view.
+func (s *Server) getOverview(w http.ResponseWriter, r *http.Request) error {
+	return s.serveWholeBoard(w, r, &s.board.overview, "overview", overviewEvery, overviewPixelsMax)
+}
+
+// wholeBoard returns the most detailed view of the whole board that has at most the given number of pixels.
+func wholeBoard(settings *board.Settings, pixelsMax int) picture.View {
+	return picture.View{Rect: settings.Bounds(), Shrink: picture.ShrinkFor(settings.Bounds(), pixelsMax)}
+}
+
+// serveWholeBoard answers with a picture that many clients ask for. While it is drawn again, they get the previous one.
+func (s *Server) serveWholeBoard(w http.ResponseWriter, r *http.Request, cache *renderCache, name string, every time.Duration, pixelsMax int) error {
+	settings := s.deps.Board.Settings().Settings
+	out, cached, err := cache.get(s, s.deps.Board.FrameNumber(), settings.Version, every, name, func(etag string) (*rendition, error) {
+		view := wholeBoard(&settings, pixelsMax)
+		png, err := s.drawBoard(context.WithoutCancel(r.Context()), view, settings.Palette)
+		out := newRendition(png, etag, "image/png")
+		out.shrink = view.Shrink
+		return out, err
+	})
+	if errors.Is(err, errNotLoaded) {
+		s.metrics.boardAnswers[boardNotLoaded].Inc()
+		return problem.Refusal(board.CodeLoading, 0)
 	}
-	var counts [board.PaletteMax]uint16
-	for row := y; row < y+scale; row++ {
-		for _, c := range tiles[row*board.ChunkSize+x : row*board.ChunkSize+x+scale] {
-			counts[c]++
-			if counts[c] > counts[best] || counts[c] == counts[best] && c < best {
-				best = c
-			}
-		}
+	if err != nil {
+		return problem.Bug(err)
 	}
-	return best
+	setShrink(w.Header(), out.shrink)
+	s.serveRendition(w, r, out, cached, nil)
+	return nil
+}
+
+// drawBoard returns a view of the live board as a PNG.
+func (s *Server) drawBoard(ctx context.Context, view picture.View, palette []board.PaletteEntry) ([]byte, error) {
+	canvas := picture.NewCanvas(view)
+	if !s.deps.Board.Loaded() || s.deps.Board.EachChunk(ctx, view.Rect, canvas.Add) != nil {
+		return nil, errNotLoaded
+	}
+	return canvas.PNG(palette)
+}
+
+func setShrink(h http.Header, shrink int) {
+	if shrink > 1 {
+		h.Set(headerShrink, strconv.Itoa(shrink))
+	}
 }

@@ -18,7 +18,7 @@ const headerAllowedOrigins = "Placed-Allowed-Origins"
 
 // The headers are listed by name, because browsers ignore the wildcard in requests with cookies.
 const (
-	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + live.HeaderEpoch + ", " + headerSequence + ", " + headerWidth + ", " + live.HeaderSecond
+	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + live.HeaderEpoch + ", " + headerSequence + ", " + headerWidth + ", " + live.HeaderSecond + ", " + headerShrink
 	corsReadHeaders  = "Cache-Control, If-None-Match, Last-Event-ID"
 	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room"
 	// corsMaxAgeSeconds is how long a browser may skip the preflight. Chromium allows no more.

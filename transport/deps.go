@@ -33,6 +33,10 @@ type BoardReader interface {
 	Loaded() bool
 	// ChunkImage returns a packed image of one chunk; ok is false while the board is not loaded and for chunks outside it.
 	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
+	// EachChunk visits the painted chunks that overlap a valid rectangle. The caller may keep and change their tiles.
+	EachChunk(ctx context.Context, area board.Rect, visit func(board.PastChunk)) error
+	// FrameNumber grows when the board changes.
+	FrameNumber() uint64
 	// Tile tells who placed a tile and when.
 	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
 	// Settings returns the newest settings that the node knows.

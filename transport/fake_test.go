@@ -143,6 +143,24 @@ func (f *fakeSystem) Loaded() bool {
 	return f.body != nil
 }
 
+func (f *fakeSystem) FrameNumber() uint64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.tick
+}
+
+// EachChunk visits the chunks of the body.
+func (f *fakeSystem) EachChunk(_ context.Context, _ board.Rect, visit func(board.PastChunk)) error {
+	encoded, _ := f.BoardBody()
+	body, err := wire.DecodeBoard(encoded)
+	for i := 0; err == nil && i < len(body.Chunks); i++ {
+		c := board.PastChunk{Chunk: body.Chunks[i].Chunk, Sequence: body.Chunks[i].Sequence, Tiles: new(board.Tiles)}
+		err = c.Tiles.SetImage(body.Chunks[i].Image, body.ColourWidth)
+		visit(c)
+	}
+	return err
+}
+
 func (f *fakeSystem) ChunkImage(c board.ChunkID) (uint64, board.Width, []byte, bool) {
 	return 9, board.Width4, make([]byte, board.Width4.ImageBytes()), true
 }
@@ -199,11 +217,15 @@ func (f *fakeSystem) Span(context.Context) (firstMs, lastMs int64, ok bool, err 
 	return 4000, 6000, true, f.readErr
 }
 
+func (f *fakeSystem) SettingsAt(context.Context, int64) (board.Settings, error) {
+	return f.Settings().Settings, nil
+}
+
 // BoardAt is the board with one chunk; it is settled before the year 2001.
-func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error) {
+func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64, _ board.Rect, visit func(board.PastChunk)) (bool, error) {
 	f.mu.Lock()
 	f.pastReads++
-	block, settings := f.pastBlock, f.settings.Settings
+	block := f.pastBlock
 	f.mu.Unlock()
 	if block != nil {
 		select {
@@ -213,16 +235,17 @@ func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard,
 	}
 	tiles := new(board.Tiles)
 	tiles[3] = board.Colour(atMs / 1000 % 16)
-	return &board.PastBoard{Settings: settings, Chunks: []board.PastChunk{{Sequence: 7, Tiles: tiles}}, Settled: atMs < 978_307_200_000}, f.readErr
+	visit(board.PastChunk{Sequence: 7, Tiles: tiles})
+	return atMs < 978_307_200_000, f.readErr
 }
 
-func (f *fakeSystem) UnfilteredBoardAt(ctx context.Context, atMs int64, _ board.Rect) (*board.PastBoard, error) {
-	return f.BoardAt(ctx, atMs)
+func (f *fakeSystem) UnfilteredBoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (bool, error) {
+	return f.BoardAt(ctx, atMs, area, visit)
 }
 
 func (f *fakeSystem) RuleVersion(context.Context) (int, error) { return 0, nil }
 
-func (f *fakeSystem) Heat(_ context.Context, fromMs, toMs int64) (*board.Heat, error) {
+func (f *fakeSystem) Heat(_ context.Context, fromMs, toMs int64, _ board.Rect, _ int) (*board.Heat, error) {
 	h := &board.Heat{Width: 3, Height: 1, Counts: []uint32{0, 1, uint32(toMs-fromMs) / 60_000}}
 	return h, f.readErr
 }

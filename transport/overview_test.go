@@ -37,11 +37,10 @@ func TestOverviewShowsMostCommonColour(t *testing.T) {
 		Width: 10_000, Height: 9_999, ColourWidth: board.Width4,
 		Chunks: []wire.BodyChunk{{Chunk: board.NewChunkID(199, 199), Sequence: 1, Image: tiles.AppendImage(nil, board.Width4)}},
 	}
-	out, err := renderPNG(wire.AppendBoard(nil, &body), board.DefaultPalette(), overviewScale)
-	if err != nil {
-		t.Fatal(err)
-	}
-	img, err := png.Decode(bytes.NewReader(out))
+	h := start(t, nil)
+	h.fake.body = wire.AppendBoard(nil, &body)
+	h.fake.changeSettings(func(s *board.Settings) { s.Width, s.Height = body.Width, body.Height })
+	img, err := png.Decode(bytes.NewReader(h.do("GET", "/api/v1/overview.png", "").body))
 	if err != nil || img.Bounds() != image.Rect(0, 0, 1000, 1000) {
 		t.Fatalf("%v, %v", img.Bounds(), err)
 	}
@@ -56,7 +55,7 @@ func TestOverviewShowsMostCommonColour(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ width, height, scale int }{{1000, 1000, 1}, {2000, 2000, 2}, {2600, 2600, 5}, {10_000, 10_000, 10}, {1, 10_000, 1}} {
-		if got := overviewScale(c.width, c.height); got != c.scale {
+		if got := wholeBoard(&board.Settings{Width: c.width, Height: c.height}, overviewPixelsMax).Shrink; got != c.scale {
 			t.Errorf("%dx%d is reduced by %d, want %d", c.width, c.height, got, c.scale)
 		}
 	}

@@ -68,7 +68,7 @@ func (s *Server) indexFor(r *http.Request, poll bool) *file {
 // previewTags describes the spot in r's query, or else the whole board.
 func (s *Server) previewTags(r *http.Request, settings *board.Settings) string {
 	title, link, image := titleOf(settings), "/", "/api/v1/overview.png"
-	if scale := overviewScale(settings.Width, settings.Height); settings.Width/scale < previewWidthMin || settings.Height/scale < previewHeightMin {
+	if scale := wholeBoard(settings, overviewPixelsMax).Shrink; settings.Width/scale < previewWidthMin || settings.Height/scale < previewHeightMin {
 		image = "/api/v1/preview.png"
 	}
 	spot := r.URL.Query().Get("at")
@@ -125,9 +125,9 @@ func (s *Server) getBoardPreview(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, at board.Point, zoom, heightMax int) error {
-	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "", "image/png", func(context.Context) ([]byte, bool, error) {
+	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "", "image/png", func(context.Context) (slowResponse, error) {
 		png, err := s.drawPreview(at, zoom, heightMax)
-		return png, false, err
+		return slowResponse{body: png}, err
 	})
 }
 

@@ -29,7 +29,12 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) error {
 		s.serveRendition(w, r, plain.rendition, true, nil)
 		return nil
 	}
-	out, cached, err := s.board.gzip.get(s, plain, 0, s.cfg.RenderEvery, "gzip", wire.BoardType, compress)
+	out, cached, err := s.board.gzip.get(s, plain.generation, 0, s.cfg.RenderEvery, "gzip", func(etag string) (*rendition, error) {
+		body, err := compress(plain.body)
+		out := newRendition(body, etag, wire.BoardType)
+		out.second = plain.second
+		return out, err
+	})
 	if err != nil {
 		return problem.Bug(err)
 	}
@@ -48,26 +53,6 @@ func (s *Server) plainBoard() (*plainRendition, error) {
 	}
 	plain.second.set(second)
 	return plain, nil
-}
-
-// getBoardPNG answers GET /api/v1/board.png with one pixel per tile. It refuses boards that are too large to send whole.
-func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) error {
-	settings := s.deps.Board.Settings().Settings
-	if !settings.Whole() {
-		return problem.New(problem.BoardLarge, "")
-	}
-	plain, err := s.plainBoard()
-	if err != nil {
-		return err
-	}
-	out, cached, err := s.board.png.get(s, plain, settings.Version, s.cfg.RenderEvery, "png", "image/png", func(body []byte) ([]byte, error) {
-		return renderPNG(body, settings.Palette, fullScale)
-	})
-	if err != nil {
-		return problem.Bug(err)
-	}
-	s.serveRendition(w, r, out, cached, nil)
-	return nil
 }
 
 // Headers of a chunk's image.

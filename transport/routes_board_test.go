@@ -171,7 +171,7 @@ func TestBoardPNG(t *testing.T) {
 	}
 	wantStatus(t, "revalidation", h.do("GET", "/api/v1/board.png", "", "If-None-Match: "+res.Header.Get("ETag")), 304)
 	h.fake.changeSettings(func(s *board.Settings) { s.Width, s.Height = 10_000, 10_000 })
-	wantProblem(t, "a board that is not sent whole", h.do("GET", "/api/v1/board.png", ""), 422, problem.BoardLarge)
+	wantProblem(t, "a large board in full", h.do("GET", "/api/v1/board.png?shrink=1", ""), 422, problem.BoardLarge)
 }
 
 func TestChunk(t *testing.T) {
@@ -248,18 +248,17 @@ func FuzzBoardPNG(f *testing.F) {
 	f.Add(binary.LittleEndian.AppendUint64([]byte("PLCD"), 1), uint32(2))
 	f.Fuzz(func(t *testing.T, body []byte, colours uint32) {
 		decoded, err := wire.DecodeBoard(body)
-		if err == nil && decoded.Width*decoded.Height > 1_000_000 {
-			return // larger than is ever drawn here
+		if err != nil {
+			return
 		}
-		palette := make([]board.PaletteEntry, 1+colours%256)
-		out, err2 := renderPNG(body, palette, fullScale)
-		if (err == nil) != (err2 == nil) {
-			t.Fatalf("decoded: %v, drawn: %v", err, err2)
+		settings := board.Settings{Width: decoded.Width, Height: decoded.Height, Palette: make([]board.PaletteEntry, 1+colours%256)}
+		s := &Server{deps: Deps{Board: &fakeSystem{body: body}}}
+		out, err := s.drawBoard(t.Context(), wholeBoard(&settings, overviewPixelsMax), settings.Palette)
+		if err == nil {
+			_, err = png.Decode(bytes.NewReader(out))
 		}
-		if err2 == nil {
-			if _, err := png.Decode(bytes.NewReader(out)); err != nil {
-				t.Fatal(err)
-			}
+		if err != nil {
+			t.Fatal(err)
 		}
 	})
 }

@@ -39,12 +39,12 @@ func (s *Server) getAttachment(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := s.readContext(r)
 	defer cancel()
-	entry, err := s.attachmentCache.get(ctx, slowKey{what: string(kind) + "/" + id}, func(ctx context.Context) ([]byte, bool, error) {
+	entry, err := s.attachmentCache.get(ctx, slowKey{what: string(kind) + "/" + id}, func(ctx context.Context) (slowResponse, error) {
 		file, err := s.attachments.Read(ctx, stored, id)
 		if err == nil && kind == attachmentIcon {
 			file, err = logo.Icon(file)
 		}
-		return file, true, err
+		return slowResponse{body: file, settled: true}, err
 	})
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,10 +34,12 @@ const cacheSlow = "public, max-age=4"
 type Past interface {
 	// Span returns the times of the first and the last placement in Unix milliseconds; ok is false when there are none.
 	Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err error)
-	// BoardAt returns the public board at a time in Unix milliseconds.
-	BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error)
-	// Heat counts users' public placements per tile between two times.
-	Heat(ctx context.Context, fromMs, toMs int64) (*board.Heat, error)
+	// SettingsAt returns the settings that were active at a time in Unix milliseconds.
+	SettingsAt(ctx context.Context, atMs int64) (board.Settings, error)
+	// BoardAt visits the painted chunks of the public board at a time, in an area and maybe around it. settled reports that they are final.
+	BoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, err error)
+	// Heat counts users' public placements between two times, in squares of shrink by shrink tiles of an area.
+	Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error)
 	// RuleVersion returns a number that changes whenever a job may have changed what is public. It is quick.
 	RuleVersion(ctx context.Context) (int, error)
 	UnfilteredPast
@@ -50,40 +53,59 @@ type pastSpan struct {
 	PreviousEvent int `json:"previous_event,omitempty"`
 }
 
-// errPastLarge says that the board was too large to be sent whole.
-var errPastLarge = errors.New("transport: the board is too large to be sent whole")
+// pastFormat is an encoding of a past board.
+type pastFormat struct {
+	name, mediaType string
+	shrink          int // for a request that sets none
+	encode          func(c *picture.Canvas, settings *board.Settings, epoch uint64) ([]byte, error)
+}
+
+var (
+	// Programs take the coordinates in a body for those of the board, so it is scaled down only on request.
+	pastBody = pastFormat{"board", wire.BoardType, 1, packPast}
+	pastPNG  = pastFormat{"board.png", "image/png", 0, func(c *picture.Canvas, s *board.Settings, _ uint64) ([]byte, error) { return c.PNG(s.Palette) }}
+)
+
+// packPast encodes the scaled-down board as a wire.BoardBody. Its Tick and Incarnation are zero, because no frames follow a past board.
+func packPast(c *picture.Canvas, settings *board.Settings, epoch uint64) ([]byte, error) {
+	size := picture.View{Rect: settings.Bounds(), Shrink: c.Shrink}.Pixels()
+	body := wire.BoardBody{Epoch: epoch, Width: size.Dx(), Height: size.Dy(), ColourWidth: settings.ColourWidth()}
+	for id, chunk := range c.Chunks() {
+		body.Chunks = append(body.Chunks, wire.BodyChunk{Chunk: id, Sequence: chunk.Sequence, Image: chunk.Tiles.AppendImage(nil, body.ColourWidth)})
+	}
+	return wire.AppendBoard(make([]byte, 0, wire.BoardBytes(len(body.Chunks), body.ColourWidth)), &body), nil
+}
+
+// pastReader is Past.BoardAt or Past.UnfilteredBoardAt.
+type pastReader func(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, err error)
+
+// encodePast returns a view of the board at a time, with the size and the palette of that time.
+func (s *Server) encodePast(ctx context.Context, read pastReader, atMs int64, view picture.View, format pastFormat) (out slowResponse, _ error) {
+	settings, err := s.deps.Past.SettingsAt(ctx, atMs)
+	if err != nil {
+		return out, err
+	}
+	view.Shrink = cmp.Or(view.Shrink, format.shrink)
+	if view, err = view.Within(settings.Bounds()); err != nil {
+		return out, err
+	}
+	canvas := picture.NewCanvas(view)
+	settled, err := read(ctx, atMs, view.Rect, canvas.Add)
+	if err != nil {
+		return out, err
+	}
+	body, err := format.encode(canvas, &settings, s.deps.Board.Epoch())
+	return slowResponse{body, settled, view.Shrink}, err
+}
 
 // getPastBoard answers GET /api/v1/past/{epoch}/board with the packed board and its chunk sequences at a given time.
 func (s *Server) getPastBoard(w http.ResponseWriter, r *http.Request) error {
-	return s.servePastBoard(w, r, "board", wire.BoardType, func(b *board.PastBoard) ([]byte, error) { return s.packPast(b), nil })
-}
-
-// packPast encodes a past board as a wire.BoardBody. Its Tick and Incarnation are zero, because no frames follow a past board.
-func (s *Server) packPast(b *board.PastBoard) []byte {
-	width := b.Settings.ColourWidth()
-	body := wire.BoardBody{Epoch: s.deps.Board.Epoch(), Width: b.Settings.Width, Height: b.Settings.Height, ColourWidth: width}
-	for _, c := range b.Chunks {
-		body.Chunks = append(body.Chunks, wire.BodyChunk{Chunk: c.Chunk, Sequence: c.Sequence, Image: c.Tiles.AppendImage(nil, width)})
-	}
-	return wire.AppendBoard(nil, &body)
+	return s.servePastBoard(w, r, pastBody)
 }
 
 // getPastBoardPNG answers GET /api/v1/past/{epoch}/board.png: the board at a time.
 func (s *Server) getPastBoardPNG(w http.ResponseWriter, r *http.Request) error {
-	return s.servePastBoard(w, r, "board.png", "image/png", func(b *board.PastBoard) ([]byte, error) { return drawPast(b, b.Settings.Bounds()) })
-}
-
-// drawPast draws an area of a past board as a PNG, one pixel a tile, in the palette of that time.
-func drawPast(b *board.PastBoard, area board.Rect) ([]byte, error) {
-	colours := make([]board.Colour, area.Width*area.Height)
-	for _, c := range b.Chunks {
-		for tile, colour := range c.Tiles {
-			if at := c.Chunk.Point(tile); area.Contains(at) {
-				colours[(at.Y-area.Y)*area.Width+at.X-area.X] = colour
-			}
-		}
-	}
-	return picture.PNG(area, colours, b.Settings.Palette)
+	return s.servePastBoard(w, r, pastPNG)
 }
 
 // getPast answers GET /api/v1/past/{epoch} with the times of the first and last placements.
@@ -94,19 +116,19 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	return s.serveSlow(w, r, &s.past, slowKey{what: "span"}, "", "application/json", func(ctx context.Context) ([]byte, bool, error) {
+	return s.serveSlow(w, r, &s.past, slowKey{what: "span"}, "", "application/json", func(ctx context.Context) (slowResponse, error) {
 		first, last, used, err := s.deps.Past.Span(ctx)
 		if err != nil {
-			return nil, false, err
+			return slowResponse{}, err
 		}
 		var finished []board.FinishedEvent
 		if !used {
 			if finished, err = s.deps.Archive.FinishedEvents(ctx); err != nil {
-				return nil, false, err
+				return slowResponse{}, err
 			}
 		}
 		body, err := json.Marshal(pastSpan{FirstMs: first, LastMs: last, PreviousEvent: len(finished)})
-		return body, false, err
+		return slowResponse{body: body}, err
 	})
 }
 
@@ -119,12 +141,12 @@ func (s *Server) checkEpoch(r *http.Request) error {
 	return nil
 }
 
-// servePastBoard answers with an encoding of the board at the query's time.
-func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, mediaType string, encode func(*board.PastBoard) ([]byte, error)) error {
+// servePastBoard answers with an encoding of the board at the query's time, in the query's view.
+func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, format pastFormat) error {
 	if err := s.checkEpoch(r); err != nil {
 		return err
 	}
-	query, err := readQuery(r, "at_ms")
+	query, err := readQuery(r, "at_ms", "rect", "shrink")
 	if err != nil {
 		return err
 	}
@@ -132,39 +154,35 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 	if !ok || at < 0 || at%pastStepMs != 0 || int64(at) > time.Now().UnixMilli() {
 		return problem.New(problem.BadRequest, fmt.Sprintf("at_ms is needed: a time in the past in Unix milliseconds, a multiple of %d", pastStepMs))
 	}
-	key, err := s.pastKey(r, what, at)
+	view, err := picture.ParsePublicView(query["rect"], query["shrink"])
 	if err != nil {
 		return err
 	}
-	etag := fmt.Sprintf("%s-%s-%d-%d", r.PathValue("epoch"), what, at, key.rule)
-	return s.serveSlow(w, r, &s.past, key, etag, mediaType, func(ctx context.Context) ([]byte, bool, error) {
-		b, err := s.deps.Past.BoardAt(ctx, int64(at))
-		if err != nil {
-			return nil, false, err
-		}
-		if !b.Settings.Whole() {
-			return nil, false, errPastLarge
-		}
-		out, err := encode(b)
-		return out, b.Settled, err
+	key, err := s.pastKey(r, format.name, at, view)
+	if err != nil {
+		return err
+	}
+	etag := fmt.Sprintf("%s-%s-%d-%d", r.PathValue("epoch"), format.name, at, key.rule) // it need not differ between views, as their URLs do
+	return s.serveSlow(w, r, &s.past, key, etag, format.mediaType, func(ctx context.Context) (slowResponse, error) {
+		return s.encodePast(ctx, s.deps.Past.BoardAt, int64(at), view, format)
 	})
 }
 
 // pastKey returns the cache key of a response that depends on rollbacks. The key changes with each new job.
-func (s *Server) pastKey(r *http.Request, what string, at int) (slowKey, error) {
+func (s *Server) pastKey(r *http.Request, what string, at int, view picture.View) (slowKey, error) {
 	ctx, cancel := s.readContext(r)
 	defer cancel()
 	rule, err := s.deps.Past.RuleVersion(ctx)
 	if err != nil {
 		return slowKey{}, problem.Store(err)
 	}
-	return slowKey{what: what, at: int64(at), rule: rule}, nil
+	return slowKey{what: what, at: int64(at), view: view, rule: rule}, nil
 }
 
-// getHeat answers GET /api/v1/heat.png with a heat map of recent placements, one pixel per tile.
-// Busier tiles are brighter, and untouched ones are transparent.
+// getHeat answers GET /api/v1/heat.png with a heat map of recent placements.
+// Busier pixels are brighter, and untouched ones are transparent.
 func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) error {
-	query, err := readQuery(r, "minutes")
+	query, err := readQuery(r, "minutes", "rect", "shrink")
 	if err != nil {
 		return err
 	}
@@ -175,21 +193,26 @@ func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) error {
 	if !ok || minutes < 1 || minutes > heatMinutesMax {
 		return problem.New(problem.BadRequest, fmt.Sprintf("minutes is a whole number from 1 to %d", heatMinutesMax))
 	}
-	if settings := s.deps.Board.Settings().Settings; !settings.Whole() {
-		return problem.New(problem.BoardLarge, "")
+	view, err := picture.ParsePublicView(query["rect"], query["shrink"])
+	if err != nil {
+		return err
 	}
-	key, err := s.pastKey(r, "heat", minutes)
+	settings := s.deps.Board.Settings()
+	if view, err = view.Within(settings.Bounds()); err != nil {
+		return err
+	}
+	key, err := s.pastKey(r, "heat", minutes, view)
 	if err != nil {
 		return err
 	}
 	toMs := time.Now().UnixMilli()
-	return s.serveSlow(w, r, &s.heat, key, "", "image/png", func(ctx context.Context) ([]byte, bool, error) {
-		heat, err := s.deps.Past.Heat(ctx, toMs-int64(minutes)*60_000, toMs)
+	return s.serveSlow(w, r, &s.heat, key, "", "image/png", func(ctx context.Context) (slowResponse, error) {
+		heat, err := s.deps.Past.Heat(ctx, toMs-int64(minutes)*60_000, toMs, view.Rect, view.Shrink)
 		if err != nil {
-			return nil, false, err
+			return slowResponse{}, err
 		}
-		out, err := drawHeat(heat)
-		return out, false, err
+		png, err := drawHeat(heat)
+		return slowResponse{body: png, shrink: view.Shrink}, err
 	})
 }
 
@@ -221,14 +244,13 @@ func (s *Server) serveSlow(w http.ResponseWriter, r *http.Request, cache *slowCa
 		return problem.Refusal(board.CodeBusy, pastRetryMs)
 	case errors.Is(err, errNotLoaded):
 		return problem.Refusal(board.CodeLoading, 0)
-	case errors.Is(err, errPastLarge):
-		return problem.New(problem.BoardLarge, "")
 	case err != nil:
-		return problem.Store(err)
+		return problem.From(err)
 	}
 	if !entry.settled {
 		etag = ""
 	}
+	setShrink(w.Header(), entry.shrink)
 	w.Header().Set("Cache-Control", cacheSlow)
 	writeNegotiated(w, r, mediaType, etag, entry.body, entry.gzip)
 	return nil

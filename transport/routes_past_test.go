@@ -121,7 +121,7 @@ func TestInvalidPastQueries(t *testing.T) {
 	wantStatus(t, "when the store is back", h.do("GET", pastPath+"?at_ms=5000", ""), 200)
 	h.fake.changeSettings(func(s *board.Settings) { s.Width, s.Height = 10_000, 10_000 })
 	wantProblem(t, "a large board", h.do("GET", pastPath+"?at_ms=7000", ""), 422, problem.BoardLarge)
-	wantProblem(t, "a large board's heat", h.do("GET", "/api/v1/heat.png", ""), 422, problem.BoardLarge)
+	wantProblem(t, "a large board's heat in full", h.do("GET", "/api/v1/heat.png?shrink=1", ""), 422, problem.BoardLarge)
 }
 
 // TestPastIsBounded: one response is computed at a time. Requests for the same one wait, and others are told to retry.

@@ -45,10 +45,10 @@ func (s *Server) getRankings(w http.ResponseWriter, r *http.Request) error {
 }
 
 // encodeRankings is the computeFunc of the top lists.
-func (s *Server) encodeRankings(ctx context.Context) (body []byte, settled bool, err error) {
+func (s *Server) encodeRankings(ctx context.Context) (slowResponse, error) {
 	top, err := s.deps.Rankings.Top(ctx)
 	if err != nil {
-		return nil, false, err
+		return slowResponse{}, err
 	}
 	err = naming.Apply(ctx, s.deps.Names, func(n naming.Namer) {
 		for _, lists := range []board.TopLists{top.Event.Standing, top.Event.Placed, top.Hour.Standing, top.Hour.Placed} {
@@ -56,10 +56,10 @@ func (s *Server) encodeRankings(ctx context.Context) (body []byte, settled bool,
 		}
 	})
 	if err != nil {
-		return nil, false, err
+		return slowResponse{}, err
 	}
-	body, err = json.Marshal(top)
-	return body, false, err
+	body, err := json.Marshal(top)
+	return slowResponse{body: body}, err
 }
 
 // getOwnRanks answers GET /api/v1/rankings/me with the scores of the caller and their group.

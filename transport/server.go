@@ -52,6 +52,7 @@ type Server struct {
 	board       boardCache
 	past        slowCache
 	heat        slowCache // separate, so that heat maps and past boards do not wait for each other
+	pictures    slowCache // areas of the live board
 	rankings    slowCache
 
 	attachments     *attachment.Store
@@ -84,7 +85,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
-	s.previews.pictures.queueMax = previewQueueMax
+	s.previews.pictures.queueMax, s.pictures.queueMax = previewQueueMax, pictureQueueMax
 	err := s.assemble()
 	if err != nil {
 		return nil, err

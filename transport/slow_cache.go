@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/placed-board/placed/transport/internal/picture"
 )
 
 // Bounds of a slowCache.
@@ -26,24 +28,31 @@ var errSlowBusy = errors.New("transport: busy computing other responses")
 type slowKey struct {
 	what string
 	at   int64
+	view picture.View
 	rule int // see Past.RuleVersion; 0 for a response that does not depend on it
 }
 
-// computeFunc computes a response. settled reports that it can never change for its key.
-type computeFunc func(context.Context) (body []byte, settled bool, err error)
+// slowResponse is the result of a computation.
+type slowResponse struct {
+	body    []byte
+	settled bool // it can never change for its key
+	shrink  int  // of a picture or a past board; see picture.View
+}
+
+// computeFunc computes a response.
+type computeFunc func(context.Context) (slowResponse, error)
 
 // slowEntry is a cached response. It is complete and immutable once done is closed.
 type slowEntry struct {
+	slowResponse
 	key        slowKey
 	done       chan struct{}
-	body       []byte
-	gzip       []byte // the same compressed; nil where that gains nothing
-	settled    bool
+	gzip       []byte // the body compressed; nil where that gains nothing
 	err        error
 	computedAt time.Time
 }
 
-// slowCache caches responses that are slow to compute: past boards, heat maps, link previews and attachments.
+// slowCache caches responses that are slow to compute: past boards, heat maps, areas of the board, link previews and attachments.
 // Reading journals may take seconds, so concurrent requests share one computation, which continues if they disconnect.
 // One computation runs at a time.
 type slowCache struct {
@@ -106,7 +115,7 @@ func (c *slowCache) fill(entry *slowEntry, compute computeFunc) {
 	defer c.running.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), pastTimeout)
 	defer cancel()
-	entry.body, entry.settled, entry.err = compute(ctx)
+	entry.slowResponse, entry.err = compute(ctx)
 	entry.gzip = compressIfSmaller(entry.body)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -100,6 +100,8 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		m.Reply(f.body())
 	case GetTiles:
 		m.Reply(f.latestImage(m.Chunk))
+	case GetArea:
+		m.Reply(f.latestImages(m.Area))
 	case BlocksCounted:
 		f.compareCounts(wallMs, m.Blocks)
 	case CountBlocks:

@@ -64,6 +64,12 @@ type GetTiles struct {
 	Reply func(region.ChunkImage) // Tiles nil for a chunk without placements; must not block
 }
 
+// GetArea is like GetTiles, for all chunks with placements that overlap a valid rectangle. From: an HTTP request.
+type GetArea struct {
+	Area  board.Rect
+	Reply func([]region.ChunkImage) // must not block
+}
+
 func (PlacementsPublished) feedMessage() {}
 func (BlocksCounted) feedMessage()       {}
 func (CountBlocks) feedMessage()         {}
@@ -76,6 +82,7 @@ func (GetSequences) feedMessage()        {}
 func (GetColour) feedMessage()           {}
 func (GetBody) feedMessage()             {}
 func (GetTiles) feedMessage()            {}
+func (GetArea) feedMessage()             {}
 
 // PublishedBody is the encoded board body as of a tick. Nobody changes it.
 type PublishedBody struct {

@@ -95,6 +95,18 @@ func (f *Feed) body() PublishedBody {
 	return PublishedBody{Tick: f.frameNumber, Body: wire.AppendBoard(nil, &b)}
 }
 
+// latestImages returns the latestImage of each chunk with placements that overlaps an area.
+func (f *Feed) latestImages(area board.Rect) (images []region.ChunkImage) {
+	for row := area.Y / board.ChunkSize; row*board.ChunkSize < area.Y+area.Height; row++ {
+		for col := area.X / board.ChunkSize; col*board.ChunkSize < area.X+area.Width; col++ {
+			if image := f.latestImage(board.NewChunkID(col, row)); image.Tiles != nil {
+				images = append(images, image)
+			}
+		}
+	}
+	return images
+}
+
 // latestImage returns a chunk with everything received, waiting placements included.
 func (f *Feed) latestImage(id board.ChunkID) region.ChunkImage {
 	c := f.chunks[id]

@@ -57,6 +57,7 @@ type Registry interface {
 type Board interface {
 	Settings() board.SettingsRecord
 	Epoch() uint64
+	EachChunk(ctx context.Context, area board.Rect, visit func(board.PastChunk)) error
 	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
 }
 

@@ -8,9 +8,9 @@ import (
 	"io"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -126,23 +126,11 @@ func parseExportQuery(r *http.Request) (query ExportQuery, _ error) {
 
 // ParseRect reads "X,Y,WIDTH,HEIGHT". It refuses a rectangle that no board can contain.
 func ParseRect(text string) (*board.Rect, error) {
-	parts := strings.Split(text, ",")
-	var n [4]int
-	if len(parts) != len(n) {
+	r, ok := picture.ParseRect(text)
+	if !ok {
 		return nil, errRect
 	}
-	for i, part := range parts {
-		v, err := strconv.Atoi(part)
-		if err != nil {
-			return nil, errRect
-		}
-		n[i] = v
-	}
-	r := &board.Rect{X: n[0], Y: n[1], Width: n[2], Height: n[3]}
-	if !r.Valid() {
-		return nil, errRect
-	}
-	return r, nil
+	return &r, nil
 }
 
 var errRect = errors.New("not a rectangle")

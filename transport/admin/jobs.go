@@ -10,7 +10,6 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
-	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -75,7 +74,7 @@ func errDryRunNeeded() error {
 // RollbackPreview is the answer to a dry run.
 type RollbackPreview struct {
 	board.RollbackPlan
-	PNG []byte `json:"png,omitempty"` // the result within the rectangle; none when that is too large
+	PNG []byte `json:"png,omitempty"` // the result within Picture
 }
 
 // postRollback answers a dry run with 200 and what would happen; else it starts the job and answers 202 with it.
@@ -113,14 +112,15 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 		plan, err := a.deps.Operations.PlanRollback(r.Context(), job)
 		plan.Job = withNames(r.Context(), a, naming.Namer.Job, plan.Job)
 		plan.StaysProtected = undoesStamp && slices.ContainsFunc(settings.Protected, plan.Job.Rect.Overlaps)
-		response := RollbackPreview{RollbackPlan: plan}
-		if err == nil {
-			response.PNG, err = picture.PNG(plan.Picture, plan.Colours, settings.Palette)
-		}
 		if err != nil {
 			return searchError(r, err)
 		}
-		return httpjson.Write(w, http.StatusOK, response)
+		preview, err := a.drawPlan(r, &plan)
+		if err != nil {
+			return err
+		}
+		plan.Picture, plan.Shrink = preview.Picture, preview.Shrink
+		return httpjson.Write(w, http.StatusOK, RollbackPreview{plan, preview.PNG})
 	}
 	job, err = a.deps.Operations.Rollback(r.Context(), job)
 	if err != nil {

@@ -14,7 +14,6 @@ import (
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
-	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -293,6 +292,6 @@ func (a *API) preview(r *http.Request, jobs []board.Job) (_ board.Preview, hidde
 	if err != nil {
 		return board.Preview{}, 0, searchError(r, err)
 	}
-	png, err := picture.PNG(plan.Picture, plan.Colours, a.deps.Board.Settings().Palette)
-	return board.Preview{Tiles: plan.Tiles, Picture: plan.Picture, PNG: png}, plan.Hidden, err
+	preview, err := a.drawPlan(r, &plan)
+	return preview, plan.Hidden, err
 }

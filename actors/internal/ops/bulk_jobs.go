@@ -61,11 +61,10 @@ func (o *Operator) PlanJobs(ctx context.Context, jobs []board.Job) (board.Rollba
 // plan returns what the last count jobs would do.
 func (o *Operator) plan(ctx context.Context, jobs []store.Job, count int) (plan board.RollbackPlan, err error) {
 	before := jobs[:len(jobs)-count]
-	var area board.Rect
-	colours := map[board.Point]board.Colour{}
+	plan.Changes = map[board.Point]board.Colour{}
 	sharedPlanned := false
 	for _, job := range jobs[len(before):] {
-		area = area.Union(job.Rect)
+		plan.Picture = plan.Picture.Union(job.Rect)
 		shares := history.SharesPlan(jobs, &job)
 		if shares && sharedPlanned {
 			continue
@@ -76,23 +75,13 @@ func (o *Operator) plan(ctx context.Context, jobs []store.Job, count int) (plan 
 			return plan, fmt.Errorf("actors: %w", err)
 		}
 		for _, c := range changes {
-			colours[c.At] = c.Colour
+			plan.Changes[c.At] = c.Colour
 			plan.Placements += c.Placements
 		}
 	}
-	plan.Tiles = len(colours)
+	plan.Tiles = len(plan.Changes)
 	if plan.Hidden, err = history.CountChanged(ctx, o.node.Store, before, jobs); err != nil {
 		return plan, fmt.Errorf("actors: %w", err)
-	}
-	if area.Width*area.Height > board.WholeBoardTilesMax || count == 0 {
-		return plan, nil
-	}
-	if plan.Colours, err = o.reader.Picture(ctx, area); err != nil {
-		return plan, err
-	}
-	plan.Picture = area
-	for at, colour := range colours {
-		plan.Colours[(at.Y-area.Y)*area.Width+at.X-area.X] = colour
 	}
 	return plan, nil
 }

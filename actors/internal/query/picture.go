@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 )
 
@@ -16,22 +19,31 @@ func (r *Reader) Picture(ctx context.Context, rect board.Rect) ([]board.Colour, 
 
 // EachTile visits the tiles of a rectangle as this node's feed has them. It leaves out chunks in which nobody has placed anything.
 func (r *Reader) EachTile(ctx context.Context, rect board.Rect, visit func(board.Point, board.Colour)) error {
-	first, last := board.Point{X: rect.X, Y: rect.Y}.Chunk(), board.Point{X: rect.X + rect.Width - 1, Y: rect.Y + rect.Height - 1}.Chunk()
-	for row := first.Row(); row <= last.Row(); row++ {
-		for col := first.Col(); col <= last.Col(); col++ {
-			chunk := board.NewChunkID(col, row)
-			image, ok := r.Chunk(ctx, chunk)
-			if !ok {
-				return errors.New("actors: read the board: the feed does not answer")
+	return r.EachChunk(ctx, rect, func(c board.PastChunk) {
+		for tile, colour := range c.Tiles {
+			if p := c.Chunk.Point(tile); rect.Contains(p) {
+				visit(p, colour)
 			}
-			if image.Tiles == nil {
-				continue
-			}
-			for tile, colour := range image.Tiles {
-				if p := chunk.Point(tile); rect.Contains(p) {
-					visit(p, colour)
-				}
-			}
+		}
+	})
+}
+
+// bandTilesMax is about how many tiles EachChunk lets the feed copy at once. It reads a larger rectangle in bands, so that frames go on.
+const bandTilesMax = 1_000_000
+
+// EachChunk visits the painted chunks that overlap a valid rectangle, as this node's feed has them. The caller may keep and change their tiles.
+func (r *Reader) EachChunk(ctx context.Context, rect board.Rect, visit func(board.PastChunk)) error {
+	height := bandTilesMax / rect.Width / board.ChunkSize * board.ChunkSize
+	for y := rect.Y - rect.Y%board.ChunkSize; y < rect.Y+rect.Height; y += height {
+		band := board.Rect{X: rect.X, Y: y, Width: rect.Width, Height: height}.Intersect(rect)
+		bandCtx, cancel := context.WithTimeout(ctx, FeedTimeout)
+		images, err := node.Ask(bandCtx, func(reply func([]region.ChunkImage)) { r.router.ToFeed(feed.GetArea{Area: band, Reply: reply}) })
+		cancel()
+		if err != nil {
+			return errors.New("actors: read the board: the feed does not answer")
+		}
+		for _, image := range images {
+			visit(board.PastChunk{Chunk: image.Chunk, Sequence: image.Sequence, Tiles: image.Tiles})
 		}
 	}
 	return nil

@@ -557,8 +557,10 @@ export type RemovalPlan = {
     readonly hidden: number;
     /** @description The area that png shows. */
     readonly picture: Rect;
-    /** @description The result, base64; none when the rectangle is too large. */
+    /** @description The result, base64. */
     readonly png?: string;
+    /** @description The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel. */
+    readonly shrink?: number;
 };
 export type ModeratorUndo = {
     readonly user: string;
@@ -576,8 +578,10 @@ export type ModeratorUndo = {
     readonly tiles: number;
     /** @description The area that png shows. */
     readonly picture: Rect;
-    /** @description In a preview, the result, base64; none when the rectangle is too large. */
+    /** @description In a preview, the result, base64. */
     readonly png?: string;
+    /** @description The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel. */
+    readonly shrink?: number;
 };
 export type Report = {
     readonly id: string;
@@ -736,8 +740,10 @@ export type RollbackPlan = {
     readonly stays_protected?: boolean;
     /** @description The area that png shows. */
     readonly picture: Rect;
-    /** @description The result, base64; none when the rectangle is too large. */
+    /** @description The result, base64. */
     readonly png?: string;
+    /** @description The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel. */
+    readonly shrink?: number;
 };
 export type ClusterReport = {
     /** @description Address of the node that answers. */

@@ -155,7 +155,7 @@ func (c *moderatorUndo) Run(ctx context.Context, root *Command, s *terminal.Stre
 			return
 		}
 		fmt.Fprintf(w, "%s would change.\n", terminal.FormatCount(u.Tiles, "tile"))
-		printPicture(w, c.PNG, u.Picture)
+		printPicture(w, c.PNG, u.Picture, u.Shrink)
 		fmt.Fprintln(w, "Nothing was changed: add --yes to do it.")
 	})
 }

@@ -85,7 +85,7 @@ func (c *removeCommand) printPlan(w *tabwriter.Writer, p board.RemovalPlan) {
 	for _, user := range p.LeftOut {
 		fmt.Fprintf(w, "%s has a role, and is left out.\n", user)
 	}
-	printPicture(w, c.PNG, p.Picture)
+	printPicture(w, c.PNG, p.Picture, p.Shrink)
 	fmt.Fprintln(w, "Nothing was changed: add --yes to do it.")
 }
 

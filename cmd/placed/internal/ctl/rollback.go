@@ -60,7 +60,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 			verb = "return to, or leave,"
 		}
 		fmt.Fprintf(w, "%s would %s the public past.\n", terminal.FormatCount(p.Hidden, "placement"), verb)
-		printPicture(w, c.PNG, p.Picture)
+		printPicture(w, c.PNG, p.Picture, p.Shrink)
 		fmt.Fprintln(w, "Nothing was changed: add --yes to run the rollback.")
 	})
 }
@@ -130,8 +130,11 @@ func savePicture(path string, png []byte) error {
 }
 
 // printPicture says what the file of savePicture shows.
-func printPicture(w *tabwriter.Writer, path string, area board.Rect) {
+func printPicture(w *tabwriter.Writer, path string, area board.Rect, shrink int) {
 	if area.Valid() {
 		fmt.Fprintf(w, "%s shows the result: the %dx%d area at (%d,%d).\n", path, area.Width, area.Height, area.X, area.Y)
+	}
+	if shrink > 1 {
+		fmt.Fprintf(w, "It is scaled down: each pixel stands for %dx%d tiles.\n", shrink, shrink)
 	}
 }

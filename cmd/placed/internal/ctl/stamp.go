@@ -58,7 +58,7 @@ func (c *stampCommand) Run(ctx context.Context, root *Command, s *terminal.Strea
 		if c.Protect {
 			fmt.Fprintln(w, "The whole rectangle would be protected, its transparent parts too.")
 		}
-		printPicture(w, c.PNG, p.Picture)
+		printPicture(w, c.PNG, p.Picture, p.Shrink)
 		fmt.Fprintln(w, "Nothing was changed: add --yes to stamp the picture.")
 	})
 }

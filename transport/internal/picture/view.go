@@ -1,0 +1,104 @@
+package picture
+
+import (
+	"cmp"
+	"fmt"
+	"image"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// PixelsMax bounds a picture of the board. A larger area is scaled down, or refused if the request sets its shrink.
+const PixelsMax = board.WholeBoardTilesMax
+
+// RectStep is the grid of a public request's rectangle, in tiles. It keeps the number of different requests low, so that caches can serve them.
+const RectStep = 500
+
+// shrinks are the values of View.Shrink. Each divides a chunk's side, and the last one fits the largest board into 1000x1000 pixels.
+var shrinks = []int{1, 2, 5, 10}
+
+// View selects an area of the board and its scale. The query parameters rect and shrink set it.
+type View struct {
+	Rect   board.Rect // in tiles; zero for the whole board
+	Shrink int        // the side of a pixel in tiles; 0 lets Within choose it
+}
+
+// ParseView reads the parameters rect and shrink. An empty text stands for an absent parameter. The error is a problem.
+func ParseView(rect, shrink string) (v View, _ error) {
+	if rect != "" {
+		r, ok := ParseRect(rect)
+		if !ok {
+			return v, problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
+		}
+		v.Rect = r
+	}
+	if shrink != "" {
+		i := slices.IndexFunc(shrinks, func(n int) bool { return strconv.Itoa(n) == shrink })
+		if i < 0 {
+			return v, problem.New(problem.BadRequest, "shrink is the side of a pixel in tiles: use 1, 2, 5 or 10")
+		}
+		v.Shrink = shrinks[i]
+	}
+	return v, nil
+}
+
+// ParsePublicView is like ParseView, but accepts only a rectangle on the grid of RectStep, in its canonical form.
+func ParsePublicView(rect, shrink string) (View, error) {
+	v, err := ParseView(rect, shrink)
+	r := v.Rect
+	onGrid := r.X%RectStep == 0 && r.Y%RectStep == 0 && r.Width%RectStep == 0 && r.Height%RectStep == 0
+	if err == nil && rect != "" && (!onGrid || rect != fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height)) {
+		err = problem.New(problem.BadRequest, fmt.Sprintf("send rect as X,Y,WIDTH,HEIGHT in multiples of %d, such as 0,500,1000,1000", RectStep))
+	}
+	return v, err
+}
+
+// ParseRect reads "X,Y,WIDTH,HEIGHT". It refuses a rectangle that no board can contain.
+func ParseRect(text string) (_ board.Rect, ok bool) {
+	parts := strings.Split(text, ",")
+	var n [4]int
+	if len(parts) != len(n) {
+		return board.Rect{}, false
+	}
+	for i, part := range parts {
+		v, err := strconv.Atoi(part)
+		if err != nil {
+			return board.Rect{}, false
+		}
+		n[i] = v
+	}
+	r := board.Rect{X: n[0], Y: n[1], Width: n[2], Height: n[3]}
+	return r, r.Valid()
+}
+
+// Within cuts the view to the bounds. Unless its shrink is set, it chooses the smallest one that PixelsMax allows. The error is a problem.
+func (v View) Within(bounds board.Rect) (View, error) {
+	if v.Rect = cmp.Or(v.Rect, bounds).Intersect(bounds); !v.Rect.Valid() {
+		return v, problem.Refusal(board.CodeBounds, 0)
+	}
+	needed := ShrinkFor(v.Rect, PixelsMax)
+	if v.Shrink = cmp.Or(v.Shrink, needed); v.Shrink < needed {
+		return v, problem.New(problem.BoardLarge, fmt.Sprintf("this area has too many tiles. Ask for a smaller rect, or for shrink=%d", needed))
+	}
+	return v, nil
+}
+
+// ShrinkFor returns the smallest shrink at which an area has at most the given number of pixels, or else the largest shrink.
+func ShrinkFor(area board.Rect, pixels int) int {
+	for _, shrink := range shrinks {
+		if area.Width*area.Height <= pixels*shrink*shrink {
+			return shrink
+		}
+	}
+	return shrinks[len(shrinks)-1]
+}
+
+// Pixels returns the pixels of the scaled-down board that the view touches.
+func (v View) Pixels() image.Rectangle {
+	r, n := v.Rect, v.Shrink
+	return image.Rect(r.X/n, r.Y/n, (r.X+r.Width+n-1)/n, (r.Y+r.Height+n-1)/n)
+}
