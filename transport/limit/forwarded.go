@@ -1,6 +1,7 @@
 package limit
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/http"
@@ -173,6 +174,7 @@ func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
 // Admit counts a websocket behind a proxy as a connection of its client's address. It returns false if that address has too many.
 // The count lasts until the proxy's connection closes, which it also does after a failed upgrade.
 func (l *Clients) Admit(from *Conn) bool {
+	cmp.Or(from.proxy, from).releaseWatcher() // a proxy may upgrade a connection over which it has polled
 	if from.proxy == nil || from.Unlimited {
 		return true
 	}
