@@ -15,7 +15,7 @@ type Status struct {
 	Readiness       Readiness        `json:"readiness"`
 	Sessions        int              `json:"sessions"`
 	Online          int              `json:"online"`             // people, however many sessions each has
-	Watchers        int              `json:"watchers,omitempty"` // estimated pages that poll the live feed; with several nodes, this node's share
+	Watchers        int              `json:"watchers,omitempty"` // estimated pages that poll the live feed, over all nodes
 	SettingsVersion uint64           `json:"settings_version"`
 	InForce         bool             `json:"in_force"`        // the newest settings are active: every shard has committed them
 	FrozenFully     bool             `json:"frozen_fully"`    // every shard is frozen, and no earlier placement is pending

@@ -2994,7 +2994,7 @@ components:
         whole: {type: boolean, description: The board is small enough to be sent whole.}
         chunk_size: {const: 50}
         online: {$ref: "#/components/schemas/Count"}
-        watchers: {type: integer, minimum: 0, description: "Estimated pages that poll the live feed. With several nodes, this node's share."}
+        watchers: {type: integer, minimum: 0, description: "Estimated pages that poll the live feed, over all nodes."}
         poll: {type: boolean, description: "Pages should poll: the setting polling is on, or the node has over 90 % of its sessions."}
         server_time_ms: {type: integer, description: Unix milliseconds.}
         message_bytes_max: {type: integer}

@@ -35,7 +35,7 @@ func (s *Server) assemble() error {
 		Journal: deps.Events, Epoch: deps.Board.Epoch, Names: deps.Names, Clients: s.clients, Metrics: set,
 	})
 	s.live = live.New(live.Deps{
-		Feed: deps.Board, Epoch: deps.Board.Epoch, Online: deps.Board.Online, Poll: s.pagesPoll,
+		Feed: deps.Board, Peers: deps.Board, Epoch: deps.Board.Epoch, Online: deps.Board.Online, Poll: s.pagesPoll,
 		GroupsEdited: groupMessages{deps.Groups, deps.Board.Settings}.Edited, Clients: s.clients, Metrics: set,
 	})
 	s.attachments, s.attachmentCache.queueMax = &attachment.Store{Blobs: deps.Admin}, attachmentQueueMax

@@ -26,6 +26,7 @@ type Placer interface {
 // BoardReader answers questions about the board. Only Tile reads the store.
 type BoardReader interface {
 	live.Feed
+	live.Peers
 	// BoardBody returns the encoded board (wire.BoardBody) and its tick, the number of its newest frame. The body is nil until the
 	// board is loaded. Nobody changes the bytes after they were returned; a changed board comes in another slice.
 	BoardBody() (body []byte, tick uint64)

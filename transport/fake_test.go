@@ -258,6 +258,8 @@ func (f *fakeSystem) Settings() board.SettingsRecord {
 
 func (f *fakeSystem) Epoch() uint64              { return testEpoch }
 func (f *fakeSystem) Online() int                { return 17 }
+func (f *fakeSystem) ShareWatchers(func() int)   {}
+func (f *fakeSystem) OtherWatchers() int         { return 0 }
 func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 
 // state returns counts that tell whether anything reached the board.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
@@ -60,6 +61,8 @@ func (d *reader) message(kind messageKind) any {
 		return region.PullBlock{Block: d.block(), From: d.text(store.OwnerAddressMax)}
 	case kindNodeStatus:
 		return d.node()
+	case kindWatcherShare:
+		return WatcherShare{Count: int(d.upTo(math.MaxInt32))}
 	case kindTileRequest:
 		return TileRequest{At: d.point(), To: d.ref()}
 	case kindTileReply:

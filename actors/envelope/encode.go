@@ -42,6 +42,7 @@ const (
 	// These two are kindAnswered and kindStatus, followed by board.Turns. Only a board that saves turns has them, so every node knows them.
 	kindAnsweredWithTurns
 	kindStatusWithTurns
+	kindWatcherShare
 )
 
 // Encode returns the bytes of a message that crosses nodes. It panics on one that does not.
@@ -77,6 +78,9 @@ func Encode(message any) []byte {
 	case NodeStatus:
 		e.kind(kindNodeStatus)
 		e.node(&m)
+	case WatcherShare:
+		e.kind(kindWatcherShare)
+		e.count(m.Count)
 	case TileRequest:
 		e.kind(kindTileRequest)
 		e.point(m.At)

@@ -69,8 +69,9 @@ func envelopeCases() map[string]any {
 		"images": feed.BlockImages{Block: tile.Block(), Version: 3, Chunks: []region.ChunkImage{
 			{Chunk: tile.Block().Chunk(0), Sequence: 9, Tiles: &narrow}, {Chunk: chunk, Sequence: 10, Tiles: &wide},
 		}},
-		"left": user.ShardReleased{Shard: 64},
-		"pull": region.PullBlock{Block: tile.Block(), From: "h:1"},
+		"left":     user.ShardReleased{Shard: 64},
+		"pull":     region.PullBlock{Block: tile.Block(), From: "h:1"},
+		"watchers": WatcherShare{Count: 10_000_000},
 		"node": NodeStatus{
 			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, PendingPlacements: 10,
 			Ready: true, Shards: []ShardStatus{{Shard: 64, Version: 2, PendingWithOldSettings: 1}}, Blocks: []feed.BlockCount{{Block: tile.Block(), Placements: 1 << 33}},
@@ -126,8 +127,8 @@ func TestEnvelopes(t *testing.T) {
 			}
 		}
 	}
-	if len(cases) > 0 || len(kinds) != int(kindStatusWithTurns) {
-		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindStatusWithTurns)
+	if len(cases) > 0 || len(kinds) != int(kindWatcherShare) {
+		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindWatcherShare)
 	}
 }
 

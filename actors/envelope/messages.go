@@ -34,6 +34,10 @@ type NodeStatus struct {
 	Blocks            []feed.BlockCount // placement counts of blocks that the sender owns
 }
 
+// WatcherShare is the sender's share of the pages that poll. It accompanies each full NodeStatus, unless it is 0.
+// A node of an older release drops it, which is harmless.
+type WatcherShare struct{ Count int }
+
 // ShardStatus reports which settings a shard uses.
 type ShardStatus struct {
 	Shard                  int

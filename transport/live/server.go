@@ -52,9 +52,18 @@ type Feed interface {
 	Second(ctx context.Context, n int64) *wire.Second
 }
 
+// Peers adds up the watchers of several nodes. A node's share comes from the reports that reach it.
+type Peers interface {
+	// ShareWatchers sets the function that tells the other nodes this node's share.
+	ShareWatchers(own func() int)
+	// OtherWatchers returns the sum of the other nodes' shares.
+	OtherWatchers() int
+}
+
 // Deps are the dependencies of a Server.
 type Deps struct {
 	Feed   Feed
+	Peers  Peers
 	Epoch  func() uint64
 	Online func() int
 	Poll   func() bool // whether pages should poll
@@ -82,8 +91,9 @@ type encoded struct {
 // New returns a Server, and adds its metric.
 func New(deps Deps) *Server {
 	s := &Server{deps: deps}
+	deps.Peers.ShareWatchers(s.ownWatchers)
 	deps.Metrics.Add(prometheus.NewGaugeFunc(
-		prometheus.GaugeOpts{Name: "placed_watchers", Help: "Estimated pages that poll the live feed, from the reports that reach this node."},
+		prometheus.GaugeOpts{Name: "placed_watchers", Help: "Estimated pages that poll the live feed, over all nodes."},
 		func() float64 { return float64(s.Watchers()) }))
 	return s
 }

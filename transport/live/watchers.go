@@ -15,9 +15,9 @@ import (
 // with probability 1/N, and names that N. The sum of the Ns in the last minute estimates the watchers.
 const (
 	reportEverySeconds = 60
-	// reportsPerSecond is what a node aims at. The estimate is then off by about 4 %.
+	// reportsPerSecond is what the nodes aim at together. The estimate is then off by about 4 %.
 	reportsPerSecond = 10
-	// reportMax is the largest N. Above 60 million watchers, a node gets more reports than it aims at.
+	// reportMax is the largest N. Above 60 million watchers, the nodes get more reports than they aim at.
 	reportMax = 100_000
 	// addressWatchersMax is for how many watchers one address may report in a minute. Its later reports are ignored.
 	addressWatchersMax = 2000
@@ -41,9 +41,9 @@ type estimate struct {
 	addresses map[netip.Prefix]int // the watchers that each has reported in that minute
 }
 
-// add counts a report. It counts at most twice the N that this node publishes: a page may have an older N, or that of another node.
-// An unlimited address may report any number of times.
-func (e *estimate) add(now int64, from netip.Prefix, unlimited bool, n int) {
+// report counts a report. It counts at most twice the N that this node publishes, because a page may have an older N, or that of another node.
+// An unlimited address may report any number of times. others is the share of the other nodes.
+func (e *estimate) report(now int64, from netip.Prefix, unlimited bool, n, others int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if minute := now / reportEverySeconds; minute != e.minute || e.addresses == nil {
@@ -52,7 +52,7 @@ func (e *estimate) add(now int64, from netip.Prefix, unlimited bool, n int) {
 	if !unlimited && e.addresses[from] >= addressWatchersMax || len(e.addresses) >= addressesMax {
 		return
 	}
-	n = min(n, 2*reportFor(e.sum(now)))
+	n = min(n, 2*reportFor(e.sum(now)+others))
 	e.addresses[from] += n
 	second := &e.seconds[now%reportEverySeconds]
 	if second.at != now {
@@ -77,8 +77,10 @@ func (e *estimate) sum(now int64) (watchers int) {
 	return watchers
 }
 
-// Watchers estimates how many pages poll. With several nodes, it is this node's share: each report reaches only one node.
-func (s *Server) Watchers() int { return s.watchers.count(time.Now().Unix()) }
+// Watchers estimates how many pages poll, over all nodes.
+func (s *Server) Watchers() int { return s.ownWatchers() + s.deps.Peers.OtherWatchers() }
+
+func (s *Server) ownWatchers() int { return s.watchers.count(time.Now().Unix()) }
 
 // postWatcher answers POST /api/v1/watchers?report=N.
 func (s *Server) postWatcher(w http.ResponseWriter, r *http.Request) error {
@@ -87,7 +89,7 @@ func (s *Server) postWatcher(w http.ResponseWriter, r *http.Request) error {
 		return problem.New(problem.BadRequest, "report is a whole number from 1 up: send the one from the live feed")
 	}
 	client := s.deps.Clients.Of(r)
-	s.watchers.add(time.Now().Unix(), client.Prefix(), client.Unlimited, n)
+	s.watchers.report(time.Now().Unix(), client.Prefix(), client.Unlimited, n, s.deps.Peers.OtherWatchers())
 	w.Header().Set("Cache-Control", httpjson.CacheNone)
 	w.WriteHeader(http.StatusNoContent)
 	return nil

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/internal/node"
@@ -27,12 +28,17 @@ const (
 type Peers struct {
 	node *node.State
 
-	mu       sync.Mutex // guards statuses
+	ownWatchers atomic.Pointer[func() int]
+
+	mu       sync.Mutex // guards the fields below
 	statuses map[string]PeerStatus
+	watchers map[string]watcherShare
 }
 
 // NewPeers returns the Peers of a node that has not heard from any other.
-func NewPeers(n *node.State) *Peers { return &Peers{node: n, statuses: map[string]PeerStatus{}} }
+func NewPeers(n *node.State) *Peers {
+	return &Peers{node: n, statuses: map[string]PeerStatus{}, watchers: map[string]watcherShare{}}
+}
 
 // PeerStatus is what another node has said about itself.
 type PeerStatus struct {

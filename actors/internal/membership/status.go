@@ -27,11 +27,14 @@ func (m *Member) Deliver(from string, data []byte) {
 		return
 	}
 	m.node.Metrics.Envelopes.WithLabelValues("taken").Inc()
-	if status, ok := message.(envelope.NodeStatus); ok {
-		m.receiveStatus(from, status)
-		return
+	switch message := message.(type) {
+	case envelope.NodeStatus:
+		m.receiveStatus(from, message)
+	case envelope.WatcherShare:
+		m.peers.recordWatchers(from, message.Count)
+	default:
+		m.router.Receive(message)
 	}
-	m.router.Receive(message)
 }
 
 // receiveStatus handles the status of another node. If that node knows newer settings or more placements of a block, this node fetches them.
@@ -95,6 +98,9 @@ func (m *Member) SendStatus(counts []feed.BlockCount) {
 	}
 	m.router.PublishToPeers()
 	m.router.ToPeers(status)
+	if count := m.peers.ownShare(); count > 0 {
+		m.router.ToPeers(envelope.WatcherShare{Count: count})
+	}
 	m.health.updateServing()
 }
 

@@ -46,6 +46,12 @@ func (r *Reader) Epoch() uint64 { return r.node.Meta.Epoch }
 // Online returns how many people are connected to all nodes.
 func (r *Reader) Online() int { return r.peers.Online() }
 
+// ShareWatchers sets the function that tells the other nodes this node's share of the pages that poll.
+func (r *Reader) ShareWatchers(own func() int) { r.peers.ShareWatchers(own) }
+
+// OtherWatchers returns the sum of the other nodes' shares.
+func (r *Reader) OtherWatchers() int { return r.peers.OtherWatchers() }
+
 // Readiness reports whether the node can serve, and if not, why.
 func (r *Reader) Readiness() board.Readiness { return r.health.Readiness() }
 

@@ -230,7 +230,7 @@ export type Config = {
     /** @constant */
     readonly chunk_size: 50;
     readonly online: Count;
-    /** @description Estimated pages that poll the live feed. With several nodes, this node's share. */
+    /** @description Estimated pages that poll the live feed, over all nodes. */
     readonly watchers?: number;
     /** @description Pages should poll: the setting polling is on, or the node has over 90 % of its sessions. */
     readonly poll?: boolean;

@@ -1,0 +1,40 @@
+package membership
+
+import "maps"
+
+// Each report of a page that polls reaches only one node. So the nodes tell each other their shares, and each adds them up.
+
+// watcherShare is another node's share of the watchers.
+type watcherShare struct {
+	count int
+	atMs  int64 // monotonic
+}
+
+// ShareWatchers sets the function that returns this node's share of the watchers.
+func (p *Peers) ShareWatchers(own func() int) { p.ownWatchers.Store(&own) }
+
+func (p *Peers) ownShare() int {
+	if own := p.ownWatchers.Load(); own != nil {
+		return (*own)()
+	}
+	return 0
+}
+
+func (p *Peers) recordWatchers(from string, count int) {
+	_, mono := p.node.Clock.Read()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.watchers[from] = watcherShare{count, mono}
+}
+
+// OtherWatchers returns the sum of the other nodes' shares. A node without watchers sends nothing, so its share expires.
+func (p *Peers) OtherWatchers() (sum int) {
+	_, mono := p.node.Clock.Read()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.watchers, func(_ string, share watcherShare) bool { return mono-share.atMs > peerStaleMs })
+	for _, share := range p.watchers {
+		sum += share.count
+	}
+	return sum
+}
