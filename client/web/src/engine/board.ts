@@ -38,6 +38,8 @@ export type ChunkListener = (chunk: number, tiles: Tiles | null) => void;
 export class Board {
   /** Called after tiles are placed, or a chunk is replaced or dropped. */
   onChange: ChunkListener = () => {};
+  /** Whether there is a board to show, though it may need repairs. */
+  loaded = false;
 
   readonly #chunks = new Map<number, Chunk>();
   #scope: ChunkRect = NO_CHUNKS;
@@ -73,6 +75,7 @@ export class Board {
   clear(): void {
     const ids = [...this.#chunks.keys()];
     this.#chunks.clear();
+    this.loaded = false;
     this.#behind = -1;
     this.#baseRect = NO_CHUNKS;
     this.#buffer = null;
@@ -109,6 +112,7 @@ export class Board {
 
   /** Loads a downloaded board, then applies the buffered frames. Chunks that are already newer are kept. */
   load(body: BoardBody): void {
+    this.loaded = true;
     this.#behind = -1;
     for (const c of body.chunks) {
       if (!rectHas(this.#scope, c.chunk)) continue;

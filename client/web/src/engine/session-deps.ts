@@ -1,6 +1,7 @@
 // The session's dependencies and events, as interfaces that tests can implement.
 
 import type { Me } from "../protocol/api.gen.ts";
+import type { ChunkRect } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
 import type { Refusal } from "../protocol/refusals.ts";
 import type { Settings } from "../protocol/settings.ts";
@@ -39,6 +40,29 @@ export interface SessionDeps {
   random(): number;
   /** 64 random bits. */
   nonce(): Word;
+}
+
+/** Keeps the board up to date over one kind of connection. `whole` means that the scope is the whole board. */
+export interface Sync {
+  /** Whether the board knows which chunks of its scope are behind. */
+  readonly subscribed: boolean;
+  /** Begins on a new connection, and sets the board's scope. */
+  start(hello: wire.Hello, scope: ChunkRect, whole: boolean): void;
+  /** Changes the board's scope. */
+  follow(scope: ChunkRect, whole: boolean): void;
+  /** Abandons its requests, because the connection has ended. */
+  stop(): void;
+  /** Forgets how far it has come, because the board was discarded. */
+  reset(): void;
+}
+
+/** What a Sync needs of the session. */
+export interface SyncHost {
+  send(m: wire.ClientMessage): void;
+  /** See SessionEvents.subscription. */
+  subscription(): void;
+  /** Tiles have changed, or the number of chunks that are behind. */
+  changed(): void;
 }
 
 export type SessionState =

@@ -1,16 +1,14 @@
-// The session keeps the board in sync with a node. It connects, subscribes, buffers frames while it fetches the board, and goes live. It
-// repairs chunks that fall behind, and keeps the board across reconnects. It delegates to placements.ts and audit.ts. engine.ts supplies
-// its dependencies (session-deps.ts).
+// The session connects to a node, reconnects, and follows the user and the settings. It keeps the board across reconnects. It delegates to
+// placements.ts and socket-sync.ts. engine.ts supplies its dependencies (session-deps.ts).
 
 import { boardChunks, chunkOf, clamp, intersect, NO_CHUNKS, rectHas, sameRect, type ChunkRect } from "../protocol/grid.ts";
 import { sameWord, type Word } from "../protocol/hash.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
-import * as wire from "../protocol/wire.ts";
-import { Audit } from "./audit.ts";
+import type * as wire from "../protocol/wire.ts";
 import { Board } from "./board.ts";
-import { Refused } from "./http.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import type { Connection, SessionDeps, SessionEvents, SessionState } from "./session-deps.ts";
+import { SocketSync } from "./socket-sync.ts";
 import { Timers } from "./timers.ts";
 
 // Waits, in milliseconds.
@@ -22,10 +20,7 @@ const HEALTHY_MS_MIN = 30_000; // a connection that lasts this long resets the b
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 120_000;
 const SILENT_HEARTBEATS_MAX = 2.5; // a connection that is silent for this many heartbeat intervals is dropped
-const REPAIR_PAUSE_MS = 100; // between repair requests, to stay within the node's rate limit
-const REPAIR_ANSWER_MS_MAX = 5000;
 const SETTINGS_ACTIVE_MS = 1000; // by then, the node that counts the user's turns normally has the new settings too
-const FETCH_WAIT_MS_MAX = 120_000; // caps the retry delay that the node asks for
 
 const LIVE: SessionState = { kind: "live" };
 
@@ -42,9 +37,6 @@ export class Session {
   #state: SessionState = { kind: "connecting" };
   #connection: Connection | null = null;
   #epoch: Word | null = null;
-  #incarnation: Word | null = null;
-  #tick: number | null = null; // the last complete tick; a tick may have several frames
-  #newestTick = 0;
   #settings: Settings | null = null;
   #user = "";
   #renameExpected = false; // another name in the next Hello is the same player's
@@ -52,26 +44,21 @@ export class Session {
   #view = NO_CHUNKS; // the chunks to subscribe to if the board is too large to send whole
 
   #hasHello = false; // Hello has arrived on this connection
-  #hasBase = false; // Base, the node's answer to the current Subscribe, has arrived
-  #resuming = false; // the subscription under way is a resume
-  #hasBoard = false; // the board is loaded, though it may need repairs
   #lastMessageMs = 0;
   #helloMs = 0;
   #heartbeatMs = 15_000;
   #attempts = 0;
   #online = 0; // people on the board at the last heartbeat
-  #fetchID = 0; // identifies the current fetch; results of older ones are ignored
-  #fetchFailures = 0; // consecutive
-  #lastRepairMs = 0;
 
   readonly #timers: Timers;
-  readonly #audit: Audit;
+  readonly #sync: SocketSync;
 
   constructor(deps: SessionDeps, events: SessionEvents) {
     this.#deps = deps;
     this.#events = events;
     this.#timers = new Timers(deps.clock);
-    this.#audit = new Audit(this.board, this.#timers, (chunks) => this.#connection?.send({ type: "getHashes", chunks }));
+    const send = (m: wire.ClientMessage) => this.#connection?.send(m);
+    this.#sync = new SocketSync(deps, this.board, { send, subscription: () => events.subscription(), changed: () => this.#checkSync() });
     const session = this;
     this.placements = new Placements(deps, events, this.#timers, {
       get settings() {
@@ -86,8 +73,8 @@ export class Session {
       get live() {
         return session.#state.kind === "live";
       },
-      send: (m) => this.#connection?.send(m),
-      colourAt: (x, y) => (this.#hasBase && this.board.knows(chunkOf(x, y)) ? this.board.colourAt(x, y) : null),
+      send,
+      colourAt: (x, y) => (this.subscribed && this.board.knows(chunkOf(x, y)) ? this.board.colourAt(x, y) : null),
       sequenceOf: (chunk) => (rectHas(this.board.scope, chunk) ? this.board.sequenceOf(chunk) : Infinity),
     });
   }
@@ -117,17 +104,17 @@ export class Session {
 
   /** Whether the node has answered the current subscription. Until then, a live session may have chunks in scope that it knows nothing of. */
   get subscribed(): boolean {
-    return this.#hasBase;
+    return this.#hasHello && this.#sync.subscribed;
   }
 
   /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
-    return this.#hasBoard;
+    return this.board.loaded;
   }
 
   /** How often a heartbeat showed that the page's board differed from the node's. */
   get divergences(): number {
-    return this.#audit.divergences;
+    return this.#sync.audit.divergences;
   }
 
   // ---- connecting ----
@@ -137,7 +124,6 @@ export class Session {
     this.#disconnect();
     this.#setState({ kind: "connecting" });
     this.#hasHello = false;
-    this.#hasBase = false;
     let connection: Connection | null = null;
     const isCurrent = () => this.#connection === connection && connection !== null;
     connection = this.#deps.connect({
@@ -196,9 +182,8 @@ export class Session {
   #disconnect(): void {
     const connection = this.#connection;
     this.#connection = null;
-    this.#audit.stop();
-    this.#fetchID++;
-    this.#timers.cancel("reconnect", "watchdog", "repair", "fetch", "place", "turns", "resubscribe");
+    this.#sync.stop();
+    this.#timers.cancel("reconnect", "watchdog", "place", "turns");
     connection?.close();
   }
 
@@ -233,9 +218,9 @@ export class Session {
     if (!this.#hasHello) return;
     switch (m.type) {
       case "base":
-        return this.#onBase(m);
       case "frame":
-        return this.#onFrame(m);
+      case "chunkHashes":
+        return this.#sync.receive(m);
       case "heartbeat":
         return this.#onHeartbeat(m);
       case "me":
@@ -244,9 +229,8 @@ export class Session {
       case "placed":
         return this.placements.receive(m);
       case "settingsChanged":
-        return this.#onSettingsChanged(m);
-      case "chunkHashes":
-        return this.#onChunkHashes(m);
+        this.#setSettings(m.settings);
+        return this.follow(this.#view);
       case "notice":
         return this.#onNotice(m);
       case "groups":
@@ -266,28 +250,22 @@ export class Session {
     if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#resetBoard();
     if (m.user !== this.#user) this.#setUser(m.user);
     this.#renameExpected = false;
-    const scope = this.#wantedScope(m.settings);
-    const sameNode = this.#incarnation !== null && sameWord(this.#incarnation, m.incarnation);
     this.#epoch = m.epoch;
-    this.#incarnation = m.incarnation;
     this.placements.cooldown.observe(m.serverTimeMs);
     this.placements.counter.reset();
     this.placements.counter.setRate(m.settings, 0);
     if (m.me !== null) this.placements.setTurn(m.me.turn, m.me.waitMs);
     else this.#events.me();
     this.#setSettings(m.settings);
-    const resumes = this.#hasBoard && this.#tick !== null && sameNode && sameRect(scope, this.board.scope);
-    this.board.scope = scope;
-    this.#subscribe(resumes ? { epoch: m.epoch, incarnation: m.incarnation, tick: this.#tick! } : null);
+    this.#sync.start(m, this.#wantedScope(m.settings), sentWhole(m.settings));
+    this.#checkSync();
     this.placements.resend();
   }
 
   /** Discards all state of the previous epoch. */
   #resetBoard(): void {
     this.board.clear();
-    this.#hasBoard = false;
-    this.#tick = null;
-    this.#audit.reset();
+    this.#sync.reset();
     this.placements.drop();
   }
 
@@ -318,132 +296,33 @@ export class Session {
     if (this.#settings === null) return;
     const scope = this.#wantedScope(this.#settings);
     if (sameRect(scope, this.board.scope)) return;
-    this.board.scope = scope;
-    if (this.#hasHello && this.#connection !== null) this.#subscribe(null);
+    if (this.#hasHello && this.#connection !== null) this.#sync.follow(scope, sentWhole(this.#settings));
+    else this.board.scope = scope;
   }
 
-  #subscribe(resume: wire.Resume | null): void {
-    const whole = this.#settings !== null && sentWhole(this.#settings);
-    this.#hasBase = false;
-    this.#resuming = resume !== null;
-    if (resume === null) this.#tick = null; // resuming is impossible until the next Base
-    this.#audit.stop();
-    this.#timers.cancel("repair");
-    if (whole && !this.#hasBoard) {
-      this.board.expectBoard();
-      this.#setState({ kind: "loading" });
-    }
-    this.#connection?.send({ type: "subscribe", chunks: whole ? null : this.board.scope, resume });
-    this.#events.subscription();
-  }
-
-  #onBase(m: wire.Base): void {
-    this.#hasBase = true;
-    if (!m.resumed || !this.#resuming) this.board.base(m.tick, m.chunks);
-    this.#resuming = false;
-    this.#tick = this.#newestTick = m.tick;
-    this.board.forgetRepairs();
-    this.#events.subscription();
-    if (this.#hasBoard) return this.#checkSync();
-    if (this.#settings !== null && sentWhole(this.#settings)) return this.#fetch(false);
-    this.#hasBoard = true; // there is nothing to fetch: repairs bring the chunks in view
-    this.#checkSync();
-  }
-
-  #fetch(fresh: boolean): void {
-    const id = ++this.#fetchID;
-    this.#deps.fetchBoard(fresh).then(
-      (body) => {
-        if (id !== this.#fetchID) return;
-        if (this.#epoch === null || !sameWord(body.epoch, this.#epoch)) return this.#retryFetch(true); // a cache's copy of an older board
-        this.#fetchFailures = 0;
-        this.board.load(body);
-        this.#hasBoard = true;
-        this.#audit.startHashing();
-        this.placements.removeApplied();
-        this.#checkSync();
-      },
-      (err: unknown) => {
-        if (id !== this.#fetchID) return;
-        if (err instanceof Refused) this.#retryFetch(fresh, err.retryMs); // the server answered, so there is no reason to bypass caches
-        else this.#retryFetch(true);
-      },
-    );
-  }
-
-  /** Retries the fetch after the server's retryMs, or with exponential backoff if that is 0. */
-  #retryFetch(fresh: boolean, retryMs = 0): void {
-    const maxMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
-    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#deps.random() : maxMs * this.#deps.random();
-    this.#timers.after("fetch", ms, () => this.#fetch(fresh));
-  }
-
-  #onFrame(m: wire.Frame): void {
-    this.board.apply(m);
-    if (!m.repair && m.tick > this.#newestTick) {
-      if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newestTick);
-      this.#newestTick = m.tick;
-    }
-    this.placements.removeApplied();
-    this.#checkSync();
-  }
-
-  // ---- staying in sync ----
-
-  /** Updates the state, and starts repairs if chunks are behind. */
+  /** Updates the pending placements and the state after the board has changed. */
   #checkSync(): void {
-    if (!this.#hasBase || !this.#hasBoard) return;
-    const behind = this.board.behind();
-    this.#setState(behind === 0 ? LIVE : { kind: "catchingUp", chunks: behind });
-    if (behind > 0 && !this.#timers.has("repair")) this.#repair();
-  }
-
-  #repair(): void {
-    const now = this.#deps.clock.now();
-    if (now - this.#lastRepairMs >= REPAIR_ANSWER_MS_MAX) this.board.expireRepairs();
-    const chunks = this.board.takeRepairs(wire.REPAIR_CHUNKS_MAX);
-    if (chunks.length > 0) {
-      this.#lastRepairMs = now;
-      this.#connection?.send({ type: "repair", chunks });
+    this.placements.removeApplied();
+    if (!this.board.loaded) {
+      if (sentWhole(this.#settings!)) this.#setState({ kind: "loading" });
+    } else if (this.subscribed) {
+      const behind = this.board.behind();
+      this.#setState(behind === 0 ? LIVE : { kind: "catchingUp", chunks: behind });
     }
-    this.#timers.after("repair", REPAIR_PAUSE_MS, () => {
-      if (this.board.behind() > 0) this.#repair();
-    });
   }
 
   #onHeartbeat(m: wire.Heartbeat): void {
     this.placements.cooldown.observe(m.serverTimeMs);
     this.#online = m.online;
     this.#events.online(m.online);
-    if (this.#hasBase) this.#tick = Math.max(this.#tick ?? 0, m.tick);
-    if (this.#state.kind === "live" && this.#hasBase) this.#audit.heartbeat(m);
-  }
-
-  #onChunkHashes(m: wire.ChunkHashes): void {
-    if (this.#audit.receiveHashes(m)) this.#checkSync();
-  }
-
-  #onSettingsChanged(m: wire.SettingsChanged): void {
-    const whole = this.#settings !== null && sentWhole(this.#settings);
-    const scope = this.#wantedScope(m.settings);
-    this.#setSettings(m.settings);
-    if (sameRect(scope, this.board.scope)) return;
-    if (whole && sentWhole(m.settings) && this.#hasBase) {
-      this.board.grow(scope); // the whole-board subscription continues
-      return this.#checkSync();
-    }
-    this.board.scope = scope;
-    this.#subscribe(null);
+    this.#sync.heartbeat(m);
   }
 
   #onNotice(m: wire.Notice): void {
     if (m.retryMs === 0) return; // trying again would change nothing
     const ms = Math.max(NOTICE_RETRY_MS_MIN, m.retryMs);
     this.placements.retryIn(ms);
-    this.board.forgetRepairs();
-    this.#audit.stop();
-    if (!this.#hasBase) this.#timers.after("resubscribe", ms, () => this.#subscribe(null));
-    else if (this.board.behind() > 0) this.#timers.after("repair", ms, () => this.#repair());
+    this.#sync.retryIn(ms);
   }
 
   #setState(s: SessionState): void {

@@ -1,0 +1,171 @@
+// Keeps the board in sync over a websocket (docs/protocol.md, section 8). It subscribes, buffers frames while it fetches the board, and
+// repairs chunks that fall behind. After a reconnect, it resumes where it can.
+
+import { sameRect, type ChunkRect } from "../protocol/grid.ts";
+import { sameWord } from "../protocol/hash.ts";
+import * as wire from "../protocol/wire.ts";
+import { Audit } from "./audit.ts";
+import type { Board } from "./board.ts";
+import { Refused } from "./http.ts";
+import type { SessionDeps, Sync, SyncHost } from "./session-deps.ts";
+import { Timers } from "./timers.ts";
+
+// Waits, in milliseconds.
+const REPAIR_PAUSE_MS = 100; // between repair requests, to stay within the node's rate limit
+const REPAIR_ANSWER_MS_MAX = 5000;
+const FETCH_BACKOFF_MS_BASE = 1000;
+const FETCH_BACKOFF_MS_MAX = 30_000;
+const FETCH_WAIT_MS_MAX = 120_000; // caps the retry delay that the node asks for
+
+export class SocketSync implements Sync {
+  /** Base, the node's answer to the current Subscribe, has arrived. */
+  subscribed = false;
+  readonly audit: Audit;
+  readonly #deps: SessionDeps;
+  readonly #board: Board;
+  readonly #host: SyncHost;
+  readonly #timers: Timers;
+  #hello: wire.Hello | null = null;
+  #whole = false; // the subscription is for the whole board
+  #tick: number | null = null; // the last complete tick; a tick may have several frames
+  #newestTick = 0;
+  #resuming = false; // the subscription under way is a resume
+  #fetchID = 0; // identifies the current fetch; results of older ones are ignored
+  #fetchFailures = 0; // consecutive
+  #lastRepairMs = 0;
+
+  constructor(deps: SessionDeps, board: Board, host: SyncHost) {
+    this.#deps = deps;
+    this.#board = board;
+    this.#host = host;
+    this.#timers = new Timers(deps.clock);
+    this.audit = new Audit(board, this.#timers, (chunks) => host.send({ type: "getHashes", chunks }));
+  }
+
+  start(hello: wire.Hello, scope: ChunkRect, whole: boolean): void {
+    const { epoch, incarnation } = hello;
+    const sameNode = this.#hello !== null && sameWord(this.#hello.incarnation, incarnation);
+    const resumes = this.#board.loaded && this.#tick !== null && sameNode && sameRect(scope, this.#board.scope);
+    this.#hello = hello;
+    this.#board.scope = scope;
+    this.#subscribe(whole, resumes ? { epoch, incarnation, tick: this.#tick! } : null);
+  }
+
+  follow(scope: ChunkRect, whole: boolean): void {
+    if (whole && this.#whole && this.subscribed) {
+      this.#board.grow(scope); // the whole-board subscription continues
+      return this.#changed();
+    }
+    this.#board.scope = scope;
+    this.#subscribe(whole, null);
+  }
+
+  stop(): void {
+    this.audit.stop();
+    this.#fetchID++;
+    this.#timers.cancel("repair", "fetch", "resubscribe");
+  }
+
+  reset(): void {
+    this.#tick = null;
+    this.audit.reset();
+  }
+
+  receive(m: wire.Base | wire.Frame | wire.ChunkHashes): void {
+    if (m.type === "base") this.#onBase(m);
+    else if (m.type === "frame") this.#onFrame(m);
+    else if (this.audit.receiveHashes(m)) this.#changed();
+  }
+
+  heartbeat(m: wire.Heartbeat): void {
+    if (!this.subscribed) return;
+    this.#tick = Math.max(this.#tick ?? 0, m.tick);
+    if (this.#board.loaded && this.#board.behind() === 0) this.audit.heartbeat(m);
+  }
+
+  /** The node has dropped a request. Repeats what is outstanding after ms. */
+  retryIn(ms: number): void {
+    this.#board.forgetRepairs();
+    this.audit.stop();
+    if (!this.subscribed) this.#timers.after("resubscribe", ms, () => this.#subscribe(this.#whole, null));
+    else if (this.#board.behind() > 0) this.#timers.after("repair", ms, () => this.#repair());
+  }
+
+  #subscribe(whole: boolean, resume: wire.Resume | null): void {
+    this.#whole = whole;
+    this.subscribed = false;
+    this.#resuming = resume !== null;
+    if (resume === null) this.#tick = null; // resuming is impossible until the next Base
+    this.audit.stop();
+    this.#timers.cancel("repair");
+    if (whole && !this.#board.loaded) this.#board.expectBoard();
+    this.#host.send({ type: "subscribe", chunks: whole ? null : this.#board.scope, resume });
+    this.#host.subscription();
+  }
+
+  #onBase(m: wire.Base): void {
+    this.subscribed = true;
+    if (!m.resumed || !this.#resuming) this.#board.base(m.tick, m.chunks);
+    this.#resuming = false;
+    this.#tick = this.#newestTick = m.tick;
+    this.#board.forgetRepairs();
+    this.#host.subscription();
+    if (!this.#board.loaded && this.#whole) return this.#fetch(false);
+    this.#board.loaded = true; // a large board has nothing to fetch: repairs bring the chunks in view
+    this.#changed();
+  }
+
+  #fetch(fresh: boolean): void {
+    const id = ++this.#fetchID;
+    this.#deps.fetchBoard(fresh).then(
+      (body) => {
+        if (id !== this.#fetchID) return;
+        if (!sameWord(body.epoch, this.#hello!.epoch)) return this.#retryFetch(true); // a cache's copy of an older board
+        this.#fetchFailures = 0;
+        this.#board.load(body);
+        this.audit.startHashing();
+        this.#changed();
+      },
+      (err: unknown) => {
+        if (id !== this.#fetchID) return;
+        if (err instanceof Refused) this.#retryFetch(fresh, err.retryMs); // the server answered, so there is no reason to bypass caches
+        else this.#retryFetch(true);
+      },
+    );
+  }
+
+  /** Retries the fetch after the server's retryMs, or with exponential backoff if that is 0. */
+  #retryFetch(fresh: boolean, retryMs = 0): void {
+    const maxMs = Math.min(FETCH_BACKOFF_MS_MAX, FETCH_BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
+    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + FETCH_BACKOFF_MS_BASE * this.#deps.random() : maxMs * this.#deps.random();
+    this.#timers.after("fetch", ms, () => this.#fetch(fresh));
+  }
+
+  #onFrame(m: wire.Frame): void {
+    this.#board.apply(m);
+    if (!m.repair && m.tick > this.#newestTick) {
+      if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newestTick);
+      this.#newestTick = m.tick;
+    }
+    this.#changed();
+  }
+
+  /** Tells the session, and starts repairs if chunks are behind. */
+  #changed(): void {
+    this.#host.changed();
+    if (this.subscribed && this.#board.loaded && this.#board.behind() > 0 && !this.#timers.has("repair")) this.#repair();
+  }
+
+  #repair(): void {
+    const now = this.#deps.clock.now();
+    if (now - this.#lastRepairMs >= REPAIR_ANSWER_MS_MAX) this.#board.expireRepairs();
+    const chunks = this.#board.takeRepairs(wire.REPAIR_CHUNKS_MAX);
+    if (chunks.length > 0) {
+      this.#lastRepairMs = now;
+      this.#host.send({ type: "repair", chunks });
+    }
+    this.#timers.after("repair", REPAIR_PAUSE_MS, () => {
+      if (this.#board.behind() > 0) this.#repair();
+    });
+  }
+}
