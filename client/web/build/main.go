@@ -72,6 +72,7 @@ func bundle(assets string) error {
 	common := []string{"--bundle", "--minify", "--charset=utf8", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
 	for _, args := range [][]string{
 		{"src/app.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
+		{"src/engine/polling/index.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "polling", "index.js")},
 		{"src/service-worker.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
 		{"src/reload.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "reload.js")},
 		{"style.css", "--outfile=" + filepath.Join(assets, "app.css")},

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { Malformed, unpackImage } from "../src/protocol/bytes.ts";
 import type { ChunkRect } from "../src/protocol/grid.ts";
 import type { Word } from "../src/protocol/hash.ts";
-import { decodeBoard, decodeServer, encodeClient, type ClientMessage, type Section } from "../src/protocol/wire.ts";
+import { decodeBoard, decodeSecond, decodeServer, encodeClient, type ClientMessage, type Section } from "../src/protocol/wire.ts";
 import { bytesOf, testdata, wordOf } from "./support.ts";
 
 interface Golden {
@@ -61,7 +61,7 @@ function serverValue(g: Golden): unknown {
       assert.deepEqual(m.settings, {
         version: s.version, width: s.width, height: s.height, cooldownMs: s.cooldown_ms, savedTurns: 1,
         frozen: s.frozen, paused: false, opensMs: s.opens_ms ?? 0, closesMs: s.closes_ms ?? 0,
-        protected: s.protected, announcement: s.announcement, title: "", rulesId: "", linksId: "", logoId: "", rankingsOff: false, groupsOff: false, loading: s.state === "loading",
+        protected: s.protected, announcement: s.announcement, title: "", rulesId: "", linksId: "", logoId: "", rankingsOff: false, groupsOff: false, polling: false, loading: s.state === "loading",
         palette: s.palette.map((e: { name: string; rgb: number; closed?: boolean }) => ({ name: e.name, rgb: e.rgb, closed: e.closed === true })),
       });
       return {
@@ -140,4 +140,17 @@ for (const r of testdata<Golden[]>("rejects.json")) {
     const decode = r.direction === "http" ? decodeBoard : decodeServer;
     assert.throws(() => decode(bytesOf(r.hex)), Malformed);
   });
+}
+
+for (const { name, hex, value } of testdata<Golden[]>("seconds.json")) {
+  test(`golden live: ${name}`, () => {
+    const { frame, ...rest } = decodeSecond(bytesOf(hex));
+    const sections = frame?.sections.map((s, i) => sectionValue(s, value.frame.sections[i]));
+    const decoded = { ...rest, first: value.first, last: value.last, ...(frame && { frame: { repair: frame.repair, tick: frame.tick, sections } }) };
+    assert.deepEqual(withStrings(decoded), withStrings(value));
+  });
+}
+
+for (const { name, hex } of testdata<Golden[]>("second_rejects.json")) {
+  test(`refuses live: ${name}`, () => assert.throws(() => decodeSecond(bytesOf(hex)), Malformed));
 }

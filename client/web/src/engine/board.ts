@@ -7,7 +7,7 @@
 // (applied < sent): frames only advance `sent` until a repair fills the gap. It is ahead (applied > sent) when the board fetched over
 // HTTP is newer than the frames, which are skipped until they catch up.
 
-import { CHUNK_SIZE, CHUNK_TILES, chunkOf, intersect, NO_CHUNKS, rectHas, tileIndex, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
+import { CHUNK_SIZE, CHUNK_TILES, chunkOf, intersect, NO_CHUNKS, rectChunks, rectHas, tileIndex, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
 import { sameWord, sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
 import type { BoardBody, ChunkAt, ChunkHash, Frame, Section, Tiles } from "../protocol/wire.ts";
 
@@ -42,6 +42,7 @@ export class Board {
   loaded = false;
 
   readonly #chunks = new Map<number, Chunk>();
+  readonly #unloaded = new Set<number>(); // chunks that need an image, because no Base message has told their sequence
   #scope: ChunkRect = NO_CHUNKS;
   #buffer: Buffered[] | null = null;
   #buffered = 0;
@@ -58,6 +59,7 @@ export class Board {
     this.#scope = scope;
     this.#behind = -1;
     this.#baseRect = intersect(this.#baseRect, scope);
+    for (const id of this.#unloaded) if (!rectHas(scope, id)) this.#unloaded.delete(id);
     for (const id of this.#chunks.keys()) {
       if (rectHas(scope, id)) continue;
       this.#chunks.delete(id);
@@ -69,6 +71,18 @@ export class Board {
   grow(scope: ChunkRect): void {
     this.scope = scope;
     this.#baseRect = scope;
+  }
+
+  /** Changes the scope where no Base message follows. New chunks are not loaded until markLoaded. With all, that holds for the old ones too. */
+  expectImages(scope: ChunkRect, all: boolean): void {
+    for (const id of rectChunks(scope)) if (all || !rectHas(this.#baseRect, id)) this.#unloaded.add(id);
+    this.grow(scope);
+  }
+
+  /** Records that a chunk's image has arrived, or that the chunk is blank. Returns whether that was outstanding. */
+  markLoaded(chunk: number): boolean {
+    this.#behind = -1;
+    return this.#unloaded.delete(chunk);
   }
 
   /** Discards all chunks and buffered frames. */
@@ -96,7 +110,7 @@ export class Board {
   /** Reports whether a chunk is subscribed and fully loaded. */
   knows(chunk: number): boolean {
     const c = this.#chunks.get(chunk);
-    return this.#buffer === null && rectHas(this.#baseRect, chunk) && (c === undefined || !isBehind(c));
+    return this.#buffer === null && rectHas(this.#baseRect, chunk) && !this.#unloaded.has(chunk) && (c === undefined || !isBehind(c));
   }
 
   /** The sequence number of the last placement applied to a chunk. */
@@ -111,13 +125,13 @@ export class Board {
   }
 
   /** Loads a downloaded board, then applies the buffered frames. Chunks that are already newer are kept. */
-  load(body: BoardBody): void {
+  load(body: Pick<BoardBody, "chunks">): void {
     this.loaded = true;
     this.#behind = -1;
     for (const c of body.chunks) {
       if (!rectHas(this.#scope, c.chunk)) continue;
       const chunk = this.#chunk(c.chunk);
-      if (c.sequence <= chunk.applied && chunk.applied > 0) continue;
+      if (c.sequence <= chunk.applied && !chunk.suspect) continue;
       this.#setImage(chunk, c.image, c.sequence);
     }
     const buffer = this.#buffer ?? [];
@@ -131,16 +145,24 @@ export class Board {
 
   /** Applies a Base message: the sequences from which frames after tick continue. Unlisted chunks are at 0. */
   base(tick: number, chunks: readonly ChunkAt[]): void {
+    this.#unloaded.clear();
     this.#baseTick = tick;
     this.#baseRect = this.#scope;
-    this.#behind = -1;
     for (const c of this.#chunks.values()) {
       c.sent = 0;
       c.tick = tick;
       c.repairFrom = -1;
     }
-    for (const c of chunks) {
-      if (rectHas(this.#scope, c.chunk)) this.#chunk(c.chunk).sent = c.sequence;
+    this.expect(chunks);
+  }
+
+  /** Records that chunks have reached at least these sequences on the node. */
+  expect(chunks: readonly ChunkAt[]): void {
+    this.#behind = -1;
+    for (const { chunk, sequence } of chunks) {
+      if (!rectHas(this.#scope, chunk)) continue;
+      const c = this.#chunk(chunk);
+      c.sent = Math.max(c.sent, sequence);
     }
   }
 
@@ -188,11 +210,16 @@ export class Board {
     }
   }
 
-  /** How many chunks are behind. */
+  /** The chunks that are behind or not loaded. */
+  behindChunks(): number[] {
+    const chunks = [...this.#unloaded];
+    for (const c of this.#chunks.values()) if (isBehind(c) && !this.#unloaded.has(c.id)) chunks.push(c.id);
+    return chunks;
+  }
+
+  /** How many chunks are behind or not loaded. */
   behind(): number {
-    if (this.#behind >= 0) return this.#behind;
-    this.#behind = 0;
-    for (const c of this.#chunks.values()) if (isBehind(c)) this.#behind++;
+    if (this.#behind < 0) this.#behind = this.behindChunks().length;
     return this.#behind;
   }
 
@@ -285,7 +312,7 @@ export class Board {
   #applySection(chunk: Chunk, section: Section, start: number): void {
     const end = endOf(section, start);
     if (section.kind === "set") {
-      if (chunk.suspect || end > chunk.applied) this.#setImage(chunk, section.image, end);
+      if (chunk.suspect || end > chunk.applied) this.#setImage(chunk, section.image.slice(), end); // a section may be applied again
       return;
     }
     if (end <= chunk.applied || start > chunk.applied) return; // start > applied: a gap, behind until repaired

@@ -1,12 +1,15 @@
-// Wraps a websocket for the session. It encodes and decodes messages, and reports closing at most once.
+// Opens the two kinds of connection in a browser. Each reports closing at most once.
 
 import { decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch } from "../protocol/wire.ts";
+import { browserClock } from "./clock.ts";
+import { feedAPI } from "./feed-api.ts";
 import { socketURL } from "./http.ts";
 import type { Connection, ConnectionEvents } from "./session-deps.ts";
 
 const CLOSE_NORMAL = 1000;
 const CLOSE_PROTOCOL_ERROR = 4002; // the node's code for a malformed message; also used here for a version mismatch
 
+/** Wraps a websocket. It encodes and decodes messages. */
 export function connect(events: ConnectionEvents): Connection {
   let closed = false;
   let socket: WebSocket;
@@ -45,6 +48,32 @@ export function connect(events: ConnectionEvents): Connection {
     close() {
       closed = true;
       socket.close(CLOSE_NORMAL);
+    },
+  };
+}
+
+let importFailures = 0;
+
+/** Loads the script that polls (polling/index.ts), and opens its connection. */
+export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connection {
+  let closed = false;
+  let connection: Connection | undefined;
+  // Browsers remember a failed import, so a retry needs another address.
+  import(new URL(`polling/index.js${importFailures > 0 ? `?retry=${importFailures}` : ""}`, import.meta.url).href).then(
+    ({ PollConnection }: typeof import("./polling/index.ts")) => {
+      if (!closed) connection = new PollConnection({ clock: browserClock, feed: feedAPI, random: Math.random }, events, mayBeSignedIn);
+    },
+    () => {
+      importFailures++;
+      if (!closed) events.closed(0);
+    },
+  );
+  return {
+    send: (m) => connection?.send(m),
+    checkUser: () => connection?.checkUser?.(),
+    close() {
+      closed = true;
+      connection?.close();
     },
   };
 }

@@ -46,6 +46,12 @@ export class Cooldown {
     if (Math.abs(deadline - this.#deadline) >= DRIFT_MS_MIN) this.#deadline = deadline;
   }
 
+  /** Records an estimate of the node's time. A better estimate is no drift, so the deadline stays. */
+  estimate(serverTimeMs: number): void {
+    this.#deadlineServerMs = null;
+    this.observe(serverTimeMs);
+  }
+
   /** The node's time in Unix milliseconds; null until it has sent one. */
   get serverMs(): number | null {
     return this.#serverOffsetMs === null ? null : this.#clock.now() + this.#serverOffsetMs;

@@ -4,7 +4,8 @@
 import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
 import type { AnyCanvas } from "./canvas.ts";
 import { browserClock } from "./clock.ts";
-import { connect } from "./connection.ts";
+import { connect, poll } from "./connection.ts";
+import { Connector } from "./connector.ts";
 import { fetchBoard, fetchMe, setBaseURL } from "./http.ts";
 import { ChangeTracker } from "./mirror.ts";
 import { Painter } from "./painter.ts";
@@ -19,6 +20,7 @@ const SYNC_MS = 1000;
 const FOLLOW_PAUSE_MS = 250;
 
 export class Engine {
+  readonly #connector = new Connector({ clock: browserClock, random: Math.random, socket: connect, poll });
   readonly #session: Session;
   readonly #painter: Painter;
   readonly #changes: ChangeTracker;
@@ -40,7 +42,7 @@ export class Engine {
     this.#session = new Session(
       {
         clock: browserClock,
-        connect,
+        connect: (events) => this.#connector.connect(events),
         fetchBoard,
         fetchMe,
         random: Math.random,
@@ -64,6 +66,7 @@ export class Engine {
         renamed: (former) => emit({ kind: "renamed", former }),
         online: (people) => emit({ kind: "online", people }),
         groups: (groups) => emit({ kind: "groups", groups }),
+        groupsEdited: (groups) => emit({ kind: "groupsEdited", groups }),
         pending: () => emit({ kind: "pending" }),
         accepted: ({ x, y, colour, turn }) => emit({ kind: "accepted", tile: { x, y, colour }, turn }),
         refused: (code) => emit({ kind: "refused", code }),
@@ -130,8 +133,16 @@ export class Engine {
   #call(c: Call): void {
     const s = this.#session;
     switch (c.name) {
-      case "connect":
+      case "start":
+        this.#connector.asked = c.poll;
+        this.#connector.mayBeSignedIn = c.mayBeSignedIn;
         return s.connect();
+      case "connect":
+        this.#connector.mayBeSignedIn = true;
+        return s.connect();
+      case "checkUser":
+        this.#connector.mayBeSignedIn = true;
+        return s.checkUser();
       case "expectRename":
         return s.expectRename();
       case "reconnect":
@@ -180,13 +191,13 @@ export class Engine {
   }
 
   #status(): Status {
-    const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, board } = this.#session;
+    const { state, settings, epoch, user, bannedUntilMs, hasBoard, polling, divergences, board } = this.#session;
     const { cooldown, counter, pending, queue, undoLeftMs } = this.#session.placements;
     const now = browserClock.now();
     const incomplete = state.kind === "live" && this.#session.subscribed ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c));
     return {
-      state: state.kind === "waiting" ? { kind: "waiting", untilMs: state.untilMs - now } : state,
-      settings, epoch, user, bannedUntilMs, hasBoard, divergences,
+      state: state.kind === "waiting" ? { ...state, untilMs: state.untilMs - now } : state,
+      settings, epoch, user, bannedUntilMs, hasBoard, polling, divergences,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
       turns: counter.turns, pending: pending.all, queue, undoLeftMs,
       unloadedChunks: [...this.#changes.missing, ...incomplete],

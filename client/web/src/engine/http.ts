@@ -22,6 +22,11 @@ export function socketURL(): URL {
   return u;
 }
 
+/**
+ * Makes the browser check its own copy, but lets a shared cache answer. Without the header, browsers would ask that cache to check its copy too.
+ */
+export const REVALIDATE: RequestInit = { cache: "no-cache", headers: { "Cache-Control": "max-age=60" } };
+
 /** A request that the server refused. The message is for the user. The code is the server's error code, or "". */
 export class Refused extends Error {
   readonly code: string;

@@ -6,7 +6,9 @@ import type { Word } from "../protocol/hash.ts";
 import type { Refusal } from "../protocol/refusals.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
+import type { Board } from "./board.ts";
 import type { Clock } from "./clock.ts";
+import type { FeedAPI } from "./feed-api.ts";
 import type { Pending } from "./pending.ts";
 
 /** A placement that is not sent yet. It waits for the cooldown and for the player's time to undo. */
@@ -16,16 +18,36 @@ export interface Armed {
   readonly colour: number;
 }
 
+/** The close code of a node that is too busy. */
+export const CLOSE_TRY_LATER = 1013;
+
+/** A message of the websocket, or of a connection that polls. */
+export type Message =
+  | Exclude<wire.ServerMessage, wire.Hello>
+  | (wire.Hello & { newFeedSync?(board: Board, host: SyncHost): SecondSync }) // only polling has it
+  | { readonly type: "second"; readonly second: wire.Second; readonly serverMs: number } // serverMs: an estimate of the node's time
+  | { readonly type: "advice"; readonly poll: boolean }; // whether the node asks pages to poll
+
 /** A connection to a node. It emits no events after close. */
 export interface Connection {
   send(m: wire.ClientMessage): void;
+  /** Asks the node for the user's status. A websocket does not need this. */
+  checkUser?(): void;
   close(): void;
 }
 
 export interface ConnectionEvents {
-  message(m: wire.ServerMessage): void;
+  message(m: Message): void;
   /** The connection failed or was lost. code is the websocket's close code. */
   closed(code: number): void;
+}
+
+/** What polling needs. */
+export interface PollDeps {
+  readonly clock: Clock;
+  readonly feed: FeedAPI;
+  /** Uniform in [0, 1). */
+  random(this: void): number;
 }
 
 /** The session's access to time, the network and randomness. */
@@ -46,14 +68,19 @@ export interface SessionDeps {
 export interface Sync {
   /** Whether the board knows which chunks of its scope are behind. */
   readonly subscribed: boolean;
-  /** Begins on a new connection, and sets the board's scope. */
-  start(hello: wire.Hello, scope: ChunkRect, whole: boolean): void;
+  /** Begins on a new connection, and sets the board's scope. `live` means that the board was up to date until this Hello. */
+  start(hello: wire.Hello, scope: ChunkRect, whole: boolean, live: boolean): void;
   /** Changes the board's scope. */
   follow(scope: ChunkRect, whole: boolean): void;
   /** Abandons its requests, because the connection has ended. */
   stop(): void;
-  /** Forgets how far it has come, because the board was discarded. */
+  /** Forgets how far it has come, because the board was discarded or the other kind has taken over. */
   reset(): void;
+}
+
+/** The Sync of the live feed. */
+export interface SecondSync extends Sync {
+  receive(s: wire.Second): void;
 }
 
 /** What a Sync needs of the session. */
@@ -70,7 +97,7 @@ export type SessionState =
   | { readonly kind: "loading" }
   | { readonly kind: "catchingUp"; readonly chunks: number }
   | { readonly kind: "live" }
-  | { readonly kind: "waiting"; readonly untilMs: number } // monotonic time
+  | { readonly kind: "waiting"; readonly untilMs: number; readonly busy?: boolean } // monotonic time; busy: the server has said so
   | { readonly kind: "parked" } // disconnected while the page is hidden or suspended
   | { readonly kind: "stopped" }; // after a protocol error; it does not reconnect by itself
 
@@ -87,6 +114,8 @@ export interface SessionEvents {
   online(people: number): void;
   /** The newest versions of the followed and the pinned group. They come after each Hello, and after each change. */
   groups(m: wire.Groups): void;
+  /** While polling: these groups were recently edited or removed. */
+  groupsEdited(groups: readonly wire.GroupVersion[]): void;
   /** The list of pending placements changed. */
   pending(): void;
   /** A tile is due, and waits for Placements.release. */

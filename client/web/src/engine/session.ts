@@ -1,5 +1,5 @@
 // The session connects to a node, reconnects, and follows the user and the settings. It keeps the board across reconnects. It delegates to
-// placements.ts and socket-sync.ts. engine.ts supplies its dependencies (session-deps.ts).
+// placements.ts, and to socket-sync.ts or polling/feed-sync.ts. engine.ts supplies its dependencies (session-deps.ts).
 
 import { boardChunks, chunkOf, clamp, intersect, NO_CHUNKS, rectHas, sameRect, type ChunkRect } from "../protocol/grid.ts";
 import { sameWord, type Word } from "../protocol/hash.ts";
@@ -7,7 +7,9 @@ import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
 import { Board } from "./board.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
-import type { Connection, SessionDeps, SessionEvents, SessionState } from "./session-deps.ts";
+import {
+  CLOSE_TRY_LATER, type Connection, type Message, type SecondSync, type SessionDeps, type SessionEvents, type SessionState, type Sync, type SyncHost,
+} from "./session-deps.ts";
 import { SocketSync } from "./socket-sync.ts";
 import { Timers } from "./timers.ts";
 
@@ -26,7 +28,6 @@ const LIVE: SessionState = { kind: "live" };
 
 // Close codes, as docs/protocol.md lists them.
 const CLOSE_PROTOCOL_ERROR: readonly number[] = [1003, 1009, 4002]; // text frame, too big, malformed
-const CLOSE_TRY_LATER = 1013;
 const CLOSE_FLOOD = 4000;
 
 export class Session {
@@ -48,17 +49,21 @@ export class Session {
   #helloMs = 0;
   #heartbeatMs = 15_000;
   #attempts = 0;
-  #online = 0; // people on the board at the last heartbeat
+  #online = 0; // people with a websocket. Watchers do not reconnect to the node, so they do not count
 
   readonly #timers: Timers;
-  readonly #sync: SocketSync;
+  readonly #syncHost: SyncHost;
+  readonly #socketSync: SocketSync;
+  #feedSync: SecondSync | null = null; // null until the session polls
+  #sync: Sync; // the one that fits the last Hello
 
   constructor(deps: SessionDeps, events: SessionEvents) {
     this.#deps = deps;
     this.#events = events;
     this.#timers = new Timers(deps.clock);
     const send = (m: wire.ClientMessage) => this.#connection?.send(m);
-    this.#sync = new SocketSync(deps, this.board, { send, subscription: () => events.subscription(), changed: () => this.#checkSync() });
+    this.#syncHost = { send, subscription: () => events.subscription(), changed: () => this.#checkSync() };
+    this.#sync = this.#socketSync = new SocketSync(deps, this.board, this.#syncHost);
     const session = this;
     this.placements = new Placements(deps, events, this.#timers, {
       get settings() {
@@ -107,6 +112,11 @@ export class Session {
     return this.#hasHello && this.#sync.subscribed;
   }
 
+  /** Whether the session follows the board by the live feed. */
+  get polling(): boolean {
+    return this.#sync === this.#feedSync;
+  }
+
   /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
     return this.board.loaded;
@@ -114,7 +124,7 @@ export class Session {
 
   /** How often a heartbeat showed that the page's board differed from the node's. */
   get divergences(): number {
-    return this.#sync.audit.divergences;
+    return this.#socketSync.audit.divergences;
   }
 
   // ---- connecting ----
@@ -142,6 +152,11 @@ export class Session {
   /** Hello has only a name, so it cannot tell a new name from another player. After this call, the next Hello counts as the same player's. */
   expectRename(): void {
     this.#renameExpected = true;
+  }
+
+  /** While polling, asks the node for the user's status. */
+  checkUser(): void {
+    this.#connection?.checkUser?.();
   }
 
   /** Drops a connection that is silent for too long. Messages only update a timestamp, which is cheaper than resetting a timer. */
@@ -202,17 +217,14 @@ export class Session {
     let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
     this.#attempts++;
-    this.#reconnectIn(maxMs * this.#deps.random());
-  }
-
-  #reconnectIn(ms: number): void {
-    this.#setState({ kind: "waiting", untilMs: this.#deps.clock.now() + ms });
+    const ms = maxMs * this.#deps.random();
+    this.#setState({ kind: "waiting", untilMs: clock.now() + ms, busy: code === CLOSE_TRY_LATER });
     this.#timers.after("reconnect", ms, () => this.connect());
   }
 
   // ---- receiving ----
 
-  #receive(m: wire.ServerMessage): void {
+  #receive(m: Message): void {
     this.#lastMessageMs = this.#deps.clock.now();
     if (m.type === "hello") return this.#onHello(m);
     if (!this.#hasHello) return;
@@ -220,7 +232,9 @@ export class Session {
       case "base":
       case "frame":
       case "chunkHashes":
-        return this.#sync.receive(m);
+        return this.#socketSync.receive(m);
+      case "second":
+        return this.#onSecond(m.second, m.serverMs);
       case "heartbeat":
         return this.#onHeartbeat(m);
       case "me":
@@ -242,7 +256,13 @@ export class Session {
     }
   }
 
-  #onHello(m: wire.Hello): void {
+  #onHello(m: Extract<Message, { type: "hello" }>): void {
+    const sync = m.newFeedSync ? (this.#feedSync ??= m.newFeedSync(this.board, this.#syncHost)) : this.#socketSync;
+    if (sync !== this.#sync) {
+      this.#sync.stop();
+      this.#sync.reset();
+      this.#sync = sync;
+    }
     this.#hasHello = true;
     this.#helloMs = this.#lastMessageMs;
     this.#heartbeatMs = clamp(m.heartbeatMs, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);
@@ -257,7 +277,7 @@ export class Session {
     if (m.me !== null) this.placements.setTurn(m.me.turn, m.me.waitMs);
     else this.#events.me();
     this.#setSettings(m.settings);
-    this.#sync.start(m, this.#wantedScope(m.settings), sentWhole(m.settings));
+    this.#sync.start(m, this.#wantedScope(m.settings), sentWhole(m.settings), this.#state === LIVE && this.board.loaded);
     this.#checkSync();
     this.placements.resend();
   }
@@ -296,8 +316,9 @@ export class Session {
     if (this.#settings === null) return;
     const scope = this.#wantedScope(this.#settings);
     if (sameRect(scope, this.board.scope)) return;
-    if (this.#hasHello && this.#connection !== null) this.#sync.follow(scope, sentWhole(this.#settings));
-    else this.board.scope = scope;
+    if (!this.#hasHello || this.#connection === null) return void (this.board.scope = scope);
+    this.#sync.follow(scope, sentWhole(this.#settings));
+    this.#checkSync();
   }
 
   /** Updates the pending placements and the state after the board has changed. */
@@ -315,14 +336,22 @@ export class Session {
     this.placements.cooldown.observe(m.serverTimeMs);
     this.#online = m.online;
     this.#events.online(m.online);
-    this.#sync.heartbeat(m);
+    this.#socketSync.heartbeat(m);
+  }
+
+  #onSecond(s: wire.Second, serverMs: number): void {
+    this.placements.cooldown.estimate(serverMs);
+    this.#online = s.online;
+    this.#events.online(s.online + Math.max(1, s.watchers));
+    if (s.groups.length > 0) this.#events.groupsEdited(s.groups);
+    this.#feedSync!.receive(s);
   }
 
   #onNotice(m: wire.Notice): void {
     if (m.retryMs === 0) return; // trying again would change nothing
     const ms = Math.max(NOTICE_RETRY_MS_MIN, m.retryMs);
     this.placements.retryIn(ms);
-    this.#sync.retryIn(ms);
+    if (!this.polling) this.#socketSync.retryIn(ms);
   }
 
   #setState(s: SessionState): void {

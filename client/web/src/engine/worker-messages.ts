@@ -5,7 +5,7 @@ import type { ChunkRect, Point } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
 import type { Refusal } from "../protocol/refusals.ts";
 import type { Settings } from "../protocol/settings.ts";
-import type { Groups } from "../protocol/wire.ts";
+import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import type { Pending } from "./pending.ts";
 import type { Mark, Scene } from "./scene.ts";
 import type { Armed, PlaceResult, SessionState } from "./session-deps.ts";
@@ -37,7 +37,8 @@ export type Drawing =
 
 /** A method call from the page to the session. */
 export type Call =
-  | { readonly name: "connect" | "expectRename" | "reconnect" | "retryNow" | "park" | "disarm" | "disarmAll" }
+  | { readonly name: "start"; readonly poll: boolean; readonly mayBeSignedIn: boolean }
+  | { readonly name: "connect" | "checkUser" | "expectRename" | "reconnect" | "retryNow" | "park" | "disarm" | "disarmAll" }
   | { readonly name: "wake"; readonly sleptMs: number }
   | { readonly name: "setReserving"; readonly on: boolean }
   | { readonly name: "release"; readonly id: number; readonly from: Mark; readonly to: Mark | null }
@@ -55,6 +56,7 @@ export type EngineEvent =
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
   | { readonly kind: "groups"; readonly groups: Groups }
+  | { readonly kind: "groupsEdited"; readonly groups: readonly GroupVersion[] }
   | { readonly kind: "renamed"; readonly former: string }
   | { readonly kind: "accepted"; readonly tile: Mark; readonly turn: number }
   | { readonly kind: "alreadyRight" | "held"; readonly tile: Mark }
@@ -70,6 +72,7 @@ export interface Status {
   readonly user: string;
   readonly bannedUntilMs: number;
   readonly hasBoard: boolean;
+  readonly polling: boolean;
   readonly divergences: number;
   readonly leftMs: number | null; // of the cooldown; null: not known
   readonly serverMs: number | null; // the node's time of day

@@ -8,6 +8,7 @@ import { isAnonymous } from "./base/names.ts";
 import { saveObject } from "./base/prefs.ts";
 import { isNamed, userWords } from "./base/words.ts";
 import { loadFeature } from "./features.ts";
+import { askedToPoll, tellTabs } from "./watcher.ts";
 
 /** A personal link, a room code, or the result of signing in at a provider. */
 const SIGN_IN_LINK = /^#(invite|room|name|sign-in)=/;
@@ -16,6 +17,9 @@ const SIGN_IN_LINK = /^#(invite|room|name|sign-in)=/;
 const HOLD_KEY = "placed.hold";
 /** A tab reconnects after this long, in case the tab that asked it to wait was closed. */
 const HOLD_MS_MAX = 60_000;
+
+/** A guest's tile waits this long for the session to connect as the new user. Then it is refused. */
+const JOIN_MS_MAX = 15_000;
 
 /** "named": an anonymous player has chosen a name, and keeps their things. "erased": the player is gone. */
 export type Change = "named" | "erased";
@@ -26,24 +30,31 @@ export interface AccountHost {
   changed(change?: Change): void;
   /** Disconnects until changed is called. */
   hold(): void;
+  /** The dialog opens. It may find a user of whom a session that polls knows nothing. */
+  opening(): void;
   toast(text: string): void;
 }
 
 /** What the dialog needs of the page. */
-export interface AccountPage extends Omit<AccountHost, "hold"> {
+export interface AccountPage extends Omit<AccountHost, "hold" | "opening"> {
   /** Runs a request that ends the current cookie, and then reconnects. change applies if it succeeds. */
   disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T>;
 }
 
 export class Account {
+  /** Visitors get their anonymous identity when they need one, so that looking costs the node nothing. Otherwise they get it at once. */
+  lazy = askedToPoll();
+  /** Call this when the session knows the user's turn. */
+  joined = () => {};
   readonly #button = element("account", HTMLButtonElement);
   readonly #page: AccountHost;
   #user = "";
   #name = ""; // the whole name, once it is known
   #keepsNames = false;
   #holdTimer = 0;
-  #anonymousAllowed = false;
+  #anonymousAllowed: boolean | null = null; // null: not known yet
   #mayJoin = false; // may ask for an anonymous identity
+  #joining: Promise<void> | null = null;
   #queue = Promise.resolve(); // sign-ins run one at a time, or an anonymous cookie could replace that of a link
 
   constructor(page: AccountHost) {
@@ -77,21 +88,35 @@ export class Account {
     this.open(hash);
   }
 
-  /** Gets an anonymous identity where everybody may have one. It tries once, since a browser may refuse the cookie. */
-  join(): void {
-    if (!this.#mayJoin) return;
+  /** Whether the visitor has no identity yet, but can have one. Most boards allow that, so it is assumed until the config arrives. */
+  get guest(): boolean {
+    return this.lazy && this.#user === "" && (this.#anonymousAllowed === null || this.#mayJoin || this.#joining !== null);
+  }
+
+  /**
+   * Gets an anonymous identity where everybody may have one. It tries once, since a browser may refuse the cookie.
+   * The promise settles when `joined` is called, or after a failure.
+   */
+  join(): Promise<void> {
+    if (this.#joining !== null || !(this.#mayJoin || this.guest)) return this.#joining ?? Promise.resolve();
     this.#mayJoin = false;
-    this.#queue = this.#queue.then(signInAnonymously).then(() => this.#page.changed(), (err) => {
-      this.#mayJoin = !(err instanceof Refused); // the next connection tries again
-      if (err instanceof Refused && err.code === "network") this.#page.toast(err.message);
+    const joining = new Promise<void>((resolve) => {
+      setTimeout((this.joined = resolve), JOIN_MS_MAX);
+      this.#queue = this.#queue.then(signInAnonymously).then(() => this.#changed(), (err) => {
+        this.#mayJoin = !(err instanceof Refused); // the next connection tries again
+        if (err instanceof Refused && err.code === "network") this.#page.toast(err.message);
+        resolve();
+      });
     });
+    return (this.#joining = joining.then(() => void (this.#joining = null)));
   }
 
   /** Shows who is signed in; "" for nobody. */
   show(user: string): void {
-    if (user !== "") this.#mayJoin = this.#anonymousAllowed;
+    if (user !== "") this.#mayJoin = this.#anonymousAllowed === true;
     if (user !== this.#user) void this.#setUser(user);
     this.#button.dataset["user"] = user;
+    this.#button.classList.toggle("guest", this.guest); // a guest can place without the button, so it does not stand out
     setText(this.#button, user === "" ? t("account.signIn") : userWords(this.#name));
     this.#button.title = user === "" ? "" : isNamed(user) ? t("account.change") : t("account.chooseTitle");
   }
@@ -139,9 +164,16 @@ export class Account {
     this.#holdTimer = window.setTimeout(() => this.#page.changed(), HOLD_MS_MAX);
   }
 
+  #changed(change?: Change): void {
+    tellTabs({ named: change === "named" });
+    this.#page.changed(change);
+  }
+
   open(hash = ""): void {
-    const page: AccountPage = { ...this.#page, disconnected: (request, change) => this.#disconnected(request, change) };
+    if (this.#user === "") tellTabs(); // signing in at a provider ends with a new page
+    const page: AccountPage = { ...this.#page, changed: (change) => this.#changed(change), disconnected: (request, change) => this.#disconnected(request, change) };
     this.#queue = this.#queue
+      .then(() => this.#page.opening())
       .then(() => loadFeature("account"))
       .then((feature) => feature.open(page, hash))
       .catch((err) => this.#page.toast(err instanceof Refused ? err.message : t("error.unreachable")));

@@ -2,7 +2,7 @@
 
 import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
-import type { Groups } from "../protocol/wire.ts";
+import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import type { AccountPage } from "./account.ts";
 import type { UI } from "./base/ui.ts";
 import type { History } from "./board/history.ts";
@@ -84,7 +84,7 @@ export type Offer = "name" | "notify" | "install" | "homeScreen";
 export interface TemplateTools {
   readonly list: { settings: Settings; restore(): Promise<unknown> };
   /** Older features lack it. */
-  readonly groups?: { announce(m: Groups): void; update(): void };
+  readonly groups?: { announce(m: Groups): void; announceEdits?(groups: readonly GroupVersion[]): void; update(): void };
   open(): void;
   next(): void;
   update(): void;

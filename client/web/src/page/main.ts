@@ -39,6 +39,7 @@ import { NextStep } from "./next-step.ts";
 import { Results } from "./results.ts";
 import { TemplateLoader } from "./template-loader.ts";
 import { Visits } from "./visits.ts";
+import { startSession, tellTabs } from "./watcher.ts";
 
 class Page {
   readonly #session: RemoteSession;
@@ -60,6 +61,7 @@ class Page {
       this.#moderation.show(""); // the role may change while the name stays
       this.#session.connect();
     },
+    opening: () => this.#session.checkUser(),
     hold: () => {
       this.#session.hold();
       this.#showUser();
@@ -82,7 +84,8 @@ class Page {
     translate(document);
     const send = startEngine(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.receive(r));
     this.#session = new RemoteSession(browserClock, (call) => send([{ kind: "call", call }]));
-    this.#session.connect();
+    startSession(this.#session, prefs, (tile) => this.#onEvent({ kind: "placedElsewhere", tile }));
+    this.#session.join = async () => (this.#account.guest ? this.#account.join() : undefined);
     this.#session.onEvent = (event) => this.#onEvent(event);
     this.#stage = new Stage(new Renderer(this.#session.board, send), {
       moved: (hover, middle) => this.#moved(hover, middle),
@@ -188,12 +191,15 @@ class Page {
         return;
       case "groups":
         return this.#templates.announce(event.groups);
+      case "groupsEdited":
+        return this.#templates.announceEdits(event.groups);
       case "drawn":
         return element("loading", HTMLElement).remove();
       case "pending":
         return this.#showPending();
       case "accepted": {
         const { x, y, colour } = event.tile;
+        tellTabs({ tile: { x, y } });
         this.#nextStep.placed();
         this.#visits.placed();
         this.#firstView.placed(event.tile);
@@ -243,7 +249,7 @@ class Page {
     fetchConfig().then(
       (c) => {
         this.#account.setConfig(c);
-        if (request === this.#onlineRequest) this.#ui.setOnline(c.online);
+        if (request === this.#onlineRequest && !this.#session.polling) this.#ui.setOnline(c.online);
         this.#showUser();
         registerServiceWorker();
       },
@@ -272,10 +278,13 @@ class Page {
   }
 
   #showUser(): void {
-    const { state, user, held } = this.#session;
+    const { state, user, held, polling, cooldown } = this.#session;
+    this.#account.lazy ||= polling;
     this.#account.show(user);
+    if (cooldown.known) this.#account.joined();
+    this.#session.guest = this.#account.guest;
     this.#moderation.show(held ? "" : user); // the desk's requests would carry the cookie that is ending
-    if (user === "" && isConnected(state)) this.#account.join();
+    if (user === "" && isConnected(state) && !this.#account.lazy) void this.#account.join();
     this.#countdowns.show();
   }
 

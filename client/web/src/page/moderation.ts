@@ -18,8 +18,9 @@ export class Moderation {
 
   constructor(page: DeskPage) {
     this.#page = page;
-    this.#report.addEventListener("click", () => {
+    this.#report.addEventListener("click", async () => {
       const tile = page.placing.selected!;
+      await page.session.join();
       loadFeature("report").then((f) => f.openReport(tile, page.ui), () => page.ui.toast(t("error.unreachable")));
     });
   }
@@ -29,12 +30,12 @@ export class Moderation {
     const connected = isConnected(this.#page.session.state);
     const reconnected = connected && !this.#connected;
     this.#connected = connected;
+    this.#report.hidden = user === "" && !this.#page.session.guest;
     if (user === this.#user) {
       if (!reconnected) return;
       if (document.getElementById("desk-open")) return this.#desk?.refresh();
     }
     this.#user = user;
-    this.#report.hidden = user === "";
     this.#desk?.remove();
     // Inside a frame, the outer page could trick a moderator into clicking.
     if (connected && isNamed(user) && window.top === window) void this.#loadDesk(user);

@@ -1,7 +1,7 @@
 // Loads the templates feature for players who have a template or a group, follow a link with one, or ask for it.
 
 import type { Settings } from "../protocol/settings.ts";
-import type { Groups } from "../protocol/wire.ts";
+import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import { t } from "./base/i18n.ts";
 import { isStream } from "./board/address.ts";
 import { loadFeature, type PageParts, type TemplateProgress, type TemplateTools } from "./features.ts";
@@ -32,6 +32,11 @@ export class TemplateLoader {
   announce(m: Groups): void {
     if (isStream(location.href) || (m.followed + m.pinned === "" && this.#loading === null)) return;
     void this.#load().then((templates) => templates?.groups?.announce(m));
+  }
+
+  /** Handles the live feed's list of edited groups. */
+  announceEdits(groups: readonly GroupVersion[]): void {
+    this.#templates?.groups?.announceEdits?.(groups); // an older feature lacks it
   }
 
   open(): void {

@@ -27,8 +27,9 @@ export class Visits {
   constructor(host: MyTilesHost, closeOthers: () => void) {
     this.#host = host;
     window.addEventListener("pagehide", () => this.#leave());
-    element("mine-open", HTMLButtonElement).addEventListener("click", () => {
+    element("mine-open", HTMLButtonElement).addEventListener("click", async () => {
       element("menu", HTMLDialogElement).close();
+      await host.session.join();
       if (host.session.user === "") return host.ui.toast(t("refusal.signIn"));
       closeOthers();
       this.#load().then((card) => card.open(), () => host.ui.toast(t("error.unreachable")));

@@ -19,6 +19,11 @@ export function xorWord(a: Word, b: Word): Word {
   return { hi: (a.hi ^ b.hi) >>> 0, lo: (a.lo ^ b.lo) >>> 0 };
 }
 
+/** The reverse of wordText. */
+export function parseWord(text: string): Word {
+  return { hi: parseInt(text.slice(0, 8), 16), lo: parseInt(text.slice(8), 16) };
+}
+
 /** Sixteen hexadecimal digits, as the server prints such values. */
 export function wordText(w: Word): string {
   return w.hi.toString(16).padStart(8, "0") + w.lo.toString(16).padStart(8, "0");

@@ -35,6 +35,7 @@ export interface Settings {
   readonly logoId: string;
   readonly rankingsOff: boolean;
   readonly groupsOff: boolean;
+  readonly polling: boolean; // the operator asks pages to poll
   readonly loading: boolean; // an import or a restore fills the board: no placements yet
 }
 
@@ -80,6 +81,7 @@ export function parseSettings(json: unknown): Settings {
     logoId: text(s["logo_id"]),
     rankingsOff: s["rankings_off"] === true,
     groupsOff: s["groups_off"] === true,
+    polling: s["polling"] === true,
     loading: s["state"] === "loading",
   };
 }

@@ -21,6 +21,9 @@ export const HASHES_CHUNKS_MAX = 400;
 const USER_BYTES_MAX = 48;
 const DETAIL_BYTES_MAX = 200;
 const GROUP_ID_CHARS = 8;
+const SECOND_VERSION = 1;
+const SECOND_GROUPS_MAX = 64;
+const SECOND_CHUNKS_MAX = 400;
 
 /** A chunk at a sequence number. */
 export interface ChunkAt {
@@ -170,6 +173,24 @@ export interface BoardBody {
   readonly width: number;
   readonly height: number;
   readonly chunks: readonly { readonly chunk: number; readonly sequence: number; readonly image: Uint8Array }[];
+}
+
+export interface GroupVersion {
+  readonly id: string;
+  readonly version: number;
+}
+
+/** One second of the live feed: the body of GET api/v1/live/{epoch}/{second}. */
+export interface Second {
+  readonly poll: boolean; // the node asks pages to poll
+  readonly second: number; // Unix seconds
+  readonly settingsVersion: number;
+  readonly online: number; // people with a websocket
+  readonly watchers: number; // an estimate of the pages that poll
+  readonly report: number; // once a minute, one in this many pages reports that it polls
+  readonly groups: readonly GroupVersion[]; // recently edited or removed
+  readonly chunks: readonly ChunkAt[]; // the sequences of some chunks after the frame; the choice rotates
+  readonly frame: Frame | null; // a repair frame
 }
 
 /** Thrown for the hello of a node that speaks another version: this page is out of date. */
@@ -347,6 +368,21 @@ function decodeTiles(r: Reader, n: number, wide: boolean): number[] {
     tiles[i] = (index << 8) | (wide ? r.byte() : v & 0x0f);
   }
   return tiles;
+}
+
+/** Decodes one second of the live feed. */
+export function decodeSecond(b: Uint8Array): Second {
+  const r = new Reader(b);
+  if (r.byte() !== SECOND_VERSION) throw new Malformed("unknown version of a second");
+  const head = { poll: r.flags(1) !== 0, second: r.varint(), settingsVersion: r.varint(), online: r.varint(), watchers: r.varint(), report: r.varint() };
+  const groups = Array.from({ length: r.count(2) }, () => ({ id: r.text(GROUP_ID_CHARS), version: r.varint() }));
+  const [first, last] = [r.chunkAfter(-1, r.varint()), r.chunkAfter(-1, r.varint())];
+  const chunks = decodeChunksAt(r);
+  const frame = r.remaining > 0 ? decodeMessage(r) : null;
+  const inRange = first <= last && chunks.every((c) => c.chunk >= first && c.chunk <= last);
+  if (head.report === 0 || groups.length > SECOND_GROUPS_MAX || chunks.length > SECOND_CHUNKS_MAX || !inRange) throw new Malformed("invalid second");
+  if (frame !== null && (frame.type !== "frame" || !frame.repair)) throw new Malformed("not a repair frame");
+  return { ...head, groups, chunks, frame };
 }
 
 const BODY_MAGIC = 0x44434c50; // "PLCD", little-endian

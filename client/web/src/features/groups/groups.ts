@@ -9,7 +9,7 @@ import { viewOfLink } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import type { Group, Reservation } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
-import type { Groups as Announcement } from "../../protocol/wire.ts";
+import type { Groups as Announcement, GroupVersion } from "../../protocol/wire.ts";
 import type { Entry, TemplateList } from "../templates/list.ts";
 import { showArea } from "../templates/view.ts";
 import { nameOf } from "../templates/widgets.ts";
@@ -65,7 +65,7 @@ export class Groups {
     };
     setInterval(() => {
       const connected = ["loading", "catchingUp", "live"].includes(page.session.state.kind);
-      if (!document.hidden && !this.off && this.tracker.all.length > 0) this.tracker.poll(connected);
+      if (!document.hidden && !this.off && this.tracker.all.length > 0) this.tracker.poll(connected, page.session.polling);
     }, POLL_MS);
   }
 
@@ -83,6 +83,10 @@ export class Groups {
     if (epoch !== this.#epoch && this.#epoch !== "null") this.tracker.drop(); // a restored board has older versions
     this.#epoch = epoch;
     this.tracker.announce(m);
+  }
+
+  announceEdits(groups: readonly GroupVersion[]): void {
+    this.tracker.announceEdits(groups);
   }
 
   /** Brings the list and the offer up to date with the groups and the settings. */
@@ -137,6 +141,7 @@ export class Groups {
 
   /** Follows a group, or none for "". Returns whether that worked, and says so either way. */
   async follow(id: string): Promise<boolean> {
+    await this.#page.session.join?.(); // a page that was opened before an upgrade lacks it
     if (this.user === "") {
       openAccount();
       return false;

@@ -1,9 +1,10 @@
 // Keeps up to three groups up to date: the one that the player follows, the one whose link they have opened, and the pinned one.
-// The node announces new versions of the first and the last over the websocket. Polling covers the rest. It uses no DOM.
+// The node announces new versions of the first and the last over the websocket, or of all in the live feed. Polling covers the rest.
+// It uses no DOM.
 
 import type { Clock } from "../../engine/clock.ts";
 import type { Group, GroupActivity } from "../../protocol/api.gen.ts";
-import type { Groups as Announcement } from "../../protocol/wire.ts";
+import type { Groups as Announcement, GroupVersion } from "../../protocol/wire.ts";
 
 export const POLL_MS = 30_000;
 /** A failed request is repeated after this long, then after twice as long, and so on up to POLL_MS. */
@@ -37,6 +38,7 @@ export class GroupTracker {
   readonly #ids: Record<Role, string> = { linked: "", followed: "", pinned: "" };
   readonly #known = new Map<string, KnownGroup>();
   readonly #activity = new Map<string, GroupActivity>();
+  readonly #announced = new Map<string, number>(); // the newest version that the live feed has named
   readonly #retries = new Map<string, () => void>(); // cancels the next attempt to fetch a group
 
   constructor(source: GroupSource, clock: Clock) {
@@ -73,6 +75,15 @@ export class GroupTracker {
     }
   }
 
+  /** Handles the live feed's list of edited groups. Several seconds name the same version. */
+  announceEdits(groups: readonly GroupVersion[]): void {
+    for (const { id, version } of groups) {
+      if (!this.#wants(id) || version <= (this.#announced.get(id) ?? 0)) continue;
+      this.#announced.set(id, version);
+      void this.fetch(id, version);
+    }
+  }
+
   /** Puts a group into a role, or none for "", and fetches it. The promise settles after the first attempt. */
   set(role: Role, id: string, version = 0): Promise<void> {
     const former = this.#ids[role];
@@ -95,10 +106,13 @@ export class GroupTracker {
     this.onChange();
   }
 
-  /** Call this every POLL_MS. It fetches what the websocket does not announce, which is everything while that is down. */
-  poll(connected: boolean): void {
+  /**
+   * Call this every POLL_MS. It fetches what the websocket does not announce, which is everything while that is down.
+   * The live feed may leave edits out, so a page that polls fetches all its groups too.
+   */
+  poll(connected: boolean, polling = false): void {
     const { linked, followed, pinned } = this.#ids;
-    for (const id of new Set(connected ? [linked] : [linked, followed, pinned])) void this.fetch(id, 0);
+    for (const id of new Set(connected && !polling ? [linked] : [linked, followed, pinned])) void this.fetch(id, 0);
     for (const id of new Set([linked, followed])) void this.countPeople(id);
     if (connected) return;
     const adopt = (id: string) => void (id !== followed && this.#ids.followed === followed && this.set("followed", id));
@@ -127,7 +141,7 @@ export class GroupTracker {
 
   #forget(id: string): void {
     this.#retries.get(id)?.();
-    for (const map of [this.#known, this.#activity, this.#retries]) map.delete(id);
+    for (const map of [this.#known, this.#activity, this.#announced, this.#retries]) map.delete(id);
   }
 
   /** Fetches at least this version of a group, and repeats that until it arrives. The promise settles after the first attempt. */

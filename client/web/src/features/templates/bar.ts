@@ -73,7 +73,7 @@ export class Bar {
     setText(this.#action, t(ready ? "template.place" : "template.next"));
     // The button keeps the focus, and a press explains why nothing can be placed.
     const connected = session.state.kind === "live" || session.state.kind === "catchingUp";
-    const blocked = !connected || session.settings?.frozen || session.bannedUntilMs > Date.now();
+    const blocked = !connected || session.settings?.frozen || session.bannedUntilMs > (session.cooldown.serverMs ?? Date.now());
     this.#next.ariaDisabled = ready && blocked ? "true" : null;
     this.#root.style.setProperty("--done", `${progress?.right ? percentOf(progress) : 0}%`);
     this.#root.dataset["at"] = target === null ? "" : `${target.x},${target.y}`;

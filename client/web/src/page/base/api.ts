@@ -1,6 +1,6 @@
 // The page's requests over HTTP.
 
-import { Refused, url } from "../../engine/http.ts";
+import { Refused, REVALIDATE, url } from "../../engine/http.ts";
 import { wordText, type Word } from "../../protocol/hash.ts";
 import { decodeBoard, type BoardBody } from "../../protocol/wire.ts";
 import { t } from "./i18n.ts";
@@ -55,12 +55,12 @@ export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
  * The staff may ask for the complete board, with what was rolled back.
  */
 export async function fetchPastBoard(epoch: Word, atMs: number, complete = false): Promise<BoardBody> {
-  const r = await request(`${complete ? "desk/past" : `past/${wordText(epoch)}`}/board?at_ms=${atMs}`, { cache: "no-cache" });
+  const r = await request(`${complete ? "desk/past" : `past/${wordText(epoch)}`}/board?at_ms=${atMs}`, REVALIDATE);
   return decodeBoard(new Uint8Array(await r.arrayBuffer()));
 }
 
 export async function fetchTile(x: number, y: number): Promise<TileDetails> {
-  const r = await request(`tiles/${x}/${y}`, { cache: "no-store" });
+  const r = await request(`tiles/${x}/${y}`, REVALIDATE);
   return parseTileDetails((await r.json()) as Record<string, unknown>);
 }
 
@@ -79,7 +79,7 @@ function parseTileDetails(json: Record<string, unknown>): TileDetails {
 
 /** Fetches the scaled-down board, revalidating any cached copy. */
 export async function fetchOverview(): Promise<ImageBitmap> {
-  const r = await request("overview.png", { cache: "no-cache" });
+  const r = await request("overview.png", REVALIDATE);
   return createImageBitmap(await r.blob());
 }
 
@@ -92,7 +92,7 @@ export interface Config {
 }
 
 export async function fetchConfig(): Promise<Config> {
-  const r = await request("config", { cache: "no-cache" });
+  const r = await request("config", REVALIDATE);
   const c = (await r.json()) as Record<string, unknown>;
   return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, keepsNames: c["keep_names"] === true, online: Number(c["online"] ?? 0) };
 }
@@ -129,7 +129,7 @@ async function fetchHistory(owner: string, page: string, limit: number): Promise
     const last = requests === HISTORY_REQUESTS_MAX;
     try {
       const cursor = page === "" ? "" : `&page=${encodeURIComponent(page)}`;
-      const r = await request(`${completeHistories ? "desk/" : ""}${owner}/history?limit=${limit}${cursor}`, { cache: "no-cache" });
+      const r = await request(`${completeHistories ? "desk/" : ""}${owner}/history?limit=${limit}${cursor}`, REVALIDATE);
       const body = (await r.json()) as { items?: Record<string, unknown>[]; next?: string };
       const items = body.items ?? [];
       page = body.next ?? "";

@@ -22,7 +22,7 @@ export function stateWords(s: SessionState, nowMs: number, boardTime: string, on
       return t("status.live");
     case "waiting":
       if (!onLine) return withBoardTime(t("status.offline"));
-      return withBoardTime(t("status.waiting", { s: Math.max(1, Math.ceil((s.untilMs - nowMs) / 1000)) }));
+      return withBoardTime(t(s.busy ? "status.busy" : "status.waiting", { s: Math.max(1, Math.ceil((s.untilMs - nowMs) / 1000)) }));
     case "parked":
       return withBoardTime(t("status.parked"));
     case "stopped":

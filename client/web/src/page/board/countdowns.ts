@@ -47,9 +47,14 @@ export class Countdowns {
     this.#schedule();
   }
 
+  /** The node's time, because the browser's clock may be wrong. */
+  get #nowMs(): number {
+    return this.#session.cooldown.serverMs ?? Date.now();
+  }
+
   async #loadBan(untilMs: number): Promise<void> {
     const ban = (this.#ban = { untilMs, reason: "" });
-    if (untilMs <= Date.now()) return;
+    if (untilMs <= this.#nowMs) return;
     ban.reason = await fetchBanReason().catch(() => "");
     this.#showBanners();
   }
@@ -57,15 +62,15 @@ export class Countdowns {
   #showBanners(): void {
     const { settings } = this.#session;
     if (settings === null) return;
-    const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(), Date.now());
+    const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(), this.#nowMs);
     this.#ui.setBanners(settings.announcement, text, left);
   }
 
   /** The time until the board opens or closes, by the node's clock; 0 if nothing is planned. */
   #plannedInMs(): number {
-    const { settings, cooldown } = this.#session;
+    const { settings } = this.#session;
     const atMs = settings === null ? 0 : settings.opensMs || settings.closesMs;
-    return atMs === 0 ? 0 : Math.max(0, atMs - (cooldown.serverMs ?? Date.now()));
+    return atMs === 0 ? 0 : Math.max(0, atMs - this.#nowMs);
   }
 
   #showTimer(): void {
@@ -73,7 +78,7 @@ export class Countdowns {
     const unsettled = unsettledOf(pending);
     const leftMs = cooldown.leftMs();
     const player: PlayerState = {
-      signedIn: user !== "",
+      signedIn: user !== "" || this.#session.guest,
       connected: knowsPlayerState(state, user, cooldown.known),
       frozen: settings?.frozen === true || settings?.loading === true,
       paused: settings?.paused === true,
@@ -85,18 +90,18 @@ export class Countdowns {
       queued: queue.length,
       nextTurnMs: turns?.next_ms ?? 0,
     };
-    const timer = timerWords(player, Date.now());
+    const timer = timerWords(player, this.#nowMs);
     const totalMs = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
     this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / totalMs : 0, armed !== null);
     this.#events.timer(timer);
-    if (armed === null && mayPlace(player, Date.now())) {
+    if (armed === null && mayPlace(player, this.#nowMs)) {
       const words = timerAnnouncement(this.#leftMs, leftMs);
       if (words !== "") this.#ui.say(words);
       if (turns === null && this.#leftMs > 0 && leftMs === 0) this.#events.ready(t("bell.body"));
       if (this.#collecting && turns?.count === settings?.savedTurns) this.#events.ready(t("bell.full"));
     }
     this.#collecting = turns !== null && turns.next_ms > 0;
-    this.#showCount(leftMs === 0 && mayPlace(player, Date.now()) ? (turns?.count ?? 0) : 0, settings?.savedTurns ?? 1);
+    this.#showCount(leftMs === 0 && mayPlace(player, this.#nowMs) ? (turns?.count ?? 0) : 0, settings?.savedTurns ?? 1);
     this.#leftMs = armed === null ? leftMs : 0; // a waiting tile uses up the turn: there is nothing to announce
   }
 
@@ -108,7 +113,7 @@ export class Countdowns {
   }
 
   #schedule(): void {
-    const running = [this.#plannedInMs(), this.#ban.untilMs - Date.now()].filter((ms) => ms > 0);
+    const running = [this.#plannedInMs(), this.#ban.untilMs - this.#nowMs].filter((ms) => ms > 0);
     const { armed, state } = this.#session;
     const seconds = this.#leftMs > 0 || this.#collecting || armed !== null || state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
     const everyMs = seconds ? TICK_MS : running.length > 0 ? SLOW_TICK_MS : 0;

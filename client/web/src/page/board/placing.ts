@@ -202,6 +202,7 @@ export class Placing {
       return false;
     }
     const selected = this.#selected;
+    await this.#session.join();
     const { queue, queueFull, armed, settings } = this.#session;
     const replaced = queueFull && !queue.some((other) => same(other, tile)) ? armed : null;
     const one = settings?.savedTurns === 1;

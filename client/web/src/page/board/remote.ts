@@ -28,6 +28,10 @@ export class RemoteSession {
   onChange: (chunk: number, tiles: Tiles | null) => void = () => {};
   /** Called for each event of a report, in order, after the board and the status are updated. */
   onEvent: (event: Exclude<EngineEvent, { kind: "answer" }>) => void = () => {};
+  /** Whether the visitor is not signed in, but gets an anonymous identity from `join`. */
+  guest = false;
+  /** Signs a guest in, and settles when the session has that user or signing in has failed. For others, it does nothing. */
+  join: () => Promise<void> = async () => {};
   readonly #send: (c: Call) => void;
   readonly #clock: Clock;
   readonly #answers = new Map<number, (a: Answer) => void>();
@@ -36,8 +40,8 @@ export class RemoteSession {
   #held = false;
   #unloadedChunks: ReadonlySet<number> = new Set();
   #status: Status = {
-    state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0, hasBoard: false, divergences: 0, leftMs: null, serverMs: null,
-    turns: { count: 0, next_ms: 0 }, pending: [], queue: [], undoLeftMs: 0, unloadedChunks: [],
+    state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0, hasBoard: false, polling: false, divergences: 0,
+    leftMs: null, serverMs: null, turns: { count: 0, next_ms: 0 }, pending: [], queue: [], undoLeftMs: 0, unloadedChunks: [],
   };
 
   constructor(clock: Clock, send: (c: Call) => void) {
@@ -74,6 +78,11 @@ export class RemoteSession {
   /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
     return this.#status.hasBoard;
+  }
+
+  /** Whether the session follows the board by the live feed, without a websocket. */
+  get polling(): boolean {
+    return this.#status.polling;
   }
 
   /** How often a heartbeat showed that the page's board differed from the node's. */
@@ -124,7 +133,17 @@ export class RemoteSession {
 
   // ---- calls ----
 
-  /** Opens a new connection, whatever the state. The page calls this at the start, and after signing in or out. */
+  /** Opens the first connection. Unless mayBeSignedIn, a session that polls does not ask who the user is. */
+  start(poll: boolean, mayBeSignedIn: boolean): void {
+    this.#send({ name: "start", poll, mayBeSignedIn });
+  }
+
+  /** While polling, asks the node for the user's status. */
+  checkUser(): void {
+    this.#send({ name: "checkUser" });
+  }
+
+  /** Opens a new connection, whatever the state. The page calls this after signing in or out. */
   connect(): void {
     this.#held = false;
     this.#send({ name: "connect" });
@@ -227,7 +246,7 @@ export class RemoteSession {
 
   /** Applies a status. Deadlines arrive as durations, because the worker has its own clock. */
   #setStatus(s: Status): void {
-    this.#status = s.state.kind === "waiting" ? { ...s, state: { kind: "waiting", untilMs: this.#clock.now() + s.state.untilMs } } : s;
+    this.#status = s.state.kind === "waiting" ? { ...s, state: { ...s.state, untilMs: this.#clock.now() + s.state.untilMs } } : s;
     this.#statusMs = this.#clock.now();
     this.#unloadedChunks = new Set(s.unloadedChunks);
     if (s.serverMs !== null) this.cooldown.observe(s.serverMs);

@@ -1,0 +1,122 @@
+// Chooses between a websocket and polling. The session sees one connection, which says Hello again after a switch.
+// The new kind is opened beside the old one, and replaces it only when it works.
+
+import type { ClientMessage } from "../protocol/wire.ts";
+import { CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type SessionDeps } from "./session-deps.ts";
+import { Timers } from "./timers.ts";
+
+/** The page tries polling after this many websockets in a row have failed before Hello. */
+const FAILURES_MAX = 2;
+// Waits, in milliseconds.
+const HANG_MS = 6000; // without a Hello by then, the page tries the other kind too
+const SWITCH_MS_MIN = 3000; // before a switch; by then, caches have the config that has caused it
+const SWITCH_SPREAD_MS_MIN = 10_000;
+const SWITCH_SPREAD_MS_PER_PERSON = 1; // a thousand pages switch in a second
+const SWITCH_BACKOFF_MS_MAX = 600_000; // the spread doubles up to this while switches fail
+
+type Kind = "socket" | "poll";
+
+interface ConnectorDeps extends Pick<SessionDeps, "clock" | "random"> {
+  socket(events: ConnectionEvents): Connection;
+  poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connection;
+}
+
+export class Connector {
+  /** Whether the node asks pages to poll. */
+  asked = false;
+  /** Whether the browser may have a session cookie. */
+  mayBeSignedIn = false;
+  readonly #deps: ConnectorDeps;
+  readonly #timers: Timers;
+  readonly #open = new Map<Kind, Connection>();
+  #events!: ConnectionEvents;
+  #kind: Kind = "socket"; // of the last Hello
+  #greeted = false; // the session's connection has had a Hello
+  #triedBoth = false;
+  #busy = false; // the server has refused one kind as busy
+  #failures = 0;
+  #switches = 0; // attempts in a row
+  #people = 0;
+
+  constructor(deps: ConnectorDeps) {
+    this.#deps = deps;
+    this.#timers = new Timers(deps.clock);
+  }
+
+  /** The caller must have closed the previous connection. */
+  connect(events: ConnectionEvents): Connection {
+    this.#events = events;
+    this.#greeted = this.#triedBoth = this.#busy = false;
+    this.#try(this.asked ? "poll" : this.#kind);
+    this.#timers.after("hang", HANG_MS, () => this.#tryBoth());
+    const current = () => this.#open.get(this.#kind);
+    return { send: (m: ClientMessage) => current()?.send(m), checkUser: () => current()?.checkUser?.(), close: () => this.#closeAll() };
+  }
+
+  #closeAll(except?: Kind): void {
+    this.#timers.cancel("hang", "switch");
+    for (const [kind, connection] of this.#open) {
+      if (kind === except) continue;
+      connection.close();
+      this.#open.delete(kind);
+    }
+  }
+
+  #try(kind: Kind): void {
+    if (this.#open.has(kind) || (kind === "socket" && this.asked)) return;
+    const events = { message: (m: Message) => this.#receive(kind, m), closed: (code: number) => this.#onClose(kind, code) };
+    this.#open.set(kind, this.#deps[kind](events, this.mayBeSignedIn));
+  }
+
+  /** Opens the other kind than the one that connect has tried, once. */
+  #tryBoth(failed?: Kind): void {
+    if (this.#triedBoth) return;
+    this.#triedBoth = true;
+    for (const kind of ["socket", "poll"] as const) if (kind !== failed) this.#try(kind);
+  }
+
+  #receive(kind: Kind, m: Message): void {
+    if (m.type === "hello") {
+      if (kind === "socket") this.#failures = 0;
+      if (kind !== this.#kind) this.#switches = 0;
+      this.#kind = kind;
+      this.#greeted = true;
+      this.mayBeSignedIn ||= m.user !== "";
+      this.#closeAll(kind);
+    }
+    const current = this.#greeted && kind === this.#kind;
+    if (m.type === "advice" && (current || !this.#greeted)) this.asked = m.poll;
+    else if (kind === "socket" && "settings" in m) this.asked = m.settings.polling;
+    else if (m.type === "heartbeat") this.#people = m.online;
+    else if (m.type === "second") this.#people = m.second.online + m.second.watchers;
+    if (!current) return;
+    if (m.type !== "hello" && m.type !== "advice") this.#planSwitch(); // the first second says how large the crowd is
+    this.#events.message(m);
+  }
+
+  #planSwitch(): void {
+    const wanted = this.asked ? "poll" : "socket";
+    if (wanted === this.#kind) return this.#timers.cancel("switch");
+    if (this.#timers.has("switch") || this.#open.has(wanted)) return;
+    const backoffMs = Math.min(SWITCH_BACKOFF_MS_MAX, SWITCH_SPREAD_MS_MIN * 2 ** this.#switches);
+    const spreadMs = Math.max(backoffMs, this.#people * SWITCH_SPREAD_MS_PER_PERSON);
+    this.#timers.after("switch", SWITCH_MS_MIN + spreadMs * this.#deps.random(), () => {
+      this.#switches++;
+      this.#try(wanted);
+      this.#timers.after("hang", 2 * HANG_MS, () => this.#closeAll(this.#kind));
+    });
+  }
+
+  #onClose(kind: Kind, code: number): void {
+    this.#open.delete(kind);
+    if (this.#greeted && kind !== this.#kind) return this.#timers.cancel("hang"); // a switch has failed
+    const busy = code === CLOSE_TRY_LATER;
+    this.#busy ||= busy;
+    if (!this.#greeted) {
+      if (kind === "poll" || busy || ++this.#failures >= FAILURES_MAX) this.#tryBoth(kind);
+      if (this.#open.size > 0) return;
+    }
+    this.#closeAll();
+    this.#events.closed(this.#busy && !this.#greeted ? CLOSE_TRY_LATER : code);
+  }
+}

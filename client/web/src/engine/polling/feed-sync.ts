@@ -1,0 +1,167 @@
+// Keeps the board in sync by the live feed. Each second's frame applies like a repair. After each second, the board heals in two steps:
+// it fetches the seconds that it has missed, and then the images of chunks that are not loaded or still behind.
+// A cache may answer with an old image, so recent seconds are kept and applied again.
+
+import { rectChunks, rectHas, type ChunkRect } from "../../protocol/grid.ts";
+import { wordText } from "../../protocol/hash.ts";
+import type { Hello, Second } from "../../protocol/wire.ts";
+import type { Board } from "../board.ts";
+import type { Images } from "../feed-api.ts";
+import type { PollDeps, Sync, SyncHost } from "../session-deps.ts";
+import { busyMs } from "./seconds.ts";
+
+/** How far back seconds are kept and fetched; a node has 60. After a longer gap, all images are fetched again. */
+const SECONDS_KEPT = 45;
+/** A page that comes from a websocket also fetches this many earlier seconds, because frames may lag. */
+const HANDOVER_SECONDS = 5;
+/** If more chunks need an image, the whole board is fetched instead. */
+const CHUNKS_MAX = 20;
+/** The most requests at a time. */
+export const PARALLEL_MAX = 6;
+/** While healing fails or leaves chunks behind, the pause before the next attempt doubles up to this long. */
+const PAUSE_MS_MAX = 16_000;
+const PAUSE_MS_BASE = 1000;
+
+export class FeedSync implements Sync {
+  readonly subscribed = true;
+  readonly #deps: PollDeps;
+  readonly #board: Board;
+  readonly #host: SyncHost;
+  readonly #seconds = new Map<number, Second>();
+  readonly #doubtful = new Set<number>(); // loaded from an image that is older than the kept seconds, and fetched once more
+  #epoch = "";
+  #whole = false;
+  #newest = 0; // 0: the board's age is not known
+  #from = 0; // the board needs this second and all later ones
+  #handover = false; // the next second is the first after a websocket
+  #run: object | null = null; // identifies the healing under way
+  #attempts = 0; // in a row that have left something to heal
+  #pausedUntilMs = 0;
+
+  constructor(deps: PollDeps, board: Board, host: SyncHost) {
+    this.#deps = deps;
+    this.#board = board;
+    this.#host = host;
+  }
+
+  start(hello: Hello, scope: ChunkRect, whole: boolean, live: boolean): void {
+    this.#epoch = wordText(hello.epoch);
+    this.#handover = live;
+    if (!whole) this.#board.loaded = true; // the overview stands in for chunks that are on their way
+    this.#setScope(scope, whole);
+  }
+
+  follow(scope: ChunkRect, whole: boolean): void {
+    this.#setScope(scope, whole);
+    this.#reapply();
+    void this.#heal();
+  }
+
+  #setScope(scope: ChunkRect, whole: boolean): void {
+    this.#whole = whole;
+    this.#board.expectImages(scope, false);
+    this.#attempts = this.#pausedUntilMs = 0;
+    this.#host.subscription();
+  }
+
+  stop(): void {
+    this.#run = null;
+  }
+
+  reset(): void {
+    this.#seconds.clear();
+    this.#doubtful.clear();
+    this.#newest = 0;
+  }
+
+  receive(s: Second): void {
+    if (Math.abs(s.second - this.#newest) > SECONDS_KEPT) {
+      this.reset();
+      this.#from = s.second - (this.#handover ? HANDOVER_SECONDS : 0);
+      if (!this.#handover) this.#board.expectImages(this.#board.scope, true);
+    }
+    this.#handover = false;
+    this.#newest = Math.max(this.#newest, s.second);
+    this.#seconds.set(s.second, s);
+    for (const second of this.#seconds.keys()) if (second < this.#oldest) this.#seconds.delete(second);
+    this.#apply(s);
+    this.#host.changed();
+    void this.#heal();
+  }
+
+  get #oldest(): number {
+    return this.#newest - SECONDS_KEPT;
+  }
+
+  #apply({ frame, chunks }: Second): void {
+    if (frame !== null) this.#board.apply(frame);
+    this.#board.expect(chunks);
+  }
+
+  #reapply(): void {
+    for (const s of [...this.#seconds.values()].sort((a, b) => a.second - b.second)) this.#apply(s);
+    this.#host.changed();
+  }
+
+  async #heal(): Promise<void> {
+    const { clock, random } = this.#deps;
+    if (this.#run !== null || clock.now() < this.#pausedUntilMs) return;
+    const run = (this.#run = {});
+    const tried = new Set<number>(); // chunks
+    let retryMs = -1; // after a failure, the wait that the server asks for
+    try {
+      while (this.#run === run && ((await this.#fetchSeconds(run)) || (await this.#fetchImages(run, tried)))) this.#reapply();
+    } catch (err) {
+      retryMs = busyMs(err) ?? 0;
+    }
+    if (this.#run !== run) return;
+    this.#run = null;
+    if (retryMs < 0 && this.#wanted().length === 0) return void (this.#attempts = 0);
+    const backoffMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_BASE * 2 ** this.#attempts++);
+    this.#pausedUntilMs = clock.now() + Math.max(retryMs, (backoffMs * (1 + random())) / 2);
+  }
+
+  /** Fetches some of the missing seconds, newest first. Returns whether the board has news. */
+  async #fetchSeconds(run: object): Promise<boolean> {
+    const missing: number[] = [];
+    const from = Math.max(this.#from, this.#oldest);
+    for (let second = this.#newest; second >= from && missing.length < PARALLEL_MAX; second--) if (!this.#seconds.has(second)) missing.push(second);
+    const answers = await Promise.all(missing.map((second) => this.#deps.feed.second(this.#epoch, second)));
+    if (this.#run !== run) return false;
+    answers.forEach((answer, i) => {
+      // The node has started since, so it lacks the earlier seconds too. The rotating sequences show which chunks are behind.
+      if ("newest" in answer) this.#from = Math.max(this.#from, missing[i]! + 1);
+      else this.#seconds.set(answer.second, answer);
+    });
+    return missing.length > 0;
+  }
+
+  #wanted(): number[] {
+    return [...new Set([...this.#board.behindChunks(), ...this.#doubtful])].filter((chunk) => rectHas(this.#board.scope, chunk));
+  }
+
+  /** Fetches the board, or some of the chunks that need an image and are not in `tried`. Returns whether the board has news. */
+  async #fetchImages(run: object, tried: Set<number>): Promise<boolean> {
+    const wanted = this.#wanted().filter((chunk) => !tried.has(chunk));
+    if (this.#run !== run || wanted.length === 0) return false;
+    const all = this.#whole && (!this.#board.loaded || wanted.length > CHUNKS_MAX);
+    const chunks = all ? [...rectChunks(this.#board.scope)] : wanted.slice(0, PARALLEL_MAX);
+    for (const chunk of chunks) tried.add(chunk);
+    const { feed } = this.#deps;
+    const answers = await Promise.all(all ? [feed.board()] : chunks.map((chunk) => feed.chunk(chunk)));
+    if (this.#run !== run) return false;
+    for (const images of answers) if (images.epoch === this.#epoch) this.#load(images);
+    return true;
+  }
+
+  #load(images: Images): void {
+    this.#board.load(images);
+    // A cache refreshes its copy when somebody asks. But it may keep the old header if the image is the same, so the next answer is trusted.
+    const old = images.second < this.#oldest;
+    if (!old) this.#from = Math.min(this.#from, images.second);
+    for (const chunk of images.covers) {
+      if (this.#board.markLoaded(chunk) && old) this.#doubtful.add(chunk);
+      else this.#doubtful.delete(chunk);
+    }
+  }
+}

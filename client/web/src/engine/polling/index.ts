@@ -1,0 +1,174 @@
+// A connection without a websocket. It turns the config, the live feed, /me and the answers to placements into the session's messages.
+// While nobody is signed in, a cache can answer all its requests, except for the report that counts watchers.
+//
+// Most pages never poll, so this folder is a script of its own, which connection.ts loads on first use. During an upgrade, it may meet an
+// engine of another version. So never rename what it uses of its arguments.
+
+import type { Me } from "../../protocol/api.gen.ts";
+import { parseWord, ZERO_WORD } from "../../protocol/hash.ts";
+import { Code } from "../../protocol/refusals.ts";
+import type * as wire from "../../protocol/wire.ts";
+import type { FeedConfig } from "../feed-api.ts";
+import { CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type PollDeps } from "../session-deps.ts";
+import { Timers } from "../timers.ts";
+import { FeedSync } from "./feed-sync.ts";
+import { busyMs, SecondReader } from "./seconds.ts";
+
+// Waits, in milliseconds.
+const HEARTBEAT_MS = 6000; // the session drops a connection that has no second for 2.5 times this long
+const CHARGED_RETRY_MS = 1000; // no message follows "charged", so the placement is sent again
+const REPORT_EVERY_MS = 60_000;
+const CHECK_MS_MIN = 15_000; // between two checks of the user's status, which find bans, new names and tiles from other devices
+const CHECK_MS_PER_PERSON = 5; // the node gets at most 200 of them a second, however large the crowd
+const SETTINGS_CHECK_MS_MIN = 1000; // by then, the node that counts the user's turns normally has the new settings too
+const SETTINGS_CHECK_MS_PER_PERSON = 0.2;
+
+/** After these refusals, the user's status is not what the page has. */
+const CHECKED_REFUSALS: readonly number[] = [Code.banned, Code.signIn, Code.superseded, Code.turn];
+const NOBODY: Me = { user: "", anonymous: false, wait_ms: 0 };
+
+/** The settings that change a user's wait or groups. */
+const userSettings = ({ settings: s }: FeedConfig) => [s.cooldown_ms, s.saved_turns, s.pinned_group, s.groups_off].join();
+
+export class PollConnection implements Connection {
+  readonly #deps: PollDeps;
+  readonly #events: ConnectionEvents;
+  readonly #timers: Timers;
+  #open = true;
+  #config!: FeedConfig;
+  #loadingConfig = false;
+  #second: wire.Second | null = null; // the newest
+  #me: Me | null = null; // null until Hello
+  #turn = 0; // the highest that the node has named
+
+  /** Unless mayBeSignedIn, the connection does not ask who the user is. */
+  constructor(deps: PollDeps, events: ConnectionEvents, mayBeSignedIn: boolean) {
+    this.#deps = deps;
+    this.#events = events;
+    this.#timers = new Timers(deps.clock);
+    this.#run(mayBeSignedIn).catch((err) => this.#fail(err));
+  }
+
+  close(): void {
+    this.#open = false;
+    this.#timers.cancel("check", "report");
+  }
+
+  #emit(m: Message): void {
+    if (this.#open) this.#events.message(m);
+  }
+
+  #fail(err: unknown): void {
+    if (!this.#open) return;
+    this.close();
+    this.#events.closed(busyMs(err) === null ? 0 : CLOSE_TRY_LATER);
+  }
+
+  async #run(mayBeSignedIn: boolean): Promise<void> {
+    const { epoch, auth, poll, server_time_ms } = (this.#config = await this.#deps.feed.config());
+    this.#emit({ type: "advice", poll: poll === true });
+    const reader = new SecondReader(this.#deps, epoch, server_time_ms);
+    const elsewhere = auth === "proxy" || auth === "jwt"; // people sign in without the page
+    // Hello waits for a second, because a cache answers for the config even while the node is down.
+    await reader.read(() => this.#open, (second) => {
+      const first = this.#second === null;
+      this.#second = second;
+      if (first) this.#greet(reader, mayBeSignedIn || elsewhere).catch((err) => this.#fail(err));
+      else if (this.#me !== null) this.#pass(second, reader);
+    });
+  }
+
+  async #greet(reader: SecondReader, askWho: boolean): Promise<void> {
+    const me = askWho ? await this.#deps.feed.me() : NOBODY;
+    if (!this.#open) return;
+    this.#me = me;
+    this.#emit({
+      type: "hello", epoch: parseWord(this.#config.epoch), incarnation: ZERO_WORD, tick: 0, serverTimeMs: reader.serverMs,
+      heartbeatMs: HEARTBEAT_MS, user: me.user, me: null, settings: this.#config.parsed,
+      newFeedSync: (board, host) => new FeedSync(this.#deps, board, host),
+    });
+    this.#pass(this.#second!, reader);
+    this.#setStatus(me);
+    this.#reportIn(REPORT_EVERY_MS * this.#deps.random());
+  }
+
+  #pass(second: wire.Second, { serverMs }: SecondReader): void {
+    if (second.settingsVersion > this.#config.settings.version) void this.#loadConfig();
+    this.#emit({ type: "advice", poll: second.poll });
+    this.#emit({ type: "second", second, serverMs });
+  }
+
+  /** If the config fails or is too old, the next second tries again. */
+  async #loadConfig(): Promise<void> {
+    if (this.#loadingConfig) return;
+    this.#loadingConfig = true;
+    const before = this.#config;
+    const config = await this.#deps.feed.config().catch(() => before);
+    this.#loadingConfig = false;
+    if (config.epoch !== before.epoch || config.settings.version <= before.settings.version) return;
+    this.#config = config;
+    this.#emit({ type: "settingsChanged", tick: 0, settings: config.parsed });
+    if (userSettings(config) === userSettings(before)) return;
+    if (this.#me!.user === "") void this.#announceGroups();
+    else this.#checkIn(SETTINGS_CHECK_MS_MIN + this.#people * SETTINGS_CHECK_MS_PER_PERSON * this.#deps.random());
+  }
+
+  get #people(): number {
+    return this.#second!.online + this.#second!.watchers;
+  }
+
+  #reportIn(ms: number): void {
+    if (!this.#open) return;
+    this.#timers.after("report", ms, () => {
+      const { report } = this.#second!;
+      if (this.#deps.random() * report < 1) this.#deps.feed.report(report).catch(() => {});
+      this.#reportIn(REPORT_EVERY_MS);
+    });
+  }
+
+  // ---- the user ----
+
+  send(m: wire.ClientMessage): void {
+    if (m.type !== "place") return;
+    void this.#deps.feed.place(m).then((answer) => {
+      this.#turn = Math.max(this.#turn, answer.nextTurn);
+      this.#emit(answer);
+      if (answer.verdict === "charged") this.#emit({ type: "notice", code: 0, retryMs: CHARGED_RETRY_MS, detail: "" });
+      if (CHECKED_REFUSALS.includes(answer.code)) this.checkUser();
+      else this.#checkLater();
+    });
+  }
+
+  checkUser(): void {
+    if (this.#me !== null) this.#checkIn(0);
+  }
+
+  #checkLater(): void {
+    if (!this.#timers.has("check")) this.#checkIn(Math.max(CHECK_MS_MIN, this.#people * CHECK_MS_PER_PERSON) * (1 + this.#deps.random()));
+  }
+
+  #checkIn(ms: number): void {
+    if (this.#open) this.#timers.after("check", ms, () => void this.#check());
+  }
+
+  async #check(): Promise<void> {
+    const me = await this.#deps.feed.me().catch(() => null);
+    if (me === null) this.#checkLater();
+    else if (me.user !== this.#me!.user || me.role !== this.#me!.role) this.#emit({ type: "move", withinMs: 0 });
+    else this.#setStatus(me);
+  }
+
+  #setStatus({ user, anonymous, turn = 0, wait_ms, banned_until_ms = 0 }: Me): void {
+    void this.#announceGroups();
+    if (user === "") return;
+    // A placement may have overtaken this answer.
+    if (turn >= this.#turn) this.#emit({ type: "me", turn: (this.#turn = turn), waitMs: wait_ms, bannedUntilMs: banned_until_ms });
+    if (!anonymous || this.#turn > 1 || banned_until_ms > 0) this.#checkLater(); // a visitor who has only looked needs no checks
+  }
+
+  async #announceGroups(): Promise<void> {
+    const { groups_off, pinned_group = "" } = this.#config.settings;
+    const followed = groups_off || this.#me!.user === "" ? "" : await this.#deps.feed.following().catch(() => null);
+    if (followed !== null) this.#emit({ type: "groups", followed, followedVersion: 0, pinned: groups_off ? "" : pinned_group, pinnedVersion: 0 });
+  }
+}

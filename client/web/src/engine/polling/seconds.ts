@@ -1,0 +1,75 @@
+// Requests each second of the live feed soon after it exists. It never reads the browser's time of day, which may be wrong.
+//
+// An answer proves that its second has ended, which gives a lower bound for the node's time. While answers raise that bound, the reader is
+// late and asks for the next second at once. The node then holds the request until that second ends, and the bound is tight.
+
+import type { Second } from "../../protocol/wire.ts";
+import type { Refused } from "../http.ts";
+import type { PollDeps } from "../session-deps.ts";
+
+/** Each page waits a random time up to this long after the end of a second, so that few requests are held. */
+const DELAY_MS_MAX = 500;
+/** An answer that raises the bound by less than this shows that the reader is on time. */
+const LATE_MS_MIN = 150;
+/** One request in this many is sent early, in case the monotonic clock runs slow or has stopped. */
+const EARLY_EVERY = 30;
+/** The reader gives up after this many failures in a row. */
+const FAILURES_MAX = 3;
+/** The wait after a failure, unless the server asks for a longer one. */
+const RETRY_MS = 1000;
+
+/** Returns how long a busy server has asked to wait, or null for any other error. */
+export function busyMs(err: unknown): number | null {
+  const { code, retryMs } = err as Refused;
+  return code === "busy" ? retryMs : null;
+}
+
+export class SecondReader {
+  readonly #deps: PollDeps;
+  readonly #epoch: string;
+  #offsetMs: number; // at most the node's time minus the monotonic clock
+
+  /** serverMs is a time of the node that has passed. */
+  constructor(deps: PollDeps, epoch: string, serverMs: number) {
+    this.#deps = deps;
+    this.#epoch = epoch;
+    this.#offsetMs = serverMs - deps.clock.now();
+  }
+
+  /** The node's time in Unix milliseconds, or a little less. */
+  get serverMs(): number {
+    return this.#deps.clock.now() + this.#offsetMs;
+  }
+
+  /**
+   * Passes seconds to receive for as long as `open` says so. It leaves out those that it is too late for.
+   * It rejects if requests keep failing, or if the board has another epoch.
+   */
+  async read(open: () => boolean, receive: (s: Second) => void): Promise<void> {
+    const { clock, feed, random } = this.#deps;
+    const delayMs = random() * DELAY_MS_MAX;
+    for (let next = 0, failures = 0, count = 0; open(); ) {
+      const second = Math.max(next, Math.floor(this.serverMs / 1000) - 1);
+      const answer = await feed.second(this.#epoch, second).catch((err: Error) => err);
+      if (!open()) return;
+      let waitMs = RETRY_MS + delayMs;
+      if (answer instanceof Error) {
+        if (++failures === FAILURES_MAX) throw answer;
+        waitMs = Math.max(RETRY_MS, busyMs(answer) ?? 0) + delayMs;
+      } else if ("newest" in answer) {
+        if (++failures === FAILURES_MAX || answer.epoch !== this.#epoch) throw new Error("no such second");
+        this.#offsetMs += (answer.newest + 1) * 1000 - this.serverMs;
+        next = count = 0;
+        if (failures === 1) waitMs = 0;
+      } else {
+        const lateMs = (second + 1) * 1000 - this.serverMs;
+        this.#offsetMs += Math.max(0, lateMs);
+        next = second + 1;
+        failures = 0;
+        waitMs = count++ % EARLY_EVERY === 0 || lateMs > LATE_MS_MIN ? 0 : (next + 1) * 1000 + delayMs - this.serverMs;
+        receive(answer);
+      }
+      if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
+    }
+  }
+}
