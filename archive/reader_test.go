@@ -207,8 +207,17 @@ func FuzzReader(f *testing.F) {
 	f.Add(header2022 + "2022-04-03 17:38:22.252 UTC,a,#FF3881,\"0,0,1,1\"\n")
 	f.Add(header2023 + "2023-07-20 13:00:26.088,a,\"{X: 424, Y: 336, R: 3}\",#FFFFFF\n\"\"\"\n")
 	f.Add(gzipped(Header2017 + "\n1,a,1,2,3\n")[:30])
+	file, err := os.Create(filepath.Join(f.TempDir(), "history")) // creating a file for each input would take most of the time
+	if err != nil {
+		f.Fatal(err)
+	}
+	defer file.Close()
 	f.Fuzz(func(t *testing.T, content string) {
-		good, _, _ := readRows(t, tempFile(t, "history", content))
+		_, err := file.WriteAt([]byte(content), 0)
+		if err := errors.Join(err, file.Truncate(int64(len(content)))); err != nil {
+			t.Fatal(err)
+		}
+		good, _, _ := readRows(t, file.Name())
 		for _, r := range good {
 			if _, err := board.ParseUserID(string(r.User)); err != nil || r.AtMs < 0 || !r.Area.Rect.Valid() {
 				t.Fatalf("impossible row %+v: %v", r, err)
