@@ -11,16 +11,18 @@ TOOL := $(GO) tool -modfile=tools.mod
 
 # Tests that need more than Go have the tag integration. Those that take too long for `make test` also have the tag campaign.
 ALL_TAGS := integration,campaign,crashpoints,figures
-# The packages whose tests take longest start first.
-SLOWEST := ./client/web/e2e ./system_test ./store/cassandra
+# The tests of these packages keep many processes busy, so only two packages run at a time. The slowest start first.
+HEAVY := ./client/web/e2e ./system_test ./store/cassandra ./deploy/packaging ./bench
+# The tests of the other packages wait more, so three packages run at a time.
+light = $$($(GO) list -tags integration ./... | grep -vxF "$$($(GO) list -tags integration $(HEAVY))")
+# These take longest of the other packages, with and without the race detector, so they start first.
+FIRST := ./cmd/placed ./transport
 # The race detector leaves out what has no concurrency to check (documents, configurations, types, the cores of the actors), and the benchmarks.
 racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actors/(crashpoint|envelope|feed|partition|region|settings|user)|bench|client/web|system_test)(/|$$)')
 # Where the browser tests leave screenshots: of each failure, and those of `make page-shots`. Only the last run's are kept.
 PAGE_SHOTS := $(CURDIR)/results/page
 
-# What `make test` does, cheapest first.
-STEPS := deps check test-overlapped test-race
-# It warns if it takes longer than TEST_MINUTES, and times out after TEST_MINUTES_MAX.
+# `make test` warns if it takes longer than TEST_MINUTES, and times out after TEST_MINUTES_MAX.
 TEST_MINUTES := 25
 TEST_MINUTES_MAX := 60
 
@@ -51,21 +53,26 @@ test: ## install what the tests need, then run all of them
 		if [ $$code -eq 124 ]; then echo 'make test: over $(TEST_MINUTES_MAX) minutes'; fi; exit $$code; }
 
 # The tests build the program as a release does, so they compile its dependencies only once. Without debug information, that is quicker still.
-# `go test` need not run vet, because the step "check" does.
+# `go test` need not run vet, because `make check` does.
 .PHONY: test-steps
 test-steps: export CGO_ENABLED := 0
 test-steps: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -vet=off
 test-steps:
-	@took=(); for step in $(STEPS); do \
-		printf '\n=== %s\n' "$$step"; at=$$SECONDS; $(MAKE) "$$step"; took+=("$$step $$((SECONDS - at)) s"); \
-	done; printf '\n=== all passed in %d s:%s\n' "$$SECONDS" "$$(printf ' %s;' "$${took[@]}")"; \
+	@took=(); step() { \
+		printf '\n=== %s\n' "$$1"; local at=$$SECONDS; "$${@:2}" || return; took+=("$$1 $$((SECONDS - at)) s"); \
+	}; \
+	step deps $(MAKE) deps; \
+	nice -n 19 $(MAKE) test-background & \
+	code=0; step test-go $(MAKE) test-go && step test-race $(MAKE) test-race || code=$$?; \
+	step 'waiting for test-background' wait $$!; [ $$code -eq 0 ] || exit $$code; \
+	printf '\n=== all passed in %d s:%s\n' "$$SECONDS" "$$(printf ' %s;' "$${took[@]}")"; \
 	if [ $$SECONDS -gt $$(($(TEST_MINUTES) * 60)) ]; then echo 'that is over $(TEST_MINUTES) minutes: too slow for two cores'; fi
 
 # Tests with real processes often wait. Steps that only compute use that time, at the lowest priority.
-.PHONY: test-overlapped
-test-overlapped:
-	@log=$$(mktemp); PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} nice -n 19 $(MAKE) race-build sim fuzz-short >"$$log" 2>&1 & \
-		code=0; $(MAKE) test-go || code=$$?; wait $$! || code=$$?; cat "$$log"; rm "$$log"; exit $$code
+# The fuzz tests and the simulation print many lines, so their output is held back until they end.
+.PHONY: test-background
+test-background: race-build check
+	@code=0; out=$$(PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} $(MAKE) fuzz-short sim 2>&1) || code=$$?; echo "$$out"; exit $$code
 
 .PHONY: check
 check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types, oxlint
@@ -90,7 +97,17 @@ test-go: ## all Go tests but the simulation (make sim), with the tag integration
 	rm -rf '$(PAGE_SHOTS)'
 	mkdir -p '$(PAGE_SHOTS)'
 	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
-	bin/test/run $(GO) test -tags integration -skip '^TestSim' -count=1 -p 2 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS) $(SLOWEST) ./...
+	bin/test/run $(MAKE) --keep-going test-heavy test-light
+
+GO_TEST = $(GO) test -tags integration -skip '^TestSim' -count=1 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS)
+
+.PHONY: test-heavy
+test-heavy:
+	$(GO_TEST) -p 2 $(HEAVY)
+
+.PHONY: test-light
+test-light:
+	$(GO_TEST) -p 3 $(FIRST) $(light)
 
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
 SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay)$$
@@ -100,11 +117,11 @@ SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsEx
 race-build:
 	CGO_ENABLED=1 $(GO) list -race -test -export $(racing) >/dev/null
 
-# The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here. cmd/placed takes longest, so it starts first.
+# The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) ./cmd/placed $(racing)
+		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
