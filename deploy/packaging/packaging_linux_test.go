@@ -90,7 +90,8 @@ func TestPackages(t *testing.T) {
 		platforms = []string{"linux/amd64", "linux/arm64", "darwin/amd64", "darwin/arm64", "windows/amd64", "windows/arm64"}
 		build = build[:1]
 	}
-	run(t, out, nil, filepath.Join(source, "deploy/packaging/build"), build...)
+	quick := []string{"DPKG_DEB_COMPRESSOR_LEVEL=1"} // the default level takes several seconds more
+	run(t, out, quick, filepath.Join(source, "deploy/packaging/build"), build...)
 
 	var files []string
 	for _, platform := range platforms {
