@@ -11,6 +11,7 @@ import (
 
 // TestNamesInPaths signs in, bans, unbans and reads the history of players whose names have special characters of URLs.
 func TestNamesInPaths(t *testing.T) {
+	t.Parallel()
 	s := serve(t, "--store", "mem")
 	for _, name := range []string{
 		".", "..", "...", "/", "//", "/..", "../..", "a/b", "%", "%2e", "%2E%2E", "%2F", "?", "who?why=x", "#", "a b", "+", "a+b", ";", `\`, "..;", "&by=eve", ":", "list",

@@ -77,6 +77,7 @@ func TestSwitchesTakeFalse(t *testing.T) {
 
 // TestProtectOneArea adds and removes areas, also by many operators at once.
 func TestProtectOneArea(t *testing.T) {
+	t.Parallel()
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	areas := func() string {
 		var texts []string

@@ -189,6 +189,7 @@ func TestDeskRoleRemovedDuringAJob(t *testing.T) {
 }
 
 func TestDeskPauseWhileTheStoreIsDown(t *testing.T) {
+	t.Parallel()
 	n := startDeskNodes(t, 1)[0]
 	ada := n.staff("Ada", board.RoleModerator)
 	st := n.store.(*mem.Store)

@@ -169,6 +169,7 @@ func startMember(t *testing.T, core *mem.Data, mode string, others ...*member) *
 // TestNodesAgreeOnSignInMode: nodes start together and only one has --auth=invite; the others restart to follow it.
 // An old board with invites counts as invite-only.
 func TestNodesAgreeOnSignInMode(t *testing.T) {
+	t.Parallel()
 	core := mem.NewData()
 	members := []*member{startMember(t, core, "")}
 	members = append(members, startMember(t, core, "invite", members...))
