@@ -63,7 +63,8 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), scriptTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, node, "--test", "--test-reporter=spec", script)
+	// A script is too short for Node's optimising compiler to pay off. The flag --test would only start a second process.
+	cmd := exec.CommandContext(ctx, node, "--no-opt", "--test-reporter=spec", script)
 	cmd.Env = append(os.Environ(),
 		"PLACED_URL="+s.url, "PLACED_ADMIN_URL="+s.admin, "PLACED_ADMIN_TOKEN="+s.adminToken(t), "PLACED_CONTROL_URL="+s.control(t),
 		"PLACED_CHROMIUM="+chromium, "PLACED_ARTIFACTS="+artifacts, fmt.Sprint("PLACED_COOLDOWN_MS=", cooldown.Milliseconds()))
