@@ -3,6 +3,7 @@ package transport
 import (
 	"encoding/binary"
 	"runtime"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -46,6 +47,43 @@ func TestIdleTimeout(t *testing.T) {
 		b.wantCount(1, "placed_ws_bad_messages_total", "reason", "silent")
 		b.wantCount(1, "placed_ws_closes_total", "code", "4001")
 		b.wantCount(6, "placed_ws_pings_total")
+	})
+}
+
+// In a crowd, a write costs the same at any size, so a ping of its own would cost as much as a round of frames.
+func TestPingSharesTheWriteOfAMessage(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		r := b.dial(t)
+		r.readFrame() // hello
+		synctest.Wait()
+		began, conn := time.Now(), b.fake.conns[1]
+		go func() {
+			for conn.Send(wire.Prepare(&wire.Heartbeat{})) != wire.WriteClosed {
+				<-time.After(8 * time.Second)
+			}
+		}()
+		var pingedAt []time.Duration
+		for op := byte(0); op != opClose; {
+			var err error
+			if op, _, err = r.awaitFrame(); err != nil {
+				t.Fatal(err)
+			}
+			if op != opPing {
+				continue
+			}
+			if pingedAt = append(pingedAt, time.Since(began)/time.Second); len(pingedAt) <= 2 {
+				r.Write(frame(0x8a, nil))
+			}
+		}
+		// The peer answers the first two pings. Messages to it must not keep its session open after that.
+		if want := []time.Duration{24, 48, 72, 102}; !slices.Equal(pingedAt, want) {
+			t.Errorf("pings at seconds %d, want %d", pingedAt, want)
+		}
+		if at := time.Since(began); at != (48+75)*time.Second {
+			t.Errorf("closed after %v, want 75 s after the last pong", at)
+		}
+		r.Close()
+		<-time.After(8 * time.Second)
 	})
 }
 

@@ -4,7 +4,9 @@ import (
 	"crypto/tls"
 	"encoding/binary"
 	"net"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -31,6 +33,9 @@ type conn struct {
 	nc      net.Conn
 	out     sender
 	metrics *metrics
+	cfg     *Config
+
+	earlyPingAtMs atomic.Int64 // Unix time from which the next message carries a ping; 0 once a ping awaits its answer
 
 	mu    sync.Mutex // guards the fields below
 	tail  []byte     // the unsent part of the last message taken
@@ -39,8 +44,7 @@ type conn struct {
 	closeCode int // for the metric; 0 until Close is called
 
 	// Only the reading goroutine uses the fields below.
-	in          net.Conn // nc without our own wrapper around it
-	cfg         *Config
+	in          net.Conn  // nc without our own wrapper around it
 	lastReadAt  time.Time // when bytes last arrived
 	bytesBucket limit.Bucket
 	upgraded    bool
@@ -59,7 +63,7 @@ const (
 // Send implements wire.Conn.
 func (c *conn) Send(m wire.Prepared) wire.WriteStatus {
 	c.mu.Lock()
-	status := c.sendLocked(m)
+	status := c.sendWithPingLocked(m)
 	c.mu.Unlock()
 	switch status {
 	case wire.WriteDone:
@@ -72,6 +76,21 @@ func (c *conn) Send(m wire.Prepared) wire.WriteStatus {
 	case wire.WriteBusy:
 		c.metrics.slow.Inc()
 	case wire.WriteClosed:
+	}
+	return status
+}
+
+// sendWithPingLocked sends a message, and a ping in the same write if one is nearly due. That saves a write and the reader's timeout.
+func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
+	now, atMs := time.Now(), c.earlyPingAtMs.Load()
+	if atMs == 0 || now.UnixMilli() < atMs {
+		return c.sendLocked(m)
+	}
+	status := c.sendLocked(slices.Concat(m, pingFrame))
+	if status == wire.WriteDone || status == wire.WriteKept {
+		c.earlyPingAtMs.Store(0)
+		c.metrics.pings.Inc()
+		c.nc.SetReadDeadline(now.Add(min(c.cfg.PingAfter, c.cfg.DeadAfter-c.cfg.PingAfter)))
 	}
 	return status
 }

@@ -35,7 +35,7 @@ func (h *readHalf) Read(p []byte) (int, error) {
 // afterRead applies the byte rate and the idle timeout to the result of a read. again asks for another read.
 func (c *conn) afterRead(n int, err error) (_ int, _ error, again bool) {
 	if n > 0 {
-		c.lastReadAt = time.Now()
+		c.heardNow()
 		if _, ok := c.bytesBucket.Take(c.lastReadAt, n, time.Second/bytesPerSecond, 4*bytesPerSecond); !ok {
 			c.flooded = true
 			return 0, errFlood, false
@@ -54,6 +54,12 @@ func (c *conn) afterRead(n int, err error) (_ int, _ error, again bool) {
 	return 0, nil, true
 }
 
+// heardNow records that the peer is alive. In the last quarter of PingAfter, a ping may share the write of a message.
+func (c *conn) heardNow() {
+	c.lastReadAt = time.Now()
+	c.earlyPingAtMs.Store(c.lastReadAt.UnixMilli() + c.cfg.PingAfter.Milliseconds()*3/4)
+}
+
 // checkIdle handles a deadline that has passed. It returns an error, or sends a ping and sets a later deadline.
 func (c *conn) checkIdle() error {
 	now := time.Now()
@@ -67,6 +73,7 @@ func (c *conn) checkIdle() error {
 		c.silent = true
 		return errSilent
 	case idle >= c.cfg.PingAfter:
+		c.earlyPingAtMs.Store(0)
 		if c.sendLocked(pingFrame) != wire.WriteClosed {
 			c.metrics.pings.Inc()
 		}
@@ -87,7 +94,7 @@ func earlier(a, b time.Time) time.Time {
 // startReading starts the idle timeout. From then on, only the session's goroutine reads.
 func (c *conn) startReading() {
 	c.upgraded = true
-	c.lastReadAt = time.Now()
+	c.heardNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.state == connOpen {
