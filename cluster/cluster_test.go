@@ -238,7 +238,7 @@ func TestForeignPacketsAreDropped(t *testing.T) {
 
 // TestSendQueueIsBounded fills the send queue for one node.
 func TestSendQueueIsBounded(t *testing.T) {
-	change := func(c *Config) { c.Linger, c.PeerBytesMax = time.Hour, 1<<16 }
+	change := func(c *Config) { c.BatchFrom, c.PacketEvery, c.PeerBytesMax = 0, time.Hour, 1<<16 }
 	a := startWith(t, change)
 	b := startWith(t, func(c *Config) {
 		change(c)
@@ -259,7 +259,7 @@ func TestSendQueueIsBounded(t *testing.T) {
 
 // TestMessagesAreBatched checks that a stream of messages is batched into few packets.
 func TestMessagesAreBatched(t *testing.T) {
-	a := startWith(t, func(c *Config) { c.PacketEvery = 20 * time.Millisecond })
+	a := startWith(t, func(c *Config) { c.BatchFrom, c.PacketEvery = 0, 20*time.Millisecond })
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
 	exchange(t, a, b)

@@ -50,8 +50,8 @@ type Config struct {
 	ProbeTimeout  time.Duration // of one probe
 	SuspicionMult int           // a suspect is declared dead after about this many ProbeIntervals
 	RejoinEvery   time.Duration // between attempts to join missing nodes
-	Linger        time.Duration // how long a message waits so that others can share its packet
-	PacketEvery   time.Duration // minimum time between two packets to the same node
+	BatchFrom     int           // messages a second, to all nodes together, from which they wait to share packets
+	PacketEvery   time.Duration // minimum time between two packets to the same node, from that rate on
 	PeerBytesMax  int           // bytes that wait for one node; further messages are dropped and counted
 
 	Logger  *slog.Logger
@@ -104,7 +104,7 @@ func DefaultConfig() Config {
 	return Config{
 		GossipListen: "127.0.0.1:7946", RemoteListen: "127.0.0.1:7947",
 		ProbeInterval: 300 * time.Millisecond, ProbeTimeout: 200 * time.Millisecond, SuspicionMult: 3,
-		RejoinEvery: 2 * time.Second, Linger: time.Millisecond, PacketEvery: 15 * time.Millisecond, PeerBytesMax: 8 << 20,
+		RejoinEvery: 2 * time.Second, BatchFrom: 1000, PacketEvery: 15 * time.Millisecond, PeerBytesMax: 8 << 20,
 	}
 }
 
@@ -133,7 +133,7 @@ func (c *Config) Validate() error {
 		"probe interval %v must be at least 10ms, and the probe timeout %v within it", c.ProbeInterval, c.ProbeTimeout)
 	failIf(c.SuspicionMult < 1 || c.SuspicionMult > 20, "suspicion multiplier %d is not within 1..20", c.SuspicionMult)
 	failIf(c.RejoinEvery <= 0, "the rejoin interval must be positive")
-	failIf(c.Linger < 0 || c.PacketEvery < 0, "Linger and PacketEvery must not be negative")
+	failIf(c.BatchFrom < 0 || c.PacketEvery < 0, "BatchFrom and PacketEvery must not be negative")
 	const lowest, highest = 1 << 16, messageBytesMax/writerBatch - 1<<16 // a batch of full packets must fit in one gRPC message
 	failIf(c.PeerBytesMax < lowest || c.PeerBytesMax > highest, "PeerBytesMax must be within %d..%d", lowest, highest)
 	return errors.Join(append(errs, c.checkListeners()...)...)

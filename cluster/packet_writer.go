@@ -13,6 +13,7 @@ import (
 // packetWriter collects the messages for each node in packets, because the cost of gRPC depends on the number of packets.
 type packetWriter struct {
 	cluster *Cluster
+	load    messageRate
 
 	mu     sync.Mutex // guards the fields below
 	peers  map[string]*peer
@@ -134,21 +135,23 @@ func (w *packetWriter) close() {
 	}
 }
 
-// run sends packets until the member has left. A single message waits for Linger. Under load, packets leave PacketEvery apart, because a
-// packet costs both nodes far more than a message in it.
+// run sends packets until the member has left. A node with few messages sends each at once. Under load, packets leave PacketEvery apart,
+// because a packet costs both nodes far more than a message in it.
 func (p *peer) run() {
 	config := &p.packetWriter.cluster.config
-	var sent time.Time
+	sent := time.Now()
 	for {
 		select {
 		case <-p.gone:
 			return
 		case <-p.signal:
 		}
-		select {
-		case <-p.gone:
-			return
-		case <-time.After(max(config.Linger, config.PacketEvery-time.Since(sent))):
+		if wait := config.PacketEvery - time.Since(sent); wait > 0 && p.packetWriter.load.perSecond(time.Now()) >= float64(config.BatchFrom) {
+			select {
+			case <-p.gone:
+				return
+			case <-time.After(wait):
+			}
 		}
 		p.flush()
 		sent = time.Now()
@@ -166,6 +169,7 @@ func (p *peer) flush() {
 		return
 	}
 	c.metrics.sentMessages.Add(float64(count))
+	p.packetWriter.load.add(time.Now(), count)
 	switch via := c.route(p.member.Address); via {
 	case "":
 		c.metrics.dropped.WithLabelValues(dropUnreachable).Add(float64(count))
