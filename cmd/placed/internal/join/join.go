@@ -24,9 +24,10 @@ const (
 	DefaultRemoteListen = "localhost:7947"
 	// OtherSecretAdvice says what to do about cluster.ErrOtherSecret.
 	OtherSecretAdvice = "If the address is right, run placed ctl cluster join-command on that node, and use the secret that it prints"
-	// edgeProbeInterval is longer than the probe interval between peers.
-	// With edges, no node takes over from a dead one, so fast detection gains nothing, and a busy node may answer late.
+	// With edges, gossip waits about edgeSuspicionMult times edgeProbeInterval before it declares a node dead. That is longer than between
+	// peers: no node takes over from a dead one, and a busy node may answer late. A killed process is still found at once.
 	edgeProbeInterval = time.Second
+	edgeSuspicionMult = 10
 )
 
 // Config says how a node takes part in a cluster. The flags of placed serve describe its fields. Without GossipListen and EdgeOf, the node is alone.
@@ -128,7 +129,7 @@ func (c *Config) clusterConfig(n *Node) (config cluster.Config, err error) {
 	config.AdvertiseGossipPort, config.AdvertiseRemotePort = c.AdvertiseGossipPort, c.AdvertiseRemotePort
 	config.Join, config.Insecure = c.Join, c.Insecure
 	if n.role != actors.RolePeer {
-		config.ProbeInterval, config.ProbeTimeout = edgeProbeInterval, edgeProbeInterval/2
+		config.ProbeInterval, config.ProbeTimeout, config.SuspicionMult = edgeProbeInterval, edgeProbeInterval/2, edgeSuspicionMult
 	}
 	if c.Secret != nil {
 		config.Keys, config.KeysFixed = [][]byte{c.Secret.GossipKey()}, true
