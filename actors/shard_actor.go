@@ -152,7 +152,7 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.LoadShard:
 			a.store.LoadShard(self, a.index, e.Generation)
 		case user.ReadRow:
-			a.store.ReadRow(self, e.Generation, e.User, func(read user.RowRead) any { return read }) // only handleWithoutActor wraps it
+			a.store.ReadRow(self, e.Generation, e.User)
 		case user.TakeShardSlot:
 			a.store.TakeSlot(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:

@@ -99,11 +99,11 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 		return true
 	case user.RegisterSession:
 		parked := a.parked[m.User]
-		if len(parked) >= user.SessionsMax || slices.Contains(parked, message.Session) || a.store.QueuedRowReads() >= parkedReadsMax {
+		if len(parked) >= user.SessionsMax || slices.Contains(parked, message.Session) || a.store.QueuedSessionReads() >= parkedReadsMax {
 			return false
 		}
 		a.parked[m.User] = append(parked, message.Session)
-		a.store.ReadRow(ctx.Self(), a.core.Generation(), m.User, func(read user.RowRead) any {
+		a.store.ReadRowForSession(ctx.Self(), a.core.Generation(), m.User, func(read user.RowRead) any {
 			return parkedRow{user: m.User, session: message.Session, read: read}
 		})
 		return true

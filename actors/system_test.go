@@ -130,15 +130,15 @@ func TestReadsForNewSessionsAreBounded(t *testing.T) {
 		hanging = hangingRows{c.Store, make(chan struct{})}
 		c.Store = hanging
 	}, func(n *testNode) {
-		for n.store.QueuedRowReads() < parkedReadsMax {
-			n.store.ReadRow(n.router.Local.Feed, 0, "bob", func(user.RowRead) any { return struct{}{} }) // the feed ignores the result
+		for n.store.QueuedSessionReads() < parkedReadsMax {
+			n.store.ReadRowForSession(n.router.Local.Feed, 0, "bob", func(user.RowRead) any { return struct{}{} }) // the feed ignores the result
 		}
 		for range 10 {
 			id := n.Connect(&recordingConn{}, "alice", "alice")
 			synctest.Wait()
 			n.Disconnect(id)
 		}
-		if added := n.store.QueuedRowReads() - parkedReadsMax; added != 1 {
+		if added := n.store.QueuedSessionReads() - parkedReadsMax; added != 1 {
 			t.Errorf("ten sessions of one user have queued %d reads, want 1", added)
 		}
 		close(hanging.until)

@@ -61,21 +61,28 @@ func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head
 	return nil
 }
 
-// ReadRow reads a user's row, and sends a shard the message that wrap makes of it.
-func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID, wrap func(user.RowRead) any) {
-	s.call(s.rowReads, to, func() any {
-		ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
-		defer cancel()
-		row, err := store.ReadUserRow(ctx, s.node.Store, userID)
-		if err != nil {
-			s.node.StoreFailed("read_row", store.Shard(userID.Shard()).String(), err)
-		}
-		return wrap(user.RowRead{Generation: generation, User: userID, Row: row, Failed: err != nil})
-	})
+// ReadRow sends user.RowRead to a shard.
+func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID) {
+	s.call(s.rowReads, to, func() any { return s.readRow(generation, userID) })
 }
 
-// QueuedRowReads returns how many calls of ReadRow wait for their turn.
-func (s *Calls) QueuedRowReads() int { return s.rowReads.usage().Queued }
+// ReadRowForSession reads a user's row for a new session, and sends a shard the message that wrap makes of it.
+func (s *Calls) ReadRowForSession(to *actor.PID, generation uint64, userID board.UserID, wrap func(user.RowRead) any) {
+	s.call(s.sessionReads, to, func() any { return wrap(s.readRow(generation, userID)) })
+}
+
+// QueuedSessionReads returns how many calls of ReadRowForSession wait for their turn.
+func (s *Calls) QueuedSessionReads() int { return s.sessionReads.usage().Queued }
+
+func (s *Calls) readRow(generation uint64, userID board.UserID) user.RowRead {
+	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
+	defer cancel()
+	row, err := store.ReadUserRow(ctx, s.node.Store, userID)
+	if err != nil {
+		s.node.StoreFailed("read_row", store.Shard(userID.Shard()).String(), err)
+	}
+	return user.RowRead{Generation: generation, User: userID, Row: row, Failed: err != nil}
+}
 
 // jobPlan is the plan of the job that the ops shard works on. It caches the users' histories or the stamp's picture,
 // so a job reads them once instead of once per chunk.

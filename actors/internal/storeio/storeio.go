@@ -21,27 +21,31 @@ const (
 	CommitRetryMsMax = 1000
 	// readTimeout bounds one read of a core's state.
 	readTimeout = 30 * time.Second
-	// rowReadsMax is how many users' rows are read at once: a node's sessions may all reconnect at the same moment.
+	// rowReadsMax is how many rows are read at once for user actors. More wait.
 	rowReadsMax = 256
+	// sessionReadsMax is the same for new sessions of idle users. They wait apart, so that a crowd that reconnects delays no placement.
+	sessionReadsMax = 64
 	// blockCallsMax is how many loads, head checks and snapshot writes of blocks run at once. More wait.
 	blockCallsMax = 16
 )
 
 // Calls makes the store calls of a node's actors.
 type Calls struct {
-	node       *node.State
-	crash      func(point string)
-	slots      *semaphore // limits concurrent commits
-	blockCalls *semaphore // limits concurrent reads and snapshots of blocks
-	rowReads   *semaphore // limits concurrent reads of users' rows
-	plan       jobPlan
+	node         *node.State
+	crash        func(point string)
+	slots        *semaphore // limits concurrent commits
+	blockCalls   *semaphore // limits concurrent reads and snapshots of blocks
+	rowReads     *semaphore // limits concurrent reads of rows for user actors
+	sessionReads *semaphore // limits concurrent reads of rows for new sessions
+	plan         jobPlan
 }
 
 // New returns the Calls of a node. It calls crash at each point of package crashpoint.
 func New(n *node.State, crash func(point string)) *Calls {
 	return &Calls{
 		node: n, crash: crash,
-		slots: newSemaphore(n.Store.Capabilities().Slots), rowReads: newSemaphore(rowReadsMax), blockCalls: newSemaphore(blockCallsMax),
+		slots: newSemaphore(n.Store.Capabilities().Slots), blockCalls: newSemaphore(blockCallsMax),
+		rowReads: newSemaphore(rowReadsMax), sessionReads: newSemaphore(sessionReadsMax),
 	}
 }
 
