@@ -13,7 +13,9 @@ import (
 )
 
 // feedPoll asks the feed to check whether a frame is due. From: the feed's timer.
-type feedPoll struct{}
+type feedPoll struct {
+	afterMs int64 // the planned time since the previous poll
+}
 
 // writePermitWanted asks for a write permit. From: a subscriber. Answer: feed.WritePermitGranted.
 type writePermitWanted struct{ subscriber int }
@@ -33,6 +35,9 @@ type feedActor struct {
 // Receive implements actor.Actor.
 func (a *feedActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.node.Clock.Now()
+	if _, tick := ctx.Message().(feedPoll); !tick {
+		a.active.feed.record()
+	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = feed.New(a.node.Meta.Epoch, a.node.Self.Incarnation, a.node.FrameNumber.Load(), a.node.Rules())
@@ -47,7 +52,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.core.Watch()
 	case feedPoll:
 		loading := a.node.Loading.Count() > 0 // before the tick, whose images are no changes if they complete the board
-		if a.fanout.Poll(a.monoMs()) {
+		if a.fanout.Poll(a.monoMs(), m.afterMs) {
 			a.tick(wallMs)
 		}
 		a.cutSeconds(wallMs, loading)

@@ -34,6 +34,9 @@ func newRegionActor(id board.RegionID, s *shells, slots *int) *regionActor {
 // Receive implements actor.Actor.
 func (a *regionActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.node.Clock.Now()
+	if _, tick := ctx.Message().(regionTick); !tick {
+		a.active.regions.record()
+	}
 	switch m := ctx.Message().(type) {
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("region").Inc()

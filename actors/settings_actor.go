@@ -20,6 +20,9 @@ type settingsActor struct {
 // Receive implements actor.Actor.
 func (a *settingsActor) Receive(ctx actor.Context) {
 	wallMs, trusted := a.node.Clock.Now()
+	if s := a.node.Settings(); len(s.Plan) > 0 || s.AnnouncementUntilMs > wallMs {
+		a.active.settings.record() // a change is planned
+	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = settings.NewWriter(a.node.Self, a.node.Rules(), a.node.Env.Random)

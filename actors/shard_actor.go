@@ -41,6 +41,9 @@ func newShardActor(index int, s *shells) *shardActor {
 // Receive implements actor.Actor.
 func (a *shardActor) Receive(ctx actor.Context) {
 	wallMs, trusted := a.node.Clock.Now()
+	if _, tick := ctx.Message().(user.ShardTick); !tick {
+		a.active.shards.record()
+	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = user.NewShard(a.index, a.node.Self, a.node.Rules(), a.node.Env.Random)

@@ -28,6 +28,7 @@ type shells struct {
 	userInstances    atomic.Uint64               // how many user cores were made
 	regionInstances  atomic.Uint64               // how many regions were spawned
 	generations      [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
+	active           activities
 }
 
 // spawnPermanent starts settings, feed, subscribers and shards, and tells the router. Regions and users are spawned at first use.

@@ -26,7 +26,7 @@ func (w *world) tickSome() {
 			w.pick(n.regions).receive(regionTick{})
 		}
 	case 2, 3:
-		n.feed.mailbox.put(feedPoll{})
+		n.feed.mailbox.put(feedPoll{feed.PollMs})
 	case 4:
 		w.pick(n.subscribers).mailbox.put(feed.SubscriberTick{Online: len(w.clients)})
 	case 5:

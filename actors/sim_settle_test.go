@@ -97,7 +97,7 @@ func (w *world) quietStep() {
 			r.receive(regionTick{})
 		}
 		n.sendStatus()
-		n.feed.mailbox.put(feedPoll{})
+		n.feed.mailbox.put(feedPoll{feed.PollMs})
 		n.sys.router.ToSubscribers(feed.SubscriberTick{})
 	}
 	for _, c := range w.clients {

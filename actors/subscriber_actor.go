@@ -20,6 +20,9 @@ type subscriberActor struct {
 // Receive implements actor.Actor.
 func (a *subscriberActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.node.Clock.Now()
+	if _, tick := ctx.Message().(feed.SubscriberTick); !tick || a.core.Unsettled() {
+		a.active.subscribers.record()
+	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.start()

@@ -92,7 +92,9 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 		Reader:   reader,
 		Operator: ops.NewOperator(n, r, peers, reader),
 		Member:   membership.NewMember(n, r, calls, peers, health),
-		shells:   &shells{node: n, router: r, store: calls, health: health, crash: config.CrashPoint, paceAboveViewers: config.PaceAboveViewers},
+		shells: &shells{
+			node: n, router: r, store: calls, health: health, crash: config.CrashPoint, paceAboveViewers: config.PaceAboveViewers, active: newActivities(),
+		},
 	}
 }
 

@@ -15,32 +15,47 @@ import (
 const (
 	shardTickMs  = 100
 	regionTickMs = 250
+	// Each short timeout begins with a message. So actors that have got only ticks for idleAfterMs are idle, and get one every idleTickMs.
+	idleAfterMs = 5000
+	idleTickMs  = 1000
 )
+
+// activity tells a timer that an actor of its kind has work.
+type activity chan struct{}
+
+// record ends the idle time of the timer. It never blocks.
+func (a activity) record() { node.Offer(a, struct{}{}) }
+
+// activities has the activity of each kind of actor.
+type activities struct{ shards, regions, subscribers, feed, settings activity }
+
+func newActivities() activities {
+	return activities{make(activity, 1), make(activity, 1), make(activity, 1), make(activity, 1), make(activity, 1)}
+}
 
 // startTimers starts the timers of the actors.
 func (s *System) startTimers() {
+	env, local := s.node.Env, &s.router.Local
 	if s.node.Role != node.RoleEdge { // an edge runs no partitions, and every wakeup costs processor time
-		s.every(shardTickMs, func() {
-			for _, pid := range s.router.Local.Shards {
-				s.node.Env.Send(pid, user.ShardTick{})
+		s.tickWhileActive(s.active.shards, always(shardTickMs), func(int64) {
+			for _, pid := range local.Shards {
+				env.Send(pid, user.ShardTick{})
 			}
 		})
-		s.every(regionTickMs, func() {
+		s.tickWhileActive(s.active.regions, always(regionTickMs), func(int64) {
 			for _, pid := range s.router.AllRegions() {
-				s.node.Env.Send(pid, regionTick{})
+				env.Send(pid, regionTick{})
 			}
 		})
+		s.tickWhileActive(s.active.settings, always(settings.TickMs), func(int64) { env.Send(local.Settings, settings.Tick{}) })
 		if s.node.Network != nil {
 			s.every(router.PublishEveryMs, s.router.PublishToPeers)
 		}
 	}
-	polls := 0
-	s.every(feed.PollMs, func() {
-		s.node.Env.Send(s.router.Local.Feed, feedPoll{})
-		s.tickSubscribers(polls)
-		polls++
+	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
+		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online()})
 	})
-	s.every(settings.TickMs, func() { s.node.Env.Send(s.router.Local.Settings, settings.Tick{}) })
+	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.every(membership.HealthEveryMs, s.health.Check)
 	if s.node.Network != nil {
 		s.timers.Go(s.Member.SendStatusLoop)
@@ -49,27 +64,59 @@ func (s *System) startTimers() {
 	s.health.Check()
 }
 
-// tickSubscribers sends feed.SubscriberTick to the subscribers that are due at this poll. Each is due every feed.SubscriberTickMs. They are
-// staggered, so that the heartbeats of a crowd do not occupy all processors at once.
-func (s *System) tickSubscribers(poll int) {
-	const groups = feed.SubscriberTickMs / feed.PollMs
-	for i := poll % groups; i < len(s.router.Local.Subscribers); i += groups {
-		s.router.ToSubscriber(i, feed.SubscriberTick{Online: s.Reader.Online()})
+// feedPollMs returns the time between two polls of the feed. Only a crowd needs more than one for each frame.
+func (s *System) feedPollMs() int64 {
+	if s.node.Online.Sessions() > s.paceAboveViewers {
+		return feed.PollMs
 	}
+	return feed.TickMs
+}
+
+func always(ms int64) func() int64 { return func() int64 { return ms } }
+
+// tickWhileActive calls tick every everyMs, or every idleTickMs while the actors are idle, until the node stops. tick gets the current interval.
+func (s *System) tickWhileActive(active activity, everyMs func() int64, tick func(afterMs int64)) {
+	s.timers.Go(func() {
+		for quietMs := int64(0); ; {
+			afterMs, woken := everyMs(), activity(nil)
+			if quietMs >= idleAfterMs {
+				afterMs, woken = idleTickMs, active
+			}
+			select {
+			case <-s.node.Ctx.Done():
+				return
+			case <-woken:
+				quietMs = 0
+				continue
+			case <-atNextMultiple(afterMs):
+			}
+			select {
+			case <-active:
+				quietMs = 0
+			default:
+				quietMs += afterMs
+			}
+			tick(afterMs)
+		}
+	})
 }
 
 // every calls do at an interval, until the node stops.
-func (s *System) every(ms int, do func()) {
+func (s *System) every(ms int64, do func()) {
 	s.timers.Go(func() {
-		t := time.NewTicker(time.Duration(ms) * time.Millisecond)
-		defer t.Stop()
 		for {
 			select {
 			case <-s.node.Ctx.Done():
 				return
-			case <-t.C:
+			case <-atNextMultiple(ms):
 				do()
 			}
 		}
 	})
+}
+
+// atNextMultiple fires when the time is next a multiple of ms. So timers fire together, and wake the process only once.
+func atNextMultiple(ms int64) <-chan time.Time {
+	now, every := time.Now(), time.Duration(ms)*time.Millisecond
+	return time.After(now.Truncate(every).Add(every).Sub(now))
 }

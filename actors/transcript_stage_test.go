@@ -80,7 +80,7 @@ func (s *stage) wait(d time.Duration) {
 			for _, pid := range n.sys.router.AllRegions() { // there is at most one
 				n.Send(pid, regionTick{})
 			}
-			n.Send(local.Feed, feedPoll{})
+			n.Send(local.Feed, feedPoll{feed.PollMs})
 			n.sys.router.PublishToPeers()
 		}
 		s.runUntilIdle()

@@ -16,7 +16,7 @@ func (r *fanoutFixture) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickM
 	for range minuteMs {
 		r.nowMs++
 		woken := r.nowMs%pollMs == 0
-		if woken && r.Poll(r.nowMs) {
+		if woken && r.Poll(r.nowMs, PollMs) {
 			frames++
 			for i := range 32 {
 				r.Ask(r.nowMs, i)
@@ -46,13 +46,14 @@ func (r *fanoutFixture) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickM
 
 // The cases run in order on one node, so each also shows that the node recovers from the one before.
 func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
-	const onTime, late = PollMs, 2 * PollMs
+	const onTime, late, stalled = PollMs, 2 * PollMs, 4 * PollMs
 	r := fanoutFixture{Fanout: NewFanout(32, 4), doneMs: map[int]int64{}}
 	for _, c := range []struct {
 		name            string
 		writeMs, pollMs int64
 		roundMs, tickMs int64
 	}{
+		{"an overloaded machine", 20, stalled, overloadedRoundMsMax, 950},
 		{"a busy machine", 20, late, roundMsMax, 475},
 		{"an idle machine", 20, onTime, 640, TickMs},
 		{"writes that take longer than any pause", 500, late, 8000, 500},

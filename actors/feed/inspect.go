@@ -25,11 +25,14 @@ func (f *Feed) Check() error {
 // Hashes returns the hashes of the board as of the newest frame.
 func (f *Feed) Hashes() board.Hashes { return f.hashes }
 
-// Check returns an error if a session exceeds its bound (I7).
+// Check returns an error if a session exceeds its bound (I7), or would never be retried.
 func (s *Subscriber) Check() error {
 	for _, sess := range s.order {
 		if len(sess.replies) > sessionRepliesMax {
 			return fmt.Errorf("session %d holds %d replies", sess.id, len(sess.replies))
+		}
+		if sess.isUnsettled() && !sess.listed {
+			return fmt.Errorf("session %d waits for a tick that will not visit it", sess.id)
 		}
 	}
 	return nil

@@ -14,8 +14,6 @@ import (
 const (
 	// SubscriberTickMs is the time between two SubscriberTick messages.
 	SubscriberTickMs = 250
-	// HeartbeatMs is the time between heartbeats of a session.
-	HeartbeatMs = 10_000
 	// sessionRepliesMax is how many answers can wait for a full socket. Beyond that, the oldest one is dropped and counted; its client retries.
 	sessionRepliesMax = 16
 	// feedTimeoutMs is how long a session waits for an answer of the feed before it asks again or continues without it.
@@ -35,27 +33,30 @@ type NodeHello struct {
 //
 // A session whose socket is full queues no frames. It notes which chunks it misses, and gets one repair when the socket accepts bytes again.
 type Subscriber struct {
-	index            int
-	node             partition.Node
-	hello            NodeHello
-	rules            *partition.Rules
-	ready            bool  // the sequences of all chunks have arrived
-	tableRequestedMs int64 // when GetSequences was last retried
-	tick             uint64
-	hashes           board.Hashes
-	table            map[board.ChunkID]ChunkVersion // every chunk on the board that has placements
-	wholeBase        wire.Prepared                  // table as a wire.Base; nil until a session needs it
-	sessions         map[wire.SessionID]*session
-	order            []*session // the same sessions, in the order of writing
-	firstSession     int        // where a round of writes begins; it rotates, so that nobody is always last
-	backlog          []update
-	joined           map[span]wire.Prepared // frames of the backlog, concatenated
-	viewers          int                    // sessions that have subscribed
-	crowd            int                    // see PaceAboveViewers
-	online           int                    // people connected to all nodes, for heartbeats
-	lastRepairID     uint64
-	counters         SubscriberCounters
-	out              []SubscriberEffect
+	index              int
+	node               partition.Node
+	hello              NodeHello
+	rules              *partition.Rules
+	ready              bool  // the sequences of all chunks have arrived
+	tableRequestedMs   int64 // when GetSequences was last retried
+	tick               uint64
+	hashes             board.Hashes
+	table              map[board.ChunkID]ChunkVersion // every chunk on the board that has placements
+	wholeBase          wire.Prepared                  // table as a wire.Base; nil until a session needs it
+	sessions           map[wire.SessionID]*session
+	order              []*session // the same sessions, in the order of writing
+	unsettled          []*session // the sessions that ticks must visit, oldest first; see subscriber_tick.go
+	firstSession       int        // where a round of writes begins; it rotates, so that nobody is always last
+	backlog            []update
+	joined             map[span]wire.Prepared // frames of the backlog, concatenated
+	viewers            int                    // sessions that have subscribed
+	crowd              int                    // see PaceAboveViewers
+	online             int                    // people connected to all nodes, for heartbeats
+	heartbeatAtMs      int64                  // when the sessions got their last heartbeat
+	firstRegistrations int                    // sent since the last tick; see firstRegistrationsMax
+	lastRepairID       uint64
+	counters           SubscriberCounters
+	out                []SubscriberEffect
 }
 
 // NewSubscriber returns the core of the subscriber with the given index on its node. The caller must send GetSequences to the feed.
@@ -137,7 +138,10 @@ func (s *Subscriber) setTable(m SequencesReply) {
 }
 
 func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
-	sess := &session{id: m.Session, conn: m.Conn, user: m.User, heartbeatAtMs: wallMs, orderIndex: len(s.order), written: len(s.backlog)}
+	sess := &session{id: m.Session, conn: m.Conn, user: m.User, orderIndex: len(s.order), written: len(s.backlog)}
+	if len(s.order) == 0 {
+		s.heartbeatAtMs = wallMs
+	}
 	s.sessions[m.Session] = sess
 	s.order = append(s.order, sess)
 	s.reply(sess, wire.Prepare(&wire.Hello{
@@ -145,7 +149,7 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 		HeartbeatMs: HeartbeatMs, Settings: s.rules.Record.Public(), User: m.Name.Short(),
 	}))
 	if m.User != "" {
-		s.register(wallMs, sess)
+		s.requestRegistration(wallMs, sess)
 	}
 }
 
@@ -219,6 +223,7 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 	if m.Whole && r != nil && r.Epoch == s.hello.Epoch && r.Incarnation == s.hello.Incarnation && r.Tick <= s.tick {
 		s.counters.Resumes++
 		sess.state, sess.requestedAtMs = sessionResuming, wallMs
+		s.markUnsettled(sess)
 		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, Tick: r.Tick}})
 		return
 	}
@@ -307,52 +312,4 @@ func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
 	}
 	s.setTable(SequencesReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
 	s.addToBacklog(wallMs, update{settings: &m, added: added})
-}
-
-// onTick retries lagging sessions and sends heartbeats. transport sends the pings.
-func (s *Subscriber) onTick(wallMs int64) {
-	if !s.ready && partition.Elapsed(wallMs, s.tableRequestedMs, feedTimeoutMs) {
-		s.tableRequestedMs = wallMs
-		s.emit(ToFeed{GetSequences{Subscriber: s.index}})
-	}
-	s.registerDue(wallMs)
-	var shared wire.Prepared
-	s.eachSession(func(sess *session) {
-		if sess.lagging || sess.state == sessionResuming || partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs) {
-			s.flush(wallMs, sess, false)
-		}
-		if sess.lagging {
-			s.catchUp(wallMs, sess)
-		}
-		if sess.state == sessionResuming && partition.Elapsed(wallMs, sess.requestedAtMs, feedTimeoutMs) {
-			s.sendBase(sess)
-		}
-		if sess.lagging || sess.state != sessionLive || !partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs) {
-			return
-		}
-		sess.heartbeatAtMs = wallMs
-		if !sess.whole {
-			s.write(sess, s.heartbeat(wallMs, s.partHashes(sess)))
-			return
-		}
-		if shared == nil {
-			shared = s.heartbeat(wallMs, s.hashes)
-		}
-		s.write(sess, shared)
-	})
-}
-
-func (s *Subscriber) heartbeat(wallMs int64, h board.Hashes) wire.Prepared {
-	return wire.Prepare(&wire.Heartbeat{Tick: s.tick, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: h})
-}
-
-func (s *Subscriber) partHashes(sess *session) board.Hashes {
-	var h board.Hashes
-	for id, version := range s.table {
-		if sess.follows(id) {
-			h.Tiles ^= version.TilesHash
-			h.Sequences ^= board.SequenceHash(id, version.Sequence)
-		}
-	}
-	return h
 }

@@ -6,8 +6,6 @@ package feed
 // Repairs, heartbeats and answers refer to the newest frame. So a session always gets its backlog before any of them.
 
 import (
-	"slices"
-
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/wire"
 )
@@ -22,7 +20,7 @@ type update struct {
 	added    []ChunkVersion // chunks that the settings add to the board
 }
 
-// span names consecutive frames of the backlog, and says whether a heartbeat follows them.
+// span names consecutive frames of the backlog, perhaps none, and says whether a heartbeat follows them.
 type span struct {
 	from, to  int
 	heartbeat bool
@@ -41,8 +39,15 @@ func (s *Subscriber) addToBacklog(wallMs int64, u update) {
 
 // writeBacklog brings all sessions up to date. In a crowd, a heartbeat goes early if it can share this write.
 func (s *Subscriber) writeBacklog(wallMs int64) {
+	s.writeRound(wallMs, s.crowded() && partition.Elapsed(wallMs, s.heartbeatAtMs, HeartbeatMs/2))
+}
+
+// writeRound writes the backlog to all sessions, and then a heartbeat if asked.
+func (s *Subscriber) writeRound(wallMs int64, heartbeat bool) {
+	if heartbeat {
+		s.heartbeatAtMs = wallMs
+	}
 	s.eachSession(func(sess *session) {
-		heartbeat := s.crowded() && sess.whole && partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs/2)
 		s.flush(wallMs, sess, heartbeat)
 		sess.written = 0
 	})
@@ -67,18 +72,19 @@ func (s *Subscriber) flush(wallMs int64, sess *session, heartbeat bool) {
 		s.counters.Recoveries++
 	}
 	retry := sess.lagging && sess.written < len(s.backlog)
-	for sess.written < len(s.backlog) {
+	for {
 		from := sess.written
-		sess.written++
-		if u := &s.backlog[from]; u.settings != nil {
-			s.writeSettings(sess, u)
-			retry = retry || len(sess.missed) > 0
-			continue
-		}
 		for sess.written < len(s.backlog) && s.backlog[sess.written].settings == nil {
 			sess.written++
 		}
-		s.writeFrames(wallMs, sess, span{from, sess.written, heartbeat && sess.written == len(s.backlog)})
+		last := sess.written == len(s.backlog)
+		s.writeFrames(wallMs, sess, span{from, sess.written, heartbeat && last})
+		if last {
+			break
+		}
+		s.writeSettings(sess, &s.backlog[sess.written])
+		sess.written++
+		retry = retry || len(sess.missed) > 0
 	}
 	if retry {
 		s.catchUp(wallMs, sess)
@@ -87,14 +93,11 @@ func (s *Subscriber) flush(wallMs int64, sess *session, heartbeat bool) {
 
 // writeFrames sends frames in one write. If the socket is full, it notes which chunks the session misses.
 func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
-	if sess.state != sessionLive {
+	if sess.state != sessionLive || frames.from == frames.to && !frames.heartbeat {
 		return
 	}
 	if !sess.lagging {
 		if prepared := s.join(wallMs, sess, frames); prepared == nil || s.write(sess, prepared) != wire.WriteBusy {
-			if frames.heartbeat {
-				sess.heartbeatAtMs = wallMs
-			}
 			return
 		}
 	}
@@ -108,12 +111,15 @@ func (s *Subscriber) join(wallMs int64, sess *session, frames span) wire.Prepare
 	if prepared, ok := s.joined[frames]; ok && sess.whole {
 		return prepared
 	}
-	prepared := slices.Clip(sess.partOf(s.backlog[frames.from].frame)) // appending must not change the shared frame
-	for _, u := range s.backlog[frames.from+1 : frames.to] {
+	if frames.to == frames.from+1 && !frames.heartbeat {
+		return sess.partOf(s.backlog[frames.from].frame)
+	}
+	var prepared wire.Prepared
+	for _, u := range s.backlog[frames.from:frames.to] {
 		prepared = append(prepared, sess.partOf(u.frame)...)
 	}
 	if frames.heartbeat {
-		prepared = append(prepared, s.heartbeat(wallMs, s.hashes)...)
+		prepared = append(prepared, s.heartbeat(wallMs, sess)...)
 	}
 	if sess.whole {
 		s.joined[frames] = prepared

@@ -24,8 +24,8 @@ func (s *Subscriber) Counters() SubscriberCounters { return s.counters }
 // Lagging returns how many sessions wait for their sockets.
 func (s *Subscriber) Lagging() int {
 	n := 0
-	for _, sess := range s.order {
-		if sess.lagging {
+	for _, sess := range s.unsettled {
+		if sess.lagging && s.sessions[sess.id] == sess {
 			n++
 		}
 	}

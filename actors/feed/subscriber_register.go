@@ -8,52 +8,65 @@ import (
 // A signed-in session registers with its user's actor, to be notified of bans and of placements from the user's other sessions. Its own placements
 // are answered without that.
 
-// registerSpreadMs is the time over which a crowd registers with a new owner. Each registration costs the owner a read from the store, and
-// placements must not queue behind all of them.
-const registerSpreadMs = 120_000
+// Limits of a crowd's registrations. Each registration costs the owner a read from the store, and placements must not wait for all of them.
+// Those above a limit wait for a later tick.
+const (
+	// firstRegistrationsMax is how many sessions that do not know their turn yet may register in one tick.
+	firstRegistrationsMax = 8
+	// registerSpreadMs is the time over which the other sessions register with a new owner.
+	registerSpreadMs = 120_000
+)
 
 // registration is the state of one session's registration.
 type registration struct {
-	sentMs    int64 // when the unanswered request was sent; 0 if there is none
-	answered  bool  // the client has received its turn at least once
-	forgotten bool  // the shard has lost the registration
+	sentMs   int64 // when the unanswered request was sent; 0 if there is none
+	answered bool  // the client has received its turn at least once
+	due      bool  // a request waits for a later tick
 }
 
 func (s *Subscriber) register(wallMs int64, sess *session) {
-	sess.registration.sentMs, sess.registration.forgotten = max(wallMs, 1), false
+	sess.registration.sentMs, sess.registration.due = max(wallMs, 1), false
+	if !sess.registration.answered {
+		s.firstRegistrations++
+	}
 	s.emit(ToShard{User: sess.user, Message: user.RegisterSession{User: sess.user, Session: s.ref(sess)}})
+}
+
+// requestRegistration registers a session now, or leaves that to a later tick.
+func (s *Subscriber) requestRegistration(wallMs int64, sess *session) {
+	sess.registration.due = true
+	s.markUnsettled(sess)
+	if s.mayRegisterNow(sess) {
+		s.register(wallMs, sess)
+	}
+}
+
+// mayRegisterNow reports whether a session may register without waiting for its share of registerSpreadMs.
+func (s *Subscriber) mayRegisterNow(sess *session) bool {
+	return len(s.order) <= s.crowd || !sess.registration.answered && s.firstRegistrations < firstRegistrationsMax
 }
 
 // registerAgain handles a shard that has lost its registrations.
 func (s *Subscriber) registerAgain(wallMs int64, shard int) {
 	for _, sess := range s.order {
-		switch {
-		case sess.user == "" || sess.user.Shard() != shard:
-		case s.rateLimited(sess):
-			sess.registration.forgotten = true
-		default:
-			s.register(wallMs, sess)
+		if sess.user != "" && sess.user.Shard() == shard {
+			s.requestRegistration(wallMs, sess)
 		}
 	}
 }
 
-// rateLimited reports whether a session's registration is rate-limited. Its first registration never is.
-func (s *Subscriber) rateLimited(sess *session) bool {
-	return sess.registration.answered && len(s.order) > s.crowd
-}
-
-// registerDue sends this tick's share of forgotten registrations, and retries those without an answer.
+// registerDue sends this tick's share of the waiting registrations, and retries those without an answer.
 func (s *Subscriber) registerDue(wallMs int64) {
+	s.firstRegistrations = 0
 	share := 1 + len(s.order)*SubscriberTickMs/registerSpreadMs
-	s.eachSession(func(sess *session) {
+	for _, sess := range s.unsettled {
 		r := sess.registration
-		due := r.forgotten || r.sentMs != 0 && partition.Elapsed(wallMs, r.sentMs, HeartbeatMs)
-		switch {
-		case due && !s.rateLimited(sess):
+		switch due := r.due || r.sentMs != 0 && partition.Elapsed(wallMs, r.sentMs, HeartbeatMs); {
+		case due && s.mayRegisterNow(sess):
 			s.register(wallMs, sess)
-		case due && share > 0:
+		case due && r.answered && share > 0:
 			share--
 			s.register(wallMs, sess)
 		}
-	})
+	}
 }

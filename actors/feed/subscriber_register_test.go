@@ -46,6 +46,7 @@ func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 		f.open(id, alice)
 		f.toSubscriber(StatusChanged{Session: id})
 	}
+	f.toSubscriber(SubscriberTick{})
 	f.open(crowd, alice)
 	if sent := f.toSubscriber(RegisterAgain{Shard: alice.Shard()}); len(sent) != 1 {
 		t.Fatalf("%d registrations at once, want only that of the session that does not know its turn", len(sent))
@@ -69,5 +70,31 @@ func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 	}
 	if len(registered) != crowd {
 		t.Errorf("%d of %d sessions are registered again", len(registered), crowd)
+	}
+}
+
+// When a node dies, thousands of its sessions arrive within moments. The owner must still have time for placements.
+func TestSubscriberLimitsFirstRegistrations(t *testing.T) {
+	f := newCrowdFixture(t)
+	const sessions = 5 * firstRegistrationsMax
+	var sent []ToShard
+	for id := range wire.SessionID(sessions) {
+		sent = append(sent, f.toSubscriber(SessionOpened{Session: id, Conn: &testConn{}, User: alice})...)
+	}
+	for _, step := range []string{"first registrations", "their retries"} {
+		for next := wire.SessionID(0); next < sessions; {
+			if len(sent) != firstRegistrationsMax {
+				t.Fatalf("%s: %d in one tick, want %d", step, len(sent), firstRegistrationsMax)
+			}
+			for _, e := range sent {
+				if got := e.Message.(user.RegisterSession).Session.Session; got != next {
+					t.Fatalf("%s: session %d came before session %d", step, got, next)
+				}
+				next++
+			}
+			sent = f.toSubscriber(SubscriberTick{})
+		}
+		f.nowMs += HeartbeatMs
+		sent = f.toSubscriber(SubscriberTick{})
 	}
 }

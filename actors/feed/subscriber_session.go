@@ -21,13 +21,13 @@ type session struct {
 	state          sessionState
 	whole          bool                     // the session subscribes to the whole board
 	lagging        bool                     // a message is only partly sent, or frames were skipped
+	listed         bool                     // the session is in Subscriber.unsettled
 	settingsUnsent bool                     // the settings changed while the socket was full
 	missed         map[board.ChunkID]uint64 // for each outdated chunk, the last sequence that the client has
 	repairID       uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	requestedAtMs  int64                    // when the feed was asked last
 	basesUnsent    int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
 	replies        []wire.Prepared          // answers that wait for the socket
-	heartbeatAtMs  int64                    // when the last heartbeat was sent
 	written        int                      // entries of the backlog that the session has got
 
 	registration registration
@@ -136,6 +136,7 @@ func (s *Subscriber) markLagging(sess *session) {
 	if !sess.lagging {
 		sess.lagging = true
 		s.counters.Lags++
+		s.markUnsettled(sess)
 	}
 }
 

@@ -11,12 +11,14 @@ type Online struct {
 	mu         sync.Mutex // guards the fields below
 	sessions   map[board.UserID]int
 	spectators int
+	total      int // sessions of users and spectators
 }
 
 // Add counts a new session. An empty user is a spectator.
 func (o *Online) Add(user board.UserID) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.total++
 	if user == "" {
 		o.spectators++
 		return
@@ -31,6 +33,7 @@ func (o *Online) Add(user board.UserID) {
 func (o *Online) Remove(user board.UserID) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.total--
 	if user == "" {
 		o.spectators--
 		return
@@ -51,11 +54,7 @@ func (o *Online) People() int {
 func (o *Online) Sessions() int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	n := o.spectators
-	for _, sessions := range o.sessions {
-		n += sessions
-	}
-	return n
+	return o.total
 }
 
 // Has reports whether a user is connected.

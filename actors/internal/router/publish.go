@@ -11,7 +11,7 @@ import (
 // Bounds of publishing.
 const (
 	// PublishEveryMs is how long committed placements wait so that more can travel in the same message to the other nodes.
-	PublishEveryMs = 15
+	PublishEveryMs = 50
 	// unpublishedMax is how many placements can wait for that. More are dropped and counted; the next status lets the other nodes fetch them.
 	unpublishedMax = 50_000
 	// StatusBlocksMax is how many blocks' placement counts fit into one status message. Larger boards send a part at a time.

@@ -1,0 +1,90 @@
+package feed
+
+// What a subscriber does as time passes: retries and heartbeats. Most sessions of a crowd need no retry, so a tick visits only the unsettled ones.
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// Timing of heartbeats. All sessions of a subscriber get theirs in the same round of writes. transport sends the pings.
+const (
+	// HeartbeatMs is the time between heartbeats of a session.
+	HeartbeatMs = 10_000
+	// heartbeatMsMax is when a crowd gets its heartbeat even without a write permit. Pages reconnect after 25 s of silence.
+	heartbeatMsMax = 2 * HeartbeatMs
+)
+
+// isUnsettled reports whether the session waits for its socket, the feed or its user's shard.
+func (sess *session) isUnsettled() bool {
+	return sess.lagging || sess.state == sessionResuming || sess.registration.due || sess.registration.sentMs != 0
+}
+
+// markUnsettled makes ticks visit a session for as long as it is unsettled.
+func (s *Subscriber) markUnsettled(sess *session) {
+	if !sess.listed {
+		sess.listed = true
+		s.unsettled = append(s.unsettled, sess)
+	}
+}
+
+// Unsettled reports whether the next tick may have a session to visit.
+func (s *Subscriber) Unsettled() bool { return len(s.unsettled) > 0 }
+
+func (s *Subscriber) onTick(wallMs int64) {
+	if !s.ready && partition.Elapsed(wallMs, s.tableRequestedMs, feedTimeoutMs) {
+		s.tableRequestedMs = wallMs
+		s.emit(ToFeed{GetSequences{Subscriber: s.index}})
+	}
+	s.unsettled = slices.DeleteFunc(s.unsettled, func(sess *session) bool {
+		sess.listed = s.sessions[sess.id] == sess && sess.isUnsettled()
+		return !sess.listed
+	})
+	s.registerDue(wallMs)
+	for _, sess := range s.unsettled {
+		s.retry(wallMs, sess)
+	}
+	switch {
+	case !partition.Elapsed(wallMs, s.heartbeatAtMs, HeartbeatMs):
+	case s.crowded() && !partition.Elapsed(wallMs, s.heartbeatAtMs, heartbeatMsMax):
+		s.emit(RequestWritePermit{})
+	default:
+		s.writeRound(wallMs, true /* heartbeat */)
+	}
+}
+
+// retry continues a session that waits for its socket or for the feed.
+func (s *Subscriber) retry(wallMs int64, sess *session) {
+	if sess.lagging || sess.state == sessionResuming {
+		s.flush(wallMs, sess, false)
+	}
+	if sess.lagging {
+		s.catchUp(wallMs, sess)
+	}
+	if sess.state == sessionResuming && partition.Elapsed(wallMs, sess.requestedAtMs, feedTimeoutMs) {
+		s.sendBase(sess)
+	}
+}
+
+// heartbeat encodes a heartbeat with the hashes of the session's chunks.
+func (s *Subscriber) heartbeat(wallMs int64, sess *session) wire.Prepared {
+	hashes := s.hashes
+	if !sess.whole {
+		hashes = s.hashesOf(sess.chunks)
+	}
+	return wire.Prepare(&wire.Heartbeat{Tick: s.tick, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: hashes})
+}
+
+func (s *Subscriber) hashesOf(r wire.ChunkRect) (h board.Hashes) {
+	for row := r.Row; row < r.Row+r.Rows; row++ {
+		for col := r.Col; col < r.Col+r.Cols; col++ {
+			version := s.table[board.NewChunkID(col, row)] // a chunk without placements adds nothing
+			h.Tiles ^= version.TilesHash
+			h.Sequences ^= board.SequenceHash(version.Chunk, version.Sequence)
+		}
+	}
+	return h
+}
