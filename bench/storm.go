@@ -18,7 +18,7 @@ type stormFlags struct {
 	loadFlags
 	Rate          float64 `help:"Placements per second to offer, all users together." default:"333"`
 	Users         int     `help:"Users who place tiles." default:"2000"`
-	Listeners     int     `help:"Sessions that mirror the whole board." default:"100"`
+	Listeners     int     `help:"Sessions that mirror the whole board. Pairs with the echo server use at most one, because the echo has none." default:"100"`
 	Seed          uint64  `help:"Random seed." default:"1"`
 	CooldownAware bool    `help:"Schedule users only after their cooldown. Otherwise some place too early and must be refused."`
 	ClosedLoop    bool    `help:"Every user places as soon as it may; --rate is ignored."`
@@ -94,6 +94,9 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	ackPairs := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
 	c.ClosedLoop = c.ClosedLoop || (c.Pairs > 0 && !ackPairs)
+	if c.Pairs > 0 && (c.Store != storeCassandra || c.URL != "") {
+		c.Listeners = min(c.Listeners, 1) // the checks need one
+	}
 	if c.LatencyLimits && c.ClosedLoop {
 		return usageError(errors.New("--latency-limits needs an open loop: leave out --closed-loop, and --pairs unless bench starts the nodes on Cassandra"))
 	}
