@@ -20,8 +20,9 @@ type settingsActor struct {
 // Receive implements actor.Actor.
 func (a *settingsActor) Receive(ctx actor.Context) {
 	wallMs, trusted := a.node.Clock.Now()
-	if s := a.node.Settings(); len(s.Plan) > 0 || s.AnnouncementUntilMs > wallMs {
-		a.active.settings.record() // a change is planned
+	_, tick := ctx.Message().(settings.Tick)
+	if s := a.node.Settings(); !tick || len(s.Plan) > 0 || s.AnnouncementUntilMs > wallMs { // a planned change needs timely ticks
+		a.active.settings.record()
 	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:

@@ -20,7 +20,7 @@ type subscriberActor struct {
 // Receive implements actor.Actor.
 func (a *subscriberActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.node.Clock.Now()
-	if _, tick := ctx.Message().(feed.SubscriberTick); !tick || a.core.Unsettled() {
+	if _, tick := ctx.Message().(feed.SubscriberTick); !tick || len(a.conns) > 0 { // heartbeats need timely ticks
 		a.active.subscribers.record()
 	}
 	switch m := ctx.Message().(type) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -116,9 +117,11 @@ func TestIdleUsersAreStopped(t *testing.T) {
 type hangingRows struct {
 	store.Store
 	until chan struct{}
+	begun *atomic.Int64 // counts the reads
 }
 
 func (h hangingRows) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+	h.begun.Add(1)
 	<-h.until
 	return h.Store.Row(ctx, p, key)
 }
@@ -127,19 +130,22 @@ func (h hangingRows) Row(ctx context.Context, p store.Partition, key string) ([]
 func TestReadsForNewSessionsAreBounded(t *testing.T) {
 	var hanging hangingRows
 	withNode(t, mem.New(), func(c *Config) {
-		hanging = hangingRows{c.Store, make(chan struct{})}
+		hanging = hangingRows{c.Store, make(chan struct{}), new(atomic.Int64)}
 		c.Store = hanging
 	}, func(n *testNode) {
 		for n.store.QueuedSessionReads() < parkedReadsMax {
 			n.store.ReadRowForSession(n.router.Local.Feed, 0, "bob", func(user.RowRead) any { return struct{}{} }) // the feed ignores the result
 		}
+		synctest.Wait()
+		before := hanging.begun.Load()
 		for range 10 {
 			id := n.Connect(&recordingConn{}, "alice", "alice")
 			synctest.Wait()
 			n.Disconnect(id)
 		}
-		if added := n.store.QueuedSessionReads() - parkedReadsMax; added != 1 {
-			t.Errorf("ten sessions of one user have queued %d reads, want 1", added)
+		// The user's actor reads, and does not wait behind the sessions. So a crowd that reconnects delays no placement.
+		if queued, begun := n.store.QueuedSessionReads()-parkedReadsMax, hanging.begun.Load()-before; queued != 0 || begun != 1 {
+			t.Errorf("ten sessions of one user have queued %d reads and begun %d, want 0 and 1", queued, begun)
 		}
 		close(hanging.until)
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"

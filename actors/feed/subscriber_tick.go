@@ -31,9 +31,6 @@ func (s *Subscriber) markUnsettled(sess *session) {
 	}
 }
 
-// Unsettled reports whether the next tick may have a session to visit.
-func (s *Subscriber) Unsettled() bool { return len(s.unsettled) > 0 }
-
 func (s *Subscriber) onTick(wallMs int64) {
 	if !s.ready && partition.Elapsed(wallMs, s.tableRequestedMs, feedTimeoutMs) {
 		s.tableRequestedMs = wallMs

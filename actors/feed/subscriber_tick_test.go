@@ -65,7 +65,7 @@ func TestSettledSessionsLeaveTheTicks(t *testing.T) {
 	f.toSubscriber(SessionClosed{Session: 3})
 	slow.stalled = false
 	f.toSubscriber(SubscriberTick{})
-	if f.toSubscriber(SubscriberTick{}); f.sub.Unsettled() {
+	if f.toSubscriber(SubscriberTick{}); len(f.sub.unsettled) > 0 {
 		t.Errorf("%d sessions are still unsettled", len(f.sub.unsettled))
 	}
 }
