@@ -4,7 +4,6 @@ import (
 	"crypto/tls"
 	"encoding/binary"
 	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,6 +33,7 @@ type conn struct {
 	out     sender
 	metrics *metrics
 	cfg     *Config
+	pinged  *pingedMessage
 
 	earlyPingAtMs atomic.Int64 // Unix time from which the next message carries a ping; 0 once a ping awaits its answer
 
@@ -76,21 +76,6 @@ func (c *conn) Send(m wire.Prepared) wire.WriteStatus {
 	case wire.WriteBusy:
 		c.metrics.slow.Inc()
 	case wire.WriteClosed:
-	}
-	return status
-}
-
-// sendWithPingLocked sends a message, and a ping in the same write if one is nearly due. That saves a write and the reader's timeout.
-func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
-	now, atMs := time.Now(), c.earlyPingAtMs.Load()
-	if atMs == 0 || now.UnixMilli() < atMs {
-		return c.sendLocked(m)
-	}
-	status := c.sendLocked(slices.Concat(m, pingFrame))
-	if status == wire.WriteDone || status == wire.WriteKept {
-		c.earlyPingAtMs.Store(0)
-		c.metrics.pings.Inc()
-		c.nc.SetReadDeadline(now.Add(min(c.cfg.PingAfter, c.cfg.DeadAfter-c.cfg.PingAfter)))
 	}
 	return status
 }

@@ -44,7 +44,7 @@ func newConn(t testing.TB, nc net.Conn) *conn {
 	t.Helper()
 	cfg := Config{SendBufferBytes: 4096, Linger: 500 * time.Millisecond}
 	m := newMetrics(&counters.Set{Registry: prometheus.NewRegistry()}, func() int { return 0 })
-	return &conn{nc: nc, in: nc, out: newSender(nc, &cfg), metrics: m, cfg: &cfg}
+	return &conn{nc: nc, in: nc, out: newSender(nc, &cfg), metrics: m, cfg: &cfg, pinged: new(pingedMessage)}
 }
 
 // message returns a prepared message whose n bytes of payload repeat its 4-byte number.
@@ -272,7 +272,7 @@ func TestNoSendOnClosedDescriptor(t *testing.T) {
 	base := newConn(t, &net.TCPConn{})
 	for round := range 300 {
 		w := &watchedSocket{}
-		c := &conn{nc: w, in: w, out: w, metrics: base.metrics, cfg: base.cfg}
+		c := &conn{nc: w, in: w, out: w, metrics: base.metrics, cfg: base.cfg, pinged: base.pinged}
 		m := message(1, 8)
 		var wg sync.WaitGroup
 		for _, use := range []func() wire.WriteStatus{func() wire.WriteStatus { return c.Send(m) }, func() wire.WriteStatus { return c.control(pingFrame) }, c.Flush} {

@@ -62,6 +62,7 @@ type Server struct {
 	legacyCfg *Config // for sessions of the 2017 API
 	deps      Deps
 	metrics   *metrics
+	pinged    pingedMessage
 
 	groupsUnsent atomic.Bool // a full socket has refused a message wire.Groups
 

@@ -115,7 +115,7 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	s := h.session.server
-	h.session.conn = conn{nc: nc, in: unwrap(nc), out: newSender(nc, &s.cfg), metrics: s.metrics, cfg: &s.cfg}
+	h.session.conn = conn{nc: nc, in: unwrap(nc), out: newSender(nc, &s.cfg), metrics: s.metrics, cfg: &s.cfg, pinged: &s.pinged}
 	half := (*readHalf)(&h.session.conn)
 	if brw.Reader.Buffered() == 0 { // otherwise gorilla rejects the client for sending data before the handshake
 		h.session.br = bufio.NewReaderSize(half, readBufferBytes)
