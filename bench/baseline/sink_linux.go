@@ -56,17 +56,26 @@ func RunSink(in *os.File, out io.Writer) error {
 	if s.epoll, err = unix.EpollCreate1(0); err != nil {
 		return fmt.Errorf("sink: epoll: %w", err)
 	}
-	if err := s.connectAll(); err != nil {
-		return errors.Join(err, json.NewEncoder(out).Encode(SinkStats{Error: err.Error()}))
-	}
-	if err := s.handle(sinkCommand{Do: "stats"}, out); err != nil {
-		return err
-	}
 	input := int32(in.Fd())
 	if err := unix.EpollCtl(s.epoll, unix.EPOLL_CTL_ADD, int(input), &unix.EpollEvent{Events: unix.EPOLLIN, Fd: input}); err != nil {
 		return fmt.Errorf("sink: watch its input: %w", err)
 	}
-	return s.loop(lines, input, out)
+	// A crowd may take longer to connect than a node waits for a pong, so the sink reads its first sockets while it opens the others.
+	ended := make(chan error, 2)
+	go func() { ended <- s.loop(lines, input, out) }()
+	go func() {
+		if err := s.connectAndReport(out); err != nil {
+			ended <- err
+		}
+	}()
+	return <-ended
+}
+
+func (s *sink) connectAndReport(out io.Writer) error {
+	if err := s.connectAll(); err != nil {
+		return errors.Join(err, json.NewEncoder(out).Encode(SinkStats{Error: err.Error()}))
+	}
+	return s.handle(sinkCommand{Do: "stats"}, out)
 }
 
 func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
