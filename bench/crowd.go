@@ -62,7 +62,8 @@ type crowdRun struct {
 	sinks          *baseline.Sinks // the crowd; nil while it is not connected
 	quiet, crowded *stormRun
 	memoryBefore   int64
-	received       traffic // by the crowd, within the measured time
+	ackAfterKill   time.Duration // p99 of the answers that came after an edge was killed
+	received       traffic       // by the crowd, within the measured time
 }
 
 // traffic is what sinks have received.

@@ -29,7 +29,7 @@ func pageBackoff(online int) time.Duration {
 func (r *crowdRun) killEdge(ctx context.Context) error {
 	warmup := r.Window / 5
 	var accepted [3]int64 // one window before the kill, at the kill, and one window later
-	_, err := r.storm(ctx, "edge killed", r.flags(warmup, 2*r.Window), func(ctx context.Context, s *load.Storm) error {
+	run, err := r.storm(ctx, "edge killed", r.flags(warmup, 2*r.Window), func(ctx context.Context, s *load.Storm) error {
 		count := func(window int) error {
 			err := measure.TimerWait(ctx, s.Start().Add(warmup+time.Duration(window)*r.Window))
 			accepted[window] = s.Accepted()
@@ -46,6 +46,8 @@ func (r *crowdRun) killEdge(ctx context.Context) error {
 		return err
 	}
 	r.server.frontends = r.server.frontends[:r.Edges-1]
+	r.ackAfterKill = run.curves.accepted.PercentileFrom(warmup+r.Window, 99)
+	r.total("ackAfterKillSeconds", "seconds to an acknowledgement after the kill, p99", r.ackAfterKill.Seconds())
 	r.atLeast("afterKillRatio", "accepted rate: after an edge is killed / before", quotient(accepted[2]-accepted[1], accepted[1]-accepted[0]), crowdAfterKillMin)
 	return nil
 }

@@ -9,14 +9,15 @@ import (
 
 // Limits of a crowd. Ratios compare figures of one run.
 const (
-	crowdAcceptedMin   = 0.99 // accepted / planned placements
-	crowdAckP50Max     = 5    // acknowledgement latency: crowd / no crowd
-	crowdAckP99Max     = 10
-	crowdScreenMax     = 4    // p99 from placement to screen / a raw round (one raw send to every session)
-	crowdDeliveryMax   = 1.25 // CPU time: delivery / raw send
-	crowdAfterKillMin  = 0.9  // accepted rate: after an edge is killed / before
-	crowdSessionKiBMax = 8
-	rushWaitMax        = 15 * time.Second // until the slowest visitor has the board
+	crowdAcceptedMin     = 0.99 // accepted / planned placements
+	crowdAckP50Max       = 0.06 // acknowledgement latency / a raw round (one raw send to every session)
+	crowdAckP99Max       = 0.23
+	crowdAckAfterKillMax = 2    // the same for the p99 after an edge is killed
+	crowdScreenMax       = 4    // p99 from placement to screen / a raw round
+	crowdDeliveryMax     = 1.25 // CPU time: delivery / raw send
+	crowdAfterKillMin    = 0.9  // accepted rate: after an edge is killed / before
+	crowdSessionKiBMax   = 8
+	rushWaitMax          = 15 * time.Second // until the slowest visitor has the board
 )
 
 // total records a figure without a limit. key is its name in the file of results.
@@ -31,7 +32,7 @@ func (r *crowdRun) atMost(key, name string, value, limit float64) {
 		return
 	}
 	r.report.Figures[key] = value
-	r.report.AddChecks(measure.AtMost(name, value, limit, "%.2f"))
+	r.report.AddChecks(measure.AtMost(name, value, limit, "%.3f"))
 }
 
 func (r *crowdRun) atLeast(key, name string, value, limit float64) {
@@ -48,7 +49,6 @@ func quotient[T ~int64 | ~float64](a, b T) float64 {
 }
 
 func (r *crowdRun) reportPlacements() {
-	quiet, crowded := r.quiet.latencies.Response.Summary(), r.crowded.latencies.Response.Summary()
 	sessionSeconds := float64(r.Sessions) * r.Duration.Seconds()
 	r.total("placementsPerSecond", "accepted placements/s", r.crowded.result.PerSecond)
 	r.total("secondsBetweenFrames", "seconds between deliveries to a session", quotient(sessionSeconds, float64(r.received.deliveries)))
@@ -57,8 +57,6 @@ func (r *crowdRun) reportPlacements() {
 	r.total("crowdCores", "cores used by all nodes, crowd", quotient(r.crowded.serverCPU, r.Duration))
 	r.report.AddChecks(measure.Schedule(r.crowded.latencies))
 	r.atLeast("acceptedRatio", "accepted / planned placements", r.crowded.result.PerSecond/r.Rate, crowdAcceptedMin)
-	r.atMost("ackP50Ratio", "acknowledgement p50: crowd / no crowd", quotient(crowded.P50, quiet.P50), crowdAckP50Max)
-	r.atMost("ackP99Ratio", "acknowledgement p99: crowd / no crowd", quotient(crowded.P99, quiet.P99), crowdAckP99Max)
 }
 
 // reportDeliveries attributes all CPU time that the crowd adds to its deliveries.
@@ -70,6 +68,12 @@ func (r *crowdRun) reportDeliveries(rawNs float64) {
 	r.total("deliveryAllInUs", "the same with all other work of the nodes, us", float64(r.crowded.serverCPU)/float64(r.received.deliveries)/1e3)
 	r.total("rawSendUs", "CPU time of a raw send, us", rawNs/1e3)
 	r.total("rawRoundSeconds", "seconds of a raw round over all sessions", roundNs/1e9)
+	acks := r.crowded.latencies.Response.Summary()
+	r.atMost("ackP50Rounds", "acknowledgement p50 / raw round", quotient(float64(acks.P50), roundNs), crowdAckP50Max)
+	r.atMost("ackP99Rounds", "acknowledgement p99 / raw round", quotient(float64(acks.P99), roundNs), crowdAckP99Max)
+	if r.Edges > 1 {
+		r.atMost("ackAfterKillRounds", "acknowledgement p99 after an edge is killed / raw round", quotient(float64(r.ackAfterKill), roundNs), crowdAckAfterKillMax)
+	}
 	r.atMost("screenRatio", "placement to screen p99 / raw round", quotient(float64(r.crowded.fanout.P99), roundNs), crowdScreenMax)
 	r.atMost("deliveryRatio", "CPU time: delivery / raw send", quotient(deliveryNs, rawNs), crowdDeliveryMax)
 }

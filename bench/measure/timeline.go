@@ -69,17 +69,36 @@ func (l *Timeline) Percentile(p float64) []Point {
 	defer l.mu.Unlock()
 	var points []Point
 	for i, s := range l.seconds {
-		if s == nil {
-			continue
-		}
-		rank, seen := int64(math.Ceil(float64(s.count)*p/100)), int64(0)
-		for bucket, n := range s.buckets {
-			if seen += int64(n); seen >= rank {
-				us := math.Exp2((float64(bucket) + 0.5) / timelineSteps)
-				points = append(points, Point{X: float64(i), Y: us / 1000})
-				break
-			}
+		if s != nil {
+			points = append(points, Point{X: float64(i), Y: s.percentileUs(p) / 1000})
 		}
 	}
 	return points
+}
+
+// PercentileFrom is that percentile of all durations from the second of a time on. It is 0 without events.
+func (l *Timeline) PercentileFrom(from time.Duration, p float64) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var sum timelineSecond
+	for _, s := range l.seconds[min(int(from/time.Second), len(l.seconds)):] {
+		if s == nil {
+			continue
+		}
+		sum.count += s.count
+		for bucket, n := range s.buckets {
+			sum.buckets[bucket] += n
+		}
+	}
+	return time.Duration(sum.percentileUs(p) * float64(time.Microsecond))
+}
+
+func (s *timelineSecond) percentileUs(p float64) float64 {
+	rank, seen := int64(math.Ceil(float64(s.count)*p/100)), int64(0)
+	for bucket, n := range s.buckets {
+		if seen += int64(n); n > 0 && seen >= rank {
+			return math.Exp2((float64(bucket) + 0.5) / timelineSteps)
+		}
+	}
+	return 0
 }
