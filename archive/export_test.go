@@ -280,3 +280,19 @@ func collect(t *testing.T, st history.Reader, s history.Span) []board.Placement 
 	}
 	return out
 }
+
+// TestShortFilmOfALargeBoard: a board that would get only a few frames is scaled down instead.
+func TestShortFilmOfALargeBoard(t *testing.T) {
+	for _, c := range []struct{ width, height, shrink int }{{3000, 2000, 1}, {3999, 3001, 4}, {10_000, 10_000, 10}} {
+		film := ShortFilm(board.Rect{Width: c.width, Height: c.height}, 1000, 9000, 1)
+		last := board.Point{X: (c.width - 1) / c.shrink, Y: (c.height - 1) / c.shrink}
+		dots := func(yield func(Dot, error) bool) {
+			_ = yield(Dot{2000, board.Point{X: last.X * c.shrink, Y: last.Y * c.shrink}, 5}, nil) && yield(Dot{3000, board.Point{X: 1}, 6}, nil)
+		}
+		var final *history.Picture
+		err := film.Frames(dots, func(_ int64, p *history.Picture, _ Changed) error { final = p; return nil })
+		if err != nil || final.Rect.Width != last.X+1 || final.Rect.Height != last.Y+1 || final.At(last) != 5 || final.At(board.Point{}) != 0 {
+			t.Errorf("%dx%d: a film of %v ends with the colours %d and %d (%v)", c.width, c.height, final.Rect, final.At(board.Point{}), final.At(last), err)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"image/gif"
 	"io"
 	"iter"
+	"math"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -46,6 +47,7 @@ type Film struct {
 	FromMs, ToMs int64
 	StepMs       int64
 	Scale        int // for a GIF: the side of a tile in pixels; 0 means 1
+	Shrink       int // the side of a pixel in tiles; 0 means 1. A pixel shows its first tile
 }
 
 // Bounds of a film that a serving node makes. placed export makes longer ones in a process of its own.
@@ -56,16 +58,20 @@ const (
 	shortFilmHold   = 30 // frames for which the finished picture stays before the film repeats
 	// shortFilmPixelsMax bounds the memory of all frames, at one byte per pixel. A larger board gets fewer frames.
 	shortFilmPixelsMax = 100_000_000
+	// shortFilmFramesMin is the fewest frames at full size. A board that would get fewer is scaled down until all frames fit.
+	shortFilmFramesMin = 10
 )
 
-// ShortFilm plans a film of about ten seconds, whose last frames show the board at lastMs. ok is false if the rectangle is too large.
-func ShortFilm(r board.Rect, firstMs, lastMs int64, scale int) (_ Film, ok bool) {
-	steps := int64(min(shortFilmFrames, shortFilmPixelsMax/(r.Width*r.Height*scale*scale)) - 1)
-	if steps < 1 {
-		return Film{}, false
+// ShortFilm plans a film of about ten seconds, whose last frames show the board at lastMs. A scale above 1 must leave room for two frames.
+func ShortFilm(r board.Rect, firstMs, lastMs int64, scale int) Film {
+	tiles := r.Width * r.Height
+	frames, shrink := min(shortFilmFrames, shortFilmPixelsMax/(tiles*scale*scale)), 1
+	if frames < shortFilmFramesMin && scale == 1 {
+		frames, shrink = shortFilmFrames, int(math.Ceil(math.Sqrt(float64(tiles)/(shortFilmPixelsMax/shortFilmFrames))))
 	}
+	steps := int64(frames - 1)
 	stepMs := (lastMs-firstMs)/steps + 1
-	return Film{Rect: r, FromMs: lastMs - steps*stepMs, ToMs: lastMs + shortFilmHold*stepMs, StepMs: stepMs, Scale: scale}, true
+	return Film{Rect: r, FromMs: lastMs - steps*stepMs, ToMs: lastMs + shortFilmHold*stepMs, StepMs: stepMs, Scale: scale, Shrink: shrink}
 }
 
 // Validate reports the first invalid field.
@@ -83,6 +89,12 @@ func (f *Film) Validate() error {
 
 func (f *Film) frames() int64 { return (f.ToMs-f.FromMs)/f.StepMs + 1 }
 
+// pixels returns the rectangle of the film's pictures. It begins at the film's first tile.
+func (f *Film) pixels() board.Rect {
+	n := max(f.Shrink, 1)
+	return board.Rect{X: f.Rect.X, Y: f.Rect.Y, Width: (f.Rect.Width + n - 1) / n, Height: (f.Rect.Height + n - 1) / n}
+}
+
 // Changed is the part of a picture that differs from the one before, in the picture's own coordinates.
 type Changed = image.Rectangle
 
@@ -92,8 +104,8 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *histo
 	if err := f.Validate(); err != nil {
 		return fmt.Errorf("archive: film: %w", err)
 	}
-	p := history.NewPicture(f.Rect)
-	nextMs, changed := f.FromMs, image.Rect(0, 0, f.Rect.Width, f.Rect.Height)
+	p, n := history.NewPicture(f.pixels()), max(f.Shrink, 1)
+	nextMs, changed := f.FromMs, image.Rect(0, 0, p.Rect.Width, p.Rect.Height)
 	for d, err := range dots {
 		if err != nil {
 			return err
@@ -108,9 +120,10 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *histo
 		if nextMs > f.ToMs {
 			return nil
 		}
-		if f.Rect.Contains(d.At) && p.At(d.At) != d.Colour {
-			p.Set(d.At, d.Colour)
-			x, y := d.At.X-f.Rect.X, d.At.Y-f.Rect.Y
+		x, y := (d.At.X-f.Rect.X)/n, (d.At.Y-f.Rect.Y)/n
+		shown := f.Rect.Contains(d.At) && d.At == board.Point{X: f.Rect.X + x*n, Y: f.Rect.Y + y*n}
+		if at := (board.Point{X: f.Rect.X + x, Y: f.Rect.Y + y}); shown && p.At(at) != d.Colour {
+			p.Set(at, d.Colour)
 			changed = changed.Union(image.Rect(x, y, x+1, y+1))
 		}
 	}
@@ -127,7 +140,7 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *histo
 // only what has changed. The error wraps ErrFilmLarge if the frames exceed FilmPixelsMax.
 func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board.PaletteEntry, delay int) error {
 	scale := max(f.Scale, 1)
-	g := gif.GIF{Config: image.Config{Width: f.Rect.Width * scale, Height: f.Rect.Height * scale, ColorModel: Palette(palette)}}
+	g := gif.GIF{Config: image.Config{Width: f.pixels().Width * scale, Height: f.pixels().Height * scale, ColorModel: Palette(palette)}}
 	pixels := 0
 	err := f.Frames(dots, func(_ int64, p *history.Picture, changed Changed) error {
 		if changed.Empty() {

@@ -66,8 +66,8 @@ func write(ctx context.Context, w io.Writer, st history.Reader, event history.Ev
 	}
 	logo, hasLogo := bytes.CutPrefix(logo, board.AttachmentLogo.Header())
 	side := max(settings.Width, settings.Height)
-	film, hasFilm := archive.ShortFilm(picture.Rect, sums.FirstMs, sums.LastMs, max(filmPixels/side, 1))
-	hasFilm = hasFilm && sums.Placements > 0
+	film := archive.ShortFilm(picture.Rect, sums.FirstMs, sums.LastMs, max(filmPixels/side, 1))
+	hasFilm := sums.Placements > 0
 
 	folder := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {

@@ -71,12 +71,9 @@ func (e exporter) film(ctx context.Context, w io.Writer, span history.Span, pale
 	if span.ToMs != 0 {
 		lastMs = min(lastMs, span.ToMs-1)
 	}
-	film, fits := archive.ShortFilm(span.Rect, firstMs, lastMs, scale)
-	switch {
-	case !fits:
-		return fmt.Errorf("%w: the board is too large for a film. Download the picture, or film a part with placed export --rect", board.ErrRefused)
-	case !ok || lastMs < firstMs:
+	if !ok || lastMs < firstMs {
 		return fmt.Errorf("%w: there is nothing to film. Try again when somebody has placed a tile", board.ErrRefused)
 	}
+	film := archive.ShortFilm(span.Rect, firstMs, lastMs, scale)
 	return film.WriteGIF(w, archive.Dots(ctx, e.store, span.Rect, lastMs+1, true), palette, archive.ShortFilmDelay)
 }
