@@ -1,9 +1,10 @@
 // The history view: seeking, playback, and returning to the live board. Run by page_test.go.
 
 import assert from "node:assert/strict";
+import { closePages, entry, lookAt, openWithRole, press, tab, waitVisible } from "./desk.mjs";
 import {
-  assertAccessible, assertNoOverlap, BLUE, check, DESKTOP, faults, followLink, goTo, open, PHONE, pixel, placeAs, shot, suite, text, until, WAIT,
-  waitIdle, waitLive, waitPixel, WHITE,
+  adminApi, assertAccessible, assertNoOverlap, BLUE, check, DESKTOP, faults, followLink, goTo, ignoreFaults, open, PHONE, pixel, placeAs, RED, settings, shot,
+  suite, text, until, WAIT, waitIdle, waitLive, waitPixel, WHITE,
 } from "./harness.mjs";
 import { fromMenu, pixelArt } from "./panels.mjs";
 
@@ -123,4 +124,52 @@ check("the past on a phone, by touch alone", async () => {
   await waitLive(page);
   await page.context().close();
   delete suite.pages.phone;
+});
+
+check("a large board has a past from near and far, a heat map, a film and an exact preview", async () => {
+  await settings({ width: 3000, height: 2000, cooldown_ms: 0 });
+  const page = (suite.pages.large = await openWithRole(DESKTOP, "Mo", "moderator"));
+  await press(page, "Hide the desk");
+  const picture = (await pixelArt(page, "b")).split(",")[1];
+  await adminApi("stamp", "POST", { picture, x: 2200, y: 1200, width: 100, dry_run: false });
+  await until(async () => (await adminApi("jobs", "GET"))[0].done);
+  for (const [x, y] of [[5, 5], [2250, 1250]]) await placeAs("troll", x, y, 5);
+
+  const spot = (await lookAt(page, 1500, 1000, 0.5))(2255, 1255);
+  await page.keyboard.press("h");
+  await until(async () => Number((await pixel(page, spot.x, spot.y)).split(",")[0]) > 100, "the troll's tile glows");
+  await shot(page, "desktop-large-heat");
+  await page.keyboard.press("h");
+
+  await openPast(page);
+  await waitPixel(page, spot.x + 10, spot.y + 10, BLUE);
+  await shot(page, "desktop-large-past-far");
+  await lookAt(page, 2250, 1250, 24);
+  await waitPixel(page, MIDDLE.x, MIDDLE.y, RED);
+  await shot(page, "desktop-large-past-near");
+  await page.press("#history-at", "Home"); // the board was smaller then
+  await shown(page, 0);
+  await page.click("#history-live");
+
+  await lookAt(page, 1500, 1000, 0.5);
+  await fromMenu(page, "#share-open");
+  await page.check("#share-film");
+  await page.waitForSelector("#share-image", WAIT);
+  await shot(page, "desktop-large-film");
+  await page.keyboard.press("Escape");
+
+  await adminApi("rollback", "POST", { user: "troll", since_ms: 1, dry_run: false });
+  await until(async () => (await adminApi("jobs", "GET"))[0].done);
+  await page.click("#desk-open");
+  await tab(page, "log");
+  await press(page, "Undo", entry(page, "troll"));
+  await waitVisible(page, "2 tiles will change");
+  await shot(page, "desktop-large-preview-far");
+  const toScreen = await lookAt(page, 2250, 1250, 24);
+  const previewed = (x, y) => page.$eval(".desk-overlay", (c, p) => c.getContext("2d").getImageData(p.x, p.y, 1, 1).data.slice(0, 3).join(), toScreen(x, y));
+  await until(async () => (await previewed(2251, 1251)) === BLUE, "the close-up shows single tiles");
+  assert.equal(await previewed(2250, 1250), RED);
+  await shot(page, "desktop-large-preview-near");
+  await closePages("large");
+  ignoreFaults(/422|503|400/); // an area beyond the earlier board, a busy node, and a last stop in the future
 });

@@ -48,7 +48,7 @@ test("the page works with a base path and a JWT on a 10,000x10,000 board", async
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
   await until(async () => (await pixel(page, 600, 330)) === "229,0,0"); // the tile's chunk may still be loading
   await page.click("#menu-open");
-  assert.ok(await page.locator("#history-open").isHidden(), "a huge board has no history view");
+  assert.ok(await page.locator("#history-open").isVisible(), "a huge board has a history view");
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "setup-large.png") });
   await context.close();
 });

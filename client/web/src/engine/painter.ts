@@ -22,6 +22,8 @@ import type { Chunks, Drawing } from "./worker-messages.ts";
 
 /** Darkens the board under the heat map, which would otherwise look like more tiles. */
 const HEAT_SHADE = "rgba(10,14,30,.78)";
+/** The node's heat map begins with dark red. Adding it this many times gives the bright colours of the page's own. */
+const FAR_HEAT_PASSES = 4;
 
 /** A board with its cached pages. */
 class CachedBoard<T extends BoardView = BoardView> {
@@ -53,6 +55,7 @@ export class Painter {
   readonly #live: CachedBoard;
   #loaded = false; // the live board has arrived
   #snapshot: CachedBoard<Mirror> | null = null; // a past or saved board, drawn instead of the live one
+  #shrink = 1; // of the board on screen; see BoardView
   readonly #template = new TemplateLayer();
   readonly #protected = new ProtectedLayer();
   /** Where people paint. */
@@ -93,6 +96,7 @@ export class Painter {
         this.#snapshot?.pages.clear();
         this.#snapshot = d.live ? null : new CachedBoard(new Mirror());
         this.#snapshot?.pages.setColours(this.#scene.colours);
+        this.#shrink = d.shrink ?? 1;
         this.#invalidate();
     }
   }
@@ -149,7 +153,7 @@ export class Painter {
 
   #updateScene(change: Partial<Scene>): void {
     const { colours, device, heat, templates, viewport, board } = change;
-    if (change.overview !== undefined) this.#scene.overview?.close(); // frees megabytes without waiting for garbage collection
+    for (const name of ["overview", "farHeat"] as const) if (name in change) this.#scene[name]?.close(); // frees megabytes without waiting for garbage collection
     Object.assign(this.#scene, change);
     if (viewport !== undefined) this.#scene.viewport = Viewport.of(viewport);
     if (colours !== undefined) for (const p of [this.#live, this.#snapshot]) p?.pages.setColours(colours);
@@ -190,21 +194,27 @@ export class Painter {
   }
 
   #draw(nowMs: number): void {
-    const { board, grid, symbols, theme, viewport, colours, rings } = this.#scene;
+    const { board, grid, symbols, theme, viewport, colours, rings, farHeat } = this.#scene;
     const ctx = this.#ctx;
     ctx.fillStyle = theme.backdrop;
     ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
     if (board === null) return;
-    this.#view = this.#chunksInView(board);
+    const n = this.#shrink;
+    const { x, y, zoom } = viewport.view;
+    const pagesViewport = Viewport.of({ ...viewport, view: { x: x / n, y: y / n, zoom: zoom * n } });
+    const pagesSize = { width: board.width / n, height: board.height / n };
+    this.#view = chunksInView(pagesViewport, pagesSize);
     const shown = this.#snapshot ?? this.#live;
-    this.#drawBackground(board, shown.board);
-    const reduction = reductionFor(viewport.view.zoom * viewport.ratio);
+    const covered = this.#ready && sameRect(intersect(this.#view, shown.board.scope), this.#view);
+    this.#drawBackground(board, !covered && this.#snapshot === null);
+    const reduction = reductionFor(zoom * n * viewport.ratio);
     if (!this.#ready) return shown.pages.prepare(this.#view, reduction);
-    if (this.#drawPages(board, shown.pages, reduction, nowMs)) this.#requestFrame();
-    if (this.#hasHeat) this.#drawHeat(board);
+    if (this.#drawPages(pagesViewport, pagesSize, shown.pages, reduction, nowMs)) this.#requestFrame();
+    if (farHeat !== null && !covered) this.#drawHeat(board, farHeat, FAR_HEAT_PASSES);
+    else if (this.#hasHeat) this.#drawHeat(board, this.#heatCanvas, 1);
     this.#template.draw(ctx, this.#scene, shown.board);
-    if (symbols) drawSymbols(ctx, viewport, board, shown.board, colours.light);
-    if (grid && viewport.view.zoom >= ZOOM_AIM) drawGrid(ctx, viewport, board);
+    if (symbols && n === 1) drawSymbols(ctx, viewport, board, shown.board, colours.light);
+    if (grid && zoom >= ZOOM_AIM) drawGrid(ctx, viewport, board);
     this.#protected.draw(ctx, this.#scene);
     drawRings(ctx, viewport, board, rings);
     if (this.#snapshot === null) this.#drawJustPlaced();
@@ -227,17 +237,8 @@ export class Painter {
     else if (rippling || flashes.length > 0) this.#cancelFade = browserClock.after(FLASH_STEP_MS, () => this.#requestFrame());
   }
 
-  #chunksInView({ width, height }: Size): ChunkRect {
-    const { viewport } = this.#scene;
-    const from = viewport.toBoard(0, 0);
-    const to = viewport.toBoard(viewport.width, viewport.height);
-    const first = (v: number) => Math.max(0, Math.floor(v / CHUNK_SIZE));
-    const count = (a: number, b: number, side: number) => Math.max(0, Math.ceil(Math.min(b, side) / CHUNK_SIZE) - first(a));
-    return { col: first(from.x), row: first(from.y), cols: count(from.x, to.x, width), rows: count(from.y, to.y, height) };
-  }
-
-  /** Draws the board's border and background, and the overview if loaded tiles do not cover the view. */
-  #drawBackground({ width, height }: Size, board: BoardView): void {
+  /** Draws the board's border and background, and maybe the overview. */
+  #drawBackground({ width, height }: Size, withOverview: boolean): void {
     const { viewport, theme, overview } = this.#scene;
     const ctx = this.#ctx;
     const [x0, y0, x1, y1] = [viewport.deviceX(0), viewport.deviceY(0), viewport.deviceX(width), viewport.deviceY(height)];
@@ -246,14 +247,13 @@ export class Painter {
     ctx.fillRect(x0 - edge, y0 - edge, x1 - x0 + 2 * edge, y1 - y0 + 2 * edge);
     ctx.fillStyle = theme.unknown;
     ctx.fillRect(x0, y0, x1 - x0, y1 - y0);
-    if (overview === null || (this.#ready && sameRect(intersect(this.#view, board.scope), this.#view))) return;
+    if (overview === null || !withOverview) return;
     ctx.imageSmoothingEnabled = true;
     ctx.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
   }
 
   /** Draws the visible pages. Returns true if painting is unfinished and needs another frame. */
-  #drawPages(board: Size, pages: Pages, reduction: Reduction, nowMs: number): boolean {
-    const { viewport } = this.#scene;
+  #drawPages(viewport: Viewport, board: Size, pages: Pages, reduction: Reduction, nowMs: number): boolean {
     const ctx = this.#ctx;
     const deviceZoom = viewport.view.zoom * viewport.ratio;
     ctx.imageSmoothingEnabled = deviceZoom < 1;
@@ -278,15 +278,27 @@ export class Painter {
     return more;
   }
 
-  #drawHeat(board: Size): void {
+  #drawHeat(board: Size, picture: AnyCanvas | ImageBitmap, passes: number): void {
     const { viewport } = this.#scene;
     const [x0, y0] = [viewport.deviceX(0), viewport.deviceY(0)];
     this.#ctx.globalAlpha = Math.min(1, ZOOM_AIM / viewport.view.zoom); // close up, players need to see the tiles
     this.#ctx.fillStyle = HEAT_SHADE;
     this.#ctx.fillRect(x0, y0, viewport.deviceX(board.width) - x0, viewport.deviceY(board.height) - y0);
-    const { width, height } = this.#heatCanvas;
+    const { width, height } = picture;
     this.#ctx.imageSmoothingEnabled = true;
-    this.#ctx.drawImage(this.#heatCanvas, x0, y0, viewport.deviceX(width * HEAT_CELL) - x0, viewport.deviceY(height * HEAT_CELL) - y0);
+    for (let pass = 0; pass < passes; pass++) {
+      this.#ctx.drawImage(picture, x0, y0, viewport.deviceX(width * HEAT_CELL) - x0, viewport.deviceY(height * HEAT_CELL) - y0);
+      this.#ctx.globalCompositeOperation = "lighter";
+    }
+    this.#ctx.globalCompositeOperation = "source-over";
     this.#ctx.globalAlpha = 1;
   }
+}
+
+function chunksInView(viewport: Viewport, { width, height }: Size): ChunkRect {
+  const from = viewport.toBoard(0, 0);
+  const to = viewport.toBoard(viewport.width, viewport.height);
+  const first = (v: number) => Math.max(0, Math.floor(v / CHUNK_SIZE));
+  const count = (a: number, b: number, side: number) => Math.max(0, Math.ceil(Math.min(b, side) / CHUNK_SIZE) - first(a));
+  return { col: first(from.x), row: first(from.y), cols: count(from.x, to.x, width), rows: count(from.y, to.y, height) };
 }

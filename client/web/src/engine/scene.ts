@@ -46,6 +46,7 @@ export interface Scene {
   theme: Theme;
   overview: ImageBitmap | null; // a scaled-down board, shown where tiles are not loaded
   heat: boolean; // show the heat map
+  farHeat: ImageBitmap | null; // the node's heat map of a large board, one pixel per HEAT_CELL, shown where tiles are not loaded
   templates: readonly ImageData[]; // one pixel per tile; the last is on top
   overlay: Overlay | null;
   map: Size | null; // the minimap's size in device pixels; null while it is hidden
@@ -67,7 +68,7 @@ export interface Scene {
 export function emptyScene(): Scene {
   return {
     viewport: new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], originals: [], light: [] },
-    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, overview: null, heat: false, templates: [], overlay: null, map: null, rings: [],
+    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, overview: null, heat: false, farHeat: null, templates: [], overlay: null, map: null, rings: [],
     protectedAreas: [], painting: false,
     grid: true, symbols: false, pending: [], queue: [], hover: null, cursor: null, selected: null, aim: null,
     placed: null, reducedMotion: false,

@@ -31,7 +31,7 @@ export type Drawing =
   /** The fields of the scene that changed. */
   | { readonly kind: "scene"; readonly change: Partial<Scene> }
   /** Switches between the live board and a snapshot. */
-  | { readonly kind: "source"; readonly live: boolean }
+  | { readonly kind: "source"; readonly live: boolean; readonly shrink?: number | undefined }
   /** Chunks of the snapshot. */
   | Chunks;
 

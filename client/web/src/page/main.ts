@@ -6,7 +6,7 @@ import { startEngine } from "../engine/start-engine.ts";
 import type { EngineEvent } from "../engine/worker-messages.ts";
 import type { Point } from "../protocol/grid.ts";
 import { Code, type Refusal } from "../protocol/refusals.ts";
-import { sentWhole, type Settings } from "../protocol/settings.ts";
+import type { Settings } from "../protocol/settings.ts";
 import { Account } from "./account.ts";
 import { ArmedTile } from "./armed-tile.ts";
 import { fetchConfig, setCompleteHistories } from "./base/api.ts";
@@ -258,7 +258,6 @@ class Page {
   }
 
   #onSettings(s: Settings): void {
-    if (!sentWhole(s)) this.#history.close(); // the node serves no past of such a large board
     this.#applySettings(s);
     this.#results.setSettings(s);
     this.#showUser();
@@ -348,6 +347,7 @@ class Page {
     this.#ui.setCoords(this.#placing.cursor ?? hover ?? this.#placing.selected ?? (this.#stage.closeEnough ? middle : null), zoom);
     this.#templates.update();
     this.#address.moved();
+    this.#history.moved();
     this.#nextStep.moved();
   }
 

@@ -2,12 +2,12 @@
 
 import { ZOOM_CLOSE } from "../engine/camera.ts";
 import { browserClock } from "../engine/clock.ts";
+import { HEAT_CELL } from "../engine/heat.ts";
 import { url } from "../engine/http.ts";
 import type { Point } from "../protocol/grid.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
-import { fetchOverview } from "./base/api.ts";
+import { fetchPicture } from "./base/api.ts";
 import { copyLink } from "./base/copy.ts";
-import { element } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
 import { savePrefs, type Prefs } from "./base/prefs.ts";
@@ -49,12 +49,8 @@ export class MenuActions {
   readonly #prefs: Prefs;
   readonly #events: MenuEvents;
   readonly #minimap: Minimap;
-  readonly #overview = new Overview({
-    fetch: fetchOverview,
-    after: (ms, fn) => browserClock.after(ms, fn),
-    wanted: () => !document.hidden,
-    show: (picture) => this.#showOverview(picture),
-  });
+  readonly #overview = this.#poll("overview", "overview.png", () => true);
+  readonly #farHeat = this.#poll("farHeat", `heat.png?minutes=1&shrink=${HEAT_CELL}`, () => !this.#stage.closeEnough);
   #snapshotShown = false; // a past or saved board is shown
   #settings: Settings | null = null;
 
@@ -96,7 +92,7 @@ export class MenuActions {
     this.#settings = s;
     if (first && this.#stream) this.#use("stream", (f) => f.startStream(this.#parts));
     this.#overview.setEnabled(!sentWhole(s));
-    element("history-open", HTMLButtonElement).hidden = !sentWhole(s);
+    this.#applyHeat();
   }
 
   /** Call this when the stage switches between a snapshot and the live board. */
@@ -109,12 +105,20 @@ export class MenuActions {
     loadFeature(name).then(start, () => this.#ui.toast(t("error.unreachable")));
   }
 
-  #showOverview(picture: ImageBitmap | null): void {
-    const { renderer } = this.#stage;
-    const before = renderer.scene.overview;
-    renderer.scene.overview = picture;
-    renderer.draw(); // the painter must release the old image before it is closed
-    before?.close();
+  /** Returns what keeps a picture of the scene current, while the page is visible. */
+  #poll(name: "overview" | "farHeat", path: string, wanted: () => boolean): Overview {
+    return new Overview({
+      fetch: () => fetchPicture(path),
+      after: (ms, fn) => browserClock.after(ms, fn),
+      wanted: () => !document.hidden && wanted(),
+      show: (picture) => {
+        const { renderer } = this.#stage;
+        const before = renderer.scene[name];
+        renderer.scene[name] = picture;
+        renderer.draw(); // the painter must release the old image before it is closed
+        before?.close();
+      },
+    });
   }
 
   /** Called once per frame. */
@@ -139,7 +143,7 @@ export class MenuActions {
   async #save(): Promise<void> {
     const s = this.#settings;
     if (s === null) return;
-    if (!sentWhole(s)) return download(url("overview.png").href, "board.png");
+    if (!sentWhole(s) && !this.#snapshotShown) return download(url("board.png").href, "board.png");
     try {
       const { board, settings, scene } = this.#stage.renderer;
       await saveBoard(board, settings ?? s, scene.colours.words, `board-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.png`);
@@ -172,12 +176,18 @@ export class MenuActions {
     this.#apply();
   }
 
+  #applyHeat(): void {
+    const on = this.#prefs.heat && !this.#snapshotShown;
+    this.#stage.renderer.scene.heat = on;
+    this.#farHeat.setEnabled(on && this.#settings !== null && !sentWhole(this.#settings));
+  }
+
   #apply(): void {
     const p = this.#prefs;
     savePrefs(p);
     this.readyAlert.sound = p.sound;
     this.readyAlert.notify = p.notify;
-    this.#stage.renderer.scene.heat = p.heat && !this.#snapshotShown;
+    this.#applyHeat();
     this.#stage.renderer.scene.grid = p.grid && !this.#stream;
     this.#stage.renderer.scene.symbols = p.symbols;
     this.#stage.renderer.setMode(p.colours);

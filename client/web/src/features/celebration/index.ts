@@ -2,7 +2,7 @@
 
 import { addTexts, h, t } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
-import { sentWhole, type Area } from "../../protocol/settings.ts";
+import type { Area } from "../../protocol/settings.ts";
 import { confetti } from "./confetti.ts";
 import texts from "./texts.json";
 
@@ -20,7 +20,7 @@ export function celebrate(page: PageParts, name: string, area: Area): void {
   const news = t("celebration.finished", { name });
   const banner: HTMLElement = h("section", { id: "celebration", class: "banner", "aria-label": news },
     h("strong", {}, news),
-    h("button", { type: "button", id: "celebration-film", class: "primary", hidden: !sentWhole(settings), click: () => void film() }, t("celebration.film")),
+    h("button", { type: "button", id: "celebration-film", class: "primary", click: () => void film() }, t("celebration.film")),
     h("button", { type: "button", id: "celebration-close", class: "close", "aria-label": t("tile.close"), click: close }, "×"));
   document.getElementById("celebration")?.remove();
   document.querySelector(".banners")!.append(banner);

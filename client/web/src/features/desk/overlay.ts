@@ -11,12 +11,19 @@ const FRAME_FRACTION = 0.6;
 const HANDLE_RADIUS_PX = 9;
 const LINE_COLOUR = "#2458d6";
 
+/** An image that covers an area of the live board. */
+export interface Picture {
+  readonly rect: Rect;
+  readonly image: CanvasImageSource;
+  /** A part in more detail, if the image is scaled down. */
+  closeUp?: Picture | undefined;
+}
+
 export interface Marks {
   /** It is outlined, and the rest of the board is dimmed. */
   area?: Rect | undefined;
   handles?: boolean;
-  /** It covers the live board, one pixel a tile. */
-  picture?: { readonly rect: Rect; readonly image: CanvasImageSource } | undefined;
+  picture?: Picture | undefined;
 }
 
 export class Overlay {
@@ -59,7 +66,7 @@ export class Overlay {
       return [left, top, sight.deviceX(r.x + r.width) - left, sight.deviceY(r.y + r.height) - top] as const;
     };
     ctx.imageSmoothingEnabled = false;
-    if (picture) ctx.drawImage(picture.image, ...box(picture.rect));
+    for (const p of [picture, picture?.closeUp]) if (p) ctx.drawImage(p.image, ...box(p.rect));
     if (!area) return;
     ctx.rect(0, 0, width, height);
     ctx.rect(...box(area));

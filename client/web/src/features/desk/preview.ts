@@ -3,22 +3,35 @@
 import { h, Refused, setText, t } from "../../app.js";
 import { characterOf } from "../../page/board/keys.ts";
 import type { Rect } from "../../protocol/api.gen.ts";
+import { followCloseUp } from "./close-up.ts";
 import type { Desk } from "./desk.ts";
-import type { Marks } from "./overlay.ts";
+import type { Marks, Picture } from "./overlay.ts";
 import { delay, messageOf } from "./server.ts";
-import { hint, question, stack, type Child } from "./widgets.ts";
+import { question, stack, type Child } from "./widgets.ts";
 
 const POLL_MS = 400;
 /** After this many polls, the desk stops waiting for an action and refers to the log. */
 const POLLS_MAX = 750;
 
-/** The result of a dry run. */
-export interface Plan {
-  readonly area: Rect;
-  /** How many tiles would change. png shows the result within picture. */
+/** What the server answers to any dry run. */
+interface Result {
+  /** How many tiles would change. png shows the result within picture. With shrink, it is scaled down. */
   readonly tiles: number;
   readonly picture: Rect;
   readonly png?: string;
+  readonly shrink?: number;
+}
+
+/** Sends a dry run. Its result can repeat it, for a picture of the area and scale that a query sets. */
+export async function dryRun<T extends Result>(desk: Desk, path: string, request: object): Promise<T & Pick<Plan, "repeat">> {
+  const send = (query: string) => desk.server.send<T>("POST", path + query, { ...request, dry_run: true }, false);
+  return { ...(await send("")), repeat: (query) => send(`?${query}`) };
+}
+
+/** The result of a dry run, with what the step needs. */
+export interface Plan extends Result {
+  repeat(query: string): Promise<Result>;
+  readonly area: Rect;
   readonly summary: readonly Child[];
   /** Does it. A plan without run would change nothing. */
   readonly run: (() => Promise<void>) | null;
@@ -44,12 +57,18 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const result = stack();
   const listening = new AbortController();
   const pictureSwitch = beforeAfter(desk, marks, listening.signal);
+  let stopCloseUp = () => {};
+  listening.signal.addEventListener("abort", () => stopCloseUp());
   const show = (image: ImageBitmap | undefined) => {
     const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(plan.area); // otherwise the camera stays where the moderator has moved it
     marks.area = plan.area;
-    result.replaceChildren(h("div", {}, ...plan.summary), image ? pictureSwitch.element : plan.tiles > 0 ? hint(t("desk.noPreview")) : "");
-    pictureSwitch.set(image && { rect: plan.picture, image });
-    if (isNewArea) desk.overlay.frame((image && changedRect(desk, plan.picture, image)) ?? plan.area);
+    result.replaceChildren(h("div", {}, ...plan.summary), image ? pictureSwitch.element : "");
+    const { picture: rect, shrink, repeat } = plan;
+    const picture = image && { rect, image };
+    pictureSwitch.set(picture);
+    stopCloseUp();
+    if (picture && shrink) stopCloseUp = followCloseUp(desk, picture, shrink, (query) => repeat(query).then(pictureOf));
+    if (isNewArea) desk.overlay.frame((image && (shrink ? rect : changedRect(desk, rect, image))) ?? plan.area);
     submit.disabled = plan.run === null;
   };
   let requests = 0;
@@ -88,8 +107,13 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   show(firstImage);
 }
 
-async function decode({ png, tiles }: Plan): Promise<ImageBitmap | undefined> {
+async function decode({ png, tiles }: Result): Promise<ImageBitmap | undefined> {
   return png && tiles > 0 ? createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))])) : undefined;
+}
+
+async function pictureOf(result: Result): Promise<Picture | undefined> {
+  const image = await decode(result);
+  return image && { rect: result.picture, image };
 }
 
 /** Polls an action until it has ended, and then updates what shows its effect. The server finishes it even if this page goes away. */

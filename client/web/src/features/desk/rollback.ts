@@ -4,7 +4,7 @@ import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
 import type { Desk } from "./desk.ts";
-import { finish, openPreview, type Plan } from "./preview.ts";
+import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
 import { isWholeBoard, scopeText, type Scope } from "./scope.ts";
 import { messageOf } from "./server.ts";
 import { check, duration, hint, nameList, names, warning, type Child } from "./widgets.ts";
@@ -105,7 +105,6 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
 type Request = Scope & { readonly users: readonly string[] };
 type Sanctions = Pick<RemovalRequest, "ban_until_ms" | "reason" | "close_network">;
 
-const dryRun = <T>(desk: Desk, path: string, request: object) => desk.server.send<T>("POST", path, { ...request, dry_run: true }, false);
 const isEmpty = ({ tiles, hidden }: RollbackPlan | RemovalPlan) => tiles === 0 && !hidden;
 
 async function planJob(desk: Desk, request: Request): Promise<Plan> {

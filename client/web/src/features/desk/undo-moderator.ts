@@ -3,7 +3,7 @@
 import { h, t, userWords } from "../../app.js";
 import type { DeskOverview, ModeratorUndo } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
-import { finish, openPreview, type Plan } from "./preview.ts";
+import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
 import { changesText } from "./rollback.ts";
 import { DEFAULT_PERIOD_MS, periodSelect, sinceOf, wholeBoard } from "./scope.ts";
 import { codeOf } from "./server.ts";
@@ -31,7 +31,7 @@ export function confirmUndoModerator(desk: Desk, user: string, atMs = desk.nowMs
   const demote = h("input", { type: "checkbox" });
   const plan = async (): Promise<Plan> => {
     const request = { user, since_ms: sinceOf(nowMs, period) };
-    const plan = await desk.server.send<ModeratorUndo>("POST", "moderators/undo", { ...request, dry_run: true }, false);
+    const plan = await dryRun<ModeratorUndo>(desk, "moderators/undo", request);
     const run = async () => {
       if (demote.checked) await removeRole(desk, user); // first, so that they add nothing meanwhile
       const reversed = await desk.server.send<ModeratorUndo>("POST", "moderators/undo", { ...request, dry_run: false });

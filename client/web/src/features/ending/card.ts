@@ -1,14 +1,14 @@
 // Draws the card that a player shares: their name, their rank, and a map on which their standing tiles shine.
 
 import { h, numberText, t, userWords } from "../../app.js";
+import type { Scene } from "../../engine/scene.ts";
 import { css } from "../../page/base/colours.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
-import { sentWhole } from "../../protocol/settings.ts";
 import { Loader } from "../my-tiles/loader.ts";
 import { extentOf } from "../my-tiles/map.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
-import { boardAddress, imageOf, pngOf, retrying } from "../share/media.ts";
+import { boardAddress, drawSpot, pngOf, retrying } from "../share/media.ts";
 import { spotAround } from "../share/spot.ts";
 
 /** In pixels. Social networks show a picture of 4:5 without cropping it. */
@@ -28,7 +28,7 @@ interface Work {
 }
 
 /** Returns the card as a PNG, and passes its numbers to describe, for screen readers. An error carries a message for the player. */
-export async function makeCard(session: RemoteSession, signal: AbortSignal, describe: (text: string) => void): Promise<Blob> {
+export async function makeCard(session: RemoteSession, scene: Scene, signal: AbortSignal, describe: (text: string) => void): Promise<Blob> {
   const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, signal));
   describe(work.figures.map(([value, label]) => `${label}: ${value}`).join(". "));
   const { title, palette } = session.settings!;
@@ -48,7 +48,7 @@ export async function makeCard(session: RemoteSession, signal: AbortSignal, desc
   });
   write(title || "placed", WIDTH / 2, 105, 44, SOFT);
   write(userWords(session.user), WIDTH / 2, 200, 84, INK);
-  drawMap(ctx, session, work.standing);
+  drawMap(ctx, session, scene, work.standing);
   const column = MAP.width / work.figures.length;
   work.figures.forEach(([value, label], i) => {
     const x = MARGIN + (i + 0.5) * column;
@@ -84,7 +84,7 @@ async function workFromHistory(session: RemoteSession, signal: AbortSignal): Pro
 }
 
 /** Draws the part of the board around the tiles, dimmed, and the tiles on it. Without tiles, it draws the whole board. */
-function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, tiles: readonly Point[]): void {
+function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: Scene, tiles: readonly Point[]): void {
   const settings = session.settings!;
   const palette = settings.palette.map((e) => e.rgb);
   const extent = extentOf(tiles.length > 0 ? tiles : [{ x: 0, y: 0 }, { x: settings.width, y: settings.height }]);
@@ -92,7 +92,7 @@ function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, tiles: r
   const scale = Math.min(MAP.width / spot.width, MAP.height / spot.height);
   const size = { width: Math.ceil(spot.width * scale), height: Math.ceil(spot.height * scale) };
   const [left, top] = [MAP.x + ((MAP.width - size.width) >> 1), MAP.y + ((MAP.height - size.height) >> 1)];
-  if (sentWhole(settings)) ctx.putImageData(imageOf(session.board, spot, size, palette), left, top);
+  drawSpot(ctx, session.board, scene, spot, { x: left, y: top, ...size }, palette);
   ctx.fillStyle = `${NIGHT}${tiles.length > 0 ? "c4" : "00"}`;
   ctx.fillRect(left, top, size.width, size.height);
   Object.assign(ctx, { strokeStyle: SOFT, lineWidth: 4 }).strokeRect(left, top, size.width, size.height);

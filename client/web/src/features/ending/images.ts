@@ -20,21 +20,21 @@ const fetched = (address: URL): Maker => async (signal) => (await retrying(() =>
 export function makersOf(page: PageParts, archived: number, pace: Pace, describeCard: (text: string) => void): Map<Kind, Maker> {
   if (archived > 0) return archivedMakers(archived);
   const { session } = page;
+  const { scene } = page.stage.renderer;
   const spot = () => ({ x: 0, y: 0, width: session.settings!.width, height: session.settings!.height });
   const palette = () => session.settings!.palette.map((e) => e.rgb);
   const picture: Maker = async () => {
     const { title, logoId } = session.settings!;
-    return makePicture(session.board, spot(), palette(), { logo: await loadLogo(logoId), lines: [[title, boardAddress()].filter(Boolean).join(" · ")] });
+    return makePicture(session.board, scene, spot(), palette(), { logo: await loadLogo(logoId), lines: [[title, boardAddress()].filter(Boolean).join(" · ")] });
   };
   const paced = (make: Maker): Maker => async (signal, progress) => {
     await pause(pace.costlyWaitMs(performance.now()));
     signal.throwIfAborted();
     return make(signal, progress);
   };
-  const whole = sentWhole(session.settings!);
-  const makers = new Map<Kind, Maker>([["picture", whole ? picture : fetched(url("overview.png"))]]);
-  if (whole) makers.set("film", paced((signal, progress) => makeFilm(session, spot(), palette(), signal, progress)));
-  if (session.user !== "") makers.set("card", paced((signal) => makeCard(session, signal, describeCard)));
+  const makers = new Map<Kind, Maker>([["picture", sentWhole(session.settings!) ? picture : fetched(url("overview.png"))]]);
+  makers.set("film", paced((signal, progress) => makeFilm(session, spot(), palette(), signal, progress)));
+  if (session.user !== "") makers.set("card", paced((signal) => makeCard(session, scene, signal, describeCard)));
   return makers;
 }
 

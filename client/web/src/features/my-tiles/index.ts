@@ -4,7 +4,6 @@ import { addTexts, agoWords, element, h, Refused, t } from "../../app.js";
 import type { MyTilesHost, TemplateProgress } from "../../page/features.ts";
 import type { Scores } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
-import { sentWhole } from "../../protocol/settings.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
 import { Loader } from "./loader.ts";
 import { drawMap, extentOf } from "./map.ts";
@@ -179,7 +178,7 @@ export class MyTiles {
   #actions(): HTMLElement[] {
     const button = (id: string, text: string, click: () => void) => h("button", { type: "button", id, class: "link", disabled: this.#loading, click }, text);
     const actions = [];
-    if (this.#tiles.length > 0 && sentWhole(this.#host.session.settings!)) actions.push(button("mine-replay", t("mine.replay"), () => this.#replay()));
+    if (this.#tiles.length > 0) actions.push(button("mine-replay", t("mine.replay"), () => this.#replay()));
     if (this.#view === "welcome") actions.push(button("mine-list", t("menu.mine"), () => this.#showList()));
     else if (this.#error !== "") actions.push(button("mine-more", t("status.retry"), () => void this.#load()));
     else if (this.#loader?.hasMore) actions.push(button("mine-more", t("trail.more"), () => void this.#load()));

@@ -3,7 +3,7 @@
 import { copyLink, h, openSheet, t } from "../../app.js";
 import { linkTo } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
-import { sentWhole } from "../../protocol/settings.ts";
+import { boardChunks } from "../../protocol/grid.ts";
 import { loadLogo } from "../about/attachments.ts";
 import { choices } from "./choices.ts";
 import { boardAddress, makeFilm, makePicture } from "./media.ts";
@@ -16,7 +16,9 @@ type Kind = "picture" | "film";
 export function openShare(page: PageParts, filmOf?: Spot): void {
   const { session, stage: { camera, renderer }, ui } = page;
   if (!session.hasBoard) return ui.toast(t("refusal.early"));
-  const spot = filmOf ?? spotInView(camera.sight, renderer.settings!, renderer.board.scope);
+  const size = renderer.settings!;
+  const followed = (renderer.board.shrink ?? 1) === 1 ? spotInView(camera.sight, size, renderer.board.scope) : null;
+  const spot = filmOf ?? followed ?? spotInView(camera.sight, size, boardChunks(size.width, size.height));
   const { x, y } = filmOf ? { x: filmOf.x + (filmOf.width >> 1), y: filmOf.y + (filmOf.height >> 1) } : camera.spot;
   const link = linkTo({ ...camera.spot, x, y }, location.href);
   const preview = new Preview("share", link);
@@ -26,14 +28,14 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
     if (kind === "film") return makeFilm(session, spot, palette, signal, progress);
     const { title, logoId } = session.settings!;
     const lines = [title, `${boardAddress()} · (${x}, ${y})`].filter(Boolean);
-    return makePicture(renderer.board, spot, palette, { logo: await loadLogo(logoId), lines });
+    return makePicture(renderer.board, renderer.scene, spot, palette, { logo: await loadLogo(logoId), lines });
   });
   const copy = async () => {
     dialog.close();
     if (await copyLink(link)) ui.toast(t("menu.copied"));
   };
-  const kinds: Kind[] = sentWhole(session.settings!) ? ["picture", "film"] : ["picture"];
-  const first = filmOf ? kinds.at(-1)! : "picture";
+  const kinds: Kind[] = ["picture", "film"];
+  const first = filmOf ? "film" : "picture";
   const dialog = openSheet("share", t("share.title"), h("div", { class: "share-body" },
     choices("share", t("share.title"), kinds.map((kind) => [kind, t(`share.${kind}`)]), first, show),
     preview.element,

@@ -1,11 +1,14 @@
 // Makes the files that players share: a picture of a spot, and a film of how it was painted.
 
 import { fetchPastBoard, fetchPastSpan, h, Refused, t } from "../../app.js";
-import type { Size } from "../../engine/scene.ts";
+import type { Scene, Size } from "../../engine/scene.ts";
 import { Snapshot, type BoardView } from "../../engine/snapshot.ts";
 import { word } from "../../page/base/colours.ts";
+import { viewOfArea } from "../../page/board/past-view.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { stopsOf } from "../../page/board/replay.ts";
+import { chunkOf, rectHas } from "../../protocol/grid.ts";
+import { sentWhole } from "../../protocol/settings.ts";
 import { Gif } from "./gif.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
 
@@ -47,8 +50,17 @@ function drawCaption(ctx: CanvasRenderingContext2D, { logo, lines }: Caption, wi
   if (logo) ctx.drawImage(logo, margin, (height - logo.naturalHeight * scale) / 2, left - margin, logo.naturalHeight * scale);
 }
 
-/** Returns a spot as an image of this size. The palette is 0xRRGGBB. */
-export function imageOf(board: BoardView, spot: Spot, size: Size, palette: readonly number[]): ImageData {
+const hasSpot = ({ scope }: BoardView, { x, y, width, height }: Spot) => rectHas(scope, chunkOf(x, y)) && rectHas(scope, chunkOf(x + width - 1, y + height - 1));
+
+/** Draws a spot into a box of the canvas. Where the live board is not loaded, it uses the scene's overview. The palette is 0xRRGGBB. */
+export function drawSpot(ctx: CanvasRenderingContext2D, board: BoardView, scene: Scene, spot: Spot, box: Spot, palette: readonly number[]): void {
+  const { overview } = scene;
+  if (!overview || board.shrink !== undefined || hasSpot(board, spot)) return ctx.putImageData(imageOf(board, spot, box, palette), box.x, box.y);
+  const n = scene.board!.width / overview.width;
+  ctx.drawImage(overview, spot.x / n, spot.y / n, spot.width / n, spot.height / n, box.x, box.y, box.width, box.height);
+}
+
+function imageOf(board: BoardView, spot: Spot, size: Size, palette: readonly number[]): ImageData {
   const image = new ImageData(size.width, size.height);
   const pixels = new Uint32Array(image.data.buffer);
   const words = palette.map(word);
@@ -58,11 +70,11 @@ export function imageOf(board: BoardView, spot: Spot, size: Size, palette: reado
 }
 
 /** Returns a PNG of a spot, with a caption below. */
-export function makePicture(board: BoardView, spot: Spot, palette: readonly number[], caption: Caption): Promise<Blob> {
+export function makePicture(board: BoardView, scene: Scene, spot: Spot, palette: readonly number[], caption: Caption): Promise<Blob> {
   const bandHeight = caption.lines.length * CAPTION_PX;
   const size = sizeWithin(spot, PICTURE_PX);
   const ctx = h("canvas", { width: size.width, height: size.height + bandHeight }).getContext("2d")!;
-  ctx.putImageData(imageOf(board, spot, size, palette), 0, 0);
+  drawSpot(ctx, board, scene, spot, { x: 0, y: 0, ...size }, palette);
   ctx.translate(0, size.height);
   drawCaption(ctx, caption, size.width, bandHeight);
   return pngOf(ctx.canvas);
@@ -79,17 +91,21 @@ export async function makeFilm(
   session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void,
 ): Promise<Blob> {
   const span = await retrying(() => fetchPastSpan(session.epoch!), signal);
-  let times = span.firstMs === 0 ? [] : stopsOf(span).slice(0, -1); // the live board replaces the last stop
+  const stops = span.firstMs === 0 ? [] : stopsOf(span);
+  let times = stops.slice(0, -1);
   while (times.length > SNAPSHOTS_MAX) times = times.filter((_, i) => i % 2 === 0);
   const size = sizeWithin(spot, FILM_PX);
   const grid = cutSize(spot, size);
-  const snapshots: Uint8Array[] = [];
-  for (const atMs of times) {
+  const view = sentWhole(session.settings!) ? undefined : viewOfArea(spot, session.settings!, size.width / spot.width);
+  const cutAt = async (atMs: number) => {
     const past = new Snapshot();
-    past.replace(await retrying(() => fetchPastBoard(session.epoch!, atMs), signal));
-    progress(snapshots.push(cut(past, spot, grid)) / times.length / 2);
-  }
-  const now = cut(session.board, spot, grid);
+    past.replace(await retrying(() => fetchPastBoard(session.epoch!, atMs, false, view), signal));
+    return cut(past, spot, grid);
+  };
+  const snapshots: Uint8Array[] = [];
+  for (const atMs of times) progress(snapshots.push(await cutAt(atMs)) / times.length / 2);
+  // The live board replaces the last stop, if the page has that spot. The stop may be up to a second in the future.
+  const now = hasSpot(session.board, spot) || stops.length === 0 ? cut(session.board, spot, grid) : await pause(1000).then(() => cutAt(stops.at(-1)!));
   const gif = new Gif(size, palette);
   gif.add(resize(now, grid, size), POSTER_MS);
   let frames = 0;

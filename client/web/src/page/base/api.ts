@@ -1,6 +1,7 @@
 // The page's requests over HTTP.
 
 import { Refused, REVALIDATE, url } from "../../engine/http.ts";
+import type { ChunkRect } from "../../protocol/grid.ts";
 import { wordText, type Word } from "../../protocol/hash.ts";
 import { decodeBoard, type BoardBody } from "../../protocol/wire.ts";
 import { t } from "./i18n.ts";
@@ -11,6 +12,16 @@ export interface PastSpan {
   readonly firstMs: number;
   readonly lastMs: number;
 }
+
+/** An area of the board at a scale (page/board/past-view.ts). */
+export interface PastView {
+  readonly query: string; // the parameters rect and shrink
+  readonly shrink: number; // the side of a pixel in tiles
+  readonly scope: ChunkRect; // the area, in chunks of the scaled-down board
+}
+
+/** Every board has this corner. */
+const FIRST_CORNER: PastView = { query: "rect=0,0,500,500", shrink: 1, scope: { col: 0, row: 0, cols: 10, rows: 10 } };
 
 /** Who placed a tile, and when. */
 export interface TileDetails {
@@ -52,11 +63,16 @@ export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
 
 /**
  * Fetches the board as it was at atMs, which must be a whole second. A rollback changes past boards, so the browser revalidates its copy.
- * The staff may ask for the complete board, with what was rolled back.
+ * The staff may ask for the complete board, with what was rolled back. A board that is not sent whole needs a view.
  */
-export async function fetchPastBoard(epoch: Word, atMs: number, complete = false): Promise<BoardBody> {
-  const r = await request(`${complete ? "desk/past" : `past/${wordText(epoch)}`}/board?at_ms=${atMs}`, REVALIDATE);
-  return decodeBoard(new Uint8Array(await r.arrayBuffer()));
+export async function fetchPastBoard(epoch: Word, atMs: number, complete = false, view?: PastView): Promise<BoardBody & Partial<PastView>> {
+  try {
+    const r = await request(`${complete ? "desk/past" : `past/${wordText(epoch)}`}/board?at_ms=${atMs}${view ? `&${view.query}` : ""}`, REVALIDATE);
+    return { ...decodeBoard(new Uint8Array(await r.arrayBuffer())), ...view };
+  } catch (err) {
+    if (!(err instanceof Refused) || err.code !== "bounds" || view === FIRST_CORNER) throw err;
+    return fetchPastBoard(epoch, atMs, complete, FIRST_CORNER); // the board has grown since then, and this tells its size
+  }
 }
 
 export async function fetchTile(x: number, y: number): Promise<TileDetails> {
@@ -77,9 +93,9 @@ function parseTileDetails(json: Record<string, unknown>): TileDetails {
   };
 }
 
-/** Fetches the scaled-down board, revalidating any cached copy. */
-export async function fetchOverview(): Promise<ImageBitmap> {
-  const r = await request("overview.png", REVALIDATE);
+/** Fetches a picture of the board, revalidating any cached copy. */
+export async function fetchPicture(path: string): Promise<ImageBitmap> {
+  const r = await request(path, REVALIDATE);
   return createImageBitmap(await r.blob());
 }
 

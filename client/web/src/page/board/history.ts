@@ -2,15 +2,16 @@
 
 import { browserClock } from "../../engine/clock.ts";
 import { Refused } from "../../engine/http.ts";
-import { Snapshot } from "../../engine/snapshot.ts";
+import { Snapshot, type SnapshotBody } from "../../engine/snapshot.ts";
 import { ZERO_WORD } from "../../protocol/hash.ts";
-import type { Settings } from "../../protocol/settings.ts";
-import { fetchPastBoard, fetchPastSpan } from "../base/api.ts";
+import { sentWhole, type Settings } from "../../protocol/settings.ts";
+import { fetchPastBoard, fetchPastSpan, type PastView } from "../base/api.ts";
 import { element, setText } from "../base/dom.ts";
 import { spoken, t } from "../base/i18n.ts";
 import type { UI } from "../base/ui.ts";
+import { viewOnScreen } from "./past-view.ts";
 import type { RemoteSession } from "./remote.ts";
-import { Replay, SPEEDS, type Failure } from "./replay.ts";
+import { Replay, SEEK_PAUSE_MS, SPEEDS, type Failure } from "./replay.ts";
 import type { Stage } from "./stage.ts";
 
 /** The wait after a busy response without retry_after_ms. A quarter of it is the shortest wait. */
@@ -46,6 +47,8 @@ export class History {
   #epoch = ZERO_WORD; // of the board that is being replayed
   #isOpen = false;
   #complete = false; // the boards have what was rolled back
+  #view: PastView | undefined; // of the boards that the replay fetches; undefined for the whole board
+  #cancelViewChange: () => void = () => {};
 
   /** onToggle is called when the history view opens or closes. */
   constructor(session: RemoteSession, stage: Stage, ui: UI, onToggle: (on: boolean) => void) {
@@ -54,7 +57,7 @@ export class History {
     this.#ui = ui;
     this.#onToggle = onToggle;
     this.#replay = new Replay(
-      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs, this.#complete), classify: classifyFailure },
+      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs, this.#complete, this.#view), classify: classifyFailure },
       { changed: () => this.#show(), show: (body) => this.#draw(body) },
     );
     this.#slider.addEventListener("input", () => this.#replay.seek(Number(this.#slider.value)));
@@ -90,6 +93,21 @@ export class History {
     this.#replay.reload();
   }
 
+  /** Call this when the camera moves. Once it rests on another part of a large board, the replay fetches that. */
+  moved(): void {
+    if (!this.#isOpen) return;
+    this.#cancelViewChange();
+    this.#cancelViewChange = browserClock.after(SEEK_PAUSE_MS, () => this.#chooseView() && this.reload());
+  }
+
+  /** Adapts the view to the camera, and reports whether it has changed. */
+  #chooseView(): boolean {
+    const before = this.#view;
+    const s = this.#session.settings;
+    this.#view = s === null || sentWhole(s) ? undefined : viewOnScreen(this.#stage.camera.sight, s);
+    return this.#view?.query !== before?.query;
+  }
+
   /** Opens the past at its end. With fromMs, it plays from that time instead. */
   async open(fromMs?: number): Promise<void> {
     const epoch = this.#session.epoch;
@@ -102,6 +120,7 @@ export class History {
       this.#isOpen = true;
       this.#bar.hidden = false;
       document.documentElement.dataset["past"] = "";
+      this.#chooseView();
       if (fromMs === undefined) this.#replay.begin(span);
       else this.#replay.playShort({ firstMs: fromMs, lastMs: Math.max(fromMs, span.lastMs) });
       this.#slider.max = String(this.#replay.stops.length - 1);
@@ -130,17 +149,22 @@ export class History {
 
   /** Returns the settings for the stage, with the size of the past board while one is shown. */
   stageSettings(s: Settings): Settings {
-    return this.#isOpen && this.#replay.shownMs !== null ? { ...s, width: this.#snapshot.width, height: this.#snapshot.height } : s;
+    if (!this.#isOpen || this.#replay.shownMs === null) return s;
+    const { width, height, shrink } = this.#snapshot;
+    const side = (pixels: number, now: number) => (Math.ceil(now / shrink) === pixels ? now : pixels * shrink); // scaling down has rounded it up
+    return { ...s, width: side(width, s.width), height: side(height, s.height) };
   }
 
-  #draw(body: Parameters<Snapshot["replace"]>[0]): void {
+  #draw(body: SnapshotBody): void {
+    const shrinkBefore = this.#snapshot.shrink;
     const changed = this.#snapshot.replace(body);
     const { renderer } = this.#stage;
     const s = this.#session.settings;
     if (s === null) return;
     const { width, height } = renderer.settings ?? s;
-    if (width !== body.width || height !== body.height) this.#stage.setSettings({ ...s, width: body.width, height: body.height });
-    if (renderer.board === this.#snapshot) return renderer.updateSnapshot(changed);
+    const past = this.stageSettings(s);
+    if (width !== past.width || height !== past.height) this.#stage.setSettings(past);
+    if (renderer.board === this.#snapshot && this.#snapshot.shrink === shrinkBefore) return renderer.updateSnapshot(changed);
     renderer.showSnapshot(this.#snapshot);
     this.#onToggle(true);
   }

@@ -1,4 +1,4 @@
-// Periodically fetches the overview, a scaled-down image of a board that is too large to send whole.
+// Periodically fetches a scaled-down image of a board that is too large to send whole: the overview, or the heat map.
 
 /** The refresh interval. */
 export const OVERVIEW_EVERY_MS = 10_000;

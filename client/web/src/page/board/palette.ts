@@ -51,7 +51,8 @@ export class Palette {
   /** Describes a tile for screen readers. It includes the colour only if the tile is in the board's scope. */
   describe(board: BoardView, { x, y }: Point): string {
     const at = { x: String(x), y: String(y) };
-    return rectHas(board.scope, chunkOf(x, y)) ? t("tile.spoken", { ...at, colour: this.name(board.colourAt(x, y)) }) : t("tile.spokenPlace", at);
+    const known = (board.shrink ?? 1) === 1 && rectHas(board.scope, chunkOf(x, y));
+    return known ? t("tile.spoken", { ...at, colour: this.name(board.colourAt(x, y)) }) : t("tile.spokenPlace", at);
   }
 
   /** The colour as it is shown, as CSS. */

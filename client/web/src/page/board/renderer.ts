@@ -62,7 +62,7 @@ export class Renderer {
   /** Shows a snapshot instead of the live board. Null returns to the live board. */
   showSnapshot(snapshot: BoardView | null): void {
     this.#board = snapshot ?? this.#live;
-    this.#send(snapshot === null ? [{ kind: "source", live: true }] : [{ kind: "source", live: false }, allChunksOf(snapshot)]);
+    this.#send(snapshot === null ? [{ kind: "source", live: true }] : [{ kind: "source", live: false, shrink: snapshot.shrink }, allChunksOf(snapshot)]);
     this.draw(); // the snapshot may have another size
   }
 

@@ -1,22 +1,25 @@
-// Saves the page's copy of the board as a PNG with one pixel per tile.
+// Saves the page's copy of the board as a PNG. The past of a large board may be only an area, or scaled down.
 
 import type { BoardView } from "../../engine/snapshot.ts";
+import { CHUNK_SIZE } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 
 /** Rows to paint before yielding to the event loop, so that a large board does not freeze the page. */
 const ROWS = 100;
 
 export async function saveBoard(board: BoardView, s: Settings, words: readonly number[], name: string): Promise<void> {
-  const canvas = document.createElement("canvas");
-  canvas.width = s.width;
-  canvas.height = s.height;
+  const { scope, shrink = 1 } = board;
+  const [x0, y0] = [scope.col * CHUNK_SIZE, scope.row * CHUNK_SIZE];
+  const width = Math.min(scope.cols * CHUNK_SIZE, Math.ceil(s.width / shrink) - x0);
+  const height = Math.min(scope.rows * CHUNK_SIZE, Math.ceil(s.height / shrink) - y0);
+  const canvas = Object.assign(document.createElement("canvas"), { width, height });
   const ctx = canvas.getContext("2d");
   if (ctx === null) throw new Error("no canvas");
-  for (let top = 0; top < s.height; top += ROWS) {
-    const rows = Math.min(ROWS, s.height - top);
-    const image = ctx.createImageData(s.width, rows);
+  for (let top = 0; top < height; top += ROWS) {
+    const rows = Math.min(ROWS, height - top);
+    const image = ctx.createImageData(width, rows);
     const pixels = new Uint32Array(image.data.buffer);
-    for (let y = 0, i = 0; y < rows; y++) for (let x = 0; x < s.width; x++, i++) pixels[i] = words[board.colourAt(x, top + y)] ?? 0;
+    for (let y = 0, i = 0; y < rows; y++) for (let x = 0; x < width; x++, i++) pixels[i] = words[board.colourAt((x0 + x) * shrink, (y0 + top + y) * shrink)] ?? 0;
     ctx.putImageData(image, 0, top);
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
