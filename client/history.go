@@ -46,6 +46,7 @@ func (a *API) history(ctx context.Context, path, page string, limit int) (Histor
 
 // BoardAt returns the board of an epoch (Config.Epoch) as it was at a time in Unix milliseconds, a multiple of 1,000.
 // While the node computes another past board, the error is a *Problem with code "busy" that says when to try again.
+// A board above board.WholeBoardTilesMax gets the code "board_large".
 func (a *API) BoardAt(ctx context.Context, epoch string, atMs int64) (*wire.BoardBody, error) {
 	b, err := a.bytes(ctx, fmt.Sprintf("/api/v1/past/%s/board?at_ms=%d", epoch, atMs))
 	if err != nil {
@@ -58,12 +59,12 @@ func (a *API) BoardAt(ctx context.Context, epoch string, atMs int64) (*wire.Boar
 	return body, nil
 }
 
-// BoardPNGAt is like BoardAt, but returns a PNG.
+// BoardPNGAt is like BoardAt, but returns a PNG. That of a larger board is scaled down.
 func (a *API) BoardPNGAt(ctx context.Context, epoch string, atMs int64) ([]byte, error) {
 	return a.bytes(ctx, fmt.Sprintf("/api/v1/past/%s/board.png?at_ms=%d", epoch, atMs))
 }
 
-// HeatPNG returns a picture of where people placed in the last 1 to 1,440 minutes.
+// HeatPNG returns a picture of where people placed in the last 1 to 1,440 minutes. That of a large board is scaled down.
 func (a *API) HeatPNG(ctx context.Context, minutes int) ([]byte, error) {
 	return a.bytes(ctx, fmt.Sprintf("/api/v1/heat.png?minutes=%d", minutes))
 }

@@ -133,11 +133,11 @@ check("a large board has a past from near and far, a heat map, a film and an exa
   const picture = (await pixelArt(page, "b")).split(",")[1];
   await adminApi("stamp", "POST", { picture, x: 2200, y: 1200, width: 100, dry_run: false });
   await until(async () => (await adminApi("jobs", "GET"))[0].done);
-  for (const [x, y] of [[5, 5], [2250, 1250]]) await placeAs("troll", x, y, 5);
+  for (const [x, y] of [[5, 5], [2250, 1250], [2995, 1995]]) await placeAs("troll", x, y, 5);
 
   const spot = (await lookAt(page, 1500, 1000, 0.5))(2255, 1255);
   await page.keyboard.press("h");
-  await until(async () => Number((await pixel(page, spot.x, spot.y)).split(",")[0]) > 100, "the troll's tile glows");
+  await until(async () => /^\d{3},\d\d?,/.test(await pixel(page, spot.x, spot.y)), "the troll's tile glows red");
   await shot(page, "desktop-large-heat");
   await page.keyboard.press("h");
 
@@ -163,7 +163,7 @@ check("a large board has a past from near and far, a heat map, a film and an exa
   await page.click("#desk-open");
   await tab(page, "log");
   await press(page, "Undo", entry(page, "troll"));
-  await waitVisible(page, "2 tiles will change");
+  await waitVisible(page, "3 tiles will change");
   await shot(page, "desktop-large-preview-far");
   const toScreen = await lookAt(page, 2250, 1250, 24);
   const previewed = (x, y) => page.$eval(".desk-overlay", (c, p) => c.getContext("2d").getImageData(p.x, p.y, 1, 1).data.slice(0, 3).join(), toScreen(x, y));
