@@ -151,6 +151,11 @@ func TestIndexWhilePagesPoll(t *testing.T) {
 				if res.Header.Get("Cache-Control") != want || bytes.Contains(res.body, []byte(pollTag)) != polling || polling && res.Header["Set-Cookie"] != nil {
 					t.Errorf("%s, polling %v: got %v %s", c.name, polling, res.Header, res.body)
 				}
+				for _, path := range []string{"/app.js", "/api/v1/manifest.webmanifest"} {
+					if got := h.do("GET", path, "").Header.Get("Cache-Control"); (got == cacheIndex) != polling {
+						t.Errorf("%s, polling %v: %s has Cache-Control %q", c.name, polling, path, got)
+					}
+				}
 			}
 		})
 	}

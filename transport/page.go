@@ -15,7 +15,7 @@ import (
 )
 
 // page holds the page's files, ready to serve.
-// Each has two URLs: /name is revalidated on every use, and /assets/<hash>/name is cached forever. The hash covers all files.
+// Each has two URLs: /name is revalidated within seconds, and /assets/<hash>/name is cached forever. The hash covers all files.
 // The index uses the hashed URLs, so browsers do not mix cached versions. Its URLs are relative, so a proxy may add a prefix.
 type page struct {
 	hash  string
@@ -150,10 +150,10 @@ func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) error {
 // An outdated hash gets the current file without long caching, so an open page still gets its features.
 // But the main script would not fit the index of another version, so that index gets the script that reloads it.
 func (s *Server) getFile(w http.ResponseWriter, r *http.Request) bool {
-	name, cache := strings.TrimPrefix(r.URL.Path, "/"), cacheRevalidate
+	name, cache := strings.TrimPrefix(r.URL.Path, "/"), s.cacheUnhashed()
 	otherVersion := false
 	if rest, ok := strings.CutPrefix(name, "assets/"); ok {
-		name = rest
+		name, cache = rest, cacheRevalidate
 		if hash, rest, ok := strings.Cut(rest, "/"); ok && len(hash) == pageHashDigits {
 			name = rest
 			if otherVersion = hash != s.page.hash; !otherVersion {

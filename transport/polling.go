@@ -30,6 +30,15 @@ func (s *Server) mayShareIndex(r *http.Request) bool {
 	return s.cfg.Auth != auth.Proxy && s.cfg.JWTCookie == "" && r.Header.Get("Authorization") == ""
 }
 
+// cacheUnhashed returns the Cache-Control of the page's files whose URL has no hash. Every visitor asks for the service worker and the
+// manifest, so caches keep them like the index while pages poll.
+func (s *Server) cacheUnhashed() string {
+	if s.pagesPoll() {
+		return cacheIndex
+	}
+	return cacheRevalidate
+}
+
 // openSecond returns the second that will hold the next changes. Call it before reading a part of the board: that part is then current
 // with this second and all later ones.
 func (s *Server) openSecond() int64 {

@@ -102,5 +102,5 @@ func (s *Server) getManifest(w http.ResponseWriter, _ *http.Request) error {
 	if settings.LogoID != "" {
 		manifest["icons"] = []map[string]string{{"src": root + iconPath(settings.LogoID), "sizes": fmt.Sprintf("%dx%[1]d", logo.IconSide), "type": "image/png"}}
 	}
-	return httpjson.WriteCached(w, http.StatusOK, cacheRevalidate, manifest)
+	return httpjson.WriteCached(w, http.StatusOK, s.cacheUnhashed(), manifest)
 }
