@@ -172,7 +172,7 @@ func (s *Server) encode(second *wire.Second) []byte {
 func (s *Server) complete(second wire.Second) *wire.Second {
 	watchers, groups := s.Watchers(), s.deps.GroupsEdited((second.Second-groupsSeconds)*1000)
 	second.Poll, second.Online = s.deps.Poll(), uint64(s.deps.Online())
-	second.Watchers, second.Report = uint64(watchers), uint64(reportFor(watchers))
+	second.Watchers, second.Report = uint64(watchers), uint64(s.watchers.publishedN(time.Now().Unix(), s.deps.Peers.OtherWatchers()))
 	second.Groups = groups[:min(len(groups), wire.SecondGroupsMax)]
 	return &second
 }

@@ -15,20 +15,17 @@ import (
 // with probability 1/N, and names that N. The sum of the Ns in the last minute estimates the watchers.
 const (
 	reportEverySeconds = 60
-	// reportsPerSecond is what the nodes aim at together. The estimate is then off by about 4 %.
-	reportsPerSecond = 10
+	// reportsPerSecond is what the nodes aim at together: no more than a cache's requests for seconds. The estimate is then off by about 13 %.
+	reportsPerSecond = 1
+	// rushSeconds is how soon N follows a rush of new watchers. The estimate takes a minute for that.
+	rushSeconds = 5
 	// reportMax is the largest N. Above 60 million watchers, the nodes get more reports than they aim at.
-	reportMax = 100_000
-	// addressWatchersMax is for how many watchers one address may report in a minute. Its later reports are ignored.
+	reportMax = 1_000_000
+	// addressWatchersMax is for how many watchers one address may report in a minute. Further reports are ignored, but never its first.
 	addressWatchersMax = 2000
 	// addressesMax is how many addresses may report in a minute. Reports of further ones are ignored.
 	addressesMax = 65_536
 )
-
-// reportFor returns the N to publish.
-func reportFor(watchers int) int {
-	return min(1+watchers/(reportsPerSecond*reportEverySeconds), reportMax)
-}
 
 // estimate sums the reports of the last minute. Its times are Unix seconds. It is safe for concurrent use.
 type estimate struct {
@@ -49,10 +46,10 @@ func (e *estimate) report(now int64, from netip.Prefix, unlimited bool, n, other
 	if minute := now / reportEverySeconds; minute != e.minute || e.addresses == nil {
 		e.minute, e.addresses = minute, map[netip.Prefix]int{}
 	}
-	if !unlimited && e.addresses[from] >= addressWatchersMax || len(e.addresses) >= addressesMax {
+	n = min(n, 2*e.chooseN(now, others))
+	if had := e.addresses[from]; !unlimited && had > 0 && had+n > addressWatchersMax || len(e.addresses) >= addressesMax {
 		return
 	}
-	n = min(n, 2*reportFor(e.sum(now)+others))
 	e.addresses[from] += n
 	second := &e.seconds[now%reportEverySeconds]
 	if second.at != now {
@@ -64,13 +61,26 @@ func (e *estimate) report(now int64, from netip.Prefix, unlimited bool, n, other
 func (e *estimate) count(now int64) int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.sum(now)
+	return e.sum(now, reportEverySeconds)
 }
 
-// sum is count for a caller that holds mu.
-func (e *estimate) sum(now int64) (watchers int) {
+// publishedN returns the N for the pages.
+func (e *estimate) publishedN(now int64, others int) int {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.chooseN(now, others)
+}
+
+// chooseN is publishedN for a caller that holds mu.
+func (e *estimate) chooseN(now int64, others int) int {
+	own := max(e.sum(now, reportEverySeconds), e.sum(now-1, rushSeconds)*reportEverySeconds/rushSeconds)
+	return min(1+(own+others-1)/(reportsPerSecond*reportEverySeconds), reportMax)
+}
+
+// sum adds up the reports of the given number of seconds, up to now. The caller holds mu.
+func (e *estimate) sum(now, seconds int64) (watchers int) {
 	for _, second := range &e.seconds {
-		if now-reportEverySeconds < second.at && second.at <= now {
+		if now-seconds < second.at && second.at <= now {
 			watchers += second.watchers
 		}
 	}

@@ -13,7 +13,7 @@ func address(n uint32) netip.Prefix {
 	return netip.PrefixFrom(netip.AddrFrom4([4]byte{byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)}), 32)
 }
 
-// The estimate follows an audience of any size within two minutes, from about ten reports a second. It ends when they leave.
+// The estimate follows an audience of any size within two minutes, from about one report a second. It ends when they leave.
 func TestEstimateFollowsTheAudience(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, watchers := range []int{60, 6000, 10_000_000} {
@@ -21,7 +21,7 @@ func TestEstimateFollowsTheAudience(t *testing.T) {
 		var reports int // in the last minute
 		const end = start + 120
 		for now := int64(start); now < end; now++ {
-			n := reportFor(e.count(now - 1))
+			n := e.publishedN(now, 0)
 			due := float64(watchers) / reportEverySeconds / float64(n)
 			for range min(int(due+random.Float64()), 1000) { // the first second's flood is cut short to save time
 				e.report(now, address(random.Uint32()), false, n, 0)
@@ -36,6 +36,22 @@ func TestEstimateFollowsTheAudience(t *testing.T) {
 		if later, earlier := e.count(end+reportEverySeconds), e.count(start-3600); later != 0 || earlier != 0 {
 			t.Errorf("%d watchers remain after a minute, and %d after the clock was set back", later, earlier)
 		}
+	}
+}
+
+// 5,000 pages that open at once would send 83 reports a second until the estimate has followed.
+func TestARushSendsFewReports(t *testing.T) {
+	var e estimate
+	reports, due := 0, 0.0
+	for now := int64(start); now < start+reportEverySeconds; now++ {
+		n := e.publishedN(now, 0)
+		for due += 5000.0 / reportEverySeconds / float64(n); due >= 1; due-- {
+			reports++
+			e.report(now, address(uint32(reports)), false, n, 0)
+		}
+	}
+	if reports > 160 {
+		t.Errorf("got %d reports in the first minute, want at most 160", reports)
 	}
 }
 
