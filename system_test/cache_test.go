@@ -122,7 +122,12 @@ func (c *cache) test() {
 	c.testGroups()
 	checkStreamThrough(c.t, c.node, c.url, c.http)
 	c.testBitmap()
+	c.testIndex()
+	c.testSeconds()
+	c.testVisitorsShareAnswers()
+	c.node.ctl(nil, "settings", "set", "--polling=false")
 	c.testNodeDown()
+	c.checkPrivateIndex()
 }
 
 // testGroups checks that followers share a template's picture, and that a cached group hides no edit from them.
@@ -153,6 +158,9 @@ func (c *cache) testGroups() {
 	c.get(path)
 	if a := c.get(path); a.status != http.StatusOK || a.header.Get("X-Cache") != "HIT" {
 		c.t.Errorf("the picture is not cached: status %d with %v", a.status, a.header)
+	}
+	if a := mustRequest(c.t, c.http, http.MethodDelete, c.url+"/api/v1/groups/"+string(g.ID), "", "Authorization: Bearer "+editor.Token()); a.status/100 != 2 {
+		c.t.Errorf("the founder cannot delete the group: status %d, %s", a.status, a.body)
 	}
 }
 
@@ -442,6 +450,9 @@ func (c *cache) testNodeDown() {
 	}
 	if a := c.get("/api/v1/me"); a.status < http.StatusInternalServerError {
 		t.Errorf("uncached route: got status %d, want 5xx", a.status)
+	}
+	for _, path := range []string{"/", secondPath(body.Epoch, farSecond), "/api/v1/heat.png?minutes=5"} {
+		eventually(t, cacheFreshTimeout, "the copy of "+path+" to expire", func() bool { return c.get(path).status >= http.StatusInternalServerError })
 	}
 	c.node.start()
 	eventually(t, cacheReadyTimeout, "the board of the node's next run", func() bool {

@@ -1,6 +1,7 @@
 vcl 4.1;
 
 # Varnish as a cache in front of placed. It asks the node for the board about once a second, however many people come.
+# While pages poll, it also serves the page and its changes. docs/watchers.md says how to raise Varnish's limits for that.
 # Put this file into /etc/varnish/default.vcl (Varnish 6.0 or later) and change the address. Start placed with
 # --trusted-proxies=127.0.0.1/32, the address that Varnish connects from. Varnish has no TLS: put hitch or nginx in front of it.
 # system_test/cache_test.go runs this file.
@@ -42,11 +43,10 @@ sub vcl_recv {
 	if (req.method != "GET" && req.method != "HEAD") {
 		return (pass);
 	}
-	# Answers that are the same for everybody: the board, its picture, chunks, tile details, rankings, groups, the settings.
-	# Only the path counts, so nobody can bypass the cache with query strings, cookies or ranges.
-	if (req.url ~ "^/api/v1/(board|board\.png|overview\.png|config|rankings|chunks/[0-9]+/[0-9]+|tiles/[0-9]+/[0-9]+|groups/[a-z2-7]+(/activity|/pictures/[0-9a-f]+)?)(\?|$)") {
-		# Followers ask for the version of a group that they have just heard of, so there that parameter counts too.
-		if (req.url !~ "^/api/v1/groups/[a-z2-7]+\?version=[0-9]+$") {
+	# Answers that are the same for everybody. Cookies and ranges do not bypass the cache.
+	if (req.url ~ "^/api/v1/(board|(board|overview|heat|preview)\.png|config|rankings|manifest\.webmanifest|(chunks|tiles|previews)/[0-9/]+(history)?|(live|past|attachments)/[0-9a-z/.]+|groups/[a-z2-7]+(/activity|/pictures/[0-9a-f]+)?)(\?|$)") {
+		# The query counts only where it chooses the answer: a group's version, a part of a picture, a time, a page of a history.
+		if (req.url !~ "^/api/v1/(groups/[a-z2-7]+\?version=[0-9]+$|board\.png\?(.*&)?(rect|shrink)=|past/|heat\.png|tiles/[0-9/]+history)") {
 			set req.url = regsub(req.url, "\?.*$", "");
 		}
 		unset req.http.Cookie;
@@ -75,13 +75,26 @@ sub vcl_recv {
 		set req.grace = 1s;
 		return (hash);
 	}
-	# Everything else passes through: the page, signing in, placements.
+	# The page, its files, and the pages of finished events. Varnish keeps what the node marks public, which the index is only while pages
+	# poll. A link to a spot has a preview of its own, and no other query counts.
+	if (req.url ~ "^/(worker\.js|assets/[\w./-]+|archive/[0-9]+/(?!event\.zip)[\w.-]*)?(\?|$)") {
+		if (req.url ~ "^/\?(.*&)?at=") {
+			set req.url = regsub(req.url, "^/\?(.*?&)??(at=[^&]*).*$", "/?\2");
+		} else {
+			set req.url = regsub(req.url, "\?.*$", "");
+		}
+		return (hash);
+	}
+	# Everything else passes through: signing in, placements.
 	return (pass);
 }
 
 sub vcl_hash {
-	# Only the path counts: clients can write anything into the Host header.
 	hash_data(req.url);
+	# Clients can write anything into these headers. So they count only for the page, which names its own address.
+	if (req.url !~ "^/api/") {
+		hash_data(req.http.X-Forwarded-Proto + "://" + req.http.Host);
+	}
 	return (lookup);
 }
 
@@ -93,7 +106,19 @@ sub vcl_backend_fetch {
 }
 
 sub vcl_backend_response {
-	if (beresp.status == 200 || beresp.status == 304) {
+	if (bereq.url !~ "^/api/(place/|v1/(board(\.png)?$|overview|config|rankings|chunks|tiles/[0-9/]+$|groups))") {
+		# The page, the live feed, the past and parts of pictures are never sent after they have expired.
+		set beresp.grace = 0s;
+		if (beresp.http.Cache-Control !~ "public") {
+			# Requests do not wait for each other until a public answer comes, or for five seconds.
+			set beresp.ttl = 5s;
+			set beresp.uncacheable = true;
+			return (deliver);
+		}
+		if (beresp.status == 503) {
+			set beresp.ttl = 1s; # Varnish ignores the max-age of this status
+		}
+	} else if (beresp.status == 200 || beresp.status == 304) {
 		# If the node stops, the last board stays visible for a day (grace). Varnish asks for changes by ETag (keep).
 		set beresp.grace = 24h;
 		set beresp.keep = 24h;
