@@ -31,6 +31,7 @@ type commands struct {
 	Crowd       crowdCommand       `cmd:"" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
 	Edge        edgeCommand        `cmd:"" help:"Compare the time to an acknowledgement through an edge and directly."`
 	Cost        costCommand        `cmd:"" help:"Compare two binaries: the CPU time of an idle node, and the highest rate of placements."`
+	Watchers    watchersCommand    `cmd:"" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
 	Replay      replayCommand      `cmd:"" help:"Replay a recorded history through real sessions, sped up."`
 	Board       boardCommand       `cmd:"" help:"Measure full-board requests, against nginx and during a storm."`
 	TileDetails tileDetailsCommand `cmd:"" help:"Measure tile-detail requests during a storm, and how much they delay placements."`

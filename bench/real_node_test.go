@@ -155,3 +155,17 @@ func TestPeople(t *testing.T) {
 		t.Error("the output does not say how to get the figure for Cassandra")
 	}
 }
+
+// benchReport fails if a watcher ends with another board than the node.
+func TestWatchers(t *testing.T) {
+	for cache, want := range map[string]string{"nginx": `requests at the node: 20 watchers / 2 +[0.]*[1-9]`, "none": "p99 of a refusal"} {
+		t.Run(cache, func(t *testing.T) {
+			t.Parallel()
+			_, stdout, _ := benchReport(t, "watchers", "--caches", cache, "--configs", "../docs/cache", "--watchers", "20", "--few", "2",
+				"--arrival", "0s", "--duration", "500ms", "--rate", "100")
+			if !regexp.MustCompile(want).MatchString(stdout) {
+				t.Errorf("the output lacks %s", want)
+			}
+		})
+	}
+}

@@ -26,7 +26,8 @@ type targetFlags struct {
 	Width    int           `help:"Width of its board, in tiles." default:"1000"`
 	Height   int           `help:"Height of its board, in tiles." default:"1000"`
 
-	edges int // to start with the node
+	edges int      // to start with the node
+	flags []string // further flags of every node
 }
 
 // storeFlags choose the store of the nodes that bench starts.
@@ -59,7 +60,7 @@ func (f *targetFlags) open(ctx context.Context) (*server, error) {
 	if f.URL == "" {
 		node, err := target.Start(ctx, target.Options{
 			Binary: f.Placed, DataDir: f.DataDir, Store: f.Store, CassandraHosts: f.CassandraHosts, Keyspace: f.Keyspace,
-			Nodes: f.Nodes, Edges: f.edges, Cooldown: f.Cooldown, Width: f.Width, Height: f.Height,
+			Nodes: f.Nodes, Edges: f.edges, Cooldown: f.Cooldown, Width: f.Width, Height: f.Height, Flags: f.flags,
 		})
 		if err != nil {
 			return nil, err

@@ -37,9 +37,11 @@ func StartSelf(args ...string) (*Child, error) {
 	return StartChild(exec.Command(binary, args...))
 }
 
-// StartChild starts the command. Child.Call reads its standard output. Its standard error is that of this process.
+// StartChild starts the command. Child.Call reads its standard output. Its standard error is by default that of this process.
 func StartChild(cmd *exec.Cmd) (*Child, error) {
-	cmd.Stderr = os.Stderr
+	if cmd.Stderr == nil {
+		cmd.Stderr = os.Stderr
+	}
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", cmd.Path, err)

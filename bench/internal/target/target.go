@@ -41,7 +41,8 @@ type Options struct {
 	Nodes          int      // on one board, with the store cassandra; 0 and 1 mean a single node
 	Edges          int      // of one node with the embedded store
 	Cooldown       time.Duration
-	Width, Height  int // of the board, in tiles; 0 for the program's own default
+	Width, Height  int      // of the board, in tiles; 0 for the program's own default
+	Flags          []string // further flags of every node
 }
 
 // Node is a running placed.
@@ -169,7 +170,7 @@ func (n *Node) Start(ctx context.Context) error {
 		n.exitErr = n.cmd.Wait()
 		close(exited)
 	}()
-	if err := n.awaitReady(ctx); err != nil {
+	if err := awaitReady(ctx, n.URL, exited); err != nil {
 		return fmt.Errorf("%w; the end of its log:\n%s", err, n.logTail())
 	}
 	n.ReadyAfter, n.started = time.Since(start), true
@@ -216,7 +217,7 @@ func (n *Node) arguments() []string {
 	if o.Width > 0 && o.Height > 0 {
 		args = append(args, fmt.Sprintf("--width=%d", o.Width), fmt.Sprintf("--height=%d", o.Height))
 	}
-	return append(args, n.clusterFlags...)
+	return slices.Concat(args, n.clusterFlags, o.Flags)
 }
 
 func freePorts(n int) (ports []string, err error) {
@@ -235,13 +236,14 @@ func freePorts(n int) (ports []string, err error) {
 	return ports, nil
 }
 
-func (n *Node) awaitReady(ctx context.Context) error {
+// awaitReady polls /readyz of a node, or of a cache in front of it.
+func awaitReady(ctx context.Context, url string, exited <-chan struct{}) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	hc := &http.Client{Timeout: probeTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	var lastBody []byte // the latest body of /readyz
 	for {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL+"/readyz", nil)
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/readyz", nil)
 		if err != nil {
 			return err
 		}
@@ -256,10 +258,10 @@ func (n *Node) awaitReady(ctx context.Context) error {
 			}
 		}
 		select {
-		case <-n.exited:
-			return fmt.Errorf("the node ended before it was ready: %v", n.cmd.ProcessState)
+		case <-exited:
+			return errors.New("the process ended before it was ready")
 		case <-ctx.Done():
-			return fmt.Errorf("the node is not ready: %w; /readyz returned %q", ctx.Err(), lastBody)
+			return fmt.Errorf("not ready: %w; /readyz returned %q", ctx.Err(), lastBody)
 		case <-time.After(readyPollEvery):
 		}
 	}
