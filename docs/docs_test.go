@@ -17,7 +17,7 @@ const root = ".."
 var checked = []string{
 	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/moderation.md",
 	"docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/failures.md", "docs/host-an-event.md", "docs/adr/*.md",
-	"docs/settings.md", "docs/secrets.md", "docs/backups.md", "docs/monitoring.md", "docs/upgrading.md", "docs/domain.md",
+	"docs/settings.md", "docs/secrets.md", "docs/backups.md", "docs/monitoring.md", "docs/upgrading.md", "docs/domain.md", "docs/watchers.md",
 }
 
 // documents returns the paths of the documents that the patterns name; each pattern names at least one.
