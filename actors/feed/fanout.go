@@ -7,19 +7,15 @@ const (
 	// PollMs is the time between checks whether a frame or a write permit is due. A node without a crowd checks only every TickMs.
 	PollMs = 25
 	// roundMsMax limits the pauses: all subscribers get a permit within this time, unless the writing itself takes longer.
-	// On an overloaded machine, the limit grows up to overloadedRoundMsMax.
-	roundMsMax           = 4000
-	overloadedRoundMsMax = 8000
+	// Only an overloaded machine reaches it. It is below heartbeatMsMax, so that heartbeats need no write of their own.
+	roundMsMax = 16_000
 	// In a crowd, the time between frames grows, so that one write carries about framesPerWrite frames. A longer interval would
 	// delay changes, and a shorter one would spend more bytes on frame headers.
 	framesPerWrite = 8
 
-	// A poll is late if it comes pollLateMs after its time, and stalled after pollStalledMs. Their shares are moving averages over about
-	// averageWindow polls. The machine is fully overloaded when the share of stalled polls reaches overloadedShare.
-	pollLateMs      = 5
-	pollStalledMs   = 50
-	overloadedShare = 0.1
-	averageWindow   = 200
+	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about averageWindow polls.
+	pollLateMs    = 5
+	averageWindow = 200
 
 	// The pause after a write is the write's duration times a factor, divided by the number of subscribers that may write at once.
 	// The factor is gapFactorIdle on an idle CPU, and grows by up to gapFactorLate as more polls are late.
@@ -35,13 +31,13 @@ const (
 type Fanout struct {
 	subscribers, writersMax int
 
-	waiting                 []permitRequest // at most one for each subscriber
-	writing                 map[int]int64   // when each subscriber that is writing got its permit
-	nextMs                  float64         // earliest time of the next permit
-	hurried                 int             // how many more permits are granted without a pause
-	frameMs                 int64           // when the newest frame was due
-	polledMs                int64
-	lateShare, stalledShare float64
+	waiting   []permitRequest // at most one for each subscriber
+	writing   map[int]int64   // when each subscriber that is writing got its permit
+	nextMs    float64         // earliest time of the next permit
+	hurried   int             // how many more permits are granted without a pause
+	frameMs   int64           // when the newest frame was due
+	polledMs  int64
+	lateShare float64
 }
 
 type permitRequest struct {
@@ -56,35 +52,22 @@ func NewFanout(subscribers, processors int) *Fanout {
 
 // Poll reports whether a frame is due. afterMs is the planned time since the previous call.
 func (f *Fanout) Poll(nowMs, afterMs int64) bool {
-	if f.polledMs != 0 {
-		lateMs := nowMs - f.polledMs - afterMs
-		f.lateShare = updateShare(f.lateShare, lateMs > pollLateMs)
-		f.stalledShare = updateShare(f.stalledShare, lateMs > pollStalledMs)
+	late := 0.0
+	if f.polledMs != 0 && nowMs-f.polledMs > afterMs+pollLateMs {
+		late = 1
 	}
+	f.lateShare += (late - f.lateShare) / averageWindow
 	f.polledMs = nowMs
 
 	tickMs := int64(TickMs)
 	if len(f.waiting) > 0 {
-		tickMs = max(tickMs, min(nowMs-f.waiting[0].sinceMs, int64(f.roundLimitMs()))/framesPerWrite)
+		tickMs = max(tickMs, min(nowMs-f.waiting[0].sinceMs, roundMsMax)/framesPerWrite)
 	}
 	if nowMs-f.frameMs < tickMs-afterMs/2 { // round to the nearest poll
 		return false
 	}
 	f.frameMs = nowMs
 	return true
-}
-
-// updateShare adds one poll to a moving average.
-func updateShare(share float64, counts bool) float64 {
-	if counts {
-		return share + (1-share)/averageWindow
-	}
-	return share - share/averageWindow
-}
-
-// roundLimitMs returns the time within which all subscribers get a permit.
-func (f *Fanout) roundLimitMs() float64 {
-	return roundMsMax + (overloadedRoundMsMax-roundMsMax)*min(1, f.stalledShare/overloadedShare)
 }
 
 // Ask queues a subscriber for a permit, unless it is queued already.
@@ -120,5 +103,5 @@ func (f *Fanout) Done(nowMs int64, subscriber int) {
 	}
 	gapMs := float64(nowMs-grantedMs) * (gapFactorIdle + gapFactorLate*f.lateShare) / float64(f.writersMax)
 	// Count the gap from when the permit was due. It may have been granted up to PollMs later.
-	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, f.roundLimitMs()/float64(f.subscribers))
+	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, roundMsMax/float64(f.subscribers))
 }

@@ -9,11 +9,11 @@ type fanoutFixture struct {
 	doneMs map[int]int64
 }
 
-// run lets a minute pass. It returns the mean time between the writes of the last subscriber, and between frames.
+// run lets four minutes pass. It returns the mean time between the writes of the last subscriber, and between frames.
 func (r *fanoutFixture) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickMs int64) {
-	const minuteMs = 60_000
+	const runMs = 240_000
 	var writes, frames int64
-	for range minuteMs {
+	for range runMs {
 		r.nowMs++
 		woken := r.nowMs%pollMs == 0
 		if woken && r.Poll(r.nowMs, PollMs) {
@@ -41,22 +41,21 @@ func (r *fanoutFixture) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickM
 			t.Fatalf("%d subscribers write at a time on four processors", len(r.doneMs))
 		}
 	}
-	return minuteMs / max(1, writes), minuteMs / frames
+	return runMs / max(1, writes), runMs / frames
 }
 
 // The cases run in order on one node, so each also shows that the node recovers from the one before.
 func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
-	const onTime, late, stalled = PollMs, 2 * PollMs, 4 * PollMs
+	const onTime, late = PollMs, 2 * PollMs
 	r := fanoutFixture{Fanout: NewFanout(32, 4), doneMs: map[int]int64{}}
 	for _, c := range []struct {
 		name            string
 		writeMs, pollMs int64
 		roundMs, tickMs int64
 	}{
-		{"an overloaded machine", 20, stalled, overloadedRoundMsMax, 950},
-		{"a busy machine", 20, late, roundMsMax, 475},
+		{"an overloaded machine", 80, late, roundMsMax, 1900},
 		{"an idle machine", 20, onTime, 640, TickMs},
-		{"writes that take longer than any pause", 500, late, 8000, 500},
+		{"writes that take longer than any pause", 2000, late, 32_000, 2000},
 		{"quick writes", 1, onTime, TickMs, TickMs},
 	} {
 		r.run(t, c.writeMs, c.pollMs)

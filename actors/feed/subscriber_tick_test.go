@@ -16,7 +16,7 @@ func TestSlowRoundsCauseNoWriteWithoutAPermit(t *testing.T) {
 	sequence := uint64(0)
 	for round := range 5 {
 		for range framesPerWrite {
-			f.nowMs += overloadedRoundMsMax/framesPerWrite - TickMs
+			f.nowMs += roundMsMax/framesPerWrite - TickMs
 			sequence++
 			f.frame(chunk0, sequence, tile(1, 1))
 			f.toSubscriber(SubscriberTick{})
