@@ -5,10 +5,7 @@
 package remote
 
 import (
-	"bytes"
-	"encoding/gob"
 	"errors"
-	"fmt"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -95,19 +92,4 @@ func (e *storeError) Unwrap() (wrapped []error) {
 		}
 	}
 	return wrapped
-}
-
-func encode[M request | reply](message *M) []byte {
-	var b bytes.Buffer
-	if err := gob.NewEncoder(&b).Encode(message); err != nil {
-		panic(fmt.Sprintf("remote: encode %T: %v", message, err)) // messages hold plain values only
-	}
-	return b.Bytes()
-}
-
-func decode[M request | reply](b []byte, message *M) error {
-	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(message); err != nil {
-		return fmt.Errorf("remote: decode %T: %w", message, err)
-	}
-	return nil
 }
