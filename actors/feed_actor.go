@@ -41,7 +41,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = feed.New(a.node.Meta.Epoch, a.node.Self.Incarnation, a.node.FrameNumber.Load(), a.node.Rules())
-		if a.node.Watchers.Any() {
+		if a.node.Observers.Any() {
 			a.core.Watch()
 		}
 		a.cutSeconds(wallMs, true)
@@ -127,8 +127,8 @@ func (a *feedActor) execute(effects []feed.Effect) {
 			a.router.ToSubscriber(e.Subscriber, e.Message)
 		case feed.RequestImages:
 			a.router.ToBlock(e.Block, region.PullBlock{Block: e.Block})
-		case feed.TellWatchers:
-			a.node.Watchers.Tell(e)
+		case feed.TellObservers:
+			a.node.Observers.Tell(e)
 		}
 	}
 }

@@ -323,7 +323,7 @@ func TestClearWritesOnlyWhatDiffers(t *testing.T) {
 	})
 }
 
-// Watchers get each placement with its user, once the board shows it.
+// Observers get each placement with its user, once the board shows it.
 func TestWatchPlacements(t *testing.T) {
 	withNode(t, mem.New(), nil, func(n *testNode) {
 		watched := make(chan board.PlacedTile, 10)

@@ -176,7 +176,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 	if len(f.dirty) == 0 {
 		return
 	}
-	defer f.tellWatchers()
+	defer f.tellObservers()
 	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return cmp.Compare(a.id, b.id) })
 	sections := make([]wire.Section, 0, len(f.dirty))
 	versions := make([]ChunkVersion, 0, len(f.dirty))
@@ -207,7 +207,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 	f.emit(ToSubscribers{FramePublished{Tick: f.frameNumber, Whole: prepared, Sections: sections, Versions: versions, Hashes: f.hashes}})
 }
 
-// Watch makes the feed report every placement from now on, by TellWatchers. The 2017 API needs this, because frames name no authors.
+// Watch makes the feed report every placement from now on, by TellObservers. The 2017 API needs this, because frames name no authors.
 func (f *Feed) Watch() { f.watched = true }
 
 // recordImageChanges lists the tiles that an image changes, for the 2017 API. A restarted feed cannot tell, so it reports a loss.
@@ -227,9 +227,9 @@ func (f *Feed) recordImageChanges(c *chunkCopy, image *board.Tiles) {
 	}
 }
 
-func (f *Feed) tellWatchers() {
+func (f *Feed) tellObservers() {
 	if len(f.placed) > 0 || f.lost {
-		f.emit(TellWatchers{Placed: f.placed, Lost: f.lost})
+		f.emit(TellObservers{Placed: f.placed, Lost: f.lost})
 	}
 	f.placed, f.lost = f.placed[:0], false
 }

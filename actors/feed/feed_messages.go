@@ -104,8 +104,8 @@ type ToSubscriber struct {
 	Message    SubscriberMessage
 }
 
-// TellWatchers passes the placements of the newest frame to the callbacks of Reader.WatchPlacements.
-type TellWatchers struct {
+// TellObservers passes the placements of the newest frame to the callbacks of Reader.WatchPlacements.
+type TellObservers struct {
 	Placed []board.PlacedTile // valid until the core's next message
 	Lost   bool               // Placed is incomplete, so watchers must read the whole board again
 }
@@ -116,7 +116,7 @@ type RequestImages struct{ Block board.BlockID }
 func (ToSubscribers) feedEffect() {}
 func (ToSubscriber) feedEffect()  {}
 func (RequestImages) feedEffect() {}
-func (TellWatchers) feedEffect()  {}
+func (TellObservers) feedEffect() {}
 
 // BlockCount is the sum of the sequences in a block. A node that has less fetches the block.
 type BlockCount struct {

@@ -268,22 +268,22 @@ func TestFeedReturnsTilesAndColours(t *testing.T) {
 	}
 }
 
-// Watchers get every placement once, with its user. For an image, they get the tiles that it changes.
-func TestFeedNotifiesWatchers(t *testing.T) {
+// Observers get every placement once, with its user. For an image, they get the tiles that it changes.
+func TestFeedNotifiesObservers(t *testing.T) {
 	f := newFeedFixture(t)
 	f.publish(chunk0, 1, tile(5, 1))
-	coretest.None[TellWatchers](t, f.tickEffects())
+	coretest.None[TellObservers](t, f.tickEffects())
 	f.feed.Watch()
 	published := region.PublishedTile{Chunk: chunk0, Tile: 6, Colour: 2, Kind: board.KindClear, Sequence: 2, User: "ann"}
 	f.send(PlacementsPublished{Tiles: []region.PublishedTile{published, published}}) // the duplicate is ignored
-	got := coretest.One[TellWatchers](t, f.tickEffects())
+	got := coretest.One[TellObservers](t, f.tickEffects())
 	if want := []board.PlacedTile{{At: chunk0.Point(6), Colour: 2, Kind: board.KindClear, User: "ann"}}; !slices.Equal(got.Placed, want) || got.Lost {
 		t.Fatalf("got %+v, want %+v", got, want)
 	}
-	coretest.None[TellWatchers](t, f.tickEffects())
+	coretest.None[TellObservers](t, f.tickEffects())
 	f.publish(chunk0, 3, tile(7, 3))
 	f.image(chunk0, 9, tile(5, 1), tile(6, 4), tile(7, 3))
-	got = coretest.One[TellWatchers](t, f.tickEffects())
+	got = coretest.One[TellObservers](t, f.tickEffects())
 	if want := []board.PlacedTile{{At: chunk0.Point(7), Colour: 3}, {At: chunk0.Point(6), Colour: 4}}; !slices.Equal(got.Placed, want) || got.Lost {
 		t.Fatalf("after an image: got %+v, want %+v", got, want)
 	}
@@ -295,7 +295,7 @@ func TestRestartedFeedReportsALoss(t *testing.T) {
 	f.feed = New(77, 88, 4, f.rules)
 	f.feed.Watch()
 	f.image(chunk0, 9, tile(5, 1))
-	if got := coretest.One[TellWatchers](t, f.tickEffects()); !got.Lost {
+	if got := coretest.One[TellObservers](t, f.tickEffects()); !got.Lost {
 		t.Fatalf("got %+v, want Lost", got)
 	}
 }

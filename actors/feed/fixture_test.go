@@ -203,7 +203,7 @@ func (f *subscriberFixture) toFeed(m Message) {
 			f.toSubscriber(e.Message)
 		case ToSubscriber:
 			f.toSubscriber(e.Message)
-		case RequestImages, TellWatchers:
+		case RequestImages, TellObservers:
 		}
 	}
 }

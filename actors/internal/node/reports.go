@@ -102,31 +102,31 @@ func (s SubscriberCounters) Total() feed.SubscriberCounters {
 	return total
 }
 
-// Watchers holds the functions that want to hear of every placement.
-type Watchers struct {
+// Observers holds the functions that want to hear of every placement.
+type Observers struct {
 	mu  sync.RWMutex // guards all
 	all []func(placed []board.PlacedTile, lost bool)
 }
 
 // Add adds a function.
-func (w *Watchers) Add(notify func(placed []board.PlacedTile, lost bool)) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.all = append(w.all, notify)
+func (o *Observers) Add(notify func(placed []board.PlacedTile, lost bool)) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.all = append(o.all, notify)
 }
 
 // Any reports whether anybody watches.
-func (w *Watchers) Any() bool {
-	w.mu.RLock()
-	defer w.mu.RUnlock()
-	return len(w.all) > 0
+func (o *Observers) Any() bool {
+	o.mu.RLock()
+	defer o.mu.RUnlock()
+	return len(o.all) > 0
 }
 
 // Tell calls every function.
-func (w *Watchers) Tell(e feed.TellWatchers) {
-	w.mu.RLock()
-	defer w.mu.RUnlock()
-	for _, notify := range w.all {
+func (o *Observers) Tell(e feed.TellObservers) {
+	o.mu.RLock()
+	defer o.mu.RUnlock()
+	for _, notify := range o.all {
 		notify(e.Placed, e.Lost)
 	}
 }

@@ -38,7 +38,7 @@ type State struct {
 	Shards              ShardSettings
 	Subscribers         SubscriberCounters
 	Online              Online
-	Watchers            Watchers
+	Observers           Observers
 
 	Draining      atomic.Bool // the node is about to stop
 	StoreLogLimit LogLimiter  // for StoreFailed

@@ -145,6 +145,6 @@ func (r *Reader) ChunkImage(c board.ChunkID) (sequence uint64, width board.Width
 //
 // notify runs in the feed actor. It must not block, ask for the board, or keep the slice.
 func (r *Reader) WatchPlacements(notify func(placed []board.PlacedTile, lost bool)) {
-	r.node.Watchers.Add(notify)
+	r.node.Observers.Add(notify)
 	r.node.Env.Send(r.router.Local.Feed, router.WatchFeed{})
 }

@@ -23,7 +23,7 @@ type ProcessResumed struct{}
 // GetUnfinished asks a shard how many of its placements are not on the board yet.
 type GetUnfinished struct{ Reply func(int) }
 
-// WatchFeed asks the feed to report every placement to node.Watchers.
+// WatchFeed asks the feed to report every placement to node.Observers.
 type WatchFeed struct{}
 
 // GetRates asks the feed how busy each block is.
