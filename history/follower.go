@@ -188,7 +188,7 @@ func (f *Follower) appendCommits(ctx context.Context, commits []newCommit) error
 
 // fillRow returns a row with as many of the first commits as fit. One always fits, because its row in the block's journal is larger.
 func fillRow(commits []newCommit) (row store.EventRow, taken int) {
-	size, reached := store.EventRowHeaderBytesMax, map[board.BlockID]uint64{}
+	size, count, reached := store.EventRowHeaderBytesMax, 0, map[board.BlockID]uint64{}
 	for _, c := range commits {
 		size += store.EventReachedBytesMax
 		for i := range c.placements {
@@ -197,8 +197,12 @@ func fillRow(commits []newCommit) (row store.EventRow, taken int) {
 		if size > store.CommitRowBytesMax && taken > 0 {
 			break
 		}
-		row.Placements, reached[c.Block] = append(row.Placements, c.placements...), c.Version
+		count, reached[c.Block] = count+len(c.placements), c.Version
 		taken++
+	}
+	row.Placements = make([]board.Placement, 0, count)
+	for _, c := range commits[:taken] {
+		row.Placements = append(row.Placements, c.placements...)
 	}
 	row.Reached = commitRefs(reached)
 	return row, taken

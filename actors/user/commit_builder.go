@@ -172,7 +172,7 @@ const entrySizeHint = 80
 
 // encodeState encodes the new outbox: the entries that stay, then the new ones.
 func (b *commitBuilder) encodeState() []byte {
-	state := store.ShardState{LastAtMs: b.sealed.atMs, Outbox: make([]store.OutboxRecord, 0, len(b.s.outbox)+len(b.sealed.placements))}
+	state := store.ShardState{LastAtMs: b.sealed.atMs, Outbox: b.s.records[:0]}
 	for _, entry := range b.s.outbox {
 		if entry.state != entryRemoving {
 			state.Outbox = append(state.Outbox, entry.OutboxRecord)
@@ -181,5 +181,6 @@ func (b *commitBuilder) encodeState() []byte {
 	for _, entry := range b.sealed.placements {
 		state.Outbox = append(state.Outbox, entry.OutboxRecord)
 	}
+	b.s.records = state.Outbox
 	return state.AppendTo(make([]byte, 0, (len(state.Outbox)+1)*entrySizeHint))
 }

@@ -65,10 +65,11 @@ type Shard struct {
 	reads               map[board.UserID]*rowChanges // users whose rows are being read
 	bans                []RequestBan
 	sealed              sealedChanges
-	unconfirmed         int   // placements that are queued, sealed or pending
-	awaitingRemoval     int   // applied placements that are still in the outbox
-	removeAtMs          int64 // when the shard commits just to remove them
-	jobs                jobs  // empty except in the ops shard
+	unconfirmed         int                  // placements that are queued, sealed or pending
+	awaitingRemoval     int                  // applied placements that are still in the outbox
+	removeAtMs          int64                // when the shard commits just to remove them
+	jobs                jobs                 // empty except in the ops shard
+	records             []store.OutboxRecord // scratch space for encoding the outbox
 	out                 []ShardEffect
 }
 
