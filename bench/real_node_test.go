@@ -169,3 +169,19 @@ func TestWatchers(t *testing.T) {
 		})
 	}
 }
+
+// TestEdgeAndCost compares a build with itself. benchReport fails if a storm loses a placement.
+func TestEdgeAndCost(t *testing.T) {
+	placed, err := target.Binary(t.Context(), os.Getenv("BENCH_PLACED"), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	brief := []string{"--placed", placed, "--pairs", "1", "--warmup", "0s", "--duration", "300ms"}
+	report, _, _ := benchReport(t, append([]string{"edge"}, brief...)...)
+	wantFigures(t, report, "edgeAckRatio")
+	report, _, _ = benchReport(t, append([]string{"cost", "--against-placed", placed, "--users", "10", "--idle", "100ms"}, brief...)...)
+	wantFigures(t, report, "idleRatio")
+	if _, ok := report.Figures["rateRatio"]; !ok { // on a busy machine, so short a storm may reach 0
+		t.Error("the report lacks rateRatio")
+	}
+}
