@@ -53,6 +53,18 @@ test("tiles arrive within two seconds, whatever the browser's date and the confi
   assert.ok(Math.abs(f.session.placements.cooldown.serverMs! - f.nodeMs) < 200);
 });
 
+test("the first tile of a chunk is reported as a placement, so that it flashes", async () => {
+  const f = fixture();
+  f.model.logs.delete(0);
+  await f.run(60_000, true);
+  await f.start();
+  const changes: unknown[] = [];
+  f.session.board.onChange = (_, tiles) => changes.push(tiles && [...tiles]);
+  f.model.section = (chunk) => ({ kind: "run", chunk, start: 0, tiles: [0x102] });
+  await delayOfTile(f);
+  assert.deepEqual(changes, [[0x102]]);
+});
+
 test("a page whose clock has stopped unnoticed is on time again within a minute", async () => {
   const f = await fixture().start();
   await f.run(5000);

@@ -166,14 +166,17 @@ export class Board {
     }
   }
 
-  /** Applies a frame. It skips chunks that have no base sequence yet, since the next Base message covers them. */
-  apply(frame: Frame): void {
+  /**
+   * Applies a frame. It skips chunks that have no base sequence yet, since the next Base message covers them.
+   * `recent` means that a repair has only new placements, as in the live feed.
+   */
+  apply(frame: Frame, recent = false): void {
     if (frame.repair) this.#behind = -1;
     for (const section of frame.sections) {
       if (!rectHas(this.#baseRect, section.chunk)) continue;
       const chunk = this.#chunk(section.chunk);
       if (frame.repair) {
-        this.#repair(chunk, section);
+        this.#repair(chunk, section, recent);
         chunk.tick = Math.max(chunk.tick, frame.tick); // a resume may repeat frames that this repair covers
       } else if (frame.tick > chunk.tick) {
         chunk.tick = frame.tick;
@@ -300,16 +303,16 @@ export class Board {
   }
 
   /** Applies a repair, requested or not. It carries its start sequence and ends where the next frame continues. */
-  #repair(chunk: Chunk, section: Section): void {
+  #repair(chunk: Chunk, section: Section, recent: boolean): void {
     const start = section.kind === "set" ? 0 : (section.start ?? 0);
     if (chunk.suspect && start === 0) this.#setImage(chunk, new Uint8Array(CHUNK_TILES), 0);
-    this.#applySection(chunk, section, start);
+    this.#applySection(chunk, section, start, start === 0 && !recent); // tiles from the beginning may be days old
     chunk.sent = Math.max(chunk.sent, endOf(section, start));
     if (!isBehind(chunk)) chunk.repairFrom = -1;
   }
 
-  /** Applies a section, unless the chunk already includes it or there is a gap before it. */
-  #applySection(chunk: Chunk, section: Section, start: number): void {
+  /** Applies a section, unless the chunk already includes it or there is a gap before it. With loadsChunk, its tiles do not count as news. */
+  #applySection(chunk: Chunk, section: Section, start: number, loadsChunk = false): void {
     const end = endOf(section, start);
     if (section.kind === "set") {
       if (chunk.suspect || end > chunk.applied) this.#setImage(chunk, section.image.slice(), end); // a section may be applied again
@@ -319,7 +322,6 @@ export class Board {
     // Reapplying placements that the chunk already includes is harmless: the last write to each tile wins.
     this.#setTiles(chunk, section.tiles);
     chunk.applied = end;
-    const loadsChunk = section.start === 0; // a repair from the beginning: its tiles may be days old
     if (section.tiles.length > 0) this.onChange(chunk.id, loadsChunk ? null : section.tiles);
   }
 

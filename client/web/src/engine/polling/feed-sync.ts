@@ -94,7 +94,7 @@ export class FeedSync implements Sync {
   }
 
   #apply({ frame, chunks }: Second): void {
-    if (frame !== null) this.#board.apply(frame);
+    if (frame !== null) this.#board.apply(frame, true);
     this.#board.expect(chunks);
   }
 

@@ -221,6 +221,7 @@ export class RemoteSession {
   // ---- reports ----
 
   receive({ tiles, status, events }: Report): void {
+    if (status !== null) this.#setStatus(status); // first, so that `knows` is right in onChange
     for (const change of tiles) {
       if (change.kind === "chunks") {
         this.board.replace(change);
@@ -233,7 +234,6 @@ export class RemoteSession {
         }
       }
     }
-    if (status !== null) this.#setStatus(status);
     for (const event of events) {
       if (event.kind !== "answer") {
         this.onEvent(event);
