@@ -33,7 +33,7 @@ type position struct {
 
 // Heat counts people's public placements from fromMs up to, but not including, toMs. It divides a valid rectangle into pixels of shrink by
 // shrink tiles. A placement that reached its journal after a newer one counts at the time of that one.
-// If an earlier call had the same rule, the same pixels and an overlapping span of the same length, Heat reads only the difference.
+// If an earlier call had the same rule, the same pixels and a recent span of the same length, Heat reads only the difference.
 func (p *Past) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error) {
 	span := Span{FromMs: fromMs, ToMs: toMs, Rect: area}
 	p.heatMu.Lock()
@@ -43,21 +43,23 @@ func (p *Past) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, sh
 		return nil, err
 	}
 	w := p.takeWindow(span, shrink, rule)
-	if err := w.moveTo(ctx, p.store, span); err != nil {
-		return nil, fmt.Errorf("history: heat: %w", err)
-	}
+	err = w.moveTo(ctx, p.store, span) // after an error, the next call continues with the blocks that lag behind
 	if p.windows = append(p.windows, w); len(p.windows) > heatWindowsMax {
 		p.windows = slices.Delete(p.windows, 0, 1)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("history: heat: %w", err)
 	}
 	return &board.Heat{Width: w.width, Height: len(w.counts) / w.width, Counts: slices.Clone(w.counts)}, nil
 }
 
-// takeWindow removes and returns a window that can slide forward to the span, or returns a new one.
+// takeWindow removes and returns a window that can slide forward to the span, or returns a new one. A new window reads lateMsMax before
+// its span, so sliding over a shorter gap costs less.
 func (p *Past) takeWindow(s Span, shrink int, rule *Rule) *heatWindow {
 	p.windows = slices.DeleteFunc(p.windows, func(w *heatWindow) bool { return w.rule != rule }) // a window counted under another rule would subtract placements that it never added
 	for i, w := range p.windows {
 		shiftMs := s.FromMs - w.span.FromMs
-		if w.span.Rect == s.Rect && w.shrink == shrink && shiftMs >= 0 && shiftMs == s.ToMs-w.span.ToMs && s.FromMs < w.span.ToMs {
+		if w.span.Rect == s.Rect && w.shrink == shrink && shiftMs >= 0 && shiftMs == s.ToMs-w.span.ToMs && s.FromMs < w.span.ToMs+lateMsMax {
 			p.windows = slices.Delete(p.windows, i, i+1)
 			return w
 		}

@@ -1,10 +1,13 @@
 package history
 
 import (
+	"context"
+	"iter"
 	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
@@ -55,6 +58,40 @@ func TestHeatReadsOnlyWhatChanged(t *testing.T) {
 	if reads[1] > 40 || reads[0] < 400 {
 		t.Errorf("%d reads for 1,700 placements, then %d for 10 that entered and 10 that left", reads[0], reads[1])
 	}
+}
+
+// TestHeatKeepsItsProgress: on a large board, a heat map may time out or take longer than its span. It must not start again then.
+func TestHeatKeepsItsProgress(t *testing.T) {
+	st := &storetest.CountingStore{Store: mem.New()}
+	storetest.CommitPlacements(t, st, randomPlacements(2000))
+	failing := &failingJournal{Store: st}
+	past, area := newTestPast(failing, 10_000_000), board.Rect{Width: 200, Height: 200}
+	must(past.Heat(t.Context(), 17_000, 18_000, area, 10))
+	failing.partition = store.Block(board.NewBlockID(1, 1))
+	if _, err := past.Heat(t.Context(), 18_500, 19_500, area, 10); err == nil {
+		t.Fatal("the failure went unnoticed")
+	}
+	failing.partition, st.Reads = store.Partition{}, 0
+	got, reads := must(past.Heat(t.Context(), 18_600, 19_600, area, 10)), st.Reads
+	want := must(newTestPast(st, 10_000_000).Heat(t.Context(), 18_600, 19_600, area, 10))
+	if !slices.Equal(got.Counts, want.Counts) || slices.Max(got.Counts) == 0 || 4*reads > st.Reads-reads {
+		t.Errorf("the counts differ from those of a new window, or took %d reads against its %d", reads, st.Reads-reads)
+	}
+}
+
+// failingJournal cannot read the journal of one partition.
+type failingJournal struct {
+	Store
+	partition store.Partition
+}
+
+func (f *failingJournal) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
+	if p == f.partition {
+		return func(yield func(store.JournalEntry, error) bool) {
+			yield(store.JournalEntry{}, context.DeadlineExceeded)
+		}
+	}
+	return f.Store.Journal(ctx, p, from)
 }
 
 func TestLastHourIsCountedInAdvance(t *testing.T) {
