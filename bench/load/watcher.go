@@ -1,6 +1,7 @@
 package load
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -34,7 +36,9 @@ const (
 type watcher struct {
 	group   *Watchers
 	number  int
-	browser *http.Transport
+	conn    net.Conn      // nil while it has none
+	in      *bufio.Reader // reads conn
+	release func() bool   // stops watching the context for conn
 	board   watcherBoard
 
 	bytes, loadBytes atomic.Int64 // received: all, and until the board was loaded
@@ -51,13 +55,6 @@ type watcher struct {
 func newWatcher(group *Watchers, number int, keepsTiles bool) *watcher {
 	w := &watcher{group: group, number: number, seconds: map[int64]*wire.Second{}}
 	w.board.keepsTiles = keepsTiles
-	w.browser = &http.Transport{DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, network, address)
-		if err != nil {
-			return nil, err
-		}
-		return countedConn{conn, &w.bytes}, nil
-	}}
 	return w
 }
 
@@ -74,7 +71,7 @@ func (c countedConn) Read(p []byte) (int, error) {
 
 // run opens the page, and polls until ctx ends. After a failure in the page load, the person reloads the page.
 func (w *watcher) run(ctx context.Context) {
-	defer w.browser.CloseIdleConnections()
+	defer w.disconnect()
 	for w.open(ctx) != nil {
 		if Sleep(ctx, watcherRetry) != nil {
 			return
@@ -284,20 +281,49 @@ func (w *watcher) send(ctx context.Context, method, path string) (*answer, error
 	return nil, err
 }
 
+// roundTrip uses a bare connection, because http.Transport would cost more processor time than the cache does.
+// Like a browser, it tries a new connection if the server has closed the old one.
 func (w *watcher) roundTrip(ctx context.Context, method, path string) (*answer, error) {
-	request, err := http.NewRequestWithContext(ctx, method, w.group.url+path, nil)
+	if w.conn != nil {
+		if a, err := w.exchange(method, path); err == nil {
+			return a, nil
+		}
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", strings.TrimPrefix(w.group.url, "http://"))
 	if err != nil {
 		return nil, err
 	}
-	request.Header.Set("Accept-Encoding", "gzip")
-	response, err := w.browser.RoundTrip(request)
-	if err != nil {
+	w.conn, w.in = conn, bufio.NewReader(countedConn{conn, &w.bytes})
+	w.release = context.AfterFunc(ctx, func() { _ = conn.Close() })
+	return w.exchange(method, path)
+}
+
+// exchange sends one request over w.conn. It disconnects after an error, or if the server says so.
+func (w *watcher) exchange(method, path string) (_ *answer, err error) {
+	var response *http.Response
+	defer func() {
+		if err != nil || response.Close {
+			w.disconnect()
+		}
+	}()
+	if _, err := fmt.Fprintf(w.conn, "%s %s HTTP/1.1\r\nHost: %s\r\nAccept-Encoding: gzip\r\n\r\n", method, path, w.conn.RemoteAddr()); err != nil {
+		return nil, err
+	}
+	if response, err = http.ReadResponse(w.in, nil); err != nil {
 		return nil, err
 	}
 	defer response.Body.Close()
 	body := bytes.NewBuffer(make([]byte, 0, max(0, response.ContentLength)+bytes.MinRead))
 	_, err = body.ReadFrom(response.Body)
 	return &answer{response.StatusCode, response.Header, body.Bytes()}, err
+}
+
+func (w *watcher) disconnect() {
+	if w.conn != nil {
+		w.release()
+		_ = w.conn.Close()
+		w.conn = nil
+	}
 }
 
 // number returns the value of a header, or 0.
