@@ -15,8 +15,8 @@ const pollAbovePercent = 90
 const (
 	// pollTag tells the page to poll before it has the config.
 	pollTag = `<meta name="placed-poll" content="1">` + "\n"
-	// cacheIndex is the Cache-Control of the index while pages poll.
-	cacheIndex = "public, max-age=5"
+	// cacheIndex is the Cache-Control of the index while pages poll. Without the second part, nginx passes on all requests during a refresh.
+	cacheIndex = "public, max-age=5, stale-while-revalidate=2"
 )
 
 // pagesPoll reports whether pages should follow the live feed instead of opening a websocket.
