@@ -41,7 +41,8 @@ type conn struct {
 	tail  []byte     // the unsent part of the last message taken
 	state connState
 
-	closeCode int // for the metric; 0 until Close is called
+	closeCode int       // for the metric; 0 until Close is called
+	closedAt  time.Time // when the close frame was sent
 
 	// Only the reading goroutine uses the fields below.
 	in          net.Conn  // nc without our own wrapper around it
@@ -172,8 +173,8 @@ func (c *conn) Close(code int, reason string) {
 		c.failLocked()
 		return
 	}
-	c.state = connClosing
-	c.nc.SetReadDeadline(time.Now().Add(c.cfg.Linger))
+	c.state, c.closedAt = connClosing, time.Now()
+	c.nc.SetReadDeadline(c.closedAt.Add(c.cfg.Linger))
 	c.out.finish()
 }
 

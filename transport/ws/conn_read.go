@@ -67,6 +67,8 @@ func (c *conn) checkIdle() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
+	case c.state == connClosing && now.Sub(c.closedAt) < c.cfg.Linger:
+		c.nc.SetReadDeadline(c.closedAt.Add(c.cfg.Linger)) // the idle deadline passed just before Close, whose frame may still be queued
 	case c.state != connOpen:
 		return os.ErrDeadlineExceeded
 	case idle >= c.cfg.DeadAfter:
