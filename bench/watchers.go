@@ -93,7 +93,7 @@ func (c *watchersCommand) run(ctx context.Context, cache string, count int) (_ *
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, srv.close()) }()
+	defer func() { err = errors.Join(err, srv.node.KillAll(), srv.close()) }() // a clean stop after polling can take seconds
 	url, cacheCPU := srv.url, func() time.Duration { return 0 }
 	if cache != noCache {
 		front, startErr := target.StartCache(ctx, cache, c.Configs, srv.node.Nodes())
