@@ -331,6 +331,37 @@ func TestJobsRefused(t *testing.T) {
 	}
 }
 
+// A node reports that it is ready a moment before it gains the ops shard. The shard also moves whenever a node joins or leaves.
+func TestJobRequestsWaitForTheLoad(t *testing.T) {
+	f := newOpsFixture(t)
+	f.start(clearRect)
+	reload := func() []ShardEffect {
+		f.answers = nil
+		return slices.Clone(f.shard.ProcessResumed(f.nowMs))
+	}
+
+	load := reload()
+	f.start(clearRect)
+	if f.list(); f.answers != nil || f.jobs != nil {
+		t.Fatalf("answers %v and jobs %v before the load, want none", f.answers, f.jobs)
+	}
+	if f.run(load); !slices.Equal(f.answers, []error{nil}) || len(f.jobs) != 2 {
+		t.Errorf("answers %v and %d jobs after the load, want one success and 2 jobs", f.answers, len(f.jobs))
+	}
+
+	reload() // this load never ends
+	for range jobsActiveMax + 1 {
+		f.start(clearRect)
+	}
+	if len(f.answers) != 1 {
+		t.Errorf("%d answers while too many requests wait, want 1", len(f.answers))
+	}
+	f.run(f.shard.Receive(f.nowMs+jobRequestWaitMs, ShardTick{}))
+	if len(f.answers) != jobsActiveMax+1 || slices.Contains(f.answers, nil) {
+		t.Errorf("answers %v after the wait, want an error for each request", f.answers)
+	}
+}
+
 // If the shard reloads while it records a job, the operator is told that the outcome is unknown.
 func TestJobUnknown(t *testing.T) {
 	f := newOpsFixture(t)

@@ -69,6 +69,7 @@ type Shard struct {
 	awaitingRemoval     int                  // applied placements that are still in the outbox
 	removeAtMs          int64                // when the shard commits just to remove them
 	jobs                jobs                 // empty except in the ops shard
+	jobRequests         []jobRequest         // requests that wait until the ops shard is loaded
 	records             []store.OutboxRecord // scratch space for encoding the outbox
 	out                 []ShardEffect
 }
@@ -149,13 +150,12 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 		s.jobs.chunkRead(wallMs, m)
 	case ChunkPlanned:
 		s.jobs.chunkPlanned(wallMs, m)
-	case StartJob:
-		s.jobs.start(s, m)
-	case GetJobs:
-		m.Reply(s.jobs.list())
+	case StartJob, GetJobs:
+		s.jobRequests = append(s.jobRequests, jobRequest{m, wallMs})
 	case ShardTick:
 		s.tick(wallMs)
 	}
+	s.answerJobRequests(wallMs)
 	s.releaseIfDone(wallMs)
 	s.advance(wallMs)
 	return s.out

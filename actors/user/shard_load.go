@@ -57,6 +57,31 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	s.reportSettings()
 }
 
+// jobRequestWaitMs is how long an operator's request waits for the ops shard to load. It covers a handover between nodes.
+const jobRequestWaitMs = 2 * handoverMs
+
+// jobRequest is a StartJob or a GetJobs, with the time of its arrival.
+type jobRequest struct {
+	message ShardMessage
+	atMs    int64
+}
+
+// answerJobRequests handles the operators' requests once the shard is loaded. It stops waiting after jobRequestWaitMs, or if too many wait.
+func (s *Shard) answerJobRequests(wallMs int64) {
+	for len(s.jobRequests) > 0 {
+		first := s.jobRequests[0]
+		if !s.loaded && len(s.jobRequests) <= jobsActiveMax && !partition.Elapsed(wallMs, first.atMs, jobRequestWaitMs) {
+			return
+		}
+		s.jobRequests = s.jobRequests[1:]
+		if m, ok := first.message.(StartJob); ok {
+			s.jobs.start(s, m)
+		} else {
+			first.message.(GetJobs).Reply(s.jobs.list())
+		}
+	}
+}
+
 // rowRequest is a request of a user actor for its row.
 type rowRequest struct {
 	user     board.UserID
