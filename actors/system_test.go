@@ -102,10 +102,14 @@ func TestIdleUsersAreStopped(t *testing.T) {
 		for i := range 100 {
 			n.wantAccepted(n.place(fmt.Sprintf("user-%d", i), 1, 1, i, i))
 		}
+		<-time.After(50 * time.Second)
 		if got := n.node.Users.Load(); got != 100 {
-			t.Fatalf("%d user actors, want 100", got)
+			t.Fatalf("%d user actors during the cooldown, want 100", got)
 		}
-		eventually(t, "idle users are stopped", func() bool { <-time.After(time.Second); return n.node.Users.Load() == 0 })
+		<-time.After(10*time.Second + (idleSweepMs+idleTickMs)*time.Millisecond)
+		if got := n.node.Users.Load(); got != 0 {
+			t.Fatalf("%d user actors one sweep after the cooldown, want 0", got)
+		}
 		o := n.want(n.place("user-5", 1, 99, 0, 0), board.VerdictRefused, board.CodeSuperseded)
 		if o.NextTurn != 2 {
 			t.Errorf("a user that came back has next turn %d, want 2", o.NextTurn)

@@ -122,7 +122,8 @@ check("dots are opaque and outlined, and leave right tiles alone", async () => {
   await follow(`#370,370,48${param(await pixelArt(page, "k.kbrry"), 368, 370)}`); // the first tile gets the ring
   await progress("16 % · 5 to go");
   const dotAndOutline = (x) => [0, 9].map((dx) => [640 + 48 * (x - 370) + dx, 400]);
-  await waitPixel(page, 640 + 48 + 18, 400, BLACK);
+  await waitPixel(page, 640 + 48 + 18, 400, BLACK); // the board is drawn
+  await waitPixel(page, 640 + 48, 400, BLUE); // and so is the template
   const colours = await page.evaluate((points) => window.colours_(points), [370, 371, 372, 374].flatMap(dotAndOutline));
   assert.deepEqual(colours, [BLACK, WHITE, BLUE, WHITE, RED, RED, "229,217,0", "0,0,0"]);
 });
