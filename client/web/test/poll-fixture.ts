@@ -41,6 +41,7 @@ export class PollFixture {
   tilesPerSecond = 0;
   latencyMs = () => 20;
   lost = (_second: number) => false; // a request for this second fails
+  early404 = false; // somebody asks for each second too early, so the cache answers 404 until that second exists
   imageAgeS = () => 0; // of the cache's copy
   clusterRepeats = false; // each frame also covers the second before, and two nodes take turns
   people = 0; // as the session has last reported
@@ -186,6 +187,7 @@ export class PollFixture {
       second: (epoch, second) => this.#request("second", async () => {
         if (this.lost(second)) throw new TypeError("failed to fetch");
         const earlyMs = (second + 1) * 1000 - this.nodeMs;
+        if (this.early404 && earlyMs > 0) return { epoch: wordText(this.model.epoch), newest: second - 2 };
         if (earlyMs > 0 && earlyMs <= 1500) this.requests.push("held");
         if (earlyMs <= 1500) while (second > this.newest) await this.#sleep(STEP_MS);
         const exists = second <= this.newest && second >= Math.max(this.#firstSecond, this.newest - 59) && epoch === wordText(this.model.epoch);

@@ -73,6 +73,17 @@ test("a page whose clock has stopped unnoticed is on time again within a minute"
   assert.ok((await delayOfTile(f)) < 2000);
 });
 
+test("a cache that keeps the 404s of early requests causes no flood and no repairs", async () => {
+  const f = await fixture({ tilesPerSecond: 10 }).start();
+  await f.run(5000);
+  f.early404 = true;
+  f.requests.length = 0;
+  await f.run(60_000);
+  assert.ok(f.count("second") <= 2 * 60, `${f.count("second")} requests in a minute`);
+  assert.equal(f.count("board") + f.count("chunk"), 0);
+  assert.ok((await delayOfTile(f)) < 3000);
+});
+
 test("after a long sleep, the page fetches the board instead of the missed seconds", async () => {
   const f = await fixture({ tilesPerSecond: 2 }).start();
   await f.run(3000);
@@ -223,6 +234,15 @@ test("a crowd returns from a full node over a long time", async () => {
   Object.assign(f, { full: false, sockets: "work" });
   await f.run(30_000);
   assert.equal(f.count("socket"), 1);
+});
+
+test("forged reports of watchers do not keep a page from its websocket for hours", async () => {
+  const f = withSockets("full");
+  Object.assign(f, { full: true, watchers: 4_000_000_000 });
+  await f.start();
+  await f.run(5000);
+  Object.assign(f, { full: false, sockets: "work" });
+  await f.until(() => f.count("socket") > 1, 1_900_000);
 });
 
 // ---- placing ----

@@ -12,6 +12,7 @@ const HANG_MS = 6000; // without a Hello by then, the page tries the other kind 
 const SWITCH_MS_MIN = 3000; // before a switch; by then, caches have the config that has caused it
 const SWITCH_SPREAD_MS_MIN = 10_000;
 const SWITCH_SPREAD_MS_PER_PERSON = 1; // a thousand pages switch in a second
+const SWITCH_SPREAD_MS_MAX = 1_800_000; // anybody can inflate the number of watchers
 const SWITCH_BACKOFF_MS_MAX = 600_000; // the spread doubles up to this while switches fail
 
 type Kind = "socket" | "poll";
@@ -99,7 +100,7 @@ export class Connector {
     if (wanted === this.#kind) return this.#timers.cancel("switch");
     if (this.#timers.has("switch") || this.#open.has(wanted)) return;
     const backoffMs = Math.min(SWITCH_BACKOFF_MS_MAX, SWITCH_SPREAD_MS_MIN * 2 ** this.#switches);
-    const spreadMs = Math.max(backoffMs, this.#people * SWITCH_SPREAD_MS_PER_PERSON);
+    const spreadMs = Math.max(backoffMs, Math.min(SWITCH_SPREAD_MS_MAX, this.#people * SWITCH_SPREAD_MS_PER_PERSON));
     this.#timers.after("switch", SWITCH_MS_MIN + spreadMs * this.#deps.random(), () => {
       this.#switches++;
       this.#try(wanted);

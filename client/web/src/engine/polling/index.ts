@@ -19,7 +19,8 @@ const HEARTBEAT_MS = 6000; // the session drops a connection that has no second 
 const CHARGED_RETRY_MS = 1000; // no message follows "charged", so the placement is sent again
 const REPORT_EVERY_MS = 60_000;
 const CHECK_MS_MIN = 15_000; // between two checks of the user's status, which find bans, new names and tiles from other devices
-const CHECK_MS_PER_PERSON = 5; // the node gets at most 200 of them a second, however large the crowd
+const CHECK_MS_PER_PERSON = 5; // the node gets at most 200 of them a second
+const PEOPLE_MAX = 500_000; // waits stop growing here, because anybody can inflate the number of watchers
 const SETTINGS_CHECK_MS_MIN = 1000; // by then, the node that counts the user's turns normally has the new settings too
 const SETTINGS_CHECK_MS_PER_PERSON = 0.2;
 
@@ -114,7 +115,7 @@ export class PollConnection implements Connection {
   }
 
   get #people(): number {
-    return this.#second!.online + this.#second!.watchers;
+    return Math.min(PEOPLE_MAX, this.#second!.online + this.#second!.watchers);
   }
 
   #reportIn(ms: number): void {

@@ -59,8 +59,9 @@ export class SecondReader {
       } else if ("newest" in answer) {
         if (++failures === FAILURES_MAX || answer.epoch !== this.#epoch) throw new Error("no such second");
         this.#offsetMs += (answer.newest + 1) * 1000 - this.serverMs;
-        next = count = 0;
-        if (failures === 1) waitMs = 0;
+        count = 0;
+        if (second <= answer.newest) next = 0; // otherwise the second is still to come, and a cache may repeat this answer until then
+        if (second <= answer.newest && failures === 1) waitMs = 0;
       } else {
         const lateMs = (second + 1) * 1000 - this.serverMs;
         this.#offsetMs += Math.max(0, lateMs);
