@@ -93,6 +93,23 @@ func (c *cache) testSeconds() {
 	if got := requests() - before; got != 1 {
 		c.t.Errorf("the node got %v requests for one second, want 1", got)
 	}
+
+	// Somebody asks too early, and the cache's copy of the 404 expires. A rush for that second must still cost the node few requests.
+	next = time.Now().Unix() + 3
+	c.get(secondPath(epoch, next))
+	<-time.After(time.Until(time.Unix(next, 0)))
+	before = requests()
+	for range cacheClients {
+		watchers.Go(func() {
+			if _, err := tryRequest(c.t.Context(), c.http, http.MethodGet, c.url+secondPath(epoch, next), ""); err != nil {
+				c.t.Error(err)
+			}
+		})
+	}
+	watchers.Wait()
+	if got := requests() - before; got > 1 {
+		c.t.Errorf("the node got %v requests for a second that was once requested too early, want at most 1", got)
+	}
 }
 
 // testVisitorsShareAnswers checks that the cache keeps everything else that a visitor asks for, and mixes up no pictures.
