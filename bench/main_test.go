@@ -129,7 +129,7 @@ func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "crowd", "edge", "cost", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "events", "groups", "settings", "people", "past", "rankings", "move", "echo", "cassandra", "fanout"} {
+	for _, command := range []string{"storm", "crowd", "edge", "cost", "watchers", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "events", "groups", "settings", "people", "past", "rankings", "move", "echo", "cassandra", "fanout"} {
 		if !strings.Contains(stdout, "\n  "+command+" ") {
 			t.Errorf("help does not name %s", command)
 		}

@@ -1,6 +1,7 @@
 package board
 
 // PastBoard is the board as it was at a given time, including placements made at exactly that time.
+// A node draws past boards chunk by chunk, so only other programs need this type.
 type PastBoard struct {
 	Settings Settings    // active at that time, or else the first version
 	Chunks   []PastChunk // the chunks that had placements by then, sorted by ID

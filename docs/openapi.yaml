@@ -2637,7 +2637,7 @@ components:
     Operator: {name: Placed-Operator, in: header, description: "The operator's name for the audit log. `by` takes precedence.", schema: {type: string}}
   headers:
     ETag: {required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
-    PlacedSecond: {description: The body is current with this second of the live feed and all later ones. A 304 has it too., required: true, schema: {type: integer}}
+    PlacedSecond: {description: The body has all changes before this second of the live feed. A 304 has it too., required: true, schema: {type: integer}}
     Shrink: {description: "The side of a pixel in tiles, if the result is scaled down.", schema: {type: integer, enum: [2, 5, 10]}}
     CacheBoard: {required: true, schema: {const: "public, max-age=1, stale-while-revalidate=30"}}
   responses:

@@ -39,8 +39,8 @@ func (s *Server) cacheUnhashed() string {
 	return cacheRevalidate
 }
 
-// openSecond returns the second that will hold the next changes. Call it before reading a part of the board: that part is then current
-// with this second and all later ones.
+// openSecond returns the second that will hold the next changes. Call it before reading a part of the board: that part then has
+// all changes before this second.
 func (s *Server) openSecond() int64 {
 	_, open := s.deps.Board.Seconds()
 	return open
