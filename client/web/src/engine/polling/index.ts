@@ -19,8 +19,8 @@ const HEARTBEAT_MS = 6000; // the session drops a connection that has no second 
 const CHARGED_RETRY_MS = 1000; // no message follows "charged", so the placement is sent again
 const REPORT_EVERY_MS = 60_000;
 const CHECK_MS_MIN = 15_000; // between two checks of the user's status, which find bans, new names and tiles from other devices
-const CHECK_MS_PER_PERSON = 5; // the node gets at most 200 of them a second
-const PEOPLE_MAX = 500_000; // waits stop growing here, because anybody can inflate the number of watchers
+const CHECK_MS_PER_PERSON = 5; // a crowd sends at most 200 of them a second, until its waits reach the limit below
+const CROWD_WAIT_MS_MAX = 1_800_000; // anybody can inflate the number of watchers
 const SETTINGS_CHECK_MS_MIN = 1000; // by then, the node that counts the user's turns normally has the new settings too
 const SETTINGS_CHECK_MS_PER_PERSON = 0.2;
 
@@ -111,11 +111,12 @@ export class PollConnection implements Connection {
     this.#emit({ type: "settingsChanged", tick: 0, settings: config.parsed });
     if (userSettings(config) === userSettings(before)) return;
     if (this.#me!.user === "") void this.#announceGroups();
-    else this.#checkIn(SETTINGS_CHECK_MS_MIN + this.#people * SETTINGS_CHECK_MS_PER_PERSON * this.#deps.random());
+    else this.#checkIn(SETTINGS_CHECK_MS_MIN + this.#crowdWaitMs(SETTINGS_CHECK_MS_PER_PERSON) * this.#deps.random());
   }
 
-  get #people(): number {
-    return Math.min(PEOPLE_MAX, this.#second!.online + this.#second!.watchers);
+  /** Returns a wait that grows with the crowd. */
+  #crowdWaitMs(msPerPerson: number): number {
+    return Math.min(CROWD_WAIT_MS_MAX, (this.#second!.online + this.#second!.watchers) * msPerPerson);
   }
 
   #reportIn(ms: number): void {
@@ -145,7 +146,7 @@ export class PollConnection implements Connection {
   }
 
   #checkLater(): void {
-    if (!this.#timers.has("check")) this.#checkIn(Math.max(CHECK_MS_MIN, this.#people * CHECK_MS_PER_PERSON) * (1 + this.#deps.random()));
+    if (!this.#timers.has("check")) this.#checkIn(Math.max(CHECK_MS_MIN, this.#crowdWaitMs(CHECK_MS_PER_PERSON)) * (1 + this.#deps.random()));
   }
 
   #checkIn(ms: number): void {
