@@ -41,6 +41,7 @@ export class PollFixture {
   tilesPerSecond = 0;
   latencyMs = () => 20;
   lost = (_second: number) => false; // a request for this second fails
+  stoppedAtMs = 0; // since then the node is down, and a cache serves the config and the seconds from before
   early404 = false; // somebody asks for each second too early, so the cache answers 404 until that second exists
   imageAgeS = () => 0; // of the cache's copy
   clusterRepeats = false; // each frame also covers the second before, and two nodes take turns
@@ -57,7 +58,7 @@ export class PollFixture {
     this.model = new Model(this.random);
     this.model.placeSome(300, this.scope);
     for (let second = this.newest - 60; second <= this.newest + 1; second++) this.#ends.set(second, this.#sequences());
-    const deps = { clock: this.clock, feed: this.#api(), random: this.random };
+    const deps = { clock: this.clock, feed: this.#api(), nodeTime: { offsetMs: -Infinity }, random: this.random };
     this.connector = new Connector({ ...deps, socket: (e) => this.#openSocket(e), poll: (e, mayBeSignedIn) => new PollConnection(deps, e, mayBeSignedIn) });
     let nonce = 0;
     const ignore = () => {};
@@ -181,11 +182,11 @@ export class PollFixture {
   #api(): FeedAPI {
     return {
       config: () => this.#request("config", () => ({
-        epoch: wordText(this.model.epoch), auth: "open", poll: this.settings.polling || this.full, server_time_ms: this.nodeMs - 1900, settings: this.settings,
+        epoch: wordText(this.model.epoch), auth: "open", poll: this.settings.polling || this.full, server_time_ms: (this.stoppedAtMs || this.nodeMs) - 1900, settings: this.settings,
         parsed: parseSettings(this.settings),
       }) as unknown as FeedConfig),
       second: (epoch, second) => this.#request("second", async () => {
-        if (this.lost(second)) throw new TypeError("failed to fetch");
+        if (this.lost(second) || (this.stoppedAtMs > 0 && (second + 1) * 1000 > this.stoppedAtMs)) throw new TypeError("failed to fetch");
         const earlyMs = (second + 1) * 1000 - this.nodeMs;
         if (this.early404 && earlyMs > 0) return { epoch: wordText(this.model.epoch), newest: second - 2 };
         if (earlyMs > 0 && earlyMs <= 1500) this.requests.push("held");

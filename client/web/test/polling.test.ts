@@ -171,6 +171,27 @@ for (let seed = 1; seed <= 8; seed++) {
   });
 }
 
+test("a cache's last answers do not make a stopped node look live", async () => {
+  const f = await fixture().start();
+  await f.run(5000);
+  f.stoppedAtMs = f.nodeMs;
+  await f.until(() => f.session.state.kind !== "live");
+  f.log.length = 0;
+  await f.run(40_000);
+  assert.ok(f.log.includes("waiting") && !f.log.includes("live"), f.log.join());
+  f.stoppedAtMs = 0;
+  await f.until(() => f.converged);
+});
+
+test("only the node's own 503 means busy", async (t) => {
+  setBaseURL("http://localhost/");
+  for (const [type, code] of [["application/problem+json", "busy"], ["text/html", ""]] as const) {
+    const { mock } = t.mock.method(globalThis, "fetch", async () => new Response("", { status: 503, headers: { "Content-Type": type } }));
+    await assert.rejects(feedAPI.second("0", 1), { code });
+    mock.restore();
+  }
+});
+
 test("a busy server gets few requests, and the state says why", async () => {
   const f = await fixture({ watchers: 5_000_000 }).start();
   await f.run(3000);
@@ -279,6 +300,14 @@ test("the page finds a ban, its end, a shorter cooldown and a new name", async (
   await f.until(() => f.log.includes("renamed ann"), 31_000);
   f.edited = [{ id: "followed", version: 2 }];
   await f.until(() => f.log.includes("edited followed"), 3000);
+});
+
+test("an accepted tile ends the notice of a ban at once", async () => {
+  const f = await fixture({ me: { ...ANN, banned_until_ms: 1_900_000_000_000 } }).start();
+  await f.until(() => f.session.bannedUntilMs > 0, 500);
+  f.me = ANN;
+  f.session.placements.place(7, 7, 15);
+  await f.until(() => f.log.includes("accepted") && f.session.bannedUntilMs === 0, 500);
 });
 
 test("each answer to a POST becomes the right verdict", async (t) => {

@@ -53,6 +53,7 @@ export function connect(events: ConnectionEvents): Connection {
 }
 
 let importFailures = 0;
+const nodeTime = { offsetMs: -Infinity };
 
 /** Loads the script that polls (polling/index.ts), and opens its connection. */
 export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connection {
@@ -61,7 +62,7 @@ export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connecti
   // Browsers remember a failed import, so a retry needs another address.
   import(new URL(`polling/index.js${importFailures > 0 ? `?retry=${importFailures}` : ""}`, import.meta.url).href).then(
     ({ PollConnection }: typeof import("./polling/index.ts")) => {
-      if (!closed) connection = new PollConnection({ clock: browserClock, feed: feedAPI, random: Math.random }, events, mayBeSignedIn);
+      if (!closed) connection = new PollConnection({ clock: browserClock, feed: feedAPI, nodeTime, random: Math.random }, events, mayBeSignedIn);
     },
     () => {
       importFailures++;

@@ -54,7 +54,9 @@ const bytes = async (r: Response) => new Uint8Array(await r.arrayBuffer());
 
 function checked(r: Response): Response {
   if (r.ok) return r;
-  throw new Refused(`status ${r.status}`, r.status === 429 || r.status === 503 ? "busy" : "", Number(r.headers.get("Retry-After")) * 1000 || 0);
+  // A cache answers 503 too, if the node is down. Only the node's answer is JSON.
+  const busy = r.status === 429 || (r.status === 503 && r.headers.get("Content-Type")?.includes("json"));
+  throw new Refused(`status ${r.status}`, busy ? "busy" : "", Number(r.headers.get("Retry-After")) * 1000 || 0);
 }
 
 const get = async (path: string) => checked(await send(path, REVALIDATE));

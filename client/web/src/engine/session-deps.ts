@@ -46,6 +46,8 @@ export interface ConnectionEvents {
 export interface PollDeps {
   readonly clock: Clock;
   readonly feed: FeedAPI;
+  /** offsetMs is at most the node's time minus the monotonic clock. It outlives a connection, because a cached config has an old time. */
+  readonly nodeTime: { offsetMs: number };
   /** Uniform in [0, 1). */
   random(this: void): number;
 }

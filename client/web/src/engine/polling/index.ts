@@ -41,6 +41,7 @@ export class PollConnection implements Connection {
   #second: wire.Second | null = null; // the newest
   #me: Me | null = null; // null until Hello
   #turn = 0; // the highest that the node has named
+  #banned = false; // as the page shows it
 
   /** Unless mayBeSignedIn, the connection does not ask who the user is. */
   constructor(deps: PollDeps, events: ConnectionEvents, mayBeSignedIn: boolean) {
@@ -136,7 +137,7 @@ export class PollConnection implements Connection {
       this.#turn = Math.max(this.#turn, answer.nextTurn);
       this.#emit(answer);
       if (answer.verdict === "charged") this.#emit({ type: "notice", code: 0, retryMs: CHARGED_RETRY_MS, detail: "" });
-      if (CHECKED_REFUSALS.includes(answer.code)) this.checkUser();
+      if (CHECKED_REFUSALS.includes(answer.code) || (this.#banned && answer.verdict === "accepted")) this.checkUser();
       else this.#checkLater();
     });
   }
@@ -164,7 +165,11 @@ export class PollConnection implements Connection {
     void this.#announceGroups();
     if (user === "") return;
     // A placement may have overtaken this answer.
-    if (turn >= this.#turn) this.#emit({ type: "me", turn: (this.#turn = turn), waitMs: wait_ms, bannedUntilMs: banned_until_ms });
+    if (turn >= this.#turn) {
+      this.#turn = turn;
+      this.#banned = banned_until_ms > 0;
+      this.#emit({ type: "me", turn, waitMs: wait_ms, bannedUntilMs: banned_until_ms });
+    }
     if (!anonymous || this.#turn > 1 || banned_until_ms > 0) this.#checkLater(); // a visitor who has only looked needs no checks
   }
 

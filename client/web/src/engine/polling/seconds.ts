@@ -27,18 +27,17 @@ export function busyMs(err: unknown): number | null {
 export class SecondReader {
   readonly #deps: PollDeps;
   readonly #epoch: string;
-  #offsetMs: number; // at most the node's time minus the monotonic clock
 
   /** serverMs is a time of the node that has passed. */
   constructor(deps: PollDeps, epoch: string, serverMs: number) {
     this.#deps = deps;
     this.#epoch = epoch;
-    this.#offsetMs = serverMs - deps.clock.now();
+    deps.nodeTime.offsetMs = Math.max(deps.nodeTime.offsetMs, serverMs - deps.clock.now());
   }
 
   /** The node's time in Unix milliseconds, or a little less. */
   get serverMs(): number {
-    return this.#deps.clock.now() + this.#offsetMs;
+    return this.#deps.clock.now() + this.#deps.nodeTime.offsetMs;
   }
 
   /**
@@ -46,7 +45,7 @@ export class SecondReader {
    * It rejects if requests keep failing, or if the board has another epoch.
    */
   async read(open: () => boolean, receive: (s: Second) => void): Promise<void> {
-    const { clock, feed, random } = this.#deps;
+    const { clock, feed, nodeTime, random } = this.#deps;
     const delayMs = random() * DELAY_MS_MAX;
     for (let next = 0, failures = 0, count = 0; open(); ) {
       const second = Math.max(next, Math.floor(this.serverMs / 1000) - 1);
@@ -58,13 +57,13 @@ export class SecondReader {
         waitMs = Math.max(RETRY_MS, busyMs(answer) ?? 0) + delayMs;
       } else if ("newest" in answer) {
         if (++failures === FAILURES_MAX || answer.epoch !== this.#epoch) throw new Error("no such second");
-        this.#offsetMs += (answer.newest + 1) * 1000 - this.serverMs;
+        nodeTime.offsetMs += (answer.newest + 1) * 1000 - this.serverMs;
         count = 0;
         if (second <= answer.newest) next = 0; // otherwise the second is still to come, and a cache may repeat this answer until then
         if (second <= answer.newest && failures === 1) waitMs = 0;
       } else {
         const lateMs = (second + 1) * 1000 - this.serverMs;
-        this.#offsetMs += Math.max(0, lateMs);
+        nodeTime.offsetMs += Math.max(0, lateMs);
         next = second + 1;
         failures = 0;
         waitMs = count++ % EARLY_EVERY === 0 || lateMs > LATE_MS_MIN ? 0 : (next + 1) * 1000 + delayMs - this.serverMs;
