@@ -32,7 +32,7 @@ func ParseView(rect, shrink string) (v View, _ error) {
 	if rect != "" {
 		r, ok := ParseRect(rect)
 		if !ok {
-			return v, problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
+			return v, problem.New(problem.BadRequest, fmt.Sprintf("send rect as X,Y,WIDTH,HEIGHT, not empty and within %d tiles of the top left corner", board.SideMax))
 		}
 		v.Rect = r
 	}
