@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -320,6 +321,19 @@ func TestAddressesInUse(t *testing.T) {
 	if _, err := tryStart(t, func(c *Config) { c.GossipListen = a.GossipAddress() }); err == nil || !strings.Contains(err.Error(), "listen for gossip on "+a.GossipAddress()) {
 		t.Errorf("got %v, want an error that names the listener", err)
 	}
+}
+
+// TestPickedPortIsTaken: a node picks another port if some socket takes the first one before the node listens.
+func TestPickedPortIsTaken(t *testing.T) {
+	a, pick := startNode(t), freePort
+	t.Cleanup(func() { freePort = pick })
+	freePort = func(string) (int, error) {
+		freePort = pick
+		return int(netip.MustParseAddrPort(a.Address()).Port()), nil
+	}
+	b := startNode(t, a.GossipAddress())
+	awaitView(t, a, b)
+	exchange(t, a, b)
 }
 
 // TestNobodyToJoin: a node that reaches nobody logs it, serves alone, and joins the others when they start.

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -36,8 +37,19 @@ const (
 // the writes between nodes.
 const windowBytes = 1 << 20
 
+// portAttempts is how often a node tries a port that the system picks. Another socket can take such a port before protoactor opens it.
+const portAttempts = 5
+
 // startRemote opens the listener for messages and sets the node's address.
-func (c *Cluster) startRemote() (err error) {
+func (c *Cluster) startRemote() error {
+	err := c.tryStartRemote()
+	for i := 1; err != nil && i < portAttempts && strings.HasSuffix(c.config.RemoteListen, ":0"); i++ {
+		err = c.tryStartRemote()
+	}
+	return err
+}
+
+func (c *Cluster) tryStartRemote() (err error) {
 	defer func() {
 		if r := recover(); r != nil { // protoactor panics if it cannot listen
 			err = fmt.Errorf("cluster: listen for messages on %s: %v", c.config.RemoteListen, r)
@@ -90,7 +102,8 @@ func bracketIPv6(host string) string {
 	return host
 }
 
-func freePort(host string) (int, error) {
+// freePort returns a port that is free now. Tests replace it.
+var freePort = func(host string) (int, error) {
 	l, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
 	if err != nil {
 		return 0, fmt.Errorf("cluster: %w", err)
