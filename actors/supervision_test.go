@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/crashpoint"
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -20,7 +20,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		// These messages have a nil Reply function, so the actor panics.
 		for kind, crash := range map[string]func(){
-			"shard": func() { n.router.ToShard(board.UserID("alice").Shard(), user.GetJobs{}) },
+			"shard": func() { n.router.ToShard(board.UserID("alice").Shard(), router.GetUnfinished{}) },
 			"feed":  func() { n.router.ToFeed(feed.GetBody{}) },
 		} {
 			before := n.counter("placed_actor_restarts_total", kind)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -29,7 +30,7 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 			do   func()
 		}{
 			{"user", func() { n.router.ToUser("alice", user.CheckIdle{}) }},
-			{"shard", func() { n.router.ToShard(shard, user.GetJobs{}) }},
+			{"shard", func() { n.router.ToShard(shard, router.GetUnfinished{}) }},
 			{"region", func() { n.router.ToBlock(block, region.GetTile{}) }},
 			{"feed", func() { n.router.ToFeed(feed.GetBody{}) }},
 			{"subscriber", func() { n.router.ToSubscriber(0, feed.SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},

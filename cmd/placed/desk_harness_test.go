@@ -50,6 +50,7 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 	for range count {
 		m := startMember(t, core, "open", members...)
 		members, nodes = append(members, m), append(nodes, serveMember(t, m))
+		awaitServing(t, members)
 	}
 	settings := members[0].system.Reader.Settings().Settings
 	settings.CooldownMs = 0
@@ -63,6 +64,17 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 		})
 	}
 	return nodes
+}
+
+// awaitServing waits until the members agree that all of them serve. Until then shards move, and a job can get the answer "unknown".
+func awaitServing(t *testing.T, members []*member) {
+	t.Helper()
+	for _, m := range members {
+		eventually(t, "all members to serve", func() bool {
+			seen := m.system.Operator.Cluster(t.Context()).Members
+			return len(seen) == len(members) && !slices.ContainsFunc(seen, func(n board.NodeReport) bool { return !n.Serving })
+		})
+	}
 }
 
 func serveMember(t *testing.T, m *member) *deskNode {

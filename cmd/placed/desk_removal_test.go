@@ -99,6 +99,8 @@ func TestTwoModeratorsRemoveOneGroup(t *testing.T) {
 		t.Errorf("got %+v, %d bans and %d open reports; want 60 trolls gone, and only Ada's report open", removal, len(ada.banned("")), ada.overview().OpenReports)
 	}
 	n.awaitRow(slices.Concat([]board.Colour{2}, make([]board.Colour, 59), []board.Colour{3})...)
+	closedOnOtherNode := func() bool { return nodes[1].signedOut().send("POST", "/api/v1/anonymous", "").status == 403 }
+	eventually(t, "the other node to close the network", closedOnOtherNode)
 	nodes[1].signedOut().send("POST", "/api/login/newcomer", "").want(403, `"network"`)
 	wantList(t, "a page of bans", ada.banned("q=TROLLB&limit=50&offset=20"))
 	if page := ada.banned("q=TROLLB&limit=8&offset=16"); len(page) != 4 {
@@ -114,6 +116,7 @@ func TestTwoModeratorsRemoveOneGroup(t *testing.T) {
 	bo.awaitRemoval(id, board.RemovalUndone)
 	n.awaitRow(slices.Repeat([]board.Colour{5}, 60)...)
 	wantList(t, "bans after the undo", bo.banned(""), "trollab")
+	eventually(t, "the other node to open the network", func() bool { return !closedOnOtherNode() })
 	nodes[1].player("newcomer")
 	var log []string
 	for _, e := range decodeReply[[]admin.LogEntry](bo.desk("GET", "/log?q=trollab", "").want(200)) {
