@@ -12,7 +12,7 @@ const HANG_MS = 6000; // without a Hello by then, the page tries the other kind 
 const SWITCH_MS_MIN = 3000; // before a switch; by then, caches have the config that has caused it
 const SWITCH_SPREAD_MS_MIN = 10_000;
 const SWITCH_SPREAD_MS_PER_PERSON = 1; // a thousand pages switch in a second
-const SWITCH_SPREAD_MS_MAX = 1_800_000; // anybody can inflate the number of watchers
+const SWITCH_SPREAD_MS_MAX = 1_800_000; // a cap, because anybody can inflate the number of watchers
 const SWITCH_BACKOFF_MS_MAX = 600_000; // the spread doubles up to this while switches fail
 
 type Kind = "socket" | "poll";

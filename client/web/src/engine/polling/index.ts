@@ -19,8 +19,8 @@ const HEARTBEAT_MS = 6000; // the session drops a connection that has no second 
 const CHARGED_RETRY_MS = 1000; // no message follows "charged", so the placement is sent again
 const REPORT_EVERY_MS = 60_000;
 const CHECK_MS_MIN = 15_000; // between two checks of the user's status, which find bans, new names and tiles from other devices
-const CHECK_MS_PER_PERSON = 5; // a crowd sends at most 200 of them a second, until its waits reach the limit below
-const CROWD_WAIT_MS_MAX = 1_800_000; // anybody can inflate the number of watchers
+const CHECK_MS_PER_PERSON = 5; // the node gets at most 200 checks a second from up to 360,000 people
+const CROWD_WAIT_MS_MAX = 1_800_000; // caps the waits that grow with the crowd, because anybody can inflate the number of watchers
 const SETTINGS_CHECK_MS_MIN = 1000; // by then, the node that counts the user's turns normally has the new settings too
 const SETTINGS_CHECK_MS_PER_PERSON = 0.2;
 
@@ -41,7 +41,7 @@ export class PollConnection implements Connection {
   #second: wire.Second | null = null; // the newest
   #me: Me | null = null; // null until Hello
   #turn = 0; // the highest that the node has named
-  #banned = false; // as the page shows it
+  #banned = false; // whether the last status had a ban
 
   /** Unless mayBeSignedIn, the connection does not ask who the user is. */
   constructor(deps: PollDeps, events: ConnectionEvents, mayBeSignedIn: boolean) {

@@ -59,8 +59,11 @@ export class SecondReader {
         if (++failures === FAILURES_MAX || answer.epoch !== this.#epoch) throw new Error("no such second");
         nodeTime.offsetMs += (answer.newest + 1) * 1000 - this.serverMs;
         count = 0;
-        if (second <= answer.newest) next = 0; // otherwise the second is still to come, and a cache may repeat this answer until then
-        if (second <= answer.newest && failures === 1) waitMs = 0;
+        // Skip a second that is gone. Wait for one that is still to come, because a cache may repeat the 404 until then.
+        if (second <= answer.newest) {
+          next = 0;
+          if (failures === 1) waitMs = 0;
+        }
       } else {
         const lateMs = (second + 1) * 1000 - this.serverMs;
         nodeTime.offsetMs += Math.max(0, lateMs);
