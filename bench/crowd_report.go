@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits of a crowd. Ratios compare figures of one run. With 100,000 sessions, a raw round takes 1.35 s, so an acknowledgement may take
+// Limits of a crowd. Ratios compare figures of one run. If a raw round takes 1.35 s, an acknowledgement may take
 // 80 ms at p50 and 310 ms at p99.
 const (
 	crowdAcceptedMin     = 0.99 // accepted / planned placements

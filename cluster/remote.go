@@ -37,7 +37,7 @@ const (
 // the writes between nodes.
 const windowBytes = 1 << 20
 
-// portAttempts is how often a node tries a port that the system picks. Another socket can take such a port before protoactor opens it.
+// portAttempts is how many times a node asks the system for a free port. Another socket can take that port before protoactor opens it.
 const portAttempts = 5
 
 // startRemote opens the listener for messages and sets the node's address.
@@ -49,6 +49,7 @@ func (c *Cluster) startRemote() error {
 	return err
 }
 
+// tryStartRemote makes one attempt of startRemote.
 func (c *Cluster) tryStartRemote() (err error) {
 	defer func() {
 		if r := recover(); r != nil { // protoactor panics if it cannot listen

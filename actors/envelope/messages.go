@@ -35,7 +35,7 @@ type NodeStatus struct {
 }
 
 // WatcherShare is the sender's share of the pages that poll. It accompanies each full NodeStatus, unless it is 0.
-// A node of an older release drops it, and logs that it does not decode.
+// A node of an older release drops it, and logs a decoding error.
 type WatcherShare struct{ Count int }
 
 // ShardStatus reports which settings a shard uses.

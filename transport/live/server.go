@@ -154,7 +154,7 @@ func (s *Server) missing(w http.ResponseWriter) error {
 	}
 	w.Header().Set(HeaderSecond, strconv.FormatInt(open-1, 10))
 	w.Header().Set(HeaderEpoch, fmt.Sprintf("%016x", s.deps.Epoch()))
-	return problem.New(problem.NotFound, "this node lacks that second or epoch: "+HeaderSecond+" and "+HeaderEpoch+" name its newest").ForAll()
+	return problem.New(problem.NotFound, "this node does not have that second or epoch: see the headers "+HeaderSecond+" and "+HeaderEpoch).ForAll()
 }
 
 // encode returns the body of a second, with what only the server knows. Every call for that second returns the same bytes.

@@ -120,7 +120,7 @@ var ownProblems = map[string]struct {
 	Subprotocol:      {http.StatusBadRequest, "This server speaks the websocket subprotocol placed.v1."},
 	Upgrade:          {http.StatusUpgradeRequired, "This address takes websocket connections only."},
 	Connections:      {http.StatusTooManyRequests, "Too many connections from your network: close other pages, try again in a moment, or ask the host."},
-	BoardLarge:       {http.StatusUnprocessableEntity, "The board is too large to be sent whole: ask for a part of it."},
+	BoardLarge:       {http.StatusUnprocessableEntity, "The board is too large to be sent whole: fetch its chunks, or a smaller picture."},
 	Page:             {http.StatusBadRequest, "That page token does not belong to this history. Start again from the first page."},
 	EventID:          {http.StatusBadRequest, "This board has not sent that event ID. Connect without one to hear new events."},
 	OtherBoard:       {http.StatusGone, "That event ID is from another board, or from before a restore or an import. Connect without one, and read the board again."},
