@@ -2,6 +2,9 @@ module github.com/placed-board/placed
 
 go 1.26.0
 
+// An older Go fetches this patch release, which has the security fixes. The line above stays low for programs that import the client.
+toolchain go1.26.8
+
 // Go files that npm packages bring along are none of ours.
 ignore node_modules
 

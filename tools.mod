@@ -2,6 +2,8 @@ module github.com/placed-board/placed/tools
 
 go 1.26.0
 
+toolchain go1.26.8
+
 tool (
 	github.com/alecthomas/go-check-sumtype/cmd/go-check-sumtype
 	github.com/evanw/esbuild/cmd/esbuild
