@@ -1,0 +1,211 @@
+// Package worker runs the background work of a node.
+//
+// A service offers one round of its work as a function that returns an error. A Group repeats that round, logs an outage once,
+// exports it as a metric, and survives a panic.
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+const (
+	// After a panic, a worker pauses for panicPauseMin. The pause doubles with each panic in a row, up to panicPauseMax.
+	panicPauseMin = time.Second
+	panicPauseMax = time.Minute
+	// panicWarnedFor is how long the status mentions a panic. A panic is a bug, even if the next round succeeds.
+	panicWarnedFor = time.Hour
+)
+
+// Worker describes one kind of background work.
+type Worker struct {
+	// Name labels the metrics, such as "rankings".
+	Name string
+	// Outage tells operators what it means that rounds fail, such as "the rankings are not updated".
+	Outage string
+	// Round does the work once. It must return soon after ctx ends.
+	Round func(ctx context.Context) error
+	// Reset discards the state that a panic in Round may have damaged. It is optional.
+	Reset func()
+
+	// Delay is the wait before the first round.
+	Delay time.Duration
+	// The next round starts at the next multiple of Every, or when Wake receives.
+	// Without either, it starts at once, so Round itself must wait for work.
+	Every time.Duration
+	Wake  <-chan struct{}
+}
+
+// Group runs the workers of one node. It is safe for concurrent use.
+type Group struct {
+	log     *slog.Logger
+	failing *prometheus.GaugeVec
+	panics  *prometheus.CounterVec
+
+	mu      sync.Mutex // guards started, and the outcomes in it
+	started []*running
+}
+
+// running is a worker that has started.
+type running struct {
+	Worker
+	stop      func()
+	failure   error // of the last round
+	lastPanic time.Time
+}
+
+// NewGroup returns a group without workers. metrics may be nil.
+func NewGroup(log *slog.Logger, metrics prometheus.Registerer) *Group {
+	g := &Group{
+		log: log,
+		failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "placed_worker_failing", Help: "1 if the last round of a background worker failed, else 0.",
+		}, []string{"worker"}),
+		panics: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "placed_worker_panics_total", Help: "Panics after which a background worker was restarted.",
+		}, []string{"worker"}),
+	}
+	if metrics != nil {
+		metrics.MustRegister(g.failing, g.panics)
+	}
+	return g
+}
+
+// Start runs a worker on its own goroutine. stop ends the worker and waits for it. It may be called more than once.
+func (g *Group) Start(w Worker) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var done sync.WaitGroup
+	r := &running{Worker: w, stop: func() {
+		cancel()
+		done.Wait()
+	}}
+	g.failing.WithLabelValues(w.Name).Set(0)
+	g.panics.WithLabelValues(w.Name).Add(0)
+	done.Go(func() { g.run(ctx, r) })
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.started = append(g.started, r)
+	return r.stop
+}
+
+// Stop ends all workers and waits for them. The newest stops first, because it may use older ones.
+func (g *Group) Stop() {
+	g.mu.Lock()
+	started := slices.Clone(g.started)
+	g.mu.Unlock()
+	for _, r := range slices.Backward(started) {
+		r.stop()
+	}
+}
+
+// Warnings returns a sentence for each worker whose last round failed, or that panicked recently.
+func (g *Group) Warnings() (warnings []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, r := range g.started {
+		switch {
+		case r.failure != nil:
+			warnings = append(warnings, fmt.Sprintf("%s: %v", r.Outage, r.failure))
+		case time.Since(r.lastPanic) < panicWarnedFor:
+			warnings = append(warnings, fmt.Sprintf(
+				"the background worker %q crashed at %s and was restarted. This is a bug: report it with the node's log",
+				r.Name, r.lastPanic.UTC().Format("15:04 UTC")))
+		}
+	}
+	return warnings
+}
+
+// run repeats the rounds of a worker until ctx ends.
+func (g *Group) run(ctx context.Context, r *running) {
+	sleep(ctx, r.Delay)
+	ticks := time.Tick(r.Every) // nil for 0
+	for pause := panicPauseMin; ctx.Err() == nil; {
+		err := Catch(func() error { return r.Round(ctx) })
+		if ctx.Err() != nil {
+			return
+		}
+		g.record(r, err)
+		if isPanic(err) {
+			if r.Reset != nil {
+				r.Reset()
+			}
+			sleep(ctx, pause)
+			pause = min(2*pause, panicPauseMax)
+			continue
+		}
+		pause = panicPauseMin
+		if ticks != nil || r.Wake != nil {
+			select {
+			case <-ctx.Done():
+			case <-ticks:
+			case <-r.Wake:
+			}
+		}
+	}
+}
+
+// record keeps the outcome of a round. It logs each panic, and the beginning and the end of an outage.
+func (g *Group) record(r *running, err error) {
+	g.mu.Lock()
+	wasFailing := r.failure != nil
+	r.failure = err
+	if isPanic(err) {
+		r.lastPanic = time.Now()
+	}
+	g.mu.Unlock()
+
+	if err != nil {
+		g.failing.WithLabelValues(r.Name).Set(1)
+	} else {
+		g.failing.WithLabelValues(r.Name).Set(0)
+	}
+	switch crash, panicked := errors.AsType[*PanicError](err); {
+	case panicked:
+		g.panics.WithLabelValues(r.Name).Inc()
+		g.log.Error("a background worker crashed and restarts", "worker", r.Name, "error", err, "stack", crash.Stack)
+	case err != nil && !wasFailing:
+		g.log.Warn(r.Outage+"; retrying", "worker", r.Name, "error", err)
+	case err == nil && wasFailing:
+		g.log.Info("a background worker works again", "worker", r.Name)
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// PanicError is a panic that Catch has turned into an error.
+type PanicError struct {
+	Value any
+	Stack string // of the goroutine that panicked
+}
+
+// Error implements error.
+func (e *PanicError) Error() string { return fmt.Sprintf("panic: %v", e.Value) }
+
+// Catch calls f, and returns a panic in it as a *PanicError.
+// Code that starts a goroutine of its own uses it, because a panic there would end the process.
+func Catch(f func() error) (err error) {
+	defer func() {
+		if value := recover(); value != nil {
+			err = &PanicError{Value: value, Stack: string(debug.Stack())}
+		}
+	}()
+	return f()
+}
+
+func isPanic(err error) bool {
+	_, ok := errors.AsType[*PanicError](err)
+	return ok
+}
