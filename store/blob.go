@@ -11,8 +11,6 @@ import (
 // A blob is a file that is too large for a row, such as a logo. Its ID is a hash of its bytes, so it never changes. Blobs are never deleted.
 // Its parts are the rows blob/<ID>/0, blob/<ID>/1 and so on, in a partition of claims. Only the last part is shorter than blobPartBytes.
 const (
-	// BlobPrefix begins the keys of all parts.
-	BlobPrefix = "blob/"
 	// BlobBytesMax is the size of the largest blob. A larger one is refused.
 	BlobBytesMax  = 8 << 20
 	blobPartBytes = CommitRowBytesMax - 1 // each part begins with recordVersion, because a row cannot be empty

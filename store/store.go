@@ -60,12 +60,6 @@ const claimsFirst = 256
 // Claims returns one of the 256 partitions with players' claims.
 func Claims(n uint8) Partition { return Partition{ClassClaims, claimsFirst + uint16(n)} }
 
-// The keys of two kinds of claims begin like this. A copy of a live board has to read them before the claims that they depend on.
-const (
-	AccountPrefix = "account/" // written after the row of its user
-	UserPrefix    = "user/"    // written after the rows that reserve the user's name
-)
-
 // Checkpoints returns the partition with the past states of a block.
 func Checkpoints(id board.BlockID) Partition { return Partition{ClassCheckpoints, uint16(id)} }
 

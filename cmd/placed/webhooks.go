@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"net/http"
 	"os"
@@ -57,14 +56,10 @@ func (c *serveCommand) startWebhooks(n *webhook.Notifier, b *servedBoard, server
 
 // claimMessage implements webhook.Deps.Claim with a row that holds the first claimant. Like all claims, the row survives a restore.
 func claimMessage(ctx context.Context, st store.Store, key, claimant string) (bool, error) {
-	key = "hook/" + key // must sort before the rows of users, where people's search begins
-	partition := store.Claims(sha256.Sum256([]byte(key))[0])
-	result, err := st.Commit(ctx, &store.Commit{Partition: partition, Rows: []store.Row{{Key: key, Value: []byte(claimant)}}})
-	if err != nil || result.Applied {
-		return err == nil, err
-	}
-	first, err := st.Row(ctx, partition, key) // an earlier commit with an unknown outcome may have written it
-	return string(first) == claimant, err
+	key = store.HookPrefix + key
+	row := store.ClaimKey{Partition: store.ClaimsOf(key), Key: key}
+	first, err := row.Update(ctx, st, nil, store.Insert([]byte(claimant)))
+	return err == nil && string(first) == claimant, err
 }
 
 // testWebhooksCommand needs no running node, so operators can try a list before they use it.

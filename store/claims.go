@@ -1,0 +1,74 @@
+package store
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+)
+
+// Every key in a partition of claims begins with one of these prefixes. These rows are never deleted.
+// No prefix may sort after UserPrefix, because the search for names reads from there to the end of each partition.
+const (
+	AccountPrefix = "account/" // whose account this is; written after the row of its user
+	BlobPrefix    = "blob/"    // a part of a blob
+	HookPrefix    = "hook/"    // which node sends a webhook's message
+	LinkPrefix    = "link/"    // whose personal link this is
+	NamePrefix    = "name/"    // who has reserved a name
+	NetworkPrefix = "network/" // the closed networks, and the network of each player
+	UserPrefix    = "user/"    // a user's name; written after the rows that reserve it
+)
+
+// ClaimKey identifies a row in a partition of claims.
+type ClaimKey struct {
+	Partition Partition
+	Key       string
+}
+
+// ClaimsOf picks a partition of claims by the hash of a text.
+func ClaimsOf(text string) Partition { return Claims(sha256.Sum256([]byte(text))[0]) }
+
+// Read returns the row's value, or nil if the row does not exist.
+func (k ClaimKey) Read(ctx context.Context, st RowReader) ([]byte, error) {
+	value, err := st.Row(ctx, k.Partition, k.Key)
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
+	}
+	return value, err
+}
+
+// RowChange returns the new value of a row, or nil to leave the row as it is. current is nil if the row does not exist.
+type RowChange func(current []byte) []byte
+
+// Insert returns the change that writes a row unless it exists.
+func Insert(value []byte) RowChange {
+	return func(current []byte) []byte {
+		if current != nil {
+			return nil
+		}
+		return value
+	}
+}
+
+// Update applies a change to the row, and returns the row's final value. The same commit writes the rows in with.
+//
+// current is the value that the caller expects. If the row has another, Update reads it and calls change again.
+// After an error that wraps ErrUnknown, the row may have changed. The caller decides whether to retry.
+func (k ClaimKey) Update(ctx context.Context, st Store, current []byte, change RowChange, with ...Row) ([]byte, error) {
+	for {
+		value := change(current)
+		if value == nil {
+			return current, nil
+		}
+		rows := append([]Row{{Key: k.Key, Value: value}}, with...)
+		result, err := st.Commit(ctx, &Commit{Partition: k.Partition, Rows: rows, Expected: current})
+		if err != nil {
+			return nil, err
+		}
+		if result.Applied {
+			return value, nil
+		}
+		if current, err = k.Read(ctx, st); err != nil {
+			return nil, err
+		}
+	}
+}
