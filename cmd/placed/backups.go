@@ -17,8 +17,8 @@ import (
 // backupFlags turn on scheduled backups.
 type backupFlags struct {
 	BackupEvery time.Duration `placeholder:"DURATION" help:"Back the board up at this interval, such as 6h (default: never)."`
-	BackupDir   string        `type:"path" placeholder:"DIR" help:"Directory of these backups (default: backups in --data-dir)."`
-	BackupKeep  int           `default:"7" placeholder:"N" help:"Number of these backups to keep (default: 7)."`
+	BackupDir   string        `type:"path" placeholder:"DIR" help:"Directory of the scheduled backups (default: backups in --data-dir)."`
+	BackupKeep  int           `default:"7" placeholder:"N" help:"Number of scheduled backups to keep (default: 7)."`
 }
 
 // checkBackups validates the flags before anything is written.

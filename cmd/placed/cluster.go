@@ -16,10 +16,10 @@ import (
 // clusterFlags are the flags for nodes that form a cluster.
 type clusterFlags struct {
 	ClusterHost    string `placeholder:"HOST" help:"This machine's address for other nodes, such as 10.0.0.1. The node listens there on ports 7946 and 7947, and prints a command that adds a machine."`
-	JoinSecretFile string `type:"path" help:"File with the secret of that command, which PLACED_JOIN_SECRET may hold instead. It replaces the keys and certificates below."`
+	JoinSecretFile string `type:"path" help:"File with the join secret, which PLACED_JOIN_SECRET may hold instead. It replaces --gossip-keys and the cluster's certificates."`
 
-	EdgeOf       string   `placeholder:"HOST:PORT" help:"Run as an edge: hold sessions for the node that has the embedded store. Give that node's --remote-listen."`
-	GossipListen string   `help:"UDP and TCP address for gossip between nodes, such as 10.0.0.1:7946; empty for a single node. With the embedded store, it lets edges join."`
+	EdgeOf       string   `placeholder:"HOST:PORT" help:"Run as an edge, which holds players' connections for the node with the embedded store. Give that node's --remote-listen."`
+	GossipListen string   `help:"UDP and TCP address on which nodes find each other (gossip), such as 10.0.0.1:7946; empty for a single node. With the embedded store, it lets edges join."`
 	RemoteListen string   `default:"localhost:7947" help:"Listen address for messages between nodes."`
 	Advertise    string   `help:"Host at which other nodes reach this one (default: the host of the gossip and message listeners)."`
 	Join         []string `placeholder:"HOST:PORT,..." help:"Gossip addresses of other nodes; a DNS name stands for all its addresses. Nodes start in any order."`
@@ -29,7 +29,7 @@ type clusterFlags struct {
 
 	GossipKeys  string `type:"path" help:"File with gossip keys, one per line, base64 or hexadecimal; the first encrypts, all decrypt. SIGHUP reads it again."`
 	ClusterCert string `type:"path" help:"Certificate of this node for messages between nodes, PEM. Reloaded when it changes."`
-	ClusterKey  string `type:"path" help:"Key of that certificate."`
+	ClusterKey  string `type:"path" help:"Private key for --cluster-cert, PEM."`
 	ClusterCA   string `name:"cluster-ca" type:"path" help:"One or more authorities that sign the nodes' certificates, PEM. Reloaded when it changes."`
 	ClusterName string `default:"placed" help:"DNS name to expect in every node's certificate."`
 	Insecure    bool   `help:"Allow cluster traffic beyond loopback without keys and certificates. Anybody who reaches the ports can then join."`

@@ -28,11 +28,11 @@ import (
 
 // domainFlags make a node serve HTTPS with a certificate that it gets by itself.
 type domainFlags struct {
-	Domain         string `placeholder:"NAME" help:"Serve https://NAME, and get and renew its certificate. This accepts the authority's terms of service. It changes the defaults of --listen (to :443), --public-url, --secure-cookies and the limits per address."`
-	HTTPListen     string `default:":80" help:"Address for the authority's checks and the redirect to HTTPS. Port 80 of the name must lead here."`
+	Domain         string `placeholder:"NAME" help:"Serve https://NAME with an automatic certificate. This accepts the certificate authority's terms of service. It changes the defaults of --listen (to :443), --public-url, --secure-cookies and the limits per address."`
+	HTTPListen     string `default:":80" help:"With --domain: the address for the certificate authority's checks and the redirect to HTTPS. The domain's port 80 must lead here."`
 	AcmeDirectory  string `placeholder:"URL" help:"ACME directory of the certificate authority (default: Let's Encrypt)."`
 	AcmeCA         string `type:"path" placeholder:"FILE" help:"Root certificate of a private authority, PEM, to trust for --acme-directory."`
-	DomainResolver string `placeholder:"ADDRESS" help:"DNS server for checking that the name points here (default: this machine's). Set it if your network has its own answers for the name."`
+	DomainResolver string `placeholder:"ADDRESS" help:"DNS server for checking that --domain points here (default: this machine's). Set it if your local DNS resolves the name differently."`
 }
 
 // The default limits per address with --domain. On the internet, one busy address is more likely a script than the whole audience.

@@ -43,11 +43,11 @@ const (
 )
 
 type serveCommand struct {
-	Listen      string `default:"localhost:8080" help:"Address of the public listener."`
-	AdminListen string `default:"localhost:8081" help:"Address of the operators' listener; empty for none."`
-	DataDir     string `default:"./placed-data" type:"path" help:"Directory of the embedded store and of the secrets: admin token, metrics token, session key."`
+	Listen      string `default:"localhost:8080" help:"Address for players; :8080 admits other machines."`
+	AdminListen string `default:"localhost:8081" help:"Address of the operators' listener, for placed ctl and /metrics. Empty turns it off."`
+	DataDir     string `default:"./placed-data" type:"path" help:"Directory of the board and its secrets. With --store cassandra, the board is not in it."`
 
-	Store string `default:"pebble" enum:"pebble,cassandra,mem" help:"Where the board is stored: ${enum}. mem loses it on exit."`
+	Store string `default:"pebble" enum:"pebble,cassandra,mem" help:"Where the board is stored: pebble (the embedded store), cassandra, or mem (lost on exit)."`
 
 	domainFlags          `embed:"" group:"HTTPS under your own name:"`
 	cassandraflags.Flags `embed:"" group:"The board in Cassandra, with --store cassandra:"`
@@ -56,21 +56,21 @@ type serveCommand struct {
 	backupFlags          `embed:"" group:"Scheduled backups:"`
 	webhookFlags         `embed:""`
 
-	Title      string        `group:"For a new board only:" help:"The event's name, up to 60 characters."`
+	Title      string        `placeholder:"TEXT" group:"For a new board only:" help:"The event's name, up to 60 characters."`
 	Width      int           `default:"1000" group:"For a new board only:" help:"Width in tiles, 1 to 10000."`
 	Height     int           `default:"1000" group:"For a new board only:" help:"Height in tiles, 1 to 10000."`
-	Cooldown   time.Duration `default:"5m" group:"For a new board only:" help:"Wait between a user's placements, 0 to 24h."`
-	SavedTurns int           `default:"1" group:"For a new board only:" help:"How many unused turns a user can collect, 1 to 100."`
-	RegionSize int           `default:"100" group:"For a new board only:" help:"Side length of a region in tiles, a multiple of 100."`
+	Cooldown   time.Duration `default:"5m" group:"For a new board only:" help:"Wait between a player's tiles, 0 to 24h."`
+	SavedTurns int           `default:"1" group:"For a new board only:" help:"How many unused turns a player can collect, 1 to 100."`
+	RegionSize int           `default:"100" group:"For a new board only:" help:"Side length of a region in tiles, a multiple of 100. Nodes divide the board by regions."`
 
-	PaletteFile string `type:"path" placeholder:"FILE" group:"For a new board only:" help:"2 to 256 colours: JSON, CSV, a palette of GIMP, JASC or Paint.NET, or a list such as #FF0000 red. Empty tiles have the first."`
+	PaletteFile string `type:"path" placeholder:"FILE" group:"For a new board only:" help:"2 to 256 colours: JSON, CSV, a palette of GIMP, JASC or Paint.NET, or a list such as #FF0000 red. The first is the background."`
 
-	Unlimited             []ipPrefix `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes that are exempt from rate and connection limits."`
+	Unlimited             []ipPrefix `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and networks (CIDR) that are exempt from rate and connection limits."`
 	ConnectionsPerAddress int        `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
-	RequestsPerSecond     int        `default:"1000" group:"Limits:" help:"Maximum HTTP request rate per address. The live settings can override it."`
-	SignInsPerHour        int        `default:"500" group:"Limits:" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48. The live settings can override it."`
-	MessagesPerSecond     int        `default:"20" group:"Limits:" help:"Maximum message rate per session."`
-	SessionsMax           int        `default:"100000" group:"Limits:" help:"Maximum websocket sessions on this node."`
+	RequestsPerSecond     int        `default:"1000" group:"Limits:" help:"Maximum HTTP requests a second per address. placed ctl settings set can override it."`
+	SignInsPerHour        int        `default:"500" group:"Limits:" help:"Maximum new guests an hour per IPv4 /24 or IPv6 /48. placed ctl settings set can override it."`
+	MessagesPerSecond     int        `default:"20" group:"Limits:" help:"Maximum messages a second on one websocket."`
+	SessionsMax           int        `default:"100000" group:"Limits:" help:"Maximum websockets on this node. The node lowers it to fit its limit of open files."`
 
 	DirectWatchersMax      int `default:"2000" group:"Limits:" help:"Maximum pages that poll the live feed of this node without a cache in between."`
 	EventStreamsMax        int `default:"500" group:"Limits:" help:"Maximum open streams of /api/v1/events on this node."`

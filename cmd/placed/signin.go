@@ -26,19 +26,19 @@ import (
 
 // accessFlags configure sign-in, TLS and proxies.
 type accessFlags struct {
-	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," help:"Sign-in mode, stored for all nodes and later starts (default: the board's last mode; open for a new board). open: choose a name or stay anonymous; invite: personal links (placed ctl invite); accounts: Discord, GitHub, Google, Twitch or another provider; jwt: tokens from an identity provider; proxy: a header from a trusted proxy."`
+	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," placeholder:"MODE" help:"How players sign in, such as open or invite. The mode is stored for all nodes and later starts (default: the board's last mode; open for a new board). open: choose a name or stay anonymous; invite: personal links (placed ctl invite); accounts: Discord, GitHub, Google, Twitch or another provider; jwt: tokens from an identity provider; proxy: a header from a trusted proxy."`
 	AccountsFile string        `type:"path" help:"With --auth=accounts: the providers as JSON, which PLACED_ACCOUNTS may hold instead. Reloaded when it changes."`
-	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"Signing algorithm to accept: HS256, RS256 or EdDSA (also called Ed25519)."`
-	JWTKeyFile   string        `type:"path" help:"The provider's public key or certificate, PEM. For HS256, the secret, which PLACED_JWT_SECRET may hold instead. Reloaded when it changes."`
-	JWKSFile     string        `type:"path" help:"JSON Web Key Set of the provider. Reloaded when it changes."`
-	JWTIssuer    string        `help:"Required value of the iss claim."`
-	JWTAudience  string        `help:"Value that the aud claim must equal or contain."`
-	JWTClaim     string        `default:"sub" help:"The claim with the user's name."`
-	JWTCookie    string        `help:"Name of a cookie on this site that holds the provider's token."`
-	AuthHeader   string        `default:"X-Forwarded-User" help:"The header in which a trusted proxy names the user."`
+	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"With --auth=jwt: the signing algorithm to accept. It is HS256, RS256 or EdDSA (also called Ed25519)."`
+	JWTKeyFile   string        `type:"path" help:"With --auth=jwt: the provider's public key or certificate, PEM. For HS256, the secret, which PLACED_JWT_SECRET may hold instead. Reloaded when it changes."`
+	JWKSFile     string        `type:"path" help:"With --auth=jwt: the provider's JSON Web Key Set. Reloaded when it changes."`
+	JWTIssuer    string        `help:"With --auth=jwt: the required value of a token's iss claim."`
+	JWTAudience  string        `help:"With --auth=jwt: the value that a token's aud claim must equal or contain."`
+	JWTClaim     string        `default:"sub" help:"With --auth=jwt: the claim with the user's name."`
+	JWTCookie    string        `help:"With --auth=jwt: the name of a cookie on this site that holds the provider's token."`
+	AuthHeader   string        `default:"X-Forwarded-User" help:"With --auth=proxy: the header in which a trusted proxy names the user."`
 	AuthRecheck  time.Duration `default:"10m" help:"With --auth=proxy: the longest time before a page must reconnect through the proxy. A signed-out user can keep placing until then."`
 	PublicURL    string        `name:"public-url" help:"The page's URL, such as https://board.example.org. Used in links and for account providers."`
-	SignInURL    string        `name:"sign-in-url" help:"Where people sign in, with jwt and proxy: the page sends them there."`
+	SignInURL    string        `name:"sign-in-url" help:"With --auth=jwt or proxy: the URL to which the page sends people to sign in."`
 
 	TLSCert        string     `type:"path" help:"PEM certificate chain for both listeners; reloaded when it changes. The operators' listener also accepts plain HTTP."`
 	TLSKey         string     `type:"path" help:"Private key for --tls-cert, PEM."`

@@ -17,7 +17,7 @@ import (
 
 // webhookFlags say whom the node tells about reports, openings, closings and its health.
 type webhookFlags struct {
-	WebhooksFile string `type:"path" placeholder:"FILE" help:"Webhooks of Discord, Slack or any server, as URLs or JSON, which PLACED_WEBHOOKS may hold instead. A node reloads the file when it changes."`
+	WebhooksFile string `type:"path" placeholder:"FILE" help:"File with webhooks of Discord, Slack or any server, as URLs or JSON. PLACED_WEBHOOKS may hold them instead. Reloaded when it changes."`
 }
 
 func (f *webhookFlags) webhookSource() webhook.Source {

@@ -26,7 +26,7 @@ const DefaultHost = "127.0.0.1:9042"
 
 // Flags say where Cassandra is and how a board is kept there.
 type Flags struct {
-	CassandraHosts      []string `default:"127.0.0.1:9042" help:"Contact points; the other hosts of the data centre are found through them."`
+	CassandraHosts      []string `default:"127.0.0.1:9042" help:"Addresses of some Cassandra hosts. The node finds the rest of the data centre through them."`
 	CassandraKeyspace   string   `default:"placed" help:"Keyspace of the board."`
 	CreateSchema        bool     `help:"Create the keyspace, the tables and their columns where they are missing."`
 	CassandraDataCentre string   `placeholder:"NAME" help:"Use only hosts in this data centre (default: the only data centre)."`
@@ -36,12 +36,12 @@ type Flags struct {
 	CassandraSerialConsistency string        `default:"LOCAL_SERIAL" enum:"LOCAL_SERIAL,SERIAL" help:"Consistency level of conditional writes: ${enum}."`
 	CassandraTimeout           time.Duration `default:"6s" help:"Request timeout, 100ms to 1m; keep it above Cassandra's own timeouts."`
 
-	CassandraUser         string `placeholder:"NAME" help:"User name, if Cassandra asks for one. The password comes from PLACED_CASSANDRA_PASSWORD or the file."`
-	CassandraPasswordFile string `type:"path" help:"File that holds the password."`
-	CassandraTLS          bool   `name:"cassandra-tls" help:"Use TLS. Trusts the system's CAs unless --cassandra-ca is set."`
+	CassandraUser         string `placeholder:"NAME" help:"User name, if Cassandra asks for one. The password comes from PLACED_CASSANDRA_PASSWORD or --cassandra-password-file."`
+	CassandraPasswordFile string `type:"path" help:"File with the password of --cassandra-user."`
+	CassandraTLS          bool   `name:"cassandra-tls" help:"Connect to Cassandra over TLS. Trusts the system's CAs unless --cassandra-ca is set."`
 	CassandraCA           string `name:"cassandra-ca" type:"path" help:"Authority that signs the hosts' certificates, PEM; turns TLS on."`
 	CassandraCert         string `type:"path" help:"Certificate of this node, PEM, if Cassandra asks for one; read at every handshake."`
-	CassandraKey          string `type:"path" help:"Key of that certificate."`
+	CassandraKey          string `type:"path" help:"Private key for --cassandra-cert, PEM."`
 	CassandraServerName   string `placeholder:"NAME" help:"Name to expect in the hosts' certificates (default: the host's name or address)."`
 }
 
