@@ -177,9 +177,9 @@ web: ## build the page into client/web/dist
 	$(GO) generate ./client/web
 
 .PHONY: generate
-generate: ## rewrite the page's types from docs/openapi.yaml, and docs/ctl.md from the commands of placed ctl
+generate: ## rewrite the page's types from docs/openapi.yaml, and docs/ctl.md and docs/serve.md from the program's flags
 	node client/web/apitypes/generate.mjs
-	$(GO) test ./cmd/placed -run '^TestCtlReference$$' -update
+	$(GO) test ./cmd/placed -run '^Test(Ctl|Serve)Reference$$' -update
 
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium

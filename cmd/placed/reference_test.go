@@ -8,40 +8,87 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/contract"
 )
 
-// TestCtlReference keeps docs/ctl.md equal to the commands and flags of placed ctl. With -update, it rewrites the file.
-func TestCtlReference(t *testing.T) {
-	const path = "../../docs/ctl.md"
-	parser, err := newParser(t.Context(), &terminal.Streams{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	root := parser.Model.Children[slices.IndexFunc(parser.Model.Children, func(n *kong.Node) bool { return n.Name == "ctl" })]
-	var b strings.Builder
-	b.WriteString(`# placed ctl
-<!-- Generated from the commands' definitions by "make generate". Do not edit. -->
-
+const ctlIntroduction = `
 This page lists every command and flag of placed ctl, which changes a running node through its operators' listener.
 [settings.md](settings.md) and [moderation.md](moderation.md) explain them, with examples. These flags work with every command:
-`)
-	writeFlagTable(&b, root)
-	for _, command := range root.Leaves(true) {
+`
+
+const serveIntroduction = `
+This page lists every flag of placed serve, which runs a node. It is the default command, so you can leave out the word serve.
+[operations.md](operations.md) explains how to run a node. [ctl.md](ctl.md) lists the commands that change a running one.
+
+Each flag has an environment variable. If both are set, the flag wins.
+Tokens, keys and passwords have no flags: [secrets.md](secrets.md) lists their variables and files.
+`
+
+// TestCtlReference keeps docs/ctl.md equal to the commands and flags of placed ctl. With -update, it rewrites the file.
+func TestCtlReference(t *testing.T) {
+	ctl := topCommand(t, "ctl")
+	var page strings.Builder
+	page.WriteString(ctlIntroduction + optionTable(ctl))
+	for _, command := range ctl.Leaves(true) {
 		usage := []string{"placed", commandName(command)}
 		for _, argument := range command.Positional {
 			usage = append(usage, argument.Summary())
 		}
-		fmt.Fprintf(&b, "\n## %s\n%s\n```\n%s\n```\n", strings.TrimPrefix(commandName(command), "ctl "), command.Help, strings.Join(usage, " "))
-		writeFlagTable(&b, command)
+		heading := strings.TrimPrefix(commandName(command), "ctl ")
+		fmt.Fprintf(&page, "\n## %s\n%s\n```\n%s\n```\n", heading, command.Help, strings.Join(usage, " "))
+		page.WriteString(optionTable(command))
 	}
+	checkReference(t, ctl, page.String())
+}
+
+// TestServeReference keeps docs/serve.md equal to the flags of placed serve. With -update, it rewrites the file.
+func TestServeReference(t *testing.T) {
+	serve := topCommand(t, "serve")
+	var headings []string
+	rows := map[string][][]string{} // by heading
+	for _, flag := range visibleFlags(serve) {
+		heading := "General"
+		if flag.Group != nil {
+			heading = strings.TrimSuffix(flag.Group.Title, ":")
+		}
+		if rows[heading] == nil {
+			headings = append(headings, heading)
+		}
+		defaultValue := inCode(flag.Default)
+		if flag.IsBool() && flag.Default == "" {
+			defaultValue = "off"
+		}
+		row := []string{inCode(flagName(flag)), escapeCell(flag.Help), defaultValue, inCode(flag.Envs[0])}
+		rows[heading] = append(rows[heading], row)
+	}
+	columns := []string{"flag", "meaning", "default", "variable"}
+	var page strings.Builder
+	page.WriteString(serveIntroduction)
+	for _, heading := range headings {
+		page.WriteString("\n## " + heading + markdownTable(columns, rows[heading]))
+	}
+	checkReference(t, serve, page.String())
+}
+
+// checkReference compares a command's page in docs/ with its title and body. With -update, it writes the page first.
+func checkReference(t *testing.T, command *kong.Node, body string) {
+	t.Helper()
+	const notice = `<!-- Generated from the commands' definitions by "make generate". Do not edit. -->`
+	path := "../../docs/" + command.Name + ".md"
+	page := fmt.Sprintf("# placed %s\n%s\n%s", command.Name, notice, body)
 	if contract.Updating() {
-		writeText(t, path, b.String())
+		writeText(t, path, page)
 	}
-	if readText(t, path) != b.String() {
-		t.Error("docs/ctl.md is out of date: run make generate")
+	if readText(t, path) != page {
+		t.Errorf("docs/%s.md is out of date: run make generate", command.Name)
 	}
+}
+
+// topCommand returns the command that follows the word placed.
+func topCommand(t *testing.T, name string) *kong.Node {
+	t.Helper()
+	commands := commandModel(t).Children
+	return commands[slices.IndexFunc(commands, func(n *kong.Node) bool { return n.Name == name })]
 }
 
 // commandName returns a name such as "ctl settings set".
@@ -52,30 +99,61 @@ func commandName(n *kong.Node) string {
 	return commandName(n.Parent) + " " + n.Name
 }
 
-// writeFlagTable lists the arguments and flags of a command.
-func writeFlagTable(b *strings.Builder, command *kong.Node) {
-	var rows []string
+// visibleFlags returns a command's own flags, without the hidden ones.
+func visibleFlags(command *kong.Node) []*kong.Flag {
+	return slices.DeleteFunc(slices.Clone(command.Flags), func(flag *kong.Flag) bool { return flag.Hidden })
+}
+
+// flagName returns a name such as "-o, --output" or "--admin-ca FILE".
+func flagName(flag *kong.Flag) string {
+	name := strings.TrimSpace("--" + flag.Name + " " + flag.PlaceHolder)
+	if flag.Short != 0 {
+		return fmt.Sprintf("-%c, %s", flag.Short, name)
+	}
+	return name
+}
+
+// optionTable lists the arguments and flags of a command. It returns "" if there are none.
+func optionTable(command *kong.Node) string {
+	var rows [][]string
 	add := func(name string, v *kong.Value) {
 		help := v.Help
 		if v.Default != "" {
 			help += " Default: " + v.Default + "."
 		}
-		rows = append(rows, fmt.Sprintf("| `%s` | %s |\n", name, strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(help)))
+		rows = append(rows, []string{inCode(name), escapeCell(help)})
 	}
 	for _, argument := range command.Positional {
 		add(argument.Summary(), argument)
 	}
-	for _, flag := range command.Flags {
-		if flag.Hidden {
-			continue
-		}
-		name := strings.TrimSpace("--" + flag.Name + " " + flag.PlaceHolder)
-		if flag.Short != 0 {
-			name = fmt.Sprintf("-%c, %s", flag.Short, name)
-		}
-		add(name, flag.Value)
+	for _, flag := range visibleFlags(command) {
+		add(flagName(flag), flag.Value)
 	}
-	if len(rows) > 0 {
-		b.WriteString("\n| option | meaning |\n| --- | --- |\n" + strings.Join(rows, ""))
+	if len(rows) == 0 {
+		return ""
 	}
+	return markdownTable([]string{"option", "meaning"}, rows)
+}
+
+// markdownTable returns a line break, followed by a table.
+func markdownTable(header []string, rows [][]string) string {
+	var b strings.Builder
+	rule := slices.Repeat([]string{"---"}, len(header))
+	for _, row := range append([][]string{header, rule}, rows...) {
+		fmt.Fprintf(&b, "\n| %s |", strings.Join(row, " | "))
+	}
+	return b.String() + "\n"
+}
+
+// inCode puts a text between backticks, unless it is empty.
+func inCode(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "`" + text + "`"
+}
+
+// escapeCell escapes what would end a table's cell or begin an HTML tag.
+func escapeCell(text string) string {
+	return strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(text)
 }
