@@ -18,7 +18,7 @@
 //	ctl       placed ctl
 //	transfer  placed import, export, backup and restore
 //	datadir   the embedded store and the secrets in the data directory
-//	cmdline   lenient flag values, suggestions for mistyped commands, and shell completion
+//	cmdline   the short help, lenient flag values, suggestions for mistyped commands, and shell completion
 //	parse     times, rectangles, guest lists and palettes
 //	cli       output, confirmations and error texts
 package main
@@ -43,7 +43,7 @@ import (
 
 type commands struct {
 	Serve   serveCommand            `cmd:"" default:"withargs" help:"Serve a board (the default)."`
-	Ctl     ctl.Command             `cmd:"" help:"Operate a running board."`
+	Ctl     ctl.Command             `cmd:"" help:"Operate a running board: status, settings, bans and rollbacks."`
 	Import  transfer.ImportCommand  `cmd:"" help:"Create a board from a picture, or from placement histories in CSV files."`
 	Export  transfer.ExportCommand  `cmd:"" help:"Write a board's history, pictures of it, or a film."`
 	Backup  transfer.BackupCommand  `cmd:"" help:"Back up the board of a running or stopped node."`
@@ -54,6 +54,15 @@ type commands struct {
 	Completion   cmdline.CompletionCommand `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
+}
+
+// overview selects what placed --help describes. It has to fit one screen.
+var overview = cmdline.Overview{
+	Commands: []string{"serve", "ctl", "export", "backup"},
+	Sections: []cmdline.FlagSection{
+		{Heading: "Main flags of serve:", Flags: []string{"listen", "domain", "data-dir", "auth"}},
+		{Heading: "For a new board only:", Flags: []string{"title", "width", "height", "cooldown"}},
+	},
 }
 
 func main() {
@@ -85,8 +94,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
 	parser, err := kong.New(&commands{},
 		kong.Name("placed"),
-		kong.Description("A collaborative pixel board. Without a command, placed serves one, as in: placed --listen :8080 --cooldown 30s\n\n"+
-			"For all flags of the server, run placed serve --help."),
+		kong.Description("A shared pixel board. For a party, run: placed --listen :8080 --cooldown 30s"),
+		kong.Help(overview.PrintHelp),
 		kong.DefaultEnvars("PLACED"),
 		kong.Vars{"version": "placed " + version()},
 		kong.Writers(s.Out, s.Err),

@@ -1,5 +1,6 @@
 // Package cmdline makes kong, the command-line parser, more forgiving. It normalises flag values and environment variables, and rewrites
-// the parser's errors to say what to type instead. It also completes command lines for shells. Begin reading at Explain.
+// the parser's errors to say what to type instead. It also prints the short help, and completes command lines for shells.
+// Begin reading at Explain.
 package cmdline
 
 import (
