@@ -177,7 +177,8 @@ web: ## build the page into client/web/dist
 	$(GO) generate ./client/web
 
 .PHONY: generate
-generate: ## rewrite the page's types from docs/openapi.yaml, and docs/ctl.md and docs/serve.md from the program's flags
+generate: ## rewrite the desk's paths in docs/openapi.yaml, the page's types, docs/ctl.md and docs/serve.md
+	$(GO) test ./transport -run '^TestOpenAPIDeskPaths$$' -update
 	node client/web/apitypes/generate.mjs
 	$(GO) test ./cmd/placed -run '^Test(Ctl|Serve)Reference$$' -update
 

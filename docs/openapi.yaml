@@ -22,7 +22,7 @@ tags:
   - {name: groups, description: "Groups and their templates (groups.md). While groups are off, players' routes answer 403 groups_off."}
   - {name: "2017", description: "The API of 2017 (api-2017.md), for programs that were written for it."}
   - {name: node, description: Health and the page.}
-  - {name: desk, description: "Moderators' and hosts' tools (moderation.md). The signed-in name replaces `by`."}
+  - {name: desk, description: "Moderators' and hosts' tools (moderation.md). Each summary ends in the role that it needs. The signed-in name replaces `by`."}
   - {name: operators, description: "The operators' listener, http://localhost:8081 by default."}
 
 paths:
@@ -1156,6 +1156,7 @@ paths:
           description: The change is stored.
           content: {application/json: {schema: {$ref: "#/components/schemas/MyGroups"}}}
         default: {$ref: "#/components/responses/Problem"}
+  # Only the desk has the next two paths. Its other paths are generated, and follow those of operators.
   /api/v1/desk/:
     get:
       tags: [desk]
@@ -1181,443 +1182,6 @@ paths:
         "200":
           description: About 100 entries, newest first.
           content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/LogEntry"}}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/painters:
-    get:
-      tags: [desk]
-      operationId: deskGetPainters
-      summary: Who painted in a rectangle (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/0"}
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/1"}
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/2"}
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/3"}
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/4"}
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/5"}
-        - {$ref: "#/paths/~1admin~1v1~1painters/get/parameters/6"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1painters/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/rollback:
-    post:
-      tags: [desk]
-      operationId: deskPostRollback
-      summary: Revert placements (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {$ref: "#/components/parameters/PreviewRect"}
-        - {$ref: "#/components/parameters/Shrink"}
-      requestBody: {$ref: "#/paths/~1admin~1v1~1rollback/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1rollback/post/responses/200"}
-        "202": {$ref: "#/paths/~1admin~1v1~1rollback/post/responses/202"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/stamp:
-    post:
-      tags: [desk]
-      operationId: deskPostStamp
-      summary: Put a picture on the board (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1stamp/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1stamp/post/responses/200"}
-        "202": {$ref: "#/paths/~1admin~1v1~1stamp/post/responses/202"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/removals:
-    post:
-      tags: [desk]
-      operationId: deskPostRemoval
-      summary: Ban and roll back many users (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {$ref: "#/components/parameters/PreviewRect"}
-        - {$ref: "#/components/parameters/Shrink"}
-      requestBody: {$ref: "#/paths/~1admin~1v1~1removals/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1removals/post/responses/200"}
-        "202": {$ref: "#/paths/~1admin~1v1~1removals/post/responses/202"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/removals/{id}:
-    get:
-      tags: [desk]
-      operationId: deskGetRemoval
-      summary: A removal and its progress (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: id, in: path, required: true, schema: {type: string}}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1removals~1%7Bid%7D/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/removals/{id}/undo:
-    post:
-      tags: [desk]
-      operationId: deskPostRemovalUndo
-      summary: Undo a removal (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: id, in: path, required: true, schema: {type: string}}
-        - {$ref: "#/components/parameters/PreviewRect"}
-        - {$ref: "#/components/parameters/Shrink"}
-      requestBody: {$ref: "#/paths/~1admin~1v1~1removals~1%7Bid%7D~1undo/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1removals~1%7Bid%7D~1undo/post/responses/200"}
-        "202": {$ref: "#/paths/~1admin~1v1~1removals~1%7Bid%7D~1undo/post/responses/202"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/moderators/undo:
-    post:
-      tags: [desk]
-      operationId: deskPostModeratorUndo
-      summary: Undo what a moderator did (host)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {$ref: "#/components/parameters/PreviewRect"}
-        - {$ref: "#/components/parameters/Shrink"}
-      requestBody: {$ref: "#/paths/~1admin~1v1~1moderators~1undo/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1moderators~1undo/post/responses/200"}
-        "202": {$ref: "#/paths/~1admin~1v1~1moderators~1undo/post/responses/202"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/jobs:
-    get:
-      tags: [desk]
-      operationId: deskGetJobs
-      summary: Running and recently finished jobs (moderator)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1jobs/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/bans:
-    get:
-      tags: [desk]
-      operationId: deskGetBans
-      summary: Who is banned (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {$ref: "#/paths/~1admin~1v1~1bans/get/parameters/0"}
-        - {$ref: "#/paths/~1admin~1v1~1bans/get/parameters/1"}
-        - {$ref: "#/paths/~1admin~1v1~1bans/get/parameters/2"}
-        - {$ref: "#/paths/~1admin~1v1~1bans/get/parameters/3"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1bans/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-    post:
-      tags: [desk]
-      operationId: deskPostBan
-      summary: Ban a user (moderator)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1bans/post/requestBody"}
-      responses:
-        "200": {$ref: "#/components/responses/BanSet"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/bans/{user}:
-    delete:
-      tags: [desk]
-      operationId: deskDeleteBan
-      summary: Lift a ban (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
-        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
-      responses:
-        "200": {$ref: "#/components/responses/BanSet"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/reports:
-    get:
-      tags: [desk]
-      operationId: deskGetReports
-      summary: Players' reports (moderator)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1reports/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/reports/{id}:
-    post:
-      tags: [desk]
-      operationId: deskPostReport
-      summary: Close a report (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: id, in: path, required: true, schema: {type: string}}
-      requestBody: {$ref: "#/paths/~1admin~1v1~1reports~1%7Bid%7D/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1reports~1%7Bid%7D/post/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/groups:
-    get:
-      tags: [desk]
-      operationId: deskGetGroups
-      summary: The largest groups (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: search, in: query, description: "Only groups with this ID, or with this text in their name.", schema: {type: string}}
-      responses:
-        "200": {$ref: "#/components/responses/Groups"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/groups/{group}:
-    parameters: [{$ref: "#/components/parameters/Group"}]
-    delete:
-      tags: [desk]
-      operationId: deskDeleteGroup
-      summary: Remove a group (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
-      responses:
-        "204": {description: The group is removed.}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/settings:
-    get:
-      tags: [desk]
-      operationId: deskGetSettings
-      summary: The newest settings (moderator)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1settings/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-    put:
-      tags: [desk]
-      operationId: deskPutSettings
-      summary: Change settings (moderator)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1settings/put/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1settings/put/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/attachments/{kind}:
-    post:
-      tags: [desk]
-      operationId: deskPostAttachment
-      summary: Store rules, links or a logo (host)
-      security: [{cookie: []}, {token: []}]
-      parameters: [{$ref: "#/components/parameters/AttachmentKind"}]
-      requestBody: {required: true, content: {application/octet-stream: {}}}
-      responses:
-        "200": {$ref: "#/components/responses/Attached"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/palette/parse:
-    post:
-      tags: [desk]
-      operationId: deskParsePalette
-      summary: Read the colours in a palette file (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1palette~1parse/post/requestBody"}
-      responses:
-        "200": {$ref: "#/components/responses/ParsedPalette"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/people:
-    get:
-      tags: [desk]
-      operationId: deskGetPeople
-      summary: Search the people who own a name (moderator)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: search, in: query, description: A part of the name. Case does not matter., schema: {type: string}}
-        - {name: page, in: query, description: The `next` of the page before., schema: {type: string}}
-      responses:
-        "200": {$ref: "#/components/responses/People"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/people/rename:
-    post:
-      tags: [desk]
-      operationId: deskPostRename
-      summary: Give a player another name (moderator)
-      security: [{cookie: []}, {token: []}]
-      requestBody:
-        required: true
-        content:
-          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
-      responses:
-        "200": {$ref: "#/components/responses/PersonChanged"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/people/erase:
-    post:
-      tags: [desk]
-      operationId: deskPostErase
-      summary: Erase a player (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody:
-        required: true
-        content:
-          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
-      responses:
-        "200": {$ref: "#/components/responses/PersonChanged"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/people/link:
-    post:
-      tags: [desk]
-      operationId: deskPostNewLink
-      summary: Replace a player's link (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody:
-        required: true
-        content:
-          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
-      responses:
-        "200": {$ref: "#/components/responses/NewLink"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/invites:
-    get:
-      tags: [desk]
-      operationId: deskGetInvites
-      summary: All invites, in the order in which they were made (host)
-      security: [{cookie: []}, {token: []}]
-      parameters: [{$ref: "#/components/parameters/Claims"}]
-      responses:
-        "200": {$ref: "#/components/responses/Invites"}
-        default: {$ref: "#/components/responses/Problem"}
-    post:
-      tags: [desk]
-      operationId: deskPostInvites
-      summary: Create invites atomically (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1invites/post/requestBody"}
-      responses:
-        "201": {$ref: "#/components/responses/Invites"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/invites/revoke:
-    post:
-      tags: [desk]
-      operationId: deskPostInvitesRevoke
-      summary: Revoke invites atomically (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1invites~1revoke/post/requestBody"}
-      responses:
-        "200": {$ref: "#/components/responses/Invites"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/moderators:
-    get:
-      tags: [desk]
-      operationId: deskGetModerators
-      summary: Everybody who has a role (host)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/components/responses/Invites"}
-        default: {$ref: "#/components/responses/Problem"}
-    post:
-      tags: [desk]
-      operationId: deskPostModerator
-      summary: Give or remove a role (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1moderators/post/requestBody"}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1moderators/post/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/finished-events:
-    get:
-      tags: [desk]
-      operationId: deskGetFinishedEvents
-      summary: The events before the current one (moderator)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1finished-events/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/next-event:
-    post:
-      tags: [desk]
-      operationId: deskPostNextEvent
-      summary: End the event and clear the board (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1next-event/post/requestBody"}
-      responses:
-        "202": {$ref: "#/paths/~1admin~1v1~1next-event/post/responses/202"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/room:
-    get:
-      tags: [desk]
-      operationId: deskGetRoom
-      summary: The room code (host)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/components/responses/Room"}
-        default: {$ref: "#/components/responses/Problem"}
-    post:
-      tags: [desk]
-      operationId: deskPostRoom
-      summary: Make a new room code, or turn it off (host)
-      security: [{cookie: []}, {token: []}]
-      requestBody: {$ref: "#/paths/~1admin~1v1~1room/post/requestBody"}
-      responses:
-        "200": {$ref: "#/components/responses/Room"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/tiles/{x}/{y}/history:
-    get:
-      tags: [desk]
-      operationId: deskGetTileHistory
-      summary: "A tile's placements, also those that were rolled back (moderator)"
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: x, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
-        - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
-        - {$ref: "#/components/parameters/Page"}
-        - {$ref: "#/components/parameters/Limit"}
-      responses:
-        "200": {$ref: "#/components/responses/WholeHistory"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/users/{user}/history:
-    get:
-      tags: [desk]
-      operationId: deskGetUserHistory
-      summary: "A user's placements, also those that were rolled back (moderator)"
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
-        - {$ref: "#/components/parameters/Page"}
-        - {$ref: "#/components/parameters/Limit"}
-      responses:
-        "200": {$ref: "#/components/responses/WholeHistory"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/past/board:
-    get:
-      tags: [desk]
-      operationId: deskGetPastBoard
-      summary: "The board as it really was at a time, packed (moderator)"
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
-        - {$ref: "#/components/parameters/AnyRect"}
-        - {$ref: "#/components/parameters/Shrink"}
-      responses:
-        "200": {description: The board., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {application/octet-stream: {}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/past/board.png:
-    get:
-      tags: [desk]
-      operationId: deskGetPastBoardPng
-      summary: "An area as it really was at a time (moderator)"
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
-        - {$ref: "#/components/parameters/AnyRect"}
-        - {$ref: "#/components/parameters/Shrink"}
-      responses:
-        "200": {description: The picture., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {image/png: {}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/export:
-    get:
-      tags: [desk]
-      operationId: deskGetExport
-      summary: The history of the board, or a picture of it (host)
-      security: [{cookie: []}, {token: []}]
-      parameters:
-        - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png, gif], default: csv}}
-        - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
-        - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
-        - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
-        - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
-        - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
-        - {name: public, in: query, description: Leave out what was rolled back. A gif always does., schema: {type: boolean, default: false}}
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1export/get/responses/200"}
-        default: {$ref: "#/components/responses/Problem"}
-  /api/v1/desk/backup:
-    post:
-      tags: [desk]
-      operationId: deskPostBackup
-      summary: The whole board in one archive (host)
-      security: [{cookie: []}, {token: []}]
-      responses:
-        "200": {$ref: "#/paths/~1admin~1v1~1backup/post/responses/200"}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/settings:
     servers: [{url: "http://localhost:8081"}]
@@ -2598,6 +2162,685 @@ paths:
         "204": {description: Done.}
         default: {$ref: "#/components/responses/Problem"}
 
+  # BEGIN GENERATED. "make generate" copies these paths from /admin/v1. Do not edit them.
+  /api/v1/desk/settings:
+    get:
+      tags: [desk]
+      operationId: deskGetSettings
+      summary: The newest settings (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The settings, with who made them, when and why.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SettingsRecord"}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      tags: [desk]
+      operationId: deskPutSettings
+      summary: Change settings (moderator)
+      description: >-
+        Send all settings or a patch, with the version that the change is based on. 409 conflict includes the newest settings; 422 settings lists every invalid value.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/SettingsChange"}}
+      responses:
+        "200":
+          description: The new settings.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SettingsRecord"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/attachments/{kind}:
+    post:
+      tags: [desk]
+      operationId: deskPostAttachment
+      summary: Store rules, links or a logo (host)
+      description: >-
+        The body is the file, of at most 10 MiB. Rules are plain text of at most 4000 characters. Links are a JSON list of 1 to 5 EventLink. A logo is PNG, JPEG, GIF or WebP of at most 16 megapixels, and is stored as a PNG of at most 512x256 pixels. An invalid file gets 422. Players see nothing until a change of the settings names the ID as rules_id, links_id or logo_id.
+      security: [{cookie: []}, {token: []}]
+      parameters: [{$ref: "#/components/parameters/AttachmentKind"}]
+      requestBody: {required: true, content: {application/octet-stream: {}}}
+      responses:
+        "200": {$ref: "#/components/responses/Attached"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/palette/parse:
+    post:
+      tags: [desk]
+      operationId: deskParsePalette
+      summary: Read the colours in a palette file (host)
+      description: The body is a file of at most 1 MiB, in a format that docs/data.md lists. Nothing changes. An invalid file gets 422.
+      security: [{cookie: []}, {token: []}]
+      requestBody: {required: true, content: {application/octet-stream: {}}}
+      responses:
+        "200": {$ref: "#/components/responses/ParsedPalette"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people:
+    get:
+      tags: [desk]
+      operationId: deskGetPeople
+      summary: Search the people who own a name (moderator)
+      description: >-
+        A page has up to 50 people, and looks at up to 100,000. So it may be empty although another follows. The first page begins with those whose current or former name looks like the whole text. Moderators get no links.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: search, in: query, description: A part of the name. Case does not matter., schema: {type: string}}
+        - {name: page, in: query, description: The `next` of the page before., schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/People"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people/rename:
+    post:
+      tags: [desk]
+      operationId: deskPostRename
+      summary: Give a player another name (moderator)
+      description: The old name leaves all public answers within a second, and stays reserved. 409 name_taken if the new one is not free.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/PersonChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people/erase:
+    post:
+      tags: [desk]
+      operationId: deskPostErase
+      summary: Erase a player (host)
+      description: This cannot be undone (privacy.md). 409 refused for the only host.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/PersonChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/people/link:
+    post:
+      tags: [desk]
+      operationId: deskPostNewLink
+      summary: Replace a player's link (host)
+      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PersonChange"}}
+      responses:
+        "200": {$ref: "#/components/responses/NewLink"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/invites:
+    get:
+      tags: [desk]
+      operationId: deskGetInvites
+      summary: All invites, in the order in which they were made (host)
+      description: 409 refused with auth jwt and proxy, and if the list would have more than 100,000 entries. /people has no such limit.
+      security: [{cookie: []}, {token: []}]
+      parameters: [{$ref: "#/components/parameters/Claims"}]
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostInvites
+      summary: Create invites atomically (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                count: {type: integer, minimum: 1, maximum: 250, description: Number of unnamed invites.}
+                names: {type: array, maxItems: 250, description: "One invite for each, instead of count.", items: {$ref: "#/components/schemas/UserName"}}
+                expires_ms: {type: integer, description: Unix milliseconds. Omit it for no expiry.}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "201": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/moderators:
+    get:
+      tags: [desk]
+      operationId: deskGetModerators
+      summary: Everybody who has a role (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostModerator
+      summary: Give or remove a role (host)
+      description: "A name that is in use gets its first role only with existing or new_link; otherwise 409 name_taken."
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, role]
+              additionalProperties: false
+              properties:
+                name: {$ref: "#/components/schemas/UserName"}
+                role: {type: string, enum: [moderator, host, ""], description: Empty removes the role.}
+                existing: {type: boolean, description: The player who has the name gets the role.}
+                new_link: {type: boolean, description: Issue a new sign-in link for the name. The old link and its sign-ins are revoked.}
+                expires_ms: {type: integer, description: "When the new link expires, in Unix milliseconds."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: The invite that reserves the name.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Invite"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/finished-events:
+    get:
+      tags: [desk]
+      operationId: deskGetFinishedEvents
+      summary: The events before the current one (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The events, oldest first.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/FinishedEvent"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/next-event:
+    post:
+      tags: [desk]
+      operationId: deskPostNextEvent
+      summary: End the event and clear the board (host)
+      description: >-
+        Closes the board and its open reports, and removes the plan, the announcement and the protected areas. Then it starts a job that clears the board. Open the board again when that job is done.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ends]
+              additionalProperties: false
+              properties:
+                ends: {type: integer, description: "The number of the current event. Any other gets 409, so a repeated request does no harm."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "202":
+          description: The job has started.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/room:
+    get:
+      tags: [desk]
+      operationId: deskGetRoom
+      summary: The room code (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Room"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostRoom
+      summary: Make a new room code, or turn it off (host)
+      description: "Only with auth open or accounts; otherwise 409 refused. Nobody is signed out."
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: ["on"]
+              additionalProperties: false
+              properties:
+                "on": {type: boolean}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200": {$ref: "#/components/responses/Room"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/invites/revoke:
+    post:
+      tags: [desk]
+      operationId: deskPostInvitesRevoke
+      summary: Revoke invites atomically (host)
+      description: Their users' sessions end, on every node within a second. 404 if one does not exist.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [invites]
+              additionalProperties: false
+              properties:
+                invites: {type: array, minItems: 1, maxItems: 250, description: "IDs, users' names or links.", items: {type: string}}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/bans:
+    get:
+      tags: [desk]
+      operationId: deskGetBans
+      summary: Who is banned (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: q, in: query, description: "Only bans with this text in the user's name, in by, or in a note, in any case.", schema: {type: string}}
+        - {name: active, in: query, description: 1 leaves out lifted and ended bans., schema: {type: integer, enum: [0, 1], default: 0}}
+        - {name: offset, in: query, description: How many bans to skip., schema: {type: integer, minimum: 0, default: 0}}
+        - {name: limit, in: query, description: More bans may follow a full page., schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
+      responses:
+        "200":
+          description: The bans.
+          content:
+            application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Ban"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostBan
+      summary: Ban a user (moderator)
+      description: >-
+        The name must be exact. For an anonymous user, the short name on the page ("anon xk67") is enough if it is unique. The response has the full name. Unbans and rollbacks resolve names in the same way.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user]
+              additionalProperties: false
+              properties:
+                user: {$ref: "#/components/schemas/UserName"}
+                until_ms: {type: integer, description: Unix milliseconds. Omit it for a permanent ban.}
+                unseen: {type: boolean, description: Allow a user that the board has never seen. Otherwise that gets 409.}
+                shorten: {type: boolean, description: "Replace a ban that ends later. Without it, the desk's route keeps that ban and answers with its end. Operators always replace it."}
+                reason: {type: string, description: "What the user reads about the ban. It has at most 299 bytes, together with why."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200": {$ref: "#/components/responses/BanSet"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/bans/{user}:
+    delete:
+      tags: [desk]
+      operationId: deskDeleteBan
+      summary: Lift a ban (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
+        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
+      responses:
+        "200": {$ref: "#/components/responses/BanSet"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/backup:
+    post:
+      tags: [desk]
+      operationId: deskPostBackup
+      summary: The whole board in one archive (host)
+      description: >-
+        A consistent snapshot as a tar archive, with manifest.json first and SHA256SUMS last. A failure midway aborts the connection. The status is 409 on an edge, while another backup runs, or if the node's disk is nearly full. A board on Cassandra is copied before the first byte is sent, which can take minutes.
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The archive.
+          content:
+            application/x-tar: {}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/stamp:
+    post:
+      tags: [desk]
+      operationId: deskPostStamp
+      summary: Put a picture on the board (host)
+      description: >-
+        Starts one job, which can be undone like a clear. Each tile gets the nearest colour that is not closed. Tiles under transparent pixels stay. It works on a closed board and in protected areas. A stamp of more than 1,000,000 tiles, or one that does not fit on the board, gets 409.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [picture, dry_run]
+              additionalProperties: false
+              properties:
+                picture: {type: string, description: "A PNG, JPEG, GIF or WebP file of at most 10 MB and 16 megapixels, base64."}
+                x: {type: integer, description: The column of the top left corner.}
+                y: {type: integer, description: Its row.}
+                width: {type: integer, description: "The width in tiles. Without it, each pixel is a tile."}
+                protect: {type: boolean, description: Protect the picture's rectangle before the tiles are written.}
+                dry_run: {type: boolean, description: "Report what would happen, and change nothing."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: What would happen.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RollbackPlan"}}
+        "202":
+          description: The job has started.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Job"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/rollback:
+    post:
+      tags: [desk]
+      operationId: deskPostRollback
+      summary: Revert placements (moderator)
+      description: >-
+        Reverts placements since a time, selected by user, rectangle or both. With undo, it reverts a job instead. Each tile then shows its newest remaining placement, so later work by others stays. Send either undo, or since_ms with at least one of user, users and rect.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [dry_run]
+              additionalProperties: false
+              properties:
+                user: {type: string, description: Added to users.}
+                users: {type: array, items: {type: string}, maxItems: 50}
+                rect: {$ref: "#/components/schemas/Rect"}
+                since_ms: {type: integer, description: Unix milliseconds in the past.}
+                until_ms: {type: integer, description: Keep the placements after this time.}
+                undo: {type: string, description: The ID of the job to revert.}
+                dry_run: {type: boolean, description: "Report what would happen, and change nothing."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: What would happen.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RollbackPlan"}}
+        "202":
+          description: The job has started.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Job"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/removals:
+    post:
+      tags: [desk]
+      operationId: deskPostRemoval
+      summary: Ban and roll back many users (moderator)
+      description: >-
+        Bans the users, reverts their placements, and can close their network to newcomers for a day. It leaves out moderators and hosts. The work continues after the answer. Repeating the request gives the same removal, and completes it if it was interrupted. A request for much the same users within 10 minutes joins that removal too.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/RemovalRequest"}}}
+      responses:
+        "200":
+          description: What would happen.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemovalPlan"}}}
+        "202":
+          description: The removal is stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Removal"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/removals/{id}:
+    get:
+      tags: [desk]
+      operationId: deskGetRemoval
+      summary: A removal and its progress (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The removal.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Removal"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/removals/{id}/undo:
+    post:
+      tags: [desk]
+      operationId: deskPostRemovalUndo
+      summary: Undo a removal (moderator)
+      description: Brings back the placements, the earlier bans and the reports, and opens the network. Repeating the request changes nothing more.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [dry_run]
+              additionalProperties: false
+              properties:
+                dry_run: {type: boolean, description: "Report what would happen, and change nothing."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: What would happen.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemovalPlan"}}}
+        "202":
+          description: The undo is stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Removal"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/moderators/undo:
+    post:
+      tags: [desk]
+      operationId: deskPostModeratorUndo
+      summary: Undo what a moderator did (host)
+      description: >-
+        Reverses the user's rollbacks, removals, undos, bans, lifted bans and closed reports since a time. The user may have lost the role already. The work continues after the answer. Repeating the request changes nothing more.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/PreviewRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user, since_ms, dry_run]
+              additionalProperties: false
+              properties:
+                user: {type: string}
+                since_ms: {type: integer, description: Unix milliseconds in the past.}
+                dry_run: {type: boolean, description: "Report what would happen, and change nothing."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: What would happen.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ModeratorUndo"}}}
+        "202":
+          description: The undo is stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ModeratorUndo"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/painters:
+    get:
+      tags: [desk]
+      operationId: deskGetPainters
+      summary: Who painted in a rectangle (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: rect, in: query, required: true, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: since, in: query, description: Unix milliseconds., schema: {type: integer, default: 0}}
+        - {name: until, in: query, description: Leave out the placements after this time., schema: {type: integer}}
+        - {name: q, in: query, description: Only people whose name contains this text., schema: {type: string}}
+        - {name: network, in: query, description: Only the people of this group., schema: {type: string}}
+        - {name: offset, in: query, description: How many people to skip., schema: {type: integer, minimum: 0, default: 0}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 5000, default: 500}}
+      responses:
+        "200":
+          description: A page of people, those with the most visible tiles first. The order changes while people paint there.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Painters"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/reports:
+    get:
+      tags: [desk]
+      operationId: deskGetReports
+      summary: Players' reports (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The open reports and then the latest 200 closed ones, each newest first.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Report"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/reports/{id}:
+    post:
+      tags: [desk]
+      operationId: deskPostReport
+      summary: Close a report (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [state]
+              additionalProperties: false
+              properties:
+                state: {type: string, enum: [settled, dismissed]}
+                by: {type: string}
+      responses:
+        "200":
+          description: The closed report.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Report"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/groups:
+    get:
+      tags: [desk]
+      operationId: deskGetGroups
+      summary: The largest groups (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: search, in: query, description: "Only groups with this ID, or with this text in their name.", schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/Groups"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/groups/{group}:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    delete:
+      tags: [desk]
+      operationId: deskDeleteGroup
+      summary: Remove a group (moderator)
+      description: >-
+        This cannot be undone. It also settles the reports about the group.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
+      responses:
+        "204": {description: The group is removed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/jobs:
+    get:
+      tags: [desk]
+      operationId: deskGetJobs
+      summary: Running and recently finished jobs (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The jobs.
+          content:
+            application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Job"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/tiles/{x}/{y}/history:
+    get:
+      tags: [desk]
+      operationId: deskGetTileHistory
+      summary: "A tile's placements, also those that were rolled back (moderator)"
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: x, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
+        - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
+        - {$ref: "#/components/parameters/Page"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200": {$ref: "#/components/responses/WholeHistory"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/users/{user}/history:
+    get:
+      tags: [desk]
+      operationId: deskGetUserHistory
+      summary: "A user's placements, also those that were rolled back (moderator)"
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
+        - {$ref: "#/components/parameters/Page"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200": {$ref: "#/components/responses/WholeHistory"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/past/board:
+    get:
+      tags: [desk]
+      operationId: deskGetPastBoard
+      summary: "The board as it really was at a time, packed (moderator)"
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
+        - {$ref: "#/components/parameters/AnyRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+      responses:
+        "200": {description: The board., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {application/octet-stream: {}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/past/board.png:
+    get:
+      tags: [desk]
+      operationId: deskGetPastBoardPng
+      summary: "An area as it really was at a time (moderator)"
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: at_ms, in: query, required: true, description: Unix milliseconds., schema: {type: integer, minimum: 0}}
+        - {$ref: "#/components/parameters/AnyRect"}
+        - {$ref: "#/components/parameters/Shrink"}
+      responses:
+        "200": {description: The picture., headers: {Placed-Shrink: {$ref: "#/components/headers/Shrink"}}, content: {image/png: {}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/export:
+    get:
+      tags: [desk]
+      operationId: deskGetExport
+      summary: The history of the board, or a picture of it (host)
+      description: >-
+        Streams the export (docs/data.md). The trailer Placed-Placements has the number of placements, and is missing if the stream was cut short. The status is 409 while another export runs. Unless names is set, keyed hashes replace user names.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png, gif], default: csv}}
+        - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
+        - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
+        - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
+        - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
+        - {name: public, in: query, description: Leave out what was rolled back. A gif always does., schema: {type: boolean, default: false}}
+        - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
+      responses:
+        "200":
+          description: The export.
+          content:
+            text/csv: {}
+            application/x-ndjson: {}
+            image/png: {}
+            image/gif: {}
+        default: {$ref: "#/components/responses/Problem"}
+  # END GENERATED
 components:
   securitySchemes:
     cookie: {type: apiKey, in: cookie, name: placed_session, description: Set at sign-in. The name ends in eight hexadecimal digits that identify the board (placed_session_0f1e2d3c).}
