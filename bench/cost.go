@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for this build, as multiples of the figures of the release ffb0388.
+// Limits for this build, as multiples of the figures of release 0.2.0.
 const (
 	costIdleMax = 0.4 // CPU time of an idle node
 	costRateMin = 1.3 // placements per second in a closed loop

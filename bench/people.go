@@ -26,7 +26,7 @@ type peopleCommand struct {
 	DataDir        string        `help:"Part names: an empty data folder for that node. The default is a temporary one." placeholder:"DIR"`
 	Repeats        int           `help:"Part names: restarts with and without the names; the medians count." default:"9"`
 	Idle           time.Duration `help:"Part names: time from a restart until memory is measured." default:"2s"`
-	AgainstPlaced  string        `help:"Parts embedded and cassandra: a binary of the release ffb0388, to compare with." placeholder:"FILE"`
+	AgainstPlaced  string        `help:"Parts embedded and cassandra: a binary of release 0.2.0, to compare with." placeholder:"FILE"`
 	CassandraHosts []string      `help:"Part cassandra: running Cassandra nodes, as host or host:port." placeholder:"HOST"`
 	Keyspace       string        `help:"Part cassandra: prefix of the keyspaces. Each round leaves a new one behind." default:"placed_bench"`
 	Pairs          int           `help:"Pairs of rounds in the parts embedded, cassandra and storm." default:"5"`
@@ -45,7 +45,7 @@ type peoplePart struct {
 func (c *peopleCommand) parts() []peoplePart {
 	var binary, cassandra string
 	if c.AgainstPlaced == "" {
-		binary = " --against-placed FILE (a binary of ffb0388; see bench/README.md)"
+		binary = " --against-placed FILE (a binary of release 0.2.0; see bench/README.md)"
 	}
 	if len(c.CassandraHosts) == 0 {
 		cassandra = " --cassandra-hosts 127.0.0.1 (make cassandra starts one)"

@@ -10,13 +10,13 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for the rate of claims, as a multiple of that of the release ffb0388.
+// Limits for the rate of claims, as a multiple of that of release 0.2.0.
 const (
 	claimsEmbeddedMin  = 1
 	claimsCassandraMin = 4
 )
 
-// A round ends early at these numbers of names, because ffb0388 refuses more than 99,000.
+// A round ends early at these numbers of names, because release 0.2.0 refuses more than 99,000.
 const (
 	warmupNamesMax   = 9_000
 	measuredNamesMax = 89_000
