@@ -182,6 +182,10 @@ generate: ## rewrite the desk's paths in docs/openapi.yaml, the page's types, do
 	node client/web/apitypes/generate.mjs
 	$(GO) test ./cmd/placed -run '^Test(Ctl|Serve)Reference$$' -update
 
+.PHONY: contract
+contract: ## add what the program offers now to the lists of the released interface; run it for a release
+	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./archive/site -run '^Test(Packages|Released)' -update
+
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium
 	@$(GO) test -count=1 -tags integration,figures -v -run TestFigures ./client/web/e2e | grep FIGURE | sed 's/.*FIGURE //'

@@ -116,7 +116,10 @@ func secretVariables(t *testing.T) []string {
 // TestReleasedMetrics: dashboards and alerts still find their metrics, with the same labels.
 func TestReleasedMetrics(t *testing.T) {
 	remote := testport.Command.Free(t)
-	s := serve(t, "--public-metrics", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(receiver.Close)
+	t.Setenv("PLACED_WEBHOOKS", `[{"url": "`+receiver.URL+`", "service": "slack"}]`)
+	s := serve(t, "--public-metrics", "--backup-every", "24h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	t.Setenv("PLACED_DATA_DIR", s.dir) // the edge needs the owner's session key
 	edge := serve(t, "--public-metrics", "--edge-of", remote)
 	player := s.login("ann")
@@ -161,8 +164,8 @@ var (
 	metricLabel = regexp.MustCompile(`(\w+)="((?:[^"\\]|\\.)*)"`)
 	// histogramPart ends the names of the series that make up a histogram.
 	histogramPart = regexp.MustCompile(`_(bucket|sum|count)$`)
-	// freeFormLabels have any value: they name versions, places and histogram buckets.
-	freeFormLabels = []string{"version", "col", "row", "le"}
+	// freeFormLabels have any value: they name versions, places, histogram buckets and webhooks.
+	freeFormLabels = []string{"version", "col", "row", "le", "webhook"}
 )
 
 // metricLines returns placed's metrics out of the text format of Prometheus, with their types, labels and the values of labels.

@@ -1,9 +1,9 @@
-// Package contract checks that the released interface of placed stays compatible: flags, environment variables, routes,
-// metrics, JSON and the exported names of the Go packages. The lists in testdata have one line for each promise of
-// the releases 8b55da9 and ffb0388. A later version may add lines, but every old one must stay true. Only tests import
-// this package. To add the entries of a new release, run:
+// Package contract checks that the released interface of placed stays compatible. That is its flags, environment
+// variables, routes, binary protocols, metrics, JSON, and the exported names of the Go packages.
+// The lists in testdata have one line for each promise of the releases up to 0.3.0. A later version may add lines,
+// but every old one must stay true. Only tests import this package. To add the entries of a new release, run:
 //
-//	go test ./internal/contract ./cmd/placed -run 'TestPackages|TestReleased' -update
+//	make contract
 //
 // Begin reading at Check. imports_test.go says which package may import which.
 package contract

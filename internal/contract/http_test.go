@@ -23,20 +23,52 @@ func TestReleasedHTTPFields(t *testing.T) {
 		for method, operation := range item.Operations() {
 			route := method + " " + path
 			for _, p := range slices.Concat(item.Parameters, operation.Parameters) {
-				lines = append(lines, fmt.Sprintf("%s takes %s in the %s", route, p.Value.Name, p.Value.In))
+				lines = append(lines, parameterLines(route, p.Value)...)
 			}
 			if operation.RequestBody != nil {
 				lines = append(lines, contentLines(route+" takes", operation.RequestBody.Value.Content)...)
 			}
 			for status, response := range operation.Responses.Map() {
-				if strings.HasPrefix(status, "2") {
-					lines = append(lines, contentLines(route+" answers "+status, response.Value.Content)...)
+				if status != "default" { // that is always a problem
+					lines = append(lines, responseLines(route+" answers ", status, response.Value)...)
 				}
 			}
 		}
 	}
-	lines = append(lines, fieldLines("a problem", "", document.Components.Schemas["Problem"].Value)...)
+	schemas := document.Components.Schemas
+	lines = append(lines, fieldLines("a problem", "", schemas["Problem"].Value)...)
+	lines = append(lines, fieldLines("an event of the stream", "", schemas["HistoryItem"].Value)...)
 	Check(t, "testdata/http.txt", lines)
+}
+
+// parameterLines returns a parameter, and the values that it must take.
+func parameterLines(route string, p *openapi3.Parameter) []string {
+	line := fmt.Sprintf("%s takes %s in the %s", route, p.Name, p.In)
+	if p.Schema == nil {
+		return []string{line}
+	}
+	return append(valueLines(line, p.Schema.Value), line)
+}
+
+// responseLines returns the status of a response with its headers. A successful one also has its body.
+func responseLines(prefix, status string, response *openapi3.Response) []string {
+	prefix += status
+	lines := []string{prefix}
+	for name := range response.Headers {
+		lines = append(lines, prefix+" with the header "+name)
+	}
+	if strings.HasPrefix(status, "2") {
+		lines = append(lines, contentLines(prefix, response.Content)...)
+	}
+	return lines
+}
+
+// valueLines returns a line for each value of an enumeration.
+func valueLines(prefix string, schema *openapi3.Schema) (lines []string) {
+	for _, value := range schema.Enum {
+		lines = append(lines, fmt.Sprintf("%s, such as %#v", prefix, value))
+	}
+	return lines
 }
 
 // contentLines returns the media types of a body, and its fields.
@@ -50,12 +82,13 @@ func contentLines(prefix string, content openapi3.Content) (lines []string) {
 	return lines
 }
 
-// fieldLines returns every field below a schema, with its type. [] is each element of a list.
+// fieldLines returns every field below a schema, with its type and its possible values. [] is each element of a list.
 func fieldLines(prefix, path string, schema *openapi3.Schema) (lines []string) {
 	if path != "" {
 		for _, kind := range schema.Type.Slice() {
 			lines = append(lines, prefix+": "+path+" "+kind)
 		}
+		lines = append(lines, valueLines(prefix+": "+path, schema)...)
 	}
 	for name, field := range schema.Properties {
 		lines = append(lines, fieldLines(prefix, path+"."+name, field.Value)...)

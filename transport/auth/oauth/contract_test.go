@@ -1,0 +1,12 @@
+package oauth
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/internal/contract"
+)
+
+// TestReleasedAccounts: operators' lists of account providers still load.
+func TestReleasedAccounts(t *testing.T) {
+	contract.Check(t, "../../../internal/contract/testdata/accounts.txt", contract.JSONFields[Config]("a provider"))
+}
