@@ -3205,7 +3205,7 @@ components:
       additionalProperties: false
       properties:
         base: {type: integer, description: The version that the change is based on.}
-        settings: {type: object, description: "All settings. The sign-in mode, the limits of an address, paused, saved_turns, title, the IDs of attachments, rankings_off, keep_names and newcomer_wait_ms stay as they are when they are left out."}
+        settings: {type: object, description: "All settings. If width, height, palette, cooldown_ms, region_size, frozen, protected, announcement or announcement_until_ms is left out, it counts as zero or empty. Any other setting then keeps its value."}
         patch: {$ref: "#/components/schemas/SettingsPatch"}
         plan_add:
           type: array
@@ -3757,7 +3757,7 @@ components:
           required: [level]
           additionalProperties: false
           properties:
-            level: {type: integer, description: "The highest feature level that was used on the board. At 0, the release ffb0388 can still open it."}
+            level: {type: integer, description: "The highest feature level that was used on the board. At 0, release 0.2.0 can still open it."}
             waiting: {type: array, items: {type: string}, description: The features that are refused because of older nodes. Absent if there are none.}
             reason: {type: string, description: "Which nodes they wait for, and what to do."}
     NodeReport:
@@ -3767,7 +3767,7 @@ components:
       properties:
         address: {type: string, description: Where other nodes reach it.}
         incarnation: {type: string}
-        version: {type: string, description: 'Of its program, or "ffb0388 or older" if the node announces none.'}
+        version: {type: string, description: 'The version of its program. Nodes up to 0.2.0 announce none, so their text ends in "or older".'}
         serving: {type: boolean, description: It may own shards and regions.}
         edge: {type: boolean, description: "It only holds sessions, and never owns shards or regions. Absent if false."}
         heard: {type: boolean, description: The node has sent its status recently. Otherwise the fields that it reports are zero.}

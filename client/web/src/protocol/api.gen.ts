@@ -189,7 +189,7 @@ export type PlannedChange = {
 export type SettingsChange = {
     /** @description The version that the change is based on. */
     readonly base: number;
-    /** @description All settings. The sign-in mode, the limits of an address, paused, saved_turns, title, the IDs of attachments, rankings_off, keep_names and newcomer_wait_ms stay as they are when they are left out. */
+    /** @description All settings. If width, height, palette, cooldown_ms, region_size, frozen, protected, announcement or announcement_until_ms is left out, it counts as zero or empty. Any other setting then keeps its value. */
     readonly settings?: Record<string, never>;
     readonly patch?: SettingsPatch;
     /** @description Changes to schedule. Each gets the new settings version as its ID, followed by .1, .2 and so on if there are several. */
@@ -750,7 +750,7 @@ export type ClusterReport = {
     readonly node: string;
     readonly members: readonly NodeReport[];
     readonly upgrade?: {
-        /** @description The highest feature level that was used on the board. At 0, the release ffb0388 can still open it. */
+        /** @description The highest feature level that was used on the board. At 0, release 0.2.0 can still open it. */
         readonly level: number;
         /** @description The features that are refused because of older nodes. Absent if there are none. */
         readonly waiting?: readonly string[];
@@ -762,7 +762,7 @@ export type NodeReport = {
     /** @description Where other nodes reach it. */
     readonly address: string;
     readonly incarnation: string;
-    /** @description Of its program, or "ffb0388 or older" if the node announces none. */
+    /** @description The version of its program. Nodes up to 0.2.0 announce none, so their text ends in "or older". */
     readonly version?: string;
     /** @description It may own shards and regions. */
     readonly serving: boolean;
