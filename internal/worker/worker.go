@@ -30,6 +30,7 @@ type Worker struct {
 	// Name labels the metrics, such as "rankings".
 	Name string
 	// Outage tells operators what it means that rounds fail, such as "the rankings are not updated".
+	// A worker whose Round returns no errors needs none.
 	Outage string
 	// Round does the work once. It must return soon after ctx ends.
 	Round func(ctx context.Context) error
@@ -111,10 +112,10 @@ func (g *Group) Warnings() (warnings []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range g.started {
-		switch {
-		case r.failure != nil:
+		if r.failure != nil {
 			warnings = append(warnings, fmt.Sprintf("%s: %v", r.Outage, r.failure))
-		case time.Since(r.lastPanic) < panicWarnedFor:
+		}
+		if time.Since(r.lastPanic) < panicWarnedFor {
 			warnings = append(warnings, fmt.Sprintf(
 				"the background worker %q crashed at %s and was restarted. This is a bug: report it with the node's log",
 				r.Name, r.lastPanic.UTC().Format("15:04 UTC")))
@@ -132,16 +133,14 @@ func (g *Group) run(ctx context.Context, r *running) {
 		if ctx.Err() != nil {
 			return
 		}
-		g.record(r, err)
-		if isPanic(err) {
-			if r.Reset != nil {
-				r.Reset()
-			}
+		if errors.Is(err, ErrPanic) {
+			g.recoverFrom(r, err)
 			sleep(ctx, pause)
 			pause = min(2*pause, panicPauseMax)
 			continue
 		}
 		pause = panicPauseMin
+		g.record(r, err)
 		if ticks != nil || r.Wake != nil {
 			select {
 			case <-ctx.Done():
@@ -152,28 +151,30 @@ func (g *Group) run(ctx context.Context, r *running) {
 	}
 }
 
-// record keeps the outcome of a round. It logs each panic, and the beginning and the end of an outage.
+// recoverFrom reports a panic, and resets the worker.
+func (g *Group) recoverFrom(r *running, err error) {
+	g.log.Error("a background worker crashed and restarts", "worker", r.Name, "error", err)
+	g.panics.WithLabelValues(r.Name).Inc()
+	g.mu.Lock()
+	r.lastPanic = time.Now()
+	g.mu.Unlock()
+	if r.Reset != nil {
+		r.Reset()
+	}
+}
+
+// record keeps the outcome of a round. It logs the beginning and the end of an outage.
 func (g *Group) record(r *running, err error) {
 	g.mu.Lock()
 	wasFailing := r.failure != nil
 	r.failure = err
-	if isPanic(err) {
-		r.lastPanic = time.Now()
-	}
 	g.mu.Unlock()
-
-	if err != nil {
-		g.failing.WithLabelValues(r.Name).Set(1)
-	} else {
-		g.failing.WithLabelValues(r.Name).Set(0)
-	}
-	switch crash, panicked := errors.AsType[*PanicError](err); {
-	case panicked:
-		g.panics.WithLabelValues(r.Name).Inc()
-		g.log.Error("a background worker crashed and restarts", "worker", r.Name, "error", err, "stack", crash.Stack)
+	switch {
 	case err != nil && !wasFailing:
+		g.failing.WithLabelValues(r.Name).Set(1)
 		g.log.Warn(r.Outage+"; retrying", "worker", r.Name, "error", err)
 	case err == nil && wasFailing:
+		g.failing.WithLabelValues(r.Name).Set(0)
 		g.log.Info("a background worker works again", "worker", r.Name)
 	}
 }
@@ -185,27 +186,16 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// PanicError is a panic that Catch has turned into an error.
-type PanicError struct {
-	Value any
-	Stack string // of the goroutine that panicked
-}
+// ErrPanic is in the errors that Catch makes of panics.
+var ErrPanic = errors.New("panic")
 
-// Error implements error.
-func (e *PanicError) Error() string { return fmt.Sprintf("panic: %v", e.Value) }
-
-// Catch calls f, and returns a panic in it as a *PanicError.
+// Catch calls f. It returns a panic in f as an error that wraps ErrPanic and has the stack.
 // Code that starts a goroutine of its own uses it, because a panic there would end the process.
 func Catch(f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = &PanicError{Value: value, Stack: string(debug.Stack())}
+			err = fmt.Errorf("%w: %v\n%s", ErrPanic, value, debug.Stack())
 		}
 	}()
 	return f()
-}
-
-func isPanic(err error) bool {
-	_, ok := errors.AsType[*PanicError](err)
-	return ok
 }
