@@ -2,13 +2,14 @@ package history
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"runtime"
 	"slices"
 	"sort"
 	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -209,15 +210,10 @@ func WriteCheckpoints(ctx context.Context, st Store) error {
 	if err != nil {
 		return fmt.Errorf("history: list blocks: %w", err)
 	}
-	errs := make([]error, runtime.GOMAXPROCS(0))
-	var workers sync.WaitGroup
-	for w := range errs {
-		workers.Go(func() {
-			for i := w; i < len(blocks) && errs[w] == nil; i += len(errs) {
-				errs[w] = newTimeline(st, blocks[i], checkpointStep).update(ctx)
-			}
-		})
+	writers, ctx := errgroup.WithContext(ctx)
+	writers.SetLimit(runtime.GOMAXPROCS(0))
+	for _, b := range blocks {
+		writers.Go(func() error { return newTimeline(st, b, checkpointStep).update(ctx) })
 	}
-	workers.Wait()
-	return errors.Join(errs...)
+	return writers.Wait()
 }

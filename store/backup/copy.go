@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -250,26 +253,12 @@ func (c *copier) advance(steps int) {
 
 // forEach calls task for each item, with retries, on copyWorkers goroutines. It stops at the first error.
 func forEach[T any](ctx context.Context, items []T, task func(context.Context, T) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	queue := make(chan T, len(items))
-	for _, item := range items {
-		queue <- item
+	workers, running := errgroup.WithContext(ctx)
+	workers.SetLimit(copyWorkers)
+	for i := 0; i < len(items) && running.Err() == nil; i++ {
+		workers.Go(func() error { return retry(running, func() error { return task(running, items[i]) }) })
 	}
-	close(queue)
-	var workers sync.WaitGroup
-	for range copyWorkers {
-		workers.Go(func() {
-			for item := range queue {
-				if err := retry(ctx, func() error { return task(ctx, item) }); err != nil {
-					cancel(err)
-					return
-				}
-			}
-		})
-	}
-	workers.Wait()
-	return context.Cause(ctx)
+	return cmp.Or(workers.Wait(), context.Cause(ctx))
 }
 
 // permanentErrors are the errors that another try would not change.

@@ -1,11 +1,10 @@
 package ops
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -57,16 +56,10 @@ func (o *Operator) SetBans(ctx context.Context, bans []board.Ban) error {
 
 // eachBan calls f for usersAtOnce bans at a time, and stops after an error.
 func eachBan(bans []board.Ban, f func(*board.Ban) error) error {
-	for batch := range slices.Chunk(bans, usersAtOnce) {
-		errs := make([]error, len(batch))
-		var running sync.WaitGroup
-		for i := range batch {
-			running.Go(func() { errs[i] = f(&batch[i]) })
-		}
-		running.Wait()
-		if err := cmp.Or(errs...); err != nil {
-			return err
-		}
+	running, failed := errgroup.WithContext(context.Background())
+	running.SetLimit(usersAtOnce)
+	for i := 0; i < len(bans) && failed.Err() == nil; i++ {
+		running.Go(func() error { return f(&bans[i]) })
 	}
-	return nil
+	return running.Wait()
 }
