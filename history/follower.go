@@ -5,13 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -51,33 +52,40 @@ type Follower struct {
 	next     uint64                   // the row to write; 0 if the position must be read from the store
 	versions map[board.BlockID]uint64 // the last commit of each block that the rows before next contain
 	copied   map[board.BlockID]uint64 // the count of each block when it was last copied to its end
+	frame    uint64                   // the feed's frame number before the last round
+	caughtUp bool                     // that round left nothing to copy
 }
 
 // NewFollower returns a follower of the board in a store.
 func NewFollower(st Store) *Follower { return &Follower{store: st, copied: map[board.BlockID]uint64{}} }
 
-// Run follows the journals while this node runs the jobs, until ctx ends. While the board does not change, it does not use the store.
-func (f *Follower) Run(ctx context.Context, feed Feed, log *slog.Logger) {
-	ticker := time.NewTicker(followEvery)
-	defer ticker.Stop()
-	lastFrame, unfinished, failing := uint64(0), true, false
-	for ctx.Err() == nil {
-		if frame := feed.FrameNumber(); feed.RunsJobs() && (unfinished || frame != lastFrame) {
-			behind, err := f.round(ctx, feed)
-			failed := err != nil && !errors.Is(err, errOvertaken) && ctx.Err() == nil
-			if failed && !failing {
-				log.Warn("the event stream pauses, and will continue without a gap", "error", err)
-			}
-			lastFrame, unfinished, failing = frame, behind || err != nil, failed
-			if behind && err == nil {
-				continue
-			}
+// Worker returns the work of following the journals while this node runs the jobs.
+// While the board does not change, it does not use the store.
+func (f *Follower) Worker(feed Feed) worker.Worker {
+	return worker.Worker{
+		Name: "event-stream", Outage: "the event stream pauses, and will continue without a gap", Every: followEvery,
+		Round: func(ctx context.Context) error { return f.catchUp(ctx, feed) },
+		Reset: func() { *f = *NewFollower(f.store) },
+	}
+}
+
+// catchUp does rounds until the event journal has all commits that the node has seen.
+func (f *Follower) catchUp(ctx context.Context, feed Feed) error {
+	for ctx.Err() == nil && feed.RunsJobs() {
+		frame := feed.FrameNumber()
+		if f.caughtUp && frame == f.frame {
+			break
 		}
-		select {
-		case <-ctx.Done():
-		case <-ticker.C:
+		behind, err := f.round(ctx, feed)
+		f.frame, f.caughtUp = frame, !behind && err == nil
+		if err != nil && !errors.Is(err, errOvertaken) {
+			return err
+		}
+		if err != nil || !behind {
+			break
 		}
 	}
+	return nil
 }
 
 // round copies the new commits of the blocks whose counts have changed. behind reports whether a block has more.
@@ -257,12 +265,12 @@ func commitRefs(versions map[board.BlockID]uint64) []board.CommitRef {
 // forBlocks calls read for each block, followReaders at a time, and returns the error of each.
 func forBlocks(blocks []board.BlockID, read func(i int, b board.BlockID) error) []error {
 	errs := make([]error, len(blocks))
-	var readers sync.WaitGroup
-	for first := range min(followReaders, len(blocks)) {
-		readers.Go(func() {
-			for i := first; i < len(blocks); i += followReaders {
-				errs[i] = read(i, blocks[i])
-			}
+	var readers errgroup.Group
+	readers.SetLimit(followReaders)
+	for i, b := range blocks {
+		readers.Go(func() error {
+			errs[i] = worker.Catch(func() error { return read(i, b) })
+			return nil
 		})
 	}
 	readers.Wait()

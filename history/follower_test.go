@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -159,6 +160,11 @@ func TestLargestRowsFit(t *testing.T) {
 	}
 }
 
+// startWorker runs a worker until ctx ends.
+func startWorker(ctx context.Context, w worker.Worker) {
+	context.AfterFunc(ctx, worker.NewGroup(slog.New(slog.DiscardHandler), nil).Start(w))
+}
+
 // The follower must pause when it should, catch up without a further placement, and leave an idle store alone.
 func TestFollowerPausesAndCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -172,7 +178,7 @@ func TestFollowerPausesAndCatchesUp(t *testing.T) {
 			}
 			return mem.Normal()
 		})
-		go NewFollower(st).Run(t.Context(), b, slog.New(slog.DiscardHandler))
+		startWorker(t.Context(), NewFollower(st).Worker(b))
 		wantEvents := func(when string, want int) {
 			t.Helper()
 			time.Sleep(followEvery)

@@ -3,11 +3,11 @@ package history
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -52,18 +52,12 @@ func NewPast(st Store, settings func(context.Context) ([]board.SettingsRecord, e
 	}
 }
 
-// Run keeps the checkpoints current until ctx ends, so that no request has to read a long journal. On a board that is sent whole, it does
-// the same for the last hour's heat map. A larger board has no single view that everybody asks for.
-func (p *Past) Run(ctx context.Context, log *slog.Logger) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(checkpointInterval):
-		}
-		if err := p.catchUp(ctx); err != nil && ctx.Err() == nil {
-			log.Warn("cannot update past boards and the heat map; will retry", "error", err)
-		}
+// Worker returns the work of keeping the checkpoints current, so that no request has to read a long journal.
+// On a board that is sent whole, it does the same for the last hour's heat map. A larger board has no view that everybody asks for.
+func (p *Past) Worker() worker.Worker {
+	return worker.Worker{
+		Name: "checkpoints", Outage: "past boards and the heat map are not prepared, so they load slowly",
+		Delay: checkpointInterval, Every: checkpointInterval, Round: p.catchUp,
 	}
 }
 
@@ -128,10 +122,7 @@ func (p *Past) boardAt(ctx context.Context, atMs int64, area board.Rect, visit f
 		return false, err
 	}
 	for _, b := range blocks {
-		t := p.timeline(b)
-		t.mu.Lock()
-		chunks, err := read(t)
-		t.mu.Unlock()
+		chunks, err := p.readTimeline(b, read)
 		if err != nil {
 			return false, fmt.Errorf("history: board at %d: %w", atMs, err)
 		}
@@ -142,6 +133,13 @@ func (p *Past) boardAt(ctx context.Context, atMs int64, area board.Rect, visit f
 		}
 	}
 	return settled, nil
+}
+
+func (p *Past) readTimeline(b board.BlockID, read func(*timeline) (blockChunks, error)) (blockChunks, error) {
+	t := p.timeline(b)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return read(t)
 }
 
 func (p *Past) timeline(b board.BlockID) *timeline {

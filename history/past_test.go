@@ -2,7 +2,6 @@ package history
 
 import (
 	"context"
-	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -150,9 +149,8 @@ func TestPastBoardsOfALongHistory(t *testing.T) {
 		st := &storetest.CountingStore{Store: mem.New()}
 		storetest.CommitPlacements(t, st, randomPlacements(placements))
 		synctest.Test(t, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), checkpointInterval+time.Second)
-			defer cancel()
-			pastWithStep(st, step).Run(ctx, slog.New(slog.DiscardHandler))
+			startWorker(t.Context(), pastWithStep(st, step).Worker())
+			time.Sleep(checkpointInterval + time.Second)
 		})
 		restarted := pastWithStep(st, step)
 		for i, limit := range []int{placements/step + 2*blocks*step, blocks * step} {

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history/ranking"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -41,15 +41,16 @@ type Ranker struct {
 	feed   RankerFeed
 	groups func() []ranking.Group
 
-	asked     chan struct{} // capacity 1
+	asked     atomic.Bool   // a request wants a newer result
+	wake      chan struct{} // capacity 1; tells the worker to look at asked now
 	searching chan struct{} // capacity 1; lets one request at a time search for a player's tiles, so that they use one core at most
 	result    atomic.Pointer[rankResult]
 
-	// Only Run uses these.
+	// Only the worker uses these.
 	rules               *RuleCache
 	tally               *tally // nil until the first round
 	bans                store.BanFollower
-	failing             bool   // the last round has failed, and the log says so
+	unfinished          bool   // the last round has failed or panicked, so the next one needs no request
 	frame               uint64 // the feed's frame number, which was new at changedAt
 	changedAt, restedAt time.Time
 }
@@ -63,9 +64,9 @@ type rankResult struct {
 	replaced chan struct{}  // closed when there is a newer result
 }
 
-// NewRanker returns the Ranker of the board in a store. groups returns all groups with their followers. Call Run next.
+// NewRanker returns the Ranker of the board in a store. groups returns all groups with their followers. Start its Worker next.
 func NewRanker(st store.Store, feed RankerFeed, groups func() []ranking.Group) *Ranker {
-	r := &Ranker{store: st, feed: feed, groups: groups, rules: NewRuleCache(st), asked: make(chan struct{}, 1), searching: make(chan struct{}, 1)}
+	r := &Ranker{store: st, feed: feed, groups: groups, rules: NewRuleCache(st), wake: make(chan struct{}, 1), searching: make(chan struct{}, 1)}
 	r.result.Store(&rankResult{replaced: make(chan struct{})})
 	return r
 }
@@ -107,8 +108,9 @@ func (r *Ranker) table(ctx context.Context) (*ranking.Table, error) {
 	timeout := time.NewTimer(rankWait)
 	defer timeout.Stop()
 	for waiting := true; waiting && time.Since(result.endedAt) > rankEvery; result = r.result.Load() {
+		r.asked.Store(true)
 		select {
-		case r.asked <- struct{}{}:
+		case r.wake <- struct{}{}:
 		default:
 		}
 		select {
@@ -127,36 +129,41 @@ func (r *Ranker) table(ctx context.Context) (*ranking.Table, error) {
 
 func (r *Ranker) counting() bool { return r.feed.RunsJobs() && !r.feed.Settings().RankingsOff }
 
-// Run does the rounds until ctx ends. It frees the counts when rankings are turned off, or another node takes over the jobs.
-func (r *Ranker) Run(ctx context.Context, log *slog.Logger) {
-	for {
-		var check <-chan time.Time
-		if r.tally != nil {
-			check = time.After(rankEvery)
-		}
-		due := false
-		select {
-		case <-ctx.Done():
-			return
-		case <-r.asked:
-			due = time.Since(r.result.Load().endedAt) > rankEvery
-		case <-check:
-		}
-		if !r.counting() {
-			r.tally, r.bans = nil, store.BanFollower{}
-			r.publish(rankResult{})
-		} else if due && r.feed.Loaded() {
-			r.rounds(ctx, log)
-		}
+// Worker returns the work of counting.
+func (r *Ranker) Worker() worker.Worker {
+	return worker.Worker{
+		Name: "rankings", Outage: "the rankings are not updated", Every: rankEvery, Wake: r.wake, Round: r.update, Reset: r.forget,
 	}
 }
 
+// update counts if that is due. It frees the counts when rankings are turned off, or another node takes over the jobs.
+func (r *Ranker) update(ctx context.Context) error {
+	asked := r.asked.Swap(false) && time.Since(r.result.Load().endedAt) > rankEvery
+	var err error
+	if (asked || r.unfinished) && r.counting() && r.feed.Loaded() {
+		r.unfinished = true
+		err = r.rounds(ctx)
+		r.unfinished = err != nil
+	}
+	if !r.counting() {
+		r.forget()
+		return nil
+	}
+	return err
+}
+
+// forget discards all counts. The next round starts from the journals.
+func (r *Ranker) forget() {
+	r.tally, r.bans = nil, store.BanFollower{}
+	r.publish(rankResult{})
+}
+
 // rounds does one round, and more while blocks wait for a recount.
-func (r *Ranker) rounds(ctx context.Context, log *slog.Logger) {
+func (r *Ranker) rounds(ctx context.Context) error {
 	if time.Since(r.result.Load().tableAt) > rankExpiry {
 		r.publish(rankResult{})
 	}
-	for more := true; more; {
+	for {
 		table, err := r.round(ctx)
 		result := rankResult{table: table, tableAt: time.Now()}
 		if err != nil {
@@ -165,11 +172,9 @@ func (r *Ranker) rounds(ctx context.Context, log *slog.Logger) {
 		}
 		result.endedAt = time.Now()
 		r.publish(result)
-		failed := err != nil && r.counting() && ctx.Err() == nil
-		if failed && !r.failing {
-			log.Warn("cannot update the rankings; the next request tries again", "error", err)
+		if err != nil || len(r.tally.stale) == 0 {
+			return err
 		}
-		r.failing, more = failed, err == nil && len(r.tally.stale) > 0
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"reflect"
@@ -46,7 +45,7 @@ func newContest(t *testing.T) *contest {
 
 func (c *contest) start(ctx context.Context) *Ranker {
 	r := NewRanker(c, c, func() []ranking.Group { return c.groups })
-	go r.Run(ctx, slog.New(slog.DiscardHandler))
+	startWorker(ctx, r.Worker())
 	return r
 }
 

@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
-	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -95,25 +96,14 @@ const (
 
 // forUsers calls read with the numbers from 0 to count-1, in parallel if there are many. It stops after an error.
 func forUsers(count int, read func(i int) error) error {
-	var (
-		next    atomic.Int64
-		failure atomic.Pointer[error]
-		readers sync.WaitGroup
-	)
-	work := func() {
-		for i := int(next.Add(1)) - 1; i < count && failure.Load() == nil; i = int(next.Add(1)) - 1 {
-			if err := read(i); err != nil {
-				failure.CompareAndSwap(nil, &err)
-			}
+	readers, failed := errgroup.WithContext(context.Background())
+	readers.SetLimit(min(1+count/usersPerReader, readersMax))
+	for i := 0; i < count && failed.Err() == nil; i++ {
+		if count >= usersPerReader {
+			readers.Go(func() error { return worker.Catch(func() error { return read(i) }) })
+		} else if err := read(i); err != nil { // without a goroutine, so that the simulation stays deterministic
+			return err
 		}
 	}
-	for range min(count/usersPerReader, readersMax-1) {
-		readers.Go(work)
-	}
-	work()
-	readers.Wait()
-	if err := failure.Load(); err != nil {
-		return *err
-	}
-	return nil
+	return readers.Wait()
 }

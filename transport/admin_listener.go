@@ -104,7 +104,7 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status := s.deps.Admin.Status(ctx)
 	status.Sessions, status.Watchers = s.sessions.Count(), s.live.Watchers()
 	status.Readiness = s.withDraining(status.Readiness)
-	status.Warnings = append(s.clients.Warnings(), slices.Concat(s.certificateWarnings(), s.deps.Groups.Warnings())...)
+	status.Warnings = slices.Concat(s.clients.Warnings(), s.certificateWarnings(), s.deps.Groups.Warnings(), s.deps.Workers.Warnings())
 	if s.deps.Warnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.Warnings()...)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/live"
@@ -86,6 +87,7 @@ type Deps struct {
 	Groups      Groups
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter
+	Workers     *worker.Group // runs the background work of the node, and knows its warnings
 	Log         *slog.Logger
 	Metrics     *prometheus.Registry
 	// Certificates replaces Config.CertFile and Config.KeyFile.

@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
@@ -78,7 +79,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 		Archive:  site.NewLibrary(t.Context(), t.TempDir(), testEpoch, mem.New()),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
 		History: fake, Events: &fakeJournal{}, Past: fake, Rankings: fakeRankings{}, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: &fakeMaintenance{}, Metrics: reg,
-		Log: slog.New(slog.NewTextHandler(logs, nil)),
+		Workers: worker.NewGroup(logs.Logger(), reg), Log: logs.Logger(),
 	}
 	deps.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
 		legacy := place2017.DefaultConfig()

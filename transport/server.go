@@ -81,7 +81,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil || deps.Archive == nil ||
-		deps.Events == nil || deps.ClusterInfo == nil || deps.Names == nil || deps.Networks == nil || deps.Groups == nil || deps.Maintenance == nil || deps.Log == nil || deps.Metrics == nil {
+		deps.Events == nil || deps.ClusterInfo == nil || deps.Names == nil || deps.Networks == nil || deps.Groups == nil || deps.Maintenance == nil ||
+		deps.Workers == nil || deps.Log == nil || deps.Metrics == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
@@ -217,7 +218,8 @@ func (s *Server) Run(ctx context.Context) error {
 	backgroundCtx, stopBackground := context.WithCancel(ctx)
 	defer stopBackground()
 	background.Go(func() { s.adminAPI.FinishBulkActions(backgroundCtx) })
-	background.Go(func() { s.sessions.TellGroups(backgroundCtx) })
+	stopNotices := s.deps.Workers.Start(s.sessions.GroupsWorker())
+	defer stopNotices()
 	var failed error
 	for done := ctx.Done(); serving > 0; {
 		select {

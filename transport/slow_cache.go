@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/internal/picture"
 )
 
@@ -115,7 +116,10 @@ func (c *slowCache) fill(entry *slowEntry, compute computeFunc) {
 	defer c.running.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), pastTimeout)
 	defer cancel()
-	entry.slowResponse, entry.err = compute(ctx)
+	entry.err = worker.Catch(func() (err error) {
+		entry.slowResponse, err = compute(ctx)
+		return err
+	})
 	entry.gzip = compressIfSmaller(entry.body)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -117,7 +118,7 @@ func (l *Library) start(path string, event history.Event) *build {
 	b := &build{path: path, done: make(chan struct{})}
 	l.last = b
 	go func() {
-		err := l.save(path, event)
+		err := worker.Catch(func() error { return l.save(path, event) })
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		b.err, b.endedAt = err, time.Now()

@@ -2,15 +2,14 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store/backup"
 )
 
@@ -38,38 +37,20 @@ func (c *serveCommand) checkBackups() error {
 	return nil
 }
 
-// scheduleBackups sets b.backups if the flags ask for backups.
-func (c *serveCommand) scheduleBackups(b *servedBoard, metrics prometheus.Registerer) (err error) {
+// scheduleBackups starts the backups, if the flags ask for them.
+func (c *serveCommand) scheduleBackups(b *servedBoard, metrics prometheus.Registerer) error {
 	if c.BackupEvery == 0 {
 		return nil
 	}
-	b.backups, err = backup.NewSchedule(backup.ScheduleConfig{
+	schedule, err := backup.NewSchedule(backup.ScheduleConfig{
 		Source: b.backupSource(), Epoch: b.system.Reader.Epoch(), Dir: cmp.Or(c.BackupDir, filepath.Join(c.DataDir, "backups")),
 		Every: c.BackupEvery, Keep: c.BackupKeep, Log: b.log, Metrics: metrics,
 	})
 	if err != nil {
 		return fmt.Errorf("%w. Choose a --backup-dir that this user can write to", err)
 	}
+	b.workers.Start(worker.Worker{
+		Name: "backups", Outage: "The last scheduled backup failed, and the older ones are kept", Round: schedule.BackUpWhenDue,
+	})
 	return nil
-}
-
-// runBackups starts the scheduled backups, if there are any. stop interrupts a running one, and waits until it has cleaned up.
-func (b *servedBoard) runBackups() (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	if b.backups != nil {
-		running.Go(func() { b.backups.Run(ctx) })
-	}
-	return func() {
-		cancel()
-		running.Wait()
-	}
-}
-
-// backupWarnings returns a sentence if the last scheduled backup failed.
-func (b *servedBoard) backupWarnings() []string {
-	if b.backups == nil {
-		return nil
-	}
-	return b.backups.Warnings()
 }

@@ -19,7 +19,7 @@ func TestScheduledBackups(t *testing.T) {
 	mustRun(t, "restore", files[0], "--data-dir", t.TempDir())
 	eventually(t, "a file in the place of the directory", func() bool { return os.RemoveAll(dir) == nil && os.WriteFile(dir, nil, 0o600) == nil })
 	eventually(t, "a warning", func() bool { return strings.Contains(s.mustCtl("status").stdout, "The last scheduled backup failed") })
-	wantContains(t, s.stderr.String(), "a scheduled backup failed", dir)
+	wantContains(t, s.stderr.String(), "The last scheduled backup failed", dir)
 }
 
 func TestBackupFlagsAreChecked(t *testing.T) {

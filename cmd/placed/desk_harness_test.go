@@ -84,10 +84,11 @@ func serveMember(t *testing.T, m *member) *deskNode {
 	deps := transport.Deps{
 		Sessions: m.system.Sessions, Placer: m.system.Sessions, Board: m.system.Reader, Admin: m.system.Operator, ClusterInfo: m.system.Operator, History: m.system.Reader,
 		Events: m.system.Reader, Past: history.NewPast(m.store, m.system.Operator.SettingsHistory), Archive: site.NewLibrary(t.Context(), t.TempDir(), m.system.Reader.Epoch(), m.store),
-		Maintenance: m.servedBoard, Log: m.log, Metrics: prometheus.NewRegistry(),
+		Maintenance: m.servedBoard, Workers: m.workers, Log: m.log, Metrics: prometheus.NewRegistry(),
 	}
 	closeRegistry, err := m.setUpPeople(t.Context(), m.servedBoard, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
 	t.Cleanup(closeRegistry)
+	t.Cleanup(m.workers.Stop)
 	if err != nil {
 		t.Fatal(err)
 	}

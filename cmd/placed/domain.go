@@ -15,13 +15,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/neterr"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/domain"
 )
@@ -128,30 +128,35 @@ func (c *serveCommand) domainConfig() (domain.Config, error) {
 	return config, nil
 }
 
-// listen builds the server and opens its listeners. With --domain, it also serves plain HTTP and keeps the certificate fresh, until stop is called.
-func (c *serveCommand) listen(config transport.Config, deps transport.Deps) (server *transport.Server, stop func(), err error) {
+// listen builds the server and opens its listeners. With --domain, it also serves plain HTTP and keeps the certificate fresh.
+func (c *serveCommand) listen(config transport.Config, deps transport.Deps) (server *transport.Server, err error) {
 	var manager *domain.Manager
 	if c.Domain != "" {
 		if manager, err = c.openDomain(deps.Log); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		deps.Certificates = manager
 	}
 	if server, err = transport.New(config, deps); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := server.Listen(); err != nil || manager == nil {
-		return server, func() {}, c.explainListen(err)
+		return server, c.explainListen(err)
 	}
 	plain, err := net.Listen("tcp", c.HTTPListen)
 	if err != nil {
-		return nil, nil, errors.Join(domainListenError("--http-listen", c.HTTPListen, err), server.Close())
+		return nil, errors.Join(domainListenError("--http-listen", c.HTTPListen, err), server.Close())
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() { server.ServePlain(ctx, plain, manager) })
-	running.Go(func() { manager.Run(ctx, plain.Addr().(*net.TCPAddr)) })
-	return server, func() { cancel(); running.Wait() }, nil
+	deps.Workers.Start(worker.Worker{Name: "plain-http", Round: func(ctx context.Context) error {
+		server.ServePlain(ctx, plain, manager)
+		<-ctx.Done() // a listener that has failed cannot serve again
+		return nil
+	}})
+	deps.Workers.Start(worker.Worker{Name: "certificate-renewal", Round: func(ctx context.Context) error {
+		manager.Run(ctx, plain.Addr().(*net.TCPAddr))
+		return nil
+	}})
+	return server, nil
 }
 
 func (c *serveCommand) openDomain(log *slog.Logger) (*domain.Manager, error) {

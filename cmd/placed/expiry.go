@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // This file warns before a certificate from the operator's files expires.
@@ -35,8 +36,8 @@ type certificateFile struct {
 // certificateFiles are all such flags of a node.
 type certificateFiles []certificateFile
 
-// watchCertificates exports when the node's certificates expire, and logs their warnings until ctx ends.
-func (c *serveCommand) watchCertificates(ctx context.Context, member *join.Node, log *slog.Logger, metrics prometheus.Registerer) certificateFiles {
+// watchCertificates exports when the node's certificates expire.
+func (c *serveCommand) watchCertificates(member *join.Node, metrics prometheus.Registerer) certificateFiles {
 	const renew = "renew it. The node uses the new file without a restart"
 	var clusterChain, clusterAuthorities, cassandraChain, cassandraAuthority func() []*x509.Certificate
 	if member != nil && member.Certificates != nil {
@@ -58,7 +59,6 @@ func (c *serveCommand) watchCertificates(ctx context.Context, member *join.Node,
 			Help: "When the first certificate in a flag's file expires, in Unix seconds; 0 without the flag.",
 		}, f.endSeconds))
 	}
-	go files.logWarnings(ctx, log)
 	return files
 }
 
@@ -113,15 +113,12 @@ func (files certificateFiles) warnings() (warnings []string) {
 	return warnings
 }
 
-func (files certificateFiles) logWarnings(ctx context.Context, log *slog.Logger) {
-	for {
+// logWarnings returns the work of repeating the warnings in the log.
+func (files certificateFiles) logWarnings(log *slog.Logger) worker.Worker {
+	return worker.Worker{Name: "certificate-expiry", Every: expiryLogEvery, Round: func(context.Context) error {
 		for _, warning := range files.warnings() {
 			log.Warn(warning)
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(expiryLogEvery):
-		}
-	}
+		return nil
+	}}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // TestCertificatesDoNotExpireSilently: the warnings begin in time, and end only when the node uses a renewed certificate.
@@ -20,7 +21,8 @@ func TestCertificatesDoNotExpireSilently(t *testing.T) {
 		c := serveCommand{Store: "cassandra"}
 		c.TLSCert, c.TLSKey, c.CassandraCert, c.CassandraKey, c.CassandraCA = pair.CertFile, pair.KeyFile, pair.CertFile, pair.KeyFile, pair.CertFile
 		var log testlog.Buffer
-		files := c.watchCertificates(t.Context(), nil, log.Logger(), prometheus.NewRegistry())
+		files := c.watchCertificates(nil, prometheus.NewRegistry())
+		defer worker.NewGroup(log.Logger(), nil).Start(files.logWarnings(log.Logger()))()
 		after := func(wait time.Duration, want ...string) {
 			t.Helper()
 			time.Sleep(wait)

@@ -16,8 +16,8 @@ type rankings struct {
 	own func(context.Context, board.OwnRanksQuery) (board.OwnRanks, error)
 }
 
-// startRankings runs this node's Ranker until ctx ends. It counts only while the node runs the jobs.
-func startRankings(ctx context.Context, b *servedBoard, service *groups.Service) rankings {
+// startRankings runs this node's Ranker. It counts only while the node runs the jobs.
+func startRankings(b *servedBoard, service *groups.Service) rankings {
 	ranker := history.NewRanker(b.store, b.system.Reader, func() (all []ranking.Group) {
 		if !b.system.Reader.Settings().GroupsOff {
 			service.EachGroup(func(id board.GroupID, name board.Name, followers []board.UserID) {
@@ -26,7 +26,7 @@ func startRankings(ctx context.Context, b *servedBoard, service *groups.Service)
 		}
 		return all
 	})
-	go ranker.Run(ctx, b.log)
+	b.workers.Start(ranker.Worker())
 	return rankings{
 		top: join.OnJobsNode(b.member, "rankings", func(ctx context.Context, _ struct{}) (board.Rankings, error) { return ranker.Top(ctx) }),
 		own: join.OnJobsNode(b.member, "own-ranks", ranker.Own),

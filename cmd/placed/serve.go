@@ -26,6 +26,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/gctune"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -146,52 +147,51 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) (restar
 		return false, errors.Join(err, st.Close())
 	}
 	member.Attach(system)
-	served := &servedBoard{dir: c.DataDir, store: st, system: system, member: member, log: log, restart: make(chan struct{}, 1)}
+	served := &servedBoard{dir: c.DataDir, store: st, system: system, member: member, log: log, workers: worker.NewGroup(log, registry), restart: make(chan struct{}, 1)}
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
 	past := history.NewPast(st, system.Operator.SettingsHistory)
 	if c.role() != actors.RoleEdge { // only the node with the store writes checkpoints and events
-		go past.Run(ctx, log)
-		go history.NewFollower(st).Run(ctx, system.Reader, log)
+		served.workers.Start(past.Worker())
+		served.workers.Start(history.NewFollower(st).Worker(system.Reader))
 	}
 	webhooks := webhook.New(c.webhookSource(), registry)
-	certificates := c.watchCertificates(ctx, member, log, registry)
+	certificates := c.watchCertificates(member, registry)
+	served.workers.Start(certificates.logWarnings(log))
 	warnings := func() []string {
-		return slices.Concat(certificates.warnings(), webhooks.Warnings(), served.backupWarnings())
+		return slices.Concat(certificates.warnings(), webhooks.Warnings())
 	}
 	deps := transport.Deps{
 		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, Admin: system.Operator, ClusterInfo: system.Operator, Drain: drain, History: system.Reader,
-		Events: system.Reader, Past: past, Maintenance: served, Log: log, Metrics: registry, Warnings: warnings,
+		Events: system.Reader, Past: past, Maintenance: served, Workers: served.workers, Log: log, Metrics: registry, Warnings: warnings,
 		Archive:   site.NewLibrary(ctx, filepath.Join(c.DataDir, "archive"), system.Reader.Epoch(), st),
 		LegacyAPI: legacyAPI(config, system, registry), ParsePalette: parse.Palette,
 	}
 	closeRegistry, err := c.setUpPeople(ctx, served, actorsConfig.Node, &config, &deps)
 	defer closeRegistry()
 	var server *transport.Server
-	var stopDomain func()
 	if err == nil {
 		c.saveTurnsOnNewBoard(ctx, served, deps.Names, started)
 		err = c.scheduleBackups(served, registry)
 	}
 	if err == nil {
 		stopStandby()
-		server, stopDomain, err = c.listen(config, deps)
+		server, err = c.listen(config, deps)
 	}
 	if err == nil {
 		err = c.startWebhooks(webhooks, served, server, config.PublicURL, deps.Names)
 	}
 	if err != nil {
-		drain() // or the follower would warn about the closed store
+		served.workers.Stop()
 		system.Stop(context.Background())
 		return false, errors.Join(err, st.Close())
 	}
-	defer stopDomain()
 	c.announce(s, server, system, config.Auth)
 	member.Announce(s.Out)
 	c.announceJoin(s, member, server.Addr())
-	go c.restartOnAuthChange(ctx, served, config)
+	served.workers.Start(c.restartOnAuthChange(served, config))
 	if remote, isEdge := st.(*join.EdgeStore); isEdge {
-		go remote.FollowOwner(ctx, member, registry, served.requestRestart)
+		served.workers.Start(remote.FollowOwner(member, registry, served.requestRestart))
 	}
 	err = c.serve(ctx, server, served)
 	c.keepPorts(server)
@@ -222,7 +222,6 @@ func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log 
 func (c *serveCommand) serve(ctx context.Context, server *transport.Server, b *servedBoard) (err error) {
 	failed := make(chan error, 1)
 	go func() { failed <- server.Run(context.Background()) }()
-	stopBackups := b.runBackups()
 	timedOut := false
 	select {
 	case err = <-failed:
@@ -233,8 +232,7 @@ func (c *serveCommand) serve(ctx context.Context, server *transport.Server, b *s
 		timedOut = c.drain(server, b.system, b.log)
 	}
 	err = errors.Join(err, server.Close())
-	b.stopWebhooks()
-	stopBackups()
+	b.workers.Stop()
 	timeout := stopTimeout
 	if timedOut {
 		timeout = shortStopTimeout

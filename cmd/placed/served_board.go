@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -23,10 +24,7 @@ type servedBoard struct {
 	member  *join.Node // nil for a single node
 	log     *slog.Logger
 	restart chan struct{} // buffered, size 1: the node must restart (see runOnce)
-
-	backups *backup.Schedule // nil without scheduled backups
-
-	stopWebhooks func()
+	workers *worker.Group
 }
 
 var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)

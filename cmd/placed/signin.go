@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
@@ -148,7 +149,7 @@ func (f *accessFlags) setUpPeople(ctx context.Context, b *servedBoard, node acto
 	recorder := networks.Open(ctx, networks.Config{Store: b.store, SessionKey: config.SessionKey, Log: b.log})
 	deps.Networks = recorder
 	groups := openGroups(b, peopleConfig.Owner, service)
-	deps.Groups, deps.Rankings = groups, startRankings(ctx, b, groups.Service)
+	deps.Groups, deps.Rankings = groups, startRankings(b, groups.Service)
 	return func() {
 		groups.Close()
 		recorder.Close()
@@ -207,30 +208,25 @@ func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (s
 	return cmp.Or(mode, string(auth.Open)), err
 }
 
-// restartOnAuthChange restarts the node after another node was started with another --auth. A node whose flags do not fit the new mode logs an
-// error and keeps the old one.
-func (f *accessFlags) restartOnAuthChange(ctx context.Context, b *servedBoard, config transport.Config) {
-	ticker := time.NewTicker(authPollEvery)
-	defer ticker.Stop()
-	served := string(config.Auth)
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
-		mode := b.system.Reader.Settings().SignIn
-		if mode == "" || mode == served {
-			continue
+// restartOnAuthChange returns the work of restarting the node after another node was started with another --auth.
+// A node whose flags do not fit the new mode keeps the old one.
+func (f *accessFlags) restartOnAuthChange(b *servedBoard, served transport.Config) worker.Worker {
+	poll := func(ctx context.Context) error {
+		mode, config := b.system.Reader.Settings().SignIn, served
+		if mode == "" || mode == string(served.Auth) {
+			return nil
 		}
 		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
-			b.log.Error("the board's sign-in mode has changed, and this node's flags do not fit it: restart it with the right ones", "auth", mode, "err", err)
-			served = mode // log only once
-			continue
+			return fmt.Errorf("restart it with flags that fit --auth=%s: %w", mode, err)
 		}
 		b.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
 		b.requestRestart()
-		return
+		<-ctx.Done()
+		return nil
+	}
+	return worker.Worker{
+		Name: "sign-in-mode", Outage: "the board's sign-in mode has changed, and this node keeps the old one",
+		Delay: authPollEvery, Every: authPollEvery, Round: poll,
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
@@ -160,7 +161,7 @@ func startMember(t *testing.T, core *mem.Data, mode string, others ...*member) *
 		system.Stop(context.Background())
 		n.Close()
 	})
-	m := &member{node: n, servedBoard: &servedBoard{store: config.Store, system: system, log: config.Logger, restart: make(chan struct{}, 1)}}
+	m := &member{node: n, servedBoard: &servedBoard{store: config.Store, system: system, log: config.Logger, workers: worker.NewGroup(config.Logger, nil), restart: make(chan struct{}, 1)}}
 	m.Auth, m.config = mode, transport.DefaultConfig()
 	m.config.SessionKey, m.config.AdminListen = make([]byte, transport.SessionKeyBytes), ""
 	return m
@@ -183,7 +184,7 @@ func TestNodesAgreeOnSignInMode(t *testing.T) {
 		if m.config.Auth == auth.Invite {
 			continue
 		}
-		go m.restartOnAuthChange(t.Context(), m.servedBoard, m.config)
+		t.Cleanup(m.workers.Start(m.restartOnAuthChange(m.servedBoard, m.config)))
 		eventually(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
 		if m.mustResolveAuth(t); m.config.Auth != auth.Invite {
 			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)

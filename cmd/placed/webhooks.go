@@ -32,15 +32,15 @@ func (f *webhookFlags) checkWebhooks() error {
 	return nil
 }
 
-// startWebhooks starts the notifier, and sets b.stopWebhooks. The server must be listening.
-func (c *serveCommand) startWebhooks(n *webhook.Notifier, b *servedBoard, server *transport.Server, publicURL string, names transport.NameRegistry) (err error) {
+// startWebhooks starts the notifier. The server must be listening.
+func (c *serveCommand) startWebhooks(n *webhook.Notifier, b *servedBoard, server *transport.Server, publicURL string, names transport.NameRegistry) error {
 	operator := b.system.Operator
 	node := operator.Cluster(context.Background()).Node
 	if c.GossipListen == "" && c.EdgeOf == "" { // a single node has no address in a cluster
 		host, _ := os.Hostname()
 		node = cmp.Or(host, node)
 	}
-	b.stopWebhooks, err = n.Start(webhook.Deps{
+	sender, err := n.Worker(webhook.Deps{
 		PageURL: cmp.Or(strings.TrimRight(publicURL, "/"), c.pageAddress(server.Addr())), Node: node, Dir: c.DataDir,
 		Settings: b.system.Reader.Settings, Reports: names.Reports, NamesOf: names.NamesOf, Cluster: operator.Cluster, Status: operator.Status,
 		SettingsFrom: func(ctx context.Context, version uint64) ([]board.SettingsRecord, error) {
@@ -51,6 +51,9 @@ func (c *serveCommand) startWebhooks(n *webhook.Notifier, b *servedBoard, server
 		},
 		Transport: http.DefaultTransport, Log: b.log,
 	})
+	if err == nil {
+		b.workers.Start(sender)
+	}
 	return err
 }
 

@@ -27,8 +27,8 @@ var folderImports = map[string][]string{
 	"people":    {"internal", "store", "board"},
 
 	// Libraries.
+	"history":  {"internal", "store", "board"},
 	"internal": {"client", "wire", "board"},
-	"history":  {"store", "board"},
 	"store":    {"board"},
 	"client":   {"wire", "board"},
 	"wire":     {"board"},

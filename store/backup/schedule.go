@@ -60,9 +60,10 @@ type ScheduleConfig struct {
 type Schedule struct {
 	config ScheduleConfig
 
-	mu      sync.Mutex // guards what follows
-	newest  time.Time  // when the newest complete backup began; zero if there is none
-	failure error      // of the last attempt
+	due time.Time // of the next attempt; only BackUpWhenDue uses it
+
+	mu     sync.Mutex // guards newest
+	newest time.Time  // when the newest complete backup began; zero if there is none
 }
 
 // NewSchedule finds the newest backup, and registers the metrics. It fails if the directory cannot be made or read.
@@ -71,6 +72,7 @@ func NewSchedule(config ScheduleConfig) (*Schedule, error) {
 	if err := s.tidy(math.MaxInt); err != nil { // a start with a wrong Keep must not delete anything yet
 		return nil, fmt.Errorf("directory for backups: %w", err)
 	}
+	s.due = s.newest.Add(config.Every)
 	config.Metrics.MustRegister(
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_age_seconds", Help: "Time since the newest complete scheduled backup began; +Inf if there is none.",
@@ -91,42 +93,23 @@ func (s *Schedule) ageSeconds() float64 {
 	return time.Since(s.newest).Seconds()
 }
 
-// Warnings returns a sentence if the last backup failed.
-func (s *Schedule) Warnings() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.failure == nil {
-		return nil
+// BackUpWhenDue waits until the next backup is due, and writes it. Call it in a loop.
+// The first one is due an interval after the newest one in the directory.
+func (s *Schedule) BackUpWhenDue(ctx context.Context) error {
+	select {
+	case <-time.After(time.Until(s.due)):
+	case <-ctx.Done():
+		return ctx.Err()
 	}
-	return []string{fmt.Sprintf("The last scheduled backup failed, and the older ones are kept: %v", s.failure)}
-}
-
-// Run writes backups until ctx ends. The first one is due an interval after the newest one in the directory.
-func (s *Schedule) Run(ctx context.Context) {
-	log := s.config.Log
-	for due := s.newest.Add(s.config.Every); ; {
-		select {
-		case <-time.After(time.Until(due)):
-		case <-ctx.Done():
-			return
-		}
-		began := time.Now()
-		path, err := s.backUp(ctx, began)
-		if ctx.Err() != nil {
-			return
-		}
-		if err != nil {
-			wait := min(retryEvery, s.config.Every)
-			log.Error("a scheduled backup failed, and the older ones are kept", "error", err, "next_try_in", wait)
-			due = time.Now().Add(wait)
-		} else {
-			log.Info("wrote a scheduled backup", "file", path, "ms", time.Since(began).Milliseconds())
-			due = began.Add(s.config.Every)
-		}
-		s.mu.Lock()
-		s.failure = err
-		s.mu.Unlock()
+	began := time.Now()
+	s.due = began.Add(s.config.Every)
+	path, err := s.backUp(ctx, began)
+	if err != nil {
+		s.due = time.Now().Add(min(retryEvery, s.config.Every))
+		return err
 	}
+	s.config.Log.Info("wrote a scheduled backup", "file", path, "ms", time.Since(began).Milliseconds())
+	return nil
 }
 
 // backUp writes one backup. It deletes old ones only when the new one is complete and on the disk.

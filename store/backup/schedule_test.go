@@ -39,7 +39,11 @@ func runUntil(t *testing.T, s *Schedule, what string, done func() bool) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
-	running.Go(func() { s.Run(ctx) })
+	running.Go(func() {
+		for ctx.Err() == nil {
+			s.BackUpWhenDue(ctx)
+		}
+	})
 	defer running.Wait()
 	defer cancel()
 	await(t, what, done)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/internal/naming"
 )
 
@@ -87,7 +88,8 @@ func (bs *batches) reached(end uint64) {
 // fill waits for the first row of a batch, and completes the batch.
 func (bs *batches) fill(b *batch, row uint64, inPast bool) {
 	for range polls {
-		if b.err = bs.read(b, inPast); b.next > row || !sleep(bs.ctx, pollEvery) {
+		b.err = worker.Catch(func() error { return bs.read(b, inPast) })
+		if b.next > row || !sleep(bs.ctx, pollEvery) {
 			break
 		}
 	}

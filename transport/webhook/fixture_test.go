@@ -22,6 +22,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // The URLs of these tests are never dialled: world answers their requests in memory, so that the tests can run on synctest's clock.
@@ -127,7 +128,7 @@ type node struct {
 func (w *world) start(address string, source Source) node {
 	w.join(address)
 	n := New(source, prometheus.NewRegistry())
-	stop, err := n.Start(Deps{
+	sender, err := n.Worker(Deps{
 		PageURL: "https://board.example", Node: address, Dir: w.dir, Transport: w, Log: slog.New(slog.NewTextHandler(&w.log, nil)), Claim: w.claim,
 		Settings: func() board.SettingsRecord {
 			return locked(w, func() board.SettingsRecord { return w.settings[len(w.settings)-1] })
@@ -149,6 +150,7 @@ func (w *world) start(address string, source Source) node {
 	if err != nil {
 		w.t.Fatal(err)
 	}
+	stop := worker.NewGroup(slog.Default(), nil).Start(sender)
 	w.t.Cleanup(stop)
 	synctest.Wait()
 	return node{n, func() {

@@ -13,14 +13,15 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // flushTimeout is how long watchers may take for their last messages. Then their requests are cancelled.
@@ -59,8 +60,8 @@ func New(source Source, registry prometheus.Registerer) *Notifier {
 	return n
 }
 
-// Start sends messages until stop is called. Call stop while the store is still open; it takes at most flushTimeout.
-func (n *Notifier) Start(deps Deps) (stop func(), _ error) {
+// Worker returns the work of sending messages. Stop it while the store is still open; that takes at most flushTimeout.
+func (n *Notifier) Worker(deps Deps) (worker.Worker, error) {
 	var files []string
 	if n.source.File != "" {
 		files = append(files, n.source.File)
@@ -73,47 +74,39 @@ func (n *Notifier) Start(deps Deps) (stop func(), _ error) {
 		}
 	}, files...)
 	if err != nil {
-		return nil, fmt.Errorf("webhooks: %w", err)
+		return worker.Worker{}, fmt.Errorf("webhooks: %w", err)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() {
-		for ctx.Err() == nil {
-			n.serve(ctx, &deps, list)
-		}
-	})
-	return func() {
-		cancel()
-		running.Wait()
-	}, nil
+	return worker.Worker{Name: "webhooks", Round: func(ctx context.Context) error { return n.serve(ctx, &deps, list) }}, nil
 }
 
-// serve runs watchers until ctx ends or the list changes.
-func (n *Notifier) serve(ctx context.Context, deps *Deps, list *reload.Value[[]*Receiver]) {
+// serve runs watchers until ctx ends, the list changes, or a watcher panics.
+func (n *Notifier) serve(ctx context.Context, deps *Deps, list *reload.Value[[]*Receiver]) error {
 	receivers, stop := list.Get(), make(chan struct{})
 	sending, abort := context.WithCancel(context.WithoutCancel(ctx))
 	defer abort()
-	var running sync.WaitGroup
+	running, healthy := errgroup.WithContext(ctx)
 	var watchers []*watcher
 	n.metrics.failing.Reset() // a webhook that was removed no longer fails
 	for _, r := range receivers {
 		w := newWatcher(deps, n.metrics, r)
 		watchers = append(watchers, w)
-		running.Go(func() { w.run(sending, stop) })
+		running.Go(func() error {
+			return worker.Catch(func() error { w.run(sending, stop); return nil })
+		})
 	}
 	n.watchers.Store(&watchers)
 
-	for sleep(ctx, pollEvery) && slices.Equal(list.Get(), receivers) {
+	for sleep(healthy, pollEvery) && slices.Equal(list.Get(), receivers) {
 	}
 
 	close(stop)
 	defer time.AfterFunc(flushTimeout, abort).Stop()
 	if ctx.Err() != nil {
 		for _, r := range receivers {
-			running.Go(func() { signOff(sending, deps, r) })
+			running.Go(func() error { signOff(sending, deps, r); return nil })
 		}
 	}
-	running.Wait()
+	return running.Wait()
 }
 
 // Warnings returns a sentence for each webhook whose last request failed.

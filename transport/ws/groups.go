@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -88,20 +89,16 @@ func (c *groupsConn) schedule() bool {
 	return due
 }
 
-// TellGroups sends wire.Groups to the sessions whose groups change, until ctx ends.
-func (s *Server) TellGroups(ctx context.Context) {
+// GroupsWorker returns the work of sending wire.Groups to the sessions whose groups change.
+func (s *Server) GroupsWorker() worker.Worker {
 	var checked uint64
-	for ticks := time.Tick(groupsCheckEvery); ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticks:
-		}
+	return worker.Worker{Name: "group-notices", Delay: groupsCheckEvery, Every: groupsCheckEvery, Round: func(context.Context) error {
 		if progress := s.deps.Groups.Progress(); s.groupsUnsent.Swap(false) || progress != checked {
 			checked = progress
 			s.scheduleGroups()
 		}
-	}
+		return nil
+	}}
 }
 
 func (s *Server) scheduleGroups() {

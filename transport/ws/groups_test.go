@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -57,7 +59,7 @@ func TestGroupMessagesAreSpreadAndMerged(t *testing.T) {
 			s.sessions[&session{groups: c}] = struct{}{}
 			c.Send(wire.Prepare(&wire.Me{})) // in the place of Hello
 		}
-		go s.TellGroups(t.Context())
+		defer worker.NewGroup(slog.Default(), nil).Start(s.GroupsWorker())()
 		wantAllTold := func(when string) {
 			t.Helper()
 			time.Sleep(within)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/remote"
 )
@@ -22,7 +23,7 @@ import (
 const (
 	// ownerPollEvery is how often an edge asks for the ownerInfo.
 	ownerPollEvery = 500 * time.Millisecond
-	// ownerLogEvery is how often an edge logs that the owner does not answer.
+	// ownerLogEvery is how often a starting edge logs that the owner does not answer.
 	ownerLogEvery = 30 * time.Second
 	// rejectionsMax is how many handshakes or joins may fail in a row before a starting edge gives up.
 	rejectionsMax = 6
@@ -159,34 +160,33 @@ func (o *EdgeStore) startEdge(ctx context.Context, n *Node, config cluster.Confi
 	return fmt.Errorf("cannot gossip with the owner at %s: check that both have the same --gossip-keys, and that the port is open (%w)", o.info.Gossip, err)
 }
 
-// FollowOwner polls the owner until ctx ends. It joins again when either has lost the other, and restarts the edge when the board was
-// replaced. While the owner is away, the edge keeps its sessions.
-func (o *EdgeStore) FollowOwner(ctx context.Context, n *Node, metrics prometheus.Registerer, restart func()) {
+// FollowOwner returns the work of polling the owner. It joins again when either has lost the other, and restarts the edge when the
+// board was replaced. While the owner is away, the edge keeps its sessions.
+func (o *EdgeStore) FollowOwner(n *Node, metrics prometheus.Registerer, restart func()) worker.Worker {
 	connected := prometheus.NewGauge(prometheus.GaugeOpts{Name: "placed_edge_connected", Help: "1 while this edge reaches its owner, else 0."})
 	connected.Set(1)
 	metrics.MustRegister(connected)
-	log := n.log.With("owner", o.info.Address)
-	var loggedAt time.Time // zero while connected
-	for AwaitNextPoll(ctx) {
+	poll := func(ctx context.Context) error {
 		info, err := fetchOwnerInfo(ctx, o.client)
 		if err == nil && info.ownerIdentity != o.info.ownerIdentity || errors.Is(err, cluster.ErrOtherSecret) {
-			log.Warn("the owner has another board, version, session key or join secret now: this edge restarts")
+			n.log.Warn("the owner has another board, version, session key or join secret now: this edge restarts", "owner", o.info.Address)
 			restart()
-			return
+			<-ctx.Done()
+			return nil
 		}
 		if err == nil {
 			err = n.stayJoined(&info)
 		}
-		switch {
-		case err == nil && !loggedAt.IsZero():
-			loggedAt = time.Time{}
-			connected.Set(1)
-			log.Info("the owner is back")
-		case err != nil && ctx.Err() == nil && time.Since(loggedAt) >= ownerLogEvery:
-			loggedAt = time.Now()
+		if err != nil {
 			connected.Set(0)
-			log.Warn("cannot reach the owner: people can watch but not place until it is back", "error", err)
+			return fmt.Errorf("%s: %w", o.info.Address, err)
 		}
+		connected.Set(1)
+		return nil
+	}
+	return worker.Worker{
+		Name: "owner", Outage: "cannot reach the owner, so people can watch but not place",
+		Delay: ownerPollEvery, Every: ownerPollEvery, Round: poll,
 	}
 }
 
