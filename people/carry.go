@@ -75,8 +75,8 @@ func (c *carrier) copy(ctx context.Context, p store.Partition, batch []store.Row
 		var missing []store.Row
 		claims := 0
 		for _, row := range batch {
-			existing, err := c.to.rows.load(ctx, rowKey{p, row.Key})
-			user, isClaim := strings.CutPrefix(row.Key, userPrefix)
+			existing, err := c.to.rows.load(ctx, store.ClaimKey{Partition: p, Key: row.Key})
+			user, isClaim := strings.CutPrefix(row.Key, store.UserPrefix)
 			if err == nil && isClaim && !bytes.Equal(existing, row.Value) {
 				err = c.resolveConflicts(ctx, board.UserID(user), row.Value, existing != nil)
 			}

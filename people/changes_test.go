@@ -123,7 +123,7 @@ func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
 		parts = append(parts, string(entry.Value))
 	}
 	stored := strings.Join(parts, "")
-	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].key+` {"erased":true}`) {
+	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].Key+` {"erased":true}`) {
 		t.Errorf("the store still has:\n%s", stored)
 	}
 	if again := erase(t, s, c.User, nil); again != label || !strings.HasPrefix(string(label), names.ErasedPrefix) || s.RoleOf(c.User) != board.RoleNone {

@@ -100,12 +100,13 @@ func (s *Service) writeClaim(ctx context.Context, c *board.Claim) ([]byte, error
 	}
 	switch {
 	case c.Account != "":
-		record.Account = accountKey(c.Account).key
+		record.Account = accountKey(c.Account).Key
 	case c.Password == "":
 		record.Address = c.Address
 	}
 	link, _ := linkKey(record.Link)
-	return s.rows.insert(ctx, userKey(c.User), encodeRecord(record), store.Row{Key: link.key, Value: encodeRecord(holder{User: c.User})})
+	linkRow := store.Row{Key: link.Key, Value: encodeRecord(holder{User: c.User})}
+	return s.rows.update(ctx, userKey(c.User), store.Insert(encodeRecord(record)), linkRow)
 }
 
 // claimForAccount returns the entry of an account, and claims the name if the account has none.
@@ -116,7 +117,7 @@ func (s *Service) claimForAccount(ctx context.Context, c *board.Claim) (board.Na
 	if _, err := s.claim(ctx, c); err != nil {
 		return board.NameEntry{}, err
 	}
-	if _, err := s.rows.insert(ctx, accountKey(c.Account), encodeRecord(holder{User: c.User})); err != nil {
+	if _, err := s.rows.update(ctx, accountKey(c.Account), store.Insert(encodeRecord(holder{User: c.User}))); err != nil {
 		return board.NameEntry{}, err
 	}
 	return s.ByAccount(ctx, c.Account)
@@ -151,7 +152,7 @@ func (reg *Registry) proofOf(c *board.Claim, p person, nowMs int64) proof {
 		return bySecret
 	case p.claim == nil || reg.byUser[p.user] != nil: // after a role, a revocation or a new link, the proofs below no longer count
 		return noProof
-	case c.Account != "" && p.claim.Account == accountKey(c.Account).key,
+	case c.Account != "" && p.claim.Account == accountKey(c.Account).Key,
 		entry.ID == linkID(c.User, c.ID) && p.claim.Name == board.Name(c.Name) && nowMs <= entry.UsedMs+claimRetryMs:
 		return bySecret
 	case c.Address != "" && p.claim.Address == c.Address:

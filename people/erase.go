@@ -120,7 +120,7 @@ func (c *claimRecord) blanked() claimRecord {
 }
 
 // dropHolder removes a user from a name's row, if it is theirs.
-func (s *Service) dropHolder(ctx context.Context, key rowKey, user board.UserID) error {
+func (s *Service) dropHolder(ctx context.Context, key store.ClaimKey, user board.UserID) error {
 	if _, err := s.rows.load(ctx, key); err != nil { // the cache may remember the row as missing
 		return err
 	}

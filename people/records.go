@@ -18,9 +18,6 @@ import (
 //	name/<hash of a skeleton>  holder: who has reserved the names that look like this
 //	link/<entry's ID>          holder: whose link it is. The ID begins with the number of the user's partition
 //	account/<hash of its ID>   holder: whose account it is
-//
-// Package networks has rows in the same partitions.
-const userPrefix = store.UserPrefix
 
 // claimRecord is the row of a user who has claimed a name. After an erasure it has neither a name nor any of the proofs.
 type claimRecord struct {
@@ -52,25 +49,25 @@ type holder struct {
 	Erased  bool         `json:"erased,omitempty"`  // the name's user was erased, and nobody gets it again
 }
 
-func userKey(user board.UserID) rowKey {
-	return rowKey{store.Claims(userPartition(user)), userPrefix + string(user)}
+func userKey(user board.UserID) store.ClaimKey {
+	return store.ClaimKey{Partition: store.Claims(userPartition(user)), Key: store.UserPrefix + string(user)}
 }
 
 func userPartition(user board.UserID) uint8 { return sha256.Sum256([]byte(user))[0] }
 
 // nameKeys returns the keys that a name has to reserve. They are in the same order for everybody, so one of two rivals wins.
-func nameKeys(name board.Name) (keys []rowKey) {
+func nameKeys(name board.Name) (keys []store.ClaimKey) {
 	for _, skeleton := range names.Skeletons(name) {
-		keys = append(keys, hashedKey("name/", skeleton))
+		keys = append(keys, hashedKey(store.NamePrefix, skeleton))
 	}
 	return keys
 }
 
-func accountKey(account string) rowKey { return hashedKey(store.AccountPrefix, account) }
+func accountKey(account string) store.ClaimKey { return hashedKey(store.AccountPrefix, account) }
 
-func hashedKey(prefix, text string) rowKey {
+func hashedKey(prefix, text string) store.ClaimKey {
 	sum := sha256.Sum256([]byte(text))
-	return rowKey{store.Claims(sum[0]), prefix + base64.RawURLEncoding.EncodeToString(sum[1:17])}
+	return store.ClaimKey{Partition: store.Claims(sum[0]), Key: prefix + base64.RawURLEncoding.EncodeToString(sum[1:17])}
 }
 
 // linkID returns the ID of the entry that a user gets for a board.Claim with the ID claimID.
@@ -79,12 +76,12 @@ func linkID(user board.UserID, claimID string) string {
 }
 
 // linkKey returns false if id is no ID of an entry.
-func linkKey(id string) (rowKey, bool) {
+func linkKey(id string) (store.ClaimKey, bool) {
 	raw, err := hex.DecodeString(id)
 	if err != nil || len(raw) != idBytes {
-		return rowKey{}, false
+		return store.ClaimKey{}, false
 	}
-	return rowKey{store.Claims(raw[0]), "link/" + id}, true
+	return store.ClaimKey{Partition: store.Claims(raw[0]), Key: store.LinkPrefix + id}, true
 }
 
 func encodeRecord[R claimRecord | holder](record R) []byte {

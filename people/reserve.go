@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 )
 
 // Whoever gives out a name first reserves it: it inserts a row for each of the name's skeletons. The store lets only one insert succeed, so
@@ -33,14 +34,14 @@ func (s *Service) reserve(ctx context.Context, wanted ...*reservation) error {
 		return err
 	}
 	return forEach(len(wanted), func(i int) error {
-		return s.checkHolders(ctx, wanted[i], func(ctx context.Context, key rowKey) ([]byte, error) {
-			return s.rows.insert(ctx, key, encodeRecord(wanted[i].holder))
+		return s.checkHolders(ctx, wanted[i], func(ctx context.Context, key store.ClaimKey) ([]byte, error) {
+			return s.rows.update(ctx, key, store.Insert(encodeRecord(wanted[i].holder)))
 		})
 	})
 }
 
 // checkHolders gets each row of a name by calling row, and stops at the first one that stands in the way.
-func (s *Service) checkHolders(ctx context.Context, r *reservation, row func(context.Context, rowKey) ([]byte, error)) error {
+func (s *Service) checkHolders(ctx context.Context, r *reservation, row func(context.Context, store.ClaimKey) ([]byte, error)) error {
 	for _, key := range nameKeys(r.name) {
 		value, err := row(ctx, key)
 		if err == nil {

@@ -1,6 +1,7 @@
 package people
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -23,13 +24,7 @@ const (
 // rows reads and writes the partitions of store.Claims, through a cache. records.go says what the rows hold.
 type rows struct {
 	store store.Store
-	cache *lru.Cache // by rowKey: the row's []byte, or the time.Time until which it counts as missing
-}
-
-// rowKey is where a row is.
-type rowKey struct {
-	partition store.Partition
-	key       string
+	cache *lru.Cache // by key: the row's []byte, or the time.Time until which it counts as missing
 }
 
 func newRows(st store.Store) *rows {
@@ -41,7 +36,7 @@ func newRows(st store.Store) *rows {
 }
 
 // get returns a row from the cache or else from the store; nil if it does not exist.
-func (r *rows) get(ctx context.Context, at rowKey) ([]byte, error) {
+func (r *rows) get(ctx context.Context, at store.ClaimKey) ([]byte, error) {
 	cached, _ := r.cache.Get(at)
 	switch cached := cached.(type) {
 	case []byte:
@@ -55,47 +50,33 @@ func (r *rows) get(ctx context.Context, at rowKey) ([]byte, error) {
 }
 
 // load is get without reading the cache.
-func (r *rows) load(ctx context.Context, at rowKey) ([]byte, error) {
-	value, err := r.store.Row(ctx, at.partition, at.key)
+func (r *rows) load(ctx context.Context, at store.ClaimKey) ([]byte, error) {
+	value, err := at.Read(ctx, r.store)
 	switch {
-	case errors.Is(err, store.ErrNotFound):
+	case err != nil:
+		return nil, fmt.Errorf("people: read: %w", err)
+	case value == nil:
 		cached, _ := r.cache.Peek(at)
 		if _, insertedMeanwhile := cached.([]byte); !insertedMeanwhile {
 			r.cache.Add(at, time.Now().Add(missingFor))
 		}
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("people: read: %w", err)
+	default:
+		r.cache.Add(at, value)
 	}
-	r.cache.Add(at, value)
 	return value, nil
 }
 
-// insert writes a row unless it exists, and returns the row's value. Further rows of the same partition are written with it.
-func (r *rows) insert(ctx context.Context, at rowKey, value []byte, with ...store.Row) ([]byte, error) {
-	return r.update(ctx, at, func(current []byte) []byte {
-		if current != nil {
-			return nil
-		}
-		return value
-	}, with...)
-}
-
-// update replaces a row by what change returns for it, and returns the row's final value. If change returns nil, the row stays.
-// After a conflict or an unknown outcome, update reads the row again and starts over. So change must return nil for its own result.
-// An error wraps board.ErrUnknown if the row may have changed.
-func (r *rows) update(ctx context.Context, at rowKey, change func(current []byte) []byte, with ...store.Row) ([]byte, error) {
-	current, err := r.get(ctx, at) // if the cache is outdated, the commit fails
+// update is store.ClaimKey.Update through the cache. After an unknown outcome, it reads the row again and starts over.
+// So change must return nil for its own result. An error wraps board.ErrUnknown if the row may have changed.
+func (r *rows) update(ctx context.Context, at store.ClaimKey, change store.RowChange, with ...store.Row) ([]byte, error) {
+	current, err := r.get(ctx, at) // if the cache is outdated, the first commit fails
 	maybeApplied := false
 	for pause := journal.RetryMin; err == nil; {
-		value := change(current)
-		if value == nil {
-			return current, nil
-		}
-		var result store.Result
-		result, err = r.store.Commit(ctx, &store.Commit{Partition: at.partition, Rows: append([]store.Row{{Key: at.key, Value: value}}, with...), Expected: current})
-		if result.Applied {
-			r.cache.Add(at, value)
+		var value []byte
+		if value, err = at.Update(ctx, r.store, current, change, with...); err == nil {
+			if !bytes.Equal(value, current) {
+				r.cache.Add(at, value)
+			}
 			return value, nil
 		}
 		if errors.Is(err, store.ErrUnknown) {

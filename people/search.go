@@ -108,12 +108,13 @@ func (s *Service) scan(ctx context.Context, at cursor, visit func(board.NameEntr
 		}
 	}
 	for ; at.partition <= math.MaxUint8 && s.hasRows(); at.partition, at.after = at.partition+1, "" {
-		for row, err := range s.cfg.Store.Rows(ctx, store.Claims(uint8(at.partition)), userPrefix+string(at.after)) { // no other key sorts after these
+		after := store.UserPrefix + string(at.after) // no other prefix sorts after this one
+		for row, err := range s.cfg.Store.Rows(ctx, store.Claims(uint8(at.partition)), after) {
 			claim, err := decodeRecord[claimRecord](row.Value, err)
 			if err != nil {
 				return fmt.Errorf("people: list: %w", err)
 			}
-			p := person{board.UserID(strings.TrimPrefix(row.Key, userPrefix)), claim}
+			p := person{board.UserID(strings.TrimPrefix(row.Key, store.UserPrefix)), claim}
 			listed := claim.Link == "" || read(s, func(reg *Registry) bool { return reg.byUser[p.user] != nil })
 			if entry, _ := s.entryOf(p); !listed && !visit(entry, at) {
 				return nil

@@ -209,7 +209,7 @@ func TestChangeOfTheSalt(t *testing.T) {
 
 		first := s.known.Load().Salts[0].Random
 		restartAfter(saltKeptMs - saltUsedMs)
-		if stored, _ := st.Data().Row(stateRow.partition, stateRow.key); strings.Contains(string(stored), first) || lookUp(t, s, "gone").Network != old {
+		if stored, _ := st.Data().Row(stateRow.Partition, stateRow.Key); strings.Contains(string(stored), first) || lookUp(t, s, "gone").Network != old {
 			t.Errorf("the old salt must go, and its records stay: %s", stored)
 		}
 	})
@@ -262,8 +262,8 @@ func TestErasedRecordNeverReturns(t *testing.T) {
 func TestDamagedRowsAreReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st, ann := mem.New(), recordRow("ann")
-		st.Data().Commit(&store.Commit{Partition: stateRow.partition, Rows: []store.Row{{Key: stateRow.key, Value: []byte("{")}}})
-		st.Data().Commit(&store.Commit{Partition: ann.partition, Rows: []store.Row{{Key: ann.key, Value: []byte("{")}}})
+		st.Data().Commit(&store.Commit{Partition: stateRow.Partition, Rows: []store.Row{{Key: stateRow.Key, Value: []byte("{")}}})
+		st.Data().Commit(&store.Commit{Partition: ann.Partition, Rows: []store.Row{{Key: ann.Key, Value: []byte("{")}}})
 		if id := place(t, open(t, st), "ann", school); !isID(id) {
 			t.Errorf("got the ID %q", id)
 		}

@@ -3,7 +3,6 @@ package networks
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"math"
 	"net/netip"
@@ -43,7 +42,7 @@ type record struct {
 }
 
 func recordRow(user board.UserID) row[record] {
-	return row[record]{store.Claims(sha256.Sum256([]byte(user))[0]), "network/of/" + string(user)}
+	return row[record]{Partition: store.ClaimsOf(string(user)), Key: store.NetworkPrefix + "of/" + string(user)}
 }
 
 // arrival is a record that waits in the queue.

@@ -12,49 +12,48 @@ import (
 )
 
 // row is where a value of type T is stored.
-type row[T state | record] struct {
-	partition store.Partition
-	key       string
-}
+type row[T state | record] store.ClaimKey
 
-// read returns the row's value and its bytes. A row that is missing or does not decode has the zero value, so the next change replaces it.
+// read returns the row's value and its bytes.
 func (r row[T]) read(ctx context.Context, st store.Store) (value T, stored []byte, err error) {
-	stored, err = st.Row(ctx, r.partition, r.key)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	if stored, err = store.ClaimKey(r).Read(ctx, st); err != nil {
 		return value, nil, fmt.Errorf("networks: read: %w", err)
 	}
-	if json.Unmarshal(stored, &value) != nil {
-		return *new(T), stored, nil
-	}
-	return value, stored, nil
+	return decode[T](stored), stored, nil
 }
 
-// update applies change to the row, and returns the result. It writes nothing if the value stays the same. After a conflict, it starts over.
+// update applies change to the row, and returns the result. It writes nothing if the value stays the same.
 // An error wraps board.ErrUnknown if the row may have changed.
 func (r row[T]) update(ctx context.Context, st store.Store, change func(*T) error) (T, error) {
-	for {
-		value, stored, err := r.read(ctx, st)
-		if err != nil {
-			return value, err
-		}
-		before := encode(value)
-		if err := change(&value); err != nil {
-			return value, err
-		}
-		after := encode(value)
-		if bytes.Equal(before, after) {
-			return value, nil
-		}
-		result, err := st.Commit(ctx, &store.Commit{Partition: r.partition, Rows: []store.Row{{Key: r.key, Value: after}}, Expected: stored})
-		switch {
-		case errors.Is(err, store.ErrUnknown):
-			return value, fmt.Errorf("networks: %w: %w", board.ErrUnknown, err)
-		case err != nil:
-			return value, fmt.Errorf("networks: write: %w", err)
-		case result.Applied:
-			return value, nil
-		}
+	value, stored, err := r.read(ctx, st)
+	if err != nil {
+		return value, err
 	}
+	var refusal error
+	_, err = store.ClaimKey(r).Update(ctx, st, stored, func(current []byte) []byte {
+		value = decode[T](current)
+		before := encode(value)
+		refusal = change(&value)
+		if after := encode(value); refusal == nil && !bytes.Equal(before, after) {
+			return after
+		}
+		return nil
+	})
+	switch {
+	case errors.Is(err, store.ErrUnknown):
+		return value, fmt.Errorf("networks: %w: %w", board.ErrUnknown, err)
+	case err != nil:
+		return value, fmt.Errorf("networks: write: %w", err)
+	}
+	return value, refusal
+}
+
+// decode returns the zero value for a row that is missing or damaged, so the next change replaces it.
+func decode[T state | record](stored []byte) (value T) {
+	if json.Unmarshal(stored, &value) != nil {
+		return *new(T)
+	}
+	return value
 }
 
 func encode[T state | record](value T) []byte {

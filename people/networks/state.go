@@ -35,7 +35,7 @@ type state struct {
 	Closed map[string]int64 `json:"closed,omitempty"` // by ID: the end of the closure in Unix milliseconds
 }
 
-var stateRow = row[state]{store.Claims(0), "network/state"}
+var stateRow = row[state]{Partition: store.Claims(0), Key: store.NetworkPrefix + "state"}
 
 type salt struct {
 	Random string `json:"random"`
