@@ -4,9 +4,10 @@ import (
 	"context"
 	"hash/maphash"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people/internal/journal"
@@ -69,23 +70,10 @@ func (g *gate) refuse() error {
 
 // forEach calls f for 0 to n-1, readsAtOnce at a time. It stops at the first error, and returns it.
 func forEach(n int, f func(i int) error) error {
-	var next atomic.Int64
-	var failure atomic.Pointer[error]
-	work := func() {
-		for i := int(next.Add(1)) - 1; i < n && failure.Load() == nil; i = int(next.Add(1)) - 1 {
-			if err := f(i); err != nil {
-				failure.CompareAndSwap(nil, &err)
-			}
-		}
+	group, untilError := errgroup.WithContext(context.Background())
+	group.SetLimit(readsAtOnce)
+	for i := 0; i < n && untilError.Err() == nil; i++ {
+		group.Go(func() error { return f(i) })
 	}
-	var others sync.WaitGroup
-	for range min(n, readsAtOnce) - 1 {
-		others.Go(work)
-	}
-	work()
-	others.Wait()
-	if err := failure.Load(); err != nil {
-		return *err
-	}
-	return nil
+	return group.Wait()
 }

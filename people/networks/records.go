@@ -6,10 +6,10 @@ import (
 	"errors"
 	"math"
 	"net/netip"
-	"sync"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -146,17 +146,14 @@ func Erase(ctx context.Context, st store.Store, user board.UserID) error {
 
 // AddNetworks sets Network and ArrivedMs of the painters who have a record. It finds them by their ID. After an error, some are still unset.
 func (s *Service) AddNetworks(ctx context.Context, painters []*board.Painter) error {
-	failures := make([]error, min(len(painters), readsAtOnce))
-	var readers sync.WaitGroup
-	for reader := range failures {
-		readers.Go(func() {
-			for i := reader; i < len(painters) && failures[reader] == nil; i += readsAtOnce {
-				var r record
-				r, _, failures[reader] = recordRow(painters[i].ID).read(ctx, s.cfg.Store)
-				painters[i].Network, painters[i].ArrivedMs = r.Network, r.ArrivedMs
-			}
+	readers, ctx := errgroup.WithContext(ctx)
+	readers.SetLimit(readsAtOnce)
+	for _, painter := range painters {
+		readers.Go(func() error {
+			r, _, err := recordRow(painter.ID).read(ctx, s.cfg.Store)
+			painter.Network, painter.ArrivedMs = r.Network, r.ArrivedMs
+			return err
 		})
 	}
-	readers.Wait()
-	return cmp.Or(failures...)
+	return readers.Wait()
 }
