@@ -60,7 +60,7 @@ func (s *Service) entryOf(p person) (board.NameEntry, error) {
 func (s *Service) person(ctx context.Context, user board.UserID) (person, error) {
 	invited := func(reg *Registry) bool { // an invite has no row, so hosts stay signed in while the store is down
 		entry := reg.byUser[user]
-		return entry != nil && createdByEvent(entry) && reg.names.current[user] != ""
+		return entry != nil && !reg.beganAsRow[entry.ID] && reg.names.current[user] != ""
 	}
 	if user == "" || !s.hasRows() || read(s, invited) {
 		return person{user: user}, nil
@@ -68,9 +68,6 @@ func (s *Service) person(ctx context.Context, user board.UserID) (person, error)
 	claim, err := decodeRecord[claimRecord](s.rows.get(ctx, userKey(user)))
 	return person{user, claim}, err
 }
-
-// createdByEvent reports whether an event has created an entry of the journal. The others began as claims, and have their times in a row.
-func createdByEvent(entry *board.NameEntry) bool { return entry.AtMs != 0 }
 
 // loadPerson is person without the cache.
 func (s *Service) loadPerson(ctx context.Context, user board.UserID) (person, error) {

@@ -29,6 +29,7 @@ type Registry struct {
 	byUser         map[board.UserID]*board.NameEntry // each user's newest entry
 	byAccount      map[string]board.UserID           // only for claims in the journal, as is passwordHashes
 	passwordHashes map[string]string                 // by entry ID
+	beganAsRow     map[string]bool                   // the IDs of entries that a claim has made, and whose times are in its row
 	linkReplaced   map[board.UserID]bool             // users who have got a new link
 	takenOver      map[board.UserID]bool             // those whose new link went to another person. Their accounts no longer sign them in
 	names          journalNames
@@ -50,7 +51,7 @@ func newRegistry() *Registry {
 		byID: map[string]*board.NameEntry{}, byUser: map[board.UserID]*board.NameEntry{}, byAccount: map[string]board.UserID{},
 		passwordHashes: map[string]string{}, linkReplaced: map[board.UserID]bool{}, takenOver: map[board.UserID]bool{}, names: newJournalNames(),
 		reports: reports{sentMs: map[board.UserID][]int64{}}, bans: banHistory{byUser: map[board.UserID][]banRecord{}},
-		bulk: bulkActions{byTime: map[int64]*board.BulkAction{}},
+		bulk: bulkActions{byTime: map[int64]*board.BulkAction{}}, beganAsRow: map[string]bool{},
 	}
 }
 
@@ -119,6 +120,7 @@ func (reg *Registry) addEntry(e *event, i int) *board.NameEntry {
 	reg.list = append(reg.list, entry)
 	reg.byID[entry.ID] = entry
 	if !e.creates() {
+		reg.beganAsRow[entry.ID] = true
 		return entry
 	}
 	entry.AtMs, entry.WaitMs, entry.ExpiresMs = cmp.Or(e.SinceMs, e.AtMs), e.WaitMs, e.ExpiresMs
