@@ -1,5 +1,7 @@
 # A container of placed: a static binary, run by a user of its own. Build it in this folder: docker build -t placed .
 FROM golang:1.26-alpine AS build
+# The image ignores the toolchain in go.mod by default. With this, an older image fetches that patch release of Go.
+ENV GOTOOLCHAIN=auto
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -223,7 +223,7 @@ func TestFlagsExist(t *testing.T) {
 // TestContainer: the binary is static, does not run as root, and has a health check on /livez.
 func TestContainer(t *testing.T) {
 	file := readFile(t, "../Dockerfile")
-	for _, want := range []string{"CGO_ENABLED=0", "\nUSER 10001", "HEALTHCHECK", "/livez", "./cmd/placed"} {
+	for _, want := range []string{"GOTOOLCHAIN=auto", "CGO_ENABLED=0", "\nUSER 10001", "HEALTHCHECK", "/livez", "./cmd/placed"} {
 		if !strings.Contains(file, want) {
 			t.Errorf("the Dockerfile lacks %q", want)
 		}
