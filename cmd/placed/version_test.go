@@ -1,21 +1,57 @@
 package main
 
-import "testing"
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
 
-// TestArchiveVersion: a source archive has the version that Go gives to a checkout of the same commit.
-func TestArchiveVersion(t *testing.T) {
-	const hash, time = "0123456789abcdef0123456789abcdef01234567", "1766604677" // 2025-12-24 19:31:17 UTC
-	for commit, want := range map[string]string{
-		"$Format:%H %ct %(describe:tags,match=v*)$":      "",
-		hash + " " + time + " ":                          "v0.0.0-20251224193117-0123456789ab",
-		hash + " " + time + " %(describe:tags,match=v*)": "v0.0.0-20251224193117-0123456789ab",
-		hash + " " + time + " v1.2.3":                    "v1.2.3",
-		hash + " " + time + " v1.2.3-rc.1":               "v1.2.3-rc.1",
-		hash + " " + time + " v1.2.9-14-g0123456":        "v1.2.10-0.20251224193117-0123456789ab",
-		hash + " " + time + " v1.2.3-rc.1-14-g0123456":   "v1.2.3-rc.1.0.20251224193117-0123456789ab",
-	} {
-		if got := archiveVersion(commit); got != want {
-			t.Errorf("%q has version %q, want %q", commit, got, want)
+var (
+	versionForm    = regexp.MustCompile(`^v(\d+\.\d+\.\d+)(-dev)?$`)
+	changelogEntry = regexp.MustCompile(`(?m)^## (.*)\n+(.*)`) // its title and its first line
+	releaseTitle   = regexp.MustCompile(`^(\d+\.\d+\.\d+) \(commit [0-9a-f]{7,40}\)$`)
+)
+
+// TestVersionMatchesChangelog: operators find the notes for the version that the program prints.
+// A build between releases never claims the number of a release.
+func TestVersionMatchesChangelog(t *testing.T) {
+	own := versionForm.FindStringSubmatch(version())
+	if own == nil {
+		t.Fatalf("the version is %q: write a number such as 1.2.3 or 1.2.3-dev into cmd/placed/VERSION", version())
+	}
+	wantTitle := own[1] // a commit cannot name itself, so a later one adds it
+	if own[2] != "" {
+		wantTitle = "Unreleased"
+	}
+	entries := changelogEntry.FindAllStringSubmatch(readText(t, "../../CHANGELOG.md"), -1)
+	if len(entries) == 0 || entries[0][1] != wantTitle {
+		t.Fatalf("the version is %s, so the first entry of CHANGELOG.md must have the title %q", version(), wantTitle)
+	}
+	for _, entry := range entries {
+		if entry[2] != "### What operators must do" {
+			t.Errorf("the entry %q must begin with what operators must do", entry[1])
 		}
 	}
+	newer := own[1]
+	for _, entry := range entries[1:] {
+		title := releaseTitle.FindStringSubmatch(entry[1])
+		if title == nil {
+			t.Fatalf("the entry %q needs a title such as \"1.2.3 (commit abc1234)\"", entry[1])
+		}
+		if slices.Compare(versionNumbers(title[1]), versionNumbers(newer)) >= 0 {
+			t.Errorf("%s comes after the release %s, so it needs a higher number", newer, title[1])
+		}
+		newer = title[1]
+	}
+}
+
+// versionNumbers returns the three numbers of a text such as 1.2.3.
+func versionNumbers(text string) (numbers []int) {
+	for digits := range strings.SplitSeq(text, ".") {
+		n, _ := strconv.Atoi(digits) // the patterns above let only digits through
+		numbers = append(numbers, n)
+	}
+	return numbers
 }

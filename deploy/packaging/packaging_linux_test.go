@@ -24,7 +24,7 @@ import (
 
 const (
 	module       = "github.com/placed-board/placed"
-	commitDate   = "2026-01-01T00:00:00Z" // fixed, so the same source gets the same version, and builds come from the cache
+	commitDate   = "2026-01-01T00:00:00Z" // fixed, so the same source gets the same commit, and builds come from the cache
 	readyTimeout = time.Minute            // for a new board to answer, on a busy machine
 )
 
@@ -52,36 +52,25 @@ func repository(t *testing.T) (dir, commit string) {
 	env = append(env, "GIT_AUTHOR_DATE="+commitDate, "GIT_COMMITTER_DATE="+commitDate)
 	run(t, root, env, "git", "init", "-q")
 	run(t, root, env, "git", "add", "-A")
-	restorePlaceholder(t, root, env)
 	run(t, root, env, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-q", "-m", "source")
 	return dir, run(t, root, env, "git", "rev-parse", "HEAD")
 }
 
-// restorePlaceholder stages version.go as it is in a checkout, if the tests run in a source archive.
-func restorePlaceholder(t *testing.T, root string, env []string) {
+// versionNumber returns the version that the program and the packages must have, such as 1.2.3-dev.
+func versionNumber(t *testing.T) string {
 	t.Helper()
-	const path = "cmd/placed/version.go"
-	archived := regexp.MustCompile(`(?m)^(const sourceCommit = )"[0-9a-f]{40} .*$`)
-	text, err := os.ReadFile(filepath.Join(root, path))
+	text, err := os.ReadFile("../../cmd/placed/VERSION")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !archived.Match(text) {
-		return
-	}
-	restored := filepath.Join(t.TempDir(), "version.go")
-	text = archived.ReplaceAll(text, []byte(`$1"$$Format:%H %ct %(describe:tags,match=v*)$$"`))
-	if err := os.WriteFile(restored, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	blob := run(t, root, env, "git", "hash-object", "-w", restored)
-	run(t, root, env, "git", "update-index", "--cacheinfo", "100644,"+blob+","+path)
+	return strings.TrimSpace(string(text))
 }
 
 // TestPackages builds the packages of this machine, or all with PLACED_ALL_PACKAGES, and checks what is in them. Those that this
 // machine can run have to serve a board.
 func TestPackages(t *testing.T) {
-	repo, commit := repository(t)
+	repo, _ := repository(t)
+	number := versionNumber(t)
 	source, out := filepath.Join(t.TempDir(), "source"), t.TempDir()
 	run(t, out, nil, "git", "clone", "-q", repo, source)
 	platforms := []string{"linux/" + runtime.GOARCH}
@@ -96,7 +85,7 @@ func TestPackages(t *testing.T) {
 	var files []string
 	for _, platform := range platforms {
 		system, arch, _ := strings.Cut(platform, "/")
-		tarball := globOne(t, filepath.Join(out, "placed-v0.0.0-*-"+commit[:12]+"-"+system+"-"+arch+".tar.gz"))
+		tarball := globOne(t, filepath.Join(out, "placed-v"+number+"-"+system+"-"+arch+".tar.gz"))
 		files = append(files, filepath.Base(tarball))
 		dir := t.TempDir()
 		run(t, dir, nil, "tar", "--strip-components=1", "-xf", tarball)
@@ -107,14 +96,14 @@ func TestPackages(t *testing.T) {
 		checkProgram(t, program, system, arch)
 		globOne(t, filepath.Join(dir, "LICENSE"))
 		if platform == "linux/"+runtime.GOARCH {
-			serveBoard(t, program, commit)
+			serveBoard(t, program)
 		}
 		if system != "linux" {
 			continue
 		}
-		debian := globOne(t, filepath.Join(out, "placed_0.0.0~*~"+commit[:12]+"_"+arch+".deb"))
+		debian := globOne(t, filepath.Join(out, "placed_"+strings.ReplaceAll(number, "-", "~")+"_"+arch+".deb"))
 		files = append(files, filepath.Base(debian))
-		checkDebian(t, debian, arch, commit)
+		checkDebian(t, debian, arch)
 	}
 	sums := run(t, out, nil, "sha256sum", "--strict", "-c", "SHA256SUMS")
 	slices.Sort(files)
@@ -150,7 +139,7 @@ func checkProgram(t *testing.T, program, system, arch string) {
 }
 
 // checkDebian installs a Debian package below a folder, checks it, and removes it. If this machine can run the program, it serves a board.
-func checkDebian(t *testing.T, debian, arch, commit string) {
+func checkDebian(t *testing.T, debian, arch string) {
 	t.Helper()
 	root := t.TempDir()
 	dpkg := func(action, what string) {
@@ -160,6 +149,7 @@ func checkDebian(t *testing.T, debian, arch, commit string) {
 	if got := run(t, root, nil, "dpkg-deb", "-f", debian, "Architecture"); got != arch {
 		t.Errorf("%s is for %s", debian, got)
 	}
+	checkDebianOrder(t, run(t, root, nil, "dpkg-deb", "-f", debian, "Version"))
 	program := filepath.Join(root, "usr/bin/placed")
 	checkProgram(t, program, "linux", arch)
 	for _, completion := range []string{"bash-completion/completions/placed", "zsh/vendor-completions/_placed", "fish/vendor_completions.d/placed.fish"} {
@@ -185,11 +175,21 @@ func checkDebian(t *testing.T, debian, arch, commit string) {
 		}
 	}
 	if arch == runtime.GOARCH {
-		serveBoard(t, program, commit)
+		serveBoard(t, program)
 	}
 	dpkg("--remove", "placed:"+arch)
 	if _, err := os.Stat(program); err == nil {
 		t.Error("the program is still there after its package was removed")
+	}
+}
+
+// checkDebianOrder checks that apt upgrades to a package of this version, and from a build between releases to the release.
+func checkDebianOrder(t *testing.T, version string) {
+	t.Helper()
+	const unnumbered = "0.0.0~20261227000000~0123456789ab" // the form of the versions of packages up to 0.3.0
+	run(t, ".", nil, "dpkg", "--compare-versions", version, "gt", unnumbered)
+	if release, between := strings.CutSuffix(versionNumber(t), "-dev"); between {
+		run(t, ".", nil, "dpkg", "--compare-versions", version, "lt", release)
 	}
 }
 
@@ -204,15 +204,15 @@ func TestGoInstall(t *testing.T) {
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + repo + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module,
 	}
 	run(t, dir, env, "go", "install", module+"/cmd/placed@"+commit)
-	serveBoard(t, filepath.Join(dir, "placed"), commit)
+	serveBoard(t, filepath.Join(dir, "placed"))
 }
 
 // serveBoard starts an installed program on an empty folder. It opens the page, places a tile, and stops the program.
-func serveBoard(t *testing.T, program, commit string) {
+func serveBoard(t *testing.T, program string) {
 	t.Helper()
 	dir := t.TempDir()
-	if got := run(t, dir, nil, program, "version"); !regexp.MustCompile(`^placed v0\.0\.0-\d{14}-` + commit[:12] + `$`).MatchString(got) {
-		t.Errorf("%s is %q, want the version of commit %s", program, got, commit)
+	if got := run(t, dir, nil, program, "version"); got != "placed v"+versionNumber(t) {
+		t.Errorf("%s is %q, want the version %s", program, got, versionNumber(t))
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), readyTimeout)
 	defer cancel()
