@@ -97,6 +97,19 @@ func (g *Group) Start(w Worker) (stop func()) {
 	return r.stop
 }
 
+// StartAll is Start for several workers. stop ends the last one first.
+func (g *Group) StartAll(workers ...Worker) (stop func()) {
+	var stops []func()
+	for _, w := range workers {
+		stops = append(stops, g.Start(w))
+	}
+	return func() {
+		for _, stop := range slices.Backward(stops) {
+			stop()
+		}
+	}
+}
+
 // Stop ends all workers and waits for them. The newest stops first, because it may use older ones.
 func (g *Group) Stop() {
 	g.mu.Lock()
