@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -22,6 +23,8 @@ const (
 	writesAtOnce = 4
 	// retryAfter is how long after a failed write a user's placement queues the record again.
 	retryAfter = 10 * time.Second
+	// roundLength is how long one round writes records. Operators learn of a failure at the end of its round.
+	roundLength = 10 * time.Second
 	// signInsMax is how many sign-ins a node remembers. An evicted user is recorded with the network from which they place.
 	signInsMax = 1 << 16
 	// recordedMax is the size of a node's cache of users who have a record. The next placement of an evicted user costs a read in the background.
@@ -86,25 +89,39 @@ func (s *Service) Record(user board.UserID, network netip.Prefix, arrivedMs int6
 	case s.queue <- arrival{user, network, cmp.Or(arrivedMs, time.Now().UnixMilli())}:
 	default:
 		s.dueMs.Remove(user)
-		s.warn(recordFailed, errQueueFull)
+		s.overflowed.Store(true)
 	}
 }
 
-const recordFailed = "cannot record the networks of some players, so groups of painters lack them until they place again"
+// writeRecords writes queued records for one round. It fails if a record was lost meanwhile.
+func (s *Service) writeRecords(ctx context.Context) error {
+	round, cancel := context.WithTimeout(ctx, roundLength)
+	defer cancel()
+	var writers errgroup.Group
+	for range writesAtOnce {
+		writers.Go(func() error {
+			return worker.Catch(func() error { return s.writeUntil(ctx, round.Done()) })
+		})
+	}
+	err := writers.Wait()
+	if s.overflowed.Swap(false) {
+		return cmp.Or(err, errQueueFull)
+	}
+	return err
+}
 
-// writeRecords empties the queue until ctx ends.
-func (s *Service) writeRecords(ctx context.Context) {
+// writeUntil writes one queued record after the other until end closes. It returns the last failure.
+func (s *Service) writeUntil(ctx context.Context, end <-chan struct{}) (failure error) {
 	for {
 		select {
-		case <-ctx.Done():
-			return
+		case <-end:
+			return failure
 		case a := <-s.queue:
 			dueMs, err := s.write(ctx, a)
 			if err == nil {
 				s.signIns.Remove(a.user)
 			} else {
-				dueMs = time.Now().Add(retryAfter).UnixMilli()
-				s.warn(recordFailed, err)
+				dueMs, failure = time.Now().Add(retryAfter).UnixMilli(), err
 			}
 			s.dueMs.Add(a.user, dueMs)
 		}
@@ -150,6 +167,9 @@ func (s *Service) AddNetworks(ctx context.Context, painters []*board.Painter) er
 	readers.SetLimit(readsAtOnce)
 	for _, painter := range painters {
 		readers.Go(func() error {
+			if err := ctx.Err(); err != nil { // spare a store that has just failed
+				return err
+			}
 			r, _, err := recordRow(painter.ID).read(ctx, s.cfg.Store)
 			painter.Network, painter.ArrivedMs = r.Network, r.ArrivedMs
 			return err

@@ -1,18 +1,18 @@
 package networks
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -23,8 +23,6 @@ const (
 	trustedFor = 10 * time.Second
 	// storeTimeout limits one poll or the writing of one record. Both are tried again later.
 	storeTimeout = 5 * time.Second
-	// warnEvery is how often the log may warn of trouble.
-	warnEvery = time.Minute
 )
 
 // Config is what a Service needs.
@@ -32,20 +30,21 @@ type Config struct {
 	Store      store.Store
 	SessionKey []byte
 	Log        *slog.Logger
+	// Workers runs the background work. If it is nil, the service uses a group of its own.
+	Workers *worker.Group
 }
 
 // Service keeps the networks for one node. Its methods are safe for concurrent use.
 type Service struct {
-	cfg      Config
-	stop     context.CancelFunc
-	running  sync.WaitGroup
-	known    atomic.Pointer[knownState]
-	changing chan struct{} // capacity 1: a lock, so that a slow poll cannot replace a newer copy
-	warnedMs atomic.Int64
+	cfg         Config
+	stopWorkers func()
+	known       atomic.Pointer[knownState]
+	changing    chan struct{} // capacity 1: a lock, so that a slow poll cannot replace a newer copy
 
-	queue   chan arrival
-	signIns *lru.Cache // by user: the netip.Prefix from which they first signed in at this node
-	dueMs   *lru.Cache // by user: the Unix milliseconds until which their placements need no record
+	queue      chan arrival
+	overflowed atomic.Bool // the queue has been full in this round
+	signIns    *lru.Cache  // by user: the netip.Prefix from which they first signed in at this node
+	dueMs      *lru.Cache  // by user: the Unix milliseconds until which their placements need no record
 }
 
 // knownState is a node's copy of the state. It never changes.
@@ -58,37 +57,31 @@ type knownState struct {
 func Open(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, changing: make(chan struct{}, 1), queue: make(chan arrival, queueMax), signIns: newCache(signInsMax), dueMs: newCache(recordedMax)}
 	s.known.Store(&knownState{})
-	s.poll(ctx)
-	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
-	s.running.Go(func() {
-		for ticks := time.Tick(pollEvery); ; s.poll(ctx) {
-			select {
-			case <-ticks:
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-	for range writesAtOnce {
-		s.running.Go(func() { s.writeRecords(ctx) })
-	}
+	_ = s.poll(ctx) // if the failure lasts, the worker reports it
+	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(
+		worker.Worker{
+			Name: "closed-networks", Round: s.poll, Delay: pollEvery, Every: pollEvery,
+			Outage: "cannot read which networks are closed, so newcomers from all networks may get in",
+		},
+		worker.Worker{
+			Name: "network-records", Round: s.writeRecords,
+			Outage: "cannot record the networks of some players, so groups of painters lack them until they place again",
+		},
+	)
 	return s
 }
 
 // Close stops the service. Users whose records still wait get them at their next placement.
-func (s *Service) Close() {
-	s.stop()
-	s.running.Wait()
-}
+func (s *Service) Close() { s.stopWorkers() }
 
-func (s *Service) poll(ctx context.Context) {
+func (s *Service) poll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	_, err := s.changeState(ctx, func(st *state, nowMs int64) error {
 		st.expire(nowMs)
 		return nil
 	})
-	s.warn("cannot read which networks are closed, so newcomers from all networks may get in; retrying", err)
+	return err
 }
 
 // changeState changes the state in the store, and then the node's copy.
@@ -105,16 +98,6 @@ func (s *Service) changeState(ctx context.Context, change func(st *state, nowMs 
 	}
 	s.known.Store(&knownState{st, time.Now()})
 	return &st, nil
-}
-
-// warn logs an error, unless the node is stopping or has just logged one.
-func (s *Service) warn(message string, err error) {
-	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, store.ErrClosed) {
-		return
-	}
-	if nowMs, lastMs := time.Now().UnixMilli(), s.warnedMs.Load(); nowMs-lastMs >= warnEvery.Milliseconds() && s.warnedMs.CompareAndSwap(lastMs, nowMs) {
-		s.cfg.Log.Warn(message, "err", err)
-	}
 }
 
 // CloseNetwork refuses newcomers from a network until a time in Unix milliseconds. 0 opens it again. Other nodes follow within pollEvery.
