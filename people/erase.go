@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
@@ -19,8 +20,12 @@ import (
 // An erasure has two steps. An event hides the name on every node and ends the user's sign-ins. Then every node that has read the event
 // blanks the user's rows. Nodes read all events at startup, so they also finish after a crash, and after the restore of an older backup.
 
-// labelChars is the length of the random part in the name of an erased user.
-const labelChars = 6
+const (
+	// labelChars is the length of the random part in the name of an erased user.
+	labelChars = 6
+	// erasureRetryEvery is how often a node tries again to blank a user's rows.
+	erasureRetryEvery = time.Second
+)
 
 // Erase erases a user, and returns their entry with the name that shows from now on. Their tiles and bans stay. Erasing again changes nothing.
 func (s *Service) Erase(ctx context.Context, c board.PersonChange) (board.NameEntry, error) {
@@ -60,41 +65,22 @@ func (s *Service) wakeErasures() {
 	}
 }
 
-// finishErasures blanks the rows of all erased users, one after the other, until the service stops.
-func (s *Service) finishErasures() {
-	for done := 0; ; {
-		select {
-		case <-s.ctx.Done():
-			return
-		case <-s.erasures:
+// finishErasures blanks the rows of the users who were erased since its last round.
+func (s *Service) finishErasures(ctx context.Context) error {
+	for _, user := range s.Erased()[s.blanked:] {
+		if err := s.blank(ctx, user); err != nil {
+			return err
 		}
-		for _, user := range s.Erased()[done:] {
-			s.blankUntilDone(user)
-			done++
-		}
+		s.blanked++
 	}
-}
-
-func (s *Service) blankUntilDone(user board.UserID) {
-	for pause := journal.RetryMin; ; {
-		ctx, cancel := context.WithTimeout(s.ctx, journal.CommitTimeout)
-		err := s.blank(ctx, user)
-		cancel()
-		if err == nil || s.ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
-			return
-		}
-		if pause == journal.RetryMin {
-			s.cfg.Log.Warn("cannot remove an erased player's name from the store. It is hidden meanwhile; retrying", "err", err)
-		}
-		if journal.Sleep(s.ctx, &pause) != nil {
-			return
-		}
-	}
+	return nil
 }
 
 // blank removes a user's network, name and proofs from the rows. It changes the name's rows first, because only the user's row leads to them.
 // They stay, so that no guest takes the name, but no longer say whose it was.
 func (s *Service) blank(ctx context.Context, user board.UserID) error {
+	ctx, cancel := context.WithTimeout(ctx, journal.CommitTimeout)
+	defer cancel()
 	if err := networks.Erase(ctx, s.cfg.Store, user); err != nil {
 		return err
 	}

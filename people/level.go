@@ -33,8 +33,7 @@ func (s *Service) level() int { return read(s, func(reg *Registry) int { return 
 
 // StoredLevel returns the level of a board that no Service has opened. The error wraps store.ErrFormat if this release cannot serve the board.
 func StoredLevel(ctx context.Context, st store.Store) (int, error) {
-	s := &Service{cfg: Config{Store: st}, registry: newRegistry()}
-	err := s.catchUp(ctx)
+	s, err := load(ctx, Config{Store: st})
 	return s.level(), err
 }
 

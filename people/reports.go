@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/journal"
 )
 
 // Bounds of reports. A report that exceeds one of the first four bounds is refused.
@@ -209,7 +210,7 @@ func (s *Service) AddReport(ctx context.Context, report board.Report) error {
 	if e == nil {
 		return err // most of a flood ends here, without queuing
 	}
-	if len(s.publicQueue) >= reportsQueuedMax {
+	if s.journal.Waiting(journal.Ordinary) >= reportsQueuedMax {
 		return board.ErrRegistryBusy
 	}
 	return s.submitPublic(ctx, func(reg *Registry, nowMs int64) (*event, error) { return reg.reports.decideAdd(report, nowMs) })

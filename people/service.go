@@ -1,7 +1,6 @@
 package people
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 )
@@ -32,6 +32,8 @@ type Config struct {
 	Store store.Store
 	Owner store.Owner // of this node's commits
 	Log   *slog.Logger
+	// Workers runs the background work. If it is nil, the service uses a group of its own.
+	Workers *worker.Group
 	// SignIn is the node's sign-in mode, as in board.Settings.
 	SignIn string
 	// Epoch is the board's. Reports from other epochs are ignored.
@@ -44,111 +46,104 @@ type Config struct {
 	ExcludeSecondRelease func(context.Context) error
 }
 
-// Service keeps the registry of one node. Its methods are safe for concurrent use. A single goroutine appends all events, in order.
-// Claims run beside it, on the goroutines of their callers.
+// Service keeps the registry of one node. Its methods are safe for concurrent use.
+// The journal's goroutine makes all changes of the registry, in order. Claims run on the goroutines of their callers.
 type Service struct {
 	cfg         Config
-	queue       chan change
-	publicQueue chan change
-	ctx         context.Context
-	cancel      context.CancelFunc
-	running     sync.WaitGroup
+	journal     *journal.Journal[event]
+	stopWorkers func()
 	rows        *rows
 	claims      *gate
 	erasures    chan struct{} // capacity 1: the registry has new erasures
+	blanked     int           // how many erasures are finished. Only their worker uses it
 
-	mu        sync.RWMutex // guards the fields below. Only the service's goroutine changes registry, so it reads that without the lock
+	mu        sync.RWMutex // guards the fields below. The journal's goroutine reads registry without it
 	registry  *Registry
 	onRevoked func([]board.UserID) // may be nil
 	onChanged func([]board.UserID) // may be nil
 }
 
-// decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
+// decision is a journal.Decision about the registry.
 type decision func(reg *Registry, nowMs int64) (*event, error)
-
-// change is a decision that waits in a queue.
-type change struct {
-	decide decision
-	done   chan error
-}
 
 // Open reads the whole journal and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
-	s := &Service{
-		cfg: cfg, registry: newRegistry(), rows: newRows(cfg.Store), claims: newGate(cfg.Log), erasures: make(chan struct{}, 1),
-		queue: make(chan change, queueMax), publicQueue: make(chan change, publicQueueMax),
-	}
-	s.registry.signIn, s.registry.reports.epoch = cfg.SignIn, cfg.Epoch
-	if err := s.catchUp(ctx); err != nil {
+	s, err := load(ctx, cfg)
+	if err != nil {
 		return nil, err
 	}
-	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.running.Go(s.run)
-	s.running.Go(s.finishErasures)
+	s.journal.Start()
+	workers := []worker.Worker{{
+		Name: "erasures", Round: s.finishErasures, Wake: s.erasures, Every: erasureRetryEvery,
+		Outage: "cannot remove an erased player's name from the store, so it is only hidden",
+	}}
+	if cfg.Store.Capabilities().Shared {
+		workers = append(workers, worker.Worker{
+			Name: "people", Round: s.poll, Delay: journal.PollEvery, Every: journal.PollEvery,
+			Outage: "cannot read the names and roles that other nodes change",
+		})
+	}
+	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(workers...)
 	return s, nil
+}
+
+// load reads the journal into a service that has not started. After an error, the service has the records before it.
+func load(ctx context.Context, cfg Config) (*Service, error) {
+	s := &Service{
+		cfg: cfg, registry: newRegistry(), rows: newRows(cfg.Store), claims: newGate(cfg.Log),
+		erasures: make(chan struct{}, 1),
+	}
+	s.registry.signIn, s.registry.reports.epoch = cfg.SignIn, cfg.Epoch
+	s.journal = journal.New(journal.Config[event]{
+		Name: "people", Store: cfg.Store, Partition: store.People(), Owner: cfg.Owner,
+		UrgentMax: queueMax, OrdinaryMax: publicQueueMax, Encode: s.encode, Apply: s.apply,
+	})
+	return s, s.journal.CatchUp(ctx)
 }
 
 // Close stops the service. Pending changes end with an unknown outcome.
 func (s *Service) Close() {
-	s.cancel()
-	s.running.Wait()
+	s.stopWorkers()
+	s.journal.Close()
 }
 
-func (s *Service) run() {
-	failing := false // an outage is logged once
-	var poll <-chan time.Time
-	if s.cfg.Store.Capabilities().Shared {
-		ticker := time.NewTicker(journal.PollEvery)
-		defer ticker.Stop()
-		poll = ticker.C
+// poll reads the records of other nodes.
+func (s *Service) poll(ctx context.Context) error {
+	err := s.journal.Poll(ctx)
+	if errors.Is(err, store.ErrFormat) && s.cfg.Outdated != nil {
+		s.cfg.Outdated()
 	}
-	for {
-		select {
-		case <-s.ctx.Done():
-			return
-		case c := <-s.queue:
-			c.done <- s.execute(c)
-		case c := <-s.publicQueue:
-			c.done <- s.execute(c)
-		case <-poll:
-			err := s.catchUp(s.ctx)
-			if err != nil && !failing && s.ctx.Err() == nil && !errors.Is(err, store.ErrClosed) {
-				s.cfg.Log.Warn("cannot read the names and roles that other nodes change; retrying", "err", err)
-			}
-			if errors.Is(err, store.ErrFormat) && s.cfg.Outdated != nil {
-				s.cfg.Outdated()
-			}
-			failing = err != nil
-		}
-	}
+	return err
 }
 
 // submit queues a change by a host or an operator, and waits for its outcome.
 func (s *Service) submit(ctx context.Context, decide decision) error {
-	return s.enqueue(ctx, s.queue, decide)
+	return s.journal.Submit(ctx, journal.Urgent, func() (*event, error) {
+		return decide(s.registry, time.Now().UnixMilli())
+	})
 }
 
 // submitPublic is submit for changes that anybody may request. The change is skipped if ctx ends while it is queued.
 func (s *Service) submitPublic(ctx context.Context, decide decision) error {
-	return s.enqueue(ctx, s.publicQueue, func(reg *Registry, nowMs int64) (*event, error) {
+	return s.journal.Submit(ctx, journal.Ordinary, func() (*event, error) {
 		if ctx.Err() != nil {
 			return nil, board.ErrRegistryBusy
 		}
-		return decide(reg, nowMs)
+		return decide(s.registry, time.Now().UnixMilli())
 	})
 }
 
-// afterReading reads other nodes' events before it decides. Without that, a refusal could be based on an outdated registry.
+// afterReading reads other nodes' records before it decides. Without that, a refusal could be based on an outdated registry.
 func (s *Service) afterReading(decide decision) decision {
 	return func(reg *Registry, nowMs int64) (*event, error) {
-		if err := s.catchUp(s.ctx); err != nil {
+		if err := s.journal.CatchUp(s.journal.Context()); err != nil {
 			return nil, err
 		}
 		return decide(reg, nowMs)
 	}
 }
 
-// refresh reads the events of other nodes now. submit is Service.submit or Service.submitPublic.
+// refresh reads the records of other nodes now. submit is Service.submit or Service.submitPublic.
 func (s *Service) refresh(ctx context.Context, submit func(context.Context, decision) error) error {
 	if !s.cfg.Store.Capabilities().Shared {
 		return nil
@@ -171,87 +166,42 @@ func read[T any](s *Service, f func(*Registry) T) T {
 	return f(s.registry)
 }
 
-// enqueue queues a change and waits for its outcome. If the wait ends early, the error wraps board.ErrUnknown.
-func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decision) error {
-	c := change{decide: decide, done: make(chan error, 1)}
-	select {
-	case queue <- c:
-	default:
-		return board.ErrRegistryBusy
+// encode completes and encodes a new record.
+func (s *Service) encode(e *event) ([]byte, error) {
+	if err := s.registry.validate(e); err != nil { // no node could read past such a record
+		return nil, fmt.Errorf("people: invalid record: %w", err)
 	}
-	select {
-	case err := <-c.done:
+	e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
+	return e.encode()
+}
+
+// apply applies a stored record to the registry, and notifies the watchers.
+func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
+	e, err := decode(stored.Value)
+	if err == nil && e.Kind == kindUpgraded { // it may come from an edge, which cannot do this, or from another store
+		err = s.excludeSecondRelease(ctx)
+	}
+	if err != nil {
 		return err
-	case <-ctx.Done():
-		return fmt.Errorf("people: %w: the store did not answer in time (%w)", board.ErrUnknown, ctx.Err())
-	case <-s.ctx.Done():
-		return fmt.Errorf("people: %w: the node is stopping", board.ErrUnknown)
 	}
-}
-
-// execute decides, commits, and decides again when another node's event came first.
-func (s *Service) execute(c change) error {
-	for {
-		e, err := c.decide(s.registry, time.Now().UnixMilli())
-		if err != nil || e == nil {
-			return err
-		}
-		if err := s.registry.validate(e); err != nil { // no node could read past such an event
-			return fmt.Errorf("people: invalid event: %w", err)
-		}
-		e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
-		value, err := e.encode()
-		if err != nil {
-			return err
-		}
-		entry := journal.Entry{Partition: store.People(), Version: s.registry.version + 1, Owner: s.cfg.Owner, Value: value}
-		done, err := journal.Append(s.ctx, s.cfg.Store, entry, s.catchUpAndFind)
-		if err != nil || done {
-			return err
-		}
+	s.mu.Lock()
+	signedOut, err := s.registry.apply(stored.Version, e)
+	s.mu.Unlock()
+	if err != nil {
+		return err
 	}
-}
-
-// catchUp applies the journal's new events to the registry, and notifies the watchers.
-func (s *Service) catchUp(ctx context.Context) error {
-	_, err := s.catchUpAndFind(ctx, nil)
-	return err
-}
-
-// catchUpAndFind is catchUp that also reports whether one of the new events has the bytes of value.
-func (s *Service) catchUpAndFind(ctx context.Context, value []byte) (found bool, err error) {
-	var signedOut, changed []board.UserID
-	defer func() { s.notify(signedOut, changed) }() // also after an error: no later call returns these events again
-	for entry, err := range s.cfg.Store.Journal(ctx, store.People(), s.registry.version+1) {
-		if err != nil {
-			return found, fmt.Errorf("people: read: %w", err)
-		}
-		e, err := decode(entry.Value)
-		if err == nil && e.Kind == kindUpgraded { // it may come from an edge, which cannot do this, or from another store
-			err = s.excludeSecondRelease(ctx)
-		}
-		if err != nil {
-			return found, err
-		}
-		s.mu.Lock()
-		revoked, err := s.registry.apply(entry.Version, e)
-		s.mu.Unlock()
-		if err != nil {
-			return found, err
-		}
-		signedOut = append(signedOut, revoked...)
-		switch {
-		case e.Kind == kindRole || (e.External && e.Role != board.RoleNone):
-			changed = append(changed, s.registry.byID[e.IDs[0]].User)
-		case e.changesName():
-			changed = append(changed, e.Users[0])
-		}
-		if e.Kind == kindErased {
-			s.wakeErasures()
-		}
-		found = found || bytes.Equal(entry.Value, value)
+	var changed []board.UserID
+	switch {
+	case e.Kind == kindRole || (e.External && e.Role != board.RoleNone):
+		changed = append(changed, s.registry.byID[e.IDs[0]].User)
+	case e.changesName():
+		changed = append(changed, e.Users[0])
 	}
-	return found, nil
+	if e.Kind == kindErased {
+		s.wakeErasures()
+	}
+	s.notify(signedOut, changed)
+	return nil
 }
 
 func randomHex(n int) string {

@@ -6,13 +6,17 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"os"
+	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -124,6 +128,49 @@ func TestStoreUnavailable(t *testing.T) {
 	}
 	st.SetScript(nil)
 	eventually(t, "the retried commit succeeds", func() bool { return len(entries(t, s)) == 1 })
+}
+
+// Operators must learn that a node misses revocations. After Close, the store may close too.
+func TestOutagesShowInTheStatusUntilClose(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // it fails if a goroutine is left
+		st, workers := mem.NewShared(mem.NewData()), worker.NewGroup(slog.New(slog.DiscardHandler), nil)
+		s := openWith(t, Config{Store: st, Workers: workers})
+		wantWarnings := func(when string, want int) {
+			time.Sleep(time.Minute)
+			if got := workers.Warnings(); len(got) != want {
+				t.Errorf("%s: got the warnings %q, want %d", when, got, want)
+			}
+		}
+		st.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(store.ErrBusy) })
+		wantWarnings("while reads fail", 1)
+		st.SetScript(nil)
+		wantWarnings("after the outage", 0)
+		scriptCommits(st, math.MaxInt64, mem.UnknownDropped())
+		go s.SetRoom(t.Context(), true, "zoe", "")
+		wantWarnings("while a commit is stuck", 1)
+
+		s.Close()
+		st.SetScript(func(c mem.Call) mem.Outcome {
+			t.Errorf("a call after Close: %+v", c)
+			return mem.Normal()
+		})
+		time.Sleep(time.Minute)
+	})
+}
+
+// A node that went on would serve a registry that is half changed.
+func TestPanicInApplyEndsTheProcess(t *testing.T) {
+	if os.Getenv("PLACED_TEST_PANIC") != "" {
+		data := mem.NewData()
+		openWith(t, Config{Store: mem.NewShared(data), ExcludeSecondRelease: func(context.Context) error { panic("in apply") }})
+		claim(t, openInMode(t, data, "open"), visitor(1, "ann"), nil)
+		eventually(t, "a poll to end the process", func() bool { return false })
+	}
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), "PLACED_TEST_PANIC=1")
+	if out, err := child.CombinedOutput(); err == nil || !strings.Contains(string(out), "panic: in apply") {
+		t.Errorf("got %v, want a panic: %s", err, out)
+	}
 }
 
 // TestQueueIsBounded overfills the queue while the store hangs.

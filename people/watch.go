@@ -3,7 +3,7 @@ package people
 import "github.com/placed-board/placed/board"
 
 // WatchRevoked sets the function to call with the users whose sign-ins end from now on, by a change on any node.
-// f runs on the service's goroutine, so it must not call a method that waits for that goroutine.
+// f runs on the journal's goroutine, so it must not call a method that waits for that goroutine.
 func (s *Service) WatchRevoked(f func([]board.UserID)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

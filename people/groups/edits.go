@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -18,7 +19,7 @@ func (s *Service) Found(ctx context.Context, user board.UserID, name board.Name)
 	}
 	random := board.GroupID(strings.ToLower(rand.Text()[:board.GroupIDChars]))
 	var id board.GroupID
-	err := s.submit(ctx, s.edits, func(st *state) (e *event, err error) {
+	err := s.submit(ctx, journal.Ordinary, func(st *state) (e *event, err error) {
 		e, id, err = st.decideFound(random, user, name)
 		return e, err
 	})
@@ -30,27 +31,27 @@ func (s *Service) Found(ctx context.Context, user board.UserID, name board.Name)
 
 // Rename lets the founder rename a group. The error wraps board.ErrNameTaken as in Found.
 func (s *Service) Rename(ctx context.Context, id board.GroupID, user board.UserID, name board.Name) error {
-	return s.submit(ctx, s.edits, func(st *state) (*event, error) { return st.decideRename(id, user, name) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideRename(id, user, name) })
 }
 
 // AddEditor lets the founder make a follower an editor.
 func (s *Service) AddEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error {
-	return s.submit(ctx, s.edits, func(st *state) (*event, error) { return st.decideAddEditor(id, user, editor) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideAddEditor(id, user, editor) })
 }
 
 // RemoveEditor lets the founder remove an editor, or an editor resign. If the founder resigns, the next editor takes over.
 func (s *Service) RemoveEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error {
-	return s.submit(ctx, s.edits, func(st *state) (*event, error) { return st.decideRemoveEditor(id, user, editor) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideRemoveEditor(id, user, editor) })
 }
 
 // Dissolve lets the founder remove a group for good.
 func (s *Service) Dissolve(ctx context.Context, id board.GroupID, user board.UserID) error {
-	return s.submit(ctx, s.edits, func(st *state) (*event, error) { return st.decideDissolve(id, user) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideDissolve(id, user) })
 }
 
 // Remove is Dissolve for the staff.
 func (s *Service) Remove(ctx context.Context, id board.GroupID, by, why string) error {
-	return s.submit(ctx, s.urgent, func(st *state) (*event, error) { return st.decideRemove(id, by, why) })
+	return s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return st.decideRemove(id, by, why) })
 }
 
 // PutTemplate lets an editor add or change a template. The error may be board.ErrEditConflict, or wrap board.ErrTemplate.
@@ -62,7 +63,7 @@ func (s *Service) PutTemplate(ctx context.Context, id board.GroupID, user board.
 	if edit.Picture != nil {
 		blob := compress(edit.Picture.Encode())
 		t.Picture, t.Width, t.Height = store.BlobID(blob), edit.Picture.Width, edit.Picture.Height
-		err := s.submit(ctx, s.edits, func(st *state) (*event, error) { return st.decideUpload(id, user, t, bounds, len(blob)) })
+		err := s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideUpload(id, user, t, bounds, len(blob)) })
 		if err == nil {
 			_, err = store.PutBlob(ctx, s.cfg.Store, blob)
 		}
@@ -70,12 +71,12 @@ func (s *Service) PutTemplate(ctx context.Context, id board.GroupID, user board.
 			return err
 		}
 	}
-	return s.submit(ctx, s.edits, func(st *state) (*event, error) { return st.decideTemplate(id, user, t, bounds) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideTemplate(id, user, t, bounds) })
 }
 
 // DeleteTemplate lets an editor delete a template. The error is board.ErrEditConflict if the template has another version.
 func (s *Service) DeleteTemplate(ctx context.Context, id board.GroupID, user board.UserID, template string, version uint64) error {
-	return s.submit(ctx, s.edits, func(st *state) (*event, error) {
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) {
 		return st.decideDeleteTemplate(id, user, board.Template{ID: template, Version: version})
 	})
 }

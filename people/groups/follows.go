@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/journal"
 )
 
 const (
@@ -26,39 +27,33 @@ func (s *Service) Follow(ctx context.Context, user board.UserID, id board.GroupI
 	f := waitingFollow{follow{user, id}, make(chan error, 1)}
 	select {
 	case s.follows <- f:
-		return s.outcome(ctx, f.done)
+		return s.journal.Await(ctx, f.done)
 	default:
 		return board.ErrRegistryBusy
 	}
 }
 
-// batchFollows commits the waiting follows until the service stops.
-func (s *Service) batchFollows() {
-	for {
-		select {
-		case <-s.ctx.Done():
-			return
-		case first := <-s.follows:
-			batch := []waitingFollow{first}
-			for range min(len(s.follows), followsPerCommit-1) {
-				batch = append(batch, <-s.follows)
-			}
-			s.commitFollows(batch)
+// batchFollows waits for a follow, commits it with the others that wait, and pauses. Errors go to the callers of Follow.
+func (s *Service) batchFollows(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+	case first := <-s.follows:
+		batch := []waitingFollow{first}
+		for range min(len(s.follows), followsPerCommit-1) {
+			batch = append(batch, <-s.follows)
 		}
-		select {
-		case <-s.ctx.Done():
-		case <-time.After(followPause):
-		}
+		s.commitFollows(ctx, batch)
 	}
+	return journal.Sleep(ctx, new(followPause))
 }
 
-func (s *Service) commitFollows(batch []waitingFollow) {
+func (s *Service) commitFollows(ctx context.Context, batch []waitingFollow) {
 	follows := make([]follow, len(batch))
 	for i, f := range batch {
 		follows[i] = f.follow
 	}
 	var refusals []error
-	err := s.submit(s.ctx, s.urgent, func(st *state) (e *event, _ error) {
+	err := s.submit(ctx, journal.Urgent, func(st *state) (e *event, _ error) {
 		e, refusals = st.decideFollows(follows)
 		return e, nil
 	})

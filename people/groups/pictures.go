@@ -52,7 +52,7 @@ func (s *Service) Picture(ctx context.Context, id board.GroupID, picture string)
 
 // readPicture reads a blob. It does not use a request's context, because other requests wait for the result.
 func (s *Service) readPicture(id string) (plain, gzipped []byte, _ error) {
-	ctx, cancel := context.WithTimeout(s.ctx, journal.CommitTimeout)
+	ctx, cancel := context.WithTimeout(s.journal.Context(), journal.CommitTimeout)
 	defer cancel()
 	gzipped, err := store.ReadBlob(ctx, s.cfg.Store, id)
 	if err != nil {

@@ -28,7 +28,7 @@ func read[T any](s *Service, f func(*state) T) T {
 // awaitLoaded returns board.ErrRegistryBusy if ctx ends before the journal has been read.
 func (s *Service) awaitLoaded(ctx context.Context) error {
 	select {
-	case <-s.loaded:
+	case <-s.journal.Loaded():
 		return nil
 	case <-ctx.Done():
 		return board.ErrRegistryBusy
@@ -119,7 +119,7 @@ func versionOf(g *group) board.GroupVersion {
 
 // Progress returns a number that grows with every change. It is 0 until the journal has been read.
 func (s *Service) Progress() uint64 {
-	if !s.isLoaded() {
+	if !s.journal.IsLoaded() {
 		return 0
 	}
 	return read(s, func(st *state) uint64 { return st.version + 1 })
@@ -127,7 +127,7 @@ func (s *Service) Progress() uint64 {
 
 // EachGroup calls f with every group and its followers. It takes the lock for one group at a time, so that changes need not wait long.
 func (s *Service) EachGroup(f func(id board.GroupID, name board.Name, followers []board.UserID)) {
-	if !s.isLoaded() {
+	if !s.journal.IsLoaded() {
 		return // the state may still have a group that was removed
 	}
 	for _, g := range read(s, func(st *state) []*group { return slices.Collect(maps.Values(st.groups)) }) {

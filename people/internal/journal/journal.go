@@ -1,79 +1,143 @@
-// Package journal appends to a journal that every node keeps in memory, and that any node may write. Begin with Append.
+// Package journal runs a journal that every node keeps in memory, and that any node may append to.
+//
+// A service owns the state, the encoding of the records, and the decisions. A Journal runs those decisions one at a time,
+// commits their records, and applies the records of all nodes in one order. Begin with Journal.Submit.
 package journal
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"math/rand/v2"
+	"sync"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
+// PollEvery is how often a service calls Poll.
+const PollEvery = 400 * time.Millisecond
+
+// Queue is where a decision waits. The two queues take turns, so a flood in one cannot keep decisions out of the other.
+type Queue int
+
+// The queues of a Journal.
 const (
-	// PollEvery is how often a node reads the events of other nodes, if the store is shared.
-	PollEvery = 400 * time.Millisecond
-	// CommitTimeout limits one attempt to commit. After a timeout, the outcome is unknown and the commit is retried.
-	CommitTimeout = 5 * time.Second
-	// RetryMin and retryMax bound the exponential backoff between attempts.
-	RetryMin = 20 * time.Millisecond
-	retryMax = time.Second
+	Ordinary Queue = iota
+	Urgent
 )
 
-// Entry is an event that is to become one version of a journal.
-type Entry struct {
+// Decision returns the record to commit, or nil for none. It is called again if a record of another node came first.
+type Decision[R any] func() (*R, error)
+
+// Config describes a journal whose records have the type R.
+type Config[R any] struct {
+	Name      string // begins the errors
+	Store     store.Store
 	Partition store.Partition
-	Version   uint64
-	Owner     store.Owner
-	Value     []byte // no other event may have the same bytes
+	Owner     store.Owner // of this node's commits
+	// MayBeMissing makes the journal count as empty in the store of an older release, which an edge may use.
+	MayBeMissing bool
+	// OrdinaryMax and UrgentMax are how many decisions may wait. More are refused with board.ErrRegistryBusy.
+	OrdinaryMax, UrgentMax int
+
+	// Encode returns the bytes of a new record. They must be unique, because a node recognises its record by them.
+	Encode func(*R) ([]byte, error)
+	// Apply applies the next stored record to the service's state. After an error, the state must be unchanged.
+	Apply func(context.Context, store.JournalEntry) error
 }
 
-// CatchUp applies a journal's new events to the node's memory. It reports whether one of them has the bytes of value.
-type CatchUp func(ctx context.Context, value []byte) (found bool, err error)
+// Journal runs decisions, Encode and Apply on a single goroutine, so they can read the service's state without a lock.
+// That goroutine is no worker: a panic in it ends the process, because the state may be half changed.
+type Journal[R any] struct {
+	cfg     Config[R]
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+	queues  map[Queue]chan request[R]
+	polls   chan chan<- error
+	loaded  chan struct{}
+	version uint64 // of the last record that was applied
+}
 
-// Append writes an entry and catches up. It returns false if another node's event took that version. It retries until the outcome
-// is known or ctx ends. Otherwise, an event that seemed lost could take effect later on every node except this one.
-func Append(ctx context.Context, st store.CommitWriter, e Entry, catchUp CatchUp) (bool, error) {
-	commit := &store.Commit{
-		Partition: e.Partition, Rows: []store.Row{{Value: e.Value}},
-		Head: store.Head{Version: e.Version, Attempt: rand.Uint64() | 1, Owner: e.Owner}, // 0 means no attempt
+// request is a decision that waits in a queue.
+type request[R any] struct {
+	decide Decision[R]
+	done   chan<- error
+}
+
+// New returns a journal that has read nothing. It takes decisions after Start.
+func New[R any](cfg Config[R]) *Journal[R] {
+	j := &Journal[R]{cfg: cfg, polls: make(chan chan<- error), loaded: make(chan struct{})}
+	j.queues = map[Queue]chan request[R]{
+		Ordinary: make(chan request[R], cfg.OrdinaryMax),
+		Urgent:   make(chan request[R], cfg.UrgentMax),
 	}
-	pause := RetryMin
-	maybeApplied := false // the commit may have been applied, or may yet be
-	committed := false    // the event is in the journal, even if the read that found it failed later
+	j.ctx, j.cancel = context.WithCancel(context.Background())
+	return j
+}
+
+// Start starts the journal's goroutine.
+func (j *Journal[R]) Start() { j.running.Go(j.run) }
+
+// Close stops the goroutine and waits for it. Pending decisions end with an unknown outcome.
+func (j *Journal[R]) Close() {
+	j.cancel()
+	j.running.Wait()
+}
+
+// Context returns a context that ends at Close.
+func (j *Journal[R]) Context() context.Context { return j.ctx }
+
+func (j *Journal[R]) run() {
 	for {
-		attemptCtx, cancel := context.WithTimeout(ctx, CommitTimeout)
-		result, err := st.Commit(attemptCtx, commit)
-		answered := err == nil
-		if answered {
-			var found bool
-			found, err = catchUp(attemptCtx, e.Value)
-			committed = committed || found || result.Applied
-		}
-		cancel()
-		maybeApplied = maybeApplied || answered || errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
-		switch {
-		case err == nil:
-			return committed, nil
-		case answered && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)):
-			return false, err
-		case !maybeApplied:
-			return false, fmt.Errorf("journal: %w", err)
-		}
-		if err := Sleep(ctx, &pause); err != nil {
-			return false, fmt.Errorf("journal: %w: %w", board.ErrUnknown, err)
+		select {
+		case <-j.ctx.Done():
+			return
+		case r := <-j.queues[Urgent]:
+			r.done <- j.execute(r.decide)
+		case r := <-j.queues[Ordinary]:
+			r.done <- j.execute(r.decide)
+		case done := <-j.polls:
+			done <- j.Refresh()
 		}
 	}
 }
 
-// Sleep waits for a pause, and doubles it up to retryMax.
-func Sleep(ctx context.Context, pause *time.Duration) error {
+// Submit queues a decision, and waits until its record is committed and applied. It returns what Await returns.
+func (j *Journal[R]) Submit(ctx context.Context, queue Queue, decide Decision[R]) error {
+	done := make(chan error, 1)
 	select {
-	case <-time.After(*pause):
-		*pause = min(2*(*pause), retryMax)
-		return nil
+	case j.queues[queue] <- request[R]{decide, done}:
+		return j.Await(ctx, done)
+	default:
+		return board.ErrRegistryBusy
+	}
+}
+
+// Waiting returns how many decisions wait in a queue.
+func (j *Journal[R]) Waiting(queue Queue) int { return len(j.queues[queue]) }
+
+// Await waits for an outcome. If ctx ends or the journal closes first, the error wraps board.ErrUnknown.
+func (j *Journal[R]) Await(ctx context.Context, done <-chan error) error {
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("%s: %w: the store did not answer in time (%w)", j.cfg.Name, board.ErrUnknown, ctx.Err())
+	case <-j.ctx.Done():
+		return fmt.Errorf("%s: %w: the node is stopping", j.cfg.Name, board.ErrUnknown)
+	}
+}
+
+// Poll runs Refresh on the journal's goroutine. It is a round for a worker.
+// It also fails while that goroutine is stuck, because the node then misses the records of other nodes.
+func (j *Journal[R]) Poll(ctx context.Context) error {
+	done := make(chan error, 1)
+	select {
+	case j.polls <- done:
+		return j.Await(ctx, done)
+	case <-time.After(CommitTimeout):
+		return fmt.Errorf("%s: a change is still waiting for the store", j.cfg.Name)
 	case <-ctx.Done():
 		return ctx.Err()
 	}

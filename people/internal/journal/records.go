@@ -1,0 +1,133 @@
+package journal
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	// CommitTimeout limits one attempt to commit. After a timeout, the outcome is unknown and the commit is retried.
+	CommitTimeout = 5 * time.Second
+	// RetryMin and retryMax bound the exponential backoff between attempts.
+	RetryMin = 20 * time.Millisecond
+	retryMax = time.Second
+)
+
+// execute decides, commits, and decides again when another node's record came first.
+func (j *Journal[R]) execute(decide Decision[R]) error {
+	for {
+		record, err := decide()
+		if err != nil || record == nil {
+			return err
+		}
+		value, err := j.cfg.Encode(record)
+		if err != nil {
+			return err
+		}
+		if committed, err := j.commit(value); err != nil || committed {
+			return err
+		}
+	}
+}
+
+// commit writes the next record and catches up. It returns false if another node's record took that version.
+// It retries until the outcome is known or the journal closes. Otherwise, a record that seemed lost could take effect
+// later on every node except this one.
+func (j *Journal[R]) commit(value []byte) (bool, error) {
+	commit := &store.Commit{
+		Partition: j.cfg.Partition, Rows: []store.Row{{Value: value}},
+		Head: store.Head{Version: j.version + 1, Attempt: rand.Uint64() | 1, Owner: j.cfg.Owner}, // 0 means no attempt
+	}
+	pause := RetryMin
+	maybeApplied := false // the commit may have been applied, or may yet be
+	committed := false    // the record is in the journal, even if the read that found it failed later
+	for {
+		attemptCtx, cancel := context.WithTimeout(j.ctx, CommitTimeout)
+		result, err := j.cfg.Store.Commit(attemptCtx, commit)
+		answered := err == nil
+		if answered {
+			var found bool
+			found, err = j.catchUpAndFind(attemptCtx, value)
+			committed = committed || found || result.Applied
+		}
+		cancel()
+		maybeApplied = maybeApplied || answered || errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
+		switch {
+		case err == nil:
+			return committed, nil
+		case answered && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)):
+			return false, err
+		case !maybeApplied:
+			return false, fmt.Errorf("journal: %w", err)
+		}
+		if err := Sleep(j.ctx, &pause); err != nil {
+			return false, fmt.Errorf("journal: %w: %w", board.ErrUnknown, err)
+		}
+	}
+}
+
+// CatchUp applies the records that this node lacks. After Start, only decisions may call it.
+func (j *Journal[R]) CatchUp(ctx context.Context) error {
+	_, err := j.catchUpAndFind(ctx, nil)
+	if j.cfg.MayBeMissing && errors.Is(err, store.ErrInvalid) {
+		err = nil
+	}
+	if err == nil && !j.IsLoaded() {
+		close(j.loaded)
+	}
+	return err
+}
+
+// Refresh is CatchUp, but reads nothing if the journal is loaded and no other node can write it.
+func (j *Journal[R]) Refresh() error {
+	if j.IsLoaded() && !j.cfg.Store.Capabilities().Shared {
+		return nil
+	}
+	return j.CatchUp(j.ctx)
+}
+
+// catchUpAndFind applies the new records, and reports whether one of them has the bytes of value.
+func (j *Journal[R]) catchUpAndFind(ctx context.Context, value []byte) (found bool, _ error) {
+	for stored, err := range j.cfg.Store.Journal(ctx, j.cfg.Partition, j.version+1) {
+		if err != nil {
+			return found, fmt.Errorf("%s: read: %w", j.cfg.Name, err)
+		}
+		if err := j.cfg.Apply(ctx, stored); err != nil {
+			return found, err
+		}
+		j.version++
+		found = found || bytes.Equal(stored.Value, value)
+	}
+	return found, nil
+}
+
+// Loaded returns a channel that closes once the journal has been read to its end.
+func (j *Journal[R]) Loaded() <-chan struct{} { return j.loaded }
+
+// IsLoaded reports whether that has happened.
+func (j *Journal[R]) IsLoaded() bool {
+	select {
+	case <-j.loaded:
+		return true
+	default:
+		return false
+	}
+}
+
+// Sleep waits for a pause, and doubles it up to retryMax.
+func Sleep(ctx context.Context, pause *time.Duration) error {
+	select {
+	case <-time.After(*pause):
+		*pause = min(2*(*pause), retryMax)
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
