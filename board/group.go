@@ -19,7 +19,7 @@ const (
 var (
 	// ErrNoGroup means that a group does not exist, or was removed.
 	ErrNoGroup = errors.New("there is no such group")
-	// ErrNotAllowed means that only the group's editors, or only its founder, may make a change.
+	// ErrNotAllowed means that only somebody else may make a change, such as a group's editors or a host.
 	ErrNotAllowed = errors.New("not allowed")
 	// ErrEditConflict means that somebody else has changed a template since the editor read it.
 	ErrEditConflict = errors.New("the template has changed")

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// This file keeps the bulk actions (board.BulkAction). removals.go and undos.go decide on new ones. Package admin carries them out.
+// This file keeps the bulk actions (board.BulkAction). removals.go and undos.go decide on new ones. Package moderation carries them out.
 
 // bulkActions is the part of the registry that holds them.
 type bulkActions struct {

@@ -8,18 +8,17 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 // slowJobs reports every job as unfinished until done is set.
 type slowJobs struct {
-	admin.Operations
+	operations
 	done *atomic.Bool
 }
 
 func (s slowJobs) Jobs(ctx context.Context) ([]board.Job, error) {
-	jobs, err := s.Operations.Jobs(ctx)
+	jobs, err := s.operations.Jobs(ctx)
 	for i := range jobs {
 		jobs[i].Done = s.done.Load()
 	}
@@ -29,7 +28,7 @@ func (s slowJobs) Jobs(ctx context.Context) ([]board.Job, error) {
 // Guests would lose their first tiles if the board opened before the clear has passed.
 func TestNextEventOpensAfterItsClear(t *testing.T) {
 	var done atomic.Bool
-	h := startReal(t, nil, func(d *Deps) { d.Admin = slowJobs{d.Admin, &done} })
+	h := startReal(t, nil, func(d *Deps) { d.Admin = slowJobs{d.Admin.(operations), &done} })
 	wantStatus(t, "the next event", h.admin("POST", "/admin/v1/next-event", `{"ends":1}`), 202)
 	open := fmt.Sprintf(`{"base":%d,"patch":{"frozen":false}}`, h.settings().Version)
 	wantProblem(t, "opening early", h.admin("PUT", "/admin/v1/settings", open), 409, problem.Refused)

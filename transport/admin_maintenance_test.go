@@ -47,7 +47,7 @@ func startMaintaining(t *testing.T, m *fakeMaintenance) *harness {
 
 // verifyFunc replaces the method Verify.
 type verifyFunc struct {
-	admin.Operations
+	operations
 	verify func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error)
 }
 
@@ -103,7 +103,7 @@ func TestReset(t *testing.T) {
 func TestVerify(t *testing.T) {
 	bubbleHTTP(t, func(cfg *Config) { cfg.RequestTimeout = 20 * time.Millisecond }, func(t *testing.T, h *harness) {
 		begun, proceed := make(chan struct{}), make(chan struct{})
-		h.fake.Operations = verifyFunc{verify: func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
+		h.fake.operations = verifyFunc{verify: func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
 			progress(1, 3)
 			progress(2, 3) // dropped by the progress rate limit
 			close(begun)
@@ -130,7 +130,7 @@ func TestVerify(t *testing.T) {
 			t.Errorf("unexpected response: %d %q", res.StatusCode, lines)
 		}
 
-		h.fake.Operations = verifyFunc{verify: func(context.Context, func(done, total int)) (board.VerifyReport, error) {
+		h.fake.operations = verifyFunc{verify: func(context.Context, func(done, total int)) (board.VerifyReport, error) {
 			return board.VerifyReport{}, errors.New("block 7 cannot be read")
 		}}
 		res = h.admin("POST", "/admin/v1/verify", "")
@@ -150,7 +150,7 @@ func TestVerifyEndsWithItsClient(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := start(t, nil)
 			ended := make(chan struct{})
-			h.fake.Operations = verifyFunc{verify: func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
+			h.fake.operations = verifyFunc{verify: func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
 				progress(1, 2)
 				<-ctx.Done()
 				close(ended)

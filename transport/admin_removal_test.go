@@ -9,29 +9,28 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
 )
 
 // interruptedOperations starts only the first job of a bulk action, and then fails until it is repaired.
 type interruptedOperations struct {
-	admin.Operations
+	operations
 	failed, repaired atomic.Bool
 }
 
 func (o *interruptedOperations) StartJobs(ctx context.Context, jobs []board.Job) error {
 	if o.repaired.Load() {
-		return o.Operations.StartJobs(ctx, jobs)
+		return o.operations.StartJobs(ctx, jobs)
 	}
 	if !o.failed.Load() {
-		o.failed.Store(o.Operations.StartJobs(ctx, jobs[:1]) == nil)
+		o.failed.Store(o.operations.StartJobs(ctx, jobs[:1]) == nil)
 	}
 	return errors.New("interrupted")
 }
 
 // One undo reverses a removal that is half done.
 func TestUndoOfAnInterruptedRemoval(t *testing.T) {
-	operations := &interruptedOperations{}
-	h := startReal(t, nil, func(d *Deps) { operations.Operations, d.Admin = d.Admin, operations })
+	interrupted := &interruptedOperations{}
+	h := startReal(t, nil, func(d *Deps) { interrupted.operations, d.Admin = d.Admin.(operations), interrupted })
 	var users []string
 	for x := range board.JobUsersMax + 1 {
 		h.paint(board.UserID(fmt.Sprint("troll", x)), x, 0)
@@ -40,7 +39,7 @@ func TestUndoOfAnInterruptedRemoval(t *testing.T) {
 	var removal board.Removal
 	body := fmt.Sprintf(`{"users":[%s],"since_ms":1,"ban_until_ms":%d,"dry_run":false}`, strings.Join(users, ","), board.BannedForever)
 	wantStatus(t, "the removal", h.admin("POST", "/admin/v1/removals", body), 202)
-	path := "/admin/v1/removals/" + h.deps.Names.BulkActions()[0].ID
+	path := "/admin/v1/removals/" + h.people.BulkActions()[0].ID
 	eventually(t, "the first job to finish", func() bool {
 		removal = adminGet[board.Removal](h, path)
 		return removal.Placed == board.JobUsersMax
@@ -49,7 +48,7 @@ func TestUndoOfAnInterruptedRemoval(t *testing.T) {
 		t.Errorf("got %+v and %d bans, want a running removal with all bans", removal, len(bans))
 	}
 	wantStatus(t, "the undo", h.admin("POST", path+"/undo", `{"dry_run":false}`), 202)
-	operations.repaired.Store(true)
+	interrupted.repaired.Store(true)
 	eventually(t, "the undo to finish", func() bool { return adminGet[board.Removal](h, path).State == board.RemovalUndone })
 	if bans := adminGet[[]board.Ban](h, "/admin/v1/bans?active=1"); len(bans) != 0 {
 		t.Errorf("%d bans are left", len(bans))

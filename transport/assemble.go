@@ -43,7 +43,7 @@ func (s *Server) assemble() error {
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
 		Registry: deps.Names, Players: deps.Placer, Auth: s.auth, Clients: s.clients, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, GuestURL: s.guestURL, DeskTimeout: cfg.QueryTimeout, WriteTimeout: responseTimeout,
-		GuestAddresses: s.guestAddresses, Networks: deps.Networks, Groups: deps.Groups, Events: deps.Archive,
+		GuestAddresses: s.guestAddresses, Moderation: deps.Moderation, Groups: deps.Groups, Events: deps.Archive,
 		Attachments: s.attachments, ParsePalette: deps.ParsePalette,
 	})
 	s.groupsAPI = groups.New(groups.Deps{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/live"
@@ -63,12 +64,6 @@ type NameRegistry interface {
 	WatchChanged(f func([]board.UserID))
 }
 
-// Networks knows where players come from, and which networks are closed to newcomers (package people/networks).
-type Networks interface {
-	auth.Networks
-	admin.Networks
-}
-
 // Deps are the dependencies of a Server. Drain, Exporter, Rankings, Certificates and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
@@ -83,8 +78,9 @@ type Deps struct {
 	Rankings    Rankings
 	Archive     Archive
 	Names       NameRegistry
-	Networks    Networks
+	Networks    auth.Networks
 	Groups      Groups
+	Moderation  *moderation.Service
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter
 	Workers     *worker.Group // runs the background work of the node, and knows its warnings

@@ -10,13 +10,20 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/wire"
 )
 
+// operations is what the server and moderation need of actors.Operator. Tests embed it to replace single methods.
+type operations interface {
+	admin.Operations
+	moderation.Operator
+}
+
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
-	admin.Operations
+	operations
 	admin.ClusterInfo
 
 	mu           sync.Mutex

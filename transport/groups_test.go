@@ -9,7 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -176,7 +176,7 @@ func TestModeratorsRemoveAReportedGroup(t *testing.T) {
 	wantStatus(t, "the removal", h.do("DELETE", "/api/v1/desk/groups/"+string(g.ID)+"?why=spam", "", mo), 204)
 	wantStatus(t, "the group", h.do("GET", path, ""), 404)
 	wantStatus(t, "its picture", h.do("GET", path+"/pictures/"+g.Templates[0].Picture, ""), 404)
-	var log []admin.LogEntry
+	var log []moderation.LogEntry
 	decodeOK(t, h.do("GET", "/api/v1/desk/log?by=Mo", "", mo), &log)
 	if len(log) != 2 || log[0].What != "settled" || log[1].What != "remove_group" || log[1].Target != "Rude" || log[1].Why != "spam" {
 		t.Errorf("the log has %+v", log)

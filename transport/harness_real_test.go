@@ -13,7 +13,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/place2017"
 )
 
@@ -86,7 +85,7 @@ func adminGet[T any](h *harness, path string) (v T) {
 
 // failingOperations makes changes of settings and bans fail.
 type failingOperations struct {
-	admin.Operations
+	operations
 	err error
 }
 
@@ -97,5 +96,5 @@ func (f failingOperations) ChangeSettings(context.Context, uint64, board.Setting
 }
 
 func failWith(err error) func(*Deps) {
-	return func(d *Deps) { d.Admin = failingOperations{d.Admin, err} }
+	return func(d *Deps) { d.Admin = failingOperations{d.Admin.(operations), err} }
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
@@ -46,6 +47,7 @@ type harness struct {
 	t        testing.TB
 	fake     *fakeSystem
 	system   *actors.System // set instead of fake by startReal
+	people   *people.Service
 	reg      *prometheus.Registry
 	logs     *testlog.Buffer
 	url      string // of the public listener, without a slash at the end
@@ -89,11 +91,19 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	if with != nil {
 		with(&deps)
 	}
+	if replaced, ok := deps.Names.(*people.Service); ok {
+		registry = replaced
+	}
+	deps.Moderation = moderation.New(moderation.Config{
+		People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks.(moderation.Networks),
+		Groups: deps.Groups.(moderation.Groups), Settings: deps.Board.Settings, Log: deps.Log,
+	})
+	t.Cleanup(deps.Workers.Start(deps.Moderation.Worker()))
 	s, err := New(cfg, deps)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs, client: testClient}
+	return &harness{Server: s, t: t, fake: fake, people: registry, reg: reg, logs: logs, client: testClient}
 }
 
 // start runs a server on loopback until the test ends.
@@ -232,7 +242,7 @@ func tryNew(cfg Config) error {
 	_, err := New(cfg, Deps{
 		Names:    new(people.Service),
 		Networks: new(networks.Service),
-		Groups:   testGroups{},
+		Groups:   testGroups{}, Moderation: new(moderation.Service),
 		Archive:  new(site.Library),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
 		History: fake, Events: &fakeJournal{}, Past: fake, Maintenance: &fakeMaintenance{}, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -74,8 +74,9 @@ func (h *harness) closeNetworkOf(who string, header ...string) int64 {
 	id, _ := h.auth.Identify(h.do("GET", "/api/v1/me", "", who).Request)
 	troll, untilMs := []*board.Painter{{ID: id.User}}, time.Now().Add(time.Hour).UnixMilli()
 	h.placeAt(99, append(header, who)...)
-	eventually(h.t, "the troll's record", func() bool { return h.deps.Networks.AddNetworks(h.t.Context(), troll) == nil && troll[0].Network != "" })
-	if err := h.deps.Networks.CloseNetwork(h.t.Context(), troll[0].Network, untilMs); err != nil {
+	recorder := h.deps.Networks.(*networks.Service)
+	eventually(h.t, "the troll's record", func() bool { return recorder.AddNetworks(h.t.Context(), troll) == nil && troll[0].Network != "" })
+	if err := recorder.CloseNetwork(h.t.Context(), troll[0].Network, untilMs); err != nil {
 		h.t.Fatal(err)
 	}
 	return untilMs
@@ -242,8 +243,8 @@ func TestPaintersInAPeriod(t *testing.T) {
 
 // crowd is a long list of painters. The n-th has placed at the time n. The last 5,000 share a network, as do the others in fours.
 type crowd struct {
-	admin.Operations
-	Networks
+	operations
+	*networks.Service
 	size      int
 	failsFrom int64 // the networks of earlier painters cannot be read
 }
@@ -269,7 +270,10 @@ func (c *crowd) AddNetworks(_ context.Context, painters []*board.Painter) error 
 }
 
 func startCrowd(t *testing.T, c *crowd) *harness {
-	return startWith(t, nil, func(d *Deps) { c.Operations, c.Networks, d.Admin, d.Networks = d.Admin, d.Networks, c, c })
+	return startWith(t, nil, func(d *Deps) {
+		c.operations, c.Service = d.Admin.(operations), d.Networks.(*networks.Service)
+		d.Admin, d.Networks = c, c
+	})
 }
 
 func TestGroupIsFoundInACrowd(t *testing.T) {
@@ -319,14 +323,15 @@ func TestRemovalRefusesToCloseOneNetworkTooMany(t *testing.T) {
 	home := forwardedFrom("198.51.100.7")
 	h.placeAt(0, home, h.authHeader(h.anonymous(home)))
 	troll := h.awaitRecords(1).People[0]
-	for i := 0; h.deps.Networks.CloseNetwork(t.Context(), fmt.Sprintf("%016x", i), board.BannedForever) == nil; {
+	recorder := h.deps.Networks.(*networks.Service)
+	for i := 0; recorder.CloseNetwork(t.Context(), fmt.Sprintf("%016x", i), board.BannedForever) == nil; {
 		i++
 	}
 	body := fmt.Sprintf(`{"users":[%q],"since_ms":1,"close_network":%q,"dry_run":false}`, troll.User, troll.Network)
 	if res := h.admin("POST", "/admin/v1/removals", body); res.StatusCode != 409 || !strings.Contains(string(res.body), "500 networks are closed") {
 		t.Errorf("got %d %s, want a refusal that names the limit", res.StatusCode, res.body)
 	}
-	if err := h.deps.Networks.CloseNetwork(t.Context(), fmt.Sprintf("%016x", 0), 0); err != nil {
+	if err := recorder.CloseNetwork(t.Context(), fmt.Sprintf("%016x", 0), 0); err != nil {
 		t.Fatal(err)
 	}
 	wantStatus(t, "the removal after a network was opened", h.admin("POST", "/admin/v1/removals", body), 202)

@@ -272,7 +272,7 @@ func (h *harness) fill(text string) string {
 		report = reports[0].ID
 	}
 	removal := "none"
-	if actions := h.deps.Names.BulkActions(); len(actions) > 0 {
+	if actions := h.people.BulkActions(); len(actions) > 0 {
 		removal = actions[0].ID
 	}
 	group := "none"

@@ -82,7 +82,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil || deps.Archive == nil ||
 		deps.Events == nil || deps.ClusterInfo == nil || deps.Names == nil || deps.Networks == nil || deps.Groups == nil || deps.Maintenance == nil ||
-		deps.Workers == nil || deps.Log == nil || deps.Metrics == nil {
+		deps.Moderation == nil || deps.Workers == nil || deps.Log == nil || deps.Metrics == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
@@ -213,11 +213,6 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { ended <- ignoreClosed(s.admin.Serve(adminLn)) }()
 	}
 	go func() { ended <- s.Serve(ln) }()
-	var background sync.WaitGroup
-	defer background.Wait()
-	backgroundCtx, stopBackground := context.WithCancel(ctx)
-	defer stopBackground()
-	background.Go(func() { s.adminAPI.FinishBulkActions(backgroundCtx) })
 	stopNotices := s.deps.Workers.Start(s.sessions.GroupsWorker())
 	defer stopNotices()
 	var failed error

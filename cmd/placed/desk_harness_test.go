@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/admin"
@@ -244,7 +245,7 @@ func (v visitor) change(fields string) reply {
 func (v visitor) log() []string {
 	v.t.Helper()
 	var lines []string
-	for _, e := range slices.Backward(decodeReply[[]admin.LogEntry](v.desk("GET", "/log", "").want(200))) {
+	for _, e := range slices.Backward(decodeReply[[]moderation.LogEntry](v.desk("GET", "/log", "").want(200))) {
 		if e.By != "setup" && e.Changes["sign_in"] == nil {
 			lines = append(lines, e.By+" "+e.What+" "+e.Target+strings.Join(slices.Sorted(maps.Keys(e.Changes)), ","))
 		}

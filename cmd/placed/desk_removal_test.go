@@ -11,7 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/moderation"
 )
 
 // raid lets count new players paint the first tiles of row 0, and returns their names.
@@ -119,7 +119,7 @@ func TestTwoModeratorsRemoveOneGroup(t *testing.T) {
 	eventually(t, "the other node to open the network", func() bool { return !closedOnOtherNode() })
 	nodes[1].player("newcomer")
 	var log []string
-	for _, e := range decodeReply[[]admin.LogEntry](bo.desk("GET", "/log?q=trollab", "").want(200)) {
+	for _, e := range decodeReply[[]moderation.LogEntry](bo.desk("GET", "/log?q=trollab", "").want(200)) {
 		log = append(log, e.What)
 	}
 	wantList(t, "the log", log, "undo_removal", "removal", "ban")
@@ -210,7 +210,7 @@ func TestUndoModerator(t *testing.T) {
 	}
 	count := func(by string) (entries int) {
 		for before := int64(0); ; {
-			page := decodeReply[[]admin.LogEntry](hal.desk("GET", fmt.Sprintf("/log?by=%s&before=%d", url.QueryEscape(by), before), "").want(200))
+			page := decodeReply[[]moderation.LogEntry](hal.desk("GET", fmt.Sprintf("/log?by=%s&before=%d", url.QueryEscape(by), before), "").want(200))
 			if len(page) == 0 {
 				return entries
 			}

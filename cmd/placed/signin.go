@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
@@ -150,7 +151,12 @@ func (f *accessFlags) setUpPeople(ctx context.Context, b *servedBoard, node acto
 	deps.Networks = recorder
 	groups := openGroups(b, peopleConfig.Owner, service)
 	deps.Groups, deps.Rankings = groups, startRankings(b, groups.Service)
+	deps.Moderation = moderation.New(moderation.Config{
+		People: service, Operator: b.system.Operator, Networks: recorder, Groups: groups, Settings: b.system.Reader.Settings, Log: b.log,
+	})
+	stopModeration := b.workers.Start(deps.Moderation.Worker())
 	return func() {
+		stopModeration()
 		groups.Close()
 		recorder.Close()
 		service.Close()

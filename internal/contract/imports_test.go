@@ -15,16 +15,17 @@ import (
 // folderImports has the top-level folders. Each name includes the packages below it, which may import each other unless a table below restricts them.
 var folderImports = map[string][]string{
 	// Programs. Only cmd connects transport, actors and cluster.
-	"cmd":      {"transport", "actors", "cluster", "archive", "people", "history", "internal", "store", "client", "wire", "board"},
+	"cmd":      {"transport", "actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "client", "wire", "board"},
 	"bench":    {"archive", "history", "internal", "store", "client", "wire", "board"},
 	"examples": {"client", "board"},
 
-	// The parts of a node. None imports another.
-	"transport": {"internal", "wire", "board"},
-	"actors":    {"history", "store", "wire", "board"},
-	"cluster":   {"internal"},
-	"archive":   {"history", "internal", "store", "board"},
-	"people":    {"internal", "store", "board"},
+	// The parts of a node. Only transport imports moderation, and only moderation imports people.
+	"transport":  {"moderation", "internal", "wire", "board"},
+	"actors":     {"history", "store", "wire", "board"},
+	"cluster":    {"internal"},
+	"archive":    {"history", "internal", "store", "board"},
+	"moderation": {"people", "internal", "board"},
+	"people":     {"internal", "store", "board"},
 
 	// Libraries.
 	"history":  {"internal", "store", "board"},

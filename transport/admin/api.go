@@ -6,10 +6,10 @@ import (
 	"net/http"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -20,15 +20,10 @@ import (
 
 // Operations carries out the requests that need the actors or the store.
 type Operations interface {
-	Settings
-	Bans
+	moderation.Settings
 	Users
 	Jobs
 	Stamps
-	BulkJobs
-	ReportedPlacements
-	Painters
-	EventEnder
 	Verifier
 	attachment.Blobs
 	// Status describes this node.
@@ -44,13 +39,9 @@ type Registry interface {
 	Roles
 	Room
 	Reports
-	JobReports
-	Log
-	BanHistory
-	BulkLog
-	Removals
-	ModeratorUndos
 	Features
+	// Refresh reads what other nodes have stored. Without it, that takes up to a second.
+	Refresh(ctx context.Context) error
 }
 
 // Board reads the current board.
@@ -65,7 +56,7 @@ type Board interface {
 type Deps struct {
 	Operations  Operations
 	Registry    Registry
-	Networks    Networks
+	Moderation  *moderation.Service
 	Groups      Groups
 	Board       Board
 	Events      Events
@@ -99,19 +90,17 @@ type API struct {
 	deps Deps
 	log  *slog.Logger
 
-	exporting  sync.Mutex    // held while an export runs; a second one is refused
-	verifying  sync.Mutex    // the same for verify
-	stamping   sync.Mutex    // the same for reading a stamp's picture
-	searches   chan struct{} // a semaphore of size searchesMax
-	bulkStored chan struct{} // capacity 1: this node has stored a bulk action
+	exporting sync.Mutex    // held while an export runs; a second one is refused
+	verifying sync.Mutex    // the same for verify
+	stamping  sync.Mutex    // the same for reading a stamp's picture
+	searches  chan struct{} // a semaphore of size searchesMax
 
 	origins http.CrossOriginProtection // of the desk. It trusts no other origin, not even those that may place tiles
-	freeze  atomic.Pointer[freeze]     // the latest result of frozenBy
 }
 
 // New returns the API of a node.
 func New(deps Deps) *API {
-	return &API{deps: deps, log: deps.Log, searches: make(chan struct{}, searchesMax), bulkStored: make(chan struct{}, 1)}
+	return &API{deps: deps, log: deps.Log, searches: make(chan struct{}, searchesMax)}
 }
 
 // Routes returns the routes of operators, without the prefix /admin/v1.

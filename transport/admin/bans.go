@@ -2,42 +2,19 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"slices"
 	"strconv"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// Bans keeps users from placing.
-type Bans interface {
-	// Ban bans a user, or lifts the ban with an UntilMs of 0. The node sets the ban's AtMs.
-	Ban(ctx context.Context, ban board.Ban) error
-	// Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
-	Bans(ctx context.Context) ([]board.Ban, error)
-	// BansOf returns the newest ban of each of these users. For somebody who was never banned, only User is set.
-	BansOf(ctx context.Context, users []board.UserID) ([]board.Ban, error)
-	// SetBans writes many bans exactly as they are given.
-	SetBans(ctx context.Context, bans []board.Ban) error
-}
-
-// BanHistory keeps the earlier bans of users, for the log and for undos. In its methods, rows are bans as Bans returns them.
-type BanHistory interface {
-	// RecordBan adds a ban or an unban, and the ban that it has replaced.
-	RecordBan(ctx context.Context, ban, replaced board.Ban) error
-	// RecordFoundBans adds those rows that the history lacks, such as operators' bans.
-	RecordFoundBans(ctx context.Context, rows []board.Ban) error
-	// SingleBans returns the bans and unbans that were not part of a bulk action, including those that are only in rows.
-	SingleBans(rows []board.Ban) []board.Ban
-	// BanChanges returns the bans to write so that rows agree with all bulk actions.
-	BanChanges(ctx context.Context, rows []board.Ban) ([]board.Ban, error)
-}
 
 func (a *API) banRoutes() []route.Route {
 	return []route.Route{
@@ -70,7 +47,7 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) error {
 	if cmp.Or(offsetErr, limitErr, activeErr) != nil || offset < 0 || limit < 1 || limit > bansListedMax {
 		return problem.New(problem.BadRequest, "offset must be 0 or more, limit 1 to "+strconv.Itoa(bansListedMax)+", and active 0 or 1")
 	}
-	bans, err := a.deps.Operations.Bans(r.Context())
+	bans, err := a.deps.Moderation.Bans(r.Context())
 	if err != nil {
 		return err
 	}
@@ -78,7 +55,7 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) error {
 		bans = slices.DeleteFunc(bans, func(ban board.Ban) bool { return !inFuture(ban.UntilMs) })
 	}
 	if query.Get("q") != "" {
-		matches, named := textSearch(query.Get("q")), listWithNames(r.Context(), a, naming.Namer.Ban, bans)
+		matches, named := names.Search(query.Get("q")), listWithNames(r.Context(), a, naming.Namer.Ban, bans)
 		var found []board.Ban
 		for i, ban := range named {
 			if matches(string(ban.User), string(ban.By), ban.Reason, ban.Why) {
@@ -132,39 +109,9 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, until
 		return err
 	}
 	ban.User = user
-	mayShorten := b.Shorten || untilMs == 0 || route.CallerOf(r).Has(route.Operator)
-	if untilMs, err = a.applyBan(r, ban, mayShorten); err != nil {
+	request := moderation.BanRequest{Ban: ban, Shorten: b.Shorten, ByOperator: route.CallerOf(r).Has(route.Operator)}
+	if untilMs, err = a.deps.Moderation.Ban(r.Context(), request); err != nil {
 		return err
 	}
 	return httpjson.Write(w, http.StatusOK, map[string]any{"user": a.nameOf(r.Context(), user), "until_ms": untilMs})
-}
-
-// applyBan stores a ban, and returns the end of the one that is now in force. Without mayShorten, a longer ban stays as it is.
-func (a *API) applyBan(r *http.Request, ban board.Ban, mayShorten bool) (untilMs int64, err error) {
-	if !mayShorten {
-		status, err := a.deps.Players.UserStatus(r.Context(), ban.User)
-		if err != nil || status.BannedUntil > ban.UntilMs {
-			return status.BannedUntil, err
-		}
-	}
-	if route.CallerOf(r).Has(route.Operator) {
-		return ban.UntilMs, a.deps.Operations.Ban(r.Context(), ban)
-	}
-	return ban.UntilMs, a.banAndRecord(r.Context(), ban)
-}
-
-// banAndRecord stores a ban that was made at the desk, and adds it to the user's history.
-// If only the second write fails, the log still shows the ban until the user's next one.
-func (a *API) banAndRecord(ctx context.Context, ban board.Ban) error {
-	replaced, err := a.deps.Operations.BansOf(ctx, []board.UserID{ban.User})
-	if err != nil {
-		return err
-	}
-	if err := a.deps.Operations.Ban(ctx, ban); err != nil {
-		return err
-	}
-	if err := a.deps.Registry.RecordBan(ctx, ban, replaced[0]); err != nil {
-		a.log.Warn("cannot add a ban to the moderators' log", "user", ban.User, "by", ban.By, "err", err)
-	}
-	return nil
 }

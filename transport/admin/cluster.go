@@ -29,14 +29,6 @@ type Features interface {
 	Upgrade() board.UpgradeReport
 }
 
-// require comes before a request stores anything of a feature. A dry run gets the same refusal, but keeps the way back to an older release open.
-func (a *API) require(ctx context.Context, f feature.Feature, dryRun bool) error {
-	if dryRun {
-		return a.deps.Registry.CheckFeature(f)
-	}
-	return a.deps.Registry.UseFeature(ctx, f)
-}
-
 func (a *API) clusterRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/status", Role: route.Operator, Handle: a.getStatus},

@@ -51,47 +51,12 @@ func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if o.Settings.Frozen {
-		f := a.frozenBy(ctx, o.Settings.Version)
-		o.FrozenBy, o.FrozenWhy = f.by, f.why
+		o.FrozenBy, o.FrozenWhy = a.deps.Moderation.FrozenBy(ctx, o.Settings.Version)
 	}
-	o.JobsRunning = len(unfinished(a.deps.Registry.BulkActions())) // before the jobs are read, or an action could finish unseen
-	jobs, _ := a.deps.Operations.Jobs(ctx)
-	for _, job := range jobs {
-		if !job.Done {
-			o.JobsRunning++
-		}
-	}
+	o.JobsRunning = a.deps.Moderation.Running(ctx)
 	a.replaceIDs(ctx, func(n naming.Namer) {
 		n.Settings(&o.Settings)
 		n.By(&o.FrozenBy)
 	})
 	return httpjson.Write(w, http.StatusOK, o)
-}
-
-// freeze says who froze the board and why, as of one version of the settings.
-type freeze struct {
-	version uint64
-	by, why string
-}
-
-// frozenBy finds the change that froze the board. Closing a board that is already paused counts too.
-func (a *API) frozenBy(ctx context.Context, version uint64) freeze {
-	if cached := a.freeze.Load(); cached != nil && cached.version == version {
-		return *cached
-	}
-	history, err := a.deps.Operations.SettingsHistory(ctx)
-	if err != nil {
-		return freeze{}
-	}
-	f := freeze{version: version}
-	for _, e := range settingsEntries(history) {
-		if e.Changes["frozen"] != nil || e.Changes["paused"] != nil {
-			f.by, f.why = e.By, e.Why
-			if e.Planned {
-				f.by = ""
-			}
-		}
-	}
-	a.freeze.Store(&f)
-	return f
 }

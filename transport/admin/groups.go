@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -16,14 +17,10 @@ import (
 type Groups interface {
 	Summary(ctx context.Context, id board.GroupID) (board.GroupSummary, error)
 	List(ctx context.Context, keep func(*board.Group) bool) ([]board.GroupSummary, error)
-	Remove(ctx context.Context, id board.GroupID, by, why string) error
-	Removals() []board.GroupRemoval
 }
 
 // groupsListedMax is how many groups a list has. The staff finds smaller ones by a search.
 const groupsListedMax = 200
-
-const whatRemoveGroup = "remove_group"
 
 func (a *API) groupRoutes() []route.Route {
 	return []route.Route{
@@ -49,7 +46,7 @@ func searchGroups(list []board.GroupSummary, text string) []board.GroupSummary {
 	if i := slices.IndexFunc(list, func(g board.GroupSummary) bool { return string(g.ID) == text }); i >= 0 {
 		return list[i : i+1]
 	}
-	matches := textSearch(text)
+	matches := names.Search(text)
 	return slices.DeleteFunc(list, func(g board.GroupSummary) bool { return !matches(string(g.Name)) })
 }
 
@@ -58,25 +55,11 @@ func (a *API) deleteGroup(w http.ResponseWriter, r *http.Request) error {
 	id := board.GroupID(r.PathValue("group"))
 	by, why, err := authorAndReason(r, r.URL.Query().Get("by"), r.URL.Query().Get("why"))
 	if err == nil {
-		err = a.deps.Groups.Remove(r.Context(), id, by, why)
+		err = a.deps.Moderation.RemoveGroup(r.Context(), id, by, why)
 	}
 	if err != nil {
 		return groups.Problem(err)
 	}
-	a.log.Info("group removed", "group", id, "by", by, "why", why)
-	for _, report := range a.deps.Registry.Reports() {
-		if report.Group == id && report.State == board.ReportOpen {
-			_, _ = a.deps.Registry.SettleReport(r.Context(), report.ID, board.ReportSettled, by) // if that fails, the desk still lists it
-		}
-	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
-}
-
-func groupEntries(removals []board.GroupRemoval) []LogEntry {
-	var entries []LogEntry
-	for _, r := range removals {
-		entries = append(entries, LogEntry{AtMs: r.AtMs, By: r.By, What: whatRemoveGroup, Target: string(r.Name), Why: r.Why})
-	}
-	return entries
 }

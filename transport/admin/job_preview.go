@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -28,7 +29,7 @@ func (a *API) drawPlan(r *http.Request, plan *board.RollbackPlan) (board.Preview
 	}
 	canvas := picture.NewCanvas(view)
 	if err := a.deps.Board.EachChunk(r.Context(), view.Rect, canvas.Add); err != nil {
-		return out, searchError(r, err)
+		return out, moderation.SearchError(r.Context(), err)
 	}
 	for at, colour := range plan.Changes {
 		canvas.Set(at, colour)

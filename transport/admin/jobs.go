@@ -4,10 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
@@ -19,9 +18,6 @@ type Jobs interface {
 	// Clear starts a job that sets a rectangle to colour 0.
 	Clear(ctx context.Context, rect board.Rect, by, why string) (board.Job, error)
 	PlanClear(ctx context.Context, rect board.Rect, by, why string) (board.RollbackPlan, error)
-	// Rollback starts a job that reverts placements (see board.Job).
-	Rollback(ctx context.Context, j board.Job) (board.Job, error)
-	PlanRollback(ctx context.Context, j board.Job) (board.RollbackPlan, error)
 	// Jobs returns the latest jobs, the newest first.
 	Jobs(ctx context.Context) ([]board.Job, error)
 }
@@ -41,10 +37,8 @@ type rollbackRequest struct {
 	User  string   `json:"user"`  // added to Users
 	Users []string `json:"users"` // at most board.JobUsersMax
 	selection
-	Undo   string `json:"undo"`
-	DryRun *bool  `json:"dry_run"` // required
-	By     string `json:"by"`
-	Why    string `json:"why"`
+	Undo string `json:"undo"`
+	confirmation
 }
 
 // selection is the area and the period of a rollback or a removal.
@@ -67,10 +61,6 @@ func (s *selection) fault() string {
 	return ""
 }
 
-func errDryRunNeeded() error {
-	return problem.New(problem.BadRequest, "dry_run is needed: true to see what would happen, false to do it")
-}
-
 // RollbackPreview is the answer to a dry run.
 type RollbackPreview struct {
 	board.RollbackPlan
@@ -80,15 +70,11 @@ type RollbackPreview struct {
 // postRollback answers a dry run with 200 and what would happen; else it starts the job and answers 202 with it.
 func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	var body rollbackRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
-	settings := a.deps.Board.Settings().Settings
-	job, err := body.job(r, settings.Bounds())
-	if err != nil {
-		return err
-	}
-	undoesStamp, err := a.checkUndo(r, job.Undoes)
+	settings := a.deps.Board.Settings()
+	job, err := body.job(settings.Bounds())
 	if err != nil {
 		return err
 	}
@@ -100,87 +86,45 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 		}
 		users = append(users, user)
 	}
-	if users = distinct(users); len(users) > 0 { // two names may stand for one user
+	if users = moderation.Distinct(users); len(users) > 0 { // two names may stand for one user
 		job.User, job.Users = users[0], board.NewUserList(users...)
 	}
-	if job.UntilMs != 0 {
-		if err := a.require(r.Context(), feature.RollbackEnds, *body.DryRun); err != nil {
-			return err
-		}
-	}
+	request := moderation.RollbackRequest{Job: job, MayUndoStamp: route.CallerOf(r).Has(route.Host)}
 	if *body.DryRun {
-		plan, err := a.deps.Operations.PlanRollback(r.Context(), job)
-		plan.Job = withNames(r.Context(), a, naming.Namer.Job, plan.Job)
-		plan.StaysProtected = undoesStamp && slices.ContainsFunc(settings.Protected, plan.Job.Rect.Overlaps)
+		plan, err := a.deps.Moderation.PlanRollback(r.Context(), request)
 		if err != nil {
-			return searchError(r, err)
+			return err
 		}
 		preview, err := a.drawPlan(r, &plan)
 		if err != nil {
 			return err
 		}
+		plan.Job = withNames(r.Context(), a, naming.Namer.Job, plan.Job)
 		plan.Picture, plan.Shrink = preview.Picture, preview.Shrink
 		return httpjson.Write(w, http.StatusOK, RollbackPreview{plan, preview.PNG})
 	}
-	job, err = a.deps.Operations.Rollback(r.Context(), job)
-	if err != nil {
+	if job, err = a.deps.Moderation.Rollback(r.Context(), request); err != nil {
 		return err
 	}
-	a.log.Info("rolling back", "job", job.ID, "users", job.Users.Users(), "rect", job.Rect, "since_ms", job.SinceMs, "undoes", job.Undoes,
-		"by", job.By, "why", job.Why)
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), searchTimeout)
-	defer cancel()
-	if err := a.updateReports(ctx); err != nil {
-		a.log.Warn("cannot close or reopen the reports about a rollback. The next rollback tries again", "job", job.ID, "err", err)
-	}
 	return httpjson.Write(w, http.StatusAccepted, withNames(r.Context(), a, naming.Namer.Job, job))
-}
-
-// checkUndo refuses to undo one job of a bulk action, because the action's bans and its other jobs would stay.
-// Only hosts and operators may undo or redo a stamp. isStamp reports whether the job is a stamp, or an undo that leads back to one.
-func (a *API) checkUndo(r *http.Request, jobID string) (isStamp bool, _ error) {
-	if jobID == "" {
-		return false, nil
-	}
-	bulk, err := a.readBulk(r.Context())
-	if err != nil {
-		return false, err
-	}
-	job := bulk.jobs.byID[jobID]
-	isStamp = job != nil && bulk.jobs.original(job).Stamp != ""
-	switch {
-	case isStamp && !route.CallerOf(r).Has(route.Host):
-		return true, problem.New(problem.Forbidden, "ask a host to undo a stamp")
-	case job == nil || job.Removal == "":
-		return isStamp, nil
-	case bulk.parts[job.Removal] != nil:
-		return isStamp, fmt.Errorf("%w: job %s is a part of the removal %s. Undo that removal instead", board.ErrRefused, job.ID, job.Removal)
-	}
-	return isStamp, fmt.Errorf("%w: job %s is a part of a larger undo, and cannot be undone alone. Roll the placements back again instead", board.ErrRefused, jobID)
 }
 
 // names returns the names of the users whose placements are reverted.
 func (b *rollbackRequest) names() []string {
 	if b.User != "" {
-		return distinct(append([]string{b.User}, b.Users...))
+		return moderation.Distinct(append([]string{b.User}, b.Users...))
 	}
-	return distinct(b.Users)
+	return moderation.Distinct(b.Users)
 }
 
 // job validates the request and returns its job, still without users.
-func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, error) {
-	by, why, err := authorAndReason(r, b.By, b.Why)
-	if err != nil {
-		return board.Job{}, err
-	}
-	job := board.Job{Undoes: b.Undo, SinceMs: b.SinceMs, UntilMs: b.UntilMs, Rect: bounds, By: by, Why: why}
+func (b *rollbackRequest) job(bounds board.Rect) (board.Job, error) {
+	job := board.Job{Undoes: b.Undo, SinceMs: b.SinceMs, UntilMs: b.UntilMs, Rect: bounds, By: b.By, Why: b.Why}
 	bad := func(format string, a ...any) (board.Job, error) {
 		return job, problem.New(problem.BadRequest, fmt.Sprintf(format, a...))
 	}
 	users := b.names()
 	switch {
-	case b.DryRun == nil:
-		return job, errDryRunNeeded()
 	case b.Undo != "" && (len(users) > 0 || b.selection != selection{}):
 		return bad("undo names a job and takes nothing else")
 	case b.Undo != "":
@@ -196,18 +140,6 @@ func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, er
 		job.Rect = *b.Rect
 	}
 	return job, nil
-}
-
-// distinct returns a list without repetitions, in the same order.
-func distinct[T comparable](list []T) []T {
-	var out []T
-	seen := map[T]bool{}
-	for _, v := range list {
-		if !seen[v] {
-			out, seen[v] = append(out, v), true
-		}
-	}
-	return out
 }
 
 // clearRequest is the body of POST /clear.

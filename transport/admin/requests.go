@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -19,6 +20,38 @@ const (
 	operatorHeader  = "Placed-Operator"
 	operatorDefault = "admin"
 )
+
+// authorship is the part of a request's body that says who makes a change and why.
+type authorship struct {
+	By  string `json:"by"`
+	Why string `json:"why"`
+}
+
+func (a *authorship) check(r *http.Request) (err error) {
+	a.By, a.Why, err = authorAndReason(r, a.By, a.Why)
+	return err
+}
+
+// confirmation is authorship for a change whose request must say whether it is a dry run.
+type confirmation struct {
+	DryRun *bool `json:"dry_run"`
+	authorship
+}
+
+func (c *confirmation) check(r *http.Request) error {
+	if c.DryRun == nil {
+		return problem.New(problem.BadRequest, "dry_run is needed: true to see what would happen, false to do it")
+	}
+	return c.authorship.check(r)
+}
+
+// readChange decodes a body that embeds authorship or confirmation, and checks that part.
+func readChange(w http.ResponseWriter, r *http.Request, bytesMax int64, body interface{ check(*http.Request) error }) error {
+	if err := httpjson.Read(w, r, bytesMax, body); err != nil {
+		return err
+	}
+	return body.check(r)
+}
 
 // authorAndReason checks who makes a change and why. An operator may give any name, because the admin token does not say which operator it is.
 // For everybody else, the signed-in user's ID replaces whatever the request says.

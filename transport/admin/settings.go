@@ -2,7 +2,6 @@ package admin
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,14 +18,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// Settings changes the settings, and knows their earlier versions.
-type Settings interface {
-	// SettingsHistory returns every version, ascending.
-	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
-	// ChangeSettings stores next as the version after base. It returns board.ErrConflict if base is not the newest.
-	ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error)
-}
 
 func (a *API) settingsRoutes() []route.Route {
 	return []route.Route{
@@ -105,7 +96,7 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 		err = checkMayOpenOrClose(r, &current.Settings, &next)
 	}
 	if err == nil && isClosed(&current.Settings) && (!isClosed(&next) || len(change.PlanAdd) > 0) {
-		err = a.checkCleared(r.Context())
+		err = a.deps.Moderation.CheckCleared(r.Context())
 	}
 	if err == nil {
 		err = a.deps.Attachments.CheckChange(r.Context(), &current.Settings, &next)

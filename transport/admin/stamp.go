@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"image"
 	"net/http"
@@ -20,10 +19,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Stamps puts pictures on the board.
+// Stamps previews pictures on the board.
 type Stamps interface {
-	// Stamp starts a job that writes every tile that is not transparent.
-	Stamp(ctx context.Context, stamp *board.Stamp, by, why string) (board.Job, error)
 	PlanStamp(ctx context.Context, stamp *board.Stamp, by, why string) (board.RollbackPlan, error)
 }
 
@@ -32,8 +29,6 @@ const (
 	stampTimeout   = 50 * time.Second // phones upload slowly
 	stampPixelsMax = 16_000_000       // a photo of 12 megapixels fits
 	stampBodyMax   = board.StampBytesMax*4/3 + BodyBytesMax
-	// protectTries is how many times protect tries to change the settings. Each conflict costs one try.
-	protectTries = 5
 )
 
 // stampRequest is the body of POST /stamp.
@@ -43,9 +38,7 @@ type stampRequest struct {
 	Y       int    `json:"y"`
 	Width   int    `json:"width"` // in tiles; none: one tile per pixel
 	Protect bool   `json:"protect"`
-	DryRun  *bool  `json:"dry_run"` // required
-	By      string `json:"by"`
-	Why     string `json:"why"`
+	confirmation
 }
 
 // stampPreview is the answer to a dry run.
@@ -62,11 +55,7 @@ func (a *API) postStamp(w http.ResponseWriter, r *http.Request) error {
 	defer a.stamping.Unlock()
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(stampTimeout)) // if that fails, the server's shorter timeout applies
 	var body stampRequest
-	if err := httpjson.Read(w, r, stampBodyMax, &body); err != nil {
-		return err
-	}
-	by, why, err := authorAndReason(r, body.By, body.Why)
-	if err != nil {
+	if err := readChange(w, r, stampBodyMax, &body); err != nil {
 		return err
 	}
 	settings := a.deps.Board.Settings().Settings
@@ -74,12 +63,12 @@ func (a *API) postStamp(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := a.require(r.Context(), feature.Stamps, *body.DryRun); err != nil {
-		return err
-	}
 	if *body.DryRun {
+		if err := a.deps.Registry.CheckFeature(feature.Stamps); err != nil {
+			return err
+		}
 		preview := stampPreview{OffPalette: offPalette}
-		if preview.RollbackPlan, err = a.deps.Operations.PlanStamp(r.Context(), &stamp, by, why); err != nil {
+		if preview.RollbackPlan, err = a.deps.Operations.PlanStamp(r.Context(), &stamp, body.By, body.Why); err != nil {
 			return err
 		}
 		preview.Job = withNames(r.Context(), a, naming.Namer.Job, preview.Job)
@@ -88,25 +77,16 @@ func (a *API) postStamp(w http.ResponseWriter, r *http.Request) error {
 		}
 		return httpjson.Write(w, http.StatusOK, preview)
 	}
-	if body.Protect { // first, so that nobody paints over the picture while it appears
-		if err := a.protect(r.Context(), stamp.Rect, by, why); err != nil {
-			return err
-		}
-	}
-	job, err := a.deps.Operations.Stamp(r.Context(), &stamp, by, why)
+	job, err := a.deps.Moderation.Stamp(r.Context(), &stamp, body.Protect, body.By, body.Why)
 	if err != nil {
 		return err
 	}
-	a.log.Info("stamping", "job", job.ID, "rect", job.Rect, "protect", body.Protect, "by", by, "why", why)
 	return httpjson.Write(w, http.StatusAccepted, withNames(r.Context(), a, naming.Namer.Job, job))
 }
 
 // stamp validates the request, and converts its picture.
 func (b *stampRequest) stamp(s *board.Settings) (stamp board.Stamp, offPalette int, _ error) {
-	switch {
-	case b.DryRun == nil:
-		return stamp, 0, errDryRunNeeded()
-	case min(b.X, b.Y, b.Width) < 0 || max(b.X, b.Y, b.Width) > board.SideMax:
+	if min(b.X, b.Y, b.Width) < 0 || max(b.X, b.Y, b.Width) > board.SideMax {
 		return stamp, 0, problem.New(problem.BadRequest, fmt.Sprintf("x, y and width must be within 0..%d", board.SideMax))
 	}
 	decoded, err := imagefile.Decode(b.Picture, stampPixelsMax)
@@ -145,23 +125,4 @@ func fitFault(decoded *image.NRGBA, r board.Rect, s *board.Settings) string {
 			size, r.X, r.Y, min(r.X, s.Width-r.Width), min(r.Y, s.Height-r.Height))
 	}
 	return ""
-}
-
-// protect adds a rectangle to the protected areas, unless one of them contains it.
-func (a *API) protect(ctx context.Context, rect board.Rect, by, why string) (err error) {
-	newest := a.deps.Board.Settings()
-	for range protectTries {
-		next := newest.Settings
-		if slices.ContainsFunc(next.Protected, func(r board.Rect) bool { return r.Intersect(rect) == rect }) {
-			return nil
-		}
-		if len(next.Protected) >= board.ProtectedMax {
-			return problem.New(problem.Refused, fmt.Sprintf("the board has %d protected areas already. Remove one, or stamp without protection", board.ProtectedMax))
-		}
-		next.Protected = append(slices.Clip(next.Protected), rect)
-		if newest, err = a.deps.Operations.ChangeSettings(ctx, next.Version, next, by, why); !errors.Is(err, board.ErrConflict) {
-			return err
-		}
-	}
-	return problem.New(problem.Refused, "others keep changing the settings. Try again")
 }

@@ -26,9 +26,6 @@ type Users interface {
 // suggestionsMax is how many similar names are suggested for an unknown user.
 const suggestionsMax = 5
 
-// shortPartChars is how many random characters of an anonymous name the page shows.
-const shortPartChars = 4
-
 // resolveUser returns the user for a name that the staff has typed: a current or former name, or an ID. It expands the short name of an
 // anonymous user if that is unique. An unknown name is probably a typo. Unless unseen is set, the error then wraps board.ErrRefused and
 // suggests similar names.
@@ -70,7 +67,7 @@ func (a *API) userCalled(ctx context.Context, name board.Name) (user board.UserI
 
 // guessUser returns the one anonymous user with this short name, or else an error with suggestions.
 func (a *API) guessUser(ctx context.Context, name board.Name) (board.UserID, error) {
-	prefix, short := anonymousPrefixOf(string(name))
+	prefix, short := names.AnonymousPrefixOf(string(name))
 	var candidates []board.Name // anonymous users with this short name
 	similar := similarNames{name: string(name), lookalikes: names.NewIndex(name), distance: map[board.Name]int{}}
 	// FindUsers only scans here. With a limit of 1, returning true ends the scan.
@@ -97,7 +94,7 @@ func (a *API) guessUser(ctx context.Context, name board.Name) (board.UserID, err
 	for _, other := range candidates { // an ID may be a former name
 		quoted = append(quoted, fmt.Sprintf("%q", a.nameOf(ctx, other.Short())))
 	}
-	quoted = distinct(slices.Sorted(slices.Values(quoted)))
+	quoted = slices.Compact(slices.Sorted(slices.Values(quoted)))
 	return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, name, strings.Join(quoted, " or "))
 }
 
@@ -146,17 +143,4 @@ func (l *similarNames) best() []board.Name {
 		return cmp.Or(cmp.Compare(l.distance[a], l.distance[b]), cmp.Compare(a, b))
 	})
 	return users[:min(len(users), suggestionsMax)]
-}
-
-// anonymousPrefixOf converts an anonymous user's short name to a prefix of the full name.
-// It accepts "anon xk67", "anon-xk67", and translations such as "anonym xk67".
-func anonymousPrefixOf(name string) (string, bool) {
-	lower := strings.ToLower(name)
-	part, ok := strings.CutPrefix(lower, names.AnonymousPrefix)
-	if !ok {
-		var word string
-		word, part, ok = strings.Cut(lower, " ")
-		ok = ok && (strings.HasPrefix(word, "anon") || strings.HasPrefix(word, "anón"))
-	}
-	return names.AnonymousPrefix + part, ok && len(part) >= shortPartChars
 }

@@ -177,8 +177,6 @@ func Problem(err error) error {
 	switch {
 	case errors.Is(err, board.ErrNoGroup):
 		return problem.New(problem.NotFound, "the group may have changed, or been removed")
-	case errors.Is(err, board.ErrNotAllowed):
-		return problem.New(problem.Forbidden, problem.DetailOf(err, board.ErrNotAllowed))
 	case errors.Is(err, board.ErrEditConflict):
 		return problem.New(problem.EditConflict, "")
 	case errors.Is(err, board.ErrTemplate):

@@ -23,6 +23,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store/mem"
@@ -70,7 +71,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	recorder := networks.Open(t.Context(), networks.Config{Store: mem.New(), SessionKey: cfg.SessionKey, Log: log})
 	t.Cleanup(recorder.Close)
 	server, err := transport.New(cfg, transport.Deps{
-		Names: names, Networks: recorder, Groups: noGroups{}, Workers: worker.NewGroup(log, reg), Events: system.Reader,
+		Names: names, Networks: recorder, Groups: noGroups{}, Workers: worker.NewGroup(log, reg), Events: system.Reader, Moderation: new(moderation.Service),
 		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, Admin: system.Operator, ClusterInfo: system.Operator, History: system.Reader, Past: struct{ transport.Past }{}, Archive: struct{ transport.Archive }{}, Maintenance: struct{ admin.Maintenance }{}, Log: log, Metrics: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()

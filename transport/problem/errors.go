@@ -16,6 +16,8 @@ func From(err error) *Problem {
 	switch {
 	case errors.Is(err, board.ErrRefused):
 		return New(Refused, DetailOf(err, board.ErrRefused))
+	case errors.Is(err, board.ErrNotAllowed):
+		return New(Forbidden, DetailOf(err, board.ErrNotAllowed))
 	case errors.Is(err, board.ErrUnknown):
 		return New(ChangeUnknown, DetailOf(err, board.ErrUnknown))
 	}

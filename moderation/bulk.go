@@ -1,4 +1,4 @@
-package admin
+package moderation
 
 import (
 	"context"
@@ -9,27 +9,15 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // A request only stores a bulk action (board.BulkAction). This file carries it out. Every step is idempotent, even on several nodes at once.
 // Bans and networks are set to the state that results from all stored actions, and a job's ID is derived from its action (ADR 0025).
 
-// BulkLog keeps the bulk actions.
-type BulkLog interface {
-	// Refresh reads what other nodes have stored. Without it, that takes up to a second.
-	Refresh(ctx context.Context) error
-	// BulkActions returns all of them, oldest first.
-	BulkActions() []board.BulkAction
-	// Affected returns the users whose bans these actions may change, and the networks that they may close or open.
-	Affected(actions []board.BulkAction) ([]board.UserID, []string)
-	// FinishBulk records that all actions up to a time are finished.
-	FinishBulk(ctx context.Context, throughMs int64) error
-}
-
-// BulkJobs lists, starts and previews the jobs of bulk actions.
+// BulkJobs starts and previews the jobs of bulk actions.
 type BulkJobs interface {
-	// AllJobs returns every job of the board, oldest first.
-	AllJobs(ctx context.Context) ([]board.Job, error)
 	// StartJobs starts jobs under their own IDs. A job that exists does not start again.
 	StartJobs(ctx context.Context, jobs []board.Job) error
 	// PlanJobs returns what jobs would do together.
@@ -38,77 +26,87 @@ type BulkJobs interface {
 
 // Bounds of carrying out bulk actions.
 const (
+	// storeTimeout bounds the writes that go on after their caller has given up.
+	storeTimeout = 30 * time.Second
 	// bulkTimeout bounds one attempt. The next one skips what is done.
 	bulkTimeout = time.Minute
-	// bulkRetryEvery is the pause after a failed attempt, and how often a node looks for abandoned actions.
-	bulkRetryEvery = time.Second
+	// FinishPendingEvery is how often a node repeats a failed attempt, and looks for abandoned actions.
+	FinishPendingEvery = time.Second
 	// bulkAbandonedAfter is the age at which every node works on an unfinished action, because the node that stored it may have died.
 	bulkAbandonedAfter = 15 * time.Second
 	// bulkPassesMax is how many times an attempt writes bans and networks while others keep changing them. Then the attempt fails.
 	bulkPassesMax = 5
 )
 
-// FinishBulkActions carries out bulk actions until ctx ends. It starts at once on those that it finds at startup or that this node stores.
-// It takes over other nodes' actions after bulkAbandonedAfter.
-func (a *API) FinishBulkActions(ctx context.Context) {
-	ticker := time.NewTicker(bulkRetryEvery)
-	defer ticker.Stop()
-	for due, failing := true, false; ; {
-		todo := unfinished(a.deps.Registry.BulkActions())
-		if len(todo) > 0 && (due || time.Since(time.UnixMilli(todo[0].AtMs)) > bulkAbandonedAfter) {
-			err := a.finish(ctx, todo)
-			if err != nil && !failing && ctx.Err() == nil {
-				a.log.Warn("cannot finish a removal or an undo; retrying", "id", todo[0].ID, "err", err)
-			}
-			failing = err != nil
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-a.bulkStored:
-			due = true
-		case <-ticker.C:
-			due = failing && len(todo) > 0
-		}
+// Worker describes the background work that calls FinishPending.
+func (s *Service) Worker() worker.Worker {
+	return worker.Worker{
+		Name: "moderation", Outage: "a removal or an undo cannot be finished",
+		Round: s.FinishPending, Every: FinishPendingEvery, Wake: s.bulkStored,
 	}
 }
 
-// storeBulk calls store with a context that outlives the request. Then it wakes FinishBulkActions.
-func (a *API) storeBulk(ctx context.Context, store func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), searchTimeout)
+// FinishPending makes one attempt to carry out the unfinished bulk actions. It starts at once on those that it finds at
+// startup or that this node stores. It takes over other nodes' actions after bulkAbandonedAfter.
+func (s *Service) FinishPending(ctx context.Context) error {
+	due := s.bulkDue.Swap(false)
+	todo := s.unfinished()
+	if len(todo) == 0 || !due && time.Since(time.UnixMilli(todo[0].AtMs)) <= bulkAbandonedAfter {
+		return nil
+	}
+	if err := s.finish(ctx, todo); err != nil {
+		s.bulkDue.Store(true)
+		return fmt.Errorf("finish action %s: %w", todo[0].ID, err)
+	}
+	return nil
+}
+
+// storeBulk calls store with a context that outlives the request. Then it wakes the worker.
+func (s *Service) storeBulk(ctx context.Context, store func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
 	err := store(ctx) // after an error, a part may be stored
+	s.bulkDue.Store(true)
 	select {
-	case a.bulkStored <- struct{}{}:
+	case s.bulkStored <- struct{}{}:
 	default:
 	}
 	return err
 }
 
-func unfinished(actions []board.BulkAction) []board.BulkAction {
-	return slices.DeleteFunc(actions, func(action board.BulkAction) bool { return action.Finished })
+func (s *Service) unfinished() []board.BulkAction {
+	return slices.DeleteFunc(s.cfg.People.BulkActions(), func(action board.BulkAction) bool { return action.Finished })
+}
+
+// planJobs returns what the jobs of a bulk action would do together. It refuses while the action's feature waits for an upgrade.
+func (s *Service) planJobs(ctx context.Context, f feature.Feature, jobs []board.Job) (board.RollbackPlan, error) {
+	if err := s.cfg.People.CheckFeature(f); err != nil {
+		return board.RollbackPlan{}, err
+	}
+	plan, err := s.cfg.Operator.PlanJobs(ctx, jobs)
+	return plan, SearchError(ctx, err)
 }
 
 // finish makes one attempt to carry out actions. Bans come first, so that the users cannot paint again after the rollback.
-func (a *API) finish(ctx context.Context, actions []board.BulkAction) error {
+func (s *Service) finish(ctx context.Context, actions []board.BulkAction) error {
 	ctx, cancel := context.WithTimeout(ctx, bulkTimeout)
 	defer cancel()
-	if err := a.writeBansAndNetworks(ctx, actions); err != nil {
+	if err := s.writeBansAndNetworks(ctx, actions); err != nil {
 		return err
 	}
-	if err := a.startJobs(ctx, actions); err != nil {
+	if err := s.startJobs(ctx, actions); err != nil {
 		return err
 	}
-	if err := a.updateReports(ctx); err != nil {
+	if err := s.updateReports(ctx); err != nil {
 		return err
 	}
-	return a.deps.Registry.FinishBulk(ctx, actions[len(actions)-1].AtMs)
+	return s.cfg.People.FinishBulk(ctx, actions[len(actions)-1].AtMs)
 }
 
 // startJobs starts jobs action by action, because an undo refers to the jobs of earlier actions. The parts of a removal start together.
-func (a *API) startJobs(ctx context.Context, actions []board.BulkAction) error {
+func (s *Service) startJobs(ctx context.Context, actions []board.BulkAction) error {
 	for len(actions) > 0 {
-		all, err := a.deps.Operations.AllJobs(ctx)
+		all, err := s.cfg.Operator.AllJobs(ctx)
 		if err != nil {
 			return err
 		}
@@ -117,7 +115,7 @@ func (a *API) startJobs(ctx context.Context, actions []board.BulkAction) error {
 			jobs = append(jobs, jobsOf(&actions[0], all)...)
 		}
 		stored := indexJobs(all)
-		if err := a.deps.Operations.StartJobs(ctx, slices.DeleteFunc(jobs, func(job board.Job) bool { return stored.byID[job.ID] != nil })); err != nil {
+		if err := s.cfg.Operator.StartJobs(ctx, slices.DeleteFunc(jobs, func(job board.Job) bool { return stored.byID[job.ID] != nil })); err != nil {
 			return err
 		}
 	}
@@ -125,22 +123,22 @@ func (a *API) startJobs(ctx context.Context, actions []board.BulkAction) error {
 }
 
 // writeBansAndNetworks writes until a pass finds nothing to change. So if a slow node overwrites another node's undo, its next pass repairs that.
-func (a *API) writeBansAndNetworks(ctx context.Context, actions []board.BulkAction) error {
-	users, networks := a.deps.Registry.Affected(actions)
+func (s *Service) writeBansAndNetworks(ctx context.Context, actions []board.BulkAction) error {
+	users, networks := s.cfg.People.Affected(actions)
 	for range bulkPassesMax {
-		rows, err := a.deps.Operations.BansOf(ctx, users)
+		rows, err := s.cfg.Operator.BansOf(ctx, users)
 		if err != nil {
 			return err
 		}
-		bans, err := a.deps.Registry.BanChanges(ctx, rows)
+		bans, err := s.cfg.People.BanChanges(ctx, rows)
 		if err != nil {
 			return err
 		}
-		changed, err := a.writeNetworks(ctx, networks)
+		changed, err := s.writeNetworks(ctx, networks)
 		if err != nil || !changed && len(bans) == 0 {
 			return err
 		}
-		if err := a.deps.Operations.SetBans(ctx, bans); err != nil {
+		if err := s.cfg.Operator.SetBans(ctx, bans); err != nil {
 			return err
 		}
 	}
@@ -148,21 +146,21 @@ func (a *API) writeBansAndNetworks(ctx context.Context, actions []board.BulkActi
 }
 
 // writeNetworks closes each network for as long as a removal in effect asks for that, and reports whether it has changed any.
-func (a *API) writeNetworks(ctx context.Context, networks []string) (changed bool, _ error) {
+func (s *Service) writeNetworks(ctx context.Context, networks []string) (changed bool, _ error) {
 	wanted := map[string]int64{}
-	for _, action := range a.deps.Registry.BulkActions() {
-		if scope := action.Scope; action.UndoneMs == 0 && inFuture(scope.ClosedUntilMs) {
+	for _, action := range s.cfg.People.BulkActions() {
+		if scope := action.Scope; action.UndoneMs == 0 && scope.ClosedUntilMs > time.Now().UnixMilli() {
 			wanted[scope.Network] = max(wanted[scope.Network], scope.ClosedUntilMs)
 		}
 	}
 	for _, network := range networks {
-		untilMs, err := a.deps.Networks.ClosedUntil(ctx, network)
+		untilMs, err := s.cfg.Networks.ClosedUntil(ctx, network)
 		if err == nil && untilMs != wanted[network] {
-			err = a.deps.Networks.CloseNetwork(ctx, network, wanted[network])
+			err = s.cfg.Networks.CloseNetwork(ctx, network, wanted[network])
 			changed = changed || err == nil
 		}
 		if errors.Is(err, board.ErrRefused) { // a retry would not help, and must not hold up the bans
-			a.log.Warn("cannot close a network", "network", network, "err", err)
+			s.cfg.Log.Warn("cannot close a network", "network", network, "err", err)
 		} else if err != nil {
 			return changed, err
 		}

@@ -1,4 +1,4 @@
-package admin
+package moderation
 
 import (
 	"slices"
@@ -8,10 +8,11 @@ import (
 
 // jobIndex answers questions about all jobs of a board.
 type jobIndex struct {
-	all    []board.Job // oldest first
-	byID   map[string]*board.Job
-	byBulk map[string][]*board.Job // by the ID of their bulk action
-	undone map[string]bool         // by ID. A job is in effect again after its undo was undone
+	all     []board.Job // oldest first
+	byID    map[string]*board.Job
+	byBulk  map[string][]*board.Job // by the ID of their bulk action
+	lastEnd board.Job               // the clear that ended the previous event; zero during the first one
+	undone  map[string]bool         // by ID. A job is in effect again after its undo was undone
 }
 
 func indexJobs(jobs []board.Job) *jobIndex {
@@ -19,6 +20,9 @@ func indexJobs(jobs []board.Job) *jobIndex {
 	for i := range slices.Backward(jobs) {
 		job := &jobs[i]
 		x.byID[job.ID], x.byBulk[job.Removal] = job, append(x.byBulk[job.Removal], job)
+		if job.EndsEvent > x.lastEnd.EndsEvent {
+			x.lastEnd = *job
+		}
 		if job.Undoes != "" && !x.undone[job.ID] {
 			x.undone[job.Undoes] = true
 		}
@@ -34,7 +38,10 @@ func (x *jobIndex) original(job *board.Job) *board.Job {
 	return job
 }
 
-// rollbacksByUser returns the rollbacks in effect, by the user whose placements they revert; "" stands for everybody.
+// everybody stands for the users of a rollback that names none.
+const everybody board.UserID = ""
+
+// rollbacksByUser returns the rollbacks in effect, by the user whose placements they revert.
 func (x *jobIndex) rollbacksByUser() map[board.UserID][]*board.Job {
 	rollbacks := map[board.UserID][]*board.Job{}
 	for i := range x.all {
@@ -43,7 +50,7 @@ func (x *jobIndex) rollbacksByUser() map[board.UserID][]*board.Job {
 			continue
 		}
 		if job.Users == "" {
-			rollbacks[""] = append(rollbacks[""], job)
+			rollbacks[everybody] = append(rollbacks[everybody], job)
 		}
 		for _, user := range job.Users.Users() {
 			rollbacks[user] = append(rollbacks[user], job)

@@ -1,4 +1,4 @@
-package admin
+package moderation
 
 import (
 	"fmt"
@@ -12,13 +12,13 @@ import (
 // Paging by time must not lose entries that share a millisecond.
 func TestPagesCoverTheLogOnce(t *testing.T) {
 	var entries []LogEntry
-	for i := range 3 * logPage {
+	for i := range 3 * logPageEntries {
 		entries = append(entries, LogEntry{AtMs: int64(i / 7), Count: i})
 	}
 	left := len(entries)
-	for p := page(entries, math.MaxInt64); len(p) > 0; p = page(entries, p[len(p)-1].AtMs) {
+	for p := LogPage(entries, math.MaxInt64); len(p) > 0; p = LogPage(entries, p[len(p)-1].AtMs) {
 		for _, e := range p {
-			if left--; e.Count != left || len(p) >= logPage+7 {
+			if left--; e.Count != left || len(p) >= logPageEntries+7 {
 				t.Fatalf("entry %d on a page of %d, want entry %d", e.Count, len(p), left)
 			}
 		}

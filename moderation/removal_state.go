@@ -1,4 +1,4 @@
-package admin
+package moderation
 
 import (
 	"cmp"
@@ -19,16 +19,16 @@ type bulkState struct {
 }
 
 // readBulk reads the actions before the jobs, so that the jobs of every finished action are there.
-func (a *API) readBulk(ctx context.Context) (*bulkState, error) {
-	s := &bulkState{actions: a.deps.Registry.BulkActions(), parts: map[string][]board.BulkAction{}}
-	for _, action := range s.actions {
+func (s *Service) readBulk(ctx context.Context) (*bulkState, error) {
+	bulk := &bulkState{actions: s.cfg.People.BulkActions(), parts: map[string][]board.BulkAction{}}
+	for _, action := range bulk.actions {
 		if action.Kind == board.BulkRemoval {
-			s.parts[action.ID] = append(s.parts[action.ID], action)
+			bulk.parts[action.ID] = append(bulk.parts[action.ID], action)
 		}
 	}
-	jobs, err := a.deps.Operations.AllJobs(ctx)
-	s.jobs = indexJobs(jobs)
-	return s, err
+	jobs, err := s.cfg.Operator.AllJobs(ctx)
+	bulk.jobs = indexJobs(jobs)
+	return bulk, err
 }
 
 // removal describes a removal and its progress. The ID must exist in s.parts.
@@ -87,5 +87,5 @@ func usersOf(parts []board.BulkAction) (users []board.UserID) {
 	for _, part := range parts {
 		users = append(users, part.Users...)
 	}
-	return distinct(users)
+	return Distinct(users)
 }

@@ -1,4 +1,4 @@
-package admin
+package moderation
 
 import (
 	"context"
@@ -24,13 +24,13 @@ func (slowNetworks) AddNetworks(ctx context.Context, _ []*board.Painter) error {
 // On a slow store, the moderator must get an answer, and it must cover the raid that is on the board now.
 func TestExaminationEndsInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, painters := New(Deps{Networks: slowNetworks{}}), make([]*board.Painter, 20*examinedAtOnce)
+		s, painters := New(Config{Networks: slowNetworks{}}), make([]*board.Painter, 20*examinedAtOnce)
 		for i := range painters {
 			painters[i] = &board.Painter{Tiles: i % 2, LastMs: int64(i)}
 		}
-		for left, batches := range map[time.Duration]int{searchTimeout: 3, 8 * time.Second: 1, time.Second: 0} {
+		for left, batches := range map[time.Duration]int{time.Minute: 3, 8 * time.Second: 1, time.Second: 0} {
 			ctx, cancel := context.WithTimeout(t.Context(), left)
-			found, examined, err := a.examine(ctx, painters, board.PaintersQuery{})
+			found, examined, err := s.examine(ctx, painters, board.PaintersQuery{})
 			if want := batches * examinedAtOnce; examined != want || len(found) != want || (err != nil) != (want == 0) || ctx.Err() != nil {
 				t.Errorf("with %v left: %d examined, %v; want %d", left, examined, err, want)
 			}

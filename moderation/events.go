@@ -1,0 +1,85 @@
+package moderation
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
+)
+
+// Settings changes the settings, and knows their earlier versions.
+type Settings interface {
+	// SettingsHistory returns every version, ascending.
+	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
+	// ChangeSettings stores next as the version after base. It returns board.ErrConflict if base is not the newest.
+	ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error)
+}
+
+// EndEvent closes the board, and starts the job that clears it for the next event. It takes the number of the current event,
+// so that a repeated call cannot end the next one too. After a failure, repeating the call finishes the work.
+// If somebody changes the settings at the same time, the error is board.ErrConflict.
+func (s *Service) EndEvent(ctx context.Context, number int, by, why string) (board.Job, error) {
+	if err := s.checkMayEnd(ctx, number); err != nil {
+		return board.Job{}, err
+	}
+	if err := s.cfg.People.UseFeature(ctx, feature.NextEvents); err != nil {
+		return board.Job{}, err
+	}
+	if err := s.closeBoard(ctx, by, why); err != nil {
+		return board.Job{}, err
+	}
+	job, err := s.cfg.Operator.EndEvent(ctx, number, by, why)
+	if err != nil {
+		return job, err
+	}
+	if err := s.updateReports(ctx); err != nil {
+		s.cfg.Log.Warn("cannot close the reports of the finished event", "err", err)
+	}
+	s.cfg.Log.Info("starting the next event", "ends", number, "job", job.ID, "by", by, "why", why)
+	return job, nil
+}
+
+// checkMayEnd refuses to end any but the current event. No job may still paint it, because its page would lack those tiles.
+func (s *Service) checkMayEnd(ctx context.Context, number int) error {
+	all, err := s.cfg.Operator.AllJobs(ctx)
+	if err != nil {
+		return err
+	}
+	if current := indexJobs(all).lastEnd.EndsEvent + 1; number != current {
+		return refusef("the current event has the number %d, not %d. Has somebody started it already?", current, number)
+	}
+	latest, err := s.cfg.Operator.Jobs(ctx)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(latest, func(j board.Job) bool { return !j.Done }) {
+		return refusef("a stamp, clear or rollback is still running. Start the next event when it is done")
+	}
+	return nil
+}
+
+// closeBoard closes the board, and removes what belongs to the ending event: its plan, announcement and protected areas.
+func (s *Service) closeBoard(ctx context.Context, by, why string) error {
+	current := s.cfg.Settings().Settings
+	next := current
+	next.Version, next.Frozen, next.Paused = current.Version+1, true, false
+	next.Plan, next.Protected, next.Announcement, next.AnnouncementUntilMs = nil, []board.Rect{}, "", 0
+	_, err := s.cfg.Operator.ChangeSettings(ctx, current.Version, next, by, why)
+	return err
+}
+
+// clearedTimeout bounds CheckCleared, which then lets the board open. A shard that does not answer must not keep it closed.
+const clearedTimeout = time.Second
+
+// CheckCleared refuses to open the board while the job that ended the last event is running. That job would clear new tiles too.
+func (s *Service) CheckCleared(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, clearedTimeout)
+	defer cancel()
+	jobs, _ := s.cfg.Operator.Jobs(ctx)
+	if slices.ContainsFunc(jobs, func(j board.Job) bool { return j.EndsEvent != 0 && !j.Done }) {
+		return refusef("the board is still being cleared for the next event. Open it, or plan its opening, when that job is done")
+	}
+	return nil
+}
