@@ -108,5 +108,6 @@ func (s *Server) status(ctx context.Context) board.Status {
 	if s.deps.Warnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.Warnings()...)
 	}
+	status.Warnings = append([]string{}, status.Warnings...) // clients expect a list, never null
 	return status
 }
