@@ -1,6 +1,7 @@
 // Command placed serves a collaborative pixel board, and is the operators' tool for a running one.
 //
 //	placed [serve]        serve a board: alone on an embedded store, or on Cassandra
+//	placed demo           serve a temporary board with simulated players
 //	placed ctl ...        operate a running board: settings, bans, rollbacks, status
 //	placed import         create a board from placement histories in CSV files
 //	placed export         write a board's history, pictures of it, or a film
@@ -16,6 +17,7 @@
 // This package has the flags and wiring of a node. Begin reading at serveCommand.runOnce. The rest is in internal/:
 //
 //	ctl       placed ctl
+//	demo      the simulated players of placed demo
 //	transfer  placed import, export, backup and restore
 //	datadir   the embedded store and the secrets in the data directory
 //	cmdline   the short help, lenient flag values, suggestions for mistyped commands, and shell completion
@@ -43,6 +45,7 @@ import (
 
 type commands struct {
 	Serve   serveCommand            `cmd:"" default:"withargs" help:"Serve a board (the default)."`
+	Demo    demoCommand             `cmd:"" help:"Try placed on a temporary board with simulated players."`
 	Ctl     ctl.Command             `cmd:"" help:"Operate a running board: status, settings, bans and rollbacks."`
 	Import  transfer.ImportCommand  `cmd:"" help:"Create a board from a picture, or from placement histories in CSV files."`
 	Export  transfer.ExportCommand  `cmd:"" help:"Write a board's history, pictures of it, or a film."`

@@ -84,6 +84,8 @@ type serveCommand struct {
 	PublicMetrics  bool     `help:"Serve /metrics on the public listener too."`
 
 	logFlags `embed:""`
+
+	onListening func(*transport.Server) // if not nil, called each time that the listeners are open
 }
 
 // AfterApply is kong's hook after parsing. It applies the flags that change the defaults of others.
@@ -222,6 +224,9 @@ func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log 
 func (c *serveCommand) serve(ctx context.Context, server *transport.Server, b *servedBoard) (err error) {
 	failed := make(chan error, 1)
 	go func() { failed <- server.Run(context.Background()) }()
+	if c.onListening != nil {
+		c.onListening(server)
+	}
 	timedOut := false
 	select {
 	case err = <-failed:

@@ -57,6 +57,7 @@ var commandImports = map[string][]string{
 	"join":     {"datadir"},
 	"cmdline":  {"parse", "terminal"},
 	"datadir":  {},
+	"demo":     {},
 	"parse":    {"terminal"},
 	"terminal": {},
 

@@ -1,0 +1,150 @@
+// Package demo simulates the players of placed demo. It reaches the node only through the Go client, as any bot could.
+//
+// Six groups paint a picture each. They begin with a rush without a cooldown, so the pictures appear within seconds.
+// Later a troll with many names scribbles over one picture, and a player reports that.
+//
+// Begin reading at Start and Simulation.Run.
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+const (
+	// Cooldown is the board's cooldown after the opening rush. The board must start without one.
+	Cooldown = 2 * time.Second
+	// rushTiles is how many tiles each player places in the opening rush. A group has enough players to finish its picture with those.
+	rushTiles = 40
+	// rushPace is the time between two tiles of a player in the opening rush.
+	rushPace = 150 * time.Millisecond
+	// restMax bounds the random rest that a player takes before each later tile.
+	restMax = 10 * time.Second
+	// lookEvery is how often a founder checks whether the picture is finished, and a player whether to report the troll.
+	lookEvery = time.Second
+)
+
+// What the page says about the demo.
+const (
+	title        = "Demo with simulated players"
+	announcement = "The other players are simulated. To follow one of their groups, open the menu and choose Rankings > Groups."
+)
+
+// Simulation is the simulated players of one board.
+type Simulation struct {
+	url     string
+	admin   *client.Admin
+	watcher *client.Session // keeps the copy of the board that all players look at
+	groups  []*group
+}
+
+// Start signs the players in at url, founds their groups, and labels the board as a demo. admin must belong to the same board, which must be new.
+// The node must trust this machine as a proxy. The players disconnect when ctx ends.
+func Start(ctx context.Context, url string, admin *client.Admin) (*Simulation, error) {
+	s := &Simulation{url: url, admin: admin}
+	if err := s.checkBoard(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.changeSettings(ctx, client.SettingsPatch{Title: new(title), Announcement: new(announcement)}); err != nil {
+		return nil, err
+	}
+	var err error
+	if s.watcher, err = s.dial(ctx, client.Options{Whole: true, Mirror: true}); err != nil {
+		return nil, err
+	}
+	if err := s.watcher.Live(ctx); err != nil {
+		return nil, err
+	}
+	var founding errgroup.Group
+	players := 0
+	for _, d := range designs {
+		g, first := newGroup(d), players
+		s.groups, players = append(s.groups, g), players+len(g.players)
+		founding.Go(func() error { return g.found(ctx, s, first) })
+	}
+	return s, founding.Wait()
+}
+
+// checkBoard makes sure that the players' address leads to the board of the admin token.
+// Some systems let two programs listen on one port, one of them for all addresses. The other one may serve a real board.
+func (s *Simulation) checkBoard(ctx context.Context) error {
+	own, err := s.admin.Status(ctx)
+	if err != nil {
+		return err
+	}
+	public, err := (&client.API{URL: s.url}).Config(ctx)
+	if err != nil {
+		return err
+	}
+	if public.Epoch != own.Epoch {
+		return fmt.Errorf("another board answers at %s. Choose another address with --listen", s.url)
+	}
+	return nil
+}
+
+// dial opens a session that lasts until ctx ends.
+func (s *Simulation) dial(ctx context.Context, options client.Options) (*client.Session, error) {
+	session, err := client.Dial(ctx, s.url, options)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { _ = session.Close() })
+	return session, nil
+}
+
+// changeSettings applies a patch to the newest settings, which the host may be changing too.
+func (s *Simulation) changeSettings(ctx context.Context, patch client.SettingsPatch) error {
+	for {
+		current, err := s.admin.Settings(ctx)
+		if err != nil {
+			return err
+		}
+		if _, err := s.admin.ChangeSettings(ctx, current.Version, patch, "part of the demo"); !errors.Is(err, board.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// Run lets the players paint until ctx ends. The troll arrives after trollAfter, but not before the opening rush is over.
+// Run passes news for the user to tell.
+func (s *Simulation) Run(ctx context.Context, trollAfter time.Duration, tell func(news string)) error {
+	trollArrives := time.Now().Add(trollAfter)
+	var running sync.WaitGroup
+	defer running.Wait()
+	for _, g := range s.groups {
+		for _, p := range g.players {
+			running.Go(func() { g.rush(ctx, p) })
+		}
+	}
+	running.Wait()
+	if err := s.changeSettings(ctx, client.SettingsPatch{CooldownMs: new(Cooldown.Milliseconds())}); err != nil {
+		return fmt.Errorf("set the cooldown: %w", err)
+	}
+	for _, g := range s.groups {
+		running.Go(func() { g.recolour(ctx) })
+		for _, p := range g.players {
+			running.Go(func() { g.paint(ctx, p) })
+		}
+	}
+	if sleep(ctx, time.Until(trollArrives)) {
+		s.raid(ctx, tell)
+	}
+	return nil
+}
+
+// sleep waits for a duration. It returns false if ctx has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
