@@ -200,6 +200,10 @@ page-shots: ## run the browser tests, and keep screenshots of every panel and sc
 screenshots: ## take the screenshots of the documentation
 	PLACED_SCREENSHOTS=$(CURDIR)/docs $(GO) test -tags integration -count=1 -run TestScreenshots ./client/web/e2e
 
+.PHONY: demo-animation
+demo-animation: ## record docs/demo.gif from a run of placed demo
+	TEST_ANIMATION=$(CURDIR)/docs/demo.gif $(GO) test -tags figures -count=1 -run '^TestDemoAnimation$$' ./cmd/placed
+
 .PHONY: vuln
 vuln: ## look for known vulnerabilities; VULNDB=file://... for a copy of the Go vulnerability database
 	$(TOOL) govulncheck $(if $(VULNDB),-db $(VULNDB)) ./...
