@@ -60,7 +60,7 @@ func (s *Service) Remove(ctx context.Context, r RemovalRequest) (board.Removal, 
 		return board.Removal{}, refusef("these users are all moderators or hosts. A host has to remove their roles first")
 	}
 	if err := s.storeBulk(ctx, func(ctx context.Context) error {
-		rows, err := s.cfg.Operator.BansOf(ctx, action.Users) // an operator may have lifted some since an earlier request
+		rows, err := s.cfg.Operator.BansOf(ctx, action.Users) // the history may lack some, such as those of older releases
 		if err == nil {
 			err = s.cfg.People.RecordFoundBans(ctx, rows)
 		}

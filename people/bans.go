@@ -9,7 +9,7 @@ import (
 )
 
 // A user's row holds only the newest ban. So the journal keeps each user's ban history, for the moderators' log and for undos.
-// An operator's ban is added to that history later, when a moderator or a bulk action touches that user's ban.
+// That history lacks a ban if recording it failed, or if an operator made it in 0.3.0 or earlier. It is added when something replaces it.
 
 // bansPerEvent is how many bans of the largest size fit into an event.
 const bansPerEvent = 24

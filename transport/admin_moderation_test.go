@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -104,6 +105,38 @@ func TestTheDeskShortensBansOnlyOnRequest(t *testing.T) {
 		if stored := h.bans()[0]; answer.UntilMs != c.wantUntil || stored.UntilMs != c.wantUntil || stored.Why != c.wantWhy {
 			t.Errorf("%s: answered %d and stored %+v, want the ban %q until %d", c.name, answer.UntilMs, stored, c.wantWhy, c.wantUntil)
 		}
+	}
+}
+
+// A host must see that an operator banned somebody, even after the operator has lifted the ban.
+func TestOperatorsBansStayInTheLog(t *testing.T) {
+	h := startReal(t, nil, nil)
+	wantStatus(t, "the ban", h.admin("POST", "/admin/v1/bans", `{"user":"troll","unseen":true,"by":"zoe"}`), 200)
+	wantStatus(t, "the unban", h.admin("DELETE", "/admin/v1/bans/troll?by=max", ""), 200)
+	var log []moderation.LogEntry
+	decodeOK(t, h.do("GET", "/api/v1/desk/log?q=troll", "", bearerHeader(h.withRole("Hal", board.RoleHost))), &log)
+	if len(log) != 2 || log[0].What != "unban" || log[0].By != "max" || log[1].What != "ban" || log[1].By != "zoe" {
+		t.Errorf("got %+v, want the unban by max and the ban by zoe", log)
+	}
+}
+
+// unreadableBans cannot read the ban that a new one replaces.
+type unreadableBans struct{ operations }
+
+func (unreadableBans) BansOf(context.Context, []board.UserID) ([]board.Ban, error) {
+	return nil, errors.New("the store is down")
+}
+
+// An operator must be able to stop a troll while the log cannot be kept. A moderator's ban must stay reversible.
+func TestOnlyOperatorsBanWithoutTheLog(t *testing.T) {
+	h := startReal(t, nil, func(d *Deps) { d.Admin = unreadableBans{d.Admin.(operations)} })
+	const body = `{"user":"troll","unseen":true,"shorten":true}`
+	ada := bearerHeader(h.withRole("Ada", board.RoleModerator))
+	wantStatus(t, "a moderator's ban", h.do("POST", "/api/v1/desk/bans", body, contentJSON, ada), 503)
+	h.people.Close()
+	wantStatus(t, "an operator's ban", h.admin("POST", "/admin/v1/bans", body), 200)
+	if bans := h.bans(); len(bans) != 1 || bans[0].By != "admin" {
+		t.Errorf("got %+v, want only the operator's ban", bans)
 	}
 }
 
