@@ -30,6 +30,7 @@ func TestHelpFitsOneScreen(t *testing.T) {
 			}
 		}
 		wantContains(t, help, "--listen=localhost:8080", "--cooldown=5m", "--domain=NAME", "placed serve --help")
+		wantContains(t, help, topCommand(t, "demo").Help)
 	}
 }
 

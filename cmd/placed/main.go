@@ -61,7 +61,7 @@ type commands struct {
 
 // overview selects what placed --help describes. It has to fit one screen.
 var overview = cmdline.Overview{
-	Commands: []string{"serve", "ctl", "export", "backup"},
+	Commands: []string{"demo", "serve", "ctl", "export", "backup"},
 	Sections: []cmdline.FlagSection{
 		{Heading: "Main flags of serve:", Flags: []string{"listen", "domain", "data-dir", "auth"}},
 		{Heading: "For a new board only:", Flags: []string{"title", "width", "height", "cooldown"}},
