@@ -22,8 +22,8 @@ import (
 
 // These folders hold boards that the released commits wrote, and what placed ctl printed about them. Their secrets are used nowhere else.
 const (
-	firstRelease  = "testdata/board-8b55da9/"
-	secondRelease = "testdata/board-ffb0388/"
+	firstRelease  = "testdata/board-0.1.0/"
+	secondRelease = "testdata/board-0.2.0/"
 )
 
 // recordedCommands names the command of placed ctl whose output each recorded JSON file holds.
@@ -44,7 +44,7 @@ func TestFirstReleaseOpens(t *testing.T) {
 	t.Run("data directory of a stopped node", func(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
 		unpack(t, firstRelease+"data-stopped.tar.gz", n.dir)
-		check(n, "running", nil)
+		check(n, "embedded", nil)
 		n.run("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
 		checkSameFile(t, filepath.Join(n.dir, "history.csv"), gunzipped(t, firstRelease+"history.csv.gz"))
 	})
@@ -54,7 +54,7 @@ func TestFirstReleaseOpens(t *testing.T) {
 		check(n, "after-kill", nil)
 	})
 	restoreIntoEachStore(t, firstRelease, []string{"--auth", "invite"}, func(n *node) {
-		check(n, "running", func(file string, want, got any) (any, any) {
+		check(n, "embedded", func(file string, want, got any) (any, any) {
 			if file == "invites" { // backups omit the session key, so the links are new
 				for _, invite := range want.([]any) {
 					delete(invite.(map[string]any), "link")
@@ -91,7 +91,7 @@ func TestSecondReleaseOpens(t *testing.T) {
 	}
 	restoreIntoEachStore(t, secondRelease, nil, func(n *node) { check(n, "embedded", afterRestore) })
 	t.Run("keyspace", func(t *testing.T) {
-		keyspace := cassandratest.LoadKeyspace(t, "../store/cassandra/testdata/keyspace-ffb0388.cql.gz")
+		keyspace := cassandratest.LoadKeyspace(t, "../store/cassandra/testdata/keyspace-0.2.0.cql.gz")
 		check(newNode(t, "--store", "cassandra", "--cassandra-hosts", cassandratest.SharedAddr(t), "--cassandra-keyspace", keyspace), "cassandra", nil)
 	})
 }

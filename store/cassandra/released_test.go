@@ -16,7 +16,7 @@ import (
 // TestSecondReleaseOpens in system_test/ serves a board from the same keyspace.
 func TestReleasedKeyspaceOpens(t *testing.T) {
 	cfg := testConfig(t)
-	cfg.Keyspace = cassandratest.LoadKeyspace(t, "testdata/keyspace-ffb0388.cql.gz")
+	cfg.Keyspace = cassandratest.LoadKeyspace(t, "testdata/keyspace-0.2.0.cql.gz")
 	s := mustOpen(t, cfg)
 	var settings []board.SettingsRecord
 	for entry, err := range s.Journal(t.Context(), store.Settings(), 1) {
