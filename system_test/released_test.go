@@ -3,12 +3,11 @@
 package system_test
 
 import (
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,158 +19,158 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// These folders hold boards that the released commits wrote, and what placed ctl printed about them. Their secrets are used nowhere else.
-const (
-	firstRelease  = "testdata/board-0.1.0/"
-	secondRelease = "testdata/board-0.2.0/"
-)
+// release describes the boards that a release wrote, and what it answered about them. See testdata/README.md.
+type release struct {
+	version     string
+	flags       []string // of placed serve
+	env         []string
+	afterKill   string // the folder of answers about the killed node, if they differ from those in "embedded"
+	hasKeyspace bool
+	// restoreChangesLinks is set if the board's session key is only in its data directory. Backups omit that key.
+	restoreChangesLinks bool
+	// checkPlayers checks what players see. It gets the folder of answers, and may be nil.
+	checkPlayers func(n *node, dir string, restored bool)
+}
+
+var releases = []release{
+	{version: "0.1.0", flags: []string{"--auth", "invite"}, afterKill: "after-kill", restoreChangesLinks: true},
+	{version: "0.2.0", env: []string{sharedSessionKey}, hasKeyspace: true, checkPlayers: checkNamesAreOwned},
+	{version: "0.3.0", env: []string{sharedSessionKey}, hasKeyspace: true, checkPlayers: checkPublicAnswers},
+}
+
+// path returns the path of a file or folder of the release.
+func (r release) path(name string) string { return filepath.Join("testdata", "board-"+r.version, name) }
 
 // recordedCommands names the command of placed ctl whose output each recorded JSON file holds.
 var recordedCommands = map[string]string{
-	"verify": "verify", "settings-history": "settings history", "settings": "settings get", "bans": "ban list --all",
-	"invites": "invite list", "jobs": "jobs", "plan": "settings plan list", "moderators": "moderator list", "reports": "reports",
-	"room": "room show",
+	"bans":             "ban list --all",
+	"events":           "event list",
+	"groups":           "groups list",
+	"invites":          "invite list",
+	"jobs":             "jobs",
+	"moderators":       "moderator list",
+	"people":           "people list",
+	"plan":             "settings plan list",
+	"reports":          "reports",
+	"room":             "room show",
+	"settings":         "settings get",
+	"settings-history": "settings history",
+	"verify":           "verify",
 }
 
-// TestFirstReleaseOpens: whoever upgrades from 8b55da9 finds their board again, with its settings, bans, invites, jobs and history.
-func TestFirstReleaseOpens(t *testing.T) {
+// TestReleasedBoardsOpen: whoever upgrades from any release finds their whole board again, on both stores.
+func TestReleasedBoardsOpen(t *testing.T) {
 	t.Parallel()
-	check := func(n *node, recorded string, adjust adjustment) {
-		n.start()
-		n.checkAgainstRelease(firstRelease+recorded, adjust)
-		n.stop()
-	}
-	t.Run("data directory of a stopped node", func(t *testing.T) {
-		n := newNode(t, "--auth", "invite")
-		unpack(t, firstRelease+"data-stopped.tar.gz", n.dir)
-		check(n, "embedded", nil)
-		n.run("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
-		checkSameFile(t, filepath.Join(n.dir, "history.csv"), gunzipped(t, firstRelease+"history.csv.gz"))
-	})
-	t.Run("data directory of a killed node", func(t *testing.T) {
-		n := newNode(t, "--auth", "invite")
-		unpack(t, firstRelease+"data-killed.tar.gz", n.dir)
-		check(n, "after-kill", nil)
-	})
-	restoreIntoEachStore(t, firstRelease, []string{"--auth", "invite"}, func(n *node) {
-		check(n, "embedded", func(file string, want, got any) (any, any) {
-			if file == "invites" { // backups omit the session key, so the links are new
-				for _, invite := range want.([]any) {
-					delete(invite.(map[string]any), "link")
-				}
+	for _, r := range releases {
+		t.Run(r.version, func(t *testing.T) {
+			t.Parallel()
+			t.Run("stopped node", func(t *testing.T) { r.openDataDir(t, "data-stopped.tar.gz", "embedded") })
+			t.Run("killed node", func(t *testing.T) {
+				r.openDataDir(t, "data-killed.tar.gz", cmp.Or(r.afterKill, "embedded"))
+			})
+			t.Run("backup", func(t *testing.T) { r.restore(t) })
+			t.Run("backup into Cassandra", func(t *testing.T) {
+				r.restore(t, append(keyspaceFlags(t, cassandratest.NewKeyspace()), "--create-schema")...)
+			})
+			if r.hasKeyspace {
+				t.Run("keyspace", r.openKeyspace)
 			}
-			return afterRestore(file, want, got)
 		})
-	})
-	t.Run("exported history", func(t *testing.T) {
-		dir := filepath.Join(t.TempDir(), "data")
-		n := newNode(t)
-		n.run("import", gunzipped(t, firstRelease+"history.csv.gz"), "--width", "130", "--height", "80", "--data-dir", dir)
-		n.run("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
-		checkSameFile(t, filepath.Join(dir, "board.png"), firstRelease+"board.png")
-	})
+	}
 }
 
-// TestSecondReleaseOpens: whoever upgrades from ffb0388 also finds the names, passwords, roles, reports and room code again, on both stores.
-func TestSecondReleaseOpens(t *testing.T) {
+// TestReleasedHistory: a board of 0.1.0 exports the same history as it did then, and that history imports.
+func TestReleasedHistory(t *testing.T) {
 	t.Parallel()
-	check := func(n *node, recorded string, adjust adjustment) {
-		n.env = []string{sharedSessionKey} // that of the recorded boards
-		n.start()
-		n.checkAgainstRelease(secondRelease+recorded, adjust)
-		n.checkNamesAreOwned(secondRelease + recorded + "/links.txt")
-		n.stop()
-	}
-	for _, archive := range []string{"data-stopped.tar.gz", "data-killed.tar.gz"} {
-		t.Run(archive, func(t *testing.T) {
-			n := newNode(t)
-			unpack(t, secondRelease+archive, n.dir)
-			check(n, "embedded", nil)
-		})
-	}
-	restoreIntoEachStore(t, secondRelease, nil, func(n *node) { check(n, "embedded", afterRestore) })
-	t.Run("keyspace", func(t *testing.T) {
-		keyspace := cassandratest.LoadKeyspace(t, "../store/cassandra/testdata/keyspace-0.2.0.cql.gz")
-		check(newNode(t, "--store", "cassandra", "--cassandra-hosts", cassandratest.SharedAddr(t), "--cassandra-keyspace", keyspace), "cassandra", nil)
-	})
+	r, n := releases[0], newNode(t)
+	history := gunzipped(t, r.path("history.csv.gz"))
+	unpack(t, r.path("data-stopped.tar.gz"), n.dir)
+	n.run("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
+	checkSameFile(t, filepath.Join(n.dir, "history.csv"), history)
+
+	dir := filepath.Join(t.TempDir(), "data")
+	n.run("import", history, "--width", "130", "--height", "80", "--data-dir", dir)
+	n.run("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
+	checkSameFile(t, filepath.Join(dir, "board.png"), r.path("board.png"))
 }
 
-// restoreIntoEachStore restores the backup of a release into each store, and calls check with a node that has not started yet.
-func restoreIntoEachStore(t *testing.T, release string, flags []string, check func(*node)) {
-	restore := func(t *testing.T, storeFlags ...string) {
-		n := newNode(t, slices.Concat(flags, storeFlags)...)
-		n.run(append([]string{"restore", gunzipped(t, release+"backup.tar.gz"), "--data-dir", n.dir}, storeFlags...)...)
-		check(n)
+// keyspaceFlags returns the flags that select a keyspace of the shared Cassandra.
+func keyspaceFlags(t *testing.T, keyspace string) []string {
+	return []string{
+		"--store", "cassandra", "--cassandra-hosts", cassandratest.SharedAddr(t), "--cassandra-keyspace", keyspace,
 	}
-	t.Run("backup", func(t *testing.T) { restore(t) })
-	t.Run("backup into Cassandra", func(t *testing.T) {
-		restore(t, "--store", "cassandra", "--cassandra-hosts", cassandratest.SharedAddr(t), "--cassandra-keyspace", cassandratest.NewKeyspace(), "--create-schema")
-	})
 }
 
-// adjustment removes the expected differences from a recorded output and today's. file is a key of recordedCommands.
-type adjustment func(file string, want, got any) (any, any)
-
-// afterRestore allows for the version of the settings that a restore adds. Reports belong to an epoch, and a restore starts a new one.
-func afterRestore(file string, want, got any) (any, any) {
-	switch file {
-	case "settings", "reports":
-		return nil, nil
-	case "settings-history":
-		return want, got.([]any)[:len(want.([]any))]
-	}
-	return want, got
+func (r release) openDataDir(t *testing.T, archive, answers string) {
+	n := newNode(t, r.flags...)
+	unpack(t, r.path(archive), n.dir)
+	r.check(n, answers, false)
 }
 
-// checkAgainstRelease compares the node's output with that recorded in dir, allowing new fields. adjust may be nil.
-func (n *node) checkAgainstRelease(dir string, adjust adjustment) {
+func (r release) openKeyspace(t *testing.T) {
+	keyspace := cassandratest.LoadKeyspace(t, "../store/cassandra/testdata/keyspace-"+r.version+".cql.gz")
+	r.check(newNode(t, slices.Concat(r.flags, keyspaceFlags(t, keyspace))...), "cassandra", false)
+}
+
+// restore restores the release's backup into the store that the flags select, and checks the board.
+func (r release) restore(t *testing.T, storeFlags ...string) {
+	n := newNode(t, slices.Concat(r.flags, storeFlags)...)
+	n.run(append([]string{"restore", gunzipped(t, r.path("backup.tar.gz")), "--data-dir", n.dir}, storeFlags...)...)
+	r.check(n, "embedded", true)
+}
+
+// check starts a node, and compares its answers with those in a folder of the release. New fields are allowed.
+func (r release) check(n *node, answers string, restored bool) {
 	n.t.Helper()
+	dir := r.path(answers)
 	paths, _ := filepath.Glob(filepath.Join(dir, "*.json")) // Glob fails only for a malformed pattern
 	if len(paths) < 7 {
 		n.t.Fatalf("%s holds only %v", dir, paths)
 	}
+	n.env = r.env
+	n.start()
 	for _, path := range paths {
 		file := strings.TrimSuffix(filepath.Base(path), ".json")
-		var want, got any
-		if err := json.Unmarshal([]byte(readFile(n.t, path)), &want); err != nil {
-			n.t.Fatal(err)
-		}
+		want := readJSON[any](n.t, path)
+		var got any
 		n.ctl(&got, strings.Fields(recordedCommands[file])...)
-		if adjust != nil {
-			want, got = adjust(file, want, got)
+		if restored {
+			want, got = r.allowForRestore(file, want, got)
 		}
 		if why := jsonDiff(want, got); why != "" {
 			n.t.Errorf("placed ctl %s%s", recordedCommands[file], why)
 		}
 	}
 	n.checkTiles(filepath.Join(dir, "board.bin"))
+	if r.checkPlayers != nil {
+		r.checkPlayers(n, dir, restored)
+	}
+	n.stop()
 }
 
-// checkNamesAreOwned checks that each personal link still signs its player in, that strangers cannot take their names, and that the
-// password of old-bot still decides. The file has a link's secret and a name on each line.
-func (n *node) checkNamesAreOwned(path string) {
-	n.t.Helper()
-	const asPage = "Origin: " // a program on loopback may use any name, but a page may not
-	for line := range strings.Lines(readFile(n.t, path)) {
-		secret, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if who, err := n.api().UseInvite(n.t.Context(), secret, ""); err != nil || string(who.User) != name {
-			n.t.Errorf("the link of %s signs in %q, %v", name, who.User, err)
-		}
-		if a := mustRequest(n.t, http.DefaultClient, http.MethodPost, n.url+"/api/login/"+url.PathEscape(name), "", asPage+n.url); a.status != http.StatusConflict {
-			n.t.Errorf("a stranger who asks for the name %s gets %d %s", name, a.status, a.body)
-		}
-	}
-	for password, accepted := range map[string]bool{"secret": true, "wrong": false} {
-		a := mustRequest(n.t, http.DefaultClient, http.MethodPost, n.url+"/api/login/old-bot", "user=old-bot&api_type=json&passwd="+password,
-			"Content-Type: application/x-www-form-urlencoded", asPage+n.url)
-		if strings.Contains(string(a.body), `"errors":[]`) != accepted {
-			n.t.Errorf("the password %q of old-bot gets %d %s", password, a.status, a.body)
+// allowForRestore removes what a restore changes from a recorded output and today's. file is a key of recordedCommands.
+// A restore adds a version of the settings. Reports belong to an epoch, and a restore starts a new one.
+func (r release) allowForRestore(file string, want, got any) (any, any) {
+	switch {
+	case file == "settings" || file == "reports":
+		return nil, nil
+	case file == "settings-history":
+		return want, got.([]any)[:len(want.([]any))]
+	case file == "invites" && r.restoreChangesLinks:
+		for _, invite := range want.([]any) {
+			delete(invite.(map[string]any), "link")
 		}
 	}
-	n.ctl(nil, "people", "rename", "old-bot", "new-bot")
-	if a := mustRequest(n.t, http.DefaultClient, http.MethodPost, n.url+"/api/login/new-bot?passwd=secret", ""); !strings.Contains(string(a.body), `"user":"new-bot"`) {
-		n.t.Errorf("after a rename, the password gets %d %s", a.status, a.body)
+	return want, got
+}
+
+// readJSON decodes a file.
+func readJSON[T any](t testing.TB, path string) (value T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(readFile(t, path)), &value); err != nil {
+		t.Fatalf("%s: %v", path, err)
 	}
+	return value
 }
 
 // jsonDiff describes a value of the old output that the new output lacks, or returns "".

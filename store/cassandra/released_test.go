@@ -12,11 +12,27 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// TestReleasedKeyspaceOpens: a keyspace that commit ffb0388 wrote opens without a schema change, holds every placement, and takes new commits.
-// TestSecondReleaseOpens in system_test/ serves a board from the same keyspace.
+// TestReleasedKeyspaceOpens: the keyspace of each release opens without a schema change, holds every placement,
+// and takes new commits. TestReleasedBoardsOpen in system_test/ serves boards from the same keyspaces.
 func TestReleasedKeyspaceOpens(t *testing.T) {
+	for _, release := range []releasedKeyspace{
+		{version: "0.2.0", placements: 509, users: 6},
+		{version: "0.3.0", placements: 211, users: 7},
+	} {
+		t.Run(release.version, release.check)
+	}
+}
+
+// releasedKeyspace is what a dump in testdata holds.
+type releasedKeyspace struct {
+	version    string
+	placements uint64
+	users      int
+}
+
+func (want releasedKeyspace) check(t *testing.T) {
 	cfg := testConfig(t)
-	cfg.Keyspace = cassandratest.LoadKeyspace(t, "testdata/keyspace-0.2.0.cql.gz")
+	cfg.Keyspace = cassandratest.LoadKeyspace(t, "testdata/keyspace-"+want.version+".cql.gz")
 	s := mustOpen(t, cfg)
 	var settings []board.SettingsRecord
 	for entry, err := range s.Journal(t.Context(), store.Settings(), 1) {
@@ -32,8 +48,8 @@ func TestReleasedKeyspaceOpens(t *testing.T) {
 	report, err := verify.Board(t.Context(), s, verify.Options{
 		Settings: func(context.Context) ([]board.SettingsRecord, error) { return settings, nil },
 	})
-	if err != nil || report.Count != 0 || report.Placements != 509 || report.Users != 6 {
-		t.Fatalf("got %+v, %v, want 509 placements of 6 users and no violation", report, err)
+	if err != nil || report.Count != 0 || report.Placements != want.placements || report.Users != want.users {
+		t.Fatalf("got %+v, %v, want %+v and no violation", report, err, want)
 	}
 	b := board.NewBlockID(0, 0)
 	head, err := s.Head(t.Context(), store.Block(b))
