@@ -12,10 +12,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"github.com/placed-board/placed/bench/load"
@@ -23,15 +25,28 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
-// upgradeScenarios replace nodes of the previous release one by one. Players come through a load balancer, and newcomers keep taking names.
+// upgradeScenarios replace nodes of an earlier release one by one.
+// Players come through a load balancer, and newcomers keep taking names.
 var upgradeScenarios = []scenario{
-	{name: "rolling upgrade", run: rollingUpgrade},
-	{name: "rolling upgrade with edges", run: rollingUpgradeWithEdges},
+	{name: "rolling upgrade", run: fromPreviousRelease.onCassandra},
+	{name: "rolling upgrade with edges", run: fromPreviousRelease.withEdges},
+	{name: "rolling upgrade from 0.2.0", run: fromLowerLevel.onCassandra},
+	{name: "rolling upgrade from 0.2.0 with edges", run: fromLowerLevel.withEdges},
 }
 
+// upgrade is a rolling upgrade from a release to this build.
+type upgrade struct {
+	from string // the release's number
+	// featuresWait is set if the release has a lower feature level. It cannot come back once a feature was used.
+	featuresWait bool
+}
+
+var (
+	fromPreviousRelease = upgrade{from: "0.3.0"}
+	fromLowerLevel      = upgrade{from: "0.2.0", featuresWait: true}
+)
+
 const (
-	// previousRelease is the commit that the scenarios build from git's history. PLACED_SYSTEM_PREVIOUS names a built program instead.
-	previousRelease = "ffb0388"
 	// upgradeUsers place once per upgradeCooldown, which makes 333 placements a second.
 	upgradeUsers, upgradeCooldown = 333, time.Second
 	newcomerEvery                 = 500 * time.Millisecond
@@ -40,29 +55,37 @@ const (
 
 var upgradeFlags = []string{"--width", "300", "--height", "250", "--cooldown", upgradeCooldown.String(), "--drain-notice", "500ms"}
 
-// previousBinary returns the program of the previous release.
-var previousBinary = sync.OnceValues(func() (string, error) {
-	if path := os.Getenv("PLACED_SYSTEM_PREVIOUS"); path != "" {
-		return path, nil
+// releasedBinary returns the program of a release. It builds the commit that CHANGELOG.md names from git's history.
+// PLACED_SYSTEM_RELEASES may name a folder of built programs instead, such as placed-0.3.0.
+func releasedBinary(t *testing.T, version string) string {
+	t.Helper()
+	program := filepath.Join(cmp.Or(os.Getenv("PLACED_SYSTEM_RELEASES"), binaries), "placed-"+version)
+	if _, err := os.Stat(program); err == nil {
+		return program
 	}
-	const script = `mkdir -p "$1" && git -C .. archive "$2" | tar -x -C "$1" && go build -C "$1" -o placed ./cmd/placed`
-	dir := filepath.Join(binaries, previousRelease)
-	if out, err := exec.Command("sh", "-c", script, "sh", dir, previousRelease).CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build %s: %w. Fetch git's whole history, or set PLACED_SYSTEM_PREVIOUS\n%s", previousRelease, err, out)
+	title := regexp.MustCompile(`(?m)^## ` + regexp.QuoteMeta(version) + ` \(commit (\w+)\)$`)
+	entry := title.FindStringSubmatch(readFile(t, "../CHANGELOG.md"))
+	if entry == nil {
+		t.Fatalf("CHANGELOG.md names no commit for %s", version)
 	}
-	return filepath.Join(dir, "placed"), nil
-})
+	const script = `git -C .. archive "$1" | tar -x -C "$2" && go build -C "$2" -o "$3" ./cmd/placed`
+	build := exec.CommandContext(t.Context(), "sh", "-c", script, "sh", entry[1], t.TempDir(), program)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build %s: %v. Fetch git's whole history, or set PLACED_SYSTEM_RELEASES\n%s", version, err, out)
+	}
+	return program
+}
 
-func rollingUpgrade(tr *trial) {
-	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, binary: previousBinary})
-	tr.upgradeAll("has format 102")
+func (u upgrade) onCassandra(tr *trial) {
+	previous := releasedBinary(tr.t, u.from)
+	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, binary: func() (string, error) { return previous, nil }})
+	tr.upgradeAll(u, "has format 102")
 	tr.checkNoneFailed()
 }
 
-// rollingUpgradeWithEdges allows refusals, because nobody can place while the owner restarts.
-func rollingUpgradeWithEdges(tr *trial) {
-	previous, err := previousBinary()
-	tr.must(err)
+// withEdges allows refusals, because nobody can place while the owner restarts.
+func (u upgrade) withEdges(tr *trial) {
+	previous := releasedBinary(tr.t, u.from)
 	o := newOwner(tr.t, upgradeFlags...)
 	tr.cluster = &testCluster{t: tr.t, nodes: []*node{o.node}}
 	for range 2 { // at a fixed address, an upgraded edge replaces the old one at once
@@ -73,11 +96,12 @@ func rollingUpgradeWithEdges(tr *trial) {
 		n.start()
 	}
 	o.awaitEdges(2)
-	tr.upgradeAll("install the same version on both")
+	tr.upgradeAll(u, "install the same version on both")
 }
 
-// upgradeAll upgrades the cluster's nodes in order, and goes back once on the way. Afterwards, the previous release has to fail with refusal.
-func (tr *trial) upgradeAll(refusal string) {
+// upgradeAll upgrades the cluster's nodes in order, and goes back once on the way. Then it uses a feature,
+// and starts the earlier release again. That has to serve, or to fail with refusal if features waited for it.
+func (tr *trial) upgradeAll(u upgrade, refusal string) {
 	nodes := tr.cluster.nodes
 	first, last, previous := nodes[0], nodes[len(nodes)-1], nodes[0].binary
 	balancer, l := tr.startBalancer(), validLoad()
@@ -87,7 +111,12 @@ func (tr *trial) upgradeAll(refusal string) {
 	began, accepted := time.Now(), tr.storm.recorder.acceptances()
 
 	tr.replace(first, placedBinary, crowd)
-	tr.checkMixedCluster(first, last)
+	if u.featuresWait {
+		tr.checkFeaturesWait(first, u.from)
+	} else {
+		tr.checkNothingWaits(first, last)
+	}
+	tr.checkSettingsSurvive(first, last)
 	tr.replace(first, previous, crowd)
 	for _, n := range nodes {
 		tr.replace(n, placedBinary, crowd)
@@ -104,18 +133,21 @@ func (tr *trial) upgradeAll(refusal string) {
 	})
 	last.stop()
 	last.binary = previous
-	last.checkStartFails(refusal)
-	last.binary = placedBinary
+	if u.featuresWait {
+		last.checkStartFails(refusal)
+		last.binary = placedBinary
+	}
 	last.start()
+	tr.awaitName(last, crowd.tokenOf("newcomer 0"), "renamed")
 	tr.finish()
 }
 
 // replace restarts a node with another program, and waits until players and newcomers have used the cluster for a while.
 func (tr *trial) replace(n *node, binary string, crowd *newcomers) {
 	tr.t.Helper()
-	release := previousRelease
+	release := filepath.Base(binary)
 	if binary == placedBinary {
-		release = "this release"
+		release = "this build"
 	}
 	endFault := tr.fault("node %d restarts with %s", tr.number(n), release)
 	n.stop()
@@ -127,18 +159,49 @@ func (tr *trial) replace(n *node, binary string, crowd *newcomers) {
 	crowd.checkOn(tr.cluster.nodes, 3)
 }
 
-// checkMixedCluster checks that a feature waits for the old nodes, and that an old node keeps a setting which it does not know.
-func (tr *trial) checkMixedCluster(upgraded, old *node) {
+// checkFeaturesWait checks that features wait for the two old nodes, which run that version.
+func (tr *trial) checkFeaturesWait(upgraded *node, version string) {
 	tr.t.Helper()
 	status, _, _ := upgraded.tryCtl("cluster", "status")
 	_, refusal, _ := upgraded.tryCtl("people", "rename", "newcomer 0", "renamed")
 	tr.t.Log("\n" + status + refusal)
-	if !strings.Contains(status, "features wait") || strings.Count(refusal, previousRelease) != 2 {
+	if !strings.Contains(status, "features wait") || strings.Count(refusal, version) != 2 {
 		tr.t.Errorf("the status and the refusal must name both old nodes")
 	}
-	if _, refusal, _ := upgraded.tryCtl("settings", "set", "--saved-turns", "2"); !strings.Contains(refusal, previousRelease) {
+	if _, refusal, _ := upgraded.tryCtl("settings", "set", "--saved-turns", "2"); !strings.Contains(refusal, version) {
 		tr.t.Errorf("saved turns must wait for the old nodes, got %q", refusal)
 	}
+}
+
+// checkNothingWaits checks that a feature works at once in a mixed cluster, and that each release reads what the other wrote.
+func (tr *trial) checkNothingWaits(upgraded, old *node) {
+	tr.t.Helper()
+	eventually(tr.t, waitTimeout, "no feature to wait", func() bool { // a node that starts alone waits for older ones
+		var report board.ClusterReport
+		upgraded.ctl(&report, "cluster", "status")
+		return len(report.Upgrade.Waiting) == 0
+	})
+	status, token := old.claim("Ann", "")
+	if status != http.StatusOK {
+		tr.t.Fatalf("the old node answers a claim with %d", status)
+	}
+	upgraded.ctl(nil, "people", "rename", "Ann", "Berta")
+	tr.awaitName(old, token, "Berta")
+	old.ctl(nil, "people", "rename", "Berta", "Clara")
+	tr.awaitName(upgraded, token, "Clara")
+}
+
+// awaitName waits until a node knows the owner of a token by that name.
+func (tr *trial) awaitName(n *node, token, name string) {
+	tr.t.Helper()
+	eventually(tr.t, waitTimeout, fmt.Sprintf("node %d to know the name %q", tr.number(n), name), func() bool {
+		return strings.Contains(string(n.fetch(http.MethodGet, "/api/v1/me", token).body), `"user":"`+name+`"`)
+	})
+}
+
+// checkSettingsSurvive checks that an old node keeps a setting, even if it does not know it.
+func (tr *trial) checkSettingsSurvive(upgraded, old *node) {
+	tr.t.Helper()
 	titled := upgraded.set("--title", "Spring")
 	eventually(tr.t, waitTimeout, "the old node to get the settings", func() bool { return old.settings().Version == titled.Version })
 	changed := old.set("--announcement", "from an old node")
@@ -250,6 +313,13 @@ func (c *newcomers) race(balancer *node, name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.named, c.longest = append(c.named, namedPlayer{name, cmp.Or(tokens[:]...)}), max(c.longest, time.Since(began))
+}
+
+// tokenOf returns the token of the newcomer who got a name.
+func (c *newcomers) tokenOf(name string) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.named[slices.IndexFunc(c.named, func(p namedPlayer) bool { return p.name == name })].token
 }
 
 // checkOn checks that every node knows the latest count newcomers by their names.
