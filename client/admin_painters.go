@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// FindPainters is like Painters, with an end time, search, a network filter and paging. Nodes of the first two releases ignore these.
+// FindPainters is like Painters, with an end time, search, a network filter and paging. Nodes of 0.1.0 and 0.2.0 ignore these.
 func (a *Admin) FindPainters(ctx context.Context, q board.PaintersQuery) (board.Painters, error) {
 	values := url.Values{"rect": {fmt.Sprintf("%d,%d,%d,%d", q.Rect.X, q.Rect.Y, q.Rect.Width, q.Rect.Height)}}
 	for name, number := range map[string]int64{"since": q.SinceMs, "until": q.UntilMs, "offset": int64(q.Offset), "limit": int64(q.Limit)} {

@@ -45,7 +45,7 @@ type meta struct {
 	Incarnation uint64 `json:"i,string"`
 	State       State  `json:"s"`
 	SoleOwner   string `json:"o,omitempty"` // its address, if the cluster has one
-	Version     string `json:"v,omitempty"` // of the program; the first two releases send none
+	Version     string `json:"v,omitempty"` // of the program; 0.1.0 and 0.2.0 send none
 	Level       int    `json:"l,omitempty"`
 }
 

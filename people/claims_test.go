@@ -267,7 +267,7 @@ func dumpRows(core *mem.Data) string {
 	return b.String()
 }
 
-// Nodes of the second release stop at the upgrade. So it must precede the first row, and a mere sign-in must not cause it.
+// Nodes of 0.2.0 stop at the upgrade. So it must precede the first row, and a mere sign-in must not cause it.
 func TestUpgradeComesWithTheFirstNewName(t *testing.T) {
 	st := storeWithEvent([]byte(`{"kind":"claimed","sign_in":"open","ids":["00000000000000aa"],"names":["bot"],"password":"hash","at_ms":1}`))
 	s := openWith(t, Config{Store: st, SignIn: "open"})

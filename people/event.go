@@ -24,7 +24,7 @@ const (
 	kindRole      kind = "role"
 	kindRoom      kind = "room"
 
-	// The first two releases stop reading at the events below. kindUpgraded raises the board's level, and precedes the first claim in a row.
+	// Versions up to 0.2.0 stop reading at the events below. kindUpgraded raises the board's level, and precedes the first claim in a row.
 	kindUpgraded kind = "upgraded"
 	kindNewLink  kind = "relinked" // a user got an entry in the place of their old one
 	kindRenamed  kind = "renamed"

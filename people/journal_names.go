@@ -11,7 +11,7 @@ import (
 type journalNames struct {
 	current map[board.UserID]board.Name
 	users   map[board.Name]board.UserID // by current and former names, whole and short
-	alike   *names.Index                // of all these names. Boards of the first release may have some that look alike
+	alike   *names.Index                // of all these names. Boards of 0.1.0 may have some that look alike
 	// A rename does not change what an identity provider or a proxy calls the user. Suppose that the provider says alice, and a
 	// moderator renames her to Ally. The provider's alice is still that user, and the provider's Ally is somebody else. See answersTo.
 	aliases     map[board.Name]bool         // the new names of renames under a provider

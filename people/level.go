@@ -46,7 +46,7 @@ func (s *Service) UseFeature(ctx context.Context, f feature.Feature) error {
 	if err := s.CheckFeature(f); err != nil || s.level() >= f.Level {
 		return err
 	}
-	if err := s.excludeSecondRelease(ctx); err != nil {
+	if err := s.excludeOldReleases(ctx); err != nil {
 		return err
 	}
 	return s.submitPublic(ctx, func(reg *Registry, nowMs int64) (*event, error) {
@@ -57,11 +57,11 @@ func (s *Service) UseFeature(ctx context.Context, f feature.Feature) error {
 	})
 }
 
-func (s *Service) excludeSecondRelease(ctx context.Context) error {
-	if s.cfg.ExcludeSecondRelease == nil {
+func (s *Service) excludeOldReleases(ctx context.Context) error {
+	if s.cfg.ExcludeOldReleases == nil {
 		return nil
 	}
-	return s.cfg.ExcludeSecondRelease(ctx)
+	return s.cfg.ExcludeOldReleases(ctx)
 }
 
 // Upgrade returns the board's level and the features that wait.
@@ -82,7 +82,7 @@ func (s *Service) useRows(ctx context.Context) error {
 	return s.UseFeature(ctx, feature.NameRows)
 }
 
-// NamesAreIDs reports whether new names are stored as the second release stores them, because such a node may be running.
+// NamesAreIDs reports whether new names are stored as 0.2.0 stores them, because such a node may be running.
 // A new name then has to be its user's ID.
 func (s *Service) NamesAreIDs() bool { return !s.hasRows() && s.CheckFeature(feature.NameRows) != nil }
 
@@ -94,7 +94,7 @@ func (s *Service) prepareName(ctx context.Context, name board.Name) error {
 	return s.useRows(ctx)
 }
 
-// claimInJournal stores a claim as an event that the second release reads. It stores nothing if the claim has an entry already, or needs a row.
+// claimInJournal stores a claim as an event that 0.2.0 reads. It stores nothing if the claim has an entry already, or needs a row.
 // Such events all precede kindUpgraded, and rows all follow it. So no name gets an owner in both places.
 func (s *Service) claimInJournal(ctx context.Context, c *board.Claim) error {
 	return s.submitPublic(ctx, func(reg *Registry, nowMs int64) (*event, error) {

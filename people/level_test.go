@@ -26,7 +26,7 @@ func openBesideOlderNode(t *testing.T, core *mem.Data) *Service {
 }
 
 // Whoever gets a name during an upgrade must be the same user on the older nodes.
-func TestSecondReleaseCanReadNamesOfAnUpgrade(t *testing.T) {
+func TestVersion020CanReadNamesOfAnUpgrade(t *testing.T) {
 	ctx, core := t.Context(), mem.NewData()
 	s := openBesideOlderNode(t, core)
 	ann := board.Claim{ID: "00000000000000aa", Name: "Ann"}
@@ -56,7 +56,7 @@ func TestSecondReleaseCanReadNamesOfAnUpgrade(t *testing.T) {
 	for entry := range s.cfg.Store.Journal(ctx, store.People(), 1) {
 		e, err := decode(entry.Value)
 		if err != nil || !slices.Contains([]kind{kindClaimed, kindCreated, kindLinkUsed, kindFirstHost}, e.Kind) || len(e.Users) > 0 {
-			t.Errorf("the second release would misread %s", entry.Value)
+			t.Errorf("0.2.0 would misread %s", entry.Value)
 		}
 	}
 }
@@ -106,10 +106,10 @@ func TestNodeStopsWhenTheBoardOutgrowsIt(t *testing.T) {
 }
 
 // An edge cannot change the format number of its owner's directory.
-func TestOwnerExcludesTheSecondReleaseForItsEdge(t *testing.T) {
+func TestOwnerExcludesOldReleasesForItsEdge(t *testing.T) {
 	core := mem.NewData()
 	var excluded atomic.Bool
-	openWith(t, Config{Store: mem.NewShared(core), SignIn: "open", ExcludeSecondRelease: func(context.Context) error {
+	openWith(t, Config{Store: mem.NewShared(core), SignIn: "open", ExcludeOldReleases: func(context.Context) error {
 		excluded.Store(true)
 		return nil
 	}})

@@ -68,13 +68,13 @@ func (reg *Registry) use(id string, user board.UserID, name board.Name, nowMs in
 	case entry.UsedMs != 0:
 		return nil, nil
 	case entry.User != "":
-		e.Names = []board.Name{board.Name(entry.User)} // the first two releases need one
+		e.Names = []board.Name{board.Name(entry.User)} // 0.1.0 and 0.2.0 need one
 		return e, nil
 	case name == "":
 		return nil, board.ErrNameNeeded
 	}
 	e.Names = []board.Name{name}
-	if user != "" && reg.hasRows() && !reg.hasEntryOrErased(user) { // the second release would make the name the ID
+	if user != "" && reg.hasRows() && !reg.hasEntryOrErased(user) { // 0.2.0 would make the name the ID
 		e.Users = []board.UserID{user}
 	}
 	if err := reg.names.checkFree(name, nil); err != nil {

@@ -9,7 +9,7 @@ import (
 
 // Whoever gives out a name first reserves it: it inserts a row for each of the name's skeletons. The store lets only one insert succeed, so
 // two people never get names that look alike. Bots at one address count as one person. A reservation is never released.
-// After a crash, a retry finds its own rows and continues. Nodes of the second release do not see these rows, but only the journal gives out
+// After a crash, a retry finds its own rows and continues. Nodes of 0.2.0 do not see these rows, but only the journal gives out
 // names while they run.
 
 // reservation is a name that is being reserved.

@@ -159,7 +159,7 @@ func (s *Service) createFirstHost(ctx context.Context, id string, player board.U
 		return err
 	case s.hasRows() && (keepsName || own.ID == "" && names.IsGenerated(player)):
 		e.Users = []board.UserID{player}
-	case keepsName: // as the second release writes it
+	case keepsName: // as 0.2.0 writes it
 		e.Names, e.Replaces = []board.Name{name}, own.ID
 	}
 	return s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) {

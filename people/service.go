@@ -42,8 +42,9 @@ type Config struct {
 	Gate *feature.Gate
 	// Outdated is called when a newer release has raised the board's level beyond this one's. The node must then stop. It may be nil.
 	Outdated func()
-	// ExcludeSecondRelease is called before this node raises the board's level, and whenever it reads that the level has risen. It may be nil.
-	ExcludeSecondRelease func(context.Context) error
+	// ExcludeOldReleases keeps 0.2.0 and older from opening the board. It is called before this node raises
+	// the board's level, and whenever it reads that the level has risen. It may be nil.
+	ExcludeOldReleases func(context.Context) error
 }
 
 // Service keeps the registry of one node. Its methods are safe for concurrent use.
@@ -179,7 +180,7 @@ func (s *Service) encode(e *event) ([]byte, error) {
 func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
 	e, err := decode(stored.Value)
 	if err == nil && e.Kind == kindUpgraded { // it may come from an edge, which cannot do this, or from another store
-		err = s.excludeSecondRelease(ctx)
+		err = s.excludeOldReleases(ctx)
 	}
 	if err != nil {
 		return err

@@ -162,7 +162,7 @@ func TestOutagesShowInTheStatusUntilClose(t *testing.T) {
 func TestPanicInApplyEndsTheProcess(t *testing.T) {
 	if os.Getenv("PLACED_TEST_PANIC") != "" {
 		data := mem.NewData()
-		openWith(t, Config{Store: mem.NewShared(data), ExcludeSecondRelease: func(context.Context) error { panic("in apply") }})
+		openWith(t, Config{Store: mem.NewShared(data), ExcludeOldReleases: func(context.Context) error { panic("in apply") }})
 		claim(t, openInMode(t, data, "open"), visitor(1, "ann"), nil)
 		eventually(t, "a poll to end the process", func() bool { return false })
 	}

@@ -67,7 +67,7 @@ func DecodeJobRow(row Row) (JobRow, error) {
 	if err := json.Unmarshal(row.Value, &r); err != nil {
 		return r, fmt.Errorf("decode job %s: %w: %w", row.Key, ErrCorrupt, err)
 	}
-	if r.Users == "" && r.User != "" { // the first release stored only User
+	if r.Users == "" && r.User != "" { // 0.1.0 stored only User
 		r.Users = board.NewUserList(r.User)
 	}
 	return r, nil

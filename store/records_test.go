@@ -224,7 +224,7 @@ func TestDamagedRecords(t *testing.T) {
 		}
 		older := append([]byte{1}, r.encoded[1:]...)
 		if err := r.decode(older); !errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), "version 1") {
-			t.Errorf("%s: a record version from before the first release: got %v, want ErrCorrupt", name, err)
+			t.Errorf("%s: a record version from before 0.1.0: got %v, want ErrCorrupt", name, err)
 		}
 	}
 }

@@ -82,7 +82,7 @@ func (p Partition) String() string {
 	case ClassSettings:
 		return "settings"
 	case ClassPeople:
-		return "invites" // the name in logs since the first release
+		return "invites" // the name in logs since 0.1.0
 	case ClassCheckpoints:
 		return "checkpoints/" + Block(board.BlockID(p.Index)).String()
 	case ClassBanIndex:
@@ -128,7 +128,7 @@ const (
 	OwnerAddressMax   = 128
 	SnapshotBytesMax  = 1 << 20
 	FormatVersion     = 2 // version of the storage format; a store with another one is refused
-	// FormatUpgraded takes the place of FormatVersion in a keyspace or directory once the board has data that the second release would misread.
+	// FormatUpgraded takes the place of FormatVersion in a keyspace or directory once the board has data that 0.2.0 would misread.
 	// It is the same format, so Meta never reports it.
 	FormatUpgraded = 100 + FormatVersion
 )

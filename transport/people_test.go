@@ -300,7 +300,7 @@ func TestPlayersReplaceTheirLink(t *testing.T) {
 	}
 }
 
-func TestProgramsOfTheFirstReleaseSignInAgain(t *testing.T) {
+func TestProgramsOfVersion010SignInAgain(t *testing.T) {
 	h := startNamed(t, mem.NewData(), auth.Open, func(cfg *Config) { cfg.TrustedProxies, cfg.Unlimited = cfg.Unlimited, nil })
 	from := func(address, name string) response {
 		return h.do("POST", "/api/login/"+name, "", "X-Forwarded-For: "+address)

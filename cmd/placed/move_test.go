@@ -119,7 +119,7 @@ func TestMoveBetweenStores(t *testing.T) {
 	mustRun(t, append(restore, "--create-schema")...)
 	wantBoardExists(t, restore)
 	if format := formatOf(t, keyspace); format == store.FormatVersion {
-		t.Errorf("the keyspace has format %d, so the second release would serve it and misread the stamp", format)
+		t.Errorf("the keyspace has format %d, so 0.2.0 would serve it and misread the stamp", format)
 	}
 	onCassandra := serve(t, keyspace...)
 	wantSame(onCassandra)

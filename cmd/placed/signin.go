@@ -138,8 +138,8 @@ func (f *accessFlags) setUpPeople(ctx context.Context, b *servedBoard, node acto
 		SignIn: string(config.Auth), Store: withPeopleCrashPoint(b.store), Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: b.log,
 		Epoch: b.system.Reader.Epoch(), Gate: b.member.Gate(), Outdated: b.requestRestart, // the restart then fails, and says why
 	}
-	if st, ok := b.store.(interface{ ExcludeSecondRelease(context.Context) error }); ok {
-		peopleConfig.ExcludeSecondRelease = st.ExcludeSecondRelease
+	if st, ok := b.store.(interface{ ExcludeOldReleases(context.Context) error }); ok {
+		peopleConfig.ExcludeOldReleases = st.ExcludeOldReleases
 	}
 	service, err := people.Open(ctx, peopleConfig)
 	if err != nil {

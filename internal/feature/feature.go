@@ -10,7 +10,8 @@ type Feature struct {
 	Level int
 }
 
-// The features. Those that are new in a release get the level after that of the release before. Commit ffb0388 has level 0.
+// The features. Those that are new in a release get the level after that of the release before.
+// Version 0.2.0 has level 0, and 0.3.0 has level 1.
 var (
 	// NameRows stores players' names as rows. While it waits, names go into the journal, where only long ones do not fit.
 	NameRows       = add(1, "names of more than 48 bytes")

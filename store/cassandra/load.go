@@ -54,7 +54,7 @@ func (s *Store) restoringError(marker store.Meta) error {
 }
 
 // FinishRestore gives the board its description. From then on, nodes can serve it.
-// If upgraded is set, the same write does what ExcludeSecondRelease does, so that no node of that release can start in between.
+// If upgraded is set, the same write does what ExcludeOldReleases does, so that no node of 0.2.0 can start in between.
 func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta, upgraded bool) error {
 	if upgraded {
 		m.Format = store.FormatUpgraded

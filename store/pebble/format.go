@@ -125,8 +125,8 @@ func readFormat(f vfs.FS, dir string) (found format, _ error) {
 	return found, nil
 }
 
-// ExcludeSecondRelease changes the directory's format number, so that the second release refuses it. After any error it can be called again.
-func (s *Store) ExcludeSecondRelease(ctx context.Context) error {
+// ExcludeOldReleases changes the directory's format number, so that 0.2.0 refuses it. After any error it can be called again.
+func (s *Store) ExcludeOldReleases(ctx context.Context) error {
 	if err := s.begin(ctx); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (f format) checkSupported() error {
 	case f.Format > store.FormatVersion && f.Format != store.FormatUpgraded:
 		return fmt.Errorf("format %d, this placed knows up to %d; start the newer placed", f.Format, store.FormatVersion)
 	case f.Format < store.FormatVersion:
-		return fmt.Errorf("format %d, from before the first release, this placed knows %d; start with an empty directory", f.Format, store.FormatVersion)
+		return fmt.Errorf("format %d, from before 0.1.0, this placed knows %d; start with an empty directory", f.Format, store.FormatVersion)
 	case f.Pebble > uint64(engine.FormatNewest):
 		return fmt.Errorf("engine format %d, this placed knows up to %d; start the newer placed", f.Pebble, engine.FormatNewest)
 	case f.Pebble < uint64(engine.FormatMinSupported):

@@ -86,7 +86,7 @@ func TestFormat(t *testing.T) {
 		wantText string
 	}{
 		"newer format":   {`{"format":3,"pebble":13,"more":true}`, store.ErrFormat, "format 3, this placed knows up to 2"},
-		"older format":   {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before the first release"},
+		"older format":   {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before 0.1.0"},
 		"newer engine":   {`{"format":2,"pebble":9000}`, store.ErrFormat, "engine format 9000"},
 		"dropped engine": {fmt.Sprintf(`{"format":2,"pebble":%d}`, oldestFormat-1), store.ErrFormat, "an older version of placed"},
 		"no format":      {`{}`, store.ErrCorrupt, "contains no format"},
@@ -186,12 +186,12 @@ func replaceFormatFile(fs vfs.FS, dir, content string) error {
 	return errors.Join(err, file.Sync(), file.Close(), syncDir(fs, dir))
 }
 
-// The second release runs jobs before it reads the board's level. It would take an unfinished stamp for a clear.
-func TestExcludeSecondRelease(t *testing.T) {
+// Version 0.2.0 runs jobs before it reads the board's level. It would take an unfinished stamp for a clear.
+func TestExcludeOldReleases(t *testing.T) {
 	disk := vfs.NewMem()
 	for range 2 {
 		s := mustOpen(t, testConfig(t, disk, "data"))
-		if err := s.ExcludeSecondRelease(t.Context()); err != nil {
+		if err := s.ExcludeOldReleases(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		mustClose(t, s)

@@ -43,7 +43,7 @@ type Store struct {
 	closed      bool
 	calls       sync.WaitGroup // running calls, and commits that outlive their call
 
-	metaMu       sync.Mutex     // held by Meta, Create, Renew and ExcludeSecondRelease
+	metaMu       sync.Mutex     // held by Meta, Create, Renew and ExcludeOldReleases
 	checkpointMu sync.Mutex     // held from CopyForBackup to its release
 	partitions   sync.Map       // store.Partition -> *partition
 	snapshots    [64]sync.Mutex // striped by block ID

@@ -95,7 +95,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
 	r, err := s.call(ctx, request{Method: methodRow, Partition: p, Key: key})
 	if p.Class == store.ClassClaims && p.Valid() && errors.Is(err, store.ErrInvalid) {
-		return nil, store.ErrNotFound // an owner of the second release has no such partitions
+		return nil, store.ErrNotFound // an owner of 0.2.0 has no such partitions
 	}
 	return r.Value, err
 }

@@ -166,7 +166,7 @@ func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) 
 	return next, nil
 }
 
-// decodeReplacement decodes a request that replaces all settings. Fields that were added after the first release keep their values when
+// decodeReplacement decodes a request that replaces all settings. Fields that were added after 0.1.0 keep their values when
 // they are left out, because older tools do not know them. To reset one, a request must name it.
 func decodeReplacement(current *board.Settings, b []byte) (board.Settings, error) {
 	whole := current.KeptIfOmitted()

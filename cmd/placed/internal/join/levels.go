@@ -10,7 +10,7 @@ import (
 const (
 	// unannouncedVersion stands for the version of a node that gossips none.
 	unannouncedVersion = "v0.2.0 or older"
-	// upgradedMark ends the protocol in an ownerInfo once the board has a level above 0. Edges of the second release then exit.
+	// upgradedMark ends the protocol in an ownerInfo once the board has a level above 0. Edges of 0.2.0 then exit.
 	// Later edges ignore the mark, because they read the level itself.
 	upgradedMark = "+upgraded"
 )

@@ -82,7 +82,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 // keyspace is Cassandra as a backup.Target.
 type keyspace struct{ *cassandra.Store }
 
-// FinishRestore keeps the second release out if the restored board's level is too high for it.
+// FinishRestore keeps 0.2.0 out if the restored board's level is too high for it.
 func (k keyspace) FinishRestore(ctx context.Context, id uint64, m store.Meta) error {
 	level, err := people.StoredLevel(ctx, k.Store)
 	if err != nil {

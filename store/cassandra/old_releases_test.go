@@ -8,15 +8,15 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// The second release must refuse the keyspace, while this one goes on as before. Copies of the board keep the usual format number.
-func TestExcludeSecondRelease(t *testing.T) {
+// Version 0.2.0 must refuse the keyspace, while this one goes on as before. Copies of the board keep the usual format number.
+func TestExcludeOldReleases(t *testing.T) {
 	cfg := freshSchema(t)
 	s := mustOpen(t, cfg)
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1}); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := s.ExcludeSecondRelease(t.Context()); err != nil {
+		if err := s.ExcludeOldReleases(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
