@@ -25,46 +25,48 @@ import (
 )
 
 // demoCommand is placed demo: an ordinary node in a temporary folder, and simulated players.
-// Its flags have no variables. With PLACED_LISTEN, the demo would take the address of a real board, and receive that board's players.
+// Its flags have no variables.
+// With PLACED_LISTEN, the demo would take the address of a real board, and receive that board's players.
 type demoCommand struct {
-	Listen      string        `default:"localhost:8080" env:"-" help:"Address of the public listener."`
-	AdminListen string        `default:"localhost:0" env:"-" help:"Address of the operators' listener. Port 0 stands for any free port."`
+	Listen      string        `default:"localhost:8080" env:"-" help:"Address for players; :8080 admits other machines."`
+	AdminListen string        `default:"localhost:0" env:"-" help:"Address for operators; port 0 is any free port."`
 	TrollAfter  time.Duration `default:"1m" env:"-" help:"Time until the troll arrives."`
+
+	dir     string   // the temporary folder
+	ignored []string // the names of the PLACED_ variables that were set
 }
 
 // Run serves the demo until the process is told to stop or its terminal closes. Then it removes the board.
 func (c *demoCommand) Run(ctx context.Context, s *terminal.Streams) (err error) {
 	if c.AdminListen == "" {
-		return terminal.Usagef("the demo needs the operators' listener: give --admin-listen an address, or leave it out")
+		return terminal.Usagef("the demo needs the operators' listener: give --admin-listen an address")
 	}
 	if c.TrollAfter < 0 {
 		return terminal.Usagef("--troll-after must not be negative: write it like 30s")
 	}
-	ignored, err := unsetVariables()
-	if err != nil {
+	if c.ignored, err = unsetVariables(); err != nil {
 		return err
 	}
-	if len(ignored) > 0 {
-		fmt.Fprintf(s.Err, "The demo ignores %s, and opens no existing board. To use these settings, run placed serve.\n",
-			strings.Join(ignored, ", "))
+	if len(c.ignored) > 0 {
+		fmt.Fprintf(s.Err, "The demo ignores %s, and opens no existing board.\n", strings.Join(c.ignored, ", "))
+		fmt.Fprintln(s.Err, "To serve the board that your environment describes, run placed serve.")
 	}
 	ctx, stop := surviveClosedTerminal(ctx)
 	defer stop()
-	dir, err := os.MkdirTemp("", "placed-demo-")
-	if err != nil {
+	if c.dir, err = os.MkdirTemp("", "placed-demo-"); err != nil {
 		return fmt.Errorf("create a temporary folder: %w", err)
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	defer func() { err = errors.Join(err, os.RemoveAll(c.dir)) }()
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var players sync.WaitGroup
 	var playersErr error
 	var once sync.Once // the node listens again after a reset
-	err = c.serve(ctx, s, dir, func(server *transport.Server) {
+	err = c.serve(ctx, s, func(server *transport.Server) {
 		once.Do(func() {
 			players.Go(func() {
-				if err := c.play(ctx, s, server, dir, ignored); err != nil && ctx.Err() == nil {
+				if err := c.play(ctx, s, server); err != nil && ctx.Err() == nil {
 					playersErr = fmt.Errorf("the simulated players: %w", err)
 					cancel()
 				}
@@ -76,8 +78,9 @@ func (c *demoCommand) Run(ctx context.Context, s *terminal.Streams) (err error) 
 	return errors.Join(err, playersErr)
 }
 
-// unsetVariables removes all PLACED_ variables from this process, and returns their names. They may describe a real board,
-// and the node would read them for its flags and secrets. systemd's credentials are such variables too by now.
+// unsetVariables removes all PLACED_ variables from this process, and returns their names.
+// They may describe a real board, and the node would read them for its flags and secrets.
+// That covers systemd's credentials, which run has turned into such variables.
 func unsetVariables() (names []string, err error) {
 	for _, variable := range os.Environ() {
 		name, _, _ := strings.Cut(variable, "=")
@@ -106,7 +109,7 @@ func surviveClosedTerminal(ctx context.Context) (_ context.Context, stop func())
 }
 
 // serve runs placed serve in this process until ctx ends. It shows only the node's warnings and errors.
-func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, dir string, onListening func(*transport.Server)) error {
+func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, onListening func(*transport.Server)) error {
 	// The simulated players pose as a proxy. They connect from loopback, or from the listener's own address.
 	proxies := "127.0.0.1,::1"
 	if own, err := net.ResolveTCPAddr("tcp", c.Listen); err == nil && own.IP != nil && !own.IP.IsUnspecified() {
@@ -117,7 +120,7 @@ func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, dir string
 		return err
 	}
 	command, err := parser.Parse([]string{
-		"serve", "--data-dir=" + dir, "--listen=" + c.Listen, "--admin-listen=" + c.AdminListen,
+		"serve", "--data-dir=" + c.dir, "--listen=" + c.Listen, "--admin-listen=" + c.AdminListen,
 		fmt.Sprint("--width=", demo.Width), fmt.Sprint("--height=", demo.Height), "--cooldown=0s",
 		"--trusted-proxies=" + proxies, "--log-level=error",
 	})
@@ -129,8 +132,8 @@ func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, dir string
 }
 
 // play starts the simulated players, prints the links, and lets the players paint until ctx ends.
-func (c *demoCommand) play(ctx context.Context, s *terminal.Streams, server *transport.Server, dir string, ignored []string) error {
-	admin, err := ctl.NewAdmin(localURL(server.AdminAddr()), dir, "demo", ctl.AdminTrust{})
+func (c *demoCommand) play(ctx context.Context, s *terminal.Streams, server *transport.Server) error {
+	admin, err := ctl.NewAdmin(localURL(server.AdminAddr()), c.dir, "demo", ctl.AdminTrust{})
 	if err != nil {
 		return err
 	}
@@ -145,13 +148,14 @@ func (c *demoCommand) play(ctx context.Context, s *terminal.Streams, server *tra
 	}
 	_, code, _ := strings.Cut(host.Link, auth.LinkMark)
 
-	fmt.Fprintf(s.Out, "The demo is ready. Simulated players are painting, and a troll arrives in %.0f seconds.\n", c.TrollAfter.Seconds())
+	fmt.Fprintf(s.Out, "The demo is ready. Simulated players are painting, and a troll arrives in %.0f seconds.\n",
+		c.TrollAfter.Seconds())
 	fmt.Fprintf(s.Out, "  player  %s\n", playerPage)
 	fmt.Fprintf(s.Out, "  host    %s/%s%s\n", hostPage, auth.LinkMark, code)
 	if hostPage == playerPage {
 		fmt.Fprintln(s.Out, "          Open it in a private window, or the player becomes the host too.")
 	}
-	fmt.Fprintf(s.Out, "  check   %s\n", verifyCommandLine(admin.URL, dir, ignored))
+	fmt.Fprintf(s.Out, "  check   %s\n", c.verifyCommandLine(admin.URL))
 	fmt.Fprintln(s.Out, "Ctrl-C stops the demo and deletes its board.")
 	return simulation.Run(ctx, c.TrollAfter, func(news string) { fmt.Fprintln(s.Out, news) })
 }
@@ -181,14 +185,16 @@ func playerURL(listener net.Addr) string {
 	return fmt.Sprint("http://localhost:", own.Port())
 }
 
-// verifyCommandLine returns a command that checks the demo's board from the user's shell, where the ignored variables are still set.
-func verifyCommandLine(adminURL, dir string, ignored []string) string {
+// verifyCommandLine returns a command that checks the demo's board from the user's shell,
+// where the ignored variables are still set.
+func (c *demoCommand) verifyCommandLine(adminURL string) string {
 	program := terminal.ShellQuote(os.Args[0])
 	if strings.Contains(os.Args[0], "go-build") { // where go run puts programs
 		program = "go run ./cmd/placed"
 	}
-	if slices.Contains(ignored, "PLACED_ADMIN_TOKEN") { // it would override the token in dir
+	if slices.Contains(c.ignored, "PLACED_ADMIN_TOKEN") { // it would override the token in the folder
 		program = "PLACED_ADMIN_TOKEN= " + program
 	}
-	return fmt.Sprintf("%s ctl --admin %s --data-dir %s verify", program, terminal.ShellQuote(adminURL), terminal.ShellQuote(dir))
+	return fmt.Sprintf("%s ctl --admin %s --data-dir %s verify",
+		program, terminal.ShellQuote(adminURL), terminal.ShellQuote(c.dir))
 }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"net"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -25,8 +27,9 @@ type testDemo struct {
 }
 
 var (
-	demoOutput = regexp.MustCompile(`player +(http\S+)\n +host +(http\S+)\n.* ctl --admin (\S+) --data-dir '?(.*?)'? verify\nCtrl-C`)
-	demoBoard  = board.Rect{Width: demo.Width, Height: demo.Height}
+	demoOutput = regexp.MustCompile(
+		`player +(http\S+)\n +host +(http\S+)\n.* ctl --admin (\S+) --data-dir '?(.*?)'? verify\nCtrl-C`)
+	demoBoard = board.Rect{Width: demo.Width, Height: demo.Height}
 )
 
 // startDemo starts a demo on a free port, and waits until it is ready.
@@ -59,7 +62,8 @@ func (d *testDemo) awaitOutput(text string) {
 	eventually(d.t, "the demo to print "+text, func() bool { return strings.Contains(d.stdout.String(), text) })
 }
 
-// removeTroll does what the desk offers: it removes the only group of painters from one network. It returns their names.
+// removeTroll does what the desk offers: it removes the only group of painters from one network.
+// It returns their names.
 func (d *testDemo) removeTroll() (names []board.UserID) {
 	d.t.Helper()
 	ctx, query := d.t.Context(), board.PaintersQuery{Rect: demoBoard}
@@ -79,7 +83,8 @@ func (d *testDemo) removeTroll() (names []board.UserID) {
 		names = append(names, p.User)
 	}
 	_, err = d.operator.Remove(ctx, client.RemovalRequest{
-		Users: names, SinceMs: time.Now().Add(-time.Hour).UnixMilli(), BanUntilMs: board.BannedForever, CloseNetwork: query.Network,
+		Users: names, SinceMs: time.Now().Add(-time.Hour).UnixMilli(),
+		BanUntilMs: board.BannedForever, CloseNetwork: query.Network,
 	})
 	if err != nil {
 		d.t.Fatal(err)
@@ -87,7 +92,8 @@ func (d *testDemo) removeTroll() (names []board.UserID) {
 	return names
 }
 
-// TestDemo walks through a newcomer's first minutes: they see pictures and rankings, paint, follow a group, and remove the troll.
+// TestDemo walks through a newcomer's first minutes: they see pictures and rankings, paint, follow a group,
+// and remove the troll.
 func TestDemo(t *testing.T) {
 	t.Parallel()
 	d, ctx := startDemo(t, "--troll-after", "0s"), t.Context()
@@ -118,7 +124,9 @@ func TestDemo(t *testing.T) {
 		if err := newcomer.Follow(ctx, ranked.ID); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "most of the picture of "+string(ranked.Name), func() bool { return paintedShare(t, watcher, ranked.ID) > 0.6 })
+		eventually(t, "most of the picture of "+string(ranked.Name), func() bool {
+			return paintedShare(t, watcher, ranked.ID) > 0.6
+		})
 	}
 	eventually(t, "the cooldown", func() bool { return watcher.Settings().CooldownMs == demo.Cooldown.Milliseconds() })
 	wantContains(t, watcher.Settings().Title, "simulated")
@@ -187,13 +195,15 @@ func wantEmptyDir(t *testing.T, dir string) {
 	}
 }
 
-// TestDemoIgnoresVariables: in a shell that is set up for a real board, the demo uses neither its data, nor its address, nor its secrets.
+// TestDemoIgnoresVariables: in a shell that is set up for a real board, the demo uses neither its data,
+// nor its address, nor its secrets.
 func TestDemoIgnoresVariables(t *testing.T) {
 	realBoard, credentials, workDir := t.TempDir(), t.TempDir(), t.TempDir()
 	token := strings.Repeat("x", 32)
 	variables := map[string]string{
-		"PLACED_DATA_DIR": realBoard, "PLACED_BACKUP_DIR": realBoard, "PLACED_ADMIN_LISTEN": "no address", "PLACED_STORE": "mem",
-		"PLACED_AUTH": "invite", "PLACED_WIDTH": "wide", "PLACED_ADMIN_TOKEN": token, "PLACED_WEBHOOKS": "no list",
+		"PLACED_DATA_DIR": realBoard, "PLACED_BACKUP_DIR": realBoard, "PLACED_ADMIN_LISTEN": "no address",
+		"PLACED_STORE": "mem", "PLACED_AUTH": "invite", "PLACED_WIDTH": "wide",
+		"PLACED_ADMIN_TOKEN": token, "PLACED_WEBHOOKS": "no list",
 	}
 	for name, value := range variables {
 		t.Setenv(name, value)
@@ -217,7 +227,8 @@ func TestDemoIgnoresVariables(t *testing.T) {
 	wantEmptyDir(t, workDir)
 }
 
-// TestDemoFailsCleanly: a demo that cannot start says which flag to change, leaves no folder, and sends nothing to whoever has the port.
+// TestDemoFailsCleanly: a demo that cannot start says which flag to change, leaves no folder,
+// and sends nothing to whoever has the port.
 func TestDemoFailsCleanly(t *testing.T) {
 	other, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -227,7 +238,8 @@ func TestDemoFailsCleanly(t *testing.T) {
 	taken, temp := other.Addr().String(), useTempDir(t)
 	ctx := t.Context()
 	failsWith(t, runPlaced(ctx, "demo", "--listen", taken), taken+" is in use", "with --listen")
-	failsWith(t, runPlaced(ctx, "demo", "--listen", "127.0.0.1:0", "--admin-listen", taken), taken+" is in use", "with --admin-listen")
+	failsWith(t, runPlaced(ctx, "demo", "--listen", "127.0.0.1:0", "--admin-listen", taken),
+		taken+" is in use", "with --admin-listen")
 	wantExit(t, runPlaced(ctx, "demo", "--listen", "8080"), 2, "--listen")
 	wantExit(t, runPlaced(ctx, "demo", "--admin-listen="), 2, "--admin-listen")
 	wantExit(t, runPlaced(ctx, "demo", "--troll-after=-1s"), 2, "--troll-after")
@@ -248,11 +260,30 @@ func TestDemoFailsCleanly(t *testing.T) {
 	}
 }
 
+// TestDemoEndsWithItsTerminal: closing the terminal's window leaves no folder behind.
+func TestDemoEndsWithItsTerminal(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) {
+		t.Skip("the tests run under nohup")
+	}
+	temp := useTempDir(t)
+	d := startDemo(t)
+	self, err := os.FindProcess(os.Getpid())
+	if err == nil {
+		err = self.Signal(syscall.SIGHUP)
+	}
+	if err != nil {
+		t.Skipf("this system cannot send SIGHUP: %v", err)
+	}
+	eventually(t, "the demo to end", func() bool { return len(d.code) > 0 })
+	wantEmptyDir(t, temp)
+}
+
 // TestDemoPlayersCheckTheBoard: the simulated players do not join a board other than the one of their admin token.
 func TestDemoPlayersCheckTheBoard(t *testing.T) {
 	t.Parallel()
 	d, other := startDemo(t), serve(t)
-	if _, err := demo.Start(t.Context(), other.board, d.operator); err == nil || !strings.Contains(err.Error(), "another board") {
+	_, err := demo.Start(t.Context(), other.board, d.operator)
+	if err == nil || !strings.Contains(err.Error(), "another board") {
 		t.Errorf("got %v, want a refusal", err)
 	}
 }

@@ -22,20 +22,24 @@ import (
 const (
 	// Cooldown is the board's cooldown after the opening rush. The board must start without one.
 	Cooldown = 2 * time.Second
-	// rushTiles is how many tiles each player places in the opening rush. A group has enough players to finish its picture with those.
-	rushTiles = 40
-	// rushPace is the time between two tiles of a player in the opening rush.
-	rushPace = 150 * time.Millisecond
+	// tilesPerPlayer sets the size of the groups: each has one player for this many tiles of its picture.
+	tilesPerPlayer = 40
+	// rushTurns is how many turns each player takes in the opening rush. Some turns find all their tiles reserved.
+	rushTurns = 54
+	// rushPace is the time between two turns of a player in the opening rush.
+	rushPace = 120 * time.Millisecond
 	// restMax bounds the random rest that a player takes before each later tile.
 	restMax = 10 * time.Second
-	// lookEvery is how often a founder checks whether the picture is finished, and a player whether to report the troll.
+	// lookEvery is how often a founder checks whether the picture is finished,
+	// and a player whether to report the troll.
 	lookEvery = time.Second
 )
 
 // What the page says about the demo.
 const (
 	title        = "Demo with simulated players"
-	announcement = "The other players are simulated. To follow one of their groups, open the menu and choose Rankings > Groups."
+	announcement = "The other players are simulated. " +
+		"To follow one of their groups, open the menu and choose Rankings > Groups."
 )
 
 // Simulation is the simulated players of one board.
@@ -46,14 +50,16 @@ type Simulation struct {
 	groups  []*group
 }
 
-// Start signs the players in at url, founds their groups, and labels the board as a demo. admin must belong to the same board, which must be new.
+// Start signs the players in at url, founds their groups, and labels the board as a demo.
+// admin must belong to the same board, which must be new.
 // The node must trust this machine as a proxy. The players disconnect when ctx ends.
 func Start(ctx context.Context, url string, admin *client.Admin) (*Simulation, error) {
 	s := &Simulation{url: url, admin: admin}
 	if err := s.checkBoard(ctx); err != nil {
 		return nil, err
 	}
-	if err := s.changeSettings(ctx, client.SettingsPatch{Title: new(title), Announcement: new(announcement)}); err != nil {
+	labels := client.SettingsPatch{Title: new(title), Announcement: new(announcement)}
+	if err := s.changeSettings(ctx, labels); err != nil {
 		return nil, err
 	}
 	var err error
@@ -74,7 +80,8 @@ func Start(ctx context.Context, url string, admin *client.Admin) (*Simulation, e
 }
 
 // checkBoard makes sure that the players' address leads to the board of the admin token.
-// Some systems let two programs listen on one port, one of them for all addresses. The other one may serve a real board.
+// Some systems let two programs listen on one port, one of them for all addresses.
+// The other one may serve a real board.
 func (s *Simulation) checkBoard(ctx context.Context) error {
 	own, err := s.admin.Status(ctx)
 	if err != nil {
@@ -107,13 +114,15 @@ func (s *Simulation) changeSettings(ctx context.Context, patch client.SettingsPa
 		if err != nil {
 			return err
 		}
-		if _, err := s.admin.ChangeSettings(ctx, current.Version, patch, "part of the demo"); !errors.Is(err, board.ErrConflict) {
+		_, err = s.admin.ChangeSettings(ctx, current.Version, patch, "part of the demo")
+		if !errors.Is(err, board.ErrConflict) {
 			return err
 		}
 	}
 }
 
-// Run lets the players paint until ctx ends. The troll arrives after trollAfter, but not before the opening rush is over.
+// Run lets the players paint until ctx ends.
+// The troll arrives after trollAfter, but not before the opening rush is over.
 // Run passes news for the user to tell.
 func (s *Simulation) Run(ctx context.Context, trollAfter time.Duration, tell func(news string)) error {
 	trollArrives := time.Now().Add(trollAfter)

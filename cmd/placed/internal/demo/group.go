@@ -38,7 +38,7 @@ type group struct {
 func newGroup(d design) *group {
 	g, first := &group{design: d}, d.draw(0)
 	g.drawing.Store(first)
-	g.players = make([]*player, (len(first.tiles)+rushTiles-1)/rushTiles)
+	g.players = make([]*player, (len(first.tiles)+tilesPerPlayer-1)/tilesPerPlayer)
 	return g
 }
 
@@ -91,7 +91,7 @@ func (g *group) publish(ctx context.Context) error {
 // rush places a player's tiles of the opening rush.
 func (g *group) rush(ctx context.Context, p *player) {
 	sleep(ctx, rand.N(rushPace)) // so that the players do not place in step
-	for range rushTiles {
+	for range rushTurns {
 		next := time.Now().Add(rushPace)
 		p.takeTurn(ctx, g.drawing.Load())
 		sleep(ctx, time.Until(next))

@@ -14,8 +14,8 @@ const (
 	Height = 52
 )
 
-// colourLetters has a letter for each colour of the default palette, in its order: white, light grey, grey, black, pink, red, orange,
-// brown, yellow, light green, green, cyan, light blue, blue, magenta and purple.
+// colourLetters has a letter for each colour of the default palette, in its order: white, light grey, grey, black,
+// pink, red, orange, brown, yellow, light green, green, cyan, light blue, blue, magenta and purple.
 const colourLetters = "wle#pronygGcbBmu"
 
 // The pictures are text, with one character for each tile: a letter of colourLetters, "." for a transparent tile,
@@ -43,7 +43,7 @@ type design struct {
 	x, y         int
 	art          string
 	homeShift    int    // how many columns right of the picture's centre the players begin
-	colours      string // the letters that "*" stands for. When the picture is finished, the group goes on to the next one
+	colours      string // the letters that "*" stands for, one for each version
 }
 
 // designs has a row for each group. Day and Night overlap by ten columns, so neither group ever finishes.
@@ -72,7 +72,8 @@ type drawing struct {
 	home    board.Point // players paint the tiles near it first
 }
 
-// draw returns a version of the design. Versions count from 0, and differ in the colour of "*". It panics if the art has a mistake.
+// draw returns a version of the design. Versions count from 0, and differ in the colour of "*".
+// It panics if the art has a mistake.
 func (d design) draw(version int) *drawing {
 	art := d.art
 	if d.colours != "" {
@@ -85,7 +86,8 @@ func (d design) draw(version int) *drawing {
 		home:    board.Point{X: d.x + width/2 + d.homeShift, Y: d.y + height/2},
 	}
 	if version > 0 {
-		out.home.X -= Width // a new colour sweeps in from the left. Spreading from the centre, it would look like damage
+		// A new colour sweeps in from the left. If it spread from the centre, it would look like damage.
+		out.home.X -= Width
 	}
 	for _, entry := range board.DefaultPalette() {
 		out.picture.Palette = append(out.picture.Palette, entry.RGB)

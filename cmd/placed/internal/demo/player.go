@@ -34,7 +34,8 @@ func (s *Simulation) join(ctx context.Context, name, address string) (*player, e
 	return &player{Session: session, watcher: s.watcher}, nil
 }
 
-// direct is the transport that all players share. It keeps a connection for each, and ignores the proxies in the environment.
+// direct is the transport that all players share.
+// It keeps a connection for each, and ignores the proxies in the environment.
 var direct = &http.Transport{MaxIdleConnsPerHost: 100}
 
 // forwardedFor is a transport that names an IP address as the sender of each request, as a proxy does.
@@ -86,7 +87,8 @@ func (p *player) choose(ctx context.Context, d *drawing) (tile, bool) {
 	return wrong[reserved.Index], true
 }
 
-// takeTurn waits for the cooldown, and places a wrong tile of the drawing. It returns the node's refusal, if there is one.
+// takeTurn waits for the cooldown, and places a wrong tile of the drawing.
+// It returns the node's refusal, if there is one.
 // It ignores errors: the session reconnects by itself, and the tile stays wrong for the next turn.
 func (p *player) takeTurn(ctx context.Context, d *drawing) board.Code {
 	if p.WaitReady(ctx) != nil {

@@ -28,7 +28,7 @@ var reportedTile = board.Point{X: 62, Y: 29}
 
 // raid lets the troll scribble until all the names are banned or ctx ends. A player reports the scribble.
 func (s *Simulation) raid(ctx context.Context, tell func(news string)) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(ctx) // its end disconnects the troll
 	defer cancel()
 	var names []*player
 	for i := range TrollNames {
@@ -57,8 +57,8 @@ func (s *Simulation) raid(ctx context.Context, tell func(news string)) {
 	}
 	reporting.Go(func() {
 		if report(ctx, s.groups[0].players[0], drawing) {
-			tell(fmt.Sprintf("A troll with %d names is scribbling on the cat, and was reported. To remove them all as the host: %s",
-				len(names), removalSteps))
+			tell(fmt.Sprintf("A troll with %d names is scribbling on the cat, and was reported.", len(names)))
+			tell("  To remove the troll, open the host's link and choose " + removalSteps + ".")
 		}
 	})
 	scribbling.Wait()
@@ -75,7 +75,8 @@ func report(ctx context.Context, reporter *player, d *drawing) bool {
 	const text = "Somebody with many names is scribbling on our cat. You can remove them all at once: " + removalSteps
 	for sleep(ctx, lookEvery) {
 		missing := reporter.wrongTiles(d)
-		if len(missing) > len(d.tiles)*2/3 || slices.ContainsFunc(missing, func(t tile) bool { return t.at == reportedTile }) {
+		unpainted := slices.ContainsFunc(missing, func(t tile) bool { return t.at == reportedTile })
+		if unpainted || len(missing) > len(d.tiles)*2/3 {
 			continue
 		}
 		if reporter.HTTP().Report(ctx, reportedTile, "picture", text) == nil {
