@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/stream"
 )
@@ -19,11 +19,11 @@ func (s *Server) getEvents(w http.ResponseWriter, r *http.Request) error {
 	// The header wins, because EventSource reconnects to its first URL.
 	request := stream.Request{After: cmp.Or(r.Header.Get("Last-Event-ID"), query["after"])}
 	if text, given := query["rect"]; given {
-		rect, err := admin.ParseRect(text)
-		if err != nil {
+		rect, ok := picture.ParseRect(text)
+		if !ok {
 			return problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
 		}
-		request.Rect = *rect
+		request.Rect = rect
 	}
 	if text, given := query["user"]; given {
 		if request.User, err = board.ParseName(text); err != nil {

@@ -23,7 +23,6 @@ type Operations interface {
 	moderation.Settings
 	Users
 	Jobs
-	Stamps
 	Verifier
 	attachment.Blobs
 	// Status describes this node.

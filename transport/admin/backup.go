@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -61,23 +60,18 @@ func (a *API) postBackup(w http.ResponseWriter, r *http.Request) error {
 // resetRequest is the body of POST /reset.
 type resetRequest struct {
 	Epoch string `json:"epoch"` // the current board's, so that a repeated request cannot reset the new board
-	By    string `json:"by"`
-	Why   string `json:"why"`
+	authorship
 }
 
 func (a *API) postReset(w http.ResponseWriter, r *http.Request) error {
 	var body resetRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
-	by, why, err := authorAndReason(r, body.By, body.Why)
-	if epoch := fmt.Sprintf("%016x", a.deps.Board.Epoch()); err == nil && body.Epoch != epoch {
-		err = problem.New(problem.Refused, fmt.Sprintf("the board's epoch is %s, not %q: is it reset already?", epoch, body.Epoch))
+	if epoch := fmt.Sprintf("%016x", a.deps.Board.Epoch()); body.Epoch != epoch {
+		return problem.New(problem.Refused, fmt.Sprintf("the board's epoch is %s, not %q: is it reset already?", epoch, body.Epoch))
 	}
-	if err != nil {
-		return err
-	}
-	if err := a.deps.Maintenance.Reset(r.Context(), by, why); err != nil {
+	if err := a.deps.Maintenance.Reset(r.Context(), body.By, body.Why); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusAccepted)

@@ -26,13 +26,12 @@ func (a *API) banRoutes() []route.Route {
 
 // banRequest is the body of POST /bans.
 type banRequest struct {
-	User    string `json:"user"`
-	UntilMs *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
-	By      string `json:"by"`
-	Why     string `json:"why"`     // the moderators' own note
-	Reason  string `json:"reason"`  // what the banned user reads
-	Unseen  bool   `json:"unseen"`  // allow a user that the board has never seen
-	Shorten bool   `json:"shorten"` // at the desk, also replace a ban that ends later
+	User       string `json:"user"`
+	UntilMs    *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
+	Reason     string `json:"reason"`   // what the banned user reads
+	Unseen     bool   `json:"unseen"`   // allow a user that the board has never seen
+	Shorten    bool   `json:"shorten"`  // at the desk, also replace a ban that ends later
+	authorship        // Why is the moderators' own note
 }
 
 // bansListedMax is the largest and the default size of a page of bans. Older ones are on the next page.
@@ -70,7 +69,7 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) postBan(w http.ResponseWriter, r *http.Request) error {
 	var body banRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
 	until := board.BannedForever
@@ -86,20 +85,16 @@ func (a *API) postBan(w http.ResponseWriter, r *http.Request) error {
 // deleteBan takes who and why from the query, because a DELETE has no body.
 func (a *API) deleteBan(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
-	return a.setBan(w, r, banRequest{User: auth.PathName(r, "user"), By: query.Get("by"), Why: query.Get("why")}, 0)
+	body := banRequest{User: auth.PathName(r, "user"), authorship: authorship{query.Get("by"), query.Get("why")}}
+	if err := body.check(r); err != nil {
+		return err
+	}
+	return a.setBan(w, r, body, 0)
 }
 
 func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, untilMs int64) error {
-	by, why, err := authorAndReason(r, b.By, b.Why)
-	if err != nil {
+	if err := checkBanTexts(b.Why, b.Reason); err != nil {
 		return err
-	}
-	if fault := textFault(b.Reason); fault != "" {
-		return problem.New(problem.BadRequest, "reason: "+fault)
-	}
-	ban := board.Ban{UntilMs: untilMs, By: board.UserID(by), Why: why, Reason: b.Reason}
-	if err := ban.CheckTexts(); err != nil {
-		return problem.New(problem.BadRequest, err.Error())
 	}
 	user, err := a.resolveUser(r.Context(), b.User, b.Unseen)
 	if err != nil {
@@ -108,10 +103,21 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, until
 	if err := a.checkOutranks(r, user); err != nil {
 		return err
 	}
-	ban.User = user
+	ban := board.Ban{User: user, UntilMs: untilMs, By: board.UserID(b.By), Why: b.Why, Reason: b.Reason}
 	request := moderation.BanRequest{Ban: ban, Shorten: b.Shorten, ByOperator: route.CallerOf(r).Has(route.Operator)}
 	if untilMs, err = a.deps.Moderation.Ban(r.Context(), request); err != nil {
 		return err
 	}
 	return httpjson.Write(w, http.StatusOK, map[string]any{"user": a.nameOf(r.Context(), user), "until_ms": untilMs})
+}
+
+// checkBanTexts refuses a reason that cannot be shown, or that is too long together with the moderators' note.
+func checkBanTexts(why, reason string) error {
+	if fault := textFault(reason); fault != "" {
+		return badRequestf("reason: %s", fault)
+	}
+	if err := (&board.Ban{Why: why, Reason: reason}).CheckTexts(); err != nil {
+		return badRequestf("%v", err)
+	}
+	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"errors"
 	"io"
 	"net/http"
 	"strconv"
@@ -94,7 +93,10 @@ func parseExportQuery(r *http.Request) (query ExportQuery, _ error) {
 		case "to":
 			query.ToMs, err = strconv.ParseInt(value, 10, 64)
 		case "rect":
-			query.Rect, err = ParseRect(value)
+			rect, ok := picture.ParseRect(value)
+			if query.Rect = &rect; !ok {
+				err = strconv.ErrSyntax
+			}
 		case "scale":
 			if query.Scale, err = strconv.Atoi(value); err != nil || query.Scale < 1 {
 				return bad("scale is the side of a tile in pixels: use a whole number from 1")
@@ -123,14 +125,3 @@ func parseExportQuery(r *http.Request) (query ExportQuery, _ error) {
 	query.Key = key
 	return query, nil
 }
-
-// ParseRect reads "X,Y,WIDTH,HEIGHT". It refuses a rectangle that no board can contain.
-func ParseRect(text string) (*board.Rect, error) {
-	r, ok := picture.ParseRect(text)
-	if !ok {
-		return nil, errRect
-	}
-	return &r, nil
-}
-
-var errRect = errors.New("not a rectangle")

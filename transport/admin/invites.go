@@ -43,8 +43,7 @@ type createInvitesRequest struct {
 	Count     int      `json:"count"`
 	Names     []string `json:"names"`
 	ExpiresMs int64    `json:"expires_ms"` // Unix milliseconds; 0 or none: never
-	By        string   `json:"by"`
-	Why       string   `json:"why"`
+	authorship
 }
 
 // needsLinks returns the handler if the board's sign-in mode has personal links, or else one that refuses.
@@ -60,10 +59,10 @@ func (a *API) needsLinks(handler route.Handler) route.Handler {
 // postInvites answers POST /invites with 201 and the new links. It creates all invites or none.
 func (a *API) postInvites(w http.ResponseWriter, r *http.Request) error {
 	var body createInvitesRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
-	request, err := body.request(r)
+	request, err := body.request()
 	if err != nil {
 		return err
 	}
@@ -75,12 +74,8 @@ func (a *API) postInvites(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusCreated, a.withLinks(r, created))
 }
 
-func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, error) {
-	q := board.InviteRequest{Count: b.Count, ExpiresMs: b.ExpiresMs}
-	var err error
-	if q.By, q.Why, err = authorAndReason(r, b.By, b.Why); err != nil {
-		return q, err
-	}
+func (b *createInvitesRequest) request() (board.InviteRequest, error) {
+	q := board.InviteRequest{Count: b.Count, ExpiresMs: b.ExpiresMs, By: b.By, Why: b.Why}
 	for _, name := range b.Names {
 		user, err := names.Choose(name)
 		if err != nil {
@@ -95,7 +90,7 @@ func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, er
 		q.Count = len(b.Names)
 	}
 	if q.Count < 1 || q.Count > invitesPerRequestMax {
-		return q, problem.New(problem.BadRequest, fmt.Sprintf("1 to %d invites can be made at once", invitesPerRequestMax))
+		return q, badRequestf("1 to %d invites can be made at once", invitesPerRequestMax)
 	}
 	if b.ExpiresMs != 0 && !inFuture(b.ExpiresMs) {
 		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for invites that never expire")
@@ -118,23 +113,18 @@ func (a *API) getInvites(w http.ResponseWriter, r *http.Request) error {
 // revokeRequest is the body of POST /invites/revoke.
 type revokeRequest struct {
 	Invites []string `json:"invites"` // ids, names or links
-	By      string   `json:"by"`
-	Why     string   `json:"why"`
+	authorship
 }
 
 // postRevoke answers POST /invites/revoke with the newly revoked invites. If one does not exist, it revokes none.
 // Their sessions close immediately on this node, and within a second on others.
 func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	var body revokeRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
-	by, why, err := authorAndReason(r, body.By, body.Why)
-	if err == nil && (len(body.Invites) < 1 || len(body.Invites) > invitesPerRequestMax) {
-		err = problem.New(problem.BadRequest, fmt.Sprintf("name 1 to %d invites, by id, by the user's name or by link", invitesPerRequestMax))
-	}
-	if err != nil {
-		return err
+	if len(body.Invites) < 1 || len(body.Invites) > invitesPerRequestMax {
+		return badRequestf("name 1 to %d invites, by id, by the user's name or by link", invitesPerRequestMax)
 	}
 	for i, name := range body.Invites {
 		if id, ok := a.deps.Auth.Signer().EntryOfLink(name); ok {
@@ -144,14 +134,14 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	if err := a.checkNotSelf(r, body.Invites...); err != nil {
 		return err
 	}
-	revoked, err := a.deps.Registry.Revoke(r.Context(), body.Invites, by, why)
+	revoked, err := a.deps.Registry.Revoke(r.Context(), body.Invites, body.By, body.Why)
 	if errors.Is(err, board.ErrEntryUnknown) {
 		return problem.New(problem.NotFound, err.Error())
 	}
 	if err != nil {
 		return a.deps.Auth.RegistryError(err)
 	}
-	a.log.Info("invites revoked", "count", len(revoked), "by", by, "why", why)
+	a.log.Info("invites revoked", "count", len(revoked), "by", body.By, "why", body.Why)
 	return httpjson.Write(w, http.StatusOK, a.withLinks(r, revoked))
 }
 

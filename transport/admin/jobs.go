@@ -9,7 +9,6 @@ import (
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
-	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
 
@@ -18,6 +17,7 @@ type Jobs interface {
 	// Clear starts a job that sets a rectangle to colour 0.
 	Clear(ctx context.Context, rect board.Rect, by, why string) (board.Job, error)
 	PlanClear(ctx context.Context, rect board.Rect, by, why string) (board.RollbackPlan, error)
+	PlanStamp(ctx context.Context, stamp *board.Stamp, by, why string) (board.RollbackPlan, error)
 	// Jobs returns the latest jobs, the newest first.
 	Jobs(ctx context.Context) ([]board.Job, error)
 }
@@ -48,6 +48,8 @@ type selection struct {
 	UntilMs int64       `json:"until_ms"` // none: now
 }
 
+var rectFault = fmt.Sprintf("rect must have a width and height of at least 1 and lie within 0..%d", board.SideMax-1)
+
 // fault returns why a selection is invalid, or "".
 func (s *selection) fault() string {
 	switch {
@@ -56,7 +58,7 @@ func (s *selection) fault() string {
 	case s.UntilMs != 0 && s.UntilMs < s.SinceMs:
 		return "until_ms must not be before since_ms"
 	case s.Rect != nil && !s.Rect.Valid():
-		return fmt.Sprintf("rect must have a width and height of at least 1 and lie within 0..%d", board.SideMax-1)
+		return rectFault
 	}
 	return ""
 }
@@ -120,21 +122,18 @@ func (b *rollbackRequest) names() []string {
 // job validates the request and returns its job, still without users.
 func (b *rollbackRequest) job(bounds board.Rect) (board.Job, error) {
 	job := board.Job{Undoes: b.Undo, SinceMs: b.SinceMs, UntilMs: b.UntilMs, Rect: bounds, By: b.By, Why: b.Why}
-	bad := func(format string, a ...any) (board.Job, error) {
-		return job, problem.New(problem.BadRequest, fmt.Sprintf(format, a...))
-	}
 	users := b.names()
 	switch {
 	case b.Undo != "" && (len(users) > 0 || b.selection != selection{}):
-		return bad("undo names a job and takes nothing else")
+		return job, badRequestf("undo names a job and takes nothing else")
 	case b.Undo != "":
 		return job, nil
 	case len(users) > board.JobUsersMax:
-		return bad("%d users: at most %d in one job", len(users), board.JobUsersMax)
+		return job, badRequestf("%d users: at most %d in one job", len(users), board.JobUsersMax)
 	case len(users) == 0 && b.Rect == nil:
-		return bad("users, a rect or both are needed, or undo")
+		return job, badRequestf("users, a rect or both are needed, or undo")
 	case b.fault() != "":
-		return bad("%s", b.fault())
+		return job, badRequestf("%s", b.fault())
 	}
 	if b.Rect != nil {
 		job.Rect = *b.Rect
@@ -146,35 +145,30 @@ func (b *rollbackRequest) job(bounds board.Rect) (board.Job, error) {
 type clearRequest struct {
 	Rect   *board.Rect `json:"rect"`
 	DryRun bool        `json:"dry_run"`
-	By     string      `json:"by"`
-	Why    string      `json:"why"`
+	authorship
 }
 
 // postClear answers a dry run with 200 and what would happen; else it starts a job that clears a rectangle, and answers 202 with it.
 func (a *API) postClear(w http.ResponseWriter, r *http.Request) error {
 	var body clearRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
-	by, why, err := authorAndReason(r, body.By, body.Why)
-	if err == nil && (body.Rect == nil || !body.Rect.Valid()) {
-		err = problem.New(problem.BadRequest, fmt.Sprintf("rect must have a width and height of at least 1 and lie within 0..%d", board.SideMax-1))
-	}
-	if err != nil {
-		return err
+	if body.Rect == nil || !body.Rect.Valid() {
+		return badRequestf("%s", rectFault)
 	}
 	if body.DryRun {
-		plan, err := a.deps.Operations.PlanClear(r.Context(), *body.Rect, by, why)
+		plan, err := a.deps.Operations.PlanClear(r.Context(), *body.Rect, body.By, body.Why)
 		if err != nil {
 			return err
 		}
 		return httpjson.Write(w, http.StatusOK, plan)
 	}
-	job, err := a.deps.Operations.Clear(r.Context(), *body.Rect, by, why)
+	job, err := a.deps.Operations.Clear(r.Context(), *body.Rect, body.By, body.Why)
 	if err != nil {
 		return err
 	}
-	a.log.Info("clearing", "job", job.ID, "rect", *body.Rect, "by", by, "why", why)
+	a.log.Info("clearing", "job", job.ID, "rect", *body.Rect, "by", body.By, "why", body.Why)
 	return httpjson.Write(w, http.StatusAccepted, job)
 }
 

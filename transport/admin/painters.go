@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -48,8 +49,7 @@ func (a *API) getPainters(w http.ResponseWriter, r *http.Request) error {
 }
 
 func parsePaintersQuery(values url.Values) (board.PaintersQuery, error) {
-	rect, err := ParseRect(values.Get("rect"))
-	valid := err == nil
+	rect, valid := picture.ParseRect(values.Get("rect"))
 	number := func(name string, fallback, least, most int64) int64 {
 		if values.Get(name) == "" {
 			return fallback
@@ -61,7 +61,7 @@ func parsePaintersQuery(values url.Values) (board.PaintersQuery, error) {
 	q := board.PaintersQuery{
 		SinceMs: number("since", 0, 0, math.MaxInt64), UntilMs: number("until", 0, 0, math.MaxInt64),
 		Offset: int(number("offset", 0, 0, math.MaxInt32)), Limit: int(number("limit", board.PaintersMax, 1, board.PaintersLimitMax)),
-		Search: strings.TrimSpace(values.Get("q")), Network: values.Get("network"),
+		Rect: rect, Search: strings.TrimSpace(values.Get("q")), Network: values.Get("network"),
 	}
 	switch {
 	case !valid:
@@ -70,6 +70,5 @@ func parsePaintersQuery(values url.Values) (board.PaintersQuery, error) {
 	case q.UntilMs != 0 && q.UntilMs < q.SinceMs:
 		return q, problem.New(problem.BadRequest, "the period ends before it begins")
 	}
-	q.Rect = *rect
 	return q, nil
 }

@@ -90,8 +90,7 @@ func (a *API) getPeople(w http.ResponseWriter, r *http.Request) error {
 type personRequest struct {
 	User string `json:"user"`
 	Name string `json:"name"` // only for a rename
-	By   string `json:"by"`
-	Why  string `json:"why"`
+	authorship
 }
 
 // PersonChanged is the answer to a rename or an erasure.
@@ -103,13 +102,10 @@ type PersonChanged struct {
 // readPersonChange reads a personRequest. It leaves the name as it was sent.
 func (a *API) readPersonChange(w http.ResponseWriter, r *http.Request) (c board.PersonChange, err error) {
 	var body personRequest
-	if err := httpjson.Read(w, r, BodyBytesMax, &body); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return c, err
 	}
-	if c.By, c.Why, err = authorAndReason(r, body.By, body.Why); err != nil {
-		return c, err
-	}
-	c.Name, c.Staff = board.Name(body.Name), true
+	c = board.PersonChange{Name: board.Name(body.Name), Staff: true, By: body.By, Why: body.Why}
 	c.User, err = a.resolveKnownUser(r.Context(), body.User)
 	return c, err
 }

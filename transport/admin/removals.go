@@ -46,32 +46,24 @@ type removalRequest struct {
 // scope validates the request, apart from its names and its network.
 func (b *removalRequest) scope(bounds board.Rect) (board.RemovalScope, error) {
 	scope := board.RemovalScope{Rect: bounds, SinceMs: b.SinceMs, UntilMs: b.UntilMs, BanUntilMs: b.BanUntilMs, Reason: b.Reason, Network: b.CloseNetwork}
-	bad := func(format string, a ...any) (board.RemovalScope, error) {
-		return scope, problem.New(problem.BadRequest, fmt.Sprintf(format, a...))
-	}
-	tooLong := (&board.Ban{Why: b.Why, Reason: b.Reason}).CheckTexts()
 	switch {
 	case len(b.Users) == 0:
-		return bad("users is needed: the names or IDs of those to remove")
+		return scope, badRequestf("users is needed: the names or IDs of those to remove")
 	case len(b.Users) > board.RemovalUsersMax:
-		return bad("%d users are too many: remove at most %d at a time", len(b.Users), board.RemovalUsersMax)
+		return scope, badRequestf("%d users are too many: remove at most %d at a time", len(b.Users), board.RemovalUsersMax)
 	case b.fault() != "":
-		return bad("%s", b.fault())
+		return scope, badRequestf("%s", b.fault())
 	case b.SinceMs > time.Now().UnixMilli():
-		return bad("since_ms must be in the past")
+		return scope, badRequestf("since_ms must be in the past")
 	case b.Rect != nil && !b.Rect.Overlaps(bounds):
-		return bad("rect does not lie on the board")
+		return scope, badRequestf("rect does not lie on the board")
 	case b.BanUntilMs != 0 && !inFuture(b.BanUntilMs):
-		return bad("ban_until_ms must be in the future. Leave it out to ban nobody")
-	case textFault(b.Reason) != "":
-		return bad("reason: %s", textFault(b.Reason))
-	case tooLong != nil:
-		return bad("%v", tooLong)
+		return scope, badRequestf("ban_until_ms must be in the future. Leave it out to ban nobody")
 	}
 	if b.Rect != nil {
 		scope.Rect = b.Rect.Intersect(bounds)
 	}
-	return scope, nil
+	return scope, checkBanTexts(b.Why, b.Reason)
 }
 
 // postRemoval answers a dry run with 200 and what would happen; else it stores the removal and answers 202 with it.

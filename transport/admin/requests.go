@@ -98,3 +98,7 @@ func OperatorName(r *http.Request) string {
 
 // inFuture reports whether a time in Unix milliseconds is still to come. The latest time that JSON numbers hold exactly is board.BannedForever.
 func inFuture(ms int64) bool { return ms > time.Now().UnixMilli() && ms <= board.BannedForever }
+
+func badRequestf(format string, a ...any) error {
+	return problem.New(problem.BadRequest, fmt.Sprintf(format, a...))
+}

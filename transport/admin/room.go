@@ -41,19 +41,16 @@ func (a *API) getRoom(w http.ResponseWriter, _ *http.Request) error {
 // postRoom answers POST /room: it makes a new code or turns it off. People who are signed in stay.
 func (a *API) postRoom(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
-		On  *bool  `json:"on"`
-		By  string `json:"by"`
-		Why string `json:"why"`
+		On *bool `json:"on"`
+		authorship
 	}
-	err := httpjson.Read(w, r, BodyBytesMax, &body)
+	err := readChange(w, r, BodyBytesMax, &body)
 	switch {
 	case err != nil:
 	case body.On == nil:
 		err = problem.New(problem.BadRequest, `send "on": true for a new code, or false for none`)
 	case !a.deps.Auth.Mode().HasNewcomers():
 		err = problem.New(problem.Refused, "a room code works only with --auth=open or --auth=accounts")
-	default:
-		body.By, body.Why, err = authorAndReason(r, body.By, body.Why)
 	}
 	if err != nil {
 		return err

@@ -46,8 +46,7 @@ type settingsChange struct {
 	Patch      json.RawMessage `json:"patch"`
 	PlanAdd    []planAdd       `json:"plan_add"`
 	PlanRemove []string        `json:"plan_remove"` // by id
-	By         string          `json:"by"`
-	Why        string          `json:"why"`
+	authorship
 }
 
 // validate checks that the request has a base and something to change.
@@ -73,14 +72,10 @@ type planAdd struct {
 // Invalid settings get 422 with every fault.
 func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	var change settingsChange
-	if err := httpjson.Read(w, r, BodyBytesMax, &change); err != nil {
+	if err := readChange(w, r, BodyBytesMax, &change); err != nil {
 		return err
 	}
-	by, why, err := authorAndReason(r, change.By, change.Why)
-	if err == nil {
-		err = change.validate()
-	}
-	if err != nil {
+	if err := change.validate(); err != nil {
 		return err
 	}
 	current := a.deps.Board.Settings()
@@ -90,7 +85,6 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if current.Version != *change.Base {
 		return a.conflict(r)
 	}
-	change.By, change.Why = by, why
 	next, err := nextSettings(&current.Settings, &change, time.Now().UnixMilli())
 	if err == nil {
 		err = checkMayOpenOrClose(r, &current.Settings, &next)
@@ -107,7 +101,7 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	record, err := a.deps.Operations.ChangeSettings(r.Context(), *change.Base, next, by, why)
+	record, err := a.deps.Operations.ChangeSettings(r.Context(), *change.Base, next, change.By, change.Why)
 	if err != nil {
 		return a.changeError(r, &next, err)
 	}
@@ -200,7 +194,7 @@ func settingsPatch(b []byte) (board.SettingsPatch, error) {
 	}
 	for name, value := range named {
 		if bytes.Equal(value, []byte("null")) {
-			return patch, problem.New(problem.BadRequest, fmt.Sprintf("%q cannot be null", name))
+			return patch, badRequestf("%q cannot be null", name)
 		}
 	}
 	err := httpjson.DecodeStrict(b, &patch)

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"image"
 	"net/http"
@@ -18,11 +17,6 @@ import (
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 )
-
-// Stamps previews pictures on the board.
-type Stamps interface {
-	PlanStamp(ctx context.Context, stamp *board.Stamp, by, why string) (board.RollbackPlan, error)
-}
 
 // Bounds of a request for a stamp. Beyond them it fails.
 const (
@@ -87,7 +81,7 @@ func (a *API) postStamp(w http.ResponseWriter, r *http.Request) error {
 // stamp validates the request, and converts its picture.
 func (b *stampRequest) stamp(s *board.Settings) (stamp board.Stamp, offPalette int, _ error) {
 	if min(b.X, b.Y, b.Width) < 0 || max(b.X, b.Y, b.Width) > board.SideMax {
-		return stamp, 0, problem.New(problem.BadRequest, fmt.Sprintf("x, y and width must be within 0..%d", board.SideMax))
+		return stamp, 0, badRequestf("x, y and width must be within 0..%d", board.SideMax)
 	}
 	decoded, err := imagefile.Decode(b.Picture, stampPixelsMax)
 	if err != nil {
