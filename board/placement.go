@@ -11,7 +11,7 @@ type Placement struct {
 	Kind            Kind
 	User            UserID
 	Turn            uint64 // the placement's number among those of its user; see PlaceRequest
-	Nonce           uint64 // from the PlaceRequest
+	Nonce           uint64 // from the PlaceRequest. For a job, see JobNumber
 	AtMs            int64  // when the user's shard recorded it, by the shard's clock
 	SettingsVersion uint64 // the settings that were active then
 	Node            uint64 // ID of the node that recorded it
@@ -24,6 +24,9 @@ type Placement struct {
 
 // Point returns the placement's tile on the board.
 func (p *Placement) Point() Point { return p.Chunk.Point(int(p.Tile)) }
+
+// JobNumber identifies the clear, rollback or stamp that made a placement. A job has no nonce, so it stores its number there.
+func (p *Placement) JobNumber() uint64 { return p.Nonce }
 
 // Colour is an index into the palette, 0..255.
 type Colour uint8

@@ -48,7 +48,7 @@ func (r *Rule) FinishedEvents() []Event {
 
 // InEvent reports whether a placement belongs to the current event. The clear that ended the previous one does not.
 func (r *Rule) InEvent(p *board.Placement) bool {
-	return r.lastEnd == nil || p.AtMs > r.lastEnd.AtMs && (InUserHistory(p) || p.Nonce != r.lastEnd.Number)
+	return r.lastEnd == nil || p.AtMs > r.lastEnd.AtMs && (InUserHistory(p) || p.JobNumber() != r.lastEnd.Number)
 }
 
 // EventTimes is like Times, for the current event. If an event has ended before, firstMs is the time when the board reopened.

@@ -206,7 +206,7 @@ func (r *Rollback) affected(ctx context.Context, st Reader, b board.BlockID, rec
 func (r *Rollback) reverts(p *board.Placement) bool {
 	switch {
 	case r.undoneJob != 0:
-		return p.Nonce == r.undoneJob && !InUserHistory(p)
+		return p.JobNumber() == r.undoneJob && !InUserHistory(p)
 	case p.Kind == board.KindRollback || !r.job.Covers(p.Point(), p.AtMs):
 		return false
 	}

@@ -93,10 +93,10 @@ func (r *Rule) Public(p *board.Placement) bool {
 	switch {
 	case InUserHistory(p):
 		return !r.reverted(p.User, p.Point(), p.AtMs)
-	case !r.known[p.Nonce]:
+	case !r.known[p.JobNumber()]:
 		return !r.reverted("", p.Point(), p.AtMs)
 	}
-	job := cmp.Or(r.clears[p.Nonce], r.stamps[p.Nonce])
+	job := cmp.Or(r.clears[p.JobNumber()], r.stamps[p.JobNumber()])
 	return job != nil && !r.reverted("", p.Point(), job.AtMs)
 }
 

@@ -33,7 +33,7 @@ func (c *RuleCache) Current(ctx context.Context) (*Rule, error) {
 // Including is like Current. If a job has written the placement, the rule also includes that job.
 func (c *RuleCache) Including(ctx context.Context, p *board.Placement) (*Rule, error) {
 	rule, err := c.Current(ctx)
-	if err != nil || InUserHistory(p) || rule.known[p.Nonce] {
+	if err != nil || InUserHistory(p) || rule.known[p.JobNumber()] {
 		return rule, err
 	}
 	return c.Latest(ctx)

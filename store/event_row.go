@@ -11,7 +11,7 @@ import (
 type EventRow struct {
 	// Reached says up to which commit the event journal has a block's placements, this row included.
 	Reached []board.CommitRef
-	// Placements have only chunk, sequence, tile, colour, kind, user and time. The writes of jobs also have their Nonce.
+	// Placements have only chunk, sequence, tile, colour, kind, user and time. The writes of jobs also have their JobNumber.
 	Placements []board.Placement
 }
 

@@ -12,7 +12,7 @@ import (
 
 // Job describes an operator's clear, stamp, rollback or undo.
 type Job struct {
-	Number  uint64 // identifies the job; its placements carry it in their Nonce field
+	Number  uint64 // identifies the job; see board.Placement.JobNumber
 	Undoes  uint64 // the number of the job that it undoes, 0 for none
 	Clears  bool   // true for a clear
 	Stamp   string // for a stamp, the blob with its colours

@@ -88,6 +88,9 @@ type LowWater struct {
 	Commit uint64
 }
 
+// JobNumber is board.Placement.JobNumber.
+func (r *OutboxRecord) JobNumber() uint64 { return r.Nonce }
+
 // UserRow returns the user's row after this placement, before its block has confirmed it. The row has no ban.
 func (r *OutboxRecord) UserRow() UserRow {
 	return UserRow{

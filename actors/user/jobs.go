@@ -73,7 +73,7 @@ type cursor = store.JobCursor
 
 type job struct {
 	board.Job
-	number       uint64        // identifies the job; its placements carry it as their nonce
+	number       uint64        // identifies the job; see board.Placement.JobNumber
 	at           cursor        // the next tile to queue
 	sealedCursor cursor        // the tile after the last sealed placement; the job's row stores it
 	made         int           // placements made so far
@@ -164,7 +164,7 @@ func (l *jobs) currentEvent() int {
 // adopt gives a pending placement that was found in the head back to its job.
 func (l *jobs) adopt(entry *outboxEntry) {
 	for _, j := range l.all {
-		if j.number == entry.Nonce {
+		if j.number == entry.JobNumber() {
 			entry.job = j
 			j.pending++
 		}
