@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -130,9 +131,12 @@ func readPeopleEvents(ctx context.Context, st store.Store) ([][]byte, error) {
 	return events, nil
 }
 
-// carryPeople appends the events that the store does not have, and returns how many. No two events have the same
+// banEventPrefix begins the events in which package people records a ban. Carried.Bans counts their users already.
+const banEventPrefix = `{"kind":"banned"`
+
+// carryPeople appends the events that the store does not have, and counts those that are not bans. No two events have the same
 // bytes. Each follows the events that it refers to, so appending them in order also merges journals that have diverged.
-func carryPeople(ctx context.Context, st store.Store, events [][]byte) (int, error) {
+func carryPeople(ctx context.Context, st store.Store, events [][]byte) (count int, _ error) {
 	existing, err := readPeopleEvents(ctx, st)
 	if err != nil {
 		return 0, err
@@ -151,8 +155,11 @@ func carryPeople(ctx context.Context, st store.Store, events [][]byte) (int, err
 		if err := commit(ctx, st, store.People(), store.Head{Version: version, Owner: owner}, []store.Row{{Value: event}}); err != nil {
 			return 0, err
 		}
+		if !bytes.HasPrefix(event, []byte(banEventPrefix)) {
+			count++
+		}
 	}
-	return int(version) - len(existing), nil
+	return count, nil
 }
 
 // carryAttachments copies the rules, links and logo that the new board's settings name. A reset copies only the settings themselves.
