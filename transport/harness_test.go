@@ -243,7 +243,7 @@ func tryNew(cfg Config) error {
 		Names:    new(people.Service),
 		Networks: new(networks.Service),
 		Groups:   testGroups{}, Moderation: new(moderation.Service),
-		Archive:  new(site.Library), Workers: new(worker.Group),
+		Archive: new(site.Library), Workers: new(worker.Group),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
 		History: fake, Events: &fakeJournal{}, Past: fake, Maintenance: &fakeMaintenance{}, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 	})
