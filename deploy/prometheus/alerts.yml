@@ -46,6 +46,11 @@ groups:
         expr: sum by (instance, kind) (increase(placed_actor_restarts_total[15m])) > 0
         labels: {severity: ticket}
         annotations: {summary: "an actor ({{ $labels.kind }}) of {{ $labels.instance }} panicked"}
+      - alert: PlacedWorkerFailing
+        expr: placed_worker_failing == 1 or increase(placed_worker_panics_total[30m]) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations: {summary: "the background worker {{ $labels.worker }} of {{ $labels.instance }} fails"}
       - alert: PlacedFanoutSlow
         expr: |
           histogram_quantile(0.99, sum by (instance, le) (rate(placed_fanout_round_seconds_bucket[5m]))) > 0.25

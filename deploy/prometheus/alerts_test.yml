@@ -128,6 +128,18 @@ tests:
             exp_annotations: {summary: an actor (user) of a panicked}
       - {eval_time: 25m, alertname: PlacedActorRestarts, exp_alerts: []}
 
+  - name: a worker that fails briefly, and one that panics once
+    interval: 1m
+    input_series:
+      - {series: 'placed_worker_failing{instance="a",worker="event-stream"}', values: "0 1x5 0x60"}
+      - {series: 'placed_worker_panics_total{instance="a",worker="rankings"}', values: "0 1x60"}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: PlacedWorkerFailing
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a, worker: rankings}
+            exp_annotations: {summary: the background worker rankings of a fails}
+
   - name: a limit that turns people away, and a session that sends too much
     interval: 15s
     input_series:
