@@ -11,6 +11,9 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
+// rankingsQueueMax is how many top lists may wait to be encoded. Each change of a name asks for a new one. More are refused as busy.
+const rankingsQueueMax = 64
+
 // Rankings counts the tiles of players and groups. Its answers have the IDs of users, not their names.
 type Rankings interface {
 	Top(ctx context.Context) (board.Rankings, error)
@@ -35,7 +38,7 @@ func (s *Server) getRankings(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := s.readContext(r)
 	defer cancel()
-	entry, err := s.rankings.get(ctx, slowKey{}, s.encodeRankings)
+	entry, err := s.rankings.get(ctx, slowKey{names: s.nameChanges.Load()}, s.encodeRankings)
 	if err != nil {
 		return problem.NoRankings(err)
 	}

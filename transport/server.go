@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/attachment"
@@ -54,6 +55,7 @@ type Server struct {
 	heat        slowCache // separate, so that heat maps and past boards do not wait for each other
 	pictures    slowCache // areas of the live board
 	rankings    slowCache
+	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
 
 	attachments     *attachment.Store
 	attachmentCache slowCache
@@ -86,7 +88,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
-	s.previews.pictures.queueMax, s.pictures.queueMax = previewQueueMax, pictureQueueMax
+	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
 	err := s.assemble()
 	if err != nil {
 		return nil, err
@@ -114,8 +116,14 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	s.publicMux, s.adminMux = s.newPublicMux(), s.newAdminMux()
-	deps.Names.WatchRevoked(s.sessions.SignOut)
-	deps.Names.WatchChanged(s.sessions.Reconnect) // the page learns its name and role whenever it connects
+	deps.Names.WatchRevoked(func(users []board.UserID) {
+		s.nameChanges.Add(1)
+		s.sessions.SignOut(users)
+	})
+	deps.Names.WatchChanged(func(users []board.UserID) {
+		s.nameChanges.Add(1)
+		s.sessions.Reconnect(users) // the page learns its name and role whenever it connects
+	})
 
 	s.public = s.newHTTPServer(s)
 	s.public.WriteTimeout = responseTimeout

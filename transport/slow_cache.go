@@ -27,10 +27,11 @@ var errSlowBusy = errors.New("transport: busy computing other responses")
 
 // slowKey identifies a cached response.
 type slowKey struct {
-	what string
-	at   int64
-	view picture.View
-	rule int // see Past.RuleVersion; 0 for a response that does not depend on it
+	what  string
+	at    int64
+	view  picture.View
+	rule  int    // see Past.RuleVersion; 0 for a response that does not depend on it
+	names uint64 // Server.nameChanges, for a response that has names
 }
 
 // slowResponse is the result of a computation.
