@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -28,7 +29,7 @@ func (s slowJobs) Jobs(ctx context.Context) ([]board.Job, error) {
 // Guests would lose their first tiles if the board opened before the clear has passed.
 func TestNextEventOpensAfterItsClear(t *testing.T) {
 	var done atomic.Bool
-	h := startReal(t, nil, func(d *Deps) { d.Admin = slowJobs{d.Admin.(operations), &done} })
+	h := startReal(t, nil, func(c *app.Config) { c.Operator = slowJobs{c.Operator.(operations), &done} })
 	wantStatus(t, "the next event", h.admin("POST", "/admin/v1/next-event", `{"ends":1}`), 202)
 	open := fmt.Sprintf(`{"base":%d,"patch":{"frozen":false}}`, h.settings().Version)
 	wantProblem(t, "opening early", h.admin("PUT", "/admin/v1/settings", open), 409, problem.Refused)

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
@@ -129,7 +131,7 @@ func (unreadableBans) BansOf(context.Context, []board.UserID) ([]board.Ban, erro
 
 // An operator must be able to stop a troll while the log cannot be kept. A moderator's ban must stay reversible.
 func TestOnlyOperatorsBanWithoutTheLog(t *testing.T) {
-	h := startReal(t, nil, func(d *Deps) { d.Admin = unreadableBans{d.Admin.(operations)} })
+	h := startReal(t, nil, func(c *app.Config) { c.Operator = unreadableBans{c.Operator.(operations)} })
 	const body = `{"user":"troll","unseen":true,"shorten":true}`
 	ada := bearerHeader(h.withRole("Ada", board.RoleModerator))
 	wantStatus(t, "a moderator's ban", h.do("POST", "/api/v1/desk/bans", body, contentJSON, ada), 503)
@@ -306,7 +308,7 @@ func (busyRegistry) SettleReport(context.Context, string, board.ReportState, str
 
 // A full queue passes, so clients have to hear "try again", not "refused".
 func TestReportsWhileTheRegistryIsBusy(t *testing.T) {
-	h := startReal(t, nil, func(d *Deps) { d.Names = busyRegistry{d.Names} })
+	h := startOn(t, apptest.Start(t, nil, nil), nil, func(d *Deps) { d.Names = busyRegistry{d.Names} })
 	h.paint("bob", 1, 2)
 	wantProblem(t, "a report", h.do("POST", "/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, contentJSON, h.bearer("ann")), 503, "busy")
 	wantProblem(t, "settling", h.admin("POST", "/admin/v1/reports/1", `{"state":"settled"}`), 503, "busy")

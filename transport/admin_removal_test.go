@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 )
 
@@ -30,7 +31,7 @@ func (o *interruptedOperations) StartJobs(ctx context.Context, jobs []board.Job)
 // One undo reverses a removal that is half done.
 func TestUndoOfAnInterruptedRemoval(t *testing.T) {
 	interrupted := &interruptedOperations{}
-	h := startReal(t, nil, func(d *Deps) { interrupted.operations, d.Admin = d.Admin.(operations), interrupted })
+	h := startReal(t, nil, func(c *app.Config) { interrupted.operations, c.Operator = c.Operator.(operations), interrupted })
 	var users []string
 	for x := range board.JobUsersMax + 1 {
 		h.paint(board.UserID(fmt.Sprint("troll", x)), x, 0)

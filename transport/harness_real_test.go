@@ -2,38 +2,30 @@ package transport
 
 import (
 	"context"
-	"log/slog"
 	"math/rand/v2"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/placed-board/placed/actors"
-	"github.com/placed-board/placed/archive/site"
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
-	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/place2017"
 )
 
-// startReal is startWith on real actors and a store in memory. The board has no cooldown.
-func startReal(t testing.TB, change func(*Config), with func(*Deps)) *harness {
+// startReal is start on the actors and services of apptest. services may change their configuration.
+func startReal(t testing.TB, change func(*Config), services func(*app.Config)) *harness {
 	t.Helper()
-	st := mem.New()
-	config := actors.DefaultConfig()
-	config.Node, config.Store = actors.Node{ID: 1, Address: "alone", Incarnation: 1}, st
-	config.Logger, config.Metrics, config.Board.CooldownMs = slog.New(slog.DiscardHandler), prometheus.NewRegistry(), 0
-	system, err := actors.Start(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { system.Stop(context.Background()) })
-	eventually(t, "the actors to be ready", func() bool { return system.Reader.Readiness().Ready })
+	return startOn(t, apptest.Start(t, nil, services), change, nil)
+}
+
+// startOn is startWith on a node.
+func startOn(t testing.TB, n *apptest.Node, change func(*Config), with func(*Deps)) *harness {
+	t.Helper()
+	system := n.Actors
 	h := startWith(t, change, func(d *Deps) {
-		d.Sessions, d.Placer, d.Board, d.History = system.Sessions, system.Sessions, system.Reader, system.Reader
-		d.Admin, d.ClusterInfo, d.Past = system.Operator, system.Operator, history.NewPast(st, system.Operator.SettingsHistory)
-		d.Events = system.Reader
-		d.Archive = site.NewLibrary(t.Context(), t.TempDir(), system.Reader.Epoch(), st)
+		d.Sessions, d.Placer, d.Board, d.History, d.Events = system.Sessions, system.Sessions, system.Reader, system.Reader, system.Reader
+		d.Admin, d.ClusterInfo = n.Config.Operator.(operations), system.Operator
+		d.Names, d.Networks, d.Groups, d.Moderation = n.People, n.Networks, n.Groups, n.Moderation
+		d.Past, d.Rankings, d.Archive, d.Workers = n.Past, n.Rankings, n.Archive, n.Workers
 		d.ParsePalette = func([]byte) ([]board.PaletteEntry, error) { return board.DefaultPalette(), nil }
 		d.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
@@ -46,7 +38,7 @@ func startReal(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 			with(d)
 		}
 	})
-	h.fake, h.system = nil, system
+	h.fake, h.system, h.people = nil, system, n.People
 	return h
 }
 
@@ -95,6 +87,6 @@ func (f failingOperations) ChangeSettings(context.Context, uint64, board.Setting
 	return board.SettingsRecord{}, f.err
 }
 
-func failWith(err error) func(*Deps) {
-	return func(d *Deps) { d.Admin = failingOperations{d.Admin.(operations), err} }
+func failWith(err error) func(*app.Config) {
+	return func(c *app.Config) { c.Operator = failingOperations{c.Operator.(operations), err} }
 }

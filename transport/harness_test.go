@@ -78,7 +78,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 		Names:    registry,
 		Groups:   openGroups(t, registry),
 		Networks: openNetworks(t, mem.New()),
-		Archive:  site.NewLibrary(t.Context(), t.TempDir(), testEpoch, mem.New()),
+		Archive:  site.NewLibrary(t.TempDir(), testEpoch, mem.New()),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
 		History: fake, Events: &fakeJournal{}, Past: fake, Rankings: fakeRankings{}, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: &fakeMaintenance{}, Metrics: reg,
 		Workers: worker.NewGroup(logs.Logger(), reg), Log: logs.Logger(),
@@ -91,14 +91,12 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	if with != nil {
 		with(&deps)
 	}
-	if replaced, ok := deps.Names.(*people.Service); ok {
-		registry = replaced
+	if deps.Moderation == nil {
+		deps.Moderation = moderation.New(moderation.Config{
+			People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks.(moderation.Networks),
+			Groups: deps.Groups.(moderation.Groups), Settings: deps.Board.Settings, Log: deps.Log,
+		})
 	}
-	deps.Moderation = moderation.New(moderation.Config{
-		People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks.(moderation.Networks),
-		Groups: deps.Groups.(moderation.Groups), Settings: deps.Board.Settings, Log: deps.Log,
-	})
-	t.Cleanup(deps.Workers.Start(deps.Moderation.Worker()))
 	s, err := New(cfg, deps)
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
@@ -23,18 +24,14 @@ import (
 // forwardedFrom returns the header in which the trusted proxy names its client.
 func forwardedFrom(address string) string { return "X-Forwarded-For: " + address }
 
-// startBehindProxy starts real actors behind a trusted proxy, on a board that keeps names. core gets the names and the networks.
+// startBehindProxy starts real actors behind a trusted proxy, on a board that keeps names. Its services use core.
 func startBehindProxy(t *testing.T, core *mem.Data, change func(*Config)) *harness {
 	t.Helper()
-	mode := auth.Open
-	h := startReal(t, func(cfg *Config) {
-		if cfg.TrustedProxies = prefixes("127.0.0.1/32"); change != nil {
-			change(cfg)
-		}
-		mode = cfg.Auth
-	}, func(d *Deps) {
-		d.Names, d.Networks = openRegistry(t, mem.NewShared(core), mode), openNetworks(t, mem.NewShared(core))
-	})
+	cfg := testConfig()
+	if cfg.TrustedProxies = prefixes("127.0.0.1/32"); change != nil {
+		change(&cfg)
+	}
+	h := startReal(t, func(c *Config) { *c = cfg }, func(c *app.Config) { c.Store, c.SignIn = mem.NewShared(core), string(cfg.Auth) })
 	h.patchSettings(`"keep_names":true`)
 	h.settings()
 	return h

@@ -5,16 +5,15 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"net/url"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/problem"
@@ -29,12 +28,7 @@ func startUpgrading(t *testing.T) (h *harness, finish func()) { return startUpgr
 func startUpgradingOn(t *testing.T, st store.Store) (h *harness, finish func()) {
 	gate := &feature.Gate{}
 	gate.SetMembers([]feature.Node{{Address: olderAddress}})
-	registry, err := people.Open(t.Context(), people.Config{Store: st, SignIn: "open", Gate: gate, Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(registry.Close)
-	h = startReal(t, nil, func(d *Deps) { d.Names = registry })
+	h = startReal(t, nil, func(c *app.Config) { c.PeopleStore, c.Gate = st, gate })
 	h.patchSettings(`"keep_names":true`)
 	return h, func() { gate.SetMembers([]feature.Node{{Address: olderAddress, Level: feature.Level()}}) }
 }
@@ -157,11 +151,10 @@ func TestClaimCanBeRetriedOnANodeThatLags(t *testing.T) {
 // A claim that begins at the end of an upgrade reserves the name for a user with that ID. Its retry must not find the name taken.
 func TestClaimFromAnUpgradeCanBeRetried(t *testing.T) {
 	st := mem.New()
-	registry := openRegistry(t, st, "open")
-	h := startReal(t, nil, func(d *Deps) { d.Names = registry })
+	h := startReal(t, nil, func(c *app.Config) { c.PeopleStore = st })
 	h.patchSettings(`"keep_names":true`)
 	st.SetScript(failAfterReservation)
-	if _, err := registry.ClaimName(t.Context(), board.Claim{Name: "Ann"}); err == nil {
+	if _, err := h.people.ClaimName(t.Context(), board.Claim{Name: "Ann"}); err == nil {
 		t.Fatal("the claim did not fail")
 	}
 	st.SetScript(nil)

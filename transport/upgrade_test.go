@@ -69,6 +69,9 @@ func answersAndCloses(t *testing.T, address, request string) (status int, err er
 	if err != nil {
 		return 0, err
 	}
+	if res.Header.Get("Content-Type") == "text/event-stream" && res.Close {
+		return res.StatusCode, nil // this answer has no end, and the connection closes with it
+	}
 	if _, err := io.Copy(io.Discard, res.Body); err != nil {
 		return res.StatusCode, err
 	}

@@ -27,11 +27,12 @@ const (
 // Library keeps the page of each finished event as a ZIP file in a directory. The directory is only a cache.
 // The Library builds a file on the first request, and again after a rollback has changed that event. It is safe for concurrent use.
 type Library struct {
-	ctx   context.Context
-	dir   string
-	epoch uint64
-	store history.Reader
-	rules *history.RuleCache
+	ctx    context.Context // ends at Close
+	cancel context.CancelFunc
+	dir    string
+	epoch  uint64
+	store  history.Reader
+	rules  *history.RuleCache
 
 	mu   sync.Mutex // guards last
 	last *build     // only one runs at a time
@@ -45,16 +46,28 @@ type build struct {
 	endedAt time.Time
 }
 
-// NewLibrary returns the library of the board with this epoch. Its work ends with ctx.
+// NewLibrary returns the library of the board with this epoch.
 // It deletes the files of boards that a reset or a restore has replaced.
-func NewLibrary(ctx context.Context, dir string, epoch uint64, st history.Reader) *Library {
+func NewLibrary(dir string, epoch uint64, st history.Reader) *Library {
 	files, _ := filepath.Glob(filepath.Join(dir, "event-*-????????????????-*.zip"))
 	for _, file := range files {
 		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", epoch)) {
 			_ = os.Remove(file) // the next start tries again
 		}
 	}
-	return &Library{ctx: ctx, dir: dir, epoch: epoch, store: st, rules: history.NewRuleCache(st)}
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Library{ctx: ctx, cancel: cancel, dir: dir, epoch: epoch, store: st, rules: history.NewRuleCache(st)}
+}
+
+// Close interrupts a running build, and waits until it has removed its file.
+func (l *Library) Close() {
+	l.cancel()
+	l.mu.Lock()
+	last := l.last
+	l.mu.Unlock()
+	if last != nil {
+		<-last.done
+	}
 }
 
 // FinishedEvents returns the events before the current one, oldest first.

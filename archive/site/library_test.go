@@ -17,7 +17,7 @@ func TestFilesOfAReplacedBoardAreDeleted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	NewLibrary(t.Context(), dir, 7, mem.New())
+	NewLibrary(dir, 7, mem.New())
 	for name, want := range kept {
 		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
 			t.Errorf("%s: %v, want kept: %v", name, err, want)

@@ -2,11 +2,10 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"time"
-
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/worker"
@@ -38,18 +37,18 @@ func (c *serveCommand) checkBackups() error {
 }
 
 // scheduleBackups starts the backups, if the flags ask for them.
-func (c *serveCommand) scheduleBackups(b *servedBoard, metrics prometheus.Registerer) error {
-	if c.BackupEvery == 0 {
+func (n *node) scheduleBackups(context.Context) error {
+	if n.BackupEvery == 0 {
 		return nil
 	}
 	schedule, err := backup.NewSchedule(backup.ScheduleConfig{
-		Source: b.backupSource(), Epoch: b.system.Reader.Epoch(), Dir: cmp.Or(c.BackupDir, filepath.Join(c.DataDir, "backups")),
-		Every: c.BackupEvery, Keep: c.BackupKeep, Log: b.log, Metrics: metrics,
+		Source: n.backupSource(), Epoch: n.system.Reader.Epoch(), Dir: cmp.Or(n.BackupDir, filepath.Join(n.DataDir, "backups")),
+		Every: n.BackupEvery, Keep: n.BackupKeep, Log: n.log, Metrics: n.metrics,
 	})
 	if err != nil {
 		return fmt.Errorf("%w. Choose a --backup-dir that this user can write to", err)
 	}
-	b.workers.Start(worker.Worker{
+	n.services.Workers.Start(worker.Worker{
 		Name: "backups", Outage: "The last scheduled backup failed, and the older ones are kept", Round: schedule.BackUpWhenDue,
 	})
 	return nil

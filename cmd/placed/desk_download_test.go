@@ -58,9 +58,10 @@ func TestDeskEnlargesPictures(t *testing.T) {
 
 // TestDeskDownloadsAndCtl runs the whole program, on its default store.
 func TestDeskDownloadsAndCtl(t *testing.T) {
-	t.Setenv("PLACED_ADMIN_TOKEN", deskAdminToken)
+	const token = "the-admin-token-of-the-desk-tests"
+	t.Setenv("PLACED_ADMIN_TOKEN", token)
 	s := serve(t, "--width", "100", "--height", "100")
-	n := &deskNode{t: t, url: s.board, operator: visitor{t: t, url: s.admin, token: deskAdminToken}}
+	n := &deskNode{t: t, url: s.board, operator: visitor{t: t, url: s.admin, token: token}}
 	hal := n.staff("Hal", board.RoleHost)
 	hal.desk("GET", "/export?format=gif", "").want(409, "nothing to film")
 	n.player("ann").paint(1, 1, 5)

@@ -13,30 +13,23 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/placed-board/placed/actors"
-	"github.com/placed-board/placed/archive/site"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/admin"
 )
 
 const (
-	deskPath       = "/api/v1/desk"
-	deskAdminToken = "the-admin-token-of-the-desk-tests"
+	deskPath = "/api/v1/desk"
 	// allowedOrigin may place tiles, but not moderate.
 	allowedOrigin = "https://friend.example"
 )
 
 // deskNode is a whole node on a store in memory, which it may share with others.
 type deskNode struct {
-	*member
+	*node
 	t        *testing.T
 	url      string
 	operator visitor
@@ -46,10 +39,10 @@ type deskNode struct {
 func startDeskNodes(t *testing.T, count int) []*deskNode {
 	t.Helper()
 	core := mem.NewData()
-	var members []*member
+	var members []*node
 	var nodes []*deskNode
 	for range count {
-		m := startMember(t, core, "open", members...)
+		m := startMember(t, mem.NewShared(core), "open", members...)
 		members, nodes = append(members, m), append(nodes, serveMember(t, m))
 		awaitServing(t, members)
 	}
@@ -68,7 +61,7 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 }
 
 // awaitServing waits until the members agree that all of them serve. Until then shards move, and a job can get the answer "unknown".
-func awaitServing(t *testing.T, members []*member) {
+func awaitServing(t *testing.T, members []*node) {
 	t.Helper()
 	for _, m := range members {
 		eventually(t, "all members to serve", func() bool {
@@ -78,34 +71,18 @@ func awaitServing(t *testing.T, members []*member) {
 	}
 }
 
-func serveMember(t *testing.T, m *member) *deskNode {
+// serveMember runs the remaining steps of runOnce.
+func serveMember(t *testing.T, n *node) *deskNode {
 	t.Helper()
-	m.config.Listen, m.config.AdminListen, m.config.AdminToken = "127.0.0.1:0", "127.0.0.1:0", deskAdminToken
-	m.config.AllowedOrigins = []string{allowedOrigin}
-	deps := transport.Deps{
-		Sessions: m.system.Sessions, Placer: m.system.Sessions, Board: m.system.Reader, Admin: m.system.Operator, ClusterInfo: m.system.Operator, History: m.system.Reader,
-		Events: m.system.Reader, Past: history.NewPast(m.store, m.system.Operator.SettingsHistory), Archive: site.NewLibrary(t.Context(), t.TempDir(), m.system.Reader.Epoch(), m.store),
-		Maintenance: m.servedBoard, Workers: m.workers, Log: m.log, Metrics: prometheus.NewRegistry(),
-	}
-	closeRegistry, err := m.setUpPeople(t.Context(), m.servedBoard, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
-	t.Cleanup(closeRegistry)
-	t.Cleanup(m.workers.Stop)
-	if err != nil {
-		t.Fatal(err)
-	}
-	server, err := transport.New(m.config, deps)
-	if err == nil {
-		err = server.Listen()
-	}
-	if err != nil {
-		t.Fatal(err)
+	if mustStart(t, n, n.resolveAuth, n.openServices, n.listen, n.startWorkers); t.Failed() {
+		t.FailNow()
 	}
 	var running sync.WaitGroup
-	running.Go(func() { server.Run(t.Context()) })
+	running.Go(func() { n.server.Run(t.Context()) })
 	t.Cleanup(running.Wait)
 	return &deskNode{
-		member: m, t: t, url: "http://" + server.Addr().String(),
-		operator: visitor{t: t, url: "http://" + server.AdminAddr().String(), token: deskAdminToken},
+		node: n, t: t, url: "http://" + n.server.Addr().String(),
+		operator: visitor{t: t, url: "http://" + n.server.AdminAddr().String(), token: n.config.AdminToken},
 	}
 }
 

@@ -228,7 +228,7 @@ func TestUndoModerator(t *testing.T) {
 	hal.desk("POST", "/moderators/undo", `{"user":"Ada","since_ms":1,"dry_run":false}`).want(202)
 	hal.awaitJobs()
 	n.awaitRow(5, 5, 5, 5, 5, 5) // Mal's rollback stays undone, although Ada's undo of it is reversed
-	if bans, err := (&client.Admin{URL: n.operator.url, Token: deskAdminToken}).SearchBans(t.Context(), client.BanQuery{Active: true, Limit: 9}); err != nil || len(bans) != 1 {
+	if bans, err := (&client.Admin{URL: n.operator.url, Token: n.operator.token}).SearchBans(t.Context(), client.BanQuery{Active: true, Limit: 9}); err != nil || len(bans) != 1 {
 		t.Errorf("got %+v, %v; want only the operator's ban", bans, err)
 	}
 }

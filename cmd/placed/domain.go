@@ -22,7 +22,6 @@ import (
 	"github.com/placed-board/placed/internal/neterr"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/domain"
 )
 
@@ -128,35 +127,23 @@ func (c *serveCommand) domainConfig() (domain.Config, error) {
 	return config, nil
 }
 
-// listen builds the server and opens its listeners. With --domain, it also serves plain HTTP and keeps the certificate fresh.
-func (c *serveCommand) listen(config transport.Config, deps transport.Deps) (server *transport.Server, err error) {
-	var manager *domain.Manager
-	if c.Domain != "" {
-		if manager, err = c.openDomain(deps.Log); err != nil {
-			return nil, err
-		}
-		deps.Certificates = manager
-	}
-	if server, err = transport.New(config, deps); err != nil {
-		return nil, err
-	}
-	if err := server.Listen(); err != nil || manager == nil {
-		return server, c.explainListen(err)
-	}
-	plain, err := net.Listen("tcp", c.HTTPListen)
+// keepCertificate serves plain HTTP, which the authority needs for its checks, and renews the certificate.
+func (n *node) keepCertificate(manager *domain.Manager) error {
+	plain, err := net.Listen("tcp", n.HTTPListen)
 	if err != nil {
-		return nil, errors.Join(domainListenError("--http-listen", c.HTTPListen, err), server.Close())
+		return domainListenError("--http-listen", n.HTTPListen, err)
 	}
-	deps.Workers.Start(worker.Worker{Name: "plain-http", Round: func(ctx context.Context) error {
-		server.ServePlain(ctx, plain, manager)
+	stop := n.services.Workers.Start(worker.Worker{Name: "plain-http", Round: func(ctx context.Context) error {
+		n.server.ServePlain(ctx, plain, manager)
 		<-ctx.Done() // a listener that has failed cannot serve again
 		return nil
 	}})
-	deps.Workers.Start(worker.Worker{Name: "certificate-renewal", Round: func(ctx context.Context) error {
+	n.onClose(func() { stop(); plain.Close() }) // the worker may stop before it has served
+	n.services.Workers.Start(worker.Worker{Name: "certificate-renewal", Round: func(ctx context.Context) error {
 		manager.Run(ctx, plain.Addr().(*net.TCPAddr))
 		return nil
 	}})
-	return server, nil
+	return nil
 }
 
 func (c *serveCommand) openDomain(log *slog.Logger) (*domain.Manager, error) {

@@ -1,24 +1,54 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/neterr"
 	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/domain"
 )
 
-// standBy answers health checks while an edge waits for its owner, which may take any time. Call stop before listening.
-func (c *serveCommand) standBy(config transport.Config, log *slog.Logger) (stop func(), err error) {
-	if c.EdgeOf == "" {
-		return func() {}, nil
+// standBy answers health checks while an edge waits for its owner, which may take any time.
+func (n *node) standBy(context.Context) (err error) {
+	if n.EdgeOf == "" {
+		return nil
 	}
-	stop, err = transport.Standby(config, log, "this edge is waiting for its owner")
-	return stop, c.explainListen(err)
+	if n.stopStandby, err = transport.Standby(n.config, n.log, "this edge is waiting for its owner"); err != nil {
+		return n.explainListen(err)
+	}
+	n.onClose(n.stopStandby)
+	return nil
+}
+
+// listen builds the server and opens its listeners.
+func (n *node) listen(context.Context) (err error) {
+	if n.stopStandby != nil {
+		n.stopStandby()
+	}
+	deps := n.serverDeps()
+	var certificates *domain.Manager
+	if n.Domain != "" {
+		if certificates, err = n.openDomain(n.log); err != nil {
+			return err
+		}
+		deps.Certificates = certificates
+	}
+	if n.server, err = transport.New(n.config, deps); err != nil {
+		return err
+	}
+	n.closers = append(n.closers, n.server.Close)
+	if err := n.server.Listen(); err != nil {
+		return n.explainListen(err)
+	}
+	if certificates != nil {
+		return n.keepCertificate(certificates)
+	}
+	return nil
 }
 
 // explainListen adds the flag to change to an error from opening the listeners. It returns nil for nil.

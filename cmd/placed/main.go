@@ -14,7 +14,7 @@
 // Every flag of serve has an environment variable, such as PLACED_DATA_DIR for --data-dir. The exit code is 0 for success, 1 for a failure
 // and 2 for wrong usage.
 //
-// This package has the flags and wiring of a node. Begin reading at serveCommand.runOnce. The rest is in internal/:
+// This package has the flags and wiring of a node. Begin reading at serveCommand.runOnce in node.go. The rest is in internal/:
 //
 //	ctl       placed ctl
 //	demo      the simulated players of placed demo
@@ -22,7 +22,7 @@
 //	datadir   the embedded store and the secrets in the data directory
 //	cmdline   the short help, lenient flag values, suggestions for mistyped commands, and shell completion
 //	parse     times, rectangles, guest lists and palettes
-//	cli       output, confirmations and error texts
+//	terminal  output, confirmations and error texts
 package main
 
 import (

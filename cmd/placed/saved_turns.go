@@ -7,7 +7,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
-	"github.com/placed-board/placed/transport/admin"
 )
 
 // saveTurnsTimeout bounds how long a starting node tries to store --saved-turns. After that, it warns and starts without.
@@ -15,20 +14,21 @@ const saveTurnsTimeout = 10 * time.Second
 
 // saveTurnsOnNewBoard applies --saved-turns if the board was created after this node started.
 // Saved turns need a higher level, which only an existing board can store. So the value goes into version 2 of the settings.
-func (c *serveCommand) saveTurnsOnNewBoard(ctx context.Context, b *servedBoard, features admin.Features, started time.Time) {
-	first := b.system.Reader.Settings()
-	if c.SavedTurns == 1 || first.Version != 1 || first.AtMs < started.UnixMilli() {
-		return
+func (n *node) saveTurnsOnNewBoard(ctx context.Context) error {
+	first := n.system.Reader.Settings()
+	if n.SavedTurns == 1 || first.Version != 1 || first.AtMs < n.startedAt.UnixMilli() {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, saveTurnsTimeout)
 	defer cancel()
-	err := features.UseFeature(ctx, feature.SavedTurns)
+	err := n.services.People.UseFeature(ctx, feature.SavedTurns)
 	if err == nil {
 		next := first.Settings
-		next.SavedTurns = c.SavedTurns
-		_, err = b.system.Operator.ChangeSettings(ctx, first.Version, next, first.By, "created with --saved-turns")
+		next.SavedTurns = n.SavedTurns
+		_, err = n.system.Operator.ChangeSettings(ctx, first.Version, next, first.By, "created with --saved-turns")
 	}
 	if err != nil && !errors.Is(err, board.ErrConflict) { // after a conflict, another new node has been faster
-		b.log.Warn("--saved-turns was not applied: use placed ctl settings set --saved-turns", "error", err)
+		n.log.Warn("--saved-turns was not applied: use placed ctl settings set --saved-turns", "error", err)
 	}
+	return nil
 }

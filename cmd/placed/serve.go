@@ -4,43 +4,19 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"log/slog"
-	"math/rand/v2"
-	"path/filepath"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/alecthomas/kong"
-	"github.com/cespare/xxhash/v2"
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/placed-board/placed/actors"
-	"github.com/placed-board/placed/archive/site"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
-	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/gctune"
-	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/webhook"
-)
-
-// Timeouts for shutting down and for opening the store.
-const (
-	drainTimeout     = 10 * time.Second // starts after --drain-notice
-	stopTimeout      = 10 * time.Second // to write snapshots
-	shortStopTimeout = time.Second      // replaces stopTimeout if the drain timed out: a stuck store is unlikely to recover
-	openTimeout      = 60 * time.Second // to open the store; then the start fails. Edges wait without a limit
 )
 
 type serveCommand struct {
@@ -99,168 +75,22 @@ func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 func (c *serveCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	go gctune.Pace(ctx, gctune.DefaultConfig())
 	for {
-		restart, err := c.runOnce(ctx, s)
-		if errors.Is(err, join.ErrOwnerUnreachable) {
-			restart, err = join.AwaitNextPoll(ctx), nil
-		}
-		if err != nil || !restart || ctx.Err() != nil {
+		err := c.runOnce(ctx, s)
+		switch {
+		case errors.Is(err, join.ErrOwnerUnreachable):
+			join.AwaitNextPoll(ctx)
+		case !errors.Is(err, errRestart):
 			return err
 		}
+		if ctx.Err() != nil {
+			return nil
+		}
 	}
-}
-
-// runOnce opens the store, serves until shutdown, and closes the store. restart reports whether the node must start again, because the board
-// was reset, the sign-in mode changed, or this is an edge and the node with the store has another board now.
-func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) (restart bool, err error) {
-	log, started := c.logger(s), time.Now()
-	initial, err := c.initialSettings()
-	if err != nil {
-		return false, err
-	}
-	if err := c.checkFlags(); err != nil {
-		return false, err // before anything is written
-	}
-	config, err := c.transportConfig(log)
-	if err != nil {
-		return false, err
-	}
-	stopStandby, err := c.standBy(config, log)
-	if err != nil {
-		return false, err
-	}
-	defer stopStandby()
-	registry := prometheus.NewRegistry()
-	st, err := c.openStore(ctx, log, registry, &config.SessionKey)
-	if err != nil {
-		return false, err
-	}
-	if err := people.CheckLevel(ctx, st); err != nil {
-		return false, errors.Join(err, st.Close())
-	}
-	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), buildInfo())
-	actorsConfig := c.actorsConfig(st, initial, log, registry)
-	member, err := c.joinCluster(ctx, &actorsConfig, config.SessionKey)
-	if err != nil {
-		return false, errors.Join(err, st.Close())
-	}
-	defer member.Close()
-	system, err := actors.Start(ctx, actorsConfig)
-	if err != nil {
-		return false, errors.Join(err, st.Close())
-	}
-	member.Attach(system)
-	served := &servedBoard{dir: c.DataDir, store: st, system: system, member: member, log: log, workers: worker.NewGroup(log, registry), restart: make(chan struct{}, 1)}
-	ctx, drain := context.WithCancel(ctx)
-	defer drain()
-	past := history.NewPast(st, system.Operator.SettingsHistory)
-	if c.role() != actors.RoleEdge { // only the node with the store writes checkpoints and events
-		served.workers.Start(past.Worker())
-		served.workers.Start(history.NewFollower(st).Worker(system.Reader))
-	}
-	webhooks := webhook.New(c.webhookSource(), registry)
-	certificates := c.watchCertificates(member, registry)
-	served.workers.Start(certificates.logWarnings(log))
-	warnings := func() []string {
-		return slices.Concat(certificates.warnings(), webhooks.Warnings())
-	}
-	deps := transport.Deps{
-		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, Admin: system.Operator, ClusterInfo: system.Operator, Drain: drain, History: system.Reader,
-		Events: system.Reader, Past: past, Maintenance: served, Workers: served.workers, Log: log, Metrics: registry, Warnings: warnings,
-		Archive:   site.NewLibrary(ctx, filepath.Join(c.DataDir, "archive"), system.Reader.Epoch(), st),
-		LegacyAPI: legacyAPI(config, system, registry), ParsePalette: parse.Palette,
-	}
-	closeRegistry, err := c.setUpPeople(ctx, served, actorsConfig.Node, &config, &deps)
-	defer closeRegistry()
-	var server *transport.Server
-	if err == nil {
-		c.saveTurnsOnNewBoard(ctx, served, deps.Names, started)
-		err = c.scheduleBackups(served, registry)
-	}
-	if err == nil {
-		stopStandby()
-		server, err = c.listen(config, deps)
-	}
-	if err == nil {
-		err = c.startWebhooks(webhooks, served, server, config.PublicURL, deps.Names)
-	}
-	if err != nil {
-		served.workers.Stop()
-		system.Stop(context.Background())
-		return false, errors.Join(err, st.Close())
-	}
-	c.announce(s, server, system, config.Auth)
-	member.Announce(s.Out)
-	c.announceJoin(s, member, server.Addr())
-	served.workers.Start(c.restartOnAuthChange(served, config))
-	if remote, isEdge := st.(*join.EdgeStore); isEdge {
-		served.workers.Start(remote.FollowOwner(member, registry, served.requestRestart))
-	}
-	err = c.serve(ctx, server, served)
-	c.keepPorts(server)
-	return len(served.restart) > 0, err
 }
 
 // checkFlags returns all mistakes in the flags at once.
 func (c *serveCommand) checkFlags() error {
 	return errors.Join(c.checkAddresses(), c.checkDomain(), c.checkEdge(), c.checkCluster(c.Store), c.CheckCassandra(c.Store), c.checkWebhooks(), c.checkBackups())
-}
-
-// actorsConfig returns the configuration of a single node's actors. joinCluster adapts it to a cluster.
-func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log *slog.Logger, registry *prometheus.Registry) actors.Config {
-	config := actors.DefaultConfig()
-	config.Node = actors.Node{ID: xxhash.Sum64String(c.Listen), Address: c.Listen, Incarnation: rand.Uint64()}
-	if c.Store != "cassandra" {
-		config.Node.ID, config.Node.Address = 1, "alone" // an embedded store has one node, wherever it listens
-	}
-	config.Store, config.Logger, config.Metrics = st, log, registry
-	config.Board, config.Version, config.CrashPoint = initial, version(), crashPoint()
-	if clock := testClock(); clock != nil {
-		config.Clock = clock
-	}
-	return config
-}
-
-// serve runs until ctx ends or a restart is requested. Then it drains the node, stops the actors and closes the store.
-func (c *serveCommand) serve(ctx context.Context, server *transport.Server, b *servedBoard) (err error) {
-	failed := make(chan error, 1)
-	go func() { failed <- server.Run(context.Background()) }()
-	if c.onListening != nil {
-		c.onListening(server)
-	}
-	timedOut := false
-	select {
-	case err = <-failed:
-	case <-ctx.Done():
-		timedOut = c.drain(server, b.system, b.log)
-	case <-b.restart:
-		b.requestRestart() // put the request back for runOnce
-		timedOut = c.drain(server, b.system, b.log)
-	}
-	err = errors.Join(err, server.Close())
-	b.workers.Stop()
-	timeout := stopTimeout
-	if timedOut {
-		timeout = shortStopTimeout
-	}
-	stopCtx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	b.system.Stop(stopCtx)
-	return errors.Join(err, b.store.Close())
-}
-
-// drain moves the sessions away and lets the actors finish their pending placements.
-func (c *serveCommand) drain(server *transport.Server, system *actors.System, log *slog.Logger) (timedOut bool) {
-	timeout := c.DrainNotice + drainTimeout
-	log.Info("stopping", "timeout", timeout)
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	var wg sync.WaitGroup
-	wg.Go(func() { system.Drain(ctx) })
-	if err := server.Drain(ctx); err != nil {
-		log.Warn("drain was cut short", "error", err)
-	}
-	wg.Wait()
-	return ctx.Err() != nil
 }
 
 // initialSettings returns the initial settings for a new board.
@@ -285,37 +115,6 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 		return b, terminal.UsageError(err)
 	}
 	return b, nil
-}
-
-// openStore opens the chosen store. An edge with a join secret also gets the session key from its owner.
-func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics prometheus.Registerer, sessionKey *[]byte) (store.Store, error) {
-	if c.EdgeOf != "" {
-		st, err := join.OpenEdgeStore(ctx, c.joinConfig(*sessionKey), log)
-		if err != nil {
-			return nil, err
-		}
-		*sessionKey = st.SessionKey
-		return st, nil
-	}
-	shared := c.role() == actors.RoleOwnerWithEdges // its edges also write invites to this store
-	ctx, cancel := context.WithTimeout(ctx, openTimeout)
-	defer cancel()
-	switch c.Store {
-	case "mem":
-		if shared {
-			return mem.NewShared(mem.NewData()), nil
-		}
-		return mem.New(), nil
-	case "cassandra":
-		return c.OpenCassandra(ctx, log, metrics)
-	default:
-		st, err := datadir.Open(c.DataDir, log)
-		if err != nil {
-			return nil, err
-		}
-		st.Shared = shared
-		return st, nil
-	}
 }
 
 func buildInfo() prometheus.Collector {

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"runtime/pprof"
 	"strings"
 	"testing"
 	"time"
@@ -217,18 +216,4 @@ func TestNewBoardTakesAPalette(t *testing.T) {
 			t.Errorf("%q on an existing board: got the warning %q", text, &out)
 		}
 	}
-}
-
-// Without Past.Run, the first visitor to a past board waits while the node reads all new commits. Its first round starts only after a
-// minute, so this test looks for its goroutine.
-func TestNodeUpdatesCheckpoints(t *testing.T) {
-	running := func() bool {
-		var stacks strings.Builder
-		_ = pprof.Lookup("goroutine").WriteTo(&stacks, 1)
-		return strings.Contains(stacks.String(), "history.(*Past).Run")
-	}
-	s := serve(t, "--store", "mem")
-	eventually(t, "Past.Run to start", running)
-	s.stop()
-	eventually(t, "Past.Run to stop with the node", func() bool { return !running() })
 }

@@ -9,16 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
@@ -127,42 +123,6 @@ func (f *accessFlags) applyAccounts(config *transport.Config) error {
 	return nil
 }
 
-// setUpPeople sets the sign-in mode and opens the registry of names, the records of players' networks, the groups and the rankings.
-// The returned function closes them.
-func (f *accessFlags) setUpPeople(ctx context.Context, b *servedBoard, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
-	noop := func() {}
-	if err := f.resolveAuth(ctx, b, config); err != nil {
-		return noop, err
-	}
-	peopleConfig := people.Config{
-		SignIn: string(config.Auth), Store: withPeopleCrashPoint(b.store), Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: b.log,
-		Epoch: b.system.Reader.Epoch(), Gate: b.member.Gate(), Outdated: b.requestRestart, // the restart then fails, and says why
-	}
-	if st, ok := b.store.(interface{ ExcludeOldReleases(context.Context) error }); ok {
-		peopleConfig.ExcludeOldReleases = st.ExcludeOldReleases
-	}
-	service, err := people.Open(ctx, peopleConfig)
-	if err != nil {
-		return noop, err
-	}
-	b.member.SetBoardLevel(func() int { return service.Upgrade().Level })
-	deps.Names, deps.Exporter = service, transfer.NewExporter(b.store, service)
-	recorder := networks.Open(ctx, networks.Config{Store: b.store, SessionKey: config.SessionKey, Log: b.log})
-	deps.Networks = recorder
-	groups := openGroups(b, peopleConfig.Owner, service)
-	deps.Groups, deps.Rankings = groups, startRankings(b, groups.Service)
-	deps.Moderation = moderation.New(moderation.Config{
-		People: service, Operator: b.system.Operator, Networks: recorder, Groups: groups, Settings: b.system.Reader.Settings, Log: b.log,
-	})
-	stopModeration := b.workers.Start(deps.Moderation.Worker())
-	return func() {
-		stopModeration()
-		groups.Close()
-		recorder.Close()
-		service.Close()
-	}, nil
-}
-
 const (
 	// authTimeout bounds how long a starting node tries to store the sign-in mode.
 	authTimeout = 10 * time.Second
@@ -172,19 +132,19 @@ const (
 
 // resolveAuth takes the sign-in mode from --auth, or else from the board.
 // It stores a changed mode in the settings, for other nodes and later starts. An unchanged mode creates no new version.
-func (f *accessFlags) resolveAuth(ctx context.Context, b *servedBoard, config *transport.Config) error {
+func (n *node) resolveAuth(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, authTimeout)
 	defer cancel()
 	for {
-		settings := b.system.Reader.Settings()
-		stored, err := storedAuth(ctx, settings.Settings, b.store)
+		settings := n.system.Reader.Settings()
+		stored, err := storedAuth(ctx, settings.Settings, n.store)
 		if err != nil {
 			return err
 		}
-		mode := f.Auth
+		mode := n.Auth
 		if mode == "" {
 			mode = stored
-			if err := errors.Join(f.applyAuth(config, mode), config.Validate()); err != nil {
+			if err := errors.Join(n.applyAuth(&n.config, mode), n.config.Validate()); err != nil {
 				return terminal.Usagef("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", mode, err)
 			}
 		}
@@ -193,7 +153,7 @@ func (f *accessFlags) resolveAuth(ctx context.Context, b *servedBoard, config *t
 		}
 		next := settings.Settings
 		next.SignIn = mode
-		_, err = b.system.Operator.ChangeSettings(ctx, settings.Version, next, ctl.Operator(""), "started with --auth="+mode)
+		_, err = n.system.Operator.ChangeSettings(ctx, settings.Version, next, ctl.Operator(""), "started with --auth="+mode)
 		if errors.Is(err, board.ErrConflict) {
 			continue // the newest settings decide
 		}
@@ -201,7 +161,7 @@ func (f *accessFlags) resolveAuth(ctx context.Context, b *servedBoard, config *t
 			return fmt.Errorf("change the sign-in mode to %s: %w", mode, err)
 		}
 	}
-	f.Auth = "" // the flag applies only once: if the node restarts by itself, the settings decide
+	n.Auth = "" // the flag applies only once: if the node restarts by itself, the settings decide
 	return nil
 }
 
@@ -216,17 +176,17 @@ func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (s
 
 // restartOnAuthChange returns the work of restarting the node after another node was started with another --auth.
 // A node whose flags do not fit the new mode keeps the old one.
-func (f *accessFlags) restartOnAuthChange(b *servedBoard, served transport.Config) worker.Worker {
+func (n *node) restartOnAuthChange() worker.Worker {
 	poll := func(ctx context.Context) error {
-		mode, config := b.system.Reader.Settings().SignIn, served
-		if mode == "" || mode == string(served.Auth) {
+		mode, config := n.system.Reader.Settings().SignIn, n.config
+		if mode == "" || mode == string(config.Auth) {
 			return nil
 		}
-		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
+		if err := errors.Join(n.applyAuth(&config, mode), config.Validate()); err != nil {
 			return fmt.Errorf("restart it with flags that fit --auth=%s: %w", mode, err)
 		}
-		b.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
-		b.requestRestart()
+		n.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
+		n.requestRestart()
 		<-ctx.Done()
 		return nil
 	}

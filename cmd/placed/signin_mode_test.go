@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"io"
 	"log/slog"
 	"net/http"
 	"path/filepath"
@@ -10,12 +11,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -124,47 +122,35 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 	}
 }
 
-// member is a cluster node on a shared store, without HTTP listeners.
-type member struct {
-	*servedBoard
-	accessFlags
-	node   *join.Node
-	config transport.Config
-}
-
-func (m *member) mustResolveAuth(t *testing.T) {
+// startMember starts the actors of a cluster node on a shared store. It has neither services nor HTTP listeners yet.
+func startMember(t *testing.T, st store.Store, mode string, others ...*node) *node {
 	t.Helper()
-	if err := m.resolveAuth(t.Context(), m.servedBoard, &m.config); err != nil {
-		t.Errorf("resolveAuth: %v", err)
-	}
-}
-
-func startMember(t *testing.T, core *mem.Data, mode string, others ...*member) *member {
-	t.Helper()
-	flags := serveCommand{Store: "cassandra", clusterFlags: clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0"}}
+	args := append([]string{"--store", "cassandra", "--data-dir", t.TempDir(), "--auth", mode}, freePorts...)
+	args = append(args, "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0", "--allowed-origins", allowedOrigin)
 	for _, other := range others {
-		flags.Join = append(flags.Join, other.node.GossipAddress())
+		args = append(args, "--join", other.member.GossipAddress())
 	}
-	config := actors.DefaultConfig()
-	config.Node.Incarnation = uint64(len(others) + 1)
-	config.Store, config.Logger, config.Metrics = mem.NewShared(core), slog.New(slog.DiscardHandler), prometheus.NewRegistry()
-	n, err := flags.joinCluster(t.Context(), &config, nil)
+	parser, _ := newParser(t.Context(), terminal.NewStreams(io.Discard, io.Discard))
+	parsed, err := parser.Parse(args)
 	if err != nil {
 		t.Fatal(err)
 	}
-	system, err := actors.Start(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
+	n := parsed.Selected().Target.Addr().Interface().(*serveCommand).newNode(t.Context(), slog.New(slog.DiscardHandler))
+	n.store = st
+	t.Cleanup(func() { n.close() })
+	mustStart(t, n, n.readFlags)
+	n.initial.SignIn = ""                                         // as on a board that is older than this setting
+	n.config.SessionKey = make([]byte, transport.SessionKeyBytes) // all nodes need the same
+	mustStart(t, n, n.startActors)
+	return n
+}
+
+// mustStart runs steps of runOnce. Any goroutine may call it.
+func mustStart(t *testing.T, n *node, steps ...func(context.Context) error) {
+	t.Helper()
+	if err := n.start(t.Context(), steps...); err != nil {
+		t.Error(err)
 	}
-	n.Attach(system)
-	t.Cleanup(func() {
-		system.Stop(context.Background())
-		n.Close()
-	})
-	m := &member{node: n, servedBoard: &servedBoard{store: config.Store, system: system, log: config.Logger, workers: worker.NewGroup(config.Logger, nil), restart: make(chan struct{}, 1)}}
-	m.Auth, m.config = mode, transport.DefaultConfig()
-	m.config.SessionKey, m.config.AdminListen = make([]byte, transport.SessionKeyBytes), ""
-	return m
 }
 
 // TestNodesAgreeOnSignInMode: nodes start together and only one has --auth=invite; the others restart to follow it.
@@ -172,21 +158,22 @@ func startMember(t *testing.T, core *mem.Data, mode string, others ...*member) *
 func TestNodesAgreeOnSignInMode(t *testing.T) {
 	t.Parallel()
 	core := mem.NewData()
-	members := []*member{startMember(t, core, "")}
-	members = append(members, startMember(t, core, "invite", members...))
-	members = append(members, startMember(t, core, "", members...))
+	members := []*node{startMember(t, mem.NewShared(core), "")}
+	members = append(members, startMember(t, mem.NewShared(core), "invite", members...))
+	members = append(members, startMember(t, mem.NewShared(core), "", members...))
 	var wg sync.WaitGroup
 	for _, m := range members {
-		wg.Go(func() { m.mustResolveAuth(t) })
+		wg.Go(func() { mustStart(t, m, m.resolveAuth) })
 	}
 	wg.Wait()
 	for i, m := range members {
 		if m.config.Auth == auth.Invite {
 			continue
 		}
-		t.Cleanup(m.workers.Start(m.restartOnAuthChange(m.servedBoard, m.config)))
-		eventually(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
-		if m.mustResolveAuth(t); m.config.Auth != auth.Invite {
+		stop := worker.NewGroup(m.log, nil).Start(m.restartOnAuthChange())
+		eventually(t, "the node to request a restart", func() bool { return context.Cause(m.running) == errRestart })
+		stop()
+		if mustStart(t, m, m.resolveAuth); m.config.Auth != auth.Invite {
 			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)
 		}
 	}
@@ -197,8 +184,8 @@ func TestNodesAgreeOnSignInMode(t *testing.T) {
 
 	old := mem.NewData()
 	old.Commit(&store.Commit{Partition: store.People(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"made","ids":["a"]}`)}}})
-	m := startMember(t, old, "")
-	if m.mustResolveAuth(t); m.config.Auth != auth.Invite || m.system.Reader.Settings().Version != 1 {
+	m := startMember(t, mem.NewShared(old), "")
+	if mustStart(t, m, m.resolveAuth); m.config.Auth != auth.Invite || m.system.Reader.Settings().Version != 1 {
 		t.Errorf("old board with invites: got mode %s at version %d, want invite at version 1", m.config.Auth, m.system.Reader.Settings().Version)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/webhook"
 )
 
@@ -33,26 +32,27 @@ func (f *webhookFlags) checkWebhooks() error {
 }
 
 // startWebhooks starts the notifier. The server must be listening.
-func (c *serveCommand) startWebhooks(n *webhook.Notifier, b *servedBoard, server *transport.Server, publicURL string, names transport.NameRegistry) error {
-	operator := b.system.Operator
-	node := operator.Cluster(context.Background()).Node
-	if c.GossipListen == "" && c.EdgeOf == "" { // a single node has no address in a cluster
+func (n *node) startWebhooks() error {
+	operator, names := n.system.Operator, n.services.People
+	name := operator.Cluster(context.Background()).Node
+	if n.member == nil { // a single node has no address in a cluster
 		host, _ := os.Hostname()
-		node = cmp.Or(host, node)
+		name = cmp.Or(host, name)
 	}
-	sender, err := n.Worker(webhook.Deps{
-		PageURL: cmp.Or(strings.TrimRight(publicURL, "/"), c.pageAddress(server.Addr())), Node: node, Dir: c.DataDir,
-		Settings: b.system.Reader.Settings, Reports: names.Reports, NamesOf: names.NamesOf, Cluster: operator.Cluster, Status: operator.Status,
+	n.webhooks = webhook.New(n.webhookSource(), n.metrics)
+	sender, err := n.webhooks.Worker(webhook.Deps{
+		PageURL: cmp.Or(strings.TrimRight(n.config.PublicURL, "/"), n.pageAddress(n.server.Addr())), Node: name, Dir: n.DataDir,
+		Settings: n.system.Reader.Settings, Reports: names.Reports, NamesOf: names.NamesOf, Cluster: operator.Cluster, Status: operator.Status,
 		SettingsFrom: func(ctx context.Context, version uint64) ([]board.SettingsRecord, error) {
-			return store.ReadSettings(ctx, b.store, version)
+			return store.ReadSettings(ctx, n.store, version)
 		},
 		Claim: func(ctx context.Context, key, claimant string) (bool, error) {
-			return claimMessage(ctx, b.store, key, claimant)
+			return claimMessage(ctx, n.store, key, claimant)
 		},
-		Transport: http.DefaultTransport, Log: b.log,
+		Transport: http.DefaultTransport, Log: n.log,
 	})
 	if err == nil {
-		b.workers.Start(sender)
+		n.services.Workers.Start(sender)
 	}
 	return err
 }

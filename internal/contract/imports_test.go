@@ -15,9 +15,12 @@ import (
 // folderImports has the top-level folders. Each name includes the packages below it, which may import each other unless a table below restricts them.
 var folderImports = map[string][]string{
 	// Programs. Only cmd connects transport, actors and cluster.
-	"cmd":      {"transport", "actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "client", "wire", "board"},
+	"cmd":      {"transport", "app", "actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "client", "wire", "board"},
 	"bench":    {"archive", "history", "internal", "store", "client", "wire", "board"},
 	"examples": {"client", "board"},
+
+	// The services of a node. The tests of transport use it, so it must not import transport.
+	"app": {"actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "board"},
 
 	// The parts of a node. Only transport imports moderation, and only moderation imports people.
 	"transport":  {"moderation", "internal", "wire", "board"},

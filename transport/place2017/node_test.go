@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -18,15 +17,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/internal/testkit/testwait"
-	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/networks"
-	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/place2017"
@@ -46,33 +41,22 @@ type node struct {
 
 func startNode(t *testing.T, change func(*board.Settings)) *node {
 	t.Helper()
-	reg, log := prometheus.NewRegistry(), slog.New(slog.DiscardHandler)
-	c := actors.DefaultConfig()
-	c.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 7}
-	c.Store, c.Metrics, c.Logger = mem.New(), reg, log
-	c.Board.CooldownMs = 300_000
-	if change != nil {
-		change(&c.Board)
-	}
-	system, err := actors.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	inner := apptest.Start(t, func(s *board.Settings) {
+		if s.CooldownMs = 300_000; change != nil {
+			change(s)
+		}
+	}, nil)
+	system, reg := inner.Actors, inner.Metrics
 	cfg := transport.DefaultConfig()
 	cfg.Listen, cfg.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
 	cfg.EmbedOrigins = []string{"https://embed.example"}
-	cfg.AdminToken, cfg.SessionKey, cfg.Web = adminToken, []byte("a-session-key-for-tests-of-32-by"), web.FS()
+	cfg.AdminToken, cfg.SessionKey, cfg.Web = adminToken, inner.Config.SessionKey, web.FS()
 	cfg.DrainMove, cfg.Linger = 100*time.Millisecond, 500*time.Millisecond
-	names, err := people.Open(t.Context(), people.Config{Store: mem.New(), SignIn: string(cfg.Auth), Log: log})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(names.Close)
-	recorder := networks.Open(t.Context(), networks.Config{Store: mem.New(), SessionKey: cfg.SessionKey, Log: log})
-	t.Cleanup(recorder.Close)
 	server, err := transport.New(cfg, transport.Deps{
-		Names: names, Networks: recorder, Groups: noGroups{}, Workers: worker.NewGroup(log, reg), Events: system.Reader, Moderation: new(moderation.Service),
-		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, Admin: system.Operator, ClusterInfo: system.Operator, History: system.Reader, Past: struct{ transport.Past }{}, Archive: struct{ transport.Archive }{}, Maintenance: struct{ admin.Maintenance }{}, Log: log, Metrics: reg,
+		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, History: system.Reader, Events: system.Reader,
+		Admin: system.Operator, ClusterInfo: system.Operator, Maintenance: struct{ admin.Maintenance }{},
+		Names: inner.People, Networks: inner.Networks, Groups: inner.Groups, Moderation: inner.Moderation,
+		Past: inner.Past, Archive: inner.Archive, Workers: inner.Workers, Log: inner.Config.Log, Metrics: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
 			legacy.Key = cfg.SessionKey
@@ -92,11 +76,8 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
-		system.Stop(context.Background())
 	})
-	n := &node{t: t, system: system, server: server, reg: reg, url: "http://" + server.Addr().String(), adminURL: "http://" + server.AdminAddr().String()}
-	eventually(t, "ready", func() bool { return system.Reader.Readiness().Ready })
-	return n
+	return &node{t: t, system: system, server: server, reg: reg, url: "http://" + server.Addr().String(), adminURL: "http://" + server.AdminAddr().String()}
 }
 
 var eventually = testwait.Within(time.Minute)
@@ -338,9 +319,3 @@ func (l *listener) place() tile {
 	}
 	return p
 }
-
-// noGroups are groups that never finish loading.
-type noGroups struct{ transport.Groups }
-
-func (noGroups) Progress() uint64   { return 0 }
-func (noGroups) Warnings() []string { return nil }

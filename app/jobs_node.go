@@ -1,4 +1,4 @@
-package join
+package app
 
 import (
 	"context"
@@ -10,36 +10,36 @@ import (
 	"github.com/placed-board/placed/cluster"
 )
 
-// jobsNodeTimeout is how long a call of OnJobsNode waits for another node. Then it fails.
+// jobsNodeTimeout is how long a call of onJobsNode waits for another node. Then it fails.
 const jobsNodeTimeout = 2 * time.Second
 
-// OnJobsNode returns a function that runs local on the node that runs the jobs, so that all nodes use the state in its memory.
+// call is a function that may run on another node.
+type call[Request, Reply any] = func(context.Context, Request) (Reply, error)
+
+// onJobsNode returns a function that runs local on the node that runs the jobs, so that all nodes use the state in its memory.
 // Every node must call it with the same name. Requests and replies travel as JSON, and an error from another node keeps only its text.
 // For a moment, two nodes may both believe that they run the jobs.
-func OnJobsNode[Request, Reply any](n *Node, name string, local func(context.Context, Request) (Reply, error)) func(context.Context, Request) (Reply, error) {
-	if n == nil {
+func onJobsNode[Request, Reply any](cfg *Config, name string, local call[Request, Reply]) call[Request, Reply] {
+	if cfg.Cluster == nil {
 		return local
 	}
-	n.Handle(name, jsonHandler(local))
+	cfg.Cluster.Handle(name, jsonHandler(local))
 	return func(ctx context.Context, request Request) (reply Reply, err error) {
-		address := ""
-		if s := n.system.Load(); s != nil {
-			address = s.Reader.JobsNode()
-		}
+		address := cfg.Reader.JobsNode()
 		switch address {
-		case n.Address():
+		case cfg.Cluster.Address():
 			return local(ctx, request)
 		case "":
 			return reply, fmt.Errorf("%s: no node runs the jobs at the moment", name)
 		}
-		if err := n.callJSON(ctx, address, name, request, &reply); err != nil {
+		if err := callJSON(ctx, cfg.Cluster, address, name, request, &reply); err != nil {
 			return reply, fmt.Errorf("%s: ask %s: %w", name, address, err)
 		}
 		return reply, nil
 	}
 }
 
-func jsonHandler[Request, Reply any](handle func(context.Context, Request) (Reply, error)) cluster.Handler {
+func jsonHandler[Request, Reply any](handle call[Request, Reply]) cluster.Handler {
 	return func(ctx context.Context, data []byte) ([]byte, error) {
 		var request Request
 		if err := json.Unmarshal(data, &request); err != nil {
@@ -53,12 +53,12 @@ func jsonHandler[Request, Reply any](handle func(context.Context, Request) (Repl
 	}
 }
 
-func (n *Node) callJSON(ctx context.Context, address, name string, request, reply any) error {
+func callJSON(ctx context.Context, c *cluster.Cluster, address, name string, request, reply any) error {
 	ctx, cancel := context.WithTimeout(ctx, jobsNodeTimeout)
 	defer cancel()
 	data, err := json.Marshal(request)
 	if err == nil {
-		data, err = n.Call(ctx, address, name, data)
+		data, err = c.Call(ctx, address, name, data)
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNoHandler):

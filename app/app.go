@@ -1,0 +1,113 @@
+// Package app opens and closes the services of a node: everything between the actors and the HTTP server.
+//
+// Placements run on actors, which never wait. Names, groups, moderation, rankings and the past wait for the store,
+// so they are services on ordinary goroutines. Begin reading at Open. The program and the tests (apptest) both use it.
+package app
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/archive/site"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/store"
+)
+
+// Operator is what the services need of actors.Operator.
+type Operator interface {
+	moderation.Operator
+	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
+}
+
+// Config is what the services need. The store and the actors must run until Close has returned.
+type Config struct {
+	Store    store.Store
+	Reader   *actors.Reader
+	Operator Operator
+	Owner    store.Owner // of this node's commits
+	Edge     bool        // the store belongs to another node
+
+	Cluster *cluster.Cluster // nil for a single node
+	Gate    *feature.Gate    // knows the levels of the other nodes; nil for a single node
+
+	SignIn     string // the node's sign-in mode, as in board.Settings
+	SessionKey []byte
+	ArchiveDir string // caches the pages of finished events
+
+	// PeopleStore replaces Store for the registry of names. It is optional.
+	PeopleStore store.Store
+	// Outdated is called when a newer release has raised the board's level. The node must then stop. It is optional.
+	Outdated func()
+
+	Log     *slog.Logger
+	Metrics prometheus.Registerer
+}
+
+// Services are the running services of one node.
+type Services struct {
+	People     *people.Service
+	Networks   *networks.Service
+	Groups     *Groups
+	Moderation *moderation.Service
+	Past       *history.Past
+	Rankings   *Rankings
+	Archive    *site.Library
+
+	// Workers runs their background work. Close also stops the workers that callers add.
+	Workers *worker.Group
+}
+
+// Open starts all services. ctx bounds only the start.
+func Open(ctx context.Context, cfg Config) (*Services, error) {
+	s := &Services{Workers: worker.NewGroup(cfg.Log, cfg.Metrics)}
+	var err error
+	if s.People, err = people.Open(ctx, s.peopleConfig(&cfg)); err != nil {
+		return nil, err
+	}
+	s.Networks = networks.Open(ctx, networks.Config{Store: cfg.Store, SessionKey: cfg.SessionKey, Workers: s.Workers, Log: cfg.Log})
+	s.Groups = s.openGroups(&cfg)
+	s.Rankings = s.startRankings(&cfg)
+	s.Archive = site.NewLibrary(cfg.ArchiveDir, cfg.Reader.Epoch(), cfg.Store)
+	s.Past = history.NewPast(cfg.Store, cfg.Operator.SettingsHistory)
+	if !cfg.Edge { // an edge reads the checkpoints and the event stream that its owner writes
+		s.Workers.Start(s.Past.Worker())
+		s.Workers.Start(history.NewFollower(cfg.Store).Worker(cfg.Reader))
+	}
+	s.Moderation = moderation.New(moderation.Config{
+		People: s.People, Networks: s.Networks, Groups: s.Groups,
+		Operator: cfg.Operator, Settings: cfg.Reader.Settings, Log: cfg.Log,
+	})
+	s.Workers.Start(s.Moderation.Worker())
+	return s, nil
+}
+
+// Close stops all services, and waits until none uses the store or the actors.
+func (s *Services) Close() {
+	s.Workers.Stop()
+	s.Archive.Close()
+	s.Groups.Close()
+	s.Networks.Close()
+	s.People.Close()
+}
+
+func (s *Services) peopleConfig(cfg *Config) people.Config {
+	config := people.Config{
+		Store: cmp.Or(cfg.PeopleStore, cfg.Store), Owner: cfg.Owner, Epoch: cfg.Reader.Epoch(), SignIn: cfg.SignIn,
+		Gate: cfg.Gate, Outdated: cfg.Outdated, Workers: s.Workers, Log: cfg.Log,
+	}
+	if st, ok := cfg.Store.(interface{ ExcludeOldReleases(context.Context) error }); ok {
+		config.ExcludeOldReleases = st.ExcludeOldReleases
+	}
+	return config
+}

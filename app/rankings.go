@@ -1,0 +1,38 @@
+package app
+
+import (
+	"context"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/ranking"
+)
+
+// Rankings answers on every node. It asks the history.Ranker of the node that runs the jobs.
+type Rankings struct {
+	top call[struct{}, board.Rankings]
+	own call[board.OwnRanksQuery, board.OwnRanks]
+}
+
+// startRankings starts this node's Ranker. It counts only while the node runs the jobs.
+func (s *Services) startRankings(cfg *Config) *Rankings {
+	ranker := history.NewRanker(cfg.Store, cfg.Reader, func() (all []ranking.Group) {
+		if !cfg.Reader.Settings().GroupsOff {
+			s.Groups.EachGroup(func(id board.GroupID, name board.Name, followers []board.UserID) {
+				all = append(all, ranking.Group{ID: id, Name: name, Followers: followers})
+			})
+		}
+		return all
+	})
+	s.Workers.Start(ranker.Worker())
+	top := func(ctx context.Context, _ struct{}) (board.Rankings, error) { return ranker.Top(ctx) }
+	return &Rankings{top: onJobsNode(cfg, "rankings", top), own: onJobsNode(cfg, "own-ranks", ranker.Own)}
+}
+
+// Top returns the top lists, with the IDs of users.
+func (r *Rankings) Top(ctx context.Context) (board.Rankings, error) { return r.top(ctx, struct{}{}) }
+
+// Own returns the scores of one user.
+func (r *Rankings) Own(ctx context.Context, query board.OwnRanksQuery) (board.OwnRanks, error) {
+	return r.own(ctx, query)
+}

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// This file lets a node implement admin.Maintenance.
+
+var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
+
+// Backup implements admin.Maintenance.
+func (n *node) Backup(ctx context.Context, w io.Writer) error {
+	if _, edge := n.store.(*join.EdgeStore); edge {
+		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errEdgeHasNoData)
+	}
+	return asRefusal(n.backupSource().Write(ctx, w))
+}
+
+func (n *node) backupSource() backup.Source {
+	return backup.Source{Store: n.store, Version: version(), DataDir: backup.DataDir{Dir: n.DataDir}}
+}
+
+// asRefusal wraps an error in board.ErrRefused if the store refused the operation without changing anything.
+func asRefusal(err error) error {
+	if errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) {
+		return fmt.Errorf("%w: %w", board.ErrRefused, err)
+	}
+	return err
+}
+
+// Reset implements admin.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
+func (n *node) Reset(ctx context.Context, by, why string) error {
+	if _, edge := n.store.(*join.EdgeStore); edge {
+		return errEdgeHasNoData
+	}
+	if _, ok := n.store.(*datadir.Store); !ok {
+		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on an empty store, such as another keyspace", board.ErrRefused, n.store.Capabilities().Name)
+	}
+	audit := backup.Audit{By: by, Why: "reset"}
+	if why != "" {
+		audit.Why += ": " + why
+	}
+	if err := (backup.DataDir{Dir: n.DataDir}).Reset(ctx, n.system.Reader.Settings(), audit, n.log); err != nil {
+		return asRefusal(err)
+	}
+	n.log.Info("the board was reset: the node restarts", "by", by, "why", why)
+	n.requestRestart()
+	return nil
+}
