@@ -3767,7 +3767,7 @@ components:
       properties:
         address: {type: string, description: Where other nodes reach it.}
         incarnation: {type: string}
-        version: {type: string, description: 'The version of its program. Nodes up to 0.2.0 announce none, so their text ends in "or older".'}
+        version: {type: string, description: 'The version of its program, or "v0.2.0 or older" if the node announces none.'}
         serving: {type: boolean, description: It may own shards and regions.}
         edge: {type: boolean, description: "It only holds sessions, and never owns shards or regions. Absent if false."}
         heard: {type: boolean, description: The node has sent its status recently. Otherwise the fields that it reports are zero.}

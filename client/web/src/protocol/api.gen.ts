@@ -762,7 +762,7 @@ export type NodeReport = {
     /** @description Where other nodes reach it. */
     readonly address: string;
     readonly incarnation: string;
-    /** @description The version of its program. Nodes up to 0.2.0 announce none, so their text ends in "or older". */
+    /** @description The version of its program, or "v0.2.0 or older" if the node announces none. */
     readonly version?: string;
     /** @description It may own shards and regions. */
     readonly serving: boolean;
