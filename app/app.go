@@ -20,6 +20,7 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 )
@@ -58,7 +59,7 @@ type Config struct {
 type Services struct {
 	People     *people.Service
 	Networks   *networks.Service
-	Groups     *Groups
+	Groups     *groups.Service
 	Moderation *moderation.Service
 	Past       *history.Past
 	Rankings   *Rankings

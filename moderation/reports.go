@@ -8,12 +8,6 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Groups keeps the groups that players have founded (package people/groups).
-type Groups interface {
-	Remove(ctx context.Context, id board.GroupID, by, why string) error
-	Removals() []board.GroupRemoval
-}
-
 // RemoveGroup removes a group of players, and settles the reports about it.
 func (s *Service) RemoveGroup(ctx context.Context, id board.GroupID, by, why string) error {
 	if err := s.cfg.Groups.Remove(ctx, id, by, why); err != nil {

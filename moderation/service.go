@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/groups"
 )
 
 // Operator is what moderation needs of the actors. actors.Operator describes the methods.
@@ -30,7 +31,7 @@ type Config struct {
 	People   *people.Service
 	Operator Operator
 	Networks Networks
-	Groups   Groups
+	Groups   *groups.Service
 	Settings func() board.SettingsRecord // the newest settings that the node knows
 	Log      *slog.Logger
 }

@@ -297,19 +297,18 @@ func TestHostCannotRevokeThemselves(t *testing.T) {
 	}
 }
 
-// busyRegistry is a registry of names whose queues are full.
-type busyRegistry struct{ NameRegistry }
-
-func (busyRegistry) AddReport(context.Context, board.Report) error { return board.ErrRegistryBusy }
-
-func (busyRegistry) SettleReport(context.Context, string, board.ReportState, string) (board.Report, error) {
-	return board.Report{}, board.ErrRegistryBusy
-}
-
 // A full queue passes, so clients have to hear "try again", not "refused".
 func TestReportsWhileTheRegistryIsBusy(t *testing.T) {
-	h := startOn(t, apptest.Start(t, nil, nil), nil, func(d *Deps) { d.Names = busyRegistry{d.Names} })
+	h := startOn(t, apptest.Start(t, nil, nil), nil, nil)
 	h.paint("bob", 1, 2)
-	wantProblem(t, "a report", h.do("POST", "/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, contentJSON, h.bearer("ann")), 503, "busy")
+	ann := h.bearer("ann")
+	h.deps.Names.Close() // nothing empties its queues now
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for range 2000 { // more than either queue holds
+		_ = h.deps.Names.AddReport(ended, board.Report{})
+		_, _ = h.deps.Names.SettleReport(ended, "1", board.ReportSettled, "")
+	}
+	wantProblem(t, "a report", h.do("POST", "/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, contentJSON, ann), 503, "busy")
 	wantProblem(t, "settling", h.admin("POST", "/admin/v1/reports/1", `{"state":"settled"}`), 503, "busy")
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/live"
@@ -52,18 +54,6 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// NameRegistry holds names, links, roles and reports (package people). The server passes each of its parts only the methods that the part needs.
-type NameRegistry interface {
-	auth.Registry
-	admin.Registry
-	// UserCalled returns the user who has a name now, or "" if it is a former name.
-	UserCalled(ctx context.Context, name board.Name) (board.UserID, error)
-	// WatchRevoked sets the function to call with the users whose sign-ins are revoked from now on.
-	WatchRevoked(f func([]board.UserID))
-	// WatchChanged does the same for users who get another name or role.
-	WatchChanged(f func([]board.UserID))
-}
-
 // Deps are the dependencies of a Server. Drain, Exporter, Rankings, Certificates and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
@@ -77,9 +67,9 @@ type Deps struct {
 	Past        Past
 	Rankings    Rankings
 	Archive     Archive
-	Names       NameRegistry
+	Names       *people.Service
 	Networks    auth.Networks
-	Groups      Groups
+	Groups      *groups.Service
 	Moderation  *moderation.Service
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter

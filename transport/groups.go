@@ -2,23 +2,13 @@ package transport
 
 import (
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
-	"github.com/placed-board/placed/transport/groups"
+	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/wire"
 )
 
-// Groups keeps the groups of players. Package people/groups describes its methods.
-type Groups interface {
-	groups.Service
-	admin.Groups
-	Progress() uint64
-	Edited(sinceMs int64) []board.GroupVersion
-	Warnings() []string
-}
-
 // groupMessages implements ws.Groups. It adds the settings to what the groups know.
 type groupMessages struct {
-	groups   Groups
+	groups   *groups.Service
 	settings func() board.SettingsRecord
 }
 

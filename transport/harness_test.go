@@ -94,7 +94,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	if deps.Moderation == nil {
 		deps.Moderation = moderation.New(moderation.Config{
 			People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks.(moderation.Networks),
-			Groups: deps.Groups.(moderation.Groups), Settings: deps.Board.Settings, Log: deps.Log,
+			Groups: deps.Groups, Settings: deps.Board.Settings, Log: deps.Log,
 		})
 	}
 	s, err := New(cfg, deps)
@@ -240,7 +240,7 @@ func tryNew(cfg Config) error {
 	_, err := New(cfg, Deps{
 		Names:    new(people.Service),
 		Networks: new(networks.Service),
-		Groups:   testGroups{}, Moderation: new(moderation.Service),
+		Groups:   new(groups.Service), Moderation: new(moderation.Service),
 		Archive: new(site.Library), Workers: new(worker.Group),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
 		History: fake, Events: &fakeJournal{}, Past: fake, Maintenance: &fakeMaintenance{}, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
@@ -275,20 +275,17 @@ func openNetworks(t testing.TB, st store.Store) *networks.Service {
 	return service
 }
 
-// testGroups are the groups of a single node.
-type testGroups struct {
-	*groups.Service
-	reservations *groups.Reservations
-}
-
-func openGroups(t testing.TB, registry groups.People) testGroups {
-	service := groups.Open(groups.Config{Store: mem.New(), People: registry, Log: slog.New(slog.DiscardHandler)})
+// openGroups opens the groups of a single node.
+func openGroups(t testing.TB, registry groups.People) *groups.Service {
+	var reservations groups.Reservations
+	service := groups.Open(groups.Config{
+		Store: mem.New(), People: registry, Log: slog.New(slog.DiscardHandler),
+		Reserve: func(_ context.Context, request board.ReserveRequest) (board.Reservation, error) {
+			return reservations.Reserve(request, time.Now().UnixMilli()), nil
+		},
+	})
 	t.Cleanup(service.Close)
-	return testGroups{service, new(groups.Reservations)}
-}
-
-func (g testGroups) Reserve(_ context.Context, request board.ReserveRequest) (board.Reservation, error) {
-	return g.reservations.Reserve(request, time.Now().UnixMilli()), nil
+	return service
 }
 
 const contentForm = "Content-Type: application/x-www-form-urlencoded"

@@ -22,8 +22,8 @@ var folderImports = map[string][]string{
 	// The services of a node. The tests of transport use it, so it must not import transport.
 	"app": {"actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "board"},
 
-	// The parts of a node. Only transport imports moderation, and only moderation imports people.
-	"transport":  {"moderation", "internal", "wire", "board"},
+	// The parts of a node. transport, actors and cluster never import each other.
+	"transport":  {"moderation", "people", "internal", "wire", "board"},
 	"actors":     {"history", "store", "wire", "board"},
 	"cluster":    {"internal"},
 	"archive":    {"history", "internal", "store", "board"},

@@ -36,6 +36,8 @@ type Config struct {
 	Owner  store.Owner // of this node's commits
 	People People
 	Log    *slog.Logger
+	// Reserve calls Reservations.Reserve on the one node that keeps the reservations.
+	Reserve func(context.Context, board.ReserveRequest) (board.Reservation, error)
 	// Workers runs the background work. If it is nil, the service uses a group of its own.
 	Workers *worker.Group
 }
@@ -76,6 +78,11 @@ func Open(cfg Config) *Service {
 func (s *Service) Close() {
 	s.stopWorkers()
 	s.journal.Close()
+}
+
+// Reserve asks the node that keeps the reservations.
+func (s *Service) Reserve(ctx context.Context, request board.ReserveRequest) (board.Reservation, error) {
+	return s.cfg.Reserve(ctx, request)
 }
 
 // poll reads the records of other nodes, and then takes erased users out of their groups.

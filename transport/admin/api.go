@@ -10,9 +10,10 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -29,20 +30,6 @@ type Operations interface {
 	Status(ctx context.Context) board.Status
 }
 
-// Registry is the registry of names (package people).
-type Registry interface {
-	naming.Directory
-	People
-	PersonChanges
-	Invites
-	Roles
-	Room
-	Reports
-	Features
-	// Refresh reads what other nodes have stored. Without it, that takes up to a second.
-	Refresh(ctx context.Context) error
-}
-
 // Board reads the current board.
 type Board interface {
 	Settings() board.SettingsRecord
@@ -54,9 +41,9 @@ type Board interface {
 // Deps are the dependencies of an API. Exporter and Drain are optional.
 type Deps struct {
 	Operations  Operations
-	Registry    Registry
+	Registry    *people.Service
 	Moderation  *moderation.Service
-	Groups      Groups
+	Groups      *groups.Service
 	Board       Board
 	Events      Events
 	Players     Players

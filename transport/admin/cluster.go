@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -18,15 +17,6 @@ type ClusterInfo interface {
 	Regions(ctx context.Context) []board.RegionReport
 	// OthersServe reports whether other nodes can take over placements while this one drains.
 	OthersServe() bool
-}
-
-// Features holds back what older nodes would misread.
-type Features interface {
-	// CheckFeature refuses a feature while an older node may be running.
-	CheckFeature(f feature.Feature) error
-	// UseFeature does the same, and then keeps older nodes from starting.
-	UseFeature(ctx context.Context, f feature.Feature) error
-	Upgrade() board.UpgradeReport
 }
 
 func (a *API) clusterRoutes() []route.Route {

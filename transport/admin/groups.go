@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 	"slices"
 
@@ -12,12 +11,6 @@ import (
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// Groups keeps the groups of players. Package people/groups describes its methods and errors.
-type Groups interface {
-	Summary(ctx context.Context, id board.GroupID) (board.GroupSummary, error)
-	List(ctx context.Context, keep func(*board.Group) bool) ([]board.GroupSummary, error)
-}
 
 // groupsListedMax is how many groups a list has. The staff finds smaller ones by a search.
 const groupsListedMax = 200

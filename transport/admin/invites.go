@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -14,18 +13,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// Invites controls who can join the board.
-type Invites interface {
-	// CreateInvites creates all of the requested invites or none.
-	CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.NameEntry, error)
-	// Entries returns all invites and claimed names, oldest first. If they are too many, the error wraps board.ErrRefused.
-	Entries(ctx context.Context) ([]board.NameEntry, error)
-	// Invites returns only the entries that hosts and operators have made, oldest first.
-	Invites(ctx context.Context) []board.NameEntry
-	// Revoke revokes entries by ID or name, all or none. It returns those that were not revoked before.
-	Revoke(ctx context.Context, names []string, by, why string) ([]board.NameEntry, error)
-}
 
 func (a *API) inviteRoutes() []route.Route {
 	return []route.Route{

@@ -15,20 +15,6 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Roles keeps track of moderators and hosts.
-type Roles interface {
-	// RoleOf returns a user's role.
-	RoleOf(user board.UserID) board.Role
-	// HadRole reports whether a user has ever been a moderator or host.
-	HadRole(user board.UserID) bool
-	// Actions returns the latest changes of invites, players, roles and the room code, oldest first.
-	Actions() []board.Action
-	// Moderators returns the valid entries that have a role, oldest first.
-	Moderators(ctx context.Context) []board.NameEntry
-	// SetRole gives a name a role or removes it, and returns the name's entry.
-	SetRole(ctx context.Context, r board.RoleRequest) (board.NameEntry, error)
-}
-
 func (a *API) roleRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/moderators", Role: route.Host, Handle: a.getModerators},

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -15,25 +14,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// People finds the people who own a name. Its lookups return board.ErrEntryUnknown with the user's ID and name if the user has no entry.
-type People interface {
-	// Owner returns the entry of the user who has or had exactly this name. If nobody has, the name is the user's ID.
-	Owner(ctx context.Context, name board.Name) (board.NameEntry, error)
-	// EntryOf returns a user's newest entry.
-	EntryOf(ctx context.Context, user board.UserID, link string) (board.NameEntry, error)
-	// Like returns the entries of those who have or had this name, or one that looks like it.
-	Like(ctx context.Context, name board.Name) ([]board.NameEntry, error)
-	// Search returns up to limit entries that match, and the page that follows. It looks at a limited number of entries.
-	Search(ctx context.Context, match func(*board.NameEntry) bool, page string, limit int) ([]board.NameEntry, string, error)
-}
-
-// PersonChanges changes one user. Each method returns the user's entry afterwards.
-type PersonChanges interface {
-	Rename(ctx context.Context, c board.PersonChange) (board.NameEntry, error)
-	Erase(ctx context.Context, c board.PersonChange) (board.NameEntry, error)
-	ReplaceLink(ctx context.Context, c board.PersonChange) (board.NameEntry, error)
-}
 
 func (a *API) peopleRoutes() []route.Route {
 	return []route.Route{

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 
 	"github.com/placed-board/placed/board"
@@ -10,16 +9,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// Reports keeps the reports of players.
-type Reports interface {
-	// AddReport stores a report. A refusal is a *board.ReportRateError or wraps board.ErrRefused.
-	AddReport(ctx context.Context, report board.Report) error
-	// Reports returns the open reports and then the latest handled ones, each newest first.
-	Reports() []board.Report
-	// SettleReport closes an open report. If somebody else was first, the error wraps board.ErrRefused.
-	SettleReport(ctx context.Context, id string, state board.ReportState, by string) (board.Report, error)
-}
 
 func (a *API) reportRoutes() []route.Route {
 	return []route.Route{

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 
 	"github.com/placed-board/placed/transport/auth"
@@ -9,12 +8,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
-
-// Room keeps the room code, a shared password that new players need.
-type Room interface {
-	// SetRoom replaces the room code, or turns it off.
-	SetRoom(ctx context.Context, on bool, by, why string) error
-}
 
 func (a *API) roomRoutes() []route.Route {
 	return []route.Route{

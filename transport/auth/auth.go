@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
 	"github.com/placed-board/placed/transport/limit"
@@ -74,7 +75,7 @@ type Deps struct {
 	History   History
 	Status    Status
 	Board     Board
-	Registry  Registry
+	Registry  *people.Service
 	Networks  Networks
 	PublicURL func() string                    // the page's address, without a slash at the end
 	Providers *reload.Value[[]*oauth.Provider] // only in mode Accounts

@@ -2,67 +2,12 @@ package auth
 
 import (
 	"cmp"
-	"context"
 	"errors"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/transport/problem"
 )
-
-// Registry is the registry of names (package people). A method that looks for an entry returns board.ErrEntryUnknown if there is none, and
-// board.ErrEntryRevoked or board.ErrEntryExpired if it is no longer valid. Even then, the result has the user's ID and name.
-type Registry interface {
-	Owners
-	Journal
-	Claims
-	Links
-	Erase(ctx context.Context, c board.PersonChange) (board.NameEntry, error)
-}
-
-// Owners finds users and their entries. It may read the store.
-type Owners interface {
-	// Owner returns the entry of the user who has or had exactly this name. If nobody has, the name is the ID of a user without an entry.
-	Owner(ctx context.Context, name board.Name) (board.NameEntry, error)
-	// EntryOf returns a user's newest entry. link is the ID that the caller expects, or "".
-	EntryOf(ctx context.Context, user board.UserID, link string) (board.NameEntry, error)
-	ByAccount(ctx context.Context, account string) (board.NameEntry, error)
-	// UserOfProvider returns the user whom an identity provider or a proxy means by a name.
-	UserOfProvider(ctx context.Context, name board.UserID) (board.UserID, error)
-}
-
-// Journal is the part of the registry that is in memory, so every placement can be checked against it.
-type Journal interface {
-	// JournalEntryOf is EntryOf for that part. board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
-	JournalEntryOf(user board.UserID) (board.NameEntry, error)
-	// LinkReplaced reports whether a user has ever got a new link.
-	LinkReplaced(user board.UserID) bool
-	// Has reports whether an entry with this ID exists, valid or not.
-	Has(id string) bool
-	// RoomSeed returns the seed of the room code, or "" if newcomers need no code.
-	RoomSeed() string
-}
-
-// Claims gives names to people who come without an invite.
-type Claims interface {
-	// CheckFree returns board.ErrNameTaken if the name, or one that looks like it, is reserved.
-	CheckFree(ctx context.Context, name board.Name) error
-	// ClaimName gives a name to the first user who asks for it. It returns their entry again if the claim proves that it is theirs.
-	ClaimName(ctx context.Context, c board.Claim) (board.NameEntry, error)
-	// NamesAreIDs reports whether a new name has to be its user's ID, because older nodes are running.
-	NamesAreIDs() bool
-}
-
-// Links redeems and replaces personal links.
-type Links interface {
-	// UseLink returns the entry of a link. An entry without a name gets the given one, for the given user or else for a new one.
-	UseLink(ctx context.Context, id string, user board.UserID, name board.Name) (board.NameEntry, error)
-	// UseHostLink does the same for the first host's link. player is the caller's ID as a player, if any.
-	UseHostLink(ctx context.Context, id string, player board.UserID, name board.Name) (board.NameEntry, error)
-	// HadHost reports whether anybody has ever been a host.
-	HadHost() bool
-	ReplaceLink(ctx context.Context, c board.PersonChange) (board.NameEntry, error)
-}
 
 // storeFailed reports whether a lookup has failed, rather than found no valid entry.
 func storeFailed(err error) bool { return err != nil && !isInvalidEntry(err) }

@@ -13,32 +13,18 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people"
+	peoplegroups "github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Service keeps the groups. Package people/groups describes its methods and errors.
-type Service interface {
-	Reader
-	Founders
-	Editors
-	Followers
-}
-
-// Names knows the names of users (package people).
-type Names interface {
-	naming.Directory
-	// UserCalled returns the user who has a name now, or "".
-	UserCalled(ctx context.Context, name board.Name) (board.UserID, error)
-}
-
 // Deps are the dependencies of an API.
 type Deps struct {
-	Groups  Service
-	Names   Names
+	Groups  *peoplegroups.Service
+	Names   *people.Service
 	Auth    *auth.Authenticator
 	Clients *limit.Clients
 

@@ -14,21 +14,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Founders makes the changes of a group as a whole.
-type Founders interface {
-	Found(ctx context.Context, user board.UserID, name board.Name) (board.GroupID, error)
-	Rename(ctx context.Context, id board.GroupID, user board.UserID, name board.Name) error
-	Dissolve(ctx context.Context, id board.GroupID, user board.UserID) error
-}
-
-// Editors changes a group's editors and templates.
-type Editors interface {
-	AddEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error
-	RemoveEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error
-	PutTemplate(ctx context.Context, id board.GroupID, user board.UserID, template string, edit board.TemplateEdit, settings *board.Settings) error
-	DeleteTemplate(ctx context.Context, id board.GroupID, user board.UserID, template string, version uint64) error
-}
-
 const (
 	// tilesToFound is how many tiles a player must have placed to found a group. The staff needs none.
 	tilesToFound = 5

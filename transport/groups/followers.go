@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -12,14 +11,6 @@ import (
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 )
-
-// Followers knows who follows which group, and gives them different tiles.
-type Followers interface {
-	Follow(ctx context.Context, user board.UserID, id board.GroupID) error
-	Versions(user board.UserID, id board.GroupID) (followed, other board.GroupVersion)
-	// Reserve asks the node that keeps the reservations.
-	Reserve(ctx context.Context, request board.ReserveRequest) (board.Reservation, error)
-}
 
 // helpingSlackMs is how long after the end of their cooldown a player still counts as helping.
 const helpingSlackMs = 2 * 60 * 1000

@@ -14,14 +14,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Reader reads groups.
-type Reader interface {
-	Group(ctx context.Context, id board.GroupID, version uint64) (board.Group, error)
-	Summary(ctx context.Context, id board.GroupID) (board.GroupSummary, error)
-	List(ctx context.Context, keep func(*board.Group) bool) ([]board.GroupSummary, error)
-	Picture(ctx context.Context, id board.GroupID, picture string) (plain, gzipped []byte, _ error)
-}
-
 // How long caches may keep answers. A picture never changes, but one that moderators have removed has to leave the caches.
 const (
 	cacheGroup    = "public, max-age=1"
