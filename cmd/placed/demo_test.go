@@ -282,7 +282,9 @@ func TestDemoEndsWithItsTerminal(t *testing.T) {
 func TestDemoPlayersCheckTheBoard(t *testing.T) {
 	t.Parallel()
 	d, other := startDemo(t), serve(t)
-	_, err := demo.Start(t.Context(), other.board, d.operator)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
+	defer cancel()
+	_, err := demo.Start(ctx, other.board, d.operator)
 	if err == nil || !strings.Contains(err.Error(), "another board") {
 		t.Errorf("got %v, want a refusal", err)
 	}
