@@ -14,7 +14,7 @@ addEventListener("load", () => {
   const reloads = Number(sessionStorage.getItem("placed-reloads")) + 1;
   if (reloads > RELOADS_MAX) return;
   sessionStorage.setItem("placed-reloads", String(reloads));
-  void self.caches?.delete("placed-page"); // the service worker of ffb0388 keeps files of the wrong version
+  void self.caches?.delete("placed-page"); // the service worker of 0.2.0 keeps files of the wrong version
   setTimeout(() => location.reload(), reloads * PAUSE_STEP_MS);
 });
 
