@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -285,9 +286,6 @@ func commit(ctx context.Context, st store.Store, c *store.Commit) error {
 		case !errors.Is(err, store.ErrUnknown) || try == commitTries || ctx.Err() != nil:
 			return err
 		}
-		select {
-		case <-time.After(commitPause):
-		case <-ctx.Done():
-		}
+		worker.Sleep(ctx, commitPause)
 	}
 }

@@ -109,10 +109,7 @@ func (r *Ranker) table(ctx context.Context) (*ranking.Table, error) {
 	defer timeout.Stop()
 	for waiting := true; waiting && time.Since(result.endedAt) > rankEvery; result = r.result.Load() {
 		r.asked.Store(true)
-		select {
-		case r.wake <- struct{}{}:
-		default:
-		}
+		worker.Wake(r.wake)
 		select {
 		case <-result.replaced:
 		case <-timeout.C:

@@ -67,10 +67,7 @@ func (s *Service) storeBulk(ctx context.Context, store func(context.Context) err
 	defer cancel()
 	err := store(ctx) // after an error, a part may be stored
 	s.bulkDue.Store(true)
-	select {
-	case s.bulkStored <- struct{}{}:
-	default:
-	}
+	worker.Wake(s.bulkStored)
 	return err
 }
 

@@ -58,13 +58,6 @@ func (s *Service) Erased() []board.UserID {
 	return read(s, func(reg *Registry) []board.UserID { return reg.names.erased })
 }
 
-func (s *Service) wakeErasures() {
-	select {
-	case s.erasures <- struct{}{}:
-	default:
-	}
-}
-
 // finishErasures blanks the rows of the users who were erased since its last round.
 func (s *Service) finishErasures(ctx context.Context) error {
 	for _, user := range s.Erased()[s.blanked:] {

@@ -199,7 +199,7 @@ func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
 		changed = append(changed, e.Users[0])
 	}
 	if e.Kind == kindErased {
-		s.wakeErasures()
+		worker.Wake(s.erasures)
 	}
 	s.notify(signedOut, changed)
 	return nil

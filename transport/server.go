@@ -12,10 +12,10 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
@@ -263,10 +263,7 @@ func (s *Server) Drain(ctx context.Context) error {
 		return errors.New("transport: already draining")
 	}
 	s.log.Info("draining", "sessions", s.sessions.Count())
-	select {
-	case <-time.After(s.cfg.DrainNotice):
-	case <-ctx.Done():
-	}
+	worker.Sleep(ctx, s.cfg.DrainNotice)
 	s.streams.Close()
 	shut := make(chan error, 1)
 	go func() { shut <- s.public.Shutdown(ctx) }()

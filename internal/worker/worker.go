@@ -139,7 +139,7 @@ func (g *Group) Warnings() (warnings []string) {
 
 // run repeats the rounds of a worker until ctx ends.
 func (g *Group) run(ctx context.Context, r *running) {
-	sleep(ctx, r.Delay)
+	Sleep(ctx, r.Delay)
 	ticks := time.Tick(r.Every) // nil for 0
 	for pause := panicPauseMin; ctx.Err() == nil; {
 		err := Catch(func() error { return r.Round(ctx) })
@@ -148,7 +148,7 @@ func (g *Group) run(ctx context.Context, r *running) {
 		}
 		if errors.Is(err, ErrPanic) {
 			g.recoverFrom(r, err)
-			sleep(ctx, pause)
+			Sleep(ctx, pause)
 			pause = min(2*pause, panicPauseMax)
 			continue
 		}
@@ -192,10 +192,20 @@ func (g *Group) record(r *running, err error) {
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) {
+// Sleep waits for d, or until ctx ends. It returns false if ctx has ended.
+func Sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
 	case <-time.After(d):
+	}
+	return ctx.Err() == nil
+}
+
+// Wake signals a channel of capacity 1, such as Worker.Wake. It never blocks: a signal that is still waiting is enough.
+func Wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/journal"
 )
 
@@ -44,7 +45,8 @@ func (s *Service) batchFollows(ctx context.Context) error {
 		}
 		s.commitFollows(ctx, batch)
 	}
-	return journal.Sleep(ctx, new(followPause))
+	worker.Sleep(ctx, followPause)
+	return nil
 }
 
 func (s *Service) commitFollows(ctx context.Context, batch []waitingFollow) {

@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/acme"
+
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // Config holds the settings of a Manager.
@@ -119,10 +121,7 @@ func (m *Manager) Run(ctx context.Context, plain *net.TCPAddr) {
 			m.warn(m.consequence() + ": " + err.Error())
 			pause, retry = retry, min(2*retry, pauseMax)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+		worker.Sleep(ctx, pause)
 	}
 }
 

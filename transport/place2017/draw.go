@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // coloursMax is how many colours a board of 2017 has: a tile is four bits.
@@ -107,10 +108,8 @@ func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest) boa
 func (api *LegacyAPI) submit(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
 	outcome := api.deps.Placer.Place(ctx, request)
 	for outcome.Verdict == board.VerdictCharged {
-		select {
-		case <-ctx.Done():
+		if !worker.Sleep(ctx, placementPollEvery) {
 			return outcome
-		case <-time.After(placementPollEvery):
 		}
 		request.Turn = outcome.Turn
 		if later := api.deps.Placer.Place(ctx, request); later.Verdict == board.VerdictAccepted {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/wire"
 )
@@ -84,14 +85,7 @@ func (h *hub) enqueue(placed []board.PlacedTile, lost bool) {
 	h.pending = append(h.pending, placed...)
 	h.lost = h.lost || lost
 	h.pendingMu.Unlock()
-	h.wakeUp()
-}
-
-func (h *hub) wakeUp() {
-	select {
-	case h.wake <- struct{}{}:
-	default:
-	}
+	worker.Wake(h.wake)
 }
 
 // join adds a session and sends its handshake response. The session receives all later broadcasts.

@@ -14,6 +14,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -270,7 +271,7 @@ func TestLostPlacementsCauseRefresh(t *testing.T) {
 		slow := idsAsNames{release: make(chan struct{})}
 		synctest.Wait()
 		r.names = slow
-		r.wakeUp() // a long round
+		worker.Wake(r.wake) // a long round
 		synctest.Wait()
 		many := make([]board.PlacedTile, pendingMax/2+1)
 		r.enqueue(many, false)

@@ -89,7 +89,7 @@ func (bs *batches) reached(end uint64) {
 func (bs *batches) fill(b *batch, row uint64, inPast bool) {
 	for range polls {
 		b.err = worker.Catch(func() error { return bs.read(b, inPast) })
-		if b.next > row || !sleep(bs.ctx, pollEvery) {
+		if b.next > row || !worker.Sleep(bs.ctx, pollEvery) {
 			break
 		}
 	}
@@ -141,14 +141,4 @@ func (bs *batches) read(b *batch, inPast bool) error {
 	}
 	b.events, b.firstRow, b.next = events, len(rows[0]), b.next+uint64(len(rows))
 	return nil
-}
-
-// sleep waits, and reports whether ctx is still running.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

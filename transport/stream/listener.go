@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // Bounds of one stream.
@@ -85,7 +86,7 @@ func (l *listener) sendBatch(ctx context.Context, b *batch) error {
 	if b.next == l.at.row {
 		return nil
 	}
-	if !sleep(ctx, b.writeDelay()) {
+	if !worker.Sleep(ctx, b.writeDelay()) {
 		return ctx.Err()
 	}
 	text := buffers.Get().(*[]byte)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
@@ -191,7 +192,7 @@ func (s *Server) end(ctx context.Context) (uint64, error) {
 		case end > 0:
 			s.batches.reached(end)
 			return end, nil
-		case !sleep(ctx, pollEvery):
+		case !worker.Sleep(ctx, pollEvery):
 			p := problem.Refusal(board.CodeBusy, 0)
 			p.Detail = "the event stream has not started yet"
 			return 0, p

@@ -96,7 +96,7 @@ func (n *Notifier) serve(ctx context.Context, deps *Deps, list *reload.Value[[]*
 	}
 	n.watchers.Store(&watchers)
 
-	for sleep(healthy, pollEvery) && slices.Equal(list.Get(), receivers) {
+	for worker.Sleep(healthy, pollEvery) && slices.Equal(list.Get(), receivers) {
 	}
 
 	close(stop)

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/placed-board/placed/internal/worker"
 )
 
 const (
@@ -125,7 +127,7 @@ func askedWait(header http.Header) time.Duration {
 
 // send delivers a message with retries, and reports whether the receiver took it.
 func (w *watcher) send(ctx context.Context, m *message) bool {
-	for attempt := 0; !w.gone && sleep(ctx, time.Until(w.quietUntil)); attempt++ {
+	for attempt := 0; !w.gone && worker.Sleep(ctx, time.Until(w.quietUntil)); attempt++ {
 		o := w.receiver.post(ctx, w.deps.Transport, m)
 		w.quietUntil, w.gone = time.Now().Add(max(requestGap, o.wait)), o.gone
 		w.record(o)
@@ -146,13 +148,4 @@ func (w *watcher) send(ctx context.Context, m *message) bool {
 	w.count(resultDropped)
 	w.log.Warn("a message is dropped, because its webhook is gone or the node stops using it", "type", m.Type)
 	return false
-}
-
-// sleep waits for d, and returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 const (
@@ -104,7 +105,7 @@ func (w *watcher) claim(ctx context.Context, event string) (bool, error) {
 	if w.gone { // leave the event to a node with a working URL
 		return false, nil
 	}
-	if !sleep(ctx, time.Until(w.quietUntil)) { // claim as late as possible, because a claimed message is lost if the node stops
+	if !worker.Sleep(ctx, time.Until(w.quietUntil)) { // claim as late as possible, because a claimed message is lost if the node stops
 		return false, ctx.Err()
 	}
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)

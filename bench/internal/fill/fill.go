@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/cassandra"
 )
@@ -179,10 +180,8 @@ func (f *filler) commit(ctx context.Context, p store.Partition, head *store.Head
 		case !errors.Is(err, store.ErrUnknown) || try == commitTries:
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !worker.Sleep(ctx, commitPause) {
 			return ctx.Err()
-		case <-time.After(commitPause):
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -123,11 +124,9 @@ func (j *Journal[R]) IsLoaded() bool {
 
 // Sleep waits for a pause, and doubles it up to retryMax.
 func Sleep(ctx context.Context, pause *time.Duration) error {
-	select {
-	case <-time.After(*pause):
-		*pause = min(2*(*pause), retryMax)
-		return nil
-	case <-ctx.Done():
+	if !worker.Sleep(ctx, *pause) {
 		return ctx.Err()
 	}
+	*pause = min(2*(*pause), retryMax)
+	return nil
 }

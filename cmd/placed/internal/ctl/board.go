@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 type boardCommand struct {
@@ -72,10 +73,8 @@ func awaitBoard(ctx context.Context, a *client.Admin, before string) (epoch stri
 		if err == nil && status.Epoch != before && status.Readiness.Ready {
 			return status.Epoch, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !worker.Sleep(ctx, resetPollEvery) {
 			return "", errors.Join(errors.New("the board was reset, but the node is not serving it yet: check its log"), err)
-		case <-time.After(resetPollEvery):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 type removeCommand struct {
@@ -144,10 +145,7 @@ func (c *removeCommand) users() (users []board.UserID, _ error) {
 // waitForRemoval polls until a removal or its undo is done.
 func waitForRemoval(ctx context.Context, a *client.Admin, removal board.Removal) (_ board.Removal, err error) {
 	for id := removal.ID; removal.State == board.RemovalRunning || removal.State == board.RemovalUndoing; {
-		select {
-		case <-time.After(jobPollEvery):
-		case <-ctx.Done():
-		}
+		worker.Sleep(ctx, jobPollEvery)
 		if removal, err = a.Removal(ctx, id); err != nil {
 			return removal, fmt.Errorf("the node continues with the removal %s (see placed ctl jobs), but waiting for it failed: %w", id, err)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // patchFlags hold the settings to change. They ignore the environment, where variables such as PLACED_WIDTH describe a new board.
@@ -181,10 +182,8 @@ func changeSettings(ctx context.Context, a *client.Admin, change client.Settings
 		if !errors.Is(err, board.ErrConflict) || change.Base != 0 || try >= conflictTries {
 			return record, err
 		}
-		select {
-		case <-ctx.Done():
+		if !worker.Sleep(ctx, rand.N(conflictPause)) {
 			return record, ctx.Err()
-		case <-time.After(rand.N(conflictPause)):
 		}
 	}
 }

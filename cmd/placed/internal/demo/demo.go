@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 const (
@@ -143,17 +144,8 @@ func (s *Simulation) Run(ctx context.Context, trollAfter time.Duration, tell fun
 			running.Go(func() { g.paint(ctx, p) })
 		}
 	}
-	if sleep(ctx, time.Until(trollArrives)) {
+	if worker.Sleep(ctx, time.Until(trollArrives)) {
 		s.raid(ctx, tell)
 	}
 	return nil
-}
-
-// sleep waits for a duration. It returns false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

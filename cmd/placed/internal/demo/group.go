@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 const (
@@ -90,24 +91,24 @@ func (g *group) publish(ctx context.Context) error {
 
 // rush places a player's tiles of the opening rush.
 func (g *group) rush(ctx context.Context, p *player) {
-	sleep(ctx, rand.N(rushPace)) // so that the players do not place in step
+	worker.Sleep(ctx, rand.N(rushPace)) // so that the players do not place in step
 	for range rushTurns {
 		next := time.Now().Add(rushPace)
 		p.takeTurn(ctx, g.drawing.Load())
-		sleep(ctx, time.Until(next))
+		worker.Sleep(ctx, time.Until(next))
 	}
 }
 
 // paint lets a player paint at leisure until ctx ends. A refused player keeps trying, because a pause or a ban may end.
 func (g *group) paint(ctx context.Context, p *player) {
-	for sleep(ctx, rand.N(restMax)) {
+	for worker.Sleep(ctx, rand.N(restMax)) {
 		p.takeTurn(ctx, g.drawing.Load())
 	}
 }
 
 // recolour changes the picture's colour whenever it is finished, so there is always something left to paint.
 func (g *group) recolour(ctx context.Context) {
-	for g.colours != "" && sleep(ctx, lookEvery) {
+	for g.colours != "" && worker.Sleep(ctx, lookEvery) {
 		if len(g.players[0].wrongTiles(g.drawing.Load())) == 0 {
 			_ = g.publish(ctx) // if the host has removed the group or banned its founder, the picture stays as it is
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 const (
@@ -48,7 +49,7 @@ func (s *Simulation) raid(ctx context.Context, tell func(news string)) {
 	var scribbling, reporting sync.WaitGroup
 	for _, p := range names {
 		scribbling.Go(func() {
-			for sleep(ctx, rand.N(trollRestMax)) {
+			for worker.Sleep(ctx, rand.N(trollRestMax)) {
 				if p.takeTurn(ctx, drawing) == board.CodeBanned {
 					return
 				}
@@ -73,7 +74,7 @@ func (s *Simulation) raid(ctx context.Context, tell func(news string)) {
 // report lets a player report the scribble once a third of it is on the board. It returns false if ctx ends first.
 func report(ctx context.Context, reporter *player, d *drawing) bool {
 	const text = "Somebody with many names is scribbling on our cat. You can remove them all at once: " + removalSteps
-	for sleep(ctx, lookEvery) {
+	for worker.Sleep(ctx, lookEvery) {
 		missing := reporter.wrongTiles(d)
 		unpainted := slices.ContainsFunc(missing, func(t tile) bool { return t.at == reportedTile })
 		if unpainted || len(missing) > len(d.tiles)*2/3 {

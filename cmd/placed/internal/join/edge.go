@@ -125,14 +125,7 @@ func awaitOwner(ctx context.Context, client *cluster.Client, log *slog.Logger) (
 }
 
 // AwaitNextPoll waits for ownerPollEvery. It returns false if ctx ends first.
-func AwaitNextPoll(ctx context.Context) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(ownerPollEvery):
-		return true
-	}
-}
+func AwaitNextPoll(ctx context.Context) bool { return worker.Sleep(ctx, ownerPollEvery) }
 
 // startEdge starts the cluster of an edge and joins the owner. By default it listens on free ports of the interface that reaches the owner.
 func (o *EdgeStore) startEdge(ctx context.Context, n *Node, config cluster.Config) (err error) {
