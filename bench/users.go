@@ -4,10 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
-	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/client"
 )
 
@@ -20,7 +19,7 @@ const (
 
 // createUsers signs in n users and places one tile for each by POST.
 func createUsers(ctx context.Context, srv *server, n int, out *output) error {
-	err := forEachUser(n, func(i int) error {
+	err := measure.Parallel(n, signInWorkers, func(i int) error {
 		err := createUser(ctx, srv, i)
 		if err == nil && (i+1)%progressUsers == 0 {
 			out.logf("%d of %d users have placed a tile", i+1, n)
@@ -52,31 +51,13 @@ func createUser(ctx context.Context, srv *server, i int) error {
 	}
 }
 
-// forEachUser calls do for the users 0 to n-1, signInWorkers at a time. It starts no call after an error.
-func forEachUser(n int, do func(user int) error) error {
-	errs := make([]error, signInWorkers)
-	var failed atomic.Bool
-	var workers sync.WaitGroup
-	for worker := range signInWorkers {
-		workers.Go(func() {
-			for user := worker; user < n && !failed.Load(); user += signInWorkers {
-				if errs[worker] = do(user); errs[worker] != nil {
-					failed.Store(true)
-				}
-			}
-		})
-	}
-	workers.Wait()
-	return errors.Join(errs...)
-}
-
 // signInWorkers is the number of concurrent sign-in requests.
 const signInWorkers = 32
 
 // signIn signs in n users and returns their tokens.
 func signIn(ctx context.Context, srv *server, n int, name string) ([]string, error) {
 	tokens := make([]string, n)
-	err := forEachUser(n, func(i int) error {
+	err := measure.Parallel(n, signInWorkers, func(i int) error {
 		api := &client.API{URL: srv.url}
 		_, err := api.Login(ctx, fmt.Sprintf("%s-%d", name, i))
 		tokens[i] = api.Token()

@@ -38,7 +38,7 @@ func Follow(ctx context.Context, urls []string, group board.GroupID, count int, 
 		Fetched: measure.NewRecorder(), group: group, requests: make(chan struct{}, requestsAtOnce),
 		sessions: make([]*client.Session, count), has: make([]atomic.Uint64, count),
 	}
-	err := parallel(count, func(i int) error {
+	err := measure.Parallel(count, dialersAtOnce, func(i int) error {
 		api := &client.API{URL: urls[i%len(urls)]}
 		_, err := api.Anonymous(ctx)
 		if err == nil {
@@ -133,7 +133,7 @@ func (f *Followers) Ask(ctx context.Context, d time.Duration, reservations, rank
 
 // Close ends all sessions.
 func (f *Followers) Close() {
-	_ = parallel(len(f.sessions), func(i int) error {
+	_ = measure.Parallel(len(f.sessions), dialersAtOnce, func(i int) error {
 		if f.sessions[i] == nil {
 			return nil
 		}

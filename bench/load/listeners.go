@@ -98,7 +98,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 	l := &Listeners{nodes: len(urls), parts: parts(settings)}
 	each := l.perListener()
 	l.sessions, l.witness = make([]*listener, n*each), &witness{sessions: make([]*client.Session, each)}
-	err := parallel(n*each, func(k int) error {
+	err := measure.Parallel(n*each, dialersAtOnce, func(k int) error {
 		i, part := k/each, k%each
 		one := &listener{}
 		options := client.Options{Whole: l.parts == nil, Mirror: true, Hooks: client.Hooks{OnFrame: one.onFrame}, Backoff: quickBackoff}
@@ -331,7 +331,7 @@ func (l *Listeners) Stats() ListenerStats {
 
 // Close ends all listeners.
 func (l *Listeners) Close() {
-	_ = parallel(len(l.sessions), func(k int) error {
+	_ = measure.Parallel(len(l.sessions), dialersAtOnce, func(k int) error {
 		if one := l.sessions[k]; one != nil && one.session != nil {
 			return one.session.Close()
 		}

@@ -312,7 +312,7 @@ func TestParallelStopsAtTheFirstError(t *testing.T) {
 	wrong := errors.New("wrong")
 	var mu sync.Mutex
 	calls := 0
-	err := parallel(100_000, func(i int) error {
+	err := measure.Parallel(100_000, dialersAtOnce, func(i int) error {
 		mu.Lock()
 		defer mu.Unlock()
 		if calls++; i == 5 {

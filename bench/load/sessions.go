@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -56,7 +55,7 @@ func OpenSessions(ctx context.Context, s *Storm, urls []string, o SessionOptions
 	plan := s.config.Plan
 	open := &Sessions{urls: urls}
 	sessions := make([][]*client.Session, plan.Users)
-	err := parallel(plan.Users, func(user int) error {
+	err := measure.Parallel(plan.Users, dialersAtOnce, func(user int) error {
 		connections := 1
 		if user < plan.Doublers {
 			connections = max(1, s.config.Connections)
@@ -99,26 +98,6 @@ func OpenSessions(ctx context.Context, s *Storm, urls []string, o SessionOptions
 		return nil, fmt.Errorf("open sessions: %w", err)
 	}
 	return open, nil
-}
-
-// parallel calls do for 0..n-1 from a bounded number of goroutines; the first error ends it.
-func parallel(n int, do func(i int) error) error {
-	var next atomic.Int64
-	var failed atomic.Bool
-	errs := make([]error, dialersAtOnce)
-	var workers sync.WaitGroup
-	for worker := range dialersAtOnce {
-		workers.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n && !failed.Load(); i = int(next.Add(1)) - 1 {
-				if errs[worker] = do(i); errs[worker] != nil {
-					failed.Store(true)
-					return
-				}
-			}
-		})
-	}
-	workers.Wait()
-	return errors.Join(errs...)
 }
 
 // Churn opens and closes extra connections of every doubler, and sometimes drops a long-lived one, until the context
@@ -173,5 +152,5 @@ func (s *Sessions) Losses() uint64 {
 
 // Close ends all sessions.
 func (s *Sessions) Close() {
-	_ = parallel(len(s.all), func(i int) error { return s.all[i].Close() })
+	_ = measure.Parallel(len(s.all), dialersAtOnce, func(i int) error { return s.all[i].Close() })
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
@@ -83,34 +84,7 @@ func fillStore(ctx context.Context, st store.Store, c Config) error {
 	for shard, rows := range shards {
 		tasks = append(tasks, func() error { return f.writeShard(ctx, shard, rows) })
 	}
-	return runAll(tasks)
-}
-
-// runAll runs tasks with bounded concurrency. It starts none after an error.
-func runAll(tasks []func() error) error {
-	queue := make(chan func() error, len(tasks))
-	for _, task := range tasks {
-		queue <- task
-	}
-	close(queue)
-	errs := make([]error, slots)
-	var failed atomic.Bool
-	var workers sync.WaitGroup
-	for worker := range slots {
-		workers.Go(func() {
-			for task := range queue {
-				if failed.Load() {
-					return
-				}
-				if errs[worker] = task(); errs[worker] != nil {
-					failed.Store(true)
-					return
-				}
-			}
-		})
-	}
-	workers.Wait()
-	return errors.Join(errs...)
+	return measure.Parallel(len(tasks), slots, func(i int) error { return tasks[i]() })
 }
 
 func userName(i int) board.UserID { return board.UserID(fmt.Sprintf("filled-%d", i)) }
