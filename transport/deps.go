@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/transport/admin"
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
@@ -68,7 +68,7 @@ type Deps struct {
 	Rankings    Rankings
 	Archive     Archive
 	Names       *people.Service
-	Networks    auth.Networks
+	Networks    *networks.Service
 	Groups      *groups.Service
 	Moderation  *moderation.Service
 	Maintenance admin.Maintenance

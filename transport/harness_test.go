@@ -93,7 +93,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	}
 	if deps.Moderation == nil {
 		deps.Moderation = moderation.New(moderation.Config{
-			People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks.(moderation.Networks),
+			People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks,
 			Groups: deps.Groups, Settings: deps.Board.Settings, Log: deps.Log,
 		})
 	}

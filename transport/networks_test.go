@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -71,7 +72,7 @@ func (h *harness) closeNetworkOf(who string, header ...string) int64 {
 	id, _ := h.auth.Identify(h.do("GET", "/api/v1/me", "", who).Request)
 	troll, untilMs := []*board.Painter{{ID: id.User}}, time.Now().Add(time.Hour).UnixMilli()
 	h.placeAt(99, append(header, who)...)
-	recorder := h.deps.Networks.(*networks.Service)
+	recorder := h.deps.Networks
 	eventually(h.t, "the troll's record", func() bool { return recorder.AddNetworks(h.t.Context(), troll) == nil && troll[0].Network != "" })
 	if err := recorder.CloseNetwork(h.t.Context(), troll[0].Network, untilMs); err != nil {
 		h.t.Fatal(err)
@@ -268,8 +269,10 @@ func (c *crowd) AddNetworks(_ context.Context, painters []*board.Painter) error 
 
 func startCrowd(t *testing.T, c *crowd) *harness {
 	return startWith(t, nil, func(d *Deps) {
-		c.operations, c.Service = d.Admin.(operations), d.Networks.(*networks.Service)
-		d.Admin, d.Networks = c, c
+		c.operations, c.Service = d.Admin.(operations), d.Networks
+		d.Moderation = moderation.New(moderation.Config{
+			People: d.Names, Operator: c, Networks: c, Groups: d.Groups, Settings: d.Board.Settings, Log: d.Log,
+		})
 	})
 }
 
@@ -320,7 +323,7 @@ func TestRemovalRefusesToCloseOneNetworkTooMany(t *testing.T) {
 	home := forwardedFrom("198.51.100.7")
 	h.placeAt(0, home, h.authHeader(h.anonymous(home)))
 	troll := h.awaitRecords(1).People[0]
-	recorder := h.deps.Networks.(*networks.Service)
+	recorder := h.deps.Networks
 	for i := 0; recorder.CloseNetwork(t.Context(), fmt.Sprintf("%016x", i), board.BannedForever) == nil; {
 		i++
 	}

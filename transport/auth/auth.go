@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
 	"github.com/placed-board/placed/transport/limit"
@@ -76,7 +77,7 @@ type Deps struct {
 	Status    Status
 	Board     Board
 	Registry  *people.Service
-	Networks  Networks
+	Networks  *networks.Service
 	PublicURL func() string                    // the page's address, without a slash at the end
 	Providers *reload.Value[[]*oauth.Provider] // only in mode Accounts
 	Tokens    jwt.Verifier                     // only in mode JWT
