@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // patch changes a source file for the build of the mutants. old must occur once. In new, OLD stands for the old text, and MUTANT for a
@@ -169,10 +171,7 @@ func writeMutants(t *testing.T) string {
 		}
 	}
 	write := func(content []byte) string {
-		path := filepath.Join(t.TempDir(), "overlay")
-		if err := os.WriteFile(path, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := testfile.Temp(t, "overlay", content)
 		return path
 	}
 	replace := map[string]string{}

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
@@ -31,10 +32,7 @@ func TestTranscripts(t *testing.T) {
 	}
 	for _, path := range paths {
 		t.Run(filepath.Base(path), func(t *testing.T) {
-			want, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			want := testfile.Read(t, path)
 			got := newStage(t).replay(string(want))
 			if *update {
 				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {

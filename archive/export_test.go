@@ -16,6 +16,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -75,7 +76,7 @@ func TestExportThenImport(t *testing.T) {
 				t.Fatalf("got report %+v", report)
 			}
 			imported := mem.New()
-			mustImport(t, imported, tempFile(t, "a.csv.gz", gzipped(first)))
+			mustImport(t, imported, testfile.Temp(t, "a.csv.gz", gzipped(first)))
 			mustVerify(t, imported)
 			names := newPseudonyms(key)
 			user := func(u board.UserID) string {
@@ -199,7 +200,7 @@ func checkPicture(t *testing.T, img image.Image, want *history.Picture) {
 // Playing the GIF shows the right board at each time, and ends with the newest.
 func TestFilm(t *testing.T) {
 	st := mem.New()
-	path := tempFile(t, "a.csv", randomHistory(3000, 9)) // times ascend in its journals
+	path := testfile.Temp(t, "a.csv", randomHistory(3000, 9)) // times ascend in its journals
 	mustImport(t, st, path)
 	rect := board.Rect{X: 85, Y: 50, Width: 30, Height: 60}
 	film := Film{Rect: rect, FromMs: 1490991480000 - 5000, ToMs: 1490991480000 + 120_000, StepMs: 2500}

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -51,7 +52,7 @@ func TestResavedHistories(t *testing.T) {
 		"2023, an index":            "Unnamed: 0," + header2023 + "0,2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n",
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, bad, err := readRows(t, tempFile(t, "history.csv", content))
+			got, bad, err := readRows(t, testfile.Temp(t, "history.csv", content))
 			if err != nil || len(bad) > 0 || len(got) != 1 || values(got[0]) != values(want) {
 				t.Fatalf("got %+v, %q, %v; want %+v", got, bad, err, want)
 			}
@@ -95,7 +96,7 @@ func TestParseTime(t *testing.T) {
 
 // "1,000" must not put a tile into column 1 of a board that also has a column 1000.
 func TestThousandsSeparatorsAreNotDecimals(t *testing.T) {
-	good, bad, err := readRows(t, tempFile(t, "history.csv", "ts;user;x;y;pixel_color\n1;a;1,000;0;#000000\n1;a;0;-1.000;#000000\n1;a;7.000;\u22121;#000000\n"))
+	good, bad, err := readRows(t, testfile.Temp(t, "history.csv", "ts;user;x;y;pixel_color\n1;a;1,000;0;#000000\n1;a;0;-1.000;#000000\n1;a;7.000;\u22121;#000000\n"))
 	if err != nil || len(good) != 1 || good[0].Area.Rect.Y != 999 || len(bad) != 2 || !strings.Contains(bad[0], "thousands separators") {
 		t.Errorf("got %+v, %q, %v", good, bad, err)
 	}
@@ -117,7 +118,7 @@ func TestUnknownColumns(t *testing.T) {
 		"Our evening\nts;who;coordinate;hue\n1;a;2,3;4\n":         "line 2: " + ErrHeader.Error() + `: "ts;who;coordinate;hue" has no column for the user and the colour`,
 		"zeit,wer,spalte,zeile,farbe\n1491077462000,AAA,9,2,11\n": `line 1: ` + ErrHeader.Error() + `: "zeit,wer,spalte,zeile,farbe"; write a line like "ts,`,
 	} {
-		if _, _, err := readRows(t, tempFile(t, "history.csv", content)); !errors.Is(err, ErrHeader) || !strings.Contains(err.Error(), want) {
+		if _, _, err := readRows(t, testfile.Temp(t, "history.csv", content)); !errors.Is(err, ErrHeader) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", content, err, want)
 		}
 	}
@@ -133,7 +134,7 @@ func TestPipesAreRefused(t *testing.T) {
 // The first row of a file without a header must not be mistaken for one.
 func TestFirstRowIsNotAHeader(t *testing.T) {
 	for _, content := range []string{"1491077462000,1,2,3,4\n", "0,1491077462000,1,2,3,4\n", "1491077462000,user,2,3,4\n"} {
-		if good, bad, err := readRows(t, tempFile(t, "history.csv", content+content)); len(good) != 2 || len(bad) > 0 || err != nil || good[0].AtMs != 1491077462000 || good[0].Colour != 4 {
+		if good, bad, err := readRows(t, testfile.Temp(t, "history.csv", content+content)); len(good) != 2 || len(bad) > 0 || err != nil || good[0].AtMs != 1491077462000 || good[0].Colour != 4 {
 			t.Errorf("%q: %+v, %q, %v", content, good, bad, err)
 		}
 	}
@@ -141,7 +142,7 @@ func TestFirstRowIsNotAHeader(t *testing.T) {
 
 // An ambiguous date aborts the import, because skipping such rows would lose part of the history.
 func TestAmbiguousDatesAreFatal(t *testing.T) {
-	path := tempFile(t, "history.csv", Header2017+"\n13/02/2017 20:11,AAA,9,2,11\n01/02/2017 20:11,AAA,9,2,11\n")
+	path := testfile.Temp(t, "history.csv", Header2017+"\n13/02/2017 20:11,AAA,9,2,11\n01/02/2017 20:11,AAA,9,2,11\n")
 	good, _, err := readRows(t, path)
 	if want := path + `:3: time "01/02/2017 20:11"`; len(good) != 1 || err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "2017-04-01") {
 		t.Fatalf("%d rows, %v; want %q and the fix", len(good), err, want)
@@ -173,7 +174,7 @@ func TestCompressedHistories(t *testing.T) {
 		"zstd of UTF-16": zstandard(toUTF16(content)),
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, bad, err := readRows(t, tempFile(t, "history", compressed))
+			got, bad, err := readRows(t, testfile.Temp(t, "history", compressed))
 			if err != nil || len(bad) > 0 || len(got) != 1 || got[0].AtMs != 1491077462000 || got[0].Colour != 11 {
 				t.Fatalf("got %+v, %q, %v", got, bad, err)
 			}
@@ -192,7 +193,7 @@ func TestCompressedHistories(t *testing.T) {
 		"tar in gzip":    {gzipped("a.csv" + strings.Repeat("\x00", 252) + "ustar\x00"), "tar"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if _, _, err := readRows(t, tempFile(t, "history", c.content)); err == nil || !strings.Contains(err.Error(), c.want) {
+			if _, _, err := readRows(t, testfile.Temp(t, "history", c.content)); err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Fatalf("got %v, want %q", err, c.want)
 			}
 		})
@@ -200,7 +201,7 @@ func TestCompressedHistories(t *testing.T) {
 }
 
 func TestWindows1252Names(t *testing.T) {
-	good, bad, err := readRows(t, tempFile(t, "history.csv", Header2017+"\n1,Jos\xe9,9,2,11\n2,José,9,2,11\n3,Ren\xe9,9,2,11\n"))
+	good, bad, err := readRows(t, testfile.Temp(t, "history.csv", Header2017+"\n1,Jos\xe9,9,2,11\n2,José,9,2,11\n3,Ren\xe9,9,2,11\n"))
 	if err != nil || len(good) != 2 || good[0].User != "José" || good[1].User != "René" || len(bad) != 1 || !strings.Contains(bad[0], ":3: some letters") {
 		t.Fatalf("got %+v, %q, %v", good, bad, err)
 	}
@@ -209,18 +210,18 @@ func TestWindows1252Names(t *testing.T) {
 // The same placements in two files are one history, not two.
 func TestCopiesAreImportedOnce(t *testing.T) {
 	content := randomHistory(3000, 1)
-	plain, gz := tempFile(t, "a.csv", content), tempFile(t, "a.csv.gz", gzipped(content))
-	resaved := tempFile(t, "b.csv", strings.ReplaceAll(content, ",", ";"))
-	begin := tempFile(t, "earlier.csv", content[:strings.LastIndex(content[:len(content)/2], "\n")+1])
+	plain, gz := testfile.Temp(t, "a.csv", content), testfile.Temp(t, "a.csv.gz", gzipped(content))
+	resaved := testfile.Temp(t, "b.csv", strings.ReplaceAll(content, ",", ";"))
+	begin := testfile.Temp(t, "earlier.csv", content[:strings.LastIndex(content[:len(content)/2], "\n")+1])
 	first, _, _ := strings.Cut(content[len(Header2017)+1:], "\n")
-	other := tempFile(t, "c.csv", Header2017+"\n"+first+"\n1491000000000,new,100,100,5\n") // only its first row is the same
+	other := testfile.Temp(t, "c.csv", Header2017+"\n"+first+"\n1491000000000,new,100,100,5\n") // only its first row is the same
 	c := importConfig(begin, plain, gz, resaved, other, plain)
 	report, err := Import(t.Context(), mem.New(), c)
 	want := []Copy{{begin, plain}, {gz, plain}, {resaved, plain}, {plain, plain}}
 	if err != nil || report.Placements != 3002 || !slices.Equal(report.Copies, want) {
 		t.Fatalf("got %+v, %v; want 3002 placements without %v", report, err, want)
 	}
-	if _, err := Import(t.Context(), mem.New(), importConfig(plain, tempFile(t, "a.csv.gz", gzipped(content)[:1000]))); !errors.Is(err, ErrTruncated) {
+	if _, err := Import(t.Context(), mem.New(), importConfig(plain, testfile.Temp(t, "a.csv.gz", gzipped(content)[:1000]))); !errors.Is(err, ErrTruncated) {
 		t.Errorf("with a damaged copy: %v, want %v", err, ErrTruncated)
 	}
 }

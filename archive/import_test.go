@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/pebble"
@@ -90,7 +91,7 @@ func TestImportKeepsTimesUsersAndOrder(t *testing.T) {
 	}
 	defer st.Close()
 	first, second := randomHistory(3000, 1), randomHistory(2000, 2)
-	c := importConfig(tempFile(t, "a.csv", first), tempFile(t, "b.csv.gz", gzipped(second)))
+	c := importConfig(testfile.Temp(t, "a.csv", first), testfile.Temp(t, "b.csv.gz", gzipped(second)))
 	report, err := Import(t.Context(), st, c)
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +172,7 @@ func walkHistories(t *testing.T, st store.Store, rows []string) {
 
 // An import that is interrupted at any commit resumes, and writes exactly what an uninterrupted one writes.
 func TestInterruptedImportResumes(t *testing.T) {
-	path := tempFile(t, "a.csv", randomHistory(4000, 3))
+	path := testfile.Temp(t, "a.csv", randomHistory(4000, 3))
 	whole := mem.New()
 	mustImport(t, whole, path)
 	want := dumpStore(t, whole)
@@ -199,7 +200,7 @@ func TestInterruptedImportResumes(t *testing.T) {
 		if finished {
 			return // there are no more commits
 		}
-		other := importConfig(tempFile(t, "b.csv", randomHistory(4000, 4)))
+		other := importConfig(testfile.Temp(t, "b.csv", randomHistory(4000, 4)))
 		if _, err := Import(t.Context(), st, other); at > 0 && !errors.Is(err, ErrOtherImport) {
 			t.Fatalf("interrupted at commit %d: other files: %v", at, err)
 		} else if at == 0 {
@@ -218,7 +219,7 @@ func TestInterruptedImportResumes(t *testing.T) {
 }
 
 func TestImportRetriesUnknownOutcomes(t *testing.T) {
-	path := tempFile(t, "a.csv", randomHistory(1000, 3))
+	path := testfile.Temp(t, "a.csv", randomHistory(1000, 3))
 	st := mem.New()
 	var n atomic.Int64
 	st.SetScript(func(call mem.Call) mem.Outcome {
@@ -233,7 +234,7 @@ func TestImportRetriesUnknownOutcomes(t *testing.T) {
 
 func TestImportOfAreas(t *testing.T) {
 	st := mem.New()
-	c := importConfig(tempFile(t, "a.csv", header2023+"2023-07-20 13:00:26 UTC,m,\"-5,-5,4,4\",#000000\n"+
+	c := importConfig(testfile.Temp(t, "a.csv", header2023+"2023-07-20 13:00:26 UTC,m,\"-5,-5,4,4\",#000000\n"+
 		"2023-07-20 13:00:27 UTC,m,\"{X: 0, Y: 0, R: 2}\",#FF4500\n2023-07-20 13:00:25 UTC,u,\"0,0\",#FFFFFF\n"))
 	report, err := Import(t.Context(), st, c)
 	if err != nil || report.Rows != 3 || report.Placements != 100+13+1 {
@@ -255,19 +256,19 @@ func TestImportOfAreas(t *testing.T) {
 
 // Whatever is wrong with the files is found before anything is written.
 func TestBadFilesImportNothing(t *testing.T) {
-	valid := tempFile(t, "fine.csv", randomHistory(100, 1))
+	valid := testfile.Temp(t, "fine.csv", randomHistory(100, 1))
 	long := randomHistory(5000, 1)
 	for name, c := range map[string]struct {
 		paths []string
 		want  error
 	}{
-		"cut short second":   {[]string{valid, tempFile(t, "b.csv", gzipped(long)[:1000])}, ErrTruncated},
-		"damaged at its end": {[]string{valid, tempFile(t, "b.csv", gzipped(long)[:len(gzipped(long))-1])}, ErrTruncated},
-		"empty second":       {[]string{valid, tempFile(t, "b.csv", "")}, ErrEmpty},
-		"wrong header":       {[]string{valid, tempFile(t, "b.csv", "x,y\n")}, ErrHeader},
-		"no rows":            {[]string{tempFile(t, "b.csv", Header2017+"\n")}, ErrNoRows},
-		"no good rows":       {[]string{tempFile(t, "b.csv", Header2017+"\nnothing\n")}, ErrNoRows},
-		"many bad rows":      {[]string{valid, tempFile(t, "b.csv", Header2017+strings.Repeat("\nnothing", 1001))}, ErrBadRows},
+		"cut short second":   {[]string{valid, testfile.Temp(t, "b.csv", gzipped(long)[:1000])}, ErrTruncated},
+		"damaged at its end": {[]string{valid, testfile.Temp(t, "b.csv", gzipped(long)[:len(gzipped(long))-1])}, ErrTruncated},
+		"empty second":       {[]string{valid, testfile.Temp(t, "b.csv", "")}, ErrEmpty},
+		"wrong header":       {[]string{valid, testfile.Temp(t, "b.csv", "x,y\n")}, ErrHeader},
+		"no rows":            {[]string{testfile.Temp(t, "b.csv", Header2017+"\n")}, ErrNoRows},
+		"no good rows":       {[]string{testfile.Temp(t, "b.csv", Header2017+"\nnothing\n")}, ErrNoRows},
+		"many bad rows":      {[]string{valid, testfile.Temp(t, "b.csv", Header2017+strings.Repeat("\nnothing", 1001))}, ErrBadRows},
 	} {
 		t.Run(name, func(t *testing.T) {
 			st := mem.New()
@@ -279,7 +280,7 @@ func TestBadFilesImportNothing(t *testing.T) {
 			}
 		})
 	}
-	shapes := importConfig(valid, tempFile(t, "c.csv", header2022+"2022-04-01 00:00:00 UTC,a,#FFFFFF,\"1,2\"\n"))
+	shapes := importConfig(valid, testfile.Temp(t, "c.csv", header2022+"2022-04-01 00:00:00 UTC,a,#FFFFFF,\"1,2\"\n"))
 	if _, err := Import(t.Context(), mem.New(), shapes); err == nil || !strings.Contains(err.Error(), "import them separately") {
 		t.Errorf("two shapes at once: %v", err)
 	}
@@ -287,7 +288,7 @@ func TestBadFilesImportNothing(t *testing.T) {
 
 func TestImportCountsBadRows(t *testing.T) {
 	content := randomHistory(50, 1) + "nothing\n1,a,5000,2,3\n"
-	path := tempFile(t, "a.csv", content)
+	path := testfile.Temp(t, "a.csv", content)
 	c := importConfig(path)
 	var reported []string
 	c.BadRow = func(e *RowError) { reported = append(reported, e.Error()) }
@@ -302,7 +303,7 @@ func TestImportCountsBadRows(t *testing.T) {
 }
 
 func TestImportRefusesAnExistingBoard(t *testing.T) {
-	path := tempFile(t, "a.csv", randomHistory(50, 1))
+	path := testfile.Temp(t, "a.csv", randomHistory(50, 1))
 	st := mem.New()
 	mustImport(t, st, path)
 	before := dumpStore(t, st)

@@ -13,18 +13,9 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/textfile"
 )
-
-// tempFile writes a file and returns its path.
-func tempFile(t testing.TB, name, content string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
 
 func gzipped(content string) string {
 	var b bytes.Buffer
@@ -87,7 +78,7 @@ func TestRowsOfEveryShape(t *testing.T) {
 	} {
 		for form, content := range map[string]string{"plain": c.content, "gzip": gzipped(c.content)} {
 			t.Run(name+" "+form, func(t *testing.T) {
-				got, bad, err := readRows(t, tempFile(t, "history", content))
+				got, bad, err := readRows(t, testfile.Temp(t, "history", content))
 				if err != nil || len(bad) > 0 || !slices.Equal(got, c.want) {
 					t.Fatalf("got %+v, %v, %v; want %+v", got, bad, err, c.want)
 				}
@@ -144,7 +135,7 @@ func TestBadRowsAreReportedAndSkipped(t *testing.T) {
 			case header2023:
 				valid = "2023-07-20 00:00:00 UTC,a,\"1,2\",#FFFFFF\n"
 			}
-			good, bad, err := readRows(t, tempFile(t, "history.csv", c.header+valid+c.row+"\n"+valid))
+			good, bad, err := readRows(t, testfile.Temp(t, "history.csv", c.header+valid+c.row+"\n"+valid))
 			if err != nil || len(good) != 2 || len(bad) != 1 || !strings.HasPrefix(bad[0], ":3: ") || !strings.Contains(bad[0], c.want) {
 				t.Fatalf("%d good, bad %q, %v; want one at line 3 with %q", len(good), bad, err, c.want)
 			}
@@ -173,7 +164,7 @@ func TestBadFilesEndTheReading(t *testing.T) {
 		"bomb of zeros":   {gzipped(Header2017 + "\n" + strings.Repeat("\x00", 32<<20)), ErrBomb},
 	} {
 		t.Run(name, func(t *testing.T) {
-			path := tempFile(t, "history", c.content)
+			path := testfile.Temp(t, "history", c.content)
 			_, _, err := readRows(t, path)
 			if !errors.Is(err, c.want) || !strings.Contains(fmt.Sprint(err), path) {
 				t.Fatalf("got %v, want %v with the file's name", err, c.want)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -39,10 +40,7 @@ func benchReport(t *testing.T, args ...string) (report measure.Report, stdout, s
 	results := filepath.Join(t.TempDir(), "results.json")
 	code, stdout, stderr := bench(t, append(args, "--results", results)...)
 	t.Logf("exit code %d\n%s%s", code, stdout, stderr)
-	body, err := os.ReadFile(results)
-	if err != nil {
-		t.Fatal(err)
-	}
+	body := testfile.Read(t, results)
 	if err := json.Unmarshal(body, &report); err != nil {
 		t.Fatal(err)
 	}

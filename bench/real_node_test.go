@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestBoardAgainstNginx needs nginx, which make deps installs.
@@ -102,10 +103,7 @@ func TestReplayThroughRealSessions(t *testing.T) {
 			t.Errorf("the output lacks %s:\n%s", line, stdout)
 		}
 	}
-	b, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testfile.Read(t, page)
 	for _, part := range []string{"<svg", "Rate", "Acknowledgement", "Fan-out", "extra tiles", "PASS"} {
 		if !strings.Contains(string(b), part) {
 			t.Errorf("the page has no %q", part)
@@ -119,10 +117,7 @@ func TestReplayOfALargeBoard(t *testing.T) {
 	for i := range 200 {
 		lines = append(lines, fmt.Sprintf("2023-07-20 13:%02d:%02d.1 UTC,user%d,\"%d,%d\",#FF4500", i/60, i%60, i, 14*i-1400, 9*i-900))
 	}
-	path := filepath.Join(t.TempDir(), "2023.csv")
-	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := testfile.Temp(t, "2023.csv", strings.Join(lines, "\n")+"\n")
 	_, stdout, _ := benchReport(t, "replay", path, "--speed", "100", "--sessions", "300", "--listeners", "2")
 	for _, line := range []string{`PASS.*extra tiles`, `PASS.*divergent boards`, `replayed +200`, `arrival at listeners.* [1-9][0-9]* `} {
 		if !regexp.MustCompile(line).MatchString(stdout) {

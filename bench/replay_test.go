@@ -3,8 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,15 +11,12 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 func historyFile(t *testing.T, lines ...string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "history.csv")
-	if err := os.WriteFile(path, []byte(historyHeader+strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return testfile.Temp(t, "history.csv", historyHeader+strings.Join(lines, "\n")+"\n")
 }
 
 func TestHistoryIsSortedByTime(t *testing.T) {
@@ -89,10 +84,7 @@ func TestSessionsAreReused(t *testing.T) {
 }
 
 func TestReplayRefusesBadFiles(t *testing.T) {
-	empty := filepath.Join(t.TempDir(), "empty.csv")
-	if err := os.WriteFile(empty, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	empty := testfile.Temp(t, "empty.csv", "")
 	code, stdout, stderr := bench(t, "replay", empty)
 	if code != measure.ExitFail || !strings.Contains(stderr, "empty.csv") || stdout != "" {
 		t.Errorf("an empty file: %d %q %q", code, stdout, stderr)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -19,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 )
 
@@ -259,9 +259,7 @@ func TestIntermediateCertificates(t *testing.T) {
 func TestReadKeys(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keys")
 	write := func(text string) {
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, text)
 	}
 	write("\ufeff# the new one first\r\n000102030405060708090a0b0c0d0e0f\n\nAAECAwQFBgcICQoLDA0ODw==\n")
 	keys, err := ReadKeys(file)

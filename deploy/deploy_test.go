@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/store/cassandra"
 )
@@ -53,14 +54,7 @@ func placedBinary(t *testing.T) string {
 	return path
 }
 
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
+var readFile = testfile.Text
 
 // readUntil reads a process's output until it matches pattern, and returns all that it read.
 func readUntil(t *testing.T, output io.Reader, pattern *regexp.Regexp) string {

@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestRules lets promtool check the rules and run their tests.
@@ -89,9 +91,7 @@ func TestDurable(t *testing.T) {
 		"# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\npaxos_variant: v1\nseed_provider:\n  - class_name: x\n"
 	const want = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\n# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\n" +
 		"seed_provider:\n  - class_name: x\ncommitlog_sync: batch\npaxos_variant: v2\n"
-	if err := os.WriteFile(path, []byte(shipped), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, shipped)
 	for range 2 {
 		if out, err := exec.CommandContext(t.Context(), "cassandra/durable", path).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
@@ -123,9 +123,7 @@ func TestUnit(t *testing.T) {
 		return
 	}
 	path := filepath.Join(t.TempDir(), "placed.service") // with a program that exists
-	if err := os.WriteFile(path, []byte(strings.ReplaceAll(unit, "/usr/local/bin/placed", "/bin/true")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, strings.ReplaceAll(unit, "/usr/local/bin/placed", "/bin/true"))
 	if out, err := exec.CommandContext(t.Context(), analyze, "verify", path).CombinedOutput(); err != nil || strings.Contains(string(out), "placed.service:") {
 		t.Errorf("systemd-analyze verify: %v\n%s", err, out)
 	}

@@ -3,11 +3,12 @@
 package docs
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // root is the repository, seen from this package.
@@ -36,14 +37,7 @@ func documents(t *testing.T, patterns ...string) []string {
 	return paths
 }
 
-func read(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
+var read = testfile.Text
 
 var (
 	fences  = regexp.MustCompile("(?ms)^```.*?^```$")

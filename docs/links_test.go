@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 var (
@@ -104,10 +106,7 @@ func TestBrokenLinksAreFound(t *testing.T) {
 		"[a](other.md#twice)":       false,
 		`<img src="a.png" alt="a">`: false,
 	} {
-		path := filepath.Join(t.TempDir(), "page.md")
-		if err := os.WriteFile(path, []byte(page+text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := testfile.Temp(t, "page.md", page+text)
 		found := linksOf(t, path)
 		if len(found) != 1 {
 			t.Fatalf("%s has %d links, want 1", text, len(found))

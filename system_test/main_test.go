@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
@@ -89,18 +90,7 @@ func oneLine(text string) bool {
 	return strings.TrimSpace(text) != "" && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
 }
 
-func readFile(t testing.TB, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-func writeFile(t *testing.T, path, text string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-}
+var (
+	readFile  = testfile.Text
+	writeFile = testfile.Write[string]
+)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"os/exec"
 	"regexp"
 	"runtime"
@@ -17,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // Bounds of a network of namespaces.
@@ -233,10 +234,7 @@ func tryCommand(stdin, name string, args ...string) (string, error) {
 // missingCapabilities names what this process would need to make namespaces and does not have.
 func missingCapabilities(t testing.TB) string {
 	t.Helper()
-	status, err := os.ReadFile("/proc/self/status")
-	if err != nil {
-		t.Fatal(err)
-	}
+	status := testfile.Read(t, "/proc/self/status")
 	held, err := heldCapabilities(string(status))
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/placed-board/placed/internal/contract"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -26,10 +27,7 @@ var roleSuffixes = map[route.Role]string{route.Moderator: " (moderator)", route.
 // the route table. With -update, it rewrites them.
 func TestOpenAPIDeskPaths(t *testing.T) {
 	const file = "../docs/openapi.yaml"
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, file)
 	before, rest, _ := strings.Cut(string(text), generatedBegin)
 	_, after, found := strings.Cut(rest, generatedEnd)
 	if !found {

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"crypto/tls"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,20 +11,10 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/wire"
 )
-
-func writeFile(t testing.TB, path string, content []byte) {
-	t.Helper()
-	tmp := path + ".new"
-	if err := os.WriteFile(tmp, content, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(tmp, path); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // startTLS is start with a certificate.
 func startTLS(t *testing.T) (*harness, testcert.Pair) {
@@ -115,12 +104,12 @@ func TestCertificateReload(t *testing.T) {
 	}
 	renewed := testcert.New(t, filepath.Dir(old.CertFile), 2)
 	failures := func() float64 { return h.count("placed_reloads_failed_total", "what", reloadCertificate) }
-	writeFile(t, old.CertFile, renewed.CertPEM[:len(renewed.CertPEM)/2])
+	testfile.Replace(t, old.CertFile, renewed.CertPEM[:len(renewed.CertPEM)/2])
 	eventually(t, "half a certificate is noticed", func() bool { return h.serial() == 1 && failures() >= 1 })
-	writeFile(t, old.CertFile, renewed.CertPEM)
+	testfile.Replace(t, old.CertFile, renewed.CertPEM)
 	seen := failures()
 	eventually(t, "a certificate without its key is noticed", func() bool { return h.serial() == 1 && failures() > seen })
-	writeFile(t, old.KeyFile, renewed.KeyPEM)
+	testfile.Replace(t, old.KeyFile, renewed.KeyPEM)
 	eventually(t, "the new pair is served", func() bool { return h.serial() == 2 })
 	h.wantCount(1, "placed_reloads_total", "what", reloadCertificate)
 	if strings.Contains(h.logs.String(), "PRIVATE KEY") {

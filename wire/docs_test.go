@@ -8,22 +8,19 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // tables returns the rows of every table of a page in docs by the table's header, cells trimmed.
 func tables(t *testing.T, page string) map[string][][]string {
 	t.Helper()
-	b, err := os.ReadFile("../docs/" + page)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testfile.Read(t, "../docs/"+page)
 	all := map[string][][]string{}
 	header := ""
 	for line := range strings.Lines(string(b)) {

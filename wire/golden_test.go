@@ -12,6 +12,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -74,10 +76,7 @@ func golden[T any](t *testing.T, file string, list []T) []T {
 			t.Fatal(err)
 		}
 	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testfile.Read(t, path)
 	if !bytes.Equal(b, content) {
 		t.Errorf("%s differs from the code's output: a change of the protocol needs a new version (-update rewrites the file)", path)
 	}

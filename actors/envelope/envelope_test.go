@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 )
 
@@ -96,10 +97,7 @@ func TestEnvelopes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	golden, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	golden := testfile.Read(t, file)
 	kinds := map[byte]bool{}
 	for line := range strings.Lines(string(golden)) {
 		name, text, _ := strings.Cut(strings.TrimSpace(line), ": ")

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -13,9 +14,7 @@ func TestFilesOfAReplacedBoardAreDeleted(t *testing.T) {
 	dir := t.TempDir()
 	kept := map[string]bool{"event-1-0000000000000007-0.zip": true, "event-1-0000000000000006-2.zip": false, "event-1.zip": true}
 	for name := range kept {
-		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), "")
 	}
 	NewLibrary(dir, 7, mem.New())
 	for name, want := range kept {

@@ -2,11 +2,12 @@ package measure
 
 import (
 	"math"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 func TestTimelinePercentiles(t *testing.T) {
@@ -48,10 +49,7 @@ func TestPageIsSelfContained(t *testing.T) {
 	if err := r.WritePage(path); err != nil {
 		t.Fatal(err)
 	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testfile.Read(t, path)
 	page := string(b)
 	for _, never := range []string{"<script", "http:", "https:", "<b>", "<i>", "NaN", "Inf", "src=", "url("} {
 		if strings.Contains(page, never) {

@@ -3,11 +3,12 @@ package measure
 import (
 	"bytes"
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 func TestScheduleIsInvalidWhenTheGeneratorWasLate(t *testing.T) {
@@ -109,10 +110,7 @@ func TestReportPrintsTablesAndChecksAndWritesJSON(t *testing.T) {
 			t.Errorf("output lacks %q:\n%s", want, out.String())
 		}
 	}
-	body, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	body := testfile.Read(t, path)
 	var read Report
 	if err := json.Unmarshal(body, &read); err != nil {
 		t.Fatal(err)

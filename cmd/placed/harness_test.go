@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
@@ -264,30 +265,11 @@ func statusOf(err error) int {
 	return 0
 }
 
-// writeText writes a private file and returns its path.
-func writeText(t *testing.T, path, text string) string {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
-// tempFile is writeText in a new temporary directory.
-func tempFile(t *testing.T, name, text string) string {
-	t.Helper()
-	return writeText(t, filepath.Join(t.TempDir(), name), text)
-}
-
-// readText returns the content of a file.
-func readText(t *testing.T, path string) string {
-	t.Helper()
-	content, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(content)
-}
+var (
+	writeText = testfile.Write[string]
+	tempFile  = testfile.Temp[string]
+	readText  = testfile.Text
+)
 
 // place sends a placement until it is on the board.
 func place(t testing.TB, api *client.API, r client.PostRequest) {

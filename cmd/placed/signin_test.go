@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestTLSFromEndToEnd plays over TLS: the Go client signs in, mirrors the board and places a tile, which another one sees.
@@ -116,10 +117,7 @@ func TestJWTFromEndToEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keyFile := filepath.Join(t.TempDir(), "provider.pem")
-	if err := os.WriteFile(keyFile, pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	keyFile := testfile.Temp(t, "provider.pem", pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}))
 	s := serve(t, "--width", "100", "--height", "100", "--store", "mem", "--auth", "jwt",
 		"--jwt-alg", "EdDSA", "--jwt-key-file", keyFile, "--jwt-issuer", "https://login.example.org", "--jwt-audience", "placed", "--jwt-claim", "preferred_username")
 	token := func(key ed25519.PrivateKey) string {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 const (
@@ -59,11 +60,7 @@ func repository(t *testing.T) (dir, commit string) {
 // versionNumber returns the version that the program and the packages must have, such as 1.2.3-dev.
 func versionNumber(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("../../cmd/placed/VERSION")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.TrimSpace(string(text))
+	return strings.TrimSpace(testfile.Text(t, "../../cmd/placed/VERSION"))
 }
 
 // TestPackages builds the packages of this machine, or all with PLACED_ALL_PACKAGES, and checks what is in them. Those that this
@@ -155,10 +152,7 @@ func checkDebian(t *testing.T, debian, arch string) {
 	for _, completion := range []string{"bash-completion/completions/placed", "zsh/vendor-completions/_placed", "fish/vendor_completions.d/placed.fish"} {
 		globOne(t, filepath.Join(root, "usr/share", completion))
 	}
-	text, err := os.ReadFile(filepath.Join(root, "usr/lib/systemd/system/placed.service"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, filepath.Join(root, "usr/lib/systemd/system/placed.service"))
 	unit := string(text)
 	if !strings.Contains(unit, "\nExecStart=/usr/bin/placed serve ") {
 		t.Errorf("the unit does not start the program of the package:\n%s", unit)
@@ -166,10 +160,7 @@ func checkDebian(t *testing.T, debian, arch string) {
 	if analyze, err := exec.LookPath("systemd-analyze"); err != nil {
 		t.Log("systemd-analyze is not installed: skipping its check")
 	} else {
-		path := filepath.Join(t.TempDir(), "placed.service")
-		if err := os.WriteFile(path, []byte(strings.ReplaceAll(unit, "/usr/bin/placed", program)), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := testfile.Temp(t, "placed.service", strings.ReplaceAll(unit, "/usr/bin/placed", program))
 		if out := run(t, root, nil, analyze, "verify", path); strings.Contains(out, "placed.service:") {
 			t.Errorf("systemd-analyze verify: %s", out)
 		}

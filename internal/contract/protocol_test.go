@@ -4,8 +4,9 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"os"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // hexDigitsMax is how much of a message its line shows. A hash stands for a longer message.
@@ -16,10 +17,7 @@ const hexDigitsMax = 80
 func TestReleasedProtocols(t *testing.T) {
 	var lines []string
 	for _, file := range []string{"golden.json", "seconds.json"} {
-		text, err := os.ReadFile("../../wire/testdata/" + file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, "../../wire/testdata/"+file)
 		var messages []struct{ Direction, Type, Hex string }
 		if err := json.Unmarshal(text, &messages); err != nil {
 			t.Fatalf("%s: %v", file, err)

@@ -4,12 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestChooseNormalizes: inputs that look the same are normalized to the same name.
@@ -112,10 +112,7 @@ func TestReservedNames(t *testing.T) {
 		t.Fatal(files, err)
 	}
 	for _, file := range files {
-		content, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		content := testfile.Read(t, file)
 		var texts map[string]any
 		if err := json.Unmarshal(content, &texts); err != nil {
 			t.Fatal(err)

@@ -7,27 +7,18 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // expire makes the next Get check the files.
 func expire[T any](k *Value[T]) { k.next.Store(0) }
 
-func write(t *testing.T, path, content string) {
-	t.Helper()
-	tmp := path + ".new"
-	if err := os.WriteFile(tmp, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(tmp, path); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // TestReload changes, breaks, removes and repairs files. A failed load keeps the old value and is reported once.
 func TestReload(t *testing.T) {
 	a, b := filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")
-	write(t, a, "one")
-	write(t, b, "1")
+	testfile.Replace(t, a, "one")
+	testfile.Replace(t, b, "1")
 	loads := 0
 	load := func() (string, error) {
 		loads++
@@ -53,7 +44,7 @@ func TestReload(t *testing.T) {
 	if loads != 1 || len(reloads) != 0 {
 		t.Fatalf("got %d loads of unchanged files, want 1", loads)
 	}
-	write(t, b, "2")
+	testfile.Replace(t, b, "2")
 	if k.Get() != "one1" {
 		t.Error("Get reloaded before a check was due")
 	}
@@ -61,7 +52,7 @@ func TestReload(t *testing.T) {
 	if got := k.Get(); got != "one2" || len(reloads) != 1 || reloads[0] != nil {
 		t.Errorf("got %s after reloads %v, want one2 after 1", got, reloads)
 	}
-	write(t, a, "half")
+	testfile.Replace(t, a, "half")
 	for range 3 {
 		expire(k)
 		if got := k.Get(); got != "one2" {
@@ -78,7 +69,7 @@ func TestReload(t *testing.T) {
 	if got := k.Get(); got != "one2" || len(reloads) != 3 || !errors.Is(reloads[2], os.ErrNotExist) {
 		t.Errorf("got %s after reloads %v, want one2 after 3", got, reloads)
 	}
-	write(t, a, "two")
+	testfile.Replace(t, a, "two")
 	expire(k)
 	if got := k.Get(); got != "two2" || len(reloads) != 4 || reloads[3] != nil {
 		t.Errorf("got %s after reloads %v, want two2 after 4", got, reloads)
@@ -90,7 +81,7 @@ func TestOpenFails(t *testing.T) {
 	if _, err := Open(func() (int, error) { return 1, nil }, nil, missing); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), missing) {
 		t.Errorf("got %v, want ErrNotExist with the path", err)
 	}
-	write(t, missing, "")
+	testfile.Replace(t, missing, "")
 	loadErr := errors.New("no key in it")
 	if _, err := Open(func() (int, error) { return 1, loadErr }, nil, missing); !errors.Is(err, loadErr) {
 		t.Errorf("got %v, want %v", err, loadErr)
@@ -100,7 +91,7 @@ func TestOpenFails(t *testing.T) {
 // TestManyReaders has many goroutines read while the file changes.
 func TestManyReaders(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
-	write(t, path, "0")
+	testfile.Replace(t, path, "0")
 	k, err := Open(func() (string, error) { b, err := os.ReadFile(path); return string(b), err }, func(error) {}, path)
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +108,7 @@ func TestManyReaders(t *testing.T) {
 		})
 	}
 	for _, content := range []string{"1", "2", "3"} {
-		write(t, path, content)
+		testfile.Replace(t, path, content)
 	}
 	wg.Wait()
 	expire(k)

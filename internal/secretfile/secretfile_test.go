@@ -5,17 +5,15 @@ package secretfile
 import (
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestCheck: a secret that others can read is refused with the chmod command that fixes it.
 func TestCheck(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(path, []byte("secret"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := testfile.Temp(t, "secret", "secret")
 	for _, c := range []struct {
 		mode    fs.FileMode
 		allowed Readers

@@ -3,7 +3,6 @@ package textfile
 import (
 	"errors"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,6 +12,8 @@ import (
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 func encode(t testing.TB, e encoding.Encoding, text string) string {
@@ -81,9 +82,7 @@ func TestAmbiguousEncodings(t *testing.T) {
 func TestReadFileIsBounded(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "names.txt")
 	for size, good := range map[int]bool{0: true, 1: true, BytesMax: true, BytesMax + 1: false} {
-		if err := os.WriteFile(path, []byte(strings.Repeat("a", size)), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, strings.Repeat("a", size))
 		text, encoding, err := ReadFile(path)
 		if (err == nil) != good || good && (len(text) != size || encoding != UTF8) {
 			t.Errorf("%d bytes: %d read, %v", size, len(text), err)
@@ -92,9 +91,7 @@ func TestReadFileIsBounded(t *testing.T) {
 			t.Errorf("the error does not name the file: %v", err)
 		}
 	}
-	if err := os.WriteFile(path, []byte("\r\n"+strings.Repeat("a", BytesMax)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, "\r\n"+strings.Repeat("a", BytesMax))
 	if text, _, err := ReadFile(path); err == nil {
 		t.Errorf("an oversized file with a Windows line end was truncated to %d bytes, want an error", len(text))
 	}

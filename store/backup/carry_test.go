@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/pebble"
 )
@@ -181,9 +181,7 @@ func TestRestoreOverADamagedBoard(t *testing.T) {
 	var log bytes.Buffer
 	st, _ := restoreOver(t, func(st *pebble.Store) { writeRow(t, st, "eve", store.UserRow{Ban: banned(3)}) }, func(*pebble.Store) {},
 		slog.New(slog.NewTextHandler(&log, nil)), func(d DataDir) {
-			if err := os.WriteFile(filepath.Join(d.Board(), "FORMAT"), []byte("no format"), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, filepath.Join(d.Board(), "FORMAT"), "no format")
 		})
 	defer mustClose(t, st)
 	if row := readRow(t, st, "eve"); row.BannedUntilMs != board.BannedForever {

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestRestoreOfAnOldArchive restores testdata/engine-format-13.tar.gz, an archive with five commits in the oldest format
@@ -27,10 +29,7 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 	}
 	fresh := filepath.Join(t.TempDir(), "board")
 	mustClose(t, newBoard(t, fresh))
-	currentFormat, err := os.ReadFile(filepath.Join(fresh, "FORMAT"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	currentFormat := testfile.Read(t, filepath.Join(fresh, "FORMAT"))
 	if old := contents(t, archive)["FORMAT"]; len(old) == 0 || bytes.Equal(old, currentFormat) {
 		t.Fatalf("the archive has the format %q, want one older than %q", old, currentFormat)
 	}

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 )
 
@@ -168,9 +169,7 @@ func TestArchivesCannotExpand(t *testing.T) {
 	if len(sparse) > 10<<10 {
 		t.Fatalf("the archive has %d bytes", len(sparse))
 	}
-	if err := os.WriteFile(path, sparse, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, sparse)
 	file, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)

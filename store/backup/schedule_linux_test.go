@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/smalldisk"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/pebble"
@@ -29,9 +30,7 @@ func TestScheduleOnAFullDisk(t *testing.T) {
 	st := newBoard(t, DataDir{dataDir}.Board())
 	putNoise(t, st, boardBytes)
 	filler := filepath.Join(dataDir, "filler")
-	if err := os.WriteFile(filler, make([]byte, boardBytes), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filler, make([]byte, boardBytes))
 	config := hourly(dataDir, st)
 	config.Keep = 1
 	mustSchedule(t, config) // makes the directory

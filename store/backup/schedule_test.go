@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 )
 
@@ -57,9 +58,7 @@ func scheduledAgo(epoch uint64, hours time.Duration) string {
 func touch(t *testing.T, dir string, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), "")
 	}
 }
 

@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 func TestUnreachableHost(t *testing.T) {
@@ -77,9 +78,7 @@ func TestInvalidConfig(t *testing.T) {
 func TestTLSFilesMustHoldCertificates(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.TLS, cfg.TLSCAFile = true, filepath.Join(t.TempDir(), "ca.pem")
-	if err := os.WriteFile(cfg.TLSCAFile, []byte("no certificate"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, cfg.TLSCAFile, "no certificate")
 	_, err := Open(t.Context(), cfg)
 	wantErrorLine(t, err)
 }

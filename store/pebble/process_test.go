@@ -18,6 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 )
 
@@ -235,9 +236,7 @@ func TestSecondProcessIsRefused(t *testing.T) {
 
 func TestUnusableDirectory(t *testing.T) {
 	file := t.TempDir() + "/file"
-	if err := os.WriteFile(file, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, "")
 	if s, err := Open(testConfig(t, vfs.Default, file)); err == nil || errors.Is(err, store.ErrLocked) || !strings.Contains(err.Error(), file) {
 		t.Fatalf("Open on a regular file: got %v, %v, want an error with its path", s, err)
 	}
@@ -264,14 +263,9 @@ func TestCorruptTable(t *testing.T) {
 		if !strings.HasSuffix(name.Name(), ".sst") {
 			continue
 		}
-		data, err := os.ReadFile(dir + "/" + name.Name())
-		if err != nil {
-			t.Fatal(err)
-		}
+		data := testfile.Read(t, dir+"/"+name.Name())
 		data[20] ^= 0x10 // in the first block of data
-		if err := os.WriteFile(dir+"/"+name.Name(), data, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, dir+"/"+name.Name(), data)
 		damaged++
 	}
 	if damaged == 0 {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // long outlasts every grace period, and all retries of a message.
@@ -305,9 +305,7 @@ func TestFileIsReloaded(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		file := filepath.Join(w.dir, "webhooks")
 		write := func(text string) {
-			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, file, text)
 			w.pass(time.Minute)
 		}
 		write(discordURL)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
@@ -28,10 +29,7 @@ func TestPageBehindBasicAuth(t *testing.T) {
 // startNginx runs docs/proxy/nginx.conf in front of a server and returns its address. Ada's password is "lovelace".
 func startNginx(t *testing.T, s *server) string {
 	t.Helper()
-	config, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "proxy", "nginx.conf"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	config := testfile.Read(t, filepath.Join("..", "..", "..", "docs", "proxy", "nginx.conf"))
 	dir, address := t.TempDir(), testport.Browser.Free(t)
 	pair := testcert.Written(t, dir)
 	site := strings.NewReplacer(
@@ -43,9 +41,7 @@ func startNginx(t *testing.T, s *server) string {
 		main = "user root;\n" + main // only its owner can read the test's directory
 	}
 	for name, text := range map[string]string{"nginx.conf": main, "users": "ada:{PLAIN}lovelace\n"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), text)
 	}
 	log := &testlog.Buffer{}
 	cmd := exec.Command(findProgram(t, "nginx", "nginx", "/usr/sbin/nginx"), "-p", dir, "-e", "stderr", "-c", filepath.Join(dir, "nginx.conf"))

@@ -11,10 +11,11 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 const signInElsewhere = "--sign-in-url=https://sso.example.org/in"
@@ -44,9 +45,7 @@ func TestPageBehindAProxy(t *testing.T) {
 func TestPageWithAJWT(t *testing.T) {
 	t.Parallel()
 	secret, file := []byte(rand.Text()+rand.Text()), filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(file, secret, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, secret)
 	s := startServer(t, cooldown, "--auth=jwt", "--jwt-alg=HS256", "--jwt-key-file", file,
 		"--jwt-issuer=club", "--jwt-audience=board", "--jwt-cookie=sso", signInElsewhere)
 	encode := base64.RawURLEncoding.EncodeToString

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
@@ -87,10 +88,7 @@ func newServer(t *testing.T, cooldown time.Duration) *server {
 // importHistory imports a CSV history. Call it before mustStart.
 func (s *server) importHistory(t *testing.T, csv []byte, flags ...string) {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "history.csv")
-	if err := os.WriteFile(path, csv, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := testfile.Temp(t, "history.csv", csv)
 	args := append([]string{"import", path, "--data-dir", s.data, "--quiet"}, flags...)
 	if out, err := exec.CommandContext(t.Context(), s.program, args...).CombinedOutput(); err != nil {
 		t.Fatalf("import: %v\n%s", err, out)
@@ -190,11 +188,7 @@ func (s *server) stop(signal syscall.Signal) error {
 // adminToken returns the operators' token that the server made at its first start.
 func (s *server) adminToken(t *testing.T) string {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join(s.data, "admin-token"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.TrimSpace(string(b))
+	return strings.TrimSpace(testfile.Text(t, filepath.Join(s.data, "admin-token")))
 }
 
 // control serves POST /stop, /kill and /start for the script, and returns the base URL. Each request blocks until it is done.

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testprovider"
 )
 
@@ -47,7 +48,8 @@ func TestPageInAFrame(t *testing.T) {
 	accounts := startServer(t, cooldown)
 	accountsSite := strings.Replace(startEmbedder(t, accounts), "127.0.0.1", "site.test", 1)
 	accounts.url = "https" + strings.TrimPrefix(accounts.url, "http")
+	file := testfile.Temp(t, "accounts.json", testprovider.Start(t).Accounts())
 	accounts.restart(t, "--tls-cert", pair.CertFile, "--tls-key", pair.KeyFile, "--embed-origins", accountsSite,
-		"--auth", "accounts", "--accounts-file", writeAccounts(t, testprovider.Start(t)), "--public-url", accounts.url)
+		"--auth", "accounts", "--accounts-file", file, "--public-url", accounts.url)
 	runScript(t, s, "frame.test.mjs", t.ArtifactDir(), "PLACED_SITE_URL="+site, "PLACED_ACCOUNTS_SITE_URL="+accountsSite)
 }

@@ -3,11 +3,11 @@
 package e2e
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testprovider"
 )
 
@@ -25,16 +25,6 @@ func TestAccountsInChromium(t *testing.T) {
 	provider.SetFault(testprovider.Fault{Path: testprovider.User, Answer: testprovider.Nonsense})
 	s := startServer(t, cooldown)
 	s.url = strings.Replace(s.url, "127.0.0.1", "localhost", 1) // another site than the provider, so that SameSite applies
-	s.restart(t, "--auth", "accounts", "--accounts-file", writeAccounts(t, provider), "--public-url", s.url)
+	s.restart(t, "--auth", "accounts", "--accounts-file", testfile.Temp(t, "accounts.json", provider.Accounts()), "--public-url", s.url)
 	runScript(t, s, "accounts.test.mjs", t.ArtifactDir(), "PLACED_PROVIDER_URL="+provider.URL)
-}
-
-// writeAccounts writes the provider's accounts file, and returns its path.
-func writeAccounts(t *testing.T, provider *testprovider.Provider) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "accounts.json")
-	if err := os.WriteFile(path, provider.Accounts(), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
 }

@@ -14,13 +14,14 @@ import (
 	"maps"
 	"math/big"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 const (
@@ -77,15 +78,6 @@ func sign(t testing.TB, method jwt.SigningMethod, key any, claims jwt.MapClaims,
 	return text
 }
 
-func tempFile(t testing.TB, name string, content []byte) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, content, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
 func publicPEM(t testing.TB, public any) []byte {
 	t.Helper()
 	der, err := x509.MarshalPKIXPublicKey(public)
@@ -118,13 +110,13 @@ func withSecret() Config {
 
 func withRSA(t testing.TB) Config {
 	cfg := config(RS256)
-	cfg.KeyFile = tempFile(t, "rsa.pem", publicPEM(t, &rsaKey().PublicKey))
+	cfg.KeyFile = testfile.Temp(t, "rsa.pem", publicPEM(t, &rsaKey().PublicKey))
 	return cfg
 }
 
 func withEd(t testing.TB) Config {
 	cfg := config(EdDSA)
-	cfg.KeyFile = tempFile(t, "ed.pem", publicPEM(t, edKey().Public()))
+	cfg.KeyFile = testfile.Temp(t, "ed.pem", publicPEM(t, edKey().Public()))
 	return cfg
 }
 
@@ -140,8 +132,8 @@ func TestValidTokens(t *testing.T) {
 	byClaim := withSecret()
 	byClaim.Claim = "email"
 	fromNotepad, keyFromNotepad := config(HS256), config(EdDSA) // Notepad writes a byte order mark
-	fromNotepad.KeyFile = tempFile(t, "secret.txt", []byte("\ufeff"+string(testSecret)+"\r\n"))
-	keyFromNotepad.KeyFile = tempFile(t, "ed.txt", []byte("\ufeff"+string(publicPEM(t, edKey().Public()))))
+	fromNotepad.KeyFile = testfile.Temp(t, "secret.txt", []byte("\ufeff"+string(testSecret)+"\r\n"))
+	keyFromNotepad.KeyFile = testfile.Temp(t, "ed.txt", []byte("\ufeff"+string(publicPEM(t, edKey().Public()))))
 	for name, c := range map[string]struct {
 		cfg    Config
 		token  string
@@ -180,10 +172,7 @@ func unsigned(t testing.TB, alg string) string {
 // TestInvalidTokens checks the reason for each invalid token, and that no error reveals the token or the secret.
 func TestInvalidTokens(t *testing.T) {
 	withHS, withRS, withEdDSA := withSecret(), withRSA(t), withEd(t)
-	publicKey, err := os.ReadFile(withRS.KeyFile)
-	if err != nil {
-		t.Fatal(err)
-	}
+	publicKey := testfile.Read(t, withRS.KeyFile)
 	hs := func(changes jwt.MapClaims) string {
 		return sign(t, jwt.SigningMethodHS256, testSecret, claimsWith(changes))
 	}
@@ -283,7 +272,7 @@ func TestKeySet(t *testing.T) {
 	encryption := rsaJWK(&second.PublicKey, "enc")
 	encryption["use"] = "enc"
 	cfg := config(RS256)
-	cfg.JWKSFile = tempFile(t, "jwks.json", keySet(t, rsaJWK(&rsaKey().PublicKey, "one"), edJWK(edKey().Public().(ed25519.PublicKey), "ed"), encryption))
+	cfg.JWKSFile = testfile.Temp(t, "jwks.json", keySet(t, rsaJWK(&rsaKey().PublicKey, "one"), edJWK(edKey().Public().(ed25519.PublicKey), "ed"), encryption))
 	reloads := make(chan error, 8)
 	v, err := NewJWT(cfg, func(err error) { reloads <- err })
 	if err != nil {
@@ -308,9 +297,7 @@ func TestKeySet(t *testing.T) {
 	whole := keySet(t, rsaJWK(&second.PublicKey, "two"))
 	replace := func(content []byte) {
 		t.Helper()
-		if err := os.WriteFile(cfg.JWKSFile, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, cfg.JWKSFile, content)
 	}
 	awaitReload := func(failed bool) {
 		t.Helper()
@@ -370,7 +357,7 @@ func TestUnusualKeys(t *testing.T) {
 		"beside another curve":     {`{"keys":[{"kty":"OKP","kid":"odd","crv":"Ed448","x":"AA"},` + good + `]}`, "known here"},
 	} {
 		cfg := config(EdDSA)
-		cfg.JWKSFile = tempFile(t, "jwks.json", []byte(c.content))
+		cfg.JWKSFile = testfile.Temp(t, "jwks.json", []byte(c.content))
 		v, err := NewJWT(cfg, nil)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -423,7 +410,7 @@ func TestInvalidKeys(t *testing.T) {
 		"a short oct":        {HS256, "set", keySet(t, map[string]string{"kty": "oct", "k": b64([]byte("short"))}), "at least 32"},
 	} {
 		cfg := config(c.algorithm)
-		path := tempFile(t, "keys", c.content)
+		path := testfile.Temp(t, "keys", c.content)
 		if c.set != "" {
 			cfg.JWKSFile = path
 		} else {
@@ -434,7 +421,7 @@ func TestInvalidKeys(t *testing.T) {
 		}
 	}
 	readable := config(HS256)
-	readable.KeyFile = tempFile(t, "secret", testSecret)
+	readable.KeyFile = testfile.Temp(t, "secret", testSecret)
 	if err := os.Chmod(readable.KeyFile, 0o644); err != nil {
 		t.Fatal(err)
 	}

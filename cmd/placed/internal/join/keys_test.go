@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store/mem"
@@ -26,9 +27,7 @@ func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 	dir, core := t.TempDir(), mem.NewData()
 	write := func(file string, keys ...string) string {
 		path := filepath.Join(dir, file)
-		if err := os.WriteFile(path, []byte(strings.Join(keys, "\n")+"\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, strings.Join(keys, "\n")+"\n")
 		return path
 	}
 	var logs []*testlog.Buffer

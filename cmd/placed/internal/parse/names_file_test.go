@@ -1,12 +1,11 @@
 package parse
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/textfile"
 )
 
@@ -46,7 +45,7 @@ func TestNameLists(t *testing.T) {
 		"a line end in a name":   {"name,table\n\"Ada\nLovelace\",3\nBob,4\n", []string{"Ada Lovelace", "Bob"}},
 		"headings in other form": {"TABLE,USER_NAME\n3,Bob\n", []string{"Bob"}},
 	} {
-		path := tempFile(t, c.text)
+		path := testfile.Temp(t, "input", c.text)
 		if got, saved, err := NamesFile(path); err != nil || !slices.Equal(got, c.want) || saved != textfile.UTF8 {
 			t.Errorf("%s: %q in %s, %v; want %q", name, got, saved, err, c.want)
 		}
@@ -77,7 +76,7 @@ func TestAmbiguousNameLists(t *testing.T) {
 		"a title with a colon":  {"Coming on Friday:\nAnn\n", []string{"line 1", "heading"}},
 		"only a heading":        {"name;table\n", []string{"no names"}},
 	} {
-		path := tempFile(t, c.text)
+		path := testfile.Temp(t, "input", c.text)
 		names, _, err := NamesFile(path)
 		if err == nil {
 			t.Errorf("%s: got %q, want an error", name, names)
@@ -103,14 +102,4 @@ func TestFormulasAreEscaped(t *testing.T) {
 			t.Errorf("%q became %q, want %q, and came back as %q", text, got, want, unescapeCell(got))
 		}
 	}
-}
-
-// tempFile writes text to a new file and returns its path.
-func tempFile(t *testing.T, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "input")
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
 }

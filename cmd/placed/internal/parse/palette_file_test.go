@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/transport/auth/oauth"
 )
 
@@ -36,7 +37,7 @@ func TestPaletteFiles(t *testing.T) {
 		"one per line":          {"ffffff\n0a0b0c\n", unnamed},
 		"with names":            {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
 	} {
-		path := tempFile(t, c.text)
+		path := testfile.Temp(t, "input", c.text)
 		if got, err := PaletteFile(path); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v, %v; want %+v", name, got, err, c.want)
 		}
@@ -74,7 +75,7 @@ func TestDownloadedPalettes(t *testing.T) {
 		"a name of hex letters":  {"#000 facade\n", []board.PaletteEntry{{Name: "facade"}}},
 		"a name with a comma":    {"#000 black, warm\n", []board.PaletteEntry{{Name: "black, warm"}}},
 	} {
-		if got, err := PaletteFile(tempFile(t, c.text)); err != nil || !slices.Equal(got, c.want) {
+		if got, err := PaletteFile(testfile.Temp(t, "input", c.text)); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v, %v; want %+v", name, got, err, c.want)
 		}
 	}
@@ -120,7 +121,7 @@ func TestInvalidPalettes(t *testing.T) {
 		"JASC-PAL":                                      "no colours",
 		"FFFFFFFF\n80FF0000\n":                          "line 2: the colour is transparent",
 	} {
-		path := tempFile(t, text)
+		path := testfile.Temp(t, "input", text)
 		got, err := PaletteFile(path)
 		if err == nil || !terminal.IsUsageError(err) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %+v, %v; want %q", text, got, err, want)
