@@ -5,6 +5,7 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -12,22 +13,7 @@ import (
 // readyNow reads from the metrics whether a node is ready, and each reason why not.
 func readyNow(t *testing.T, n *testNode) (ready float64, missing map[string]float64) {
 	t.Helper()
-	families, err := n.registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	missing = map[string]float64{}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			switch f.GetName() {
-			case "placed_ready":
-				ready = m.GetGauge().GetValue()
-			case "placed_not_ready":
-				missing[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
-			}
-		}
-	}
-	return ready, missing
+	return testmetric.Value(t, n.registry, "placed_ready", ""), testmetric.Series(t, n.registry, "placed_not_ready")
 }
 
 func TestReadyMetrics(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -17,17 +18,7 @@ func gatherRates(t *testing.T, c prometheus.Collector) map[string]float64 {
 	t.Helper()
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(c)
-	families, err := registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	rates := map[string]float64{}
-	for _, f := range families {
-		for _, m := range f.Metric {
-			rates[m.Label[0].GetValue()+","+m.Label[1].GetValue()] = m.Gauge.GetValue()
-		}
-	}
-	return rates
+	return testmetric.Series(t, registry, "placed_region_placements_per_second")
 }
 
 // TestRegionRates: a node exports the rate of each of its regions, idle ones included.

@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
@@ -78,22 +79,10 @@ func (n *testNode) verifyAndStop() {
 
 var eventually = testwait.Within(time.Minute)
 
-// counter returns the value of a counter. If it has labels, label is the value of the first one.
+// counter returns the value of a counter. label is empty if it has none.
 func (n *testNode) counter(name, label string) float64 {
 	n.t.Helper()
-	families, err := n.registry.Gather()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			if f.GetName() == name && (len(m.GetLabel()) == 0 || m.GetLabel()[0].GetValue() == label) {
-				return m.GetCounter().GetValue()
-			}
-		}
-	}
-	n.t.Fatalf("no counter %s{%s}", name, label)
-	return 0
+	return testmetric.Value(n.t, n.registry, name, label)
 }
 
 func (n *testNode) verify() {

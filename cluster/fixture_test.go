@@ -12,6 +12,7 @@ import (
 
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 )
 
@@ -78,22 +79,10 @@ func (n *testNode) hasReceived(message string) bool {
 	return slices.Contains(n.received, message)
 }
 
-// metric returns the value of a counter or gauge. label selects a series; "" selects the first.
+// metric returns the value of a counter or gauge. label is empty if it has none.
 func (n *testNode) metric(t testing.TB, name, label string) float64 {
 	t.Helper()
-	families, err := n.registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			if f.GetName() == name && (label == "" || m.GetLabel()[0].GetValue() == label) {
-				return m.GetCounter().GetValue() + m.GetGauge().GetValue()
-			}
-		}
-	}
-	t.Fatalf("no metric %s %s", name, label)
-	return 0
+	return testmetric.Value(t, n.registry, name, label)
 }
 
 var eventually = testwait.Within(30 * time.Second)

@@ -5,7 +5,6 @@ package deploy
 import (
 	"io"
 	"log/slog"
-	"net/http"
 	"os"
 	"os/exec"
 	"regexp"
@@ -20,6 +19,7 @@ import (
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/store/cassandra"
 )
 
@@ -91,20 +91,7 @@ func nodeMetrics(t *testing.T) map[string]bool {
 		_ = command.Wait()
 	}()
 	printed := readUntil(t, output, printedURL)
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, printedURL.FindStringSubmatch(printed)[1]+"/metrics", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	request.Header.Set("Authorization", "Bearer "+token)
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		t.Fatalf("/metrics: %s, %v", response.Status, err)
-	}
+	text := testrequest.Get(t, printedURL.FindStringSubmatch(printed)[1]+"/metrics", "Authorization: Bearer "+token)
 	names := map[string]bool{"up": true, "ALERTS": true} // Prometheus makes these itself
 	for _, line := range regexp.MustCompile(`(?m)^([a-z0-9_]+)[{ ]`).FindAllStringSubmatch(string(text), -1) {
 		names[line[1]] = true

@@ -5,10 +5,11 @@ package system_test
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 // httpResult is an HTTP response with its whole body.
@@ -41,28 +42,18 @@ func headerOf(lines []string) http.Header {
 
 // tryRequest sends a request with the given header lines and reads the whole response.
 func tryRequest(ctx context.Context, hc *http.Client, method, url, body string, lines ...string) (*httpResult, error) {
-	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
-	if err != nil {
+	response, content, err := testrequest.Try(ctx, hc, method, url, body, lines...)
+	if response == nil {
 		return nil, err
 	}
-	request.Header = headerOf(lines)
-	response, err := hc.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	content, err := io.ReadAll(response.Body)
 	return &httpResult{response.StatusCode, response.Header, content}, err
 }
 
 // mustRequest is like tryRequest, but fails the test if there is no complete response.
 func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines ...string) *httpResult {
 	t.Helper()
-	a, err := tryRequest(t.Context(), hc, method, url, body, lines...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return a
+	response, content := testrequest.Do(t, hc, method, url, body, lines...)
+	return &httpResult{response.StatusCode, response.Header, content}
 }
 
 // fetch makes a request to the public listener. The token may be empty.

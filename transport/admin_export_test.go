@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -49,27 +50,17 @@ func (h *harness) download(method, path string, header ...string) (*http.Respons
 	h.t.Helper()
 	ctx, cancel := context.WithTimeout(h.t.Context(), time.Minute)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, method, h.adminURL+path, nil)
-	if err != nil {
+	resp, body, err := testrequest.Try(ctx, http.DefaultClient, method, h.adminURL+path, "", append(header, asAdmin)...)
+	if resp == nil {
 		h.t.Fatal(err)
 	}
-	req.Header.Set("Authorization", "Bearer "+testToken)
-	for i := 0; i+1 < len(header); i += 2 {
-		req.Header.Set(header[i], header[i+1])
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
 	return resp, body, err
 }
 
 func TestExportStreams(t *testing.T) {
 	f := &fakeExporter{text: "some rows\n"}
 	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
-	resp, body, err := h.download("GET", "/admin/v1/export?format=ndjson&from=5&to=9&rect=1,2,3,4&names=1", "Placed-Pseudonym-Key", "0aff")
+	resp, body, err := h.download("GET", "/admin/v1/export?format=ndjson&from=5&to=9&rect=1,2,3,4&names=1", "Placed-Pseudonym-Key: 0aff")
 	if err != nil || string(body) != f.text || resp.Header.Get("Content-Type") != "application/x-ndjson" || resp.Trailer.Get("Placed-Placements") != "3" {
 		t.Fatalf("%q, %v, %v, %v", body, resp.Header, resp.Trailer, err)
 	}
@@ -93,7 +84,7 @@ func TestExportFails(t *testing.T) {
 	for _, query := range []string{"format=xml", "from=x", "to=1.5", "from=5&to=5", "rect=1,2,3", "rect=1,2,0,4", "rect=0,0,99999,1", "names=perhaps", "nmaes=1"} {
 		wantProblem(t, query, h.admin("GET", "/admin/v1/export?"+query, ""), 400, problem.BadRequest)
 	}
-	if _, body, _ := h.download("GET", "/admin/v1/export", "Placed-Pseudonym-Key", "zz"); !strings.Contains(string(body), "hexadecimal") {
+	if _, body, _ := h.download("GET", "/admin/v1/export", "Placed-Pseudonym-Key: zz"); !strings.Contains(string(body), "hexadecimal") {
 		t.Errorf("a key that is not hexadecimal: %s", body)
 	}
 	h = startWith(t, nil, func(deps *Deps) { deps.Exporter = nil })

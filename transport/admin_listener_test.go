@@ -46,7 +46,7 @@ func TestAdminToken(t *testing.T) {
 	if denied < limit.AdminFailuresPerMinute || denied > limit.AdminFailuresPerMinute+1 || denied+limited != 7*len(paths) {
 		t.Errorf("%d denied, %d limited of %d", denied, limited, 7*len(paths))
 	}
-	h.wantCount(float64(denied+limited), "placed_admin_requests_total", "result", adminDenied)
+	h.wantCount(float64(denied+limited), "placed_admin_requests_total", adminDenied)
 	if n := strings.Count(h.logs.String(), "without the right token"); n != denied {
 		t.Errorf("%d log lines for %d answers", n, denied)
 	}

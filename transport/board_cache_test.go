@@ -73,7 +73,7 @@ func TestCacheBusting(t *testing.T) {
 			}
 		}
 	}
-	h.wantCount(1, "placed_snapshot_requests_total", "cache", boardMiss)
+	h.wantCount(1, "placed_snapshot_requests_total", boardMiss)
 }
 
 // TestBoardUnderChange reads a changing board concurrently. Each response is complete and no older than that reader's previous one.

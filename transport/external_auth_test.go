@@ -80,7 +80,7 @@ func TestJWTSignIn(t *testing.T) {
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); len(res.Cookies()) != 0 {
 		t.Error("the page hands out an identity")
 	}
-	h.wantCount(1, "placed_sign_ins_total", "kind", "token")
+	h.wantCount(1, "placed_sign_ins_total", "token")
 }
 
 // TestInvalidJWTs sends bad tokens by every way; each is answered and counted, and nothing reaches the board.
@@ -98,14 +98,14 @@ func TestInvalidJWTs(t *testing.T) {
 		"from open mode":   {open, "forged"},
 		"from invite mode": {invited, "forged"},
 	} {
-		before := h.count("placed_bad_tokens_total", "reason", c.reason)
+		before := h.count("placed_bad_tokens_total", c.reason)
 		auth := "Authorization: Bearer " + c.token
 		wantProblem(t, name, h.do("GET", "/api/v1/me", "", auth), 401, problem.Token)
 		wantProblem(t, name, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, auth, "Idempotency-Key: a", contentJSON), 401, problem.Token)
 		if _, res, err := h.tryDial(auth); err == nil || res == nil || res.StatusCode != 401 {
 			t.Errorf("%s: a session: %v", name, err)
 		}
-		if n := h.count("placed_bad_tokens_total", "reason", c.reason); n != before+3 {
+		if n := h.count("placed_bad_tokens_total", c.reason); n != before+3 {
 			t.Errorf("%s: %v counted as %s", name, n-before, c.reason)
 		}
 		if c.token == open || c.token == invited {
@@ -139,7 +139,7 @@ func TestSessionOutlivesItsToken(t *testing.T) {
 		if answer, ok := next(t, ws).(*wire.Placed); !ok || answer.Nonce != 3 || answer.Code != board.CodeSignIn {
 			t.Errorf("got %+v, want the second placement refused", answer)
 		}
-		if n := h.count("placed_ws_bad_messages_total", "reason", "signed_out"); n != 1 {
+		if n := h.count("placed_ws_bad_messages_total", "signed_out"); n != 1 {
 			t.Errorf("%v messages were counted as signed out, want 1", n)
 		}
 	})
@@ -183,7 +183,7 @@ func TestProxySignIn(t *testing.T) {
 	if _, res, err := untrusted.tryDial("Remote-User: Zoë"); err == nil || res.StatusCode != 403 {
 		t.Errorf("a session through an untrusted proxy: %v", err)
 	}
-	untrusted.wantCount(4, "placed_bad_tokens_total", "reason", "untrusted")
+	untrusted.wantCount(4, "placed_bad_tokens_total", "untrusted")
 	if m, status := untrusted.me(); status != 200 || m.User != "" {
 		t.Errorf("a spectator: %d %+v", status, m)
 	}

@@ -39,7 +39,7 @@ func TestTrustedProxy(t *testing.T) {
 			t.Errorf("%d of 6 requests of an unlimited address behind the proxy, want 6", ok)
 		}
 		for result, atLeast := range map[string]float64{"used": 18, "claimed": 6, "untrusted": 0} {
-			if n := h.count("placed_forwarded_requests_total", "result", result); n < atLeast || atLeast == 0 && n != 0 {
+			if n := h.count("placed_forwarded_requests_total", result); n < atLeast || atLeast == 0 && n != 0 {
 				t.Errorf("%v %s", n, result)
 			}
 		}
@@ -49,7 +49,7 @@ func TestTrustedProxy(t *testing.T) {
 				wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
 			}
 			wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problem.SignIns)
-			h.wantCount(float64(i+1), "placed_http_refusals_total", "code", problem.SignIns)
+			h.wantCount(float64(i+1), "placed_http_refusals_total", problem.SignIns)
 		}
 		if strings.Contains(h.logs.String(), "--trusted-proxies") {
 			t.Error("unexpected warning about a trusted proxy")
@@ -69,7 +69,7 @@ func TestUntrustedForwardedHeader(t *testing.T) {
 				refused++
 			}
 		}
-		if n := h.count("placed_forwarded_requests_total", "result", "untrusted"); refused < 2 || n != 6 {
+		if n := h.count("placed_forwarded_requests_total", "untrusted"); refused < 2 || n != 6 {
 			t.Errorf("%d of 6 refused, %v counted", refused, n)
 		}
 	})
@@ -91,7 +91,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 	for range 2 {
 		h.dial(other)
 	}
-	h.wantCount(1, "placed_http_refusals_total", "code", problem.Connections)
+	h.wantCount(1, "placed_http_refusals_total", problem.Connections)
 	first.Close()
 	eventually(t, "the connection slot is free", func() bool {
 		ws, _, err := h.tryDial(from)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -14,12 +13,13 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	dto "github.com/prometheus/client_model/go"
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/archive/site"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/testkit/testmetric"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
@@ -134,25 +134,10 @@ func limited(cfg *Config) { cfg.Unlimited = nil }
 
 var eventually = testwait.Within(10 * time.Second)
 
-// count returns the value of the counter or gauge with the labels given as name, value pairs.
+// count returns the value of a counter or gauge. labels are the values of its labels.
 func (h *harness) count(name string, labels ...string) float64 {
 	h.t.Helper()
-	families, err := h.reg.Gather()
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	for _, family := range families {
-		if family.GetName() != name {
-			continue
-		}
-		for _, metric := range family.GetMetric() {
-			if hasLabels(metric, labels) {
-				return metric.GetCounter().GetValue() + metric.GetGauge().GetValue()
-			}
-		}
-	}
-	h.t.Fatalf("there is no series %s%q", name, labels)
-	return 0
+	return testmetric.Value(h.t, h.reg, name, strings.Join(labels, ","))
 }
 
 // wantCount checks the value of a counter or gauge.
@@ -161,19 +146,6 @@ func (h *harness) wantCount(want float64, name string, labels ...string) {
 	if got := h.count(name, labels...); got != want {
 		h.t.Errorf("%s%q = %v, want %v", name, labels, got, want)
 	}
-}
-
-func hasLabels(metric *dto.Metric, labels []string) bool {
-	for i := 0; i < len(labels); i += 2 {
-		found := false
-		for _, l := range metric.GetLabel() {
-			found = found || l.GetName() == labels[i] && l.GetValue() == labels[i+1]
-		}
-		if !found {
-			return false
-		}
-	}
-	return true
 }
 
 // response is an answer read to its end.
@@ -189,29 +161,9 @@ func (h *harness) do(method, url, body string, header ...string) response {
 	if !strings.HasPrefix(url, "http") {
 		url = h.url + url
 	}
-	req, err := http.NewRequest(method, url, strings.NewReader(body))
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	for _, line := range header {
-		name, value, _ := strings.Cut(line, ": ")
-		if name == "Host" {
-			req.Host = value
-			continue
-		}
-		req.Header.Add(name, value)
-	}
-	res, err := h.client.Do(req)
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	defer res.Body.Close()
-	b, err := io.ReadAll(res.Body)
-	if err != nil {
-		h.t.Fatal(err)
-	}
+	res, b := testrequest.Do(h.t, h.client, method, url, body, header...)
 	answer := response{res, b}
-	h.checkDocumented(req, body, answer)
+	h.checkDocumented(res.Request, body, answer)
 	return answer
 }
 

@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"io"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -33,21 +33,13 @@ func newBrowser(t *testing.T) *browser {
 // call sends a request as the page of that server does, and returns the answer.
 func (b *browser) call(method, address string) string {
 	b.t.Helper()
-	req, err := http.NewRequest(method, address, nil)
-	if err != nil {
-		b.t.Fatal(err)
-	}
+	var header []string
 	if strings.HasSuffix(address, "/") {
-		req.Header.Set("Sec-Fetch-Dest", "document")
+		header = append(header, "Sec-Fetch-Dest: document")
 	}
-	res, err := b.Do(req)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	defer res.Body.Close()
-	body, err := io.ReadAll(res.Body)
-	if err != nil || res.StatusCode >= 300 {
-		b.t.Fatalf("%s %s: %d %s %v", method, address, res.StatusCode, body, err)
+	res, body := testrequest.Do(b.t, &b.Client, method, address, "", header...)
+	if res.StatusCode >= 300 {
+		b.t.Fatalf("%s %s: %d %s", method, address, res.StatusCode, body)
 	}
 	return string(body)
 }

@@ -83,9 +83,9 @@ func TestInviteSignsIn(t *testing.T) {
 	wantProblem(t, "the cookie", h.do("GET", "/api/v1/me", "", ours), 401, problem.Token)
 	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 403, problem.Invite)
 	wantProblem(t, "an unknown invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problem.NotFound)
-	h.wantCount(2, "placed_bad_tokens_total", "reason", "revoked")
+	h.wantCount(2, "placed_bad_tokens_total", "revoked")
 	eventually(t, "the revoked session ends", func() bool { return h.sessions.Count() < 2 })
-	h.wantCount(1, "placed_ws_closes_total", "code", "4003")
+	h.wantCount(1, "placed_ws_closes_total", "4003")
 	if h.sessions.Count() != 1 {
 		t.Error("somebody else's session ended")
 	}

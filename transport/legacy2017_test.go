@@ -108,7 +108,7 @@ func TestSlowReaders2017(t *testing.T) {
 	if m := next2017(t, slow); m.Type != "place" || m.Payload.X != sent%1000 {
 		t.Errorf("after the refresh %+v", m)
 	}
-	h.wantCount(1, "placed_2017_refreshes_total", "cause", "slow")
+	h.wantCount(1, "placed_2017_refreshes_total", "slow")
 }
 
 // next2017 returns the next message that is not about how many are online.
@@ -192,9 +192,9 @@ func TestBadFrames2017(t *testing.T) {
 		"too long":      {append([]byte{0x82, 0xfe, 0x10, 0x00, 0, 0, 0, 0}, make([]byte, 4096)...), "1009"},
 		"close":         {[]byte{0x88, 0x82, 0, 0, 0, 0, 0x03, 0xe8}, "1000"},
 	} {
-		before := h.count("placed_ws_closes_total", "code", c.code)
+		before := h.count("placed_ws_closes_total", c.code)
 		h.dialSlow2017().Write(c.send)
-		eventually(t, name, func() bool { return h.count("placed_ws_closes_total", "code", c.code) == before+1 })
+		eventually(t, name, func() bool { return h.count("placed_ws_closes_total", c.code) == before+1 })
 	}
 	eventually(t, "all gone", func() bool {
 		return h.count("placed_2017_sessions") == 0 && h.count("placed_ws_connections") == 0

@@ -66,7 +66,7 @@ func TestRequestRate(t *testing.T) {
 		if ok := countAllowed(15, "192.0.2.1", "/api/v1/config"); ok != 5 {
 			t.Errorf("%d of 15 half a second later, want 5", ok)
 		}
-		b.wantCount(5+5+6+10, "placed_http_refusals_total", "code", "rate")
+		b.wantCount(5+5+6+10, "placed_http_refusals_total", "rate")
 	})
 }
 
@@ -115,7 +115,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 				t.Errorf("an unlimited address: %s, want 200", got)
 			}
 		}
-		b.wantCount(3, "placed_http_refusals_total", "code", problem.Connections)
+		b.wantCount(3, "placed_http_refusals_total", problem.Connections)
 		second.Close()
 		third.Close()
 		fourth.Close()
@@ -129,7 +129,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 // turnedAway returns how many a limit has turned away.
 func (b *bubbleServer) turnedAway(t *testing.T, limit string) float64 {
 	t.Helper()
-	return b.count("placed_turned_away_total", "limit", limit)
+	return b.count("placed_turned_away_total", limit)
 }
 
 // TestAConferenceBehindOneAddress has 500 people open the page within ten seconds. Each page takes four connections and a dozen
@@ -170,11 +170,11 @@ func TestLimitsChangeLive(t *testing.T) {
 		visit := func(n int) (ok, named int) {
 			t.Helper()
 			for range n {
-				before := b.count("placed_sign_ins_total", "kind", "anonymous")
+				before := b.count("placed_sign_ins_total", "anonymous")
 				if b.get(t, addr, "/") == 200 {
 					ok++
 				}
-				named += int(b.count("placed_sign_ins_total", "kind", "anonymous") - before)
+				named += int(b.count("placed_sign_ins_total", "anonymous") - before)
 			}
 			return ok, named
 		}
@@ -296,7 +296,7 @@ func TestFileLimitWarning(t *testing.T) {
 	if _, err := ln.Accept(); !errors.Is(err, syscall.EMFILE) {
 		t.Fatal(err)
 	}
-	if n := h.count("placed_turned_away_total", "limit", "open_files"); n != 1 || !strings.Contains(h.logs.String(), "ulimit -n") {
+	if n := h.count("placed_turned_away_total", "open_files"); n != 1 || !strings.Contains(h.logs.String(), "ulimit -n") {
 		t.Errorf("%v counted: %s", n, h.logs)
 	}
 }

@@ -235,7 +235,7 @@ func TestDirectWatchersAreLimited(t *testing.T) {
 			t.Errorf("a fourth watcher: got %d with %v, want a private 503 that closes the connection", res.StatusCode, res.Header)
 		}
 		wantAnswers(t, "above the node's rate", first(5, second, 503), 2)
-		b.wantCount(3, "placed_turned_away_total", "limit", "direct_watchers_max")
+		b.wantCount(3, "placed_turned_away_total", "direct_watchers_max")
 		wantAnswers(t, "other requests", first(1, "/api/v1/me", 200), 1)
 
 		cache := b.keptAlive(t, "10.0.0.1", "X-Forwarded-For: 198.51.100.1")

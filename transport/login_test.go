@@ -86,7 +86,7 @@ func TestLoginRefused(t *testing.T) {
 	}
 	wantProblem(t, "no name", h.do("POST", "/api/login/", ""), 404, problem.NotFound)
 	for _, kind := range []string{"anonymous", "named"} {
-		h.wantCount(0, "placed_sign_ins_total", "kind", kind)
+		h.wantCount(0, "placed_sign_ins_total", kind)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestAnonymous(t *testing.T) {
 	if other.User == got.User {
 		t.Error("two visitors got the same name")
 	}
-	h.wantCount(2, "placed_sign_ins_total", "kind", "anonymous")
+	h.wantCount(2, "placed_sign_ins_total", "anonymous")
 }
 
 // TestBadTokens checks that forged and expired tokens are refused and counted.
@@ -136,13 +136,13 @@ func TestBadTokens(t *testing.T) {
 		"expired":          {expired, "expired"},
 		"the admin token":  {testToken, "forged"},
 	} {
-		before := h.count("placed_bad_tokens_total", "reason", c.reason)
+		before := h.count("placed_bad_tokens_total", c.reason)
 		res := h.do("GET", "/api/v1/me", "", "Authorization: Bearer "+c.token)
 		p := wantProblem(t, name, res, 401, problem.Token)
 		if res.Header.Get("WWW-Authenticate") != "Bearer" || strings.Contains(p.Detail, "ann") {
 			t.Errorf("%s: %v %+v", name, res.Header, p)
 		}
-		if h.count("placed_bad_tokens_total", "reason", c.reason) != before+1 {
+		if h.count("placed_bad_tokens_total", c.reason) != before+1 {
 			t.Errorf("%s: not counted as %s", name, c.reason)
 		}
 	}
@@ -227,5 +227,5 @@ func TestOneGuestCountsOnce(t *testing.T) {
 		}
 		wantProblem(t, "a replaced identity", h.do("GET", "/api/v1/me", "", old), 401, problem.Token)
 	}
-	h.wantCount(2*guests, "placed_bad_tokens_total", "reason", "given_up")
+	h.wantCount(2*guests, "placed_bad_tokens_total", "given_up")
 }

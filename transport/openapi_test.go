@@ -13,11 +13,7 @@ import (
 
 func openAPI(t testing.TB) *apidoc.Document {
 	t.Helper()
-	doc, err := apidoc.Load("../docs/openapi.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return doc
+	return apidoc.Load(t, "../docs/openapi.yaml")
 }
 
 // TestOpenAPIHasEveryRoute compares the document with the routes of both listeners.

@@ -47,7 +47,7 @@ func TestOrigin(t *testing.T) {
 		{"empty", false, []string{cookie, "Origin: "}},
 		{"two", false, []string{cookie, "Origin: http://" + host, "Origin: https://evil.example"}},
 	} {
-		before := h.count("placed_http_refusals_total", "code", problem.Origin)
+		before := h.count("placed_http_refusals_total", problem.Origin)
 		ws, res, err := h.tryDial(c.header...)
 		if (err == nil) != c.ok {
 			t.Errorf("%s: accepted %v, want %v (%v)", c.name, err == nil, c.ok, err)
@@ -59,7 +59,7 @@ func TestOrigin(t *testing.T) {
 			if res == nil || res.StatusCode != http.StatusForbidden {
 				t.Errorf("%s: no status 403", c.name)
 			}
-			if after := h.count("placed_http_refusals_total", "code", problem.Origin); after != before+1 {
+			if after := h.count("placed_http_refusals_total", problem.Origin); after != before+1 {
 				t.Errorf("%s: not counted", c.name)
 			}
 		}

@@ -117,7 +117,7 @@ func TestBoardCompressedLazily(t *testing.T) {
 			_, body, _ := bytes.Cut(answer, []byte("\r\n\r\n"))
 			return gunzip(t, body)
 		}
-		misses := func() float64 { return b.count("placed_snapshot_requests_total", "cache", boardMiss) }
+		misses := func() float64 { return b.count("placed_snapshot_requests_total", boardMiss) }
 		first := bytes.Clone(b.fake.body)
 		if misses() != 0 {
 			t.Error("compressed before anybody asked")
@@ -239,7 +239,7 @@ func TestBoardNotLoaded(t *testing.T) {
 	for _, path := range []string{"/api/v1/board", "/api/v1/board.png"} {
 		wantProblem(t, path, h.do("GET", path, ""), 503, "loading")
 	}
-	h.wantCount(2, "placed_snapshot_requests_total", "cache", boardNotLoaded)
+	h.wantCount(2, "placed_snapshot_requests_total", boardNotLoaded)
 }
 
 // FuzzBoardPNG feeds the renderer boards that no feed would make.

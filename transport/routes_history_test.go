@@ -69,7 +69,7 @@ func TestInvalidHistoryQueries(t *testing.T) {
 			t.Errorf("%s: the problem has no title", query)
 		}
 	}
-	h.wantCount(10, "placed_http_refusals_total", "code", problem.Page)
+	h.wantCount(10, "placed_http_refusals_total", problem.Page)
 	for path, want := range map[string]struct {
 		status int
 		code   string

@@ -52,7 +52,7 @@ func TestPlacement(t *testing.T) {
 		if p.Title != r.Sentence || p.RetryAfterMs != 1500 || p.NextTurn != 8 || p.TrueColour == nil || *p.TrueColour != 3 {
 			t.Errorf("%s: %+v", r.Label, p)
 		}
-		h.wantCount(1, "placed_http_refusals_total", "code", r.Label)
+		h.wantCount(1, "placed_http_refusals_total", r.Label)
 	}
 }
 
@@ -133,9 +133,9 @@ func TestBadPlacements(t *testing.T) {
 				header = append(header, name+": "+value)
 			}
 		}
-		before := h.count("placed_http_refusals_total", "code", c.code)
+		before := h.count("placed_http_refusals_total", c.code)
 		wantProblem(t, c.name, h.do("POST", "/api/v1/placements", c.body, header...), c.status, c.code)
-		if h.count("placed_http_refusals_total", "code", c.code) != before+1 {
+		if h.count("placed_http_refusals_total", c.code) != before+1 {
 			t.Errorf("%s: not counted", c.name)
 		}
 	}

@@ -147,8 +147,8 @@ func TestStreamLimits(t *testing.T) {
 			}
 		}
 		b.wantCount(3, "placed_event_streams")
-		b.wantCount(1, "placed_turned_away_total", "limit", "event_streams_per_address")
-		b.wantCount(1, "placed_turned_away_total", "limit", "event_streams_max")
+		b.wantCount(1, "placed_turned_away_total", "event_streams_per_address")
+		b.wantCount(1, "placed_turned_away_total", "event_streams_max")
 		time.Sleep(time.Minute) // nobody reads, so the streams end
 		if got := b.openStream(t, "192.0.2.1", "").StatusCode; got != 200 {
 			t.Errorf("after the streams have ended: status %d", got)
@@ -168,7 +168,7 @@ func TestSlowListenerDelaysNobody(t *testing.T) {
 			healthy.want(fmt.Sprintf("%d-1", row), placedBy("ann", row))
 		}
 		b.wantCount(1, "placed_event_streams")
-		b.wantCount(1, "placed_event_streams_ended_total", "reason", "slow")
+		b.wantCount(1, "placed_event_streams_ended_total", "slow")
 		resumed := b.openStream(t, "192.0.2.1", "?after="+eventID("2-0"))
 		resumed.want("2-0")
 		for n := 2; n < row; n++ {
@@ -233,7 +233,7 @@ func TestStreamWhileTheStoreFails(t *testing.T) {
 		if rest, err := io.ReadAll(s.text); err != nil || !strings.Contains(string(rest), ": This node cannot read the events") {
 			t.Errorf("the stream ends with %q, %v", rest, err)
 		}
-		b.wantCount(1, "placed_event_streams_ended_total", "reason", "store")
+		b.wantCount(1, "placed_event_streams_ended_total", "store")
 	})
 }
 
@@ -258,6 +258,6 @@ func TestDrainEndsStreams(t *testing.T) {
 			t.Error(err)
 		}
 		rest.Wait()
-		b.wantCount(2, "placed_event_streams_ended_total", "reason", "stopping")
+		b.wantCount(2, "placed_event_streams_ended_total", "stopping")
 	})
 }

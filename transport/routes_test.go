@@ -55,7 +55,7 @@ func TestUnrouted(t *testing.T) {
 			t.Errorf("%s %s: allow %q, want %q", c.method, c.path, got, c.allow)
 		}
 	}
-	h.wantCount(4, "placed_http_refusals_total", "code", problem.Method)
+	h.wantCount(4, "placed_http_refusals_total", problem.Method)
 }
 
 // TestSlowRequest writes a header that never ends; the connection is closed.

@@ -44,8 +44,8 @@ func TestIdleTimeout(t *testing.T) {
 		}
 		r.Close()
 		synctest.Wait()
-		b.wantCount(1, "placed_ws_bad_messages_total", "reason", "silent")
-		b.wantCount(1, "placed_ws_closes_total", "code", "4001")
+		b.wantCount(1, "placed_ws_bad_messages_total", "silent")
+		b.wantCount(1, "placed_ws_closes_total", "4001")
 		b.wantCount(6, "placed_ws_pings_total")
 	})
 }

@@ -58,7 +58,7 @@ func TestRate(t *testing.T) {
 		if received, _ := b.fake.state(); received != 6 || refused != 4 {
 			t.Errorf("200 ms later: %d received, %d refused", received, refused)
 		}
-		b.wantCount(6, "placed_ws_bad_messages_total", "reason", "rate")
+		b.wantCount(6, "placed_ws_bad_messages_total", "rate")
 	})
 }
 
@@ -79,7 +79,7 @@ func TestFlood(t *testing.T) {
 				}
 				r.Close()
 				h.awaitSessions(0)
-				h.wantCount(1, "placed_ws_bad_messages_total", "reason", "flood")
+				h.wantCount(1, "placed_ws_bad_messages_total", "flood")
 				if received, _ := h.fake.state(); received > h.cfg.MessagesPerSecond+5 {
 					t.Errorf("%d reached the board", received)
 				}

@@ -52,14 +52,14 @@ func TestSession(t *testing.T) {
 		t.Errorf("got %+v", m)
 	}
 	for _, kind := range []string{"subscribe", "place", "repair", "get_hashes"} {
-		h.wantCount(1, "placed_ws_messages_total", "kind", kind)
+		h.wantCount(1, "placed_ws_messages_total", kind)
 	}
 	ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""), time.Now().Add(time.Second))
 	if code := closeCode(t, ws); code != websocket.CloseNormalClosure {
 		t.Errorf("closed with %d, want %v", code, websocket.CloseNormalClosure)
 	}
 	h.awaitSessions(0)
-	h.wantCount(1, "placed_ws_closes_total", "code", "1000")
+	h.wantCount(1, "placed_ws_closes_total", "1000")
 	if len(h.fake.disconnected) != 1 {
 		t.Errorf("disconnected %v", h.fake.disconnected)
 	}
@@ -108,7 +108,7 @@ func TestMalformedFrames(t *testing.T) {
 			r.Close()
 			h.awaitSessions(0)
 			if c.reason != "" {
-				h.wantCount(1, "placed_ws_bad_messages_total", "reason", c.reason)
+				h.wantCount(1, "placed_ws_bad_messages_total", c.reason)
 			}
 			h.wantNothingReceived()
 			if len(h.fake.disconnected) != 1 {
@@ -157,7 +157,7 @@ func TestLargestMessage(t *testing.T) {
 			t.Errorf("notice %v, want %v", code, board.CodeBadMessage)
 		}
 	}
-	h.wantCount(0, "placed_ws_bad_messages_total", "reason", "too_big")
+	h.wantCount(0, "placed_ws_bad_messages_total", "too_big")
 }
 
 // TestUndecodable sends messages that are not of the protocol: a notice each, and the tenth ends the session.
@@ -184,7 +184,7 @@ func TestUndecodable(t *testing.T) {
 	if code := r.closeCode(); code != wire.CloseMalformed {
 		t.Errorf("closed with %d, want %v", code, wire.CloseMalformed)
 	}
-	h.wantCount(float64(len(bad)), "placed_ws_bad_messages_total", "reason", "malformed")
+	h.wantCount(float64(len(bad)), "placed_ws_bad_messages_total", "malformed")
 	h.wantNothingReceived()
 }
 
@@ -199,5 +199,5 @@ func TestSpectatorCannotPlace(t *testing.T) {
 		t.Errorf("answer %+v", m)
 	}
 	h.wantNothingReceived()
-	h.wantCount(1, "placed_ws_bad_messages_total", "reason", "spectator")
+	h.wantCount(1, "placed_ws_bad_messages_total", "spectator")
 }

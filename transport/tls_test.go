@@ -103,7 +103,7 @@ func TestCertificateReload(t *testing.T) {
 		t.Fatalf("serial %d, want 1", got)
 	}
 	renewed := testcert.New(t, filepath.Dir(old.CertFile), 2)
-	failures := func() float64 { return h.count("placed_reloads_failed_total", "what", reloadCertificate) }
+	failures := func() float64 { return h.count("placed_reloads_failed_total", reloadCertificate) }
 	testfile.Replace(t, old.CertFile, renewed.CertPEM[:len(renewed.CertPEM)/2])
 	eventually(t, "half a certificate is noticed", func() bool { return h.serial() == 1 && failures() >= 1 })
 	testfile.Replace(t, old.CertFile, renewed.CertPEM)
@@ -111,7 +111,7 @@ func TestCertificateReload(t *testing.T) {
 	eventually(t, "a certificate without its key is noticed", func() bool { return h.serial() == 1 && failures() > seen })
 	testfile.Replace(t, old.KeyFile, renewed.KeyPEM)
 	eventually(t, "the new pair is served", func() bool { return h.serial() == 2 })
-	h.wantCount(1, "placed_reloads_total", "what", reloadCertificate)
+	h.wantCount(1, "placed_reloads_total", reloadCertificate)
 	if strings.Contains(h.logs.String(), "PRIVATE KEY") {
 		t.Error("the key is logged")
 	}

@@ -130,7 +130,7 @@ func TestUpgradeRefused(t *testing.T) {
 	h.fake.body = nil
 	h.fake.mu.Unlock()
 	try("the board is not loaded", 503, "loading", upgrade...)
-	h.wantCount(1, "placed_http_refusals_total", "code", "busy")
+	h.wantCount(1, "placed_http_refusals_total", "busy")
 }
 
 // TestUpgradesReadNoBoard checks that opening a session does not encode the board.

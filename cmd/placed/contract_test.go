@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/internal/contract"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/store/cassandra"
 )
 
@@ -147,16 +148,7 @@ func cassandraMetrics() string {
 // metrics returns the body of /metrics.
 func (s *testNode) metrics() string {
 	s.t.Helper()
-	response, err := http.Get(s.board + "/metrics")
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		s.t.Fatalf("/metrics: %s, %v", response.Status, err)
-	}
-	return string(text)
+	return string(testrequest.Get(s.t, s.board+"/metrics"))
 }
 
 var (
@@ -195,10 +187,7 @@ func metricLines(text string) []string {
 func TestReleasedRoutes(t *testing.T) {
 	s := serve(t, "--public-metrics")
 	text := readText(t, contractDir+"routes.txt")
-	document, err := apidoc.Load("../../docs/openapi.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	document := apidoc.Load(t, "../../docs/openapi.yaml")
 	paths := document.Paths.InMatchingOrder()
 	for _, match := range regexp.MustCompile(`route="\w+ (/[^"]*)"`).FindAllStringSubmatch(s.metrics(), -1) {
 		paths = append(paths, strings.TrimSuffix(match[1], "{$}"))
@@ -222,20 +211,12 @@ func TestReleasedRoutes(t *testing.T) {
 // methods returns a URL's methods except HEAD, as the node lists them in a 405 response.
 func (s *testNode) methods(url string) []string {
 	s.t.Helper()
-	request, err := http.NewRequestWithContext(s.t.Context(), "NOSUCHMETHOD", regexp.MustCompile(`\{\w+\}`).ReplaceAllString(url, "1"), nil)
-	if err != nil {
-		s.t.Fatal(err)
-	}
 	token, err := datadir.AdminToken(s.dir)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	request.Header.Set("Authorization", "Bearer "+token)
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	_ = response.Body.Close()
+	url = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(url, "1")
+	response, _ := testrequest.Do(s.t, http.DefaultClient, "NOSUCHMETHOD", url, "", "Authorization: Bearer "+token)
 	allowed := strings.Split(response.Header.Get("Allow"), ", ")
 	return slices.DeleteFunc(allowed, func(method string) bool { return method == "" || method == http.MethodHead })
 }

@@ -168,11 +168,7 @@ func (v visitor) send(method, path, body string) reply {
 }
 
 func apiDocument(t *testing.T) *apidoc.Document {
-	doc, err := apidoc.Load("../../docs/openapi.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return doc
+	return apidoc.Load(t, "../../docs/openapi.yaml")
 }
 
 // desk sends a request to a route of the desk.

@@ -19,6 +19,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
@@ -173,15 +174,10 @@ var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls
 func getStatus(url string) int {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
+	response, _, _ := testrequest.Try(ctx, statusClient, http.MethodGet, url, "")
+	if response == nil {
 		return 0
 	}
-	response, err := statusClient.Do(request)
-	if err != nil {
-		return 0
-	}
-	_ = response.Body.Close()
 	return response.StatusCode
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/store"
 )
 
@@ -44,13 +45,7 @@ func TestImportThenServe(t *testing.T) {
 		t.Errorf("got tile %+v, %v; want ada's imported placement", tile, err)
 	}
 	for name, want := range map[string]int{"ada": http.StatusConflict, "cleo": http.StatusOK} {
-		request, _ := http.NewRequestWithContext(t.Context(), "POST", s.board+"/api/login/"+name, nil)
-		request.Header.Set("Origin", s.board) // as a browser
-		res, err := http.DefaultClient.Do(request)
-		if err != nil {
-			t.Fatal(err)
-		}
-		res.Body.Close()
+		res, _ := testrequest.Do(t, http.DefaultClient, "POST", s.board+"/api/login/"+name, "", "Origin: "+s.board) // as a browser
 		if res.StatusCode != want {
 			t.Errorf("a guest asks for the name %s: status %d, want %d", name, res.StatusCode, want)
 		}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"strconv"
 	"strings"
@@ -11,24 +10,16 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/wire"
 )
 
 // request sends a request without a body, and returns the answer if it has the status.
 func (s *testNode) request(method, path string, status int) (http.Header, []byte) {
 	s.t.Helper()
-	request, err := http.NewRequestWithContext(s.t.Context(), method, s.board+path, nil)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	response, err := statusClient.Do(request)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != status {
-		s.t.Fatalf("%s %s: got %d %q, %v, want %d", method, path, response.StatusCode, body, err, status)
+	response, body := testrequest.Do(s.t, statusClient, method, s.board+path, "")
+	if response.StatusCode != status {
+		s.t.Fatalf("%s %s: got %d %q, want %d", method, path, response.StatusCode, body, status)
 	}
 	return response.Header, body
 }

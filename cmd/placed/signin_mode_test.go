@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -24,15 +25,10 @@ import (
 // signInMode returns the sign-in mode that the page sees.
 func (s *testNode) signInMode() string {
 	s.t.Helper()
-	res, err := http.Get(s.board + "/api/v1/config")
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	defer res.Body.Close()
 	var config struct {
 		Auth string `json:"auth"`
 	}
-	if err := json.NewDecoder(res.Body).Decode(&config); err != nil {
+	if err := json.Unmarshal(testrequest.Get(s.t, s.board+"/api/v1/config"), &config); err != nil {
 		s.t.Fatal(err)
 	}
 	return config.Auth

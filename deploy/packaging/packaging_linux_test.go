@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 const (
@@ -261,19 +262,9 @@ func useBoard(t *testing.T, ctx context.Context, url string) {
 // get returns a response body, which must not be empty.
 func get(t *testing.T, ctx context.Context, url string) string {
 	t.Helper()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Error(err)
-		return ""
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
+	response, body, err := testrequest.Try(ctx, http.DefaultClient, http.MethodGet, url, "")
 	if err != nil || response.StatusCode != http.StatusOK || len(body) == 0 {
-		t.Errorf("GET %s: %s, %d bytes, %v", url, response.Status, len(body), err)
+		t.Errorf("GET %s: %v, %d bytes, %v", url, response, len(body), err)
 	}
 	return string(body)
 }

@@ -14,10 +14,7 @@ import (
 // TestReleasedHTTPFields: programs that speak HTTP can still send the same parameters and fields, and find the same fields in the answers.
 // It reads docs/openapi.yaml. The tests of transport/ check that real answers match that document.
 func TestReleasedHTTPFields(t *testing.T) {
-	document, err := apidoc.Load("../../docs/openapi.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	document := apidoc.Load(t, "../../docs/openapi.yaml")
 	var lines []string
 	for path, item := range document.Paths.Map() {
 		for method, operation := range item.Operations() {

@@ -4,11 +4,11 @@ package cassandra
 
 import (
 	"errors"
-	"slices"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/internal/testkit/testproxy"
 	"github.com/placed-board/placed/store"
 )
@@ -21,36 +21,12 @@ func TestRequestsAreCounted(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	cfg.Metrics = registry
 	s, p := behindProxy(t, cfg)
-	// series returns how many series a metric has, and the value of the one with these labels if it is a counter.
-	series := func(name string, labels ...string) (n int, value float64) {
-		t.Helper()
-		families, err := registry.Gather()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, family := range families {
-			for _, m := range family.GetMetric() {
-				if family.GetName() != name {
-					continue
-				}
-				n++
-				var has []string
-				for _, l := range m.GetLabel() {
-					has = append(has, l.GetValue())
-				}
-				if slices.Equal(has, labels) {
-					value = m.GetCounter().GetValue()
-				}
-			}
-		}
-		return n, value
-	}
+	const requests = "placed_cassandra_requests_total"
 	count := func(op, outcome string) float64 {
-		_, value := series("placed_cassandra_requests_total", op, outcome)
-		return value
+		return testmetric.Value(t, registry, requests, op+","+outcome)
 	}
 	all := len(opLabels)*(len(failureLabels)+1) + 2 // two operations have applied and refused instead of ok
-	if n, _ := series("placed_cassandra_requests_total"); n != all {
+	if n := len(testmetric.Series(t, registry, requests)); n != all {
 		t.Errorf("%d series at the start, want %d", n, all)
 	}
 	if got := count(opMeta, outcomeOK); got != 1 {
@@ -87,7 +63,7 @@ func TestRequestsAreCounted(t *testing.T) {
 			t.Errorf("%v of %s ended %s, want at least %v", got, c.op, c.outcome, c.least)
 		}
 	}
-	if n, _ := series("placed_cassandra_request_duration_seconds"); n != len(opLabels) {
+	if n := len(testmetric.Series(t, registry, "placed_cassandra_request_duration_seconds")); n != len(opLabels) {
 		t.Errorf("%d histograms, want %d", n, len(opLabels))
 	}
 }

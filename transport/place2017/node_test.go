@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
+	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/admin"
@@ -85,22 +86,7 @@ var eventually = testwait.Within(time.Minute)
 // count returns a counter of the API by its label.
 func (n *node) count(name, label string) float64 {
 	n.t.Helper()
-	families, err := n.reg.Gather()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	for _, f := range families {
-		if f.GetName() != name {
-			continue
-		}
-		for _, m := range f.GetMetric() {
-			if len(m.GetLabel()) == 0 || m.GetLabel()[0].GetValue() == label {
-				return m.GetCounter().GetValue() + m.GetGauge().GetValue()
-			}
-		}
-	}
-	n.t.Fatalf("no counter %s of %q", name, label)
-	return 0
+	return testmetric.Value(n.t, n.reg, name, label)
 }
 
 // change makes a new version of the settings.
@@ -187,10 +173,7 @@ func (b *bot) do(method, path string, body io.Reader, header ...string) response
 // checkDocumented compares an answer of the API with docs/openapi.yaml.
 func (b *bot) checkDocumented(r *http.Request, res *http.Response, body []byte) {
 	b.t.Helper()
-	doc, err := apidoc.Load("../../docs/openapi.yaml")
-	if err != nil {
-		b.t.Fatal(err)
-	}
+	doc := apidoc.Load(b.t, "../../docs/openapi.yaml")
 	operation := doc.Operation(r.Method + " " + r.URL.Path)
 	if operation == nil || !slices.Contains(operation.Tags, "2017") {
 		return // another method, or a route of another API
@@ -202,10 +185,7 @@ func (b *bot) checkDocumented(r *http.Request, res *http.Response, body []byte) 
 
 // TestOpenAPIHasEveryRoute compares the document with the API's routes.
 func TestOpenAPIHasEveryRoute(t *testing.T) {
-	doc, err := apidoc.Load("../../docs/openapi.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	doc := apidoc.Load(t, "../../docs/openapi.yaml")
 	routes := map[string]bool{}
 	for _, r := range (*place2017.LegacyAPI)(nil).Routes() {
 		routes[r.Pattern()] = true

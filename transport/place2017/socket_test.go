@@ -16,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 // upgradeStatus returns the status of an upgrade that is refused.
@@ -265,13 +266,9 @@ func TestRefreshAndDrain(t *testing.T) {
 	if m := l.next(); m.Type != "refresh" {
 		t.Errorf("got %+v", m)
 	}
-	r, err := http.NewRequestWithContext(t.Context(), "POST", n.adminURL+"/admin/v1/refresh", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.Header.Set("Authorization", "Bearer "+adminToken)
-	if res, err := http.DefaultClient.Do(r); err != nil || res.StatusCode != 204 {
-		t.Fatalf("%v %v", res, err)
+	res, _ := testrequest.Do(t, http.DefaultClient, "POST", n.adminURL+"/admin/v1/refresh", "", "Authorization: Bearer "+adminToken)
+	if res.StatusCode != 204 {
+		t.Fatalf("refresh: got %s, want 204", res.Status)
 	}
 	if m := l.next(); m.Type != "refresh" {
 		t.Errorf("got %+v", m)

@@ -5,8 +5,6 @@ package e2e
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"io"
-	"net/http"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -17,6 +15,7 @@ import (
 
 	"github.com/placed-board/placed/internal/testkit/testacme"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 )
 
@@ -83,14 +82,7 @@ func (s *server) ctl(t *testing.T, args ...string) string {
 // certificateEnd returns the metric of the certificate's expiry.
 func (s *server) certificateEnd(t *testing.T) int64 {
 	t.Helper()
-	request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, s.admin+"/metrics", nil)
-	request.Header.Set("Authorization", "Bearer "+s.adminToken(t))
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	metrics, _ := io.ReadAll(response.Body)
+	metrics := testrequest.Get(t, s.admin+"/metrics", "Authorization: Bearer "+s.adminToken(t))
 	end, _ := strconv.ParseFloat(string(regexp.MustCompile(`(?m)^placed_tls_certificate_end_seconds (.*)$`).FindSubmatch(metrics)[1]), 64)
 	return int64(end)
 }

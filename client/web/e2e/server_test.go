@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 // Timeouts for starting and stopping the server.
@@ -146,16 +147,8 @@ func (s *server) start(ctx context.Context) error {
 var readyClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
 func (s *server) ready(ctx context.Context) bool {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+"/readyz", nil)
-	if err != nil {
-		return false
-	}
-	res, err := readyClient.Do(req)
-	if err != nil {
-		return false
-	}
-	res.Body.Close()
-	return res.StatusCode == http.StatusOK
+	res, _, err := testrequest.Try(ctx, readyClient, http.MethodGet, s.url+"/readyz", "")
+	return err == nil && res.StatusCode == http.StatusOK
 }
 
 // stop signals the process and waits for it to exit.

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"testing"
 
 	"github.com/getkin/kin-openapi/openapi3"
 )
@@ -22,10 +23,11 @@ type Document struct{ *openapi3.T }
 // loaded caches documents, since many tests load the same one.
 var loaded sync.Map // path -> *Document
 
-// Load reads and validates a document.
-func Load(path string) (*Document, error) {
+// Load reads and validates a document. It stops the test if that fails.
+func Load(t testing.TB, path string) *Document {
+	t.Helper()
 	if doc, ok := loaded.Load(path); ok {
-		return doc.(*Document), nil
+		return doc.(*Document)
 	}
 	loader := openapi3.NewLoader()
 	doc, err := loader.LoadFromFile(path)
@@ -36,11 +38,11 @@ func Load(path string) (*Document, error) {
 		err = addValidators(doc)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("apidoc: %s: %w", path, err)
+		t.Fatalf("load %s: %v", path, err)
 	}
 	d := &Document{doc}
 	loaded.Store(path, d)
-	return d, nil
+	return d
 }
 
 // Operation returns the operation for an http.ServeMux pattern such as "GET /path", or nil if it is not documented.
