@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -54,11 +55,7 @@ func dialRaw(t testing.TB, n *node, lines ...string) *rawSocket {
 // upgradeRaw asks for a session and returns the answer, whatever it is.
 func upgradeRaw(t testing.TB, n *node, lines ...string) (*rawSocket, *http.Response) {
 	t.Helper()
-	conn, err := net.Dial("tcp", hostOf(n.url))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
+	conn := testport.Dial(t, hostOf(n.url))
 	r := &rawSocket{t: t, conn: conn, reader: bufio.NewReader(conn)}
 	_ = conn.SetDeadline(time.Now().Add(rawTimeout))
 	request := append([]string{

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 // TestOperatorsOverTLS asks the operators' listener over TLS and over plain HTTP, on one port. Whoever used plain HTTP before there was a
@@ -20,13 +22,7 @@ func TestOperatorsOverTLS(t *testing.T) {
 	h, p := startTLS(t)
 	secure := &http.Client{Transport: &http.Transport{TLSClientConfig: p.Trust()}, Timeout: 20 * time.Second}
 	for range 3 { // on one connection
-		req, _ := http.NewRequest("GET", "https"+strings.TrimPrefix(h.adminURL, "http")+"/admin/v1/status", nil)
-		req.Header.Set("Authorization", "Bearer "+testToken)
-		res, err := secure.Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
-		res.Body.Close()
+		res, _ := testrequest.Do(t, secure, "GET", "https"+strings.TrimPrefix(h.adminURL, "http")+"/admin/v1/status", "", asAdmin)
 		if res.StatusCode != 200 || res.TLS == nil {
 			t.Errorf("over TLS: %d", res.StatusCode)
 		}
@@ -46,11 +42,7 @@ func TestOperatorsOverTLS(t *testing.T) {
 // TestIdleAdminConnection opens a connection to the operators' listener and sends nothing. It must not delay other clients or shutdown.
 func TestIdleAdminConnection(t *testing.T) {
 	h, _ := startTLS(t)
-	nc, err := net.Dial("tcp", h.AdminAddr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer nc.Close()
+	nc := testport.Dial(t, h.AdminAddr().String())
 	wantStatus(t, "beside an idle connection", h.admin("GET", "/admin/v1/status", ""), 200)
 	h.Close()
 	if n, err := nc.Read(make([]byte, 1)); err == nil {

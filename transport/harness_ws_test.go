@@ -15,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -208,12 +209,7 @@ func nextNotice(t *testing.T, r *rawConn) board.Code {
 // dialTCP connects to the public listener until the test ends.
 func (h *harness) dialTCP() net.Conn {
 	h.t.Helper()
-	nc, err := net.Dial("tcp", h.Addr().String())
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	h.t.Cleanup(func() { nc.Close() })
-	return nc
+	return testport.Dial(h.t, h.Addr().String())
 }
 
 func (h *harness) awaitSessions(n int) {

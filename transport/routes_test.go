@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"net"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -133,10 +133,7 @@ func TestPathTraversal(t *testing.T) {
 		"/assets//etc/passwd", "//etc/passwd", "/./etc/passwd", "/api/v1/board/../../../etc/passwd", "/api/v1/board/", "/api/v1/board%00", "/%00",
 		"/api/v1/tiles/../../admin/v1/settings", "/api/v1//board/..", "/etc/passwd%3f", "/assets/0123456789abcdef/../../admin-token",
 	} {
-		nc, err := net.Dial("tcp", h.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
+		nc := testport.Dial(t, h.Addr().String())
 		fmt.Fprintf(nc, "GET %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", path)
 		answer, err := io.ReadAll(nc)
 		nc.Close()

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/textproto"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -56,10 +56,7 @@ func TestRefusedUpgradeClosesTheConnection(t *testing.T) {
 // answersAndCloses sends a request and a second one behind it. The error is nil if the server answers the first and then closes.
 func answersAndCloses(t *testing.T, address, request string) (status int, err error) {
 	t.Helper()
-	nc, err := net.Dial("tcp", address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	nc := testport.Dial(t, address)
 	defer nc.Close()
 	nc.SetDeadline(time.Now().Add(20 * time.Second))
 	io.WriteString(nc, request+"GET /livez HTTP/1.1\r\nHost: x\r\n\r\n")

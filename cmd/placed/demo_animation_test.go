@@ -34,11 +34,7 @@ const (
 // It writes the GIF to TEST_ANIMATION (`make demo-animation`).
 func TestDemoAnimation(t *testing.T) {
 	d := startDemo(t, "--troll-after", "14s")
-	watcher, err := client.Dial(t.Context(), d.board, client.Options{Whole: true, Mirror: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer watcher.Close()
+	watcher := dialSession(t, d.board, client.Options{Whole: true, Mirror: true})
 	if err := watcher.Live(t.Context()); err != nil {
 		t.Fatal(err)
 	}

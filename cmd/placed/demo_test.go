@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"net"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // testDemo is placed demo in this process. Its addresses and its folder are those that it has printed.
@@ -230,11 +230,7 @@ func TestDemoIgnoresVariables(t *testing.T) {
 // TestDemoFailsCleanly: a demo that cannot start says which flag to change, leaves no folder,
 // and sends nothing to whoever has the port.
 func TestDemoFailsCleanly(t *testing.T) {
-	other, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer other.Close()
+	other := testport.Listen(t)
 	taken, temp := other.Addr().String(), useTempDir(t)
 	ctx := t.Context()
 	failsWith(t, runPlaced(ctx, "demo", "--listen", taken), taken+" is in use", "with --listen")
@@ -245,11 +241,7 @@ func TestDemoFailsCleanly(t *testing.T) {
 	wantExit(t, runPlaced(ctx, "demo", "--troll-after=-1s"), 2, "--troll-after")
 	wantEmptyDir(t, temp)
 
-	own, err := net.Dial("tcp", taken)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer own.Close()
+	own := testport.Dial(t, taken)
 	first, err := other.Accept()
 	if err != nil {
 		t.Fatal(err)

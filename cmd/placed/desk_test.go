@@ -27,12 +27,8 @@ func paintInBackground(t *testing.T, nodes []*deskNode) (finish func()) {
 	const people, perSecond, tilesMin = 200, 30, 60
 	var sessions []*client.Session
 	for i := range people {
-		s, err := client.Dial(t.Context(), nodes[i%len(nodes)].url, client.Options{Name: fmt.Sprint("guest", i), Whole: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { s.Close() })
-		sessions = append(sessions, s)
+		options := client.Options{Name: fmt.Sprint("guest", i), Whole: true}
+		sessions = append(sessions, dialSession(t, nodes[i%len(nodes)].url, options))
 	}
 	tile := func(i int) board.Point { return board.Point{X: i * 7 % 1000, Y: 1 + i%999} }
 	var painting sync.WaitGroup

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // TestDomainChangesDefaults: --domain changes only what the user has not set, even if the user's value is the usual default. It only parses.
@@ -48,11 +48,7 @@ func TestDomainChangesDefaults(t *testing.T) {
 // domainArgs returns flags that keep a node with --domain on loopback. Its authority and DNS server are a port that never answers.
 func domainArgs(t *testing.T, dir string) (args []string, taken string) {
 	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { ln.Close() })
+	ln := testport.Listen(t)
 	taken = ln.Addr().String()
 	return slices.Concat(freePorts, []string{
 		"--data-dir", dir, "--domain", "board.test", "--http-listen", "127.0.0.1:0", "--acme-directory", "https://" + taken, "--domain-resolver", taken,

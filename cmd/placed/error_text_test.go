@@ -1,11 +1,12 @@
 package main
 
 import (
-	"net"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // internals matches details that must not appear in users' errors: packages, requests, statuses and Go terms.
@@ -15,11 +16,7 @@ var internals = regexp.MustCompile(`\b(client|transport|actors|archive|store|boa
 func TestErrorsSayWhatToDo(t *testing.T) {
 	s := serve(t, "--width", "200", "--height", "200")
 	s.mustCtl("ban", "--unseen", "John Smith")
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer taken.Close()
+	taken := testport.Listen(t)
 	other := filepath.Join(t.TempDir(), "data")
 	text := tempFile(t, "text", "hello")
 	ctl := []string{"ctl", "--admin", s.admin, "--data-dir", s.dir}

@@ -167,6 +167,17 @@ func (s *testNode) login(name string) *client.API {
 	return api
 }
 
+// dialSession opens a session, which lasts until the test ends.
+func dialSession(t *testing.T, url string, options client.Options) *client.Session {
+	t.Helper()
+	session, err := client.Dial(t.Context(), url, options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { session.Close() })
+	return session
+}
+
 // statusClient skips certificate checks, because it sends nothing secret.
 var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 

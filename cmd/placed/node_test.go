@@ -65,10 +65,7 @@ func TestClosedNodeLeavesNoGoroutine(t *testing.T) {
 		s = serve(t, "--cooldown", "0s", "--backup-every", "1h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
 	})
 	ann := s.login("ann")
-	session, err := client.Dial(t.Context(), s.board, client.Options{Token: ann.Token()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	session := dialSession(t, s.board, client.Options{Token: ann.Token()})
 	place(t, ann, client.PostRequest{X: 1, Y: 1, Colour: 3})
 	visitor{t: t, url: s.board, token: ann.Token()}.send("POST", "/api/v1/groups", `{"name":"Reds"}`)
 	s.mustCtl("event", "next", "--yes")

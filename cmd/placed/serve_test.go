@@ -1,7 +1,6 @@
 package main
 
 import (
-	"net"
 	"net/http"
 	"net/netip"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // TestDrainNotice: a stopping node waits for the notice to end, and the drain timeout starts afterwards. TestDrain in transport/ checks
@@ -116,11 +116,7 @@ func TestServeByEnvironment(t *testing.T) {
 
 // TestStartupErrors: a failed start explains why in one line.
 func TestStartupErrors(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
+	l := testport.Listen(t)
 	taken := l.Addr().String()
 	dir := t.TempDir()
 	file := writeText(t, filepath.Join(dir, "file"), "")

@@ -53,10 +53,7 @@ func TestSignInIsRemembered(t *testing.T) {
 	s := start(dir, "invite")
 	var created []client.Invitation
 	s.ctlJSON(&created, "invite", "create", "1")
-	ann, err := client.Dial(t.Context(), s.board, client.Options{Invite: created[0].Link, Name: "Ann"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ann := dialSession(t, s.board, client.Options{Invite: created[0].Link, Name: "Ann"})
 	token := ann.Token()
 	_ = ann.Close()
 	if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusForbidden {
@@ -78,10 +75,7 @@ func TestSignInIsRemembered(t *testing.T) {
 		if got := s.signInMode(); got != "invite" {
 			t.Errorf("got mode %s, want invite", got)
 		}
-		session, err := client.Dial(t.Context(), s.board, client.Options{Token: token})
-		if err != nil {
-			t.Fatal(err)
-		}
+		session := dialSession(t, s.board, client.Options{Token: token})
 		_ = session.Close()
 	}
 	checkInviteOnly(s)

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/wire"
 )
@@ -23,15 +24,9 @@ import (
 // connPair returns a conn over TCP with a small send buffer, and the other end.
 func connPair(t testing.TB) (*conn, *net.TCPConn) {
 	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	ln := testport.Listen(t)
 	defer ln.Close()
-	peer, err := net.Dial("tcp", ln.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	peer := testport.Dial(t, ln.Addr().String())
 	nc, err := ln.Accept()
 	if err != nil {
 		t.Fatal(err)
@@ -163,21 +158,14 @@ func TestSlowReaderQueued(t *testing.T) {
 // TestCloseRace closes connections while others send on them, and opens new ones all the time, so that the kernel gives the
 // same descriptors out again. No connection may ever get a byte that was meant for another.
 func TestCloseRace(t *testing.T) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ln.Close()
+	ln := testport.Listen(t)
 	const rounds, atOnce = 400, 8
 	var wg sync.WaitGroup
 	errs := make(chan error, 3*rounds)
 	slots := make(chan struct{}, atOnce)
 	for round := range rounds {
 		slots <- struct{}{}
-		peer, err := net.Dial("tcp", ln.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
+		peer := testport.Dial(t, ln.Addr().String())
 		nc, err := ln.Accept()
 		if err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-// Package testport finds loopback addresses for tests that stop a server and start it again at the same address.
+// Package testport opens loopback sockets for tests. It also finds addresses at which a server can stop and start again.
 package testport
 
 import (
@@ -39,4 +39,26 @@ func (r Range) Free(t testing.TB) string {
 	}
 	t.Fatal("no free port")
 	return ""
+}
+
+// Listen listens on a loopback port that the kernel picks, until the test ends.
+func Listen(t testing.TB) net.Listener {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	return l
+}
+
+// Dial opens a TCP connection, which stays open until the test ends.
+func Dial(t testing.TB, address string) net.Conn {
+	t.Helper()
+	conn, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	return conn
 }

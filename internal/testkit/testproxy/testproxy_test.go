@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 )
 
@@ -15,11 +16,7 @@ const waitTimeout = 10 * time.Second
 // echo starts an echo server.
 func echo(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp4", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
+	l := testport.Listen(t)
 	go func() {
 		for {
 			conn, err := l.Accept()
@@ -44,11 +41,7 @@ type lineConn struct {
 
 func dial(t *testing.T, p *Proxy) *lineConn {
 	t.Helper()
-	conn, err := net.Dial("tcp4", p.Addr())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { conn.Close() })
+	conn := testport.Dial(t, p.Addr())
 	s := &lineConn{t, conn, make(chan string, 16)}
 	go func() {
 		defer close(s.received)

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // TestPauseAndStop pauses, resumes and stops one node. A second node must not start in the same folder. The store's TestNodeKilledAndPaused
@@ -78,11 +80,7 @@ func mustBeGone(t *testing.T, pid int) {
 
 // Start explains what is missing or wrong on the machine.
 func TestStartErrors(t *testing.T) {
-	busy, err := net.Listen("tcp4", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer busy.Close()
+	busy := testport.Listen(t)
 	for _, c := range []struct {
 		name string
 		opts Options
