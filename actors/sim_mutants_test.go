@@ -4,7 +4,6 @@ package actors
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // patch changes a source file for the build of the mutants. old must occur once. In new, OLD stands for the old text, and MUTANT for a
@@ -171,16 +171,12 @@ func writeMutants(t *testing.T) string {
 		}
 	}
 	write := func(content []byte) string {
-		path := testfile.Temp(t, "overlay", content)
-		return path
+		return testfile.Temp(t, "overlay", content)
 	}
 	replace := map[string]string{}
 	for file, source := range sources {
 		replace[file] = write(source)
 	}
-	overlay, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		t.Fatal(err)
-	}
+	overlay := testjson.Encode(t, map[string]any{"Replace": replace})
 	return write(overlay)
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -41,9 +41,7 @@ func benchReport(t *testing.T, args ...string) (report measure.Report, stdout, s
 	code, stdout, stderr := bench(t, append(args, "--results", results)...)
 	t.Logf("exit code %d\n%s%s", code, stdout, stderr)
 	body := testfile.Read(t, results)
-	if err := json.Unmarshal(body, &report); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, body, &report)
 	for _, check := range report.Checks {
 		if check.Invariant && check.Outcome != measure.Pass {
 			t.Errorf("%s: %s %s", check.Name, check.Value, check.Detail)

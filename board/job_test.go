@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // A job with several users can be compared with == and survives a JSON round trip. A program that ignores the field
@@ -11,10 +13,7 @@ import (
 func TestJobOfSeveralUsers(t *testing.T) {
 	users := []UserID{"ann", "bob, the second", `"cyd"\`, "дан"}
 	job := Job{ID: "1", User: users[0], Users: NewUserList(users...)}
-	b, err := json.Marshal(job)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testjson.Encode(t, job)
 	var back Job
 	if err := json.Unmarshal(b, &back); err != nil || back != job || !slices.Equal(back.Users.Users(), users) {
 		t.Errorf("%s decodes to %+v, %v", b, back, err)

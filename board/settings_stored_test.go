@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // newerSettings has unknown fields from a later version: at the top level, in a colour, in an area and in a planned change.
@@ -105,10 +107,7 @@ func parseDocument(t *testing.T, b []byte) document {
 // TestKnownSettingsAreStoredPlainly: without unknown fields, Stored equals json.Marshal.
 func TestKnownSettingsAreStoredPlainly(t *testing.T) {
 	r := SettingsRecord{Settings: DefaultSettings(), By: "ada", Why: "a <b> & ü", AtMs: 1 << 52}
-	want, err := json.Marshal(r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	want := testjson.Encode(t, r)
 	back, err := DecodeStored(want)
 	if err != nil || !reflect.DeepEqual(back, r) {
 		t.Errorf("DecodeStored = %+v, %v; want %+v", back, err, r)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 func TestDefaultSettingsAreValid(t *testing.T) {
@@ -177,10 +179,7 @@ func TestWholeBoards(t *testing.T) {
 }
 
 func TestSettingsRecordIsFlatInJSON(t *testing.T) {
-	b, err := json.Marshal(SettingsRecord{Settings: DefaultSettings(), By: "ann", Why: "first", AtMs: 5})
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testjson.Encode(t, SettingsRecord{Settings: DefaultSettings(), By: "ann", Why: "first", AtMs: 5})
 	for _, key := range []string{`"version":1`, `"cooldown_ms":300000`, `"region_size":100`, `"protected":[]`, `"by":"ann"`, `"why":"first"`, `"at_ms":5`} {
 		if !strings.Contains(string(b), key) {
 			t.Errorf("%s has no %s", b, key)
@@ -190,10 +189,7 @@ func TestSettingsRecordIsFlatInJSON(t *testing.T) {
 
 // FuzzSettings checks that all settings that pass Validate are safe to use.
 func FuzzSettings(f *testing.F) {
-	good, err := json.Marshal(DefaultSettings())
-	if err != nil {
-		f.Fatal(err)
-	}
+	good := testjson.Encode(f, DefaultSettings())
 	f.Add(good, 5, 7, uint8(3))
 	f.Add([]byte(`{"width":0,"protected":[{"x":9223372036854775807,"width":1,"height":1}]}`), -1, 1000, uint8(16))
 	f.Fuzz(func(t *testing.T, b []byte, x, y int, colour uint8) {

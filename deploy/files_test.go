@@ -1,7 +1,6 @@
 package deploy
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"regexp"
@@ -9,6 +8,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // parseYAML reads a YAML file into a value; fields that the value lacks are left out.
@@ -52,9 +53,7 @@ func ruleExpressions(t *testing.T) []string {
 func dashboardExpressions(t *testing.T) []string {
 	t.Helper()
 	var dashboard any
-	if err := json.Unmarshal([]byte(readFile(t, "grafana/placed.json")), &dashboard); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, readFile(t, "grafana/placed.json"), &dashboard)
 	var list []string
 	var walk func(any)
 	walk = func(v any) {

@@ -4,7 +4,6 @@ package system_test
 
 import (
 	"context"
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
@@ -71,9 +71,7 @@ func runBench(t *testing.T, bench string, args ...string) *measure.Report {
 		t.Fatalf("%v: %v, %v\n%s", args, runErr, err, out)
 	}
 	report := &measure.Report{}
-	if err := json.Unmarshal(body, report); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, body, report)
 	for _, check := range report.Checks {
 		if check.Invariant && check.Outcome != measure.Pass {
 			t.Errorf("%+v\n%s", check, out)

@@ -17,6 +17,7 @@ import (
 
 	engine "github.com/cockroachdb/pebble/v2"
 
+	"github.com/placed-board/placed/internal/testkit/testjson"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -74,9 +75,7 @@ func TestNewerDataIsRefused(t *testing.T) {
 	}
 	for _, member := range []string{"format", "pebble"} {
 		var newer map[string]uint64
-		if err := json.Unmarshal(ours, &newer); err != nil {
-			t.Fatal(err)
-		}
+		testjson.Decode(t, ours, &newer)
 		newer[member] += 1000
 		b, err := json.Marshal(newer)
 		if err == nil {

@@ -3,7 +3,6 @@ package transport
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"image/png"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // visible says for each public reader whether it shows the tile (1, 2) as the troll has painted it.
@@ -53,9 +53,7 @@ func TestRollbackHidesFromThePublic(t *testing.T) {
 	await(true)
 
 	var job board.Job
-	if err := json.Unmarshal(h.admin("POST", "/admin/v1/rollback", `{"user":"troll","since_ms":1,"dry_run":false}`).body, &job); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, h.admin("POST", "/admin/v1/rollback", `{"user":"troll","since_ms":1,"dry_run":false}`).body, &job)
 	await(false)
 	for _, path := range []string{"/admin/v1/tiles/1/2/history", "/admin/v1/users/troll/history"} {
 		items := adminGet[historyPage](h, path).Items

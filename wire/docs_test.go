@@ -2,7 +2,6 @@ package wire
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // tables returns the rows of every table of a page in docs by the table's header, cells trimmed.
@@ -152,9 +152,7 @@ func TestDocumentedValues(t *testing.T) {
 	for _, c := range goldenCases() {
 		kind, value := goldenValue(c.message)
 		var plain any
-		if err := json.Unmarshal(plainJSON(t, value), &plain); err != nil {
-			t.Fatal(err)
-		}
+		testjson.Decode(t, plainJSON(t, value), &plain)
 		if want[kind] == nil {
 			want[kind] = map[string]bool{}
 		}

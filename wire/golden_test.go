@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -81,9 +82,7 @@ func golden[T any](t *testing.T, file string, list []T) []T {
 		t.Errorf("%s differs from the code's output: a change of the protocol needs a new version (-update rewrites the file)", path)
 	}
 	var read []T
-	if err := json.Unmarshal(b, &read); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, b, &read)
 	return read
 }
 

@@ -2,13 +2,13 @@ package measure
 
 import (
 	"bytes"
-	"encoding/json"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 func TestScheduleIsInvalidWhenTheGeneratorWasLate(t *testing.T) {
@@ -112,9 +112,7 @@ func TestReportPrintsTablesAndChecksAndWritesJSON(t *testing.T) {
 	}
 	body := testfile.Read(t, path)
 	var read Report
-	if err := json.Unmarshal(body, &read); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, body, &read)
 	if read.Figures["placementsPerSecond"] != 333 || read.ExitCode != ExitFail || len(read.Checks) != 1 || read.Checks[0].Outcome != Fail {
 		t.Fatalf("results.json came back as %+v", read)
 	}

@@ -4,7 +4,6 @@ package web
 
 import (
 	"context"
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // refusalsJSON encodes board.Refusals for the TypeScript tests.
@@ -26,11 +26,7 @@ func refusalsJSON(t *testing.T) string {
 	for _, r := range board.Refusals {
 		list = append(list, refusal{r.Code, r.Label})
 	}
-	b, err := json.Marshal(list)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
+	return string(testjson.Encode(t, list))
 }
 
 // TestUnitTypeScript bundles the unit tests with esbuild and runs them with node's own test runner.

@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/json"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"testing/fstest"
 
 	"github.com/placed-board/placed/client/web/internal/source"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // Size limits of the first load.
@@ -77,16 +77,12 @@ var textKeys = regexp.MustCompile(`(?:\bt\(|data-t="|data-t-label=")"?([a-zA-Z]+
 // TestTextsExist checks that every literal text key has an English text.
 func TestTextsExist(t *testing.T) {
 	english := map[string]string{}
-	if err := json.Unmarshal(readFile(t, sources, "lang/en.json"), &english); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, readFile(t, sources, "lang/en.json"), &english)
 	found := 0
 	for _, name := range append(scripts(t), "index.html") {
 		var feature struct{ En map[string]string }
 		if body, err := os.ReadFile(filepath.Join(filepath.Dir(name), "texts.json")); err == nil {
-			if err := json.Unmarshal(body, &feature); err != nil {
-				t.Fatal(err)
-			}
+			testjson.Decode(t, body, &feature)
 		}
 		for _, m := range textKeys.FindAllSubmatch(readFile(t, sources, name), -1) {
 			found++

@@ -1,12 +1,12 @@
 package main
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // TestRegionCommands shows the regions of a board, the busiest first, and changes their size.
@@ -26,9 +26,7 @@ func TestRegionCommands(t *testing.T) {
 	}
 	var top []board.RegionReport
 	eventually(t, "the busiest regions to be known", func() bool {
-		if err := json.Unmarshal([]byte(wantSuccess("region", "top", "-n", "2", "--output", "json")), &top); err != nil {
-			t.Fatal(err)
-		}
+		testjson.Decode(t, wantSuccess("region", "top", "-n", "2", "--output", "json"), &top)
 		return len(top) == 2 && top[0].Placements == 3 && top[1].Placements == 2
 	})
 	if top[0].Col != 2 || top[0].Row != 1 || top[1].Col != 1 || top[1].Row != 0 {
@@ -44,9 +42,7 @@ func TestRegionCommands(t *testing.T) {
 		}
 		var regions []board.RegionReport
 		eventually(t, "regions of "+size, func() bool {
-			if err := json.Unmarshal([]byte(wantSuccess("region", "list", "--output", "json")), &regions); err != nil {
-				t.Fatal(err)
-			}
+			testjson.Decode(t, wantSuccess("region", "list", "--output", "json"), &regions)
 			return len(regions) == want
 		})
 		if listed := wantSuccess("region", "list"); !strings.Contains(listed, "\na = "+regions[0].Owner+"\n") {

@@ -1,25 +1,20 @@
 package main
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // TestStatusIsDocumented compares the fields of ctl status -o json with the table of docs/monitoring.md, both ways.
 func TestStatusIsDocumented(t *testing.T) {
-	b, err := json.Marshal(board.Status{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := testjson.Encode(t, board.Status{})
 	var fields map[string]any
-	if err := json.Unmarshal(b, &fields); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, b, &fields)
 	doc := readText(t, filepath.Join("..", "..", "docs", "monitoring.md"))
 	_, table, ok := strings.Cut(doc, "| field of status | ")
 	table, _, _ = strings.Cut(table, "\n\n")

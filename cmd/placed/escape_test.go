@@ -3,11 +3,12 @@ package main
 import (
 	"archive/tar"
 	"bytes"
-	"encoding/json"
 	"path/filepath"
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // hasControlCharacters reports whether the text has characters that control a terminal.
@@ -49,10 +50,7 @@ func TestControlCharactersInNotesAreEscaped(t *testing.T) {
 func TestControlCharactersInFilesAreEscaped(t *testing.T) {
 	const evil = "\x1b]0;owned\x07"
 	dir := t.TempDir()
-	manifest, err := json.Marshal(map[string]any{"format": 99, "version": evil, "store": "pebble"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	manifest := testjson.Encode(t, map[string]any{"format": 99, "version": evil, "store": "pebble"})
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
 	if err := w.WriteHeader(&tar.Header{Name: "manifest.json", Size: int64(len(manifest)), Mode: 0o600}); err != nil {

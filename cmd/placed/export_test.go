@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"encoding/csv"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"image"
@@ -20,6 +19,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // importSmallBoard imports a small history and returns the data directory and the rows by time.
@@ -145,10 +145,7 @@ func TestExportOfThePast(t *testing.T) {
 	palette := filepath.Join(t.TempDir(), "palette")
 	entries := board.DefaultPalette()
 	entries[0].RGB = 0x123456
-	text, err := json.Marshal(entries)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testjson.Encode(t, entries)
 	writeText(t, palette, string(text))
 	changed := s.settings("set", "--width", "100", "--height", "90", "--palette-file", palette, "--yes")
 	before := strconv.FormatInt(changed.AtMs-1, 10)
@@ -230,10 +227,7 @@ func TestExportSaysHowToImport(t *testing.T) {
 	for i := range 16 {
 		entries = append(entries, board.PaletteEntry{Name: fmt.Sprint("more ", i), RGB: uint32(i)})
 	}
-	text, err := json.Marshal(entries)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testjson.Encode(t, entries)
 	palette := writeText(t, filepath.Join(out, "palette"), string(text))
 	s.mustCtl("settings", "set", "--palette-file", palette)
 	eventually(t, "the colours to be active", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })

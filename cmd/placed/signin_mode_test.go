@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
@@ -14,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
@@ -28,9 +28,7 @@ func (s *testNode) signInMode() string {
 	var config struct {
 		Auth string `json:"auth"`
 	}
-	if err := json.Unmarshal(testrequest.Get(s.t, s.board+"/api/v1/config"), &config); err != nil {
-		s.t.Fatal(err)
-	}
+	testjson.Decode(s.t, testrequest.Get(s.t, s.board+"/api/v1/config"), &config)
 	return config.Auth
 }
 

@@ -2,7 +2,6 @@ package imagefile
 
 import (
 	"bytes"
-	"encoding/json"
 	"image"
 	"image/color"
 	"image/color/palette"
@@ -15,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // The page checks the same file. When this fails, placed ctl stamps other colours than the desk.
@@ -29,9 +29,7 @@ func TestTilesAreThoseOfThePage(t *testing.T) {
 		}
 	}
 	file, _ := os.ReadFile("testdata/tiles.json")
-	if err := json.Unmarshal(file, &golden); err != nil {
-		t.Fatal(err)
-	}
+	testjson.Decode(t, file, &golden)
 	for _, c := range golden.Cases {
 		picture := image.NewNRGBA(image.Rect(0, 0, c.Width, c.Height))
 		for i := range c.Width * c.Height {

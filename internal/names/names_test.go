@@ -1,7 +1,6 @@
 package names
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 // TestChooseNormalizes: inputs that look the same are normalized to the same name.
@@ -114,9 +114,7 @@ func TestReservedNames(t *testing.T) {
 	for _, file := range files {
 		content := testfile.Read(t, file)
 		var texts map[string]any
-		if err := json.Unmarshal(content, &texts); err != nil {
-			t.Fatal(err)
-		}
+		testjson.Decode(t, content, &texts)
 		label, _ := texts["account.anon"].(string)
 		refused = append(refused, strings.Replace(label, "{part}", "m2wi", 1))
 	}

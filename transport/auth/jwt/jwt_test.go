@@ -22,6 +22,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 )
 
 const (
@@ -256,11 +257,7 @@ func keySet(t testing.TB, keys ...map[string]string) []byte {
 
 func marshal(t testing.TB, v any) []byte {
 	t.Helper()
-	b, err := json.Marshal(v)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testjson.Encode(t, v)
 }
 
 // TestKeySet selects keys by ID, skips keys for other purposes, and rotates the set. A half-written file changes nothing.
