@@ -1,7 +1,6 @@
 package actors_test
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -81,18 +81,8 @@ func BenchmarkPlace(b *testing.B) {
 }
 
 func benchmarkPlace(b *testing.B, st store.Store) {
-	c := actors.DefaultConfig()
-	c.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 1}
-	c.Store, c.Metrics, c.Logger = st, prometheus.NewRegistry(), slog.New(slog.DiscardHandler)
-	c.Board.CooldownMs = 0
-	sys, err := actors.Start(b.Context(), c)
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer func() {
-		sys.Stop(context.Background())
-		st.Close()
-	}()
+	b.Cleanup(func() { st.Close() })
+	sys := apptest.StartActors(b, st, prometheus.NewRegistry(), nil)
 	var answered, refused atomic.Int64
 	done := make(chan struct{})
 	players := make([]*player, 2000)

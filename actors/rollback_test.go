@@ -144,11 +144,8 @@ func TestClearWaitsForPendingPlacements(t *testing.T) {
 			return mem.Normal()
 		})
 		n.want(n.place("troll", 1, 1, 5, 6), board.VerdictCharged, board.CodeOK)
-		area, next := board.Rect{Width: 10, Height: 10}, n.Settings().Settings
-		next.Protected = []board.Rect{area}
-		if _, err := n.ChangeSettings(n.t.Context(), next.Version, next, "op", ""); err != nil {
-			n.t.Fatal(err)
-		}
+		area := board.Rect{Width: 10, Height: 10}
+		n.change(func(s *board.Settings) { s.Protected = []board.Rect{area} })
 		if _, err := n.Clear(n.t.Context(), area, "op", ""); err != nil {
 			n.t.Fatal(err)
 		}

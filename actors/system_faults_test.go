@@ -147,11 +147,7 @@ func TestRegionSizeChangesWhileBlocksLoad(t *testing.T) {
 		})
 		n = newNode(t, st, nil)
 		synctest.Wait()
-		next := n.Settings()
-		next.RegionSize = 200
-		if _, err := n.ChangeSettings(t.Context(), next.Version, next.Settings, "test", ""); err != nil {
-			t.Fatal(err)
-		}
+		n.change(func(s *board.Settings) { s.RegionSize = 200 })
 		synctest.Wait()
 		st.SetScript(nil)
 		eventually(t, "the board is loaded", n.Loaded)

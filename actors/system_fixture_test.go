@@ -168,3 +168,13 @@ func (c *jumpingClock) shift(ms int64) {
 	defer c.mu.Unlock()
 	c.shiftMs += ms
 }
+
+// change stores a new version of the settings, as an operator does.
+func (n *testNode) change(change func(*board.Settings)) {
+	n.t.Helper()
+	next := n.Settings().Settings
+	change(&next)
+	if _, err := n.ChangeSettings(n.t.Context(), next.Version, next, "test", ""); err != nil {
+		n.t.Fatal(err)
+	}
+}

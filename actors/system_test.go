@@ -210,11 +210,7 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 		}
 		for _, size := range []int{200, 300, 1000, 100, 500, 100} {
 			<-time.After(3 * time.Second)
-			next := n.Settings()
-			next.RegionSize = size
-			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", "resize"); err != nil {
-				t.Fatal(err)
-			}
+			n.change(func(s *board.Settings) { s.RegionSize = size })
 			eventually(t, "old regions are gone", func() bool {
 				for id := range n.router.AllRegions() {
 					if id.Size != size {
@@ -236,11 +232,7 @@ func TestSettingsApplyFromTheNextCommit(t *testing.T) {
 	withNode(t, mem.New(), nil, func(n *testNode) {
 		n.wantAccepted(n.place("alice", 1, 1, 250, 250))
 		change := func(do func(*board.Settings)) {
-			next := n.Settings()
-			do(&next.Settings)
-			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", ""); err != nil {
-				t.Fatal(err)
-			}
+			n.change(do)
 			eventually(t, "active", func() bool { return n.Status(n.t.Context()).InForce })
 		}
 		change(func(s *board.Settings) { s.CooldownMs = 24 * 3600 * 1000 })

@@ -53,7 +53,7 @@ func TestInvalidAuthConfig(t *testing.T) {
 	} {
 		cfg := testConfig()
 		change(&cfg)
-		if err := tryNew(cfg); err == nil || !strings.Contains(err.Error(), wantText) {
+		if _, err := tryHarness(t, cfg, nil); err == nil || !strings.Contains(err.Error(), wantText) {
 			t.Errorf("%s: %v", wantText, err)
 		}
 	}

@@ -72,6 +72,15 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	if change != nil {
 		change(&cfg)
 	}
+	h, err := tryHarness(t, cfg, with)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+// tryHarness is newHarness for a configuration that the server may refuse.
+func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &testlog.Buffer{}
 	registry := openRegistry(t, mem.New(), cfg.Auth)
 	deps := Deps{
@@ -98,10 +107,7 @@ func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 		})
 	}
 	s, err := New(cfg, deps)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &harness{Server: s, t: t, fake: fake, people: registry, reg: reg, logs: logs, client: testClient}
+	return &harness{Server: s, t: t, fake: fake, people: registry, reg: reg, logs: logs, client: testClient}, err
 }
 
 // start runs a server on loopback until the test ends.
@@ -184,20 +190,6 @@ func (h *harness) bearer(user string) string { return bearerHeader(h.token(user)
 // cookieOf returns the header of a browser that has the token in this board's cookie.
 func (h *harness) cookieOf(token string) string {
 	return "Cookie: " + h.auth.Signer().CookieName() + "=" + token
-}
-
-// tryNew builds a server with the fake and throws it away.
-func tryNew(cfg Config) error {
-	fake := newFakeSystem()
-	_, err := New(cfg, Deps{
-		Names:    new(people.Service),
-		Networks: new(networks.Service),
-		Groups:   new(groups.Service), Moderation: new(moderation.Service),
-		Archive: new(site.Library), Workers: new(worker.Group),
-		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
-		History: fake, Events: &fakeJournal{}, Past: fake, Maintenance: &fakeMaintenance{}, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
-	})
-	return err
 }
 
 const asAdmin = "Authorization: Bearer " + testToken

@@ -125,7 +125,7 @@ func TestInvalidCertificateFiles(t *testing.T) {
 	} {
 		cfg := testConfig()
 		cfg.CertFile, cfg.KeyFile = files[0], files[1]
-		if err := tryNew(cfg); err == nil {
+		if _, err := tryHarness(t, cfg, nil); err == nil {
 			t.Errorf("%s: got no error", name)
 		} else if path := files[0]; path != "" && files[1] != "" && !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: the error does not name the file: %v", name, err)

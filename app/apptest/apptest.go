@@ -13,8 +13,11 @@ import (
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
+
+var discard = slog.New(slog.DiscardHandler)
 
 // Node is a node without an HTTP server. It runs until the test ends.
 type Node struct {
@@ -28,30 +31,37 @@ type Node struct {
 // settings and config may change the board and the services' configuration. Both may be nil.
 func Start(t testing.TB, settings func(*board.Settings), config func(*app.Config)) *Node {
 	t.Helper()
-	n := &Node{Metrics: prometheus.NewRegistry()}
-	a := actors.DefaultConfig()
-	a.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 1}
-	a.Store, a.Logger, a.Metrics, a.Board.CooldownMs = mem.New(), slog.New(slog.DiscardHandler), n.Metrics, 0
-	if settings != nil {
-		settings(&a.Board)
-	}
-	var err error
-	if n.Actors, err = actors.Start(t.Context(), a); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Actors.Stop(context.Background()) })
-	testwait.Within(time.Minute)(t, "the actors to be ready", func() bool { return n.Actors.Reader.Readiness().Ready })
-
+	st, metrics := mem.New(), prometheus.NewRegistry()
+	n := &Node{Actors: StartActors(t, st, metrics, settings), Metrics: metrics}
 	n.Config = app.Config{
-		Store: a.Store, Reader: n.Actors.Reader, Operator: n.Actors.Operator, SignIn: "open",
-		SessionKey: []byte("a-session-key-for-tests-of-32-by"), ArchiveDir: t.TempDir(), Log: a.Logger, Metrics: n.Metrics,
+		Store: st, Reader: n.Actors.Reader, Operator: n.Actors.Operator, SignIn: "open",
+		SessionKey: []byte("a-session-key-for-tests-of-32-by"), ArchiveDir: t.TempDir(), Log: discard, Metrics: n.Metrics,
 	}
 	if config != nil {
 		config(&n.Config)
 	}
+	var err error
 	if n.Services, err = app.Open(t.Context(), n.Config); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Close)
 	return n
+}
+
+// StartActors is like Start, but starts only the actors, on any store.
+func StartActors(t testing.TB, st store.Store, metrics *prometheus.Registry, settings func(*board.Settings)) *actors.System {
+	t.Helper()
+	config := actors.DefaultConfig()
+	config.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 1}
+	config.Store, config.Logger, config.Metrics, config.Board.CooldownMs = st, discard, metrics, 0
+	if settings != nil {
+		settings(&config.Board)
+	}
+	system, err := actors.Start(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { system.Stop(context.Background()) })
+	testwait.Within(time.Minute)(t, "the actors to be ready", func() bool { return system.Reader.Readiness().Ready })
+	return system
 }

@@ -4,13 +4,12 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"log/slog"
 	"sync/atomic"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -72,15 +71,7 @@ func rollbackReads(t *testing.T, own, others int) int {
 	if _, err := archive.Import(t.Context(), st, archive.ImportConfig{Paths: []string{path}, Settings: board.DefaultSettings(), By: "test", NowMs: firstMs + 1e6}); err != nil {
 		t.Fatal(err)
 	}
-	config := actors.DefaultConfig()
-	config.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 1}
-	config.Store, config.Metrics, config.Logger = st, prometheus.NewRegistry(), slog.New(slog.DiscardHandler)
-	system, err := actors.Start(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer system.Stop(context.Background())
-	eventually(t, "the node to be ready", func() bool { return system.Reader.Readiness().Ready })
+	system := apptest.StartActors(t, st, prometheus.NewRegistry(), nil)
 
 	st.reads.Store(0)
 	job, err := system.Operator.Rollback(t.Context(), board.Job{User: "eve", SinceMs: 1, Rect: board.Rect{Width: 200, Height: 200}, By: "test"})
