@@ -38,9 +38,9 @@ func TestScheduleOnAFullDisk(t *testing.T) {
 	touch(t, config.Dir, old...)
 
 	s := mustSchedule(t, config)
-	runUntil(t, s, "a warning", func() bool { return len(s.Warnings()) > 0 })
-	if warning := s.Warnings()[0]; !strings.Contains(warning, "no space") || !strings.Contains(warning, config.Dir) {
-		t.Errorf("got %q, want it to name the full disk", warning)
+	err := s.BackUpWhenDue(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "no space") || !strings.Contains(err.Error(), config.Dir) {
+		t.Errorf("got %v, want an error that names the full disk", err)
 	}
 	if got := fileNames(config.Dir); !slices.Equal(got, old) {
 		t.Errorf("got files %q, want only the old backup", got)
