@@ -143,14 +143,14 @@ func (g *Group) run(ctx context.Context, r *running) {
 	ticks := time.Tick(r.Every) // nil for 0
 	for pause := panicPauseMin; ctx.Err() == nil; {
 		err := Catch(func() error { return r.Round(ctx) })
-		if ctx.Err() != nil {
-			return
-		}
 		if errors.Is(err, ErrPanic) {
 			g.recoverFrom(r, err)
 			Sleep(ctx, pause)
 			pause = min(2*pause, panicPauseMax)
 			continue
+		}
+		if ctx.Err() != nil {
+			return
 		}
 		pause = panicPauseMin
 		g.record(r, err)
