@@ -119,8 +119,8 @@ func verdict(tr *trial, rec *recorder, short bool) string {
 	return strings.Join(all, ", ")
 }
 
-// anchor is the fragment of a heading.
-func anchor(name string) string { return strings.ReplaceAll(strings.ToLower(name), " ", "-") }
+// anchor is the fragment of a heading. It has no dots.
+func anchor(name string) string { return strings.NewReplacer(" ", "-", ".", "").Replace(strings.ToLower(name)) }
 
 func (r *campaignReport) write() {
 	if r.path == "" {
