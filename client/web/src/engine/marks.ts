@@ -1,4 +1,4 @@
-// Draws the marks over the tiles: the grid, symbols for colour-blind players, rings, pending tiles and tiles that were just placed.
+// Draws the marks over the tiles: the grid, symbols for colour-blind players, rings, pins, pending tiles and tiles that were just placed.
 
 import type { Point } from "../protocol/grid.ts";
 import { ZOOM_AIM } from "./camera.ts";
@@ -15,6 +15,12 @@ const FLASH_ALPHA = 0.55;
 /** How long the ripple around the player's own tile lasts, and how far it spreads in CSS pixels. */
 export const RIPPLE_MS = 700;
 const RIPPLE_PX = 36;
+/** From this zoom on a single tile is visible without a pin, px per tile. */
+export const ZOOM_VISIBLE = 3;
+/** The side of the square that strokeInColour outlines to draw a pin. The coloured line is as wide, so it leaves no hole. */
+const PIN_PX = 3.5;
+/** A distant grid has one line for this many lines of the next closer one. */
+const GRID_FACTOR = 5;
 
 /** Returns a colour's symbol: its shortcut key, or its number if it has no key. */
 export function symbolOf(colour: number): string {
@@ -34,14 +40,17 @@ export function inView(v: Viewport, s: Size): Box {
   };
 }
 
+/** Draws the lines between tiles. From afar it leaves out lines, so that the others are at least ZOOM_AIM px apart. */
 export function drawGrid(ctx: Context2D, v: Viewport, s: Size): void {
   const { x0, y0, x1, y1 } = inView(v, s);
+  let step = 1;
+  while (step * v.view.zoom < ZOOM_AIM) step *= GRID_FACTOR;
   const line = Math.max(1, Math.round(v.ratio / 2));
   ctx.fillStyle = "rgba(110,120,135,.22)";
   const [top, height] = [v.deviceY(y0), v.deviceY(y1) - v.deviceY(y0)];
-  for (let x = x0 + 1; x < x1; x++) ctx.fillRect(v.deviceX(x), top, line, height);
+  for (let x = x0 - (x0 % step) + step; x < x1; x += step) ctx.fillRect(v.deviceX(x), top, line, height);
   const [left, width] = [v.deviceX(x0), v.deviceX(x1) - v.deviceX(x0)];
-  for (let y = y0 + 1; y < y1; y++) ctx.fillRect(left, v.deviceY(y), width, line);
+  for (let y = y0 - (y0 % step) + step; y < y1; y += step) ctx.fillRect(left, v.deviceY(y), width, line);
 }
 
 /** Draws the symbol of every visible tile. light marks the colours that need dark text. */
@@ -85,6 +94,17 @@ export function drawMarks(ctx: Context2D, scene: Scene): void {
 export function drawRings(ctx: Context2D, v: Viewport, s: Size, tiles: readonly Point[]): void {
   const { x0, y0, x1, y1 } = inView(v, s);
   for (const p of tiles) if (p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1) ring(ctx, v, p, 1, false);
+}
+
+/** Draws a pin, a small square in the tile's colour, on each tile of a nearly empty board while the tiles are too small to see. */
+export function drawPins(ctx: Context2D, v: Viewport, { firstTiles, colours }: Scene): void {
+  if (firstTiles === null || v.view.zoom >= ZOOM_VISIBLE) return;
+  const side = PIN_PX * v.ratio;
+  for (const { x, y, colour } of firstTiles) {
+    ctx.beginPath();
+    ctx.rect(v.deviceX(x + 0.5) - side / 2, v.deviceY(y + 0.5) - side / 2, side, side);
+    strokeInColour(ctx, v, colours.css[colour]);
+  }
 }
 
 /** Draws a fading ring around each tile that flashes. */

@@ -3,8 +3,10 @@
 
 import { CHUNK_SIZE, chunkOf } from "../protocol/grid.ts";
 import { contextOf, type AnyCanvas } from "./canvas.ts";
+import { drawPins } from "./marks.ts";
 import type { Scene } from "./scene.ts";
 import type { BoardView } from "./snapshot.ts";
+import { Viewport } from "./viewport.ts";
 
 const REFRESH_MS = 250;
 
@@ -64,5 +66,7 @@ export class MinimapLayer {
       }
     }
     ctx.putImageData(image, 0, 0);
+    const wholeBoard = { x: size.width / 2, y: size.height / 2, zoom: width / size.width };
+    drawPins(ctx, new Viewport(wholeBoard, width, height, 1), this.#scene);
   }
 }

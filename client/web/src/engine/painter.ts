@@ -9,7 +9,7 @@ import { browserClock } from "./clock.ts";
 import { Flashes, FLASH_STEP_MS } from "./flashes.ts";
 import { HeatLayer } from "./heat-layer.ts";
 import { Heat, HEAT_CELL } from "./heat.ts";
-import { drawFlashes, drawGrid, drawMarks, drawRings, drawRipple, drawSymbols, inView, RIPPLE_MS } from "./marks.ts";
+import { drawFlashes, drawGrid, drawMarks, drawPins, drawRings, drawRipple, drawSymbols, inView, RIPPLE_MS } from "./marks.ts";
 import { MinimapLayer } from "./minimap-layer.ts";
 import { Mirror } from "./mirror.ts";
 import { PAGE_SIZE, Pages, pagesWith, reductionFor, type Reduction } from "./pages.ts";
@@ -161,7 +161,7 @@ export class Painter {
     if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
     if (change.placed) this.#placedMs = browserClock.now();
     if (heat !== undefined) this.#heatLayer.on = heat;
-    if ([change.map, board, change.overview, colours].some((v) => v !== undefined)) this.#map.invalidate(true);
+    if ([change.map, board, change.overview, change.firstTiles, colours].some((v) => v !== undefined)) this.#map.invalidate(true);
     if (device === undefined) return this.#requestFrame();
     this.#canvas.width = device.width;
     this.#canvas.height = device.height;
@@ -194,7 +194,7 @@ export class Painter {
   }
 
   #draw(nowMs: number): void {
-    const { board, grid, symbols, theme, viewport, colours, rings, farHeat } = this.#scene;
+    const { board, grid, symbols, theme, viewport, colours, rings, farHeat, firstTiles } = this.#scene;
     const ctx = this.#ctx;
     ctx.fillStyle = theme.backdrop;
     ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
@@ -214,8 +214,10 @@ export class Painter {
     else if (this.#hasHeat) this.#drawHeat(board, this.#heatCanvas, 1);
     this.#template.draw(ctx, this.#scene, shown.board);
     if (symbols && n === 1) drawSymbols(ctx, viewport, board, shown.board, colours.light);
-    if (grid && zoom >= ZOOM_AIM) drawGrid(ctx, viewport, board);
+    // Without a grid, a nearly empty board would be a blank square.
+    if (grid && (zoom >= ZOOM_AIM || firstTiles !== null)) drawGrid(ctx, viewport, board);
     this.#protected.draw(ctx, this.#scene);
+    drawPins(ctx, viewport, this.#scene);
     drawRings(ctx, viewport, board, rings);
     if (this.#snapshot === null) this.#drawJustPlaced();
     drawMarks(ctx, this.#scene);

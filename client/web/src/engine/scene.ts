@@ -51,6 +51,7 @@ export interface Scene {
   overlay: Overlay | null;
   map: Size | null; // the minimap's size in device pixels; null while it is hidden
   rings: readonly Point[]; // tiles to outline
+  firstTiles: readonly Mark[] | null; // all painted tiles of a nearly empty board; null for any other board
   protectedAreas: readonly Area[];
   painting: boolean; // a colour is selected
   grid: boolean;
@@ -69,7 +70,7 @@ export function emptyScene(): Scene {
   return {
     viewport: new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], originals: [], light: [] },
     theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, overview: null, heat: false, farHeat: null, templates: [], overlay: null, map: null, rings: [],
-    protectedAreas: [], painting: false,
+    firstTiles: null, protectedAreas: [], painting: false,
     grid: true, symbols: false, pending: [], queue: [], hover: null, cursor: null, selected: null, aim: null,
     placed: null, reducedMotion: false,
   };

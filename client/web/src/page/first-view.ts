@@ -1,13 +1,18 @@
 // Helps visitors who arrive without a link to a spot. A newcomer sees the whole board, and an empty board marks where to begin.
+// A nearly empty board gets a pin on each tile, and a bubble points at the newest. Neither moves the view.
 // A returning player flies to their last tile. The browser remembers that tile, so none of this costs the node anything.
 
 import { ZOOM_AIM } from "../engine/camera.ts";
+import { ZOOM_VISIBLE } from "../engine/marks.ts";
+import type { Mark } from "../engine/scene.ts";
 import { rectChunks, type Point } from "../protocol/grid.ts";
 import { wordText } from "../protocol/hash.ts";
 import { sentWhole } from "../protocol/settings.ts";
-import { element } from "./base/dom.ts";
+import { element, setText } from "./base/dom.ts";
+import { t } from "./base/i18n.ts";
 import { loadObject, saveObject } from "./base/prefs.ts";
 import { pointAt } from "./board/callout.ts";
+import { updateFirstTiles } from "./board/first-tiles.ts";
 import { nearestFreeTile } from "./board/suggestions.ts";
 import type { PageParts } from "./features.ts";
 
@@ -17,12 +22,17 @@ const LOADED_POLL_MS = 250;
 /** Close enough to tap single tiles, and far enough to see a drawing. */
 const ZOOM_RETURN = 1.5 * ZOOM_AIM;
 const FLIGHT_MS = 900;
+/** With more tiles, the pins are easy to find and the bubble would hide some. */
+const BUBBLE_TILES_MAX = 10;
 
 export class FirstView {
   readonly #page: PageParts;
-  readonly #callout = element("begin", HTMLElement);
+  readonly #beginBubble = element("begin", HTMLElement);
+  readonly #newTileBubble = element("new-tile", HTMLElement);
   readonly #viewChosen = /template=|group=|view=stream/.test(location.href); // a feature moves the view once it has loaded
   #startTile: Point | null = null; // the marked tile of an empty board
+  #firstTiles: readonly Mark[] | null = []; // null once the board has had too many
+  #loaded = false; // the page has had the whole board
   #started = false;
 
   constructor(page: PageParts) {
@@ -33,7 +43,7 @@ export class FirstView {
   start(): void {
     if (this.#started) return;
     this.#started = true;
-    this.#markEmptyBoard();
+    this.#markWhenLoaded();
     const { stage } = this.#page;
     const { epoch, x, y } = loadObject(KEY, { epoch: "none", x: 0, y: 0 });
     if (epoch !== this.#epoch || this.#viewChosen || !stage.camera.fitted || stage.closeEnough) return;
@@ -51,15 +61,23 @@ export class FirstView {
     saveObject(KEY, {});
   }
 
-  /** Removes the mark when somebody has painted in this chunk. */
+  /** Call this when a chunk of the live board has changed. */
   changed(chunk: number): void {
-    if (this.#startTile === null || !this.#painted(chunk)) return;
-    this.#startTile = null;
-    this.frame();
+    if (this.#firstTiles === null) return;
+    this.#firstTiles = updateFirstTiles(this.#firstTiles, this.#page.session.board, chunk);
+    if (this.#loaded) this.#showFirstTiles();
   }
 
+  /** Call this before each frame, and when the language has changed. */
   frame(): void {
-    pointAt(this.#callout, this.#page.stage, this.#page.placing.selected === null ? this.#startTile : null);
+    const { stage, placing } = this.#page;
+    const free = placing.selected === null;
+    pointAt(this.#beginBubble, stage, free ? this.#startTile : null);
+    const tiles = stage.renderer.scene.firstTiles ?? [];
+    const hardToFind = tiles.length <= BUBBLE_TILES_MAX && stage.camera.view.zoom < ZOOM_VISIBLE;
+    const newest = free && hardToFind ? tiles.at(-1) : undefined;
+    if (newest) setText(this.#newTileBubble.firstElementChild!, t("hint.newTile", { x: String(newest.x), y: String(newest.y) }));
+    pointAt(this.#newTileBubble, stage, newest ?? null);
   }
 
   /** Tells this board from an earlier one at the same address. */
@@ -68,17 +86,22 @@ export class FirstView {
     return epoch === null ? "" : wordText(epoch);
   }
 
-  #painted(chunk: number): boolean {
-    return this.#page.session.board.tilesOf(chunk)?.some((colour) => colour !== 0) ?? false;
+  #showFirstTiles(): void {
+    const { stage } = this.#page;
+    if (this.#firstTiles?.length !== 0) this.#startTile = null;
+    stage.renderer.scene.firstTiles = this.#firstTiles;
+    stage.draw();
   }
 
-  #markEmptyBoard(): void {
+  /** Waits for the whole board, since any board looks nearly empty while it loads. */
+  #markWhenLoaded(): void {
     const { session } = this.#page;
     const settings = session.settings!;
     if (!sentWhole(settings)) return;
     const chunks = [...rectChunks(session.board.scope)];
-    if (chunks.length === 0 || !chunks.every((c) => session.knows(c))) return void setTimeout(() => this.#markEmptyBoard(), LOADED_POLL_MS);
-    if (!chunks.some((c) => this.#painted(c))) this.#startTile = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
-    this.frame();
+    if (chunks.length === 0 || !chunks.every((c) => session.knows(c))) return void setTimeout(() => this.#markWhenLoaded(), LOADED_POLL_MS);
+    this.#loaded = true;
+    this.#startTile = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
+    this.#showFirstTiles();
   }
 }

@@ -334,6 +334,7 @@ class Page {
     this.#palette.relabel();
     this.#actions.menu.relabel();
     this.#history.relabel();
+    this.#firstView.frame();
     this.#visits.card?.render();
     this.#showState(this.#session.state);
     this.#placing.show();

@@ -75,7 +75,8 @@ export class Renderer {
   draw(): void {
     const change: Record<string, unknown> = {};
     let changed = false;
-    const scene = this.#board === this.#live ? this.scene : { ...this.scene, overlay: null }; // templates belong to the live board
+    // Templates and pins belong to the live board.
+    const scene = this.#board === this.#live ? this.scene : { ...this.scene, overlay: null, firstTiles: null };
     for (const name in scene) {
       const value = scene[name as keyof Scene];
       if (this.#sent[name] === value) continue;
