@@ -3011,6 +3011,7 @@ components:
         user: {$ref: "#/components/schemas/UserName"}
         display_name: {$ref: "#/components/schemas/DisplayName"}
         anonymous: {type: boolean}
+        role: {type: string, enum: [moderator, host], description: Only for a user who has a role.}
         token: {type: string}
         expires_ms: {type: integer, description: Unix milliseconds.}
         link: {type: string, description: Only after the link was replaced.}
@@ -3863,6 +3864,7 @@ components:
           description: The newest settings after a conflict.
         closed_until_ms: {type: integer, description: "With network: when newcomers may join from it again."}
         similar: {type: boolean, description: "With name_taken: the name only looks like somebody else's."}
+        role: {type: string, enum: [host], description: "With invite_name: the link makes its first user the host."}
         faults: {type: array, description: One message for each invalid setting., items: {type: string}}
     ProblemCode:
       type: string

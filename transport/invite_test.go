@@ -211,3 +211,16 @@ func TestBadInvites(t *testing.T) {
 		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 }
+
+// TestLinksTellTheirRole fails if the page cannot tell a host or a moderator what their link has made them.
+func TestLinksTellTheirRole(t *testing.T) {
+	h, _ := startInvites(t)
+	for link, want := range map[string]board.Role{h.auth.HostCode(): board.RoleHost, h.invite(`{"count":1}`): board.RoleNone} {
+		if p := wantProblem(t, "no name yet", h.useLinkAs(link, ""), 422, problem.InviteName); p.Role != want {
+			t.Errorf("before the name: got the role %q, want %q", p.Role, want)
+		}
+		if got, _ := wantSignIn(t, h.useLinkAs(link, "Ann"+string(want))); got.Role != want {
+			t.Errorf("with a name: got the role %q, want %q", got.Role, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -111,6 +112,11 @@ func (a *Authenticator) useLink(w http.ResponseWriter, r *http.Request) (Identit
 		use = a.deps.Registry.UseHostLink
 	}
 	entry, err := use(ctx, id, player, name)
+	if id == a.hostID() && errors.Is(err, board.ErrNameNeeded) {
+		needed := problem.New(problem.InviteName, "")
+		needed.Role = board.RoleHost
+		return Identity{}, needed
+	}
 	if err != nil {
 		return Identity{}, a.signInProblem(err)
 	}

@@ -20,6 +20,7 @@ type SignedIn struct {
 	User        board.UserID `json:"user"`                   // the name
 	DisplayName board.Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 	Anonymous   bool         `json:"anonymous"`
+	Role        board.Role   `json:"role,omitempty"`
 	Token       string       `json:"token"`
 	ExpiresMs   int64        `json:"expires_ms"` // Unix milliseconds
 }
@@ -52,7 +53,8 @@ func (a *Authenticator) issue(w http.ResponseWriter, r *http.Request, who Identi
 	http.SetCookie(w, a.cookie(r, token, maxAge))
 	a.dropShared(w, r, CookieName) // the new one takes its place
 	return SignedIn{
-		ID: who.User, User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous, Token: token, ExpiresMs: who.Expires.UnixMilli(),
+		ID: who.User, User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous, Role: who.Role,
+		Token: token, ExpiresMs: who.Expires.UnixMilli(),
 	}
 }
 

@@ -40,7 +40,7 @@ check("the host opens the first link, plans the evening in local time, extends i
   host = suite.pages.Hedy = await open({ ...DESKTOP, timezoneId: "Asia/Tokyo" }, "", undefined, link.hash);
   await host.fill("#name", "Hedy");
   await host.click("#sign-in-submit");
-  await press(host, "Desk");
+  await waitVisible(host, "You are the host.");
   ignoreFaults(/422/); // the link's request for a name
   await checkDesk(host, "start");
   await tab(host, "event");
@@ -242,7 +242,6 @@ check("a moderator is not offered Open now, and loses the desk without waiting f
   const stopPolling = (page) => page.addInitScript(() => (window.setInterval = () => 0));
   const page = (suite.pages.Mo = await open(DESKTOP, "", stopPolling, new URL(link).hash));
   await page.addLocatorHandler(page.locator("#ending"), () => dismissEnding(page));
-  await press(page, "Desk");
   await waitVisible(page, "The board is closed");
   assert.equal(await page.locator(".desk-strip button").count(), 0);
   await adminApi("moderators", "POST", { name: "Mo", role: "" });

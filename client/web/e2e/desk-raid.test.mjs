@@ -67,6 +67,7 @@ check("a troll with 200 names is gone in at most 8 taps", async () => {
   await placeAs("Grim", ...SPOT, 5); // for the last test
   await adminApi("bans", "POST", { user: guests[0], reason: "An older ban" });
   host = await openWithRole(device(390, 844), "Hedy", "host");
+  await tab(host, "area"); // leaves the set-up guide
   await press(host, "Hide the desk");
   clean = await boardPicture();
   await forAll(trolls, async (name, i) => {

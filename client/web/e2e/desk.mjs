@@ -34,14 +34,16 @@ export async function confirmStep(page) {
   await page.locator(".desk-step form").waitFor({ state: "detached" });
 }
 
-/** Gives somebody a role, opens their link, and opens the desk. */
+/** Gives somebody a role, and calls withLink. */
 export async function openWithRole(device, name, role) {
   return withLink(device, name, (await setRole(name, role)).link);
 }
 
+/** Opens the link of a host or a moderator. The desk then shows the set-up guide if that is due, and otherwise its first tab. */
 export async function withLink(device, name, link) {
   const page = (suite.pages[name] = await open(device, "", undefined, new URL(link).hash));
-  await touch(page, page.locator("#desk-open"));
+  await page.locator("#desk-welcome").waitFor();
+  if (await page.isHidden("#setup")) await tab(page, "area");
   return page;
 }
 

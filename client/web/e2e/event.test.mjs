@@ -24,7 +24,7 @@ async function next(step) {
   await waitVisible(host, `step ${step} of 7`);
 }
 
-check("the first visit to the desk opens the guide, and bad input gets a clear message", async () => {
+check("the host's link opens the guide, and bad input gets a clear message", async () => {
   host = await openWithRole(PHONE, "Hedy", "host");
   await waitVisible(host, "step 1 of 7");
   await field("Title").fill(TITLE);
@@ -52,6 +52,7 @@ check("Next saves each step", async () => {
   await host.setViewportSize({ width: 320, height: 568 });
   await host.emulateMedia({ colorScheme: "dark" });
   await field("Palette").selectOption("simple");
+  await host.evaluate(() => window.frame_().then(window.frame_)); // the sheet adapts to the dismissed notice in the next frame
   await checkDesk(host, "setup-colours");
   await next(4);
   await host.locator("#setup select").selectOption("0");

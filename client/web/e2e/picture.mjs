@@ -30,6 +30,13 @@ export async function injectScript(page, fn, arg) {
   });
 }
 
+/** For injectScript: makes every websocket fail, so that the page polls. */
+export function blockWebSockets() {
+  self.WebSocket = function () {
+    throw new DOMException("blocked", "SecurityError");
+  };
+}
+
 /** Returns the engine's worker, or undefined if the engine runs on the main thread. */
 export const workerOf = (page) => page.workers().find((w) => w.url().endsWith("/app.js"));
 

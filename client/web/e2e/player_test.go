@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"path/filepath"
 	"testing"
 	"time"
 )
@@ -16,4 +17,11 @@ func TestPlayersInChromium(t *testing.T) {
 			runScript(t, startServer(t, 5*time.Minute), name+".test.mjs", t.ArtifactDir())
 		})
 	}
+}
+
+// TestPlainStart fails if somebody who tries a new board cannot find its first tiles in a second window, or is not told that they are the host.
+func TestPlainStart(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, 5*time.Minute)
+	runScript(t, s, "plain-start.test.mjs", t.ArtifactDir(), "PLACED_HOST_LINK_FILE="+filepath.Join(s.data, "host-link"))
 }

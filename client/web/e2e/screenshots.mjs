@@ -51,7 +51,8 @@ test("the desk, with the painters of an area", async () => {
   for (let i = 0; i < 3; i++) await placeAs(`troll ${i + 1}`, 150 + i, 100, 3);
   const { link } = await adminApi("moderators", "POST", { name: "Hal", role: "host" });
   const page = await open(DESKTOP, `/${new URL(link).hash}`);
-  await page.click("#desk-open");
+  await page.locator("#desk-welcome").waitFor(WAIT);
+  await page.click("#desk-area");
   await page.getByRole("button", { name: "Choose an area" }).first().click();
   const { x, y, width, height } = await page.locator("#board").boundingBox();
   await page.mouse.move(x + width / 2 - 60, y + height / 2 - 70);

@@ -1,8 +1,9 @@
-// A new palette never changes painted tiles, and a typed link leads only to a site or a mailbox.
+// A new palette never changes painted tiles, and a typed link leads only to a site or a mailbox. The guide opens only where it helps.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import pl from "../lang/pl.json";
+import { awaitsSetup } from "../src/features/setup/awaits-setup.ts";
 import { linkAddress } from "../src/features/setup/link-address.ts";
 import { closed, extended, PRESETS, replaced, usable } from "../src/features/setup/palettes.ts";
 
@@ -29,4 +30,11 @@ test("addresses get their scheme, and other schemes are refused", () => {
     "club@example.org": "mailto:club@example.org", "mailto:club@example.org": "mailto:club@example.org",
     "javascript:alert(1)": null, "javascript://example.org/%0Aalert(1)": null, "data:text/html,a.b": null, "//example.org": null, "our chat": null,
   })) assert.equal(linkAddress(typed), want, typed);
+});
+
+test("a painted board awaits its set-up until it has a title, changed settings or an open report", () => {
+  assert.ok(awaitsSetup({ settings: { version: 1 }, open_reports: 0 }));
+  assert.ok(!awaitsSetup({ settings: { version: 1, title: "Demo" }, open_reports: 0 }));
+  assert.ok(!awaitsSetup({ settings: { version: 2 }, open_reports: 0 }));
+  assert.ok(!awaitsSetup({ settings: { version: 1 }, open_reports: 1 }));
 });

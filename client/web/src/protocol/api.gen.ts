@@ -12,6 +12,11 @@ export type SignedIn = {
     readonly user: UserName;
     readonly display_name?: DisplayName;
     readonly anonymous: boolean;
+    /**
+     * @description Only for a user who has a role.
+     * @enum {string}
+     */
+    readonly role?: "moderator" | "host";
     readonly token: string;
     /** @description Unix milliseconds. */
     readonly expires_ms: number;
@@ -859,6 +864,11 @@ export type Problem = {
     readonly closed_until_ms?: number;
     /** @description With name_taken: the name only looks like somebody else's. */
     readonly similar?: boolean;
+    /**
+     * @description With invite_name: the link makes its first user the host.
+     * @enum {string}
+     */
+    readonly role?: "host";
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };

@@ -2,10 +2,12 @@
 
 import { addTexts, h, Refused, t, url, userWords } from "../../app.js";
 import type { AccountPage, Change } from "../../page/account.ts";
+import type { SignedIn } from "../../protocol/api.gen.ts";
+import { setArriving } from "./arrival.ts";
 import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
 import { isExternal, ownAccountButtons } from "./own-account.ts";
-import { fetchState, post, roomCode, setRoomCode, type State } from "./server.ts";
+import { fetchState, HostNeedsName, post, roomCode, setRoomCode, type State } from "./server.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
@@ -129,7 +131,8 @@ class Steps {
       await this.#welcome("invite", { invite });
     } catch (err) {
       if (!refusedAs(err, "invite_name")) throw err;
-      this.#firstName("", false, (name) => this.#welcome("invite", { invite, name }));
+      const title = err instanceof HostNeedsName ? t("account.youAreHost") : t("account.signIn");
+      this.#firstName(title, "", false, (name) => this.#welcome("invite", { invite, name }));
     }
   }
 
@@ -157,7 +160,7 @@ class Steps {
   }
 
   nameAccount(proposal: string): void {
-    this.#firstName(proposal, this.#state.room === true && roomCode() === "", async (name) => {
+    this.#firstName(t("account.signIn"), proposal, this.#state.room === true && roomCode() === "", async (name) => {
       try {
         await this.#welcome("accounts/name", { name });
       } catch (err) {
@@ -169,10 +172,10 @@ class Steps {
   }
 
   /** Asks for the name of a new link or account. */
-  #firstName(proposal: string, needsRoom: boolean, claim: (name: string) => Promise<void>): void {
+  #firstName(title: string, proposal: string, needsRoom: boolean, claim: (name: string) => Promise<void>): void {
     const name = nameField(proposal);
     const submit = async () => (name.value() === "" ? showError(t("account.missing")) : claim(name.value()));
-    show({ text: t("account.first"), parts: [name.row, roomField(needsRoom)], submit });
+    show({ title, text: t("account.first"), parts: [name.row, roomField(needsRoom)], submit });
   }
 
   #elsewhere(): HTMLElement | false {
@@ -188,9 +191,11 @@ class Steps {
     return button("sign-out", t("account.signOut"), () => this.#send("../logout"));
   }
 
+  /** Signs in and greets a player. The desk greets hosts and moderators. */
   async #welcome(path: string, body: object): Promise<void> {
-    const who = await this.#send<{ user: string; display_name?: string }>(path, body);
-    this.#page.toast(t("account.welcome", { user: nameOf(who) }));
+    const who = await this.#send<SignedIn>(path, body);
+    setArriving(who.role !== undefined);
+    if (who.role === undefined) this.#page.toast(t("account.welcome", { user: nameOf(who) }));
   }
 
   /** Sends a request that changes who is signed in. */

@@ -1,6 +1,7 @@
 // The requests of the account dialog.
 
-import { problem, url } from "../../app.js";
+import { problem, Refused, url } from "../../app.js";
+import type { Problem } from "../../protocol/api.gen.ts";
 
 /** How often a request to a busy server is retried before the player sees the error. */
 const BUSY_RETRIES = 5;
@@ -18,6 +19,9 @@ export interface State {
   readonly anonymous: boolean;
   readonly link: string; // the personal link; "" unless the user owns the name
 }
+
+/** The refusal of the first host's link while it comes without a name. */
+export class HostNeedsName extends Refused {}
 
 let room = "";
 
@@ -44,7 +48,10 @@ export async function post<Answer>(path: string, body: object = {}): Promise<Ans
   for (let retries = 0; ; retries++) {
     const r = await fetch(url(path), init);
     if (r.ok) return (r.status === 204 ? undefined : await r.json()) as Answer;
-    const refused = await problem(r);
+    const refused = await problem(r.clone());
+    if (refused.code === "invite_name" && ((await r.json()) as Problem).role === "host") {
+      throw new HostNeedsName(refused.message, refused.code);
+    }
     if (refused.code !== "busy" || retries === BUSY_RETRIES) throw refused;
     await new Promise((resolve) => setTimeout(resolve, refused.retryMs * (1 + Math.random())));
   }

@@ -1,6 +1,7 @@
 // The desk's frame: a column beside the board, or a sheet below it on a phone.
 
 import { element, h, setText, t } from "../../app.js";
+import { isArriving, setArriving } from "../account/arrival.ts";
 import { SetupGuide } from "../setup/guide.ts";
 import { AreaTab, confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
@@ -12,6 +13,7 @@ import { peopleTab } from "./people-tab.ts";
 import { openName } from "./person.ts";
 import { reportsTab } from "./reports-tab.ts";
 import { strip } from "./strip.ts";
+import { welcomeNote } from "./welcome.ts";
 import { closeButton, hint, type Part } from "./widgets.ts";
 
 interface Tab {
@@ -34,12 +36,13 @@ export class Panel {
   readonly #guide: SetupGuide | undefined;
   readonly #tabs: Tab[];
   #tab: Tab;
+  #welcome: HTMLElement | undefined;
 
   constructor(desk: Desk) {
     this.#desk = desk;
     this.#strip = strip(desk);
     this.#area = new AreaTab(desk);
-    this.#guide = desk.isHost ? new SetupGuide(desk, eventTab(desk)) : undefined;
+    this.#guide = desk.isHost ? new SetupGuide(desk, eventTab(desk), () => this.#endWelcome()) : undefined;
     const parts = { area: this.#area, reports: reportsTab(desk), people: peopleTab(desk), event: this.#guide ?? eventTab(desk), log: logTab(desk) };
     this.#tabs = Object.entries(parts).map(([name, part], i) => ({
       part,
@@ -77,8 +80,25 @@ export class Panel {
     document.body.append(this.#element);
     this.#noticeSize.observe(desk.notice);
     desk.onChange = () => this.update();
-    this.#select(0);
-    void this.#guide?.openIfDue(() => this.#select(Object.keys(parts).indexOf("event")));
+    void this.#begin(Object.keys(parts));
+  }
+
+  /** Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide or the reports. */
+  async #begin(tabNames: readonly string[]): Promise<void> {
+    const arriving = isArriving();
+    this.#show(arriving ? tabNames.indexOf("reports") : 0);
+    await this.#guide?.openIfDue(() => this.#show(tabNames.indexOf("event")), arriving);
+    if (!arriving || !isArriving() || !this.#element.isConnected) return;
+    this.#welcome = welcomeNote(this.#desk);
+    this.#content.prepend(this.#welcome);
+    this.setOpen(true);
+    this.#welcome.focus();
+  }
+
+  /** Until this is called, a reload repeats the welcome. */
+  #endWelcome(): void {
+    setArriving(false);
+    this.#welcome?.remove();
   }
 
   get isOpen(): boolean {
@@ -86,6 +106,11 @@ export class Panel {
   }
 
   setOpen(open: boolean): void {
+    if (!open) this.#endWelcome();
+    this.#display(open);
+  }
+
+  #display(open: boolean): void {
     this.#desk.closeStep();
     this.#element.hidden = !open;
     this.#opener.setAttribute("aria-expanded", String(open));
@@ -96,7 +121,7 @@ export class Panel {
   }
 
   remove(): void {
-    if (this.isOpen) this.setOpen(false);
+    if (this.isOpen) this.#display(false); // the welcome stays due, because a new panel may follow
     this.#desk.onChange = () => {};
     this.#noticeSize.disconnect();
     document.documentElement.style.removeProperty("--desk-notice");
@@ -120,7 +145,13 @@ export class Panel {
     if (document.activeElement === document.body) this.#content.focus({ preventScroll: true });
   }
 
+  /** Shows the tab that the user has chosen. */
   #select(index: number): void {
+    this.#endWelcome();
+    this.#show(index);
+  }
+
+  #show(index: number): void {
     this.#guide?.close();
     this.#tab = this.#tabs.at(index % this.#tabs.length)!;
     for (const { button } of this.#tabs) {

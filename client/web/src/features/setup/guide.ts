@@ -8,6 +8,7 @@ import { cooldown, schedule, size } from "../desk/event-tab.ts";
 import { guestLinkView } from "../desk/links.ts";
 import { invites, moderators } from "../desk/people-tab.ts";
 import { hint, keyed, stack, type Child, type Part } from "../desk/widgets.ts";
+import { awaitsSetup } from "./awaits-setup.ts";
 import { colours, isPainted } from "./colours.ts";
 import { identity, identityKey } from "./identity.ts";
 import texts from "./texts.json";
@@ -54,13 +55,16 @@ export class SetupGuide implements Part {
   readonly #content: Part;
   readonly #back: HTMLButtonElement;
   readonly #next: HTMLButtonElement;
+  readonly #onMove: () => void;
   #at = 0;
   #due = false; // close clears it
   /** The form that Next has submitted, and the version of the settings before that. The guide moves on once it is saved. */
   #saving: { form: HTMLFormElement; version: number } | null = null;
 
-  constructor(desk: Desk, sections: Part) {
+  /** onMove is called when the host leaves a step of the guide. */
+  constructor(desk: Desk, sections: Part, onMove: () => void) {
     this.#desk = desk;
+    this.#onMove = onMove;
     this.#sections = sections;
     this.#opener = desk.button(t("setup.open"), () => {
       this.#open();
@@ -87,10 +91,15 @@ export class SetupGuide implements Part {
     return epoch === null ? "" : wordText(epoch);
   }
 
-  /** Opens the guide if the board is still empty, and this host has not been through it. A host who has chosen a tab meanwhile stays there. */
-  async openIfDue(selectTab: () => void): Promise<void> {
+  /**
+   * Opens the guide if the board is still empty, and this host has not been through it. A host who has chosen a tab meanwhile stays there.
+   * arriving means that they have just opened their link. They may have tried the board before, so then tiles alone do not count.
+   */
+  async openIfDue(selectTab: () => void, arriving: boolean): Promise<void> {
     this.#due = loadObject(KEY, { epoch: "" }).epoch !== this.#epoch;
-    if (!this.#due || (await isPainted(this.#desk)) || !this.#due) return;
+    if (!this.#due) return;
+    const needed = (arriving && awaitsSetup(this.#desk.server.summary)) || !(await isPainted(this.#desk));
+    if (!needed || !this.#due) return;
     selectTab();
     this.#open();
   }
@@ -134,6 +143,7 @@ export class SetupGuide implements Part {
       return this.#finish();
     }
     this.#at = at;
+    this.#onMove();
     this.update();
     this.#title.focus();
     this.element.parentElement?.scrollTo(0, 0);
@@ -141,6 +151,7 @@ export class SetupGuide implements Part {
 
   #finish(): void {
     saveObject(KEY, { epoch: this.#epoch });
+    this.#onMove();
     this.close();
     this.update();
     this.#opener.focus();
