@@ -25,6 +25,11 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
+// newcomerTips answers the first questions of somebody who tries placed on their own machine.
+const newcomerTips = `The windows of one browser are one player, with one cooldown. For a second player, open a private window.
+To see a busy board with simulated players, press Ctrl-C and run: placed demo
+`
+
 // announce prints the node's addresses and limits at startup.
 func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, system *actors.System, mode auth.Mode) {
 	settings := system.Reader.Settings()
@@ -56,6 +61,9 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 	c.announceSignIn(s, server)
 	if loopback && c.Domain == "" {
 		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
+		if mode == auth.Open && c.EdgeOf == "" && server.Auth().HostCode() != "" { // a board with a host is past its first try
+			fmt.Fprint(s.Out, newcomerTips)
+		}
 		return
 	}
 	if mode != auth.Open {
@@ -180,7 +188,8 @@ func (c *serveCommand) announceSignIn(s *terminal.Streams, server *transport.Ser
 		fmt.Fprintf(s.Out, "  host       %s\n", where)
 		return
 	}
-	fmt.Fprintf(s.Out, "  host       %s\n             Open this link to get the host's tools. Keep it secret.\n", link)
+	fmt.Fprintf(s.Out, "  host       %s\n", link)
+	fmt.Fprintln(s.Out, "             Open this link to become the host, and to set the size and the cooldown. Keep it secret.")
 	if strings.Contains(page, "://localhost:") {
 		return
 	}
