@@ -96,6 +96,11 @@ func (s *Service) RecordBan(ctx context.Context, ban, replaced board.Ban) error 
 	})
 }
 
+// RecordedBan returns the ban that results from a user's history. It does no I/O.
+func (s *Service) RecordedBan(user board.UserID) board.Ban {
+	return read(s, func(reg *Registry) board.Ban { return banAfter(reg.bans.byUser[user], undosInEffect(reg.bulk.actions)) })
+}
+
 // RecordFoundBans adds bans from users' rows to their histories, unless they are there already.
 func (s *Service) RecordFoundBans(ctx context.Context, rows []board.Ban) error {
 	if err := s.Refresh(ctx); err != nil {

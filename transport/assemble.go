@@ -47,7 +47,7 @@ func (s *Server) assemble() error {
 		Attachments: s.attachments, ParsePalette: deps.ParsePalette,
 	})
 	s.groupsAPI = groups.New(groups.Deps{
-		Groups: deps.Groups, Names: deps.Names, Auth: s.auth, Clients: s.clients,
+		Groups: deps.Groups, Names: deps.Names, Clients: s.clients,
 		Settings: deps.Board.Settings, UserStatus: deps.Placer.UserStatus, WriteNegotiated: writeNegotiated, Timeout: cfg.QueryTimeout,
 	})
 	if err := set.Err(); err != nil {

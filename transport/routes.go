@@ -31,14 +31,14 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: "/api/v1/past/{epoch}/board.png", Role: route.Anyone, Handle: s.getPastBoardPNG},
 		{Method: "GET", Path: "/api/v1/heat.png", Role: route.Anyone, Handle: s.getHeat},
 		{Method: "GET", Path: "/api/v1/rankings", Role: route.Anyone, Handle: s.getRankings},
-		{Method: "GET", Path: "/api/v1/rankings/me", Role: route.Anyone, Handle: s.getOwnRanks},
+		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.getOwnRanks},
 		{Method: "GET", Path: "/archive/{event}/{$}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: "/api/v1/config", Role: route.Anyone, Handle: s.getConfig},
 		{Method: "GET", Path: "/api/v1/ws", Role: route.Anyone, Handle: s.serveWS},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.getEvents},
 		{Method: "GET", Path: "/api/v1/me", Role: route.Anyone, Handle: s.getMe},
-		{Method: "POST", Path: placementsPath, Role: route.Anyone, Handle: s.postPlacement},
+		{Method: "POST", Path: placementsPath, Role: route.SignedIn, Handle: s.postPlacement}, // the user's actor enforces bans
 		{Method: "POST", Path: "/api/login/{name}", Role: route.Anyone, Handle: s.auth.Only(auth.Open, s.postLogin)},
 		{Method: "GET", Path: "/{$}", Role: route.Anyone, Handle: s.getIndex},
 		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.getPreview},
@@ -76,7 +76,8 @@ func (s *Server) metricsRoute() route.Route {
 // newPublicMux returns all routes of the public listener.
 func (s *Server) newPublicMux() *route.Mux {
 	mux := route.NewMux(s.problems)
-	mux.Add(route.Mount{}, slices.Concat(s.boardRoutes(), s.healthRoutes(), s.live.Routes(), s.auth.Routes(), s.adminAPI.PlayerRoutes(),
+	players := route.Mount{Identify: s.identifyPlayer}
+	mux.Add(players, slices.Concat(s.boardRoutes(), s.healthRoutes(), s.live.Routes(), s.auth.Routes(), s.adminAPI.PlayerRoutes(),
 		s.groupsAPI.Routes(), s.routes2017())...)
 	s.adminAPI.AddDesk(mux, s.staffRoutes()...)
 	if s.cfg.PublicMetrics {
@@ -99,6 +100,7 @@ const (
 	metricsPath    = "/metrics"
 	chunksPrefix   = "/api/v1/chunks/"
 	placementsPath = "/api/v1/placements"
+	ownRanksPath   = "/api/v1/rankings/me"
 	// routeFile is the label of requests for any file of the page.
 	routeFile = "GET /{name}"
 	// routeNone is the label of requests that no route takes.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -53,14 +54,7 @@ const (
 // The Idempotency-Key is the placement's nonce. Without one, each request is a new placement.
 // A retry with the same key is safe until the user's next placement, or always if it names a turn.
 func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) error {
-	who, err := s.auth.Identify(r)
-	if err != nil {
-		s.auth.DropBadCookie(w, r, who, err)
-		return err
-	}
-	if who.User == "" {
-		return problem.Refusal(board.CodeSignIn, 0)
-	}
+	who := auth.IdentityOf(r)
 	request, err := readPlacement(w, r, who.User)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/route"
 )
 
 // rankingsQueueMax is how many top lists may wait to be encoded. Each change of a name asks for a new one. More are refused as busy.
@@ -78,13 +79,6 @@ func (s *Server) getOwnRanks(w http.ResponseWriter, r *http.Request) error {
 	if err := s.checkRankingsOn(); err != nil {
 		return err
 	}
-	who, err := s.auth.Identify(r)
-	if err != nil {
-		return err
-	}
-	if who.User == "" {
-		return problem.Refusal(board.CodeSignIn, 0)
-	}
 	if withTiles {
 		if err := s.clients.TakeCost(r, historyCost); err != nil {
 			return err
@@ -92,7 +86,7 @@ func (s *Server) getOwnRanks(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := s.readContext(r)
 	defer cancel()
-	own, err := s.deps.Rankings.Own(ctx, board.OwnRanksQuery{User: who.User, WithTiles: withTiles})
+	own, err := s.deps.Rankings.Own(ctx, board.OwnRanksQuery{User: route.CallerOf(r).User, WithTiles: withTiles})
 	if err != nil {
 		return problem.NoRankings(err)
 	}

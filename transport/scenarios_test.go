@@ -2,19 +2,22 @@ package transport
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
 
 // scenario is a valid request to one route, the lowest role that may send it, and the status that it then gets.
-// A path that needs a role is relative: the test tries it under /admin/v1 and under /api/v1/desk.
+// A path of the staff is relative: the test tries it under /admin/v1 and under /api/v1/desk.
 type scenario struct {
 	role          route.Role
 	request, body string // {epoch}, {second}, {version}, {report}, {removal} and {group} stand for values of the board
@@ -23,6 +26,9 @@ type scenario struct {
 
 const (
 	anyone    = route.Anyone
+	signedIn  = route.SignedIn
+	player    = route.Player
+	named     = route.Named
 	moderator = route.Moderator
 	host      = route.Host
 	operator  = route.Operator
@@ -30,7 +36,7 @@ const (
 
 // scenarios has a row for every route. The rows run in order, on a board where bob has painted the tile (1, 2) and somebody has reported it.
 // The caller has founded a group.
-// The routes for anyone get 401 here if they need a sign-in and the caller has none, and 403 if they belong to another sign-in mode.
+// Routes that belong to another sign-in mode get 403 here.
 var scenarios = []scenario{
 	{anyone, "GET /", "", 200},
 	{anyone, "GET /livez", "", 200},
@@ -55,7 +61,7 @@ var scenarios = []scenario{
 	{anyone, "GET /api/v1/past/{epoch}/board.png?at_ms=5000", "", 200},
 	{anyone, "GET /api/v1/heat.png?minutes=5", "", 200},
 	{anyone, "GET /api/v1/rankings", "", 200},
-	{anyone, "GET /api/v1/rankings/me?tiles=1", "", 200},
+	{signedIn, "GET /api/v1/rankings/me?tiles=1", "", 200},
 	{anyone, "GET /archive/1/", "", 404}, // no event has finished
 	{anyone, "GET /archive/1/board.png", "", 404},
 	{anyone, "GET /api/v1/ws", "", 426},                                // this is no websocket request
@@ -65,30 +71,30 @@ var scenarios = []scenario{
 	{anyone, "POST /api/login/zoe", "", 200},
 	{anyone, "POST /api/v1/invite", `{"invite":"x"}`, 403}, // this is no link of the board
 	{anyone, "POST /api/v1/link", "", 200},
-	{anyone, "POST /api/v1/me/erase", `{"name":"somebody else"}`, 409},
+	{signedIn, "POST /api/v1/me/erase", `{"name":"somebody else"}`, 409},
 	{anyone, "POST /api/v1/session", "", 403},
 	{anyone, "GET /api/v1/accounts/x", "", 403},
 	{anyone, "GET /api/v1/accounts/x/back", "", 403},
 	{anyone, "POST /api/v1/accounts/name", "", 403},
 	{anyone, "POST /api/logout", "", 204},
-	{anyone, "POST /api/v1/placements", `{"x":7,"y":8,"colour":3}`, 200},
-	{anyone, "POST /api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, 202},
-	{anyone, "POST /api/v1/qr", `{"text":"x"}`, 200},
+	{signedIn, "POST /api/v1/placements", `{"x":7,"y":8,"colour":3}`, 200},
+	{player, "POST /api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, 202},
+	{signedIn, "POST /api/v1/qr", `{"text":"x"}`, 200},
 
-	{anyone, "POST /api/v1/groups", `{"name":""}`, 422},
-	{anyone, "DELETE /api/v1/groups/aaaaaaaa", "", 404},
+	{named, "POST /api/v1/groups", `{"name":""}`, 422},
+	{named, "DELETE /api/v1/groups/aaaaaaaa", "", 404},
 	{anyone, "GET /api/v1/groups/{group}?version=1", "", 200},
 	{anyone, "GET /api/v1/groups/{group}/activity", "", 200},
 	{anyone, "GET /api/v1/groups/{group}/pictures/x", "", 404},
-	{anyone, "PUT /api/v1/groups/{group}/name", `{"name":"Blue"}`, 200},
-	{anyone, "POST /api/v1/groups/{group}/editors", `{"name":"bob"}`, 409}, // he does not follow it
-	{anyone, "DELETE /api/v1/groups/{group}/editors?name=bob", "", 200},
-	{anyone, "PUT /api/v1/groups/{group}/templates/t", `{"version":0,"title":"","x":1,"y":2,"picture":{"width":1,"height":1,"tiles":"AA==","palette":[16777215]}}`, 200},
-	{anyone, "DELETE /api/v1/groups/{group}/templates/t?version=3", "", 200},
-	{anyone, "POST /api/v1/groups/{group}/reservations", `{"tiles":[{"x":1,"y":2}]}`, 200},
-	{anyone, "POST /api/v1/groups/{group}/reports", `{"reason":"text"}`, 202},
-	{anyone, "PUT /api/v1/me/group", `{"group":"{group}"}`, 200},
-	{anyone, "GET /api/v1/me/group", "", 200},
+	{named, "PUT /api/v1/groups/{group}/name", `{"name":"Blue"}`, 200},
+	{named, "POST /api/v1/groups/{group}/editors", `{"name":"bob"}`, 409}, // he does not follow it
+	{named, "DELETE /api/v1/groups/{group}/editors?name=bob", "", 200},
+	{named, "PUT /api/v1/groups/{group}/templates/t", `{"version":0,"title":"","x":1,"y":2,"picture":{"width":1,"height":1,"tiles":"AA==","palette":[16777215]}}`, 200},
+	{named, "DELETE /api/v1/groups/{group}/templates/t?version=3", "", 200},
+	{player, "POST /api/v1/groups/{group}/reservations", `{"tiles":[{"x":1,"y":2}]}`, 200},
+	{player, "POST /api/v1/groups/{group}/reports", `{"reason":"text"}`, 202},
+	{player, "PUT /api/v1/me/group", `{"group":"{group}"}`, 200},
+	{signedIn, "GET /api/v1/me/group", "", 200},
 	{moderator, "GET /groups?search=e", "", 200},
 	{moderator, "DELETE /groups/{group}?why=spam", "", 204},
 
@@ -150,22 +156,14 @@ var scenarios = []scenario{
 	{operator, "GET /debug/pprof/trace?seconds=0.01", "", 200},
 	{operator, "POST /debug/free-memory", "", 204},
 
-	{anyone, "POST /api/v1/link/replace", "", 200}, // last, because it ends the caller's token
+	{signedIn, "POST /api/v1/link/replace", "", 200}, // last, because it ends the caller's token
 }
 
-var (
-	needSignIn = []string{"GET /api/v1/rankings/me?tiles=1", "POST /api/v1/placements", "POST /api/v1/reports", "POST /api/v1/qr", "POST /api/v1/me/erase", "POST /api/v1/link/replace"}
-	deskOnly   = []string{"GET /", "GET /log"}
-)
-
-func (s scenario) needsSignIn() bool {
-	changesGroup := strings.Contains(s.request, "/groups") && !strings.HasPrefix(s.request, "GET")
-	return changesGroup || strings.HasSuffix(s.request, "/me/group") || slices.Contains(needSignIn, s.request)
-}
+var deskOnly = []string{"GET /", "GET /log"}
 
 // publicRequest returns the scenario's request to the public listener.
 func (s scenario) publicRequest() string {
-	if s.role == anyone {
+	if s.role < moderator {
 		return s.request
 	}
 	return strings.Replace(s.request, " ", " /api/v1/desk", 1)
@@ -173,7 +171,7 @@ func (s scenario) publicRequest() string {
 
 // adminRequest returns the scenario's request to the operators' listener.
 func (s scenario) adminRequest() string {
-	if s.role == anyone || strings.Contains(s.request, " /debug/") {
+	if s.role < moderator || strings.Contains(s.request, " /debug/") {
 		return s.request
 	}
 	return strings.Replace(s.request, " ", " /admin/v1", 1)
@@ -182,13 +180,13 @@ func (s scenario) adminRequest() string {
 // TestScenarios sends every scenario as every kind of caller to both listeners of a node with real actors.
 // harness.do also checks each response against docs/openapi.yaml.
 func TestScenarios(t *testing.T) {
-	for name, role := range map[string]route.Role{"nobody": 0, "player": anyone, "moderator": moderator, "host": host, "operator": operator} {
+	for name, role := range map[string]route.Role{"nobody": anyone, "player": named, "moderator": moderator, "host": host, "operator": operator} {
 		t.Run(name, func(t *testing.T) {
 			h := startReal(t, func(cfg *Config) { cfg.PublicMetrics = true }, nil)
 			h.paint("bob", 1, 2)
 			wantStatus(t, "a report", h.do("POST", "/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, contentJSON, h.bearer("eve")), 202)
 			credentials := map[route.Role]string{
-				0: "X-Nothing: none", anyone: bearerHeader(h.useLink(h.invite(`{"names":["ann"]}`))), operator: asAdmin,
+				anyone: "X-Nothing: none", named: bearerHeader(h.useLink(h.invite(`{"names":["ann"]}`))), operator: asAdmin,
 				moderator: bearerHeader(h.withRole("Ada", board.RoleModerator)), host: bearerHeader(h.withRole("Hal", board.RoleHost)),
 			}[role]
 			founder, _ := h.deps.Names.UserCalled(t.Context(), cmp.Or(map[route.Role]board.Name{moderator: "Ada", host: "Hal"}[role], "ann"))
@@ -214,7 +212,7 @@ func TestScenarios(t *testing.T) {
 				switch {
 				case role != operator:
 					send(h.adminURL, s.adminRequest(), s.body, 401, 429) // 429 after many wrong tokens
-				case s.role != anyone && !slices.Contains(deskOnly, s.request):
+				case s.role >= moderator && !slices.Contains(deskOnly, s.request):
 					send(h.adminURL, s.adminRequest(), s.body, s.status)
 				}
 			}
@@ -224,16 +222,71 @@ func TestScenarios(t *testing.T) {
 
 // publicStatus returns the statuses that a caller may get on the public listener. The admin token counts as a wrong token there.
 func (s scenario) publicStatus(caller route.Role) []int {
-	signedIn := caller != 0 && caller != operator
 	switch {
 	case s.role == operator:
 		return []int{404}
-	case !signedIn && (s.role != anyone || s.needsSignIn()), caller == operator && s.request == "GET /api/v1/me":
+	case (caller == anyone || caller == operator) && s.role > anyone, caller == operator && s.request == "GET /api/v1/me":
 		return []int{401}
-	case s.role > max(caller, anyone):
+	case s.role > caller:
 		return []int{403}
 	}
 	return []int{s.status}
+}
+
+// A ban must take away everything but reading and the own account, whatever the role. Anonymous players may not edit groups.
+func TestScenariosRefuseBannedAndAnonymousCallers(t *testing.T) {
+	h := startReal(t, func(cfg *Config) { cfg.PublicMetrics = true }, nil)
+	type caller struct {
+		credentials string
+		role        route.Role
+		why         string
+	}
+	visitor := h.do("POST", "/api/v1/anonymous", "")
+	callers := map[string]caller{
+		"an anonymous player":          {h.authHeader(h.do("POST", "/api/v1/anonymous", "")), player, ""},
+		h.stringField(visitor, "user"): {h.authHeader(visitor), signedIn, ""},
+		"Ann":                          {bearerHeader(h.useLink(h.invite(`{"names":["Ann"]}`))), signedIn, ""},
+		"Ada":                          {bearerHeader(h.withRole("Ada", board.RoleModerator)), signedIn, "banned"},
+		"Hal":                          {bearerHeader(h.withRole("Hal", board.RoleHost)), signedIn, "banned"},
+	}
+	for name, c := range callers {
+		if c.role == signedIn {
+			wantStatus(t, "the ban", h.admin("POST", "/admin/v1/bans", fmt.Sprintf(`{"user":%q,"unseen":true}`, name)), 200)
+		}
+		for _, s := range scenarios {
+			if s.role <= c.role || s.role == operator {
+				continue
+			}
+			method, path, _ := strings.Cut(h.fill(s.publicRequest()), " ")
+			res := h.do(method, path, h.fill(s.body), c.credentials, contentJSON)
+			if res.StatusCode != 403 || !strings.Contains(string(res.body), c.why) {
+				t.Errorf("%s: %s %s: got %d %.300s, want 403 %s", name, method, path, res.StatusCode, res.body, c.why)
+			}
+		}
+	}
+	ann := callers["Ann"].credentials
+	wantProblem(t, "a tile", h.do("POST", placementsPath, `{"x":7,"y":8,"colour":3}`, ann, contentJSON), 403, "banned")
+	if me, _ := h.me(ann); me.BannedUntilMs != board.BannedForever {
+		t.Errorf("got %+v, want Ann to see her ban", me)
+	}
+	wantStatus(t, "signing out", h.do("POST", "/api/logout", "", ann), 204)
+	wantStatus(t, "her erasure", h.do("POST", "/api/v1/me/erase", `{"name":"Ann"}`, ann, contentJSON), 204)
+}
+
+// silentShards answers no question about a user.
+type silentShards struct{ Placer }
+
+func (silentShards) UserStatus(context.Context, board.UserID) (board.UserStatus, error) {
+	return board.UserStatus{}, context.DeadlineExceeded
+}
+
+// A shard that is down must neither lock the staff out nor lift a ban.
+func TestBansHoldWhileShardsAreSilent(t *testing.T) {
+	h := startOn(t, apptest.Start(t, nil, nil), nil, func(d *Deps) { d.Placer = silentShards{d.Placer} })
+	hal, hugo := bearerHeader(h.withRole("Hal", board.RoleHost)), bearerHeader(h.withRole("Hugo", board.RoleHost))
+	wantStatus(t, "the ban", h.admin("POST", "/admin/v1/bans", `{"user":"Hugo","unseen":true}`), 200)
+	wantStatus(t, "a host", h.do("GET", "/api/v1/desk/people", "", hal), 200)
+	wantProblem(t, "a banned host", h.do("GET", "/api/v1/desk/people", "", hugo), 403, problem.Role)
 }
 
 // A route without a scenario would have no test of its role.

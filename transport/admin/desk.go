@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
@@ -42,6 +43,8 @@ func (a *API) AddDesk(mux *route.Mux, more ...route.Route) {
 	mux.Add(route.Mount{Prefix: DeskPath, Identify: a.identifyAtDesk, Timeout: a.deps.DeskTimeout}, routes...)
 }
 
+const whyBanned = "you are banned. Ask a host or an operator to lift the ban"
+
 // identifyAtDesk returns the moderator or host who is signed in. It tells everybody else why they may not call the route.
 func (a *API) identifyAtDesk(w http.ResponseWriter, r *http.Request, needed route.Role) (route.Caller, error) {
 	w.Header().Set("Cache-Control", httpjson.CacheNone)
@@ -51,18 +54,19 @@ func (a *API) identifyAtDesk(w http.ResponseWriter, r *http.Request, needed rout
 	if a.origins.Check(&asWrite) != nil {
 		return route.Caller{}, problem.New(problem.Origin, "open the board at its own address to moderate")
 	}
-	who, err := a.deps.Auth.Identify(r)
-	caller := route.Caller{User: who.User, Role: route.RoleOf(who.Role)}
+	caller, err := a.deps.Auth.Caller(r, needed)
 	switch {
-	case err != nil:
-	case who.User == "":
+	case err != nil || caller.Has(needed):
+	case caller.User == "":
 		err = problem.New(problem.Token, "open your personal link to sign in")
-	case who.Role == board.RoleNone:
-		err = problem.New(problem.Role, a.whyNoRole(r.Context(), who.User))
-	case !caller.Has(needed):
+	case caller.Identity.(auth.Identity).Role == board.RoleNone:
+		err = problem.New(problem.Role, a.whyNoRole(r.Context(), caller.User))
+	case caller.Has(route.Player):
 		err = problem.New(problem.Role, "ask a host to do this")
-	case r.Method != http.MethodGet && a.banned(r.Context(), who.User):
-		err = problem.New(problem.Forbidden, "you are banned. Ask a host to lift the ban")
+	case r.Method == http.MethodGet: // this code closes the desk on the page
+		err = problem.New(problem.Role, whyBanned)
+	default:
+		err = problem.New(problem.Forbidden, whyBanned)
 	}
 	return caller, err
 }
@@ -79,12 +83,4 @@ func (a *API) whyNoRole(ctx context.Context, user board.UserID) string {
 		break
 	}
 	return "ask a host for a moderator's link, and open it in this browser"
-}
-
-// banned reports whether a user is known to be banned. A shard that does not answer must not keep a moderator from pausing the board.
-func (a *API) banned(ctx context.Context, user board.UserID) bool {
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-	defer cancel()
-	status, err := a.deps.Players.UserStatus(ctx, user)
-	return err == nil && status.BannedUntil > time.Now().UnixMilli()
 }

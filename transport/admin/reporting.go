@@ -19,8 +19,8 @@ import (
 // PlayerRoutes returns the routes by which players report a tile or a group. reports.go has the moderators' side.
 func (a *API) PlayerRoutes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/api/v1/reports", Role: route.Anyone, Handle: a.reporting(a.readTileReport)},
-		{Method: "POST", Path: "/api/v1/groups/{group}/reports", Role: route.Anyone, Handle: a.reporting(a.readGroupReport)},
+		{Method: "POST", Path: "/api/v1/reports", Role: route.Player, Handle: a.reporting(a.readTileReport)},
+		{Method: "POST", Path: "/api/v1/groups/{group}/reports", Role: route.Player, Handle: a.reporting(a.readGroupReport)},
 	}
 }
 
@@ -32,27 +32,17 @@ const (
 
 var reportReasons = []string{"picture", "text", "bot", "other"}
 
-// reporting returns the handler by which any signed-in player sends a report. read reads the body, and finds whom the report is about.
+// reporting returns the handler by which a player sends a report. read reads the body, and finds whom the report is about.
 func (a *API) reporting(read func(http.ResponseWriter, *http.Request) (board.Report, error)) route.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		who, err := a.deps.Auth.Identify(r)
-		if err != nil {
-			return err
-		}
-		if who.User == "" {
-			return problem.New(problem.Token, "sign in to send a report")
-		}
 		if err := a.deps.Clients.TakeCost(r, reportCost); err != nil {
 			return err
-		}
-		if a.banned(r.Context(), who.User) {
-			return problem.Refusal(board.CodeBanned, 0)
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), a.deps.DeskTimeout)
 		defer cancel()
 		report, err := read(w, r.WithContext(ctx))
 		if err == nil {
-			report.Reporter = who.User
+			report.Reporter = route.CallerOf(r).User
 			err = a.deps.Registry.AddReport(ctx, report)
 		}
 		if rate, ok := errors.AsType[*board.ReportRateError](err); ok {

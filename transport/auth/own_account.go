@@ -13,10 +13,7 @@ import (
 // postReplaceLink answers POST /api/v1/link/replace with a new link and token. The old link ends, and all other devices are signed out.
 // It counts against the sign-in quota, because every node keeps each new link in memory.
 func (a *Authenticator) postReplaceLink(w http.ResponseWriter, r *http.Request) error {
-	who, err := a.signedIn(r)
-	if err != nil {
-		return err
-	}
+	who := IdentityOf(r)
 	if who.entry == "" {
 		return problem.New(problem.Refused, "you have no personal link. Choose a name first")
 	}
@@ -37,10 +34,7 @@ func (a *Authenticator) postReplaceLink(w http.ResponseWriter, r *http.Request) 
 
 // postErase answers POST /api/v1/me/erase. The body repeats the name, because another tab may have signed somebody else in.
 func (a *Authenticator) postErase(w http.ResponseWriter, r *http.Request) error {
-	who, err := a.signedIn(r)
-	if err != nil {
-		return err
-	}
+	who := IdentityOf(r)
 	var body struct {
 		Name board.Name `json:"name"`
 	}
@@ -60,13 +54,4 @@ func (a *Authenticator) postErase(w http.ResponseWriter, r *http.Request) error 
 		return a.ownChangeProblem(err)
 	}
 	return a.postLogout(w, r)
-}
-
-// signedIn is Identify for requests that need a user.
-func (a *Authenticator) signedIn(r *http.Request) (Identity, error) {
-	who, err := a.Identify(r)
-	if err == nil && who.User == "" {
-		err = problem.New(problem.Token, "sign in first")
-	}
-	return who, err
 }

@@ -19,9 +19,6 @@ const (
 
 // postQR answers POST /api/v1/qr, so that the page can show links as QR codes without an encoder of its own.
 func (a *Authenticator) postQR(w http.ResponseWriter, r *http.Request) error {
-	if who, err := a.visitor(r); err != nil || who.User == "" {
-		return cmp.Or[error](err, problem.New(problem.Token, ""))
-	}
 	var body struct {
 		Text string `json:"text"`
 	}

@@ -1,4 +1,4 @@
-// Package groups has the HTTP routes by which players found, edit and follow groups. It checks who asks and how often.
+// Package groups has the HTTP routes by which players found, edit and follow groups. It limits how often they ask.
 // Package people/groups has the rules, and package admin the staff's routes. Begin with API.Routes.
 package groups
 
@@ -25,7 +25,6 @@ import (
 type Deps struct {
 	Groups  *peoplegroups.Service
 	Names   *people.Service
-	Auth    *auth.Authenticator
 	Clients *limit.Clients
 
 	Settings   func() board.SettingsRecord
@@ -85,24 +84,24 @@ func New(deps Deps) *API {
 func (a *API) Routes() []route.Route {
 	const group = "/api/v1/groups/{group}"
 	routes := []route.Route{
-		{Method: "GET", Path: group, Handle: a.getGroup},
-		{Method: "GET", Path: group + "/pictures/{picture}", Handle: a.getPicture},
-		{Method: "GET", Path: group + "/activity", Handle: a.getActivity},
+		{Method: "GET", Path: group, Role: route.Anyone, Handle: a.getGroup},
+		{Method: "GET", Path: group + "/pictures/{picture}", Role: route.Anyone, Handle: a.getPicture},
+		{Method: "GET", Path: group + "/activity", Role: route.Anyone, Handle: a.getActivity},
 
-		{Method: "GET", Path: "/api/v1/me/group", Handle: a.signedIn(a.getMine)},
-		{Method: "PUT", Path: "/api/v1/me/group", Handle: a.signedIn(a.putFollowing)},
-		{Method: "POST", Path: group + "/reservations", Handle: a.signedIn(a.postReservation)},
+		{Method: "GET", Path: "/api/v1/me/group", Role: route.SignedIn, Handle: withIdentity(a.getMine)},
+		{Method: "PUT", Path: "/api/v1/me/group", Role: route.Player, Handle: withIdentity(a.putFollowing)},
+		{Method: "POST", Path: group + "/reservations", Role: route.Player, Handle: withIdentity(a.postReservation)},
 
-		{Method: "POST", Path: "/api/v1/groups", Handle: a.editing(a.postGroup)},
-		{Method: "DELETE", Path: group, Handle: a.editing(a.deleteGroup)},
-		{Method: "PUT", Path: group + "/name", Handle: a.editing(a.putName)},
-		{Method: "POST", Path: group + "/editors", Handle: a.editing(a.postEditor)},
-		{Method: "DELETE", Path: group + "/editors", Handle: a.editing(a.deleteEditor)},
-		{Method: "PUT", Path: group + "/templates/{template}", Handle: a.editing(a.putTemplate)},
-		{Method: "DELETE", Path: group + "/templates/{template}", Handle: a.editing(a.deleteTemplate)},
+		{Method: "POST", Path: "/api/v1/groups", Role: route.Named, Handle: a.editing(a.postGroup)},
+		{Method: "DELETE", Path: group, Role: route.Named, Handle: a.editing(a.deleteGroup)},
+		{Method: "PUT", Path: group + "/name", Role: route.Named, Handle: a.editing(a.putName)},
+		{Method: "POST", Path: group + "/editors", Role: route.Named, Handle: a.editing(a.postEditor)},
+		{Method: "DELETE", Path: group + "/editors", Role: route.Named, Handle: a.editing(a.deleteEditor)},
+		{Method: "PUT", Path: group + "/templates/{template}", Role: route.Named, Handle: a.editing(a.putTemplate)},
+		{Method: "DELETE", Path: group + "/templates/{template}", Role: route.Named, Handle: a.editing(a.deleteTemplate)},
 	}
 	for i := range routes {
-		routes[i].Role, routes[i].Handle = route.Anyone, a.unlessOff(routes[i].Handle)
+		routes[i].Handle = a.unlessOff(routes[i].Handle)
 	}
 	return routes
 }
@@ -122,37 +121,18 @@ func (a *API) unlessOff(handle route.Handler) route.Handler {
 // playerHandler answers the request of somebody who is signed in.
 type playerHandler func(w http.ResponseWriter, r *http.Request, who auth.Identity) error
 
-func (a *API) signedIn(handle playerHandler) route.Handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		who, err := a.deps.Auth.Identify(r)
-		if err == nil && who.User == "" {
-			err = problem.New(problem.Token, "sign in to take part in a group")
-		}
-		if err != nil {
-			return err
-		}
-		return handle(w, r, who)
-	}
+func withIdentity(handle playerHandler) route.Handler {
+	return func(w http.ResponseWriter, r *http.Request) error { return handle(w, r, auth.IdentityOf(r)) }
 }
 
-// editing is signedIn for changes of a group. It refuses anonymous and banned players, and those who edit too often.
+// editing is withIdentity for changes of a group. It refuses players who edit too often.
 func (a *API) editing(handle playerHandler) route.Handler {
-	return a.signedIn(func(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
-		if who.Anonymous {
-			return problem.New(problem.Forbidden, "choose a name first")
-		}
+	return withIdentity(func(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
 		if err := a.deps.Clients.TakeCost(r, changeCost); err != nil {
 			return err
 		}
 		if err := a.edits.Take(who.User); err != nil {
 			return err
-		}
-		status, err := a.deps.UserStatus(r.Context(), who.User)
-		if err != nil {
-			return problem.Store(err)
-		}
-		if status.BannedUntil > time.Now().UnixMilli() {
-			return problem.Refusal(board.CodeBanned, 0)
 		}
 		return handle(w, r, who)
 	})

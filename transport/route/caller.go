@@ -9,15 +9,18 @@ import (
 // Role says what a caller may do. Each role includes those before it.
 type Role uint8
 
-// The roles. The zero Role may do nothing.
+// The roles. The zero Role may do nothing. Somebody who is banned has SignedIn, even if they are a host.
 const (
-	Anyone    Role = iota + 1 // the handler may still ask for a sign-in
-	Moderator                 // signed in, with board.RoleModerator
-	Host                      // signed in, with board.RoleHost
+	Anyone    Role = iota + 1 // signed in or not
+	SignedIn                  // has an identity, which may be anonymous or banned
+	Player                    // signed in, and not banned
+	Named                     // a Player who is not anonymous
+	Moderator                 // a Player with board.RoleModerator
+	Host                      // a Player with board.RoleHost
 	Operator                  // has the admin token
 )
 
-// RoleOf returns the Role of somebody who is signed in. It never returns Operator.
+// RoleOf returns the Role of somebody who has a name and is not banned. It never returns Operator.
 func RoleOf(role board.Role) Role {
 	switch role {
 	case board.RoleModerator:
@@ -25,13 +28,15 @@ func RoleOf(role board.Role) Role {
 	case board.RoleHost:
 		return Host
 	}
-	return Anyone
+	return Named
 }
 
 // Caller is who has sent a request. The zero Caller may do nothing.
 type Caller struct {
 	User board.UserID // empty for an operator, because all operators share one token
 	Role Role
+	// Identity is the auth.Identity of a user. Read it with auth.IdentityOf: this package cannot import that one.
+	Identity any
 }
 
 // Has reports whether the caller has a role or a higher one.

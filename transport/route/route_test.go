@@ -25,7 +25,7 @@ func as(caller Caller) Mount {
 // A mount that forgets to check the role, or returns an empty caller, must not let anybody in.
 func TestMuxChecksTheRole(t *testing.T) {
 	for has := range Operator + 1 {
-		for needed := Moderator; needed <= Operator; needed++ {
+		for needed := SignedIn; needed <= Operator; needed++ {
 			var got Caller
 			mux := newTestMux()
 			mux.Add(as(Caller{User: "ann", Role: has}), Route{Method: "GET", Path: "/x", Role: needed, Handle: func(_ http.ResponseWriter, r *http.Request) error {
