@@ -297,3 +297,12 @@ func TestShortFilmOfALargeBoard(t *testing.T) {
 		}
 	}
 }
+
+// A film that began earlier would show the end of the event before.
+func TestShortFilmBeginsAtTheFirstPlacement(t *testing.T) {
+	for _, lastMs := range []int64{1000, 1098, 1099, 9000} {
+		if film := ShortFilm(board.Rect{Width: 9, Height: 9}, 1000, lastMs, 1); film.FromMs != 1000 || film.ToMs <= lastMs {
+			t.Errorf("the film from 1000 to %d shows %d to %d", lastMs, film.FromMs, film.ToMs)
+		}
+	}
+}

@@ -62,7 +62,8 @@ const (
 	shortFilmFramesMin = 10
 )
 
-// ShortFilm plans a film of about ten seconds, whose last frames show the board at lastMs. A scale above 1 must leave room for two frames.
+// ShortFilm plans a film of about ten seconds, from the board at firstMs to the board at lastMs.
+// A scale above 1 must leave room for two frames.
 func ShortFilm(r board.Rect, firstMs, lastMs int64, scale int) Film {
 	tiles := r.Width * r.Height
 	frames, shrink := min(shortFilmFrames, shortFilmPixelsMax/(tiles*scale*scale)), 1
@@ -71,7 +72,7 @@ func ShortFilm(r board.Rect, firstMs, lastMs int64, scale int) Film {
 	}
 	steps := int64(frames - 1)
 	stepMs := (lastMs-firstMs)/steps + 1
-	return Film{Rect: r, FromMs: lastMs - steps*stepMs, ToMs: lastMs + shortFilmHold*stepMs, StepMs: stepMs, Scale: scale, Shrink: shrink}
+	return Film{Rect: r, FromMs: firstMs, ToMs: firstMs + (steps+shortFilmHold)*stepMs, StepMs: stepMs, Scale: scale, Shrink: shrink}
 }
 
 // Validate reports the first invalid field.
