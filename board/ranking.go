@@ -20,7 +20,7 @@ type PeriodRankings struct {
 	Players    int `json:"players"`
 	Placements int `json:"placements"`
 
-	Standing TopLists `json:"standing"` // by the placements that the board still shows
+	Standing TopLists `json:"standing"` // by the tiles that owe their present colour to a player
 	Placed   TopLists `json:"placed"`   // by all placements
 }
 

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -117,18 +118,30 @@ func (c *contest) wait() {
 // naiveCounts recounts the layers after a time.
 func (c *contest) naiveCounts(afterMs int64) (standing, placed map[string]int, tiles map[board.UserID][][2]int) {
 	standing, placed, tiles = map[string]int{}, map[string]int{}, map[board.UserID][][2]int{}
-	public := c.public()
+	startMs := store.EventStartMs(c.jobs, c.nowMs) // an event begins with an empty board
+	public := slices.DeleteFunc(c.public(), func(l layer) bool { return l.atMs < startMs })
 	for i, l := range public {
-		if l.user == "" || l.atMs <= afterMs || l.atMs < store.EventStartMs(c.jobs, c.nowMs) || c.banned[l.user] > c.nowMs {
+		if l.user == "" || l.atMs <= afterMs || c.banned[l.user] > c.nowMs {
 			continue
 		}
 		placed[string(l.user)]++
-		if !slices.ContainsFunc(public[i+1:], func(later layer) bool { return later.at == l.at }) {
+		covers := func(later layer) bool { return later.at == l.at && (later.user == "" || later.colour != l.colour) }
+		if colourAfter(public[:i], l.at) != l.colour && !slices.ContainsFunc(public[i+1:], covers) {
 			standing[string(l.user)]++
 			tiles[l.user] = append(tiles[l.user], [2]int{l.at.X, l.at.Y})
 		}
 	}
 	return standing, placed, tiles
+}
+
+// colourAfter returns the colour that some layers give a tile.
+func colourAfter(layers []layer, at board.Point) (colour board.Colour) {
+	for _, l := range layers {
+		if l.at == at {
+			colour = l.colour
+		}
+	}
+	return colour
 }
 
 func naiveScore(counts map[string]int, id string) board.Score {
@@ -355,4 +368,50 @@ func TestImportedPictureCountsForNobody(t *testing.T) {
 			t.Errorf("got %+v", got)
 		}
 	})
+}
+
+// A copier earns a tile only if the artist's placement is taken back, because the tile then owes its colour to the copier.
+func TestRepeatingAColourTakesNoTile(t *testing.T) {
+	at := board.Point{X: stage.X, Y: stage.Y}
+	rollBack := func(c *contest, user board.UserID) {
+		c.run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{user}})
+	}
+	for name, test := range map[string]struct {
+		between, after func(*contest)
+		event, hour    string // who has the tile
+	}{
+		"at once":            {event: "artist", hour: "artist"},
+		"hours later":        {between: func(c *contest) { c.nowMs += 2 * hourMs }, event: "artist"},
+		"as a repair":        {between: func(c *contest) { c.paint("troll", at, 1) }, event: "copier", hour: "copier"},
+		"artist rolled back": {after: func(c *contest) { rollBack(c, "artist") }, event: "copier", hour: "copier"},
+		"copier rolled back": {after: func(c *contest) { rollBack(c, "copier") }, event: "artist", hour: "artist"},
+		"after a clear that had skipped the tile": {event: "copier", hour: "copier", between: func(c *contest) {
+			c.paint("troll", at, 0)
+			c.run(store.Job{Clears: true, Rect: stage})
+			rollBack(c, "troll")
+		}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newContest(t)
+			if c.paint("artist", at, 5); test.between != nil {
+				test.between(c)
+			}
+			if c.paint("copier", at, 5); test.after != nil {
+				test.after(c)
+			}
+			c.wait()
+			top := must(c.start(t.Context()).Top(t.Context()))
+			if event, hour := usersOf(top.Event.Standing), usersOf(top.Hour.Standing); event != test.event || hour != test.hour {
+				t.Errorf("%s: the tile stands for %q, and in the last hour for %q", name, event, hour)
+			}
+		})
+	}
+}
+
+func usersOf(lists board.TopLists) string {
+	var users []string
+	for _, p := range lists.Players {
+		users = append(users, string(p.User))
+	}
+	return strings.Join(users, " ")
 }

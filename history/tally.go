@@ -166,9 +166,10 @@ func (t *tally) read(ctx context.Context, id board.BlockID) (err error) {
 
 // judge says how a placement counts in rankings. An imported picture counts for nobody, like a stamp.
 func (r *Rule) judge(p *board.Placement) ranking.Placement {
-	judged := ranking.Placement{At: p.Point(), AtMs: p.AtMs, Hidden: !r.Public(p)}
+	judged := ranking.Placement{At: p.Point(), AtMs: p.AtMs, Colour: p.Colour, Hidden: !r.Public(p)}
+	judged.Cleared = r.cleared(judged.At, p.AtMs)
 	if InUserHistory(p) && (p.Kind != board.KindImport || p.User != board.PictureUser) {
-		judged.User, judged.Cleared = p.User, r.cleared(judged.At, p.AtMs)
+		judged.User = p.User
 	}
 	return judged
 }

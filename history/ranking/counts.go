@@ -33,7 +33,7 @@ func (t tile) in(b board.BlockID) board.Point {
 	return board.Point{X: origin.X + int(t)%board.BlockSize, Y: origin.Y + int(t)/board.BlockSize}
 }
 
-// owners says whose placements the tiles of a block show. It lists only painted tiles, so a large, sparse board needs little memory.
+// owners says who gave the tiles of a block their colours. It lists only painted tiles, so a large, sparse board needs little memory.
 type owners struct {
 	tiles   []tile   // ascending
 	players []player // of each of these tiles
@@ -42,27 +42,31 @@ type owners struct {
 // block holds the counts of one block.
 type block struct {
 	owners
-	shared bool      // a Table has the owners, so they must be copied before they change
-	recent []placing // in the journal's order, from the first placement of the last hour on
+	shared  bool           // a Table has the owners, so they must be copied before they change
+	colours []board.Colour // of each of the owners' tiles. All other tiles have colour 0
+	recent  []placing      // in the journal's order, from the first placement of the last hour on
 }
 
 // placing is a public placement.
 type placing struct {
-	atMs   int64
-	player player
-	tile   tile
+	atMs    int64
+	player  player
+	tile    tile
+	repeats bool // the tile had that colour already, so it has kept its owner
 }
 
 // Placement is a placement of the current event, with what the jobs have made of it.
 type Placement struct {
 	At      board.Point
 	AtMs    int64
+	Colour  board.Colour
 	User    board.UserID // "" for a clear or a stamp
 	Hidden  bool         // it is not public, so it neither counts nor covers its tile
 	Cleared bool         // a later clear covers it
 }
 
 // Add counts a placement. The placements of each block must come in the order of its journal.
+// A player takes a tile over only by changing its colour. A clear or a stamp always takes it from its owner.
 func (c *Counts) Add(p Placement) {
 	if p.User != "" {
 		c.newestMs = max(c.newestMs, p.AtMs)
@@ -77,14 +81,18 @@ func (c *Counts) Add(p Placement) {
 		c.placed[author]++
 	}
 	b, t := c.block(p.At.Block()), tileAt(p.At)
+	i, listed := slices.BinarySearch(b.tiles, t)
+	repeats := author != nobody && (listed && b.colours[i] == p.Colour || !listed && p.Colour == 0)
 	if author != nobody || len(b.recent) > 0 { // a clear or stamp matters here only if it may cover a recent placement
-		b.recent = append(b.recent, placing{p.AtMs, author, t})
+		b.recent = append(b.recent, placing{p.AtMs, author, t, repeats})
 	}
 	b.dropUpTo(c.newestMs - hourMs)
-	if p.Cleared {
-		author = nobody
+	switch {
+	case p.Cleared: // the clear may have no record on this tile
+		b.paint(t, nobody, 0)
+	case !repeats:
+		b.paint(t, author, p.Colour)
 	}
-	b.setOwner(t, author)
 }
 
 // ForgetTiles begins the recount of a block. The caller then passes each of its counted placements to Subtract, and adds it again.
@@ -107,9 +115,9 @@ func (c *Counts) block(id board.BlockID) *block {
 	return c.blocks[id]
 }
 
-func (b *block) setOwner(t tile, p player) {
+func (b *block) paint(t tile, p player, colour board.Colour) {
 	i, listed := slices.BinarySearch(b.tiles, t)
-	if !listed && p == nobody {
+	if !listed && colour == 0 {
 		return
 	}
 	if b.shared {
@@ -117,8 +125,9 @@ func (b *block) setOwner(t tile, p player) {
 	}
 	if !listed {
 		b.tiles, b.players = slices.Insert(b.tiles, i, t), slices.Insert(b.players, i, nobody)
+		b.colours = slices.Insert(b.colours, i, 0)
 	}
-	b.players[i] = p
+	b.players[i], b.colours[i] = p, colour
 }
 
 // dropUpTo drops the recent placements before the first one that is newer than a time.

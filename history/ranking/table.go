@@ -56,7 +56,7 @@ func (c *Counts) Table(m Moment) *Table {
 	for id, b := range c.blocks {
 		b.dropUpTo(c.newestMs - hourMs)
 		t.owners[id], b.shared = b.owners, true
-		var uncovered [board.BlockSize * board.BlockSize]bool // the tile has an owner, and the loop below has not come to it yet
+		var uncovered [board.BlockSize * board.BlockSize]bool // the tile has an owner, and the loop below has not come to their placement yet
 		for tile, owner := range t.standingIn(id) {
 			standing[owner]++
 			uncovered[tile] = true
@@ -64,11 +64,11 @@ func (c *Counts) Table(m Moment) *Table {
 		for _, p := range slices.Backward(b.recent) {
 			if p.atMs > hourStartMs {
 				hourPlaced[p.player]++
-				if uncovered[p.tile] {
+				if uncovered[p.tile] && !p.repeats {
 					hourStanding[p.player]++
 				}
 			}
-			uncovered[p.tile] = false
+			uncovered[p.tile] = uncovered[p.tile] && p.repeats
 		}
 	}
 	rank := t.measurer(m.Banned)

@@ -44,10 +44,10 @@ func TestRanksOfManyPlayers(t *testing.T) {
 // Requests read a table while the counting goes on.
 func TestTableNeverChanges(t *testing.T) {
 	var c Counts
-	c.Add(Placement{User: "ann", At: board.Point{X: 5}})
+	c.Add(Placement{User: "ann", Colour: 1, At: board.Point{X: 5}})
 	table := c.Table(Moment{Bounds: wholeBoard})
 	for x := range 9 {
-		c.Add(Placement{User: board.UserID(fmt.Sprint(x)), At: board.Point{X: (5 + x) % 9}})
+		c.Add(Placement{User: board.UserID(fmt.Sprint(x)), Colour: 2, At: board.Point{X: (5 + x) % 9}})
 	}
 	if tiles, newcomer := table.Tiles("ann"), table.Own("0"); !slices.Equal(tiles, [][2]int{{5, 0}}) || newcomer.Event != (board.Scores{}) {
 		t.Errorf("ann has %v, and a newcomer %+v", tiles, newcomer)
@@ -57,7 +57,7 @@ func TestTableNeverChanges(t *testing.T) {
 func TestTilesOfABusyPlayerAreASample(t *testing.T) {
 	var c Counts
 	for i := range 3 * board.StandingTilesMax {
-		c.Add(Placement{User: "bot", At: board.Point{X: i % 100, Y: i / 100}})
+		c.Add(Placement{User: "bot", Colour: 1, At: board.Point{X: i % 100, Y: i / 100}})
 	}
 	tiles := c.Table(Moment{Bounds: wholeBoard}).Tiles("bot")
 	if len(tiles) != board.StandingTilesMax || tiles[0][1] != 0 || tiles[len(tiles)-1][1] != 149 {
@@ -68,7 +68,7 @@ func TestTilesOfABusyPlayerAreASample(t *testing.T) {
 func TestTilesOutsideAShrunkBoardDoNotStand(t *testing.T) {
 	var c Counts
 	for _, x := range []int{49, 50, 500} {
-		c.Add(Placement{User: "ann", At: board.Point{X: x}})
+		c.Add(Placement{User: "ann", Colour: 1, At: board.Point{X: x}})
 	}
 	table := c.Table(Moment{Bounds: board.Rect{Width: 50, Height: 50}})
 	if own := table.Own("ann"); own.Event.Placed.Tiles != 3 || own.Event.Standing.Tiles != 1 || own.Hour.Standing.Tiles != 1 || len(table.Tiles("ann")) != 1 {
