@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
 )
 
@@ -42,7 +43,7 @@ func (c *ImportConfig) Validate() error {
 	if len(c.Paths) == 0 && c.Picture == nil {
 		errs = append(errs, errors.New("no files are named"))
 	}
-	if len(c.Paths) >= 1<<(64-positionLineBits) {
+	if len(c.Paths) >= history.ImportedArea>>positionLineBits {
 		errs = append(errs, fmt.Errorf("%d files are too many", len(c.Paths)))
 	}
 	if c.NowMs <= 0 {
@@ -309,8 +310,12 @@ func (im *importer) addRow(row *Row) error {
 	if im.sorter.count > PlacementsMax {
 		return fmt.Errorf("more than %d placements", PlacementsMax)
 	}
+	nonce := row.Position
+	if row.Area.Circle || row.Area.Rect.Width*row.Area.Rect.Height > 1 {
+		nonce |= history.ImportedArea
+	}
 	for at := range row.Area.Tiles() {
-		if err := im.sorter.add(newRecord(row.AtMs, row.Position, at, row.Colour, number)); err != nil {
+		if err := im.sorter.add(newRecord(row.AtMs, nonce, at, row.Colour, number)); err != nil {
 			return err
 		}
 	}

@@ -254,6 +254,22 @@ func TestImportOfAreas(t *testing.T) {
 	}
 }
 
+// Moderators' rectangles and circles count for nobody. Marking them must not move them behind other rows of the same time.
+func TestImportedAreasAreNotByPlayers(t *testing.T) {
+	st, rows := mem.New(), header2023
+	for _, row := range []string{`m,"0,0,1,0"`, `m,"{X: 1, Y: 1, R: 1}"`, `u,"0,0"`, `m,"1,0"`} {
+		rows += "2023-07-20 13:00:26 UTC," + row + ",#000000\n"
+	}
+	mustImport(t, st, testfile.Temp(t, "a.csv", rows))
+	var got []bool
+	for _, p := range collect(t, st, history.Span{}) {
+		got = append(got, history.ByPlayer(&p))
+	}
+	if want := append(make([]bool, 2+5), true, true); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
 // Whatever is wrong with the files is found before anything is written.
 func TestBadFilesImportNothing(t *testing.T) {
 	valid := testfile.Temp(t, "fine.csv", randomHistory(100, 1))

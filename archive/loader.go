@@ -164,7 +164,7 @@ func (l *loader) place(b *blockBuilder, r *record) {
 	at, version := r.at(), b.state.Version+1
 	p := board.Placement{
 		Chunk: at.Chunk(), Tile: uint16(at.Tile()), Colour: r.colour(), Kind: board.KindImport, User: l.im.users[r.user()],
-		Nonce: r.position(), AtMs: r.atMs(), SettingsVersion: 1, UserPrevious: l.newest[r.user()],
+		Nonce: r.nonce(), AtMs: r.atMs(), SettingsVersion: 1, UserPrevious: l.newest[r.user()],
 	}
 	l.newest[r.user()] = board.CommitRef{Block: b.id, Version: version}
 	b.bloom[r.user()/64%64] |= 1 << (r.user() % 64)

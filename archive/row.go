@@ -15,7 +15,7 @@ type Row struct {
 	User     board.UserID
 	Colour   board.Colour
 	Area     Area
-	Position uint64 // the file's number from 1 in the high 24 bits, its line in the low 40
+	Position uint64 // the file's number from 1 in the high 24 bits, of which the first stays 0, and its line in the low 40
 }
 
 // positionLineBits is the width of the line number in Row.Position.

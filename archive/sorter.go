@@ -13,6 +13,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 )
 
 // Limits of the sorter.
@@ -25,13 +26,14 @@ const (
 // record is one placement, packed into 24 bytes for sorting.
 type record [3]uint64
 
-func newRecord(atMs int64, position uint64, at board.Point, colour board.Colour, user uint32) record {
-	return record{uint64(atMs)<<16 | uint64(colour), position, uint64(at.X)<<48 | uint64(at.Y)<<32 | uint64(user)}
+func newRecord(atMs int64, nonce uint64, at board.Point, colour board.Colour, user uint32) record {
+	return record{uint64(atMs)<<16 | uint64(colour), nonce, uint64(at.X)<<48 | uint64(at.Y)<<32 | uint64(user)}
 }
 
 func (r *record) atMs() int64          { return int64(r[0] >> 16) }
 func (r *record) colour() board.Colour { return board.Colour(r[0]) }
-func (r *record) position() uint64     { return r[1] }
+func (r *record) nonce() uint64        { return r[1] }
+func (r *record) position() uint64     { return r[1] &^ history.ImportedArea }
 func (r *record) at() board.Point {
 	return board.Point{X: int(r[2] >> 48), Y: int(r[2] >> 32 & 0xffff)}
 }
@@ -42,7 +44,7 @@ func (r *record) compare(o *record) int {
 	if r.atMs() != o.atMs() {
 		return cmp.Compare(r.atMs(), o.atMs())
 	}
-	return cmp.Or(cmp.Compare(r[1], o[1]), cmp.Compare(r[2], o[2]))
+	return cmp.Or(cmp.Compare(r.position(), o.position()), cmp.Compare(r[2], o[2]))
 }
 
 const recordBytes = 24

@@ -35,6 +35,15 @@ func InUserHistory(p *board.Placement) bool {
 	return p.Kind == board.KindUser || p.Kind == board.KindImport
 }
 
+// ImportedArea is set in the nonce of an imported placement that is part of a moderator's rectangle or circle.
+// The other bits are the position of its row in the files.
+const ImportedArea = 1 << 63
+
+// ByPlayer reports whether a placement counts in rankings and totals. An imported picture or area counts for nobody, like a stamp.
+func ByPlayer(p *board.Placement) bool {
+	return p.Kind == board.KindUser || p.Kind == board.KindImport && p.User != board.PictureUser && p.Nonce&ImportedArea == 0
+}
+
 // chain defines a history: which placements belong to it, and where each one's predecessor is.
 type chain struct {
 	contains func(*board.Placement) bool

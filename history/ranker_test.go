@@ -356,15 +356,17 @@ func TestRankerDoesNotServeOldCounts(t *testing.T) {
 	})
 }
 
-// A board that began with an imported picture must not have a winner called "picture".
-func TestImportedPictureCountsForNobody(t *testing.T) {
+// A board that began with an imported picture must not have a winner called "picture", nor may an imported moderator win.
+func TestImportedPicturesAndAreasCountForNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newContest(t)
 		for x, user := range []board.UserID{board.PictureUser, "veteran"} {
 			c.Add(board.Placement{User: user, Kind: board.KindImport, Colour: 3, AtMs: 5}, board.Point{X: x})
 		}
-		got := must(c.start(t.Context()).Top(t.Context())).Event.Standing.Players
-		if len(got) != 1 || got[0].User != "veteran" {
+		c.Add(board.Placement{User: "troll", Kind: board.KindImport, Colour: 3, AtMs: 5}, board.Point{X: 2})
+		c.Add(board.Placement{User: "staff", Kind: board.KindImport, Nonce: ImportedArea | 7, Colour: 1, AtMs: 6}, board.Point{X: 2})
+		got := must(c.start(t.Context()).Top(t.Context())).Event
+		if usersOf(got.Standing) != "veteran" || usersOf(got.Placed) != "troll veteran" || got.Placements != 2 {
 			t.Errorf("got %+v", got)
 		}
 	})

@@ -164,11 +164,11 @@ func (t *tally) read(ctx context.Context, id board.BlockID) (err error) {
 	return nil
 }
 
-// judge says how a placement counts in rankings. An imported picture counts for nobody, like a stamp.
+// judge says how a placement counts in rankings.
 func (r *Rule) judge(p *board.Placement) ranking.Placement {
 	judged := ranking.Placement{At: p.Point(), AtMs: p.AtMs, Colour: p.Colour, Hidden: !r.Public(p)}
 	judged.Cleared = r.cleared(judged.At, p.AtMs)
-	if InUserHistory(p) && (p.Kind != board.KindImport || p.User != board.PictureUser) {
+	if ByPlayer(p) {
 		judged.User = p.User
 	}
 	return judged

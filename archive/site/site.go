@@ -6,6 +6,7 @@ package site
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -40,7 +41,8 @@ const (
 	filmPixels    = 1000
 )
 
-// totals is the file totals.json. Rolled-back placements do not count. Times are Unix milliseconds, and 0 if nobody has painted.
+// totals is the file totals.json. Rolled-back placements, imported pictures and imported areas do not count.
+// Times are Unix milliseconds, and 0 if nobody has painted.
 type totals struct {
 	Title      string `json:"title"`
 	Width      int    `json:"width"`
@@ -67,7 +69,7 @@ func write(ctx context.Context, w io.Writer, st history.Reader, event history.Ev
 	logo, hasLogo := bytes.CutPrefix(logo, board.AttachmentLogo.Header())
 	side := max(settings.Width, settings.Height)
 	film := archive.ShortFilm(picture.Rect, sums.FirstMs, sums.LastMs, max(filmPixels/side, 1))
-	hasFilm := sums.Placements > 0
+	hasFilm := sums.LastMs > 0
 
 	folder := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {
@@ -121,11 +123,11 @@ func replay(ctx context.Context, st history.Reader, event history.Event, setting
 		if p.AtMs <= event.StartMs || !history.InUserHistory(&p) {
 			continue
 		}
-		if sums.Placements++; sums.Placements == 1 {
-			sums.FirstMs = p.AtMs
+		sums.FirstMs, sums.LastMs = cmp.Or(sums.FirstMs, p.AtMs), max(sums.LastMs, p.AtMs)
+		if history.ByPlayer(&p) {
+			sums.Placements++
+			painters[maphash.String(seed, string(p.User))] = struct{}{}
 		}
-		sums.LastMs = max(sums.LastMs, p.AtMs)
-		painters[maphash.String(seed, string(p.User))] = struct{}{}
 	}
 	sums.Painters = len(painters)
 	return sums, picture, nil

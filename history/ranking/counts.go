@@ -60,7 +60,7 @@ type Placement struct {
 	At      board.Point
 	AtMs    int64
 	Colour  board.Colour
-	User    board.UserID // "" for a clear or a stamp
+	User    board.UserID // "" if it counts for nobody, like a clear or a stamp
 	Hidden  bool         // it is not public, so it neither counts nor covers its tile
 	Cleared bool         // a later clear covers it
 }

@@ -1,0 +1,24 @@
+package site
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/storetest"
+)
+
+// The totals of a finished event agree with its rankings.
+func TestImportedPicturesAndAreasAreNotInTheTotals(t *testing.T) {
+	st := mem.New()
+	w := storetest.NewWriter(t, st)
+	for x, p := range []board.Placement{{User: board.PictureUser}, {User: "ann"}, {User: "staff", Nonce: history.ImportedArea}} {
+		p.Kind, p.Colour, p.AtMs = board.KindImport, 3, int64(1+x)
+		w.Add(p, board.Point{X: x})
+	}
+	sums, picture, err := replay(t.Context(), st, history.Event{EndMs: 9}, new(board.DefaultSettings()))
+	if err != nil || sums.Placements != 1 || sums.Painters != 1 || sums.LastMs != 3 || picture.At(board.Point{X: 2}) != 3 {
+		t.Errorf("got %+v, %v", sums, err)
+	}
+}
