@@ -7,7 +7,7 @@ import type { Point } from "../../protocol/grid.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
 import { Loader } from "./loader.ts";
 import { drawMap, extentOf } from "./map.ts";
-import type { OwnTile, TileState } from "./tally.ts";
+import { markUncounted, type OwnTile, type TileState } from "./tally.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
@@ -110,6 +110,17 @@ export class MyTiles {
     if (loader !== this.#loader || own === null || own.loading) return;
     this.#scores = own.event;
     this.render();
+    void this.#findUncounted();
+  }
+
+  /** Asks which tiles count. That costs the node more, so it asks only if the list has more standing tiles than the rank. */
+  async #findUncounted(): Promise<void> {
+    if (this.#scores === null || this.#with("standing").length <= this.#scores.standing.tiles) return;
+    const loader = this.#loader;
+    const own = await fetchOwnRanks(true).catch(() => null);
+    if (loader !== this.#loader || own === null) return;
+    this.#tiles = markUncounted(this.#tiles, own);
+    this.render();
   }
 
   async #load(): Promise<void> {
@@ -123,6 +134,7 @@ export class MyTiles {
     if (typeof result === "string") this.#error = result;
     else this.#tiles = result;
     this.render();
+    void this.#findUncounted();
   }
 
   #with(state: TileState): OwnTile[] {
@@ -151,9 +163,9 @@ export class MyTiles {
     const picture = drawMap(this.#tiles, (colour) => this.#host.palette.css(colour));
     const map = h("button", { type: "button", id: "mine-map", "aria-label": t("mine.map"), title: t("mine.map"), click: () => this.#showAll() }, picture);
     const counts = h("dl", {}, h("dt", {}, this.#loader?.partial ? t("mine.recent") : t("mine.placed")), h("dd", {}, String(this.#tiles.length)));
-    for (const state of ["standing", "lost", "unchecked"] as const) {
+    for (const state of ["standing", "uncounted", "lost", "unchecked"] as const) {
       const { length } = this.#with(state);
-      if (length > 0 || state !== "unchecked") counts.append(h("dt", {}, t(`mine.${state}`)), h("dd", { class: state }, String(length)));
+      if (length > 0 || state === "standing" || state === "lost") counts.append(h("dt", {}, t(`mine.${state}`)), h("dd", { class: state }, String(length)));
     }
     return [h("div", { class: "overview" }, map, counts), ...this.#rankLine(), h("ol", {}, ...this.#tiles.map((tile) => this.#item(tile))), status];
   }
