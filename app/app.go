@@ -36,11 +36,11 @@ type Config struct {
 	Store    store.Store
 	Reader   *actors.Reader
 	Operator Operator
-	Owner    store.Owner // of this node's commits
+	Owner    store.Owner // identifies this node in its commits
 	Edge     bool        // the store belongs to another node
 
 	Cluster *cluster.Cluster // nil for a single node
-	Gate    *feature.Gate    // knows the levels of the other nodes; nil for a single node
+	Gate    *feature.Gate    // knows the feature levels of the other nodes; nil for a single node
 
 	SignIn     string // the node's sign-in mode, as in board.Settings
 	SessionKey []byte
@@ -48,7 +48,8 @@ type Config struct {
 
 	// PeopleStore replaces Store for the registry of names. It is optional.
 	PeopleStore store.Store
-	// Outdated is called when a newer release has raised the board's level. The node must then stop. It is optional.
+	// Outdated is called when a newer release has raised the board's feature level above what this release can read.
+	// The node must then stop. It is optional.
 	Outdated func()
 
 	Log     *slog.Logger

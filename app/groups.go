@@ -8,7 +8,8 @@ import (
 	"github.com/placed-board/placed/people/groups"
 )
 
-// openGroups opens the groups of players. Every node has them, and the node that runs the jobs has their reservations.
+// openGroups opens the groups of players. Every node keeps a copy of the groups.
+// Reservations give a group's followers different tiles to paint, so only the node that runs the jobs keeps them.
 func (s *Services) openGroups(cfg *Config) *groups.Service {
 	var reservations groups.Reservations
 	reserve := func(_ context.Context, request board.ReserveRequest) (board.Reservation, error) {

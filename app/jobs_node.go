@@ -16,8 +16,9 @@ const jobsNodeTimeout = 2 * time.Second
 // call is a function that may run on another node.
 type call[Request, Reply any] = func(context.Context, Request) (Reply, error)
 
-// onJobsNode returns a function that runs local on the node that runs the jobs, so that all nodes use the state in its memory.
-// Every node must call it with the same name. Requests and replies travel as JSON, and an error from another node keeps only its text.
+// onJobsNode wraps local in a remote procedure call to the node that runs the jobs.
+// All nodes thus share the state in that node's memory. Every node must register the call under the same name.
+// Requests and replies travel as JSON, and an error from another node keeps only its text.
 // For a moment, two nodes may both believe that they run the jobs.
 func onJobsNode[Request, Reply any](cfg *Config, name string, local call[Request, Reply]) call[Request, Reply] {
 	if cfg.Cluster == nil {
