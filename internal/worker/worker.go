@@ -1,7 +1,7 @@
 // Package worker runs the background work of a node.
 //
-// A service offers one round of its work as a function that returns an error. A Group repeats that round, logs an outage once,
-// exports it as a metric, and survives a panic.
+// A service provides a function that does one round of its work. A Group calls that function in a loop.
+// When rounds fail, the Group logs the outage once and exports it as a metric. It also recovers from panics.
 package worker
 
 import (
@@ -39,7 +39,7 @@ type Worker struct {
 
 	// Delay is the wait before the first round.
 	Delay time.Duration
-	// The next round starts at the next multiple of Every, or when Wake receives.
+	// The next round starts when a ticker with the period Every fires, or when Wake receives.
 	// Without either, it starts at once, so Round itself must wait for work.
 	Every time.Duration
 	Wake  <-chan struct{}
@@ -209,7 +209,7 @@ func Wake(c chan<- struct{}) {
 	}
 }
 
-// ErrPanic is in the errors that Catch makes of panics.
+// ErrPanic is wrapped by the error that Catch returns after a panic.
 var ErrPanic = errors.New("panic")
 
 // Catch calls f. It returns a panic in f as an error that wraps ErrPanic and has the stack.
