@@ -6,6 +6,9 @@ import (
 	"errors"
 )
 
+// A claim is a row that is written conditionally on its own value (compare-and-swap), and not on a partition's version.
+// So writes of different claims never conflict. Names, personal links and the parts of blobs are stored as claims.
+
 // Every key in a partition of claims begins with one of these prefixes. These rows are never deleted.
 // No prefix may sort after UserPrefix, because the search for names reads from there to the end of each partition.
 const (
@@ -49,7 +52,7 @@ func Insert(value []byte) RowChange {
 	}
 }
 
-// Update applies a change to the row, and returns the row's final value. The same commit writes the rows in with.
+// Update applies a change to the row, and returns the row's final value. The same commit also writes the extra rows (with).
 //
 // current is the value that the caller expects. If the row has another, Update reads it and calls change again.
 // After an error that wraps ErrUnknown, the row may have changed. The caller decides whether to retry.
