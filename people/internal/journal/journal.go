@@ -17,7 +17,7 @@ import (
 // PollEvery is how often a service calls Poll.
 const PollEvery = 400 * time.Millisecond
 
-// Queue is where a decision waits. The two queues take turns, so a flood in one cannot keep decisions out of the other.
+// Queue is where a decision waits. Neither queue has priority. Each has its own limit, so a flood in one cannot block the other.
 type Queue int
 
 // The queues of a Journal.
@@ -47,7 +47,7 @@ type Config[R any] struct {
 }
 
 // Journal runs decisions, Encode and Apply on a single goroutine, so they can read the service's state without a lock.
-// That goroutine is no worker: a panic in it ends the process, because the state may be half changed.
+// That goroutine does not recover: a panic in it ends the process, because the state may be half changed.
 type Journal[R any] struct {
 	cfg     Config[R]
 	ctx     context.Context

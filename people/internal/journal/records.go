@@ -112,7 +112,7 @@ func (j *Journal[R]) catchUpAndFind(ctx context.Context, value []byte) (found bo
 // Loaded returns a channel that closes once the journal has been read to its end.
 func (j *Journal[R]) Loaded() <-chan struct{} { return j.loaded }
 
-// IsLoaded reports whether that has happened.
+// IsLoaded reports whether the journal has been read to its end once.
 func (j *Journal[R]) IsLoaded() bool {
 	select {
 	case <-j.loaded:
