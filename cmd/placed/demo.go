@@ -25,8 +25,8 @@ import (
 )
 
 // demoCommand is placed demo: an ordinary node in a temporary folder, and simulated players.
-// Its flags have no variables.
-// With PLACED_LISTEN, the demo would take the address of a real board, and receive that board's players.
+// Its flags ignore the environment.
+// If it read PLACED_LISTEN, the demo would take the address of a real board, and receive that board's players.
 type demoCommand struct {
 	Listen      string        `default:"localhost:8080" env:"-" help:"Address for players; :8080 admits other machines."`
 	AdminListen string        `default:"localhost:0" env:"-" help:"Address for operators; port 0 is any free port."`
@@ -172,7 +172,7 @@ func localURL(listener net.Addr) string {
 	return "http://" + own.String()
 }
 
-// playerURL returns the page's URL for players. If it can, it names another host than localURL does.
+// playerURL returns the page's URL for players. If it can, it uses a different host name from localURL's.
 // Browsers keep cookies apart by host, so one browser can then be a player and the host at once.
 func playerURL(listener net.Addr) string {
 	own, _ := netip.ParseAddrPort(listener.String())

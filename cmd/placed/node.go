@@ -38,7 +38,7 @@ const (
 )
 
 // errRestart ends a run after which the node must start again. That happens when the board was reset, when the sign-in mode
-// has changed, and on an edge whose owner has another board now.
+// has changed, and on an edge whose owner now serves a different board.
 var errRestart = errors.New("the node restarts")
 
 // runOnce starts a node, serves until ctx ends or the node asks to stop, and closes everything in reverse order.
@@ -90,7 +90,7 @@ type node struct {
 	config       transport.Config
 	stopStandby  func()
 	store        store.Store
-	owner        store.Owner // of this node's commits
+	owner        store.Owner // identifies this node in its commits
 	member       *join.Node  // nil for a single node
 	system       *actors.System
 	services     *app.Services
