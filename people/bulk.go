@@ -14,6 +14,7 @@ import (
 type bulkActions struct {
 	actions []*board.BulkAction // oldest first
 	byTime  map[int64]*board.BulkAction
+	removed removedIndex
 	// The actions up to earlierEpochMs happened before a reset or a restore. Their bans still exist, but their jobs may be gone.
 	// So they count as finished, and a new request never counts as a repeat of one of them.
 	earlierEpochMs int64
@@ -34,6 +35,7 @@ func (reg *Registry) applyModeration(e *event) {
 	case e.Kind == kindBulkFinished:
 		b.finishedMs = max(b.finishedMs, e.ThroughMs)
 	}
+	reg.indexRemoved(e)
 }
 
 func (reg *Registry) applyBulk(a *board.BulkAction, epoch uint64) {
