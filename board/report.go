@@ -28,6 +28,8 @@ type Report struct {
 	HandledMs int64       `json:"handled_ms,omitempty"` // when, in Unix milliseconds
 	// Later has a line "reason: text" for each merged report that said something new, oldest first. It is no slice, so that == keeps working.
 	Later string `json:"later,omitempty"`
+	// Reporters are the first 30 players who have reported it. Reporter is the first of them.
+	Reporters UserList `json:"reporters,omitempty"`
 	// Job is the ID of the rollback that closed the report by hiding its placement. Undoing that job reopens the report.
 	Job string `json:"job,omitempty"`
 	// Group is set if the report is about a group instead of a tile. User is then its founder.

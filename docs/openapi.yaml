@@ -3599,7 +3599,12 @@ components:
         count: {type: integer, description: How many players reported it.}
         reason: {type: string, enum: [picture, text, bot, other]}
         text: {type: string}
-        reporter: {type: string}
+        reporter: {type: string, description: The first of the reporters.}
+        reporters:
+          type: array
+          maxItems: 30
+          description: The first players who reported it. Entries of the log from before 0.4.0 have none.
+          items: {type: string}
         later: {type: string, description: 'A line "reason: text" for each of the first 30 merged reports that said something new.'}
         at_ms: {type: integer}
         state: {type: string, enum: [open, settled, dismissed]}

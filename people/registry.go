@@ -47,12 +47,14 @@ func (reg *Registry) hasRows() bool { return reg.level >= feature.NameRows.Level
 
 // newRegistry returns the registry before the first event.
 func newRegistry() *Registry {
-	return &Registry{
+	reg := &Registry{
 		byID: map[string]*board.NameEntry{}, byUser: map[board.UserID]*board.NameEntry{}, byAccount: map[string]board.UserID{},
 		passwordHashes: map[string]string{}, linkReplaced: map[board.UserID]bool{}, takenOver: map[board.UserID]bool{}, names: newJournalNames(),
 		reports: reports{sentMs: map[board.UserID][]int64{}}, bans: banHistory{byUser: map[board.UserID][]banRecord{}},
 		bulk: bulkActions{byTime: map[int64]*board.BulkAction{}}, beganAsRow: map[string]bool{},
 	}
+	reg.reports.removed = reg.removed
+	return reg
 }
 
 // isExternal reports whether names come from an identity provider or a proxy in a sign-in mode.

@@ -6,27 +6,29 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people/internal/journal"
 )
 
-// Bounds of reports. A report that exceeds one of the first four bounds is refused.
+// Bounds of reports. A report that exceeds one of the first five bounds is refused.
+// Handled reports do not count, and neither do those that a removal hides.
 const (
 	// ReportsPerHour is how many reports one user may send.
 	ReportsPerHour = 5
-	// reportsOpenMax is how many reports may wait for a moderator.
-	reportsOpenMax = 500
-	// reportsMax is how many reports a board accepts in all, including merged ones.
+	// reportsSharedMax is how many reports may wait for a moderator, whoever has sent them. It includes merged ones.
+	reportsSharedMax = 500
+	// reportsOwnMax is how many waiting reports each user may have beyond that. So a flood cannot keep others out.
+	reportsOwnMax = 5
+	// reportsOpenMax is how long the list of open reports may be. Filling it takes 300 identities.
+	reportsOpenMax = 2000
+	// reportsMax is how many reports may wait in all, including merged ones.
 	reportsMax = 20_000
 	// reportsQueuedMax is the length of the public queue at which reports are refused, so that people can still sign in during a flood.
 	reportsQueuedMax = publicQueueMax / 8
 	// reportsHandledMax is how many handled reports are listed. Older ones are only in the log.
 	reportsHandledMax = 200
-	// reportNotesMax is how many later notes a report keeps, so that it fits into one commit. Further reports are only counted.
-	reportNotesMax = 30
 	// reportMergeTiles is the distance within which open reports about one painter merge.
 	reportMergeTiles = 20
 )
@@ -35,45 +37,12 @@ const (
 type reports struct {
 	// epoch is the board's. The journal survives a reset, but reports about the old tiles are ignored.
 	epoch   uint64
-	open    []*openReport   // oldest first
-	handled []handledReport // in the order in which they were handled
-	total   int
+	open    []*openReport            // oldest first
+	handled []handledReport          // in the order in which they were handled
 	sentMs  map[board.UserID][]int64 // times of each user's latest ReportsPerHour reports, oldest first
+	// removed is Registry.removed.
+	removed func(user board.UserID, madeAtMs int64) bool
 }
-
-type openReport struct {
-	board.Report
-	reporters []board.UserID
-}
-
-// handledReport records that somebody has closed a report.
-type handledReport struct {
-	openReport
-	reopened bool
-}
-
-// merge counts a report's sender once, and keeps what the report adds.
-func (o *openReport) merge(report *board.Report) {
-	if !slices.Contains(o.reporters, report.Reporter) {
-		o.Count++
-		o.reporters = append(o.reporters, report.Reporter)
-	}
-	if o.wouldKeep(report) {
-		o.Later += noteOf(report)
-	}
-}
-
-// wouldKeep reports whether a report has a new reason or text, and there is room for it.
-func (o *openReport) wouldKeep(report *board.Report) bool {
-	notes := slices.Collect(strings.Lines(noteOf(&o.Report) + o.Later))
-	covers := func(note string) bool {
-		return note == noteOf(report) || report.Text == "" && strings.HasPrefix(note, report.Reason+":")
-	}
-	return len(notes) <= reportNotesMax && !slices.ContainsFunc(notes, covers)
-}
-
-// noteOf returns a report's line for Report.Later. Texts have no line breaks.
-func noteOf(report *board.Report) string { return report.Reason + ": " + report.Text + "\n" }
 
 // apply applies an event of kindReported or kindReportHandled.
 func (r *reports) apply(e *event) {
@@ -88,13 +57,12 @@ func (r *reports) apply(e *event) {
 			r.open = append(r.open, &openReport{Report: *e.Report})
 		}
 		user := e.Report.Reporter
-		r.open[i].merge(e.Report)
+		r.open[i].parts = append(r.open[i].parts, e.Report)
 		r.sentMs[user] = appendLatest(r.sentMs[user], e.AtMs, ReportsPerHour)
-		r.total++
 	case e.Report.State == board.ReportOpen:
 		r.reopen(e.Report.ID)
 	case i >= 0:
-		r.handled = append(r.handled, handledReport{openReport: openReport{*e.Report, r.open[i].reporters}})
+		r.handled = append(r.handled, handledReport{Report: *e.Report, parts: r.open[i].parts})
 		r.open = slices.Delete(r.open, i, i+1)
 	}
 }
@@ -116,8 +84,7 @@ func (r *reports) reopen(id string) {
 		return
 	}
 	done.reopened = true
-	report := done.openReport
-	report.State, report.By, report.HandledMs, report.Job = board.ReportOpen, "", 0, ""
+	report := openReport{*done.parts[0], done.parts}
 	i, _ := slices.BinarySearchFunc(r.open, report.AtMs, func(o *openReport, atMs int64) int { return cmp.Compare(o.AtMs, atMs) })
 	r.open = slices.Insert(r.open, i, &report)
 }
@@ -152,7 +119,8 @@ func (r *reports) index(id string) int {
 
 // decideAdd returns the event for a new report, or nil if its reporter has sent it before.
 func (r *reports) decideAdd(report board.Report, nowMs int64) (*event, error) {
-	i := slices.IndexFunc(r.open, func(o *openReport) bool {
+	waiting := r.waiting()
+	i := slices.IndexFunc(waiting, func(o *openReport) bool {
 		if o.Group != "" || report.Group != "" {
 			return o.Group == report.Group
 		}
@@ -160,7 +128,7 @@ func (r *reports) decideAdd(report board.Report, nowMs int64) (*event, error) {
 		samePainter := o.User == report.User
 		return samePainter && max(dx, -dx, dy, -dy) <= reportMergeTiles
 	})
-	if i >= 0 && slices.Contains(r.open[i].reporters, report.Reporter) && !r.open[i].wouldKeep(&report) {
+	if i >= 0 && waiting[i].has(&report) {
 		return nil, nil
 	}
 	if sent := r.sentMs[report.Reporter]; len(sent) == ReportsPerHour {
@@ -168,22 +136,41 @@ func (r *reports) decideAdd(report board.Report, nowMs int64) (*event, error) {
 			return nil, &board.ReportRateError{PerHour: ReportsPerHour, WaitMs: waitMs}
 		}
 	}
-	switch {
-	case r.total >= reportsMax:
-		return nil, fmt.Errorf("%w: this board accepts no more reports. Tell the host directly", board.ErrRefused)
-	case i >= 0:
-		report.ID = r.open[i].ID
-	case len(r.open) >= reportsOpenMax:
-		return nil, fmt.Errorf("%w: %d reports are waiting for the moderators. Try again later", board.ErrRefused, len(r.open))
+	if err := checkRoom(waiting, report.Reporter, i < 0); err != nil {
+		return nil, err
+	}
+	if i >= 0 {
+		report.ID = waiting[i].ID
 	}
 	report.AtMs, report.State, report.Count = nowMs, board.ReportOpen, 0
 	return &event{Kind: kindReported, AtMs: nowMs, Epoch: r.epoch, Report: &report}, nil
 }
 
+// checkRoom returns an error unless one more report of a user may wait. isNew is false if it merges into an open one.
+func checkRoom(waiting []*openReport, reporter board.UserID, isNew bool) error {
+	all, own := 0, 0
+	for _, o := range waiting {
+		all += len(o.parts)
+		for _, part := range o.parts {
+			if part.Reporter == reporter {
+				own++
+			}
+		}
+	}
+	switch {
+	case all >= reportsSharedMax && own >= reportsOwnMax:
+		return fmt.Errorf("%w: %d of your reports are waiting for the moderators. Try again later", board.ErrRefused, own)
+	case all >= reportsMax || isNew && len(waiting) >= reportsOpenMax:
+		return fmt.Errorf("%w: %d reports are waiting for the moderators. Try again later", board.ErrRefused, all)
+	}
+	return nil
+}
+
 // decideSettle returns the event that closes a report.
 func (r *reports) decideSettle(id string, state board.ReportState, by string, nowMs int64) (*event, error) {
 	if i := r.index(id); i >= 0 {
-		report := r.open[i].Report
+		// The staff may close a report that a removal has just hidden. It then stays closed after an undo.
+		report := cmp.Or(r.visible(r.open[i].parts), r.open[i]).merged()
 		report.State, report.By, report.HandledMs = state, by, nowMs
 		return &event{Kind: kindReportHandled, AtMs: nowMs, Epoch: r.epoch, Report: &report}, nil
 	}
@@ -235,17 +222,28 @@ func (s *Service) SettleReport(ctx context.Context, id string, state board.Repor
 }
 
 // Reports returns the open reports and then the latest handled ones, each newest first.
+// It leaves out what the users of a removal have sent.
 func (s *Service) Reports() []board.Report {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	r, list := &s.registry.reports, []board.Report{}
-	for _, open := range slices.Backward(r.open) {
-		list = append(list, open.Report)
+	for _, open := range slices.Backward(r.waiting()) {
+		list = append(list, open.merged())
 	}
-	for i := len(r.handled) - 1; i >= 0 && len(list) < len(r.open)+reportsHandledMax; i-- {
-		if !r.handled[i].reopened {
-			list = append(list, r.handled[i].Report)
+	slices.SortStableFunc(list, func(a, b board.Report) int { return cmp.Compare(b.AtMs, a.AtMs) }) // a first part may be hidden
+	listedMax := len(list) + reportsHandledMax
+	for i := len(r.handled) - 1; i >= 0 && len(list) < listedMax; i-- {
+		done := &r.handled[i]
+		if o := r.visible(done.parts); o != nil && !done.reopened {
+			report := o.merged()
+			report.State, report.By, report.HandledMs, report.Job = done.State, done.By, done.HandledMs, done.Job
+			list = append(list, report)
 		}
 	}
 	return list
+}
+
+// HasReported reports whether a user has sent a report. They need not have placed a tile for that.
+func (s *Service) HasReported(user board.UserID) bool {
+	return read(s, func(reg *Registry) bool { return len(reg.reports.sentMs[user]) > 0 })
 }

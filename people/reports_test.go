@@ -37,7 +37,7 @@ func TestReportsMerge(t *testing.T) {
 	}
 	var counts []int
 	for _, r := range b.reports.open {
-		counts = append(counts, r.Count)
+		counts = append(counts, r.merged().Count)
 	}
 	if want := []int{2, 1, 1}; !slices.Equal(counts, want) {
 		t.Errorf("counts %v, want %v", counts, want)
@@ -60,8 +60,8 @@ func TestMergedReportsKeepWhatIsNew(t *testing.T) {
 		}
 	}
 	const want = "picture: it shows my address\nbot: \npicture: and it grows\n"
-	if got := b.reports.open[0]; got.Count != 5 || got.Text != "rude" || got.Later != want {
-		t.Errorf("got %+v, want 5 reporters and the later notes %q", got.Report, want)
+	if got := b.reports.open[0].merged(); got.Count != 5 || got.Text != "rude" || got.Later != want {
+		t.Errorf("got %+v, want 5 reporters and the later notes %q", got, want)
 	}
 }
 
@@ -97,18 +97,85 @@ func TestReportsPerHour(t *testing.T) {
 	}
 }
 
-// A full queue refuses reports about new locations but still counts reports about known ones, up to the board's limit.
+// A full list refuses reports about new locations but still counts reports about known ones, up to the board's limit.
+// Handled reports make room, so no board runs out of reports for good.
 func TestReportsAreBounded(t *testing.T) {
 	b := newRegistry()
-	for i := range reportsMax + 1 {
-		r := board.Report{Reporter: board.UserID(fmt.Sprint(i)), X: i % reportsOpenMax * 100}
-		if err := sendReport(b, r, 1); errors.Is(err, board.ErrRefused) != (i == reportsMax) {
-			t.Fatalf("report %d: %v", i, err)
-		}
-		if i == reportsOpenMax-1 && sendReport(b, board.Report{Reporter: "ann", Y: 100}, 1) == nil {
-			t.Fatal("a full queue accepts another location")
+	fill := func(from, to int) { // without decisions, which read all waiting reports
+		for i := from; i < to; i++ {
+			place := i % reportsOpenMax
+			r := board.Report{ID: fmt.Sprint("r", place), Reporter: board.UserID(fmt.Sprint(i)), X: place * 100}
+			b.reports.apply(&event{Kind: kindReported, Report: &r})
 		}
 	}
+	want := func(what string, r board.Report, want error) {
+		t.Helper()
+		if err := sendReport(b, r, 1); !errors.Is(err, want) {
+			t.Fatalf("%s: got %v, want %v", what, err, want)
+		}
+	}
+	fill(1, reportsOpenMax)
+	want("the last location", board.Report{Reporter: "ann", Y: 100}, nil)
+	want("another location", board.Report{Reporter: "bob", Y: 200}, board.ErrRefused)
+	fill(reportsOpenMax, reportsMax-1)
+	want("the last report", board.Report{Reporter: "bob", Y: 100}, nil)
+	want("another report", board.Report{Reporter: "cy", Y: 100}, board.ErrRefused)
+	b.reports.apply(&event{Kind: kindReportHandled, Report: &board.Report{ID: "r1", State: board.ReportDismissed}})
+	want("after a dismissal", board.Report{Reporter: "cy", Y: 100}, nil)
+}
+
+// Trolls send all that they may for weeks, about new locations or about one. Nobody handles any report.
+func TestHundredIdentitiesKeepNoHonestReportOut(t *testing.T) {
+	for _, step := range []int{100, 0} {
+		b, sent, nowMs := newRegistry(), 0, int64(0)
+		for identities := 1; identities <= 100; identities++ { // the first ones take the shared room
+			for refused := false; !refused; sent++ {
+				nowMs += time.Hour.Milliseconds()
+				r := board.Report{Reporter: board.UserID(fmt.Sprint(identities)), X: sent * step, Text: fmt.Sprint(sent)}
+				refused = sendReport(b, r, nowMs) != nil
+			}
+		}
+		for i := range ReportsPerHour {
+			must(t, sendReport(b, board.Report{Reporter: "ann", User: "troll", X: 100 * i}, nowMs))
+		}
+		if newest := b.reports.open[len(b.reports.open)-1]; newest.Reporter != "ann" || sent < reportsSharedMax {
+			t.Errorf("after %d false reports, the newest is %+v", sent, newest.Report)
+		}
+	}
+}
+
+func TestRemovalHidesReportsUntilItsUndo(t *testing.T) {
+	core := mem.NewData()
+	s := open(t, mem.NewShared(core))
+	for _, r := range []board.Report{
+		{Reporter: "troll", User: "artist", X: 500, Reason: "bot"},
+		{Reporter: "troll", User: "vandal", X: 1, Reason: "text", Text: "a slur"},
+		{Reporter: "ann", User: "vandal", X: 2, Reason: "picture", Text: "rude"},
+		{Reporter: "troll", User: "vandal", X: 3, Reason: "other", Text: "another slur"},
+		{Reporter: "bob", User: "vandal", X: 4, Reason: "text"},
+	} {
+		must(t, s.AddReport(t.Context(), r))
+	}
+	want := func(when string, want ...string) {
+		t.Helper()
+		for _, node := range []*Service{s, open(t, mem.NewShared(core))} {
+			var got []string
+			for _, r := range node.Reports() {
+				got = append(got, fmt.Sprintf("%d %s %v %d %q %q", r.X, r.Reporter, r.Reporters.Users(), r.Count, r.Text, r.Later))
+			}
+			if slices.Sort(got); !slices.Equal(got, want) {
+				t.Errorf("%s: got %q, want %q", when, got, want)
+			}
+		}
+	}
+	id, err := s.BeginRemoval(t.Context(), board.BulkAction{By: "Ada", Users: []board.UserID{"troll"}})
+	must(t, err)
+	want("after the removal", `2 ann [ann bob] 2 "rude" "text: \n"`)
+	must(t, s.AddReport(t.Context(), board.Report{Reporter: "cy", User: "artist", X: 501, Reason: "bot"}))
+	must(t, s.UndoRemoval(t.Context(), board.BulkAction{By: "Ada", Removal: id}))
+	want("after its undo",
+		`1 troll [troll ann bob] 3 "a slur" "picture: rude\nother: another slur\n"`,
+		`500 troll [troll] 1 "" ""`, `501 cy [cy] 1 "" ""`) // nothing merges into a hidden report
 }
 
 func TestReportsSurviveARestartButNotAReset(t *testing.T) {

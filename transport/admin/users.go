@@ -54,7 +54,7 @@ func (a *API) resolveKnownUser(ctx context.Context, text string) (board.UserID, 
 func (a *API) userCalled(ctx context.Context, name board.Name) (user board.UserID, known bool, err error) {
 	owner, err := a.deps.Registry.Owner(ctx, name)
 	switch {
-	case owner.ID != "" || owner.User != "" && owner.FullName() != name:
+	case owner.ID != "" || owner.User != "" && owner.FullName() != name || a.deps.Registry.HasReported(owner.User):
 		return owner.User, true, nil
 	case owner.User != "":
 		known, err = a.deps.Operations.KnownUser(ctx, owner.User)

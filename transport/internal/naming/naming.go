@@ -33,6 +33,13 @@ func Apply(ctx context.Context, d Directory, visit func(Namer)) error {
 // User replaces an ID by the short form of its name.
 func (n Namer) User(user *board.UserID) { *user = n(*user).Short() }
 
+// List is User for a list.
+func (n Namer) List(list *board.UserList) {
+	users := list.Users()
+	Each(users, n.User)
+	*list = board.NewUserList(users...)
+}
+
 // By is User for the fields that say who has made a change. An operator's free text stays as it is.
 func (n Namer) By(by *string) { n.User((*board.UserID)(by)) }
 
@@ -59,9 +66,7 @@ func (n Namer) Ban(b *board.Ban) {
 
 // Job replaces the IDs in a job.
 func (n Namer) Job(j *board.Job) {
-	users := j.Users.Users()
-	Each(users, n.User)
-	j.Users = board.NewUserList(users...)
+	n.List(&j.Users)
 	n.User(&j.User)
 	n.By(&j.By)
 }
@@ -80,6 +85,7 @@ func (n Namer) ModeratorUndo(u *board.ModeratorUndo) { n.User(&u.User) }
 func (n Namer) Report(r *board.Report) {
 	n.User(&r.User)
 	n.User(&r.Reporter)
+	n.List(&r.Reporters)
 	n.By(&r.By)
 }
 

@@ -36,16 +36,33 @@ func printReports(w *tabwriter.Writer, reports []board.Report) {
 		fmt.Fprintln(w, "There are no reports.")
 		return
 	}
-	fmt.Fprintln(w, "ID\tAT\tTILE\tPAINTER\tCOUNT\tSTATE\tBY\tREASON\tTEXT")
+	fmt.Fprintln(w, "ID\tAT\tTILE\tPAINTER\tCOUNT\tREPORTERS\tSTATE\tBY\tREASON\tTEXT")
 	for _, r := range reports {
 		subject := fmt.Sprintf("%d,%d", r.X, r.Y)
 		if r.Group != "" {
 			subject = "group " + string(r.Group)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", r.ID, terminal.FormatTime(r.AtMs), subject, r.User, r.Count, r.State, r.By, r.Reason, r.Text)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n",
+			r.ID, terminal.FormatTime(r.AtMs), subject, r.User, r.Count, reportersText(&r), r.State, r.By, r.Reason, r.Text)
 		for note := range strings.Lines(r.Later) {
 			reason, text, _ := strings.Cut(note, ": ")
-			fmt.Fprintf(w, "\t\t\t\t\t\t\t%s\t%s", reason, text)
+			fmt.Fprintf(w, "\t\t\t\t\t\t\t\t%s\t%s", reason, text)
 		}
 	}
+}
+
+// reportersShownMax is how many reporters a line of the table names. JSON has more.
+const reportersShownMax = 3
+
+func reportersText(r *board.Report) string {
+	names := []string{string(r.Reporter)} // older nodes send only this one
+	for i, user := range r.Reporters.Users() {
+		if i > 0 && i < reportersShownMax {
+			names = append(names, string(user))
+		}
+	}
+	if r.Count > len(names) {
+		names = append(names, "...")
+	}
+	return strings.Join(names, ", ")
 }
