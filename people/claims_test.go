@@ -173,7 +173,7 @@ func TestLongNamesReserveTheirBeginning(t *testing.T) {
 func TestClaimsCostNothingAtStartup(t *testing.T) {
 	core := mem.NewData()
 	s := openInMode(t, core, "open")
-	s.registry.invites = CountMax
+	fillWithInvites(s, 0)
 	for i := range 300 {
 		claim(t, s, visitor(i, board.UserID(fmt.Sprint("player ", i))), nil)
 	}

@@ -34,7 +34,7 @@ func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]b
 
 // createInvites checks an event that creates invites, and returns it with its time.
 func (reg *Registry) createInvites(e event, nowMs int64) (*event, error) {
-	if err := reg.checkCapacity(len(e.IDs)); err != nil {
+	if err := reg.checkCapacity(len(e.IDs), nowMs); err != nil {
 		return nil, err
 	}
 	requested := names.NewIndex()

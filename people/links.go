@@ -96,6 +96,7 @@ func (s *Service) ReplaceLink(ctx context.Context, c board.PersonChange) (board.
 // newLink returns the event that replaces a person's entry by one with newID. If oldID is not empty, their entry must be valid and have it.
 func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event, error) {
 	old := reg.describe(p, reg.entryOf(p))
+	expired := old.Expired(nowMs) || !reg.validInMode(&old)
 	switch {
 	case reg.names.isErased(p.user):
 		return nil, erasedError(old.FullName())
@@ -103,8 +104,10 @@ func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event
 		return nil, board.ErrEntryRevoked
 	case old.ID == "":
 		return nil, fmt.Errorf("%w: %q has no link. Make an invite with that name", board.ErrRefused, old.FullName())
-	case old.Expired(nowMs) || !reg.validInMode(&old):
-		return nil, fmt.Errorf("%w: the link of %q has expired, and a new one would too. Make a new invite", board.ErrRefused, old.FullName())
+	case expired && (oldID != "" || isExternal(reg.signIn)):
+		return nil, fmt.Errorf("%w: the link of %q has expired. Ask a host for a new one", board.ErrRefused, old.FullName())
+	case expired: // the new link is an invite without an end. The role has ended with the old one
+		old.SignIn, old.ExpiresMs, old.Role = "", 0, board.RoleNone
 	case old.RevokedMs != 0:
 		old.Role = board.RoleNone // the revocation has ended it
 	}

@@ -206,17 +206,64 @@ func TestLargestRequest(t *testing.T) {
 	}
 }
 
-// An expired link cannot be replaced. The refusal tells the host to make a new invite, so that has to work.
 func TestExpiredInviteCanBeMadeAgain(t *testing.T) {
 	s := open(t, mem.New())
 	request := board.InviteRequest{Count: 1, Names: []board.UserID{"Ann"}}
 	old := makeInvites(t, s, board.InviteRequest{Names: request.Names, ExpiresMs: 1})[0]
-	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: old.User, By: "zoe"}); !errors.Is(err, board.ErrRefused) {
-		t.Fatalf("got %v, want a refusal", err)
-	}
 	next := makeInvites(t, s, request)[0]
 	mustUse(t, s, next.ID, "", "Ann")
 	if _, err := s.CreateInvites(t.Context(), request); next.User != old.User || !errors.Is(err, board.ErrNameTaken) {
 		t.Errorf("the new invite is for %q, and a third gives %v; want the same user, and the name taken", next.User, err)
 	}
+}
+
+// The desk makes no invites with names, so a new link is a host's only way to let such a guest back in.
+func TestExpiredLinkCanBeReplaced(t *testing.T) {
+	core := mem.NewData()
+	player := claim(t, openInMode(t, core, "open"), visitor(1, "Ann"), nil) // her link ends with the open mode
+	s := openInMode(t, core, "invite")
+	moderator, err := s.SetRole(t.Context(), board.RoleRequest{Name: "Mo", Role: board.RoleModerator, ExpiresMs: 1})
+	must(t, err)
+	for _, old := range []board.NameEntry{player, moderator} {
+		own := board.PersonChange{User: old.User, Link: old.ID, By: string(old.User)}
+		if _, err := s.ReplaceLink(t.Context(), own); !errors.Is(err, board.ErrRefused) {
+			t.Errorf("%s renews their own link: %v", old.Name, err)
+		}
+		next, err := s.ReplaceLink(t.Context(), board.PersonChange{User: old.User, By: "zoe", Staff: true})
+		if err != nil || next.User != old.User || next.Role != board.RoleNone {
+			t.Fatalf("got %+v, %v; want %s without a role", next, err, old.Name)
+		}
+		mustUse(t, s, next.ID, "", old.Name)
+		useFails(t, s, old.ID, "", board.ErrEntryRevoked)
+	}
+}
+
+// fillWithInvites gives a node CountMax invites without names. They are only in its memory.
+func fillWithInvites(s *Service, expiresMs int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i := range CountMax {
+		s.registry.addEntry(&event{Kind: kindCreated, IDs: []string{fmt.Sprint(i)}, ExpiresMs: expiresMs}, 0)
+	}
+}
+
+func TestOnlyValidInvitesCount(t *testing.T) {
+	s, one := open(t, mem.New()), board.InviteRequest{Count: 1}
+	first := makeInvites(t, s, one)[0]
+	fillWithInvites(s, 1)
+	makeInvites(t, s, one)
+	if list := entries(t, s); len(list) != 2 {
+		t.Errorf("%d invites are listed, want the 2 valid ones", len(list))
+	}
+	s.mu.Lock()
+	for _, entry := range s.registry.list[3:] { // all but two of the expired ones
+		entry.ExpiresMs = 0
+	}
+	s.mu.Unlock()
+	if _, err := s.CreateInvites(t.Context(), one); !errors.Is(err, board.ErrRegistryFull) {
+		t.Errorf("one invite too many: %v", err)
+	}
+	_, err := s.Revoke(t.Context(), []string{first.ID}, "zoe", "")
+	must(t, err)
+	makeInvites(t, s, one)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// CountMax is how many invites a board may have, revoked ones included. Claims do not count.
+// CountMax is how many valid invites a board may have. Claims do not count, and neither do revoked and expired invites.
 const CountMax = 100_000
 
 // idBytes is the size of an entry's ID, which is written in hexadecimal.
@@ -24,7 +24,6 @@ type Registry struct {
 	level   int // the board's; see level.go
 
 	list           []*board.NameEntry // oldest first
-	invites        int                // how many of them hosts and operators have created
 	byID           map[string]*board.NameEntry
 	byUser         map[board.UserID]*board.NameEntry // each user's newest entry
 	byAccount      map[string]board.UserID           // only for claims in the journal, as is passwordHashes
@@ -127,9 +126,6 @@ func (reg *Registry) addEntry(e *event, i int) *board.NameEntry {
 	}
 	entry.AtMs, entry.WaitMs, entry.ExpiresMs = cmp.Or(e.SinceMs, e.AtMs), e.WaitMs, e.ExpiresMs
 	entry.By, entry.Why, entry.Role = e.By, e.Why, e.Role
-	if e.Kind == kindCreated {
-		reg.invites++
-	}
 	if e.Kind == kindCreated || e.Kind == kindNewLink && !e.isOwnRequest() {
 		entry.UsedMs = 0 // somebody else has made the link, and still has to hand it over
 	}
@@ -207,9 +203,18 @@ func (reg *Registry) about(k kind, entries ...*board.NameEntry) *event {
 }
 
 // checkCapacity returns an error unless count more invites fit.
-func (reg *Registry) checkCapacity(count int) error {
-	if reg.invites+count > CountMax {
-		return fmt.Errorf("%w: the board has %d of at most %d. Players can still choose names without an invite", board.ErrRegistryFull, reg.invites, CountMax)
+func (reg *Registry) checkCapacity(count int, nowMs int64) error {
+	if len(reg.list)+count <= CountMax {
+		return nil
+	}
+	valid := 0
+	for _, entry := range reg.list {
+		if entry.SignIn == "" && entry.RevokedMs == 0 && !entry.Expired(nowMs) && !reg.names.isErased(entry.User) {
+			valid++
+		}
+	}
+	if valid+count > CountMax {
+		return fmt.Errorf("%w: the board has %d of at most %d. Revoke those that nobody needs", board.ErrRegistryFull, valid, CountMax)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func (reg *Registry) setRole(r *board.RoleRequest, p person, newID string, nowMs
 	case entry == nil && r.Existing && !external:
 		return nil, fmt.Errorf("%w: nobody owns the name %q. Check the spelling, or make a new link", board.ErrRefused, r.Name)
 	case entry == nil || r.NewLink || external:
-		return reg.createWithRole(r, p, newID)
+		return reg.createWithRole(r, p, newID, nowMs)
 	case reg.check(entry, nowMs) != nil:
 		return nil, fmt.Errorf("%w: the link of %q is no longer valid. Make a new link", board.ErrNameTaken, r.Name)
 	case entry.Role == board.RoleNone && !r.Existing:
@@ -75,8 +75,8 @@ func (reg *Registry) setRole(r *board.RoleRequest, p person, newID string, nowMs
 }
 
 // createWithRole returns the event that creates an entry with a role. It replaces the entry that the person has now.
-func (reg *Registry) createWithRole(r *board.RoleRequest, p person, id string) (*event, error) {
-	if err := reg.checkCapacity(1); err != nil {
+func (reg *Registry) createWithRole(r *board.RoleRequest, p person, id string, nowMs int64) (*event, error) {
+	if err := reg.checkCapacity(1, nowMs); err != nil {
 		return nil, err
 	}
 	name := board.Name(r.Name)

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -65,9 +66,13 @@ func (s *Service) Search(ctx context.Context, match func(*board.NameEntry) bool,
 }
 
 // Entries returns all entries, oldest first. If the board has more than CountMax, the error wraps board.ErrRefused.
+// If the journal alone has more, Entries leaves out revoked and expired ones, so that hosts can still print the valid links.
 func (s *Service) Entries(ctx context.Context) (list []board.NameEntry, _ error) {
+	all, nowMs := read(s, func(reg *Registry) bool { return len(reg.list) <= CountMax }), time.Now().UnixMilli()
 	err := s.scan(ctx, cursor{journalLeft: math.MaxInt}, func(entry board.NameEntry, _ cursor) bool {
-		list = append(list, entry)
+		if all || entry.RevokedMs == 0 && !entry.Expired(nowMs) {
+			list = append(list, entry)
+		}
 		return len(list) <= CountMax
 	})
 	if len(list) > CountMax {

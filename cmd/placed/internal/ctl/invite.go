@@ -123,21 +123,23 @@ func (c *inviteCreate) checkOverwrite() error {
 	return nil
 }
 
-// checkAvailable returns an error if the invites would exceed the board's limit, or if a name already has one.
+// checkAvailable returns an error if the invites would exceed the board's limit, or if a name is taken.
 func checkAvailable(count int, wanted []string, existing []client.Invitation) error {
-	room := people.CountMax
-	for i := range existing {
-		if existing[i].SignIn == "" { // claims do not count
+	room, newest := people.CountMax, map[board.Name]*client.Invitation{}
+	for i := range existing { // oldest first
+		if existing[i].SignIn == "" && existing[i].Link != "" { // only valid invites count
 			room--
 		}
+		newest[existing[i].FullName()] = &existing[i]
 	}
 	if count > room {
-		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in total, including revoked ones)", count, room, people.CountMax)
+		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d valid ones in total)", count, room, people.CountMax)
 	}
-	known := names.NewIndex()
-	for i := range existing {
-		if existing[i].SignIn == "" || existing[i].Link != "" { // names claimed in another sign-in mode can be handed out
-			known.Add(existing[i].FullName())
+	known, nowMs := names.NewIndex(), time.Now().UnixMilli()
+	for name, entry := range newest {
+		claimedInOtherMode := entry.SignIn != "" && entry.Link == ""
+		if !claimedInOtherMode && !entry.Expired(nowMs) { // the others can be handed out again
+			known.Add(name)
 		}
 	}
 	var taken []string
