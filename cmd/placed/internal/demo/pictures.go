@@ -48,7 +48,7 @@ type design struct {
 
 // designs has a row for each group. Day and Night overlap by ten columns, so neither group ever finishes.
 var designs = []design{
-	{group: "Cat Club", title: "Cat", x: 52, y: 30, art: catArt, colours: "oel"},
+	{group: "Cat Club", title: "Cat", x: 52, y: 30, art: catArt, colours: "oy"},
 	{group: "Sign Painters", title: "placed", x: 3, y: 2, art: titleArt, colours: "Bub"},
 	{group: "Space Agency", title: "Rocket", x: 72, y: 2, art: rocketArt, colours: "lbp"},
 	{group: "Fish Friends", title: "Fish", x: 5, y: 18, art: fishArt, colours: "omg"},
