@@ -66,10 +66,10 @@ func (j *Journal[R]) commit(value []byte) (bool, error) {
 		case answered && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)):
 			return false, err
 		case !maybeApplied:
-			return false, fmt.Errorf("journal: %w", err)
+			return false, fmt.Errorf("%s: %w", j.cfg.Name, err)
 		}
 		if err := Sleep(j.ctx, &pause); err != nil {
-			return false, fmt.Errorf("journal: %w: %w", board.ErrUnknown, err)
+			return false, fmt.Errorf("%s: %w: %w", j.cfg.Name, board.ErrUnknown, err)
 		}
 	}
 }
