@@ -49,19 +49,21 @@ type Preview struct {
 
 // RemovalPlan is the result of a dry run of a removal, or of its undo.
 type RemovalPlan struct {
-	Removal Removal  `json:"removal"`
-	LeftOut []UserID `json:"left_out"` // moderators and hosts among the users
-	Hidden  int      `json:"hidden"`   // see RollbackPlan
+	Removal Removal      `json:"removal"`
+	LeftOut []UserID     `json:"left_out"` // moderators and hosts among the users
+	Hidden  int          `json:"hidden"`   // see RollbackPlan
+	Groups  GroupChanges `json:"groups,omitzero"`
 	Preview
 }
 
 // Reversed counts what undoing a moderator reverses.
 type Reversed struct {
-	Jobs     int `json:"jobs"`     // rollbacks, clears and undos
-	Removals int `json:"removals"` // removals and undos of removals
-	Bans     int `json:"bans"`     // bans that are lifted, or replaced by the previous ban
-	Unbans   int `json:"unbans"`   // lifted or shortened bans that return
-	Reports  int `json:"reports"`  // reports that are reopened
+	Jobs     int `json:"jobs"`             // rollbacks, clears and undos
+	Removals int `json:"removals"`         // removals and undos of removals
+	Bans     int `json:"bans"`             // bans that are lifted, or replaced by the previous ban
+	Unbans   int `json:"unbans"`           // lifted or shortened bans that return
+	Reports  int `json:"reports"`          // reports that are reopened
+	Groups   int `json:"groups,omitempty"` // decisions about groups. If it is 0, the undo leaves all of them alone
 }
 
 // ModeratorUndo describes the reversal of everything that a user has done as a moderator since a time. Only a dry run fills Preview.

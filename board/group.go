@@ -40,9 +40,12 @@ type Group struct {
 	ID        GroupID    `json:"id"`
 	Name      Name       `json:"name"`
 	Version   uint64     `json:"version"`   // increases with every edit
-	Editors   []UserID   `json:"editors"`   // the founder first. The API has their names here
+	Editors   []UserID   `json:"editors"`   // the founder or NoFounder first. The API has their names here
 	Templates []Template `json:"templates"` // oldest first. Where they overlap, the later one wins
 }
+
+// NoFounder comes first in Group.Editors from when the founder leaves until an editor takes over.
+const NoFounder UserID = ""
 
 // GroupVersion names one version of a group. The zero value stands for no group.
 type GroupVersion struct {
@@ -60,13 +63,59 @@ type GroupActivity struct {
 type GroupSummary struct {
 	ID        GroupID  `json:"id"`
 	Name      Name     `json:"name"`
-	Editors   []UserID `json:"editors"` // as in Group
+	NamedBy   UserID   `json:"named_by,omitempty"` // as in GroupDetails
+	Editors   []UserID `json:"editors"`            // as in Group
 	Templates int      `json:"templates"`
 	Followers int      `json:"followers"`
 	FoundedMs int64    `json:"founded_ms"` // Unix milliseconds
 }
 
+// GroupDetails is a group with its authors, which only the staff sees. An author is empty if it is unknown.
+type GroupDetails struct {
+	Group
+	NamedBy UserID            `json:"named_by"` // who chose the name
+	Authors []TemplateAuthors `json:"authors"`  // one for each template, in the same order
+}
+
+// TemplateAuthors says who has uploaded a template's picture, and who has written its title.
+type TemplateAuthors struct {
+	Picture UserID `json:"picture"`
+	Title   UserID `json:"title"`
+}
+
+// GroupChanges counts what a removal, or its undo, changes in groups.
+type GroupChanges struct {
+	Groups    int `json:"groups"`    // that disappear or come back
+	Names     int `json:"names"`     // of other groups, which change
+	Templates int `json:"templates"` // of other groups, which disappear, come back or change
+}
+
+// GroupDecisionKind says what the staff did about a group. Its values appear in the moderators' log.
+type GroupDecisionKind string
+
+// The kinds of decisions about groups.
+const (
+	GroupRemoved         GroupDecisionKind = "remove_group"
+	GroupRestored        GroupDecisionKind = "restore_group"
+	GroupRenamed         GroupDecisionKind = "rename_group"
+	GroupTemplateDeleted GroupDecisionKind = "delete_template"
+)
+
+// GroupDecision records what the staff did about a group.
+type GroupDecision struct {
+	Kind     GroupDecisionKind
+	Group    GroupID
+	Name     Name   // the group's, after the decision
+	Template string // the ID of the deleted template
+	Title    string // its title
+	By, Why  string
+	AtMs     int64 // Unix milliseconds
+	InForce  bool  // it is a removal that has not been undone
+}
+
 // GroupRemoval records that the staff has removed a group.
+//
+// Deprecated: GroupDecision records all decisions about groups.
 type GroupRemoval struct {
 	Name    Name
 	By, Why string

@@ -32,9 +32,13 @@ type Report struct {
 	Reporters UserList `json:"reporters,omitempty"`
 	// Job is the ID of the rollback that closed the report by hiding its placement. Undoing that job reopens the report.
 	Job string `json:"job,omitempty"`
-	// Group is set if the report is about a group instead of a tile. User is then its founder.
+	// Group is set if the report is about a group instead of a tile. User is then the author of what was reported,
+	// or empty if that is unknown.
 	Group     GroupID `json:"group,omitempty"`
 	GroupName Name    `json:"group_name,omitempty"`
+	// Template is the ID of the group's template, if the report is about one.
+	Template      string `json:"template,omitempty"`
+	TemplateTitle string `json:"template_title,omitempty"`
 }
 
 // ReportRateError means that a user has used up the hourly quota of reports.

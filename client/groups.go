@@ -88,7 +88,33 @@ func (a *Admin) Groups(ctx context.Context, search string) ([]board.GroupSummary
 	return adminCall[[]board.GroupSummary](ctx, a, http.MethodGet, "/admin/v1/groups?"+url.Values{"search": {search}}.Encode(), nil)
 }
 
-// RemoveGroup removes a group. This cannot be undone.
+// RemoveGroup removes a group. RestoreGroup undoes that.
 func (a *Admin) RemoveGroup(ctx context.Context, id board.GroupID, why string) error {
-	return a.json(ctx, http.MethodDelete, "/admin/v1/groups/"+url.PathEscape(string(id))+"?"+url.Values{"by": {a.By}, "why": {why}}.Encode(), nil, nil)
+	return a.json(ctx, http.MethodDelete, adminGroupPath(id)+a.authorQuery(why), nil, nil)
+}
+
+// GroupDetails returns a group with the authors of its name and templates.
+func (a *Admin) GroupDetails(ctx context.Context, id board.GroupID) (board.GroupDetails, error) {
+	return adminCall[board.GroupDetails](ctx, a, http.MethodGet, adminGroupPath(id), nil)
+}
+
+// RestoreGroup undoes the removal of a group. Its followers return, unless they have left or follow another group now.
+func (a *Admin) RestoreGroup(ctx context.Context, id board.GroupID, why string) error {
+	return a.json(ctx, http.MethodPost, adminGroupPath(id)+"/restore", map[string]string{"by": a.By, "why": why}, nil)
+}
+
+// RenameGroup gives a group another name.
+func (a *Admin) RenameGroup(ctx context.Context, id board.GroupID, name, why string) error {
+	return a.json(ctx, http.MethodPut, adminGroupPath(id)+"/name", map[string]string{"name": name, "by": a.By, "why": why}, nil)
+}
+
+// DeleteTemplate deletes one of a group's templates.
+func (a *Admin) DeleteTemplate(ctx context.Context, id board.GroupID, template, why string) error {
+	return a.json(ctx, http.MethodDelete, adminGroupPath(id)+"/templates/"+url.PathEscape(template)+a.authorQuery(why), nil, nil)
+}
+
+func adminGroupPath(id board.GroupID) string { return "/admin/v1/groups/" + url.PathEscape(string(id)) }
+
+func (a *Admin) authorQuery(why string) string {
+	return "?" + url.Values{"by": {a.By}, "why": {why}}.Encode()
 }

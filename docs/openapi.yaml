@@ -973,6 +973,18 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Group"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/groups/{group}/founder:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      tags: [groups]
+      operationId: postGroupFounder
+      summary: Take over a group whose founder has left (an editor)
+      description: >-
+        403 forbidden if somebody else is the founder. An editor also takes over by any change that only a founder may make.
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/groups/{group}/editors:
     parameters: [{$ref: "#/components/parameters/Group"}]
     post:
@@ -980,7 +992,7 @@ paths:
       operationId: postGroupEditor
       summary: Add an editor (the founder)
       description: >-
-        The player must have a name and follow the group; otherwise 409 refused.
+        The player must have a name and follow the group; otherwise 409 refused. The name may be in any letter case.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -1000,7 +1012,7 @@ paths:
       operationId: deleteGroupEditor
       summary: Remove an editor (the founder, or that editor)
       description: >-
-        If the founder goes, the next editor takes over. The only editor cannot go.
+        If the founder goes, the group has none until an editor takes over. The only editor cannot go.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: name, in: query, required: true, schema: {type: string}}
@@ -1118,6 +1130,7 @@ paths:
               properties:
                 reason: {type: string, enum: [picture, text, bot, other]}
                 text: {$ref: "#/components/schemas/Why"}
+                template: {type: string, description: "The ID of the reported template. Without it, the report is about the name, or with the reason picture about all pictures."}
       responses:
         "202":
           description: The report is stored.
@@ -1902,12 +1915,22 @@ paths:
   /admin/v1/groups/{group}:
     servers: [{url: "http://localhost:8081"}]
     parameters: [{$ref: "#/components/parameters/Group"}]
+    get:
+      tags: [operators]
+      operationId: adminGetGroup
+      summary: A group with its authors
+      security: [{admin: []}]
+      responses:
+        "200":
+          description: The group.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+        default: {$ref: "#/components/responses/Problem"}
     delete:
       tags: [operators]
       operationId: adminDeleteGroup
       summary: Remove a group
       description: >-
-        This cannot be undone. It also settles the reports about the group.
+        It also settles the reports about the group.
       security: [{admin: []}]
       parameters:
         - {name: by, in: query, schema: {type: string}}
@@ -1915,6 +1938,58 @@ paths:
         - {$ref: "#/components/parameters/Operator"}
       responses:
         "204": {description: The group is removed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/groups/{group}/restore:
+    servers: [{url: "http://localhost:8081"}]
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      tags: [operators]
+      operationId: adminPostGroupRestore
+      summary: Undo the removal of a group
+      description: 404 if its founder has dissolved it, and 409 refused if a removal of players hides it. A repeat changes nothing.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/GroupRestore"}}
+      responses:
+        "204": {description: The removal is undone.}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/groups/{group}/name:
+    servers: [{url: "http://localhost:8081"}]
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    put:
+      tags: [operators]
+      operationId: adminPutGroupName
+      summary: Rename a group
+      description: It also settles the reports about the old name. 409 name_taken if another group's name looks like the new one.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/GroupRename"}}
+      responses:
+        "204": {description: The group is renamed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/groups/{group}/templates/{template}:
+    servers: [{url: "http://localhost:8081"}]
+    parameters:
+      - {$ref: "#/components/parameters/Group"}
+      - {name: template, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [operators]
+      operationId: adminDeleteTemplate
+      summary: Delete one of a group's templates
+      description: It also settles the reports about the template.
+      security: [{admin: []}]
+      parameters:
+        - {name: by, in: query, schema: {type: string}}
+        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
+        - {$ref: "#/components/parameters/Operator"}
+      responses:
+        "204": {description: The template is deleted.}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/jobs:
     servers: [{url: "http://localhost:8081"}]
@@ -2737,17 +2812,72 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/groups/{group}:
     parameters: [{$ref: "#/components/parameters/Group"}]
+    get:
+      tags: [desk]
+      operationId: deskGetGroup
+      summary: A group with its authors (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The group.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+        default: {$ref: "#/components/responses/Problem"}
     delete:
       tags: [desk]
       operationId: deskDeleteGroup
       summary: Remove a group (moderator)
       description: >-
-        This cannot be undone. It also settles the reports about the group.
+        It also settles the reports about the group.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
       responses:
         "204": {description: The group is removed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/groups/{group}/restore:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      tags: [desk]
+      operationId: deskPostGroupRestore
+      summary: Undo the removal of a group (moderator)
+      description: 404 if its founder has dissolved it, and 409 refused if a removal of players hides it. A repeat changes nothing.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/GroupRestore"}}
+      responses:
+        "204": {description: The removal is undone.}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/groups/{group}/name:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    put:
+      tags: [desk]
+      operationId: deskPutGroupName
+      summary: Rename a group (moderator)
+      description: It also settles the reports about the old name. 409 name_taken if another group's name looks like the new one.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/GroupRename"}}
+      responses:
+        "204": {description: The group is renamed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/groups/{group}/templates/{template}:
+    parameters:
+      - {$ref: "#/components/parameters/Group"}
+      - {name: template, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [desk]
+      operationId: deskDeleteTemplate
+      summary: Delete one of a group's templates (moderator)
+      description: It also settles the reports about the template.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
+      responses:
+        "204": {description: The template is deleted.}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/jobs:
     get:
@@ -3567,6 +3697,7 @@ components:
         left_out: {type: array, items: {type: string}, description: Moderators and hosts among the users. A removal leaves them alone.}
         tiles: {type: integer, description: Tiles that would change.}
         hidden: {type: integer, description: "Placements that would leave the public past. For an undo, those that would return."}
+        groups: {$ref: "#/components/schemas/GroupChanges"}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
         png: {type: string, description: "The result, base64."}
         shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}
@@ -3583,6 +3714,7 @@ components:
         bans: {type: integer, description: "Bans that are lifted, or replaced by the ban before them."}
         unbans: {type: integer, description: Lifted or shortened bans that return.}
         reports: {type: integer, description: Closed reports that open again.}
+        groups: {type: integer, description: Decisions about groups.}
         tiles: {type: integer, description: "In a preview, the tiles that would change."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
         png: {type: string, description: "In a preview, the result, base64."}
@@ -3611,8 +3743,10 @@ components:
         by: {type: string, description: Who closed it.}
         handled_ms: {type: integer}
         job: {type: string, description: The ID of the rollback that has settled it by hiding its placement.}
-        group: {type: string, description: "The ID of the reported group. Then user is its founder, and x and y are 0."}
+        group: {type: string, description: "The ID of the reported group. Then x and y are 0, and user is the author of what was reported, or empty if that is unknown."}
         group_name: {type: string, description: Its name at that time.}
+        template: {type: string, description: The ID of the reported template.}
+        template_title: {type: string, description: Its title at that time.}
     GroupID: {type: string, pattern: "^[a-z2-7]{8}$"}
     Group:
       type: object
@@ -3621,16 +3755,59 @@ components:
       properties:
         id: {$ref: "#/components/schemas/GroupID"}
         name: {type: string}
-        version: {type: integer, description: It increases with every edit.}
-        editors: {type: array, maxItems: 5, description: "Their names, the founder first.", items: {type: string}}
+        version: {type: integer, description: "It increases with every edit, and when moderation hides or shows something."}
+        editors: {type: array, maxItems: 5, description: "Their names, the founder first. The first is empty while the group has no founder.", items: {type: string}}
         templates: {type: array, maxItems: 20, description: "Oldest first. Where they overlap, the later one wins.", items: {$ref: "#/components/schemas/Template"}}
+    GroupDetails:
+      type: object
+      description: A group with its authors. An author is empty if it is unknown.
+      required: [id, name, version, editors, templates, named_by, authors]
+      additionalProperties: false
+      properties:
+        id: {$ref: "#/components/schemas/GroupID"}
+        name: {type: string}
+        version: {type: integer}
+        editors: {type: array, items: {type: string}, description: As in Group.}
+        templates: {type: array, items: {$ref: "#/components/schemas/Template"}}
+        named_by: {type: string}
+        authors: {type: array, items: {$ref: "#/components/schemas/TemplateAuthors"}, description: "One for each template, in the same order."}
+    TemplateAuthors:
+      type: object
+      required: [picture, title]
+      additionalProperties: false
+      properties:
+        picture: {type: string, description: Who has uploaded the picture.}
+        title: {type: string, description: Who has written the title.}
+    GroupChanges:
+      type: object
+      description: What a removal or its undo would change in groups. It is absent if nothing would.
+      required: [groups, names, templates]
+      additionalProperties: false
+      properties:
+        groups: {type: integer, description: Groups that would disappear or come back.}
+        names: {type: integer, description: Other groups whose name would change.}
+        templates: {type: integer, description: "Templates of other groups that would disappear, come back or change."}
+    GroupRestore:
+      type: object
+      additionalProperties: false
+      properties:
+        by: {type: string}
+        why: {$ref: "#/components/schemas/Why"}
+    GroupRename:
+      type: object
+      required: [name]
+      additionalProperties: false
+      properties:
+        name: {type: string}
+        by: {type: string}
+        why: {$ref: "#/components/schemas/Why"}
     Template:
       type: object
       required: [id, version, title, x, y, width, height, picture]
       additionalProperties: false
       properties:
         id: {type: string}
-        version: {type: integer, description: "The group's version at the template's last change."}
+        version: {type: integer, description: "It differs after each change, and goes back when moderation reverts one."}
         title: {type: string}
         x: {type: integer}
         y: {type: integer}
@@ -3685,7 +3862,8 @@ components:
       properties:
         id: {$ref: "#/components/schemas/GroupID"}
         name: {type: string}
-        editors: {type: array, maxItems: 5, description: "Their names, the founder first.", items: {type: string}}
+        editors: {type: array, maxItems: 5, description: "Their names, the founder first. The first is empty while the group has no founder.", items: {type: string}}
+        named_by: {type: string, description: "Only for the staff: who chose the name."}
         templates: {type: integer}
         followers: {type: integer}
         founded_ms: {type: integer}
@@ -3722,13 +3900,15 @@ components:
       properties:
         at_ms: {type: integer}
         by: {type: string}
-        what: {type: string, enum: [rollback, clear, stamp, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed, reopened, removal, undo_removal, undo_moderator, remove_group]}
-        target: {type: string, description: "Names of users; for room, on or off; for remove_group, the group's name."}
+        what: {type: string, enum: [rollback, clear, stamp, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed, reopened, removal, undo_removal, undo_moderator, remove_group, restore_group, rename_group, delete_template]}
+        target: {type: string, description: "Names of users; for room, on or off; for a group, its name."}
+        group: {$ref: "#/components/schemas/GroupID"}
+        template_title: {type: string, description: That of the deleted template.}
         why: {type: string}
         job: {$ref: "#/components/schemas/Job"}
         undo: {type: string, description: "The ID of the job, unless it is undone."}
         ban: {$ref: "#/components/schemas/Ban"}
-        in_force: {type: boolean, description: The ban still applies.}
+        in_force: {type: boolean, description: "The ban, or the removal of the group, still applies."}
         changes: {type: object, description: The new values of the settings that changed.}
         planned: {type: boolean, description: The plan made the change.}
         role: {type: string, enum: [moderator, host]}

@@ -14,11 +14,8 @@ import (
 // logPageEntries is the number of entries on a page. A page is longer if that keeps the entries of one millisecond together.
 const logPageEntries = 100
 
-// The values of LogEntry.What whose Target is not a user.
-const (
-	WhatRoom        = "room"
-	WhatRemoveGroup = "remove_group"
-)
+// WhatRoom is the LogEntry.What whose Target says whether the room code is on.
+const WhatRoom = "room"
 
 // LogEntry is one action of a moderator, a host or an operator. The log has no store of its own: it merges the histories of the
 // settings, jobs, bans, roles, reports, groups and bulk actions.
@@ -32,7 +29,7 @@ type LogEntry struct {
 	Job     *board.Job     `json:"job,omitempty"`
 	Undo    string         `json:"undo,omitempty"` // the job's ID, unless it is undone
 	Ban     *board.Ban     `json:"ban,omitempty"`
-	InForce bool           `json:"in_force,omitempty"` // the ban still applies
+	InForce bool           `json:"in_force,omitempty"` // the ban, or the removal of the group, still applies
 	Changes map[string]any `json:"changes,omitzero"`   // new values of settings, by JSON name
 	Planned bool           `json:"planned,omitempty"`  // the plan made the change
 	Role    board.Role     `json:"role,omitempty"`
@@ -42,6 +39,9 @@ type LogEntry struct {
 	Undoes   *board.Job           `json:"undoes,omitempty"` // for an undo, the rollback, clear or stamp that it concerns
 	Removal  *board.Removal       `json:"removal,omitempty"`
 	Reversed *board.ModeratorUndo `json:"reversed,omitempty"`
+
+	Group         board.GroupID `json:"group,omitempty"` // Target is then its name
+	TemplateTitle string        `json:"template_title,omitempty"`
 
 	Removed []board.UserID `json:"-"` // all users of Removal, for searches
 }
@@ -67,7 +67,7 @@ func (s *Service) Log(ctx context.Context) ([]LogEntry, error) {
 		jobEntries(bulk.jobs),
 		bulkEntries(bulk),
 		settingsEntries(history),
-		groupEntries(s.cfg.Groups.Removals()),
+		groupEntries(s.cfg.Groups.Decisions()),
 		reportEntries(records.ReportsHandledByStaff()),
 	), nil
 }
@@ -193,14 +193,6 @@ func reportEntries(reports []board.Report) []LogEntry {
 	var entries []LogEntry
 	for _, r := range reports {
 		entries = append(entries, LogEntry{AtMs: r.HandledMs, By: r.By, What: string(r.State), Target: string(r.User), Report: &r})
-	}
-	return entries
-}
-
-func groupEntries(removals []board.GroupRemoval) []LogEntry {
-	var entries []LogEntry
-	for _, r := range removals {
-		entries = append(entries, LogEntry{AtMs: r.AtMs, By: r.By, What: WhatRemoveGroup, Target: string(r.Name), Why: r.Why})
 	}
 	return entries
 }

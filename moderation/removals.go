@@ -31,6 +31,7 @@ type RemovalPlan struct {
 	Removal board.Removal
 	LeftOut []board.UserID     // moderators and hosts
 	Jobs    board.RollbackPlan // what all its jobs would do together
+	Groups  board.GroupChanges
 }
 
 // PlanRemoval returns what Remove would do now.
@@ -44,7 +45,11 @@ func (s *Service) PlanRemoval(ctx context.Context, r RemovalRequest) (RemovalPla
 		jobs = append(jobs, rollbackOf(action.Users, &action.Scope))
 	}
 	plan, err := s.planJobs(ctx, feature.Removals, jobs)
-	return RemovalPlan{Removal: describeParts([]board.BulkAction{action}), LeftOut: staff, Jobs: plan}, err
+	if err != nil {
+		return RemovalPlan{}, err
+	}
+	groups, err := s.planGroups(ctx, &action)
+	return RemovalPlan{Removal: describeParts([]board.BulkAction{action}), LeftOut: staff, Jobs: plan, Groups: groups}, err
 }
 
 // Remove stores a removal, which the worker then carries out. After an error, repeating the request completes it.

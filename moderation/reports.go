@@ -8,20 +8,6 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// RemoveGroup removes a group of players, and settles the reports about it.
-func (s *Service) RemoveGroup(ctx context.Context, id board.GroupID, by, why string) error {
-	if err := s.cfg.Groups.Remove(ctx, id, by, why); err != nil {
-		return err
-	}
-	s.cfg.Log.Info("group removed", "group", id, "by", by, "why", why)
-	for _, report := range s.cfg.People.Reports() {
-		if report.Group == id && report.State == board.ReportOpen {
-			_, _ = s.cfg.People.SettleReport(ctx, report.ID, board.ReportSettled, by) // if that fails, the desk still lists it
-		}
-	}
-	return nil
-}
-
 // updateReports reopens the reports whose rollback is undone. Then it closes each open report whose placement is hidden by an active rollback,
 // and those of finished events.
 func (s *Service) updateReports(ctx context.Context) error {
@@ -35,7 +21,13 @@ func (s *Service) updateReports(ctx context.Context) error {
 	}
 	rollbacks := jobs.rollbacksByUser()
 	for _, report := range s.cfg.People.Reports() {
-		if report.State != board.ReportOpen || report.Group != "" { // a group outlasts rollbacks and events
+		if report.State != board.ReportOpen {
+			continue
+		}
+		if report.Group != "" { // a group outlasts plain rollbacks and events
+			if err := s.settleGroupReport(ctx, report, rollbacks[report.User]); err != nil {
+				return err
+			}
 			continue
 		}
 		if report.AtMs <= jobs.lastEnd.AtMs {

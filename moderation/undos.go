@@ -16,7 +16,13 @@ func (s *Service) PlanRemovalUndo(ctx context.Context, id string) (RemovalPlan, 
 	const afterAllActionsMs = 1<<53 - 1 // whatever the clocks say
 	undo := board.BulkAction{Kind: board.BulkUndoRemoval, Removal: id, AtMs: afterAllActionsMs}
 	plan, err := s.planJobs(ctx, feature.Removals, jobsOf(&undo, all))
-	return RemovalPlan{Removal: removal, Jobs: plan}, err
+	if err != nil {
+		return RemovalPlan{}, err
+	}
+	groups, err := s.cfg.Groups.PlanRemoval(ctx, func(user board.UserID, madeAtMs int64) bool {
+		return s.cfg.People.RemovedAfterUndo(id, user, madeAtMs)
+	})
+	return RemovalPlan{Removal: removal, Jobs: plan, Groups: groups}, err
 }
 
 // UndoRemoval stores the undo of a removal, and returns that removal. It stores nothing if the removal is undone already.
@@ -39,6 +45,9 @@ func (s *Service) UndoRemoval(ctx context.Context, id, by, why string) (board.Re
 // PlanModeratorUndo returns what UndoModerator would reverse now, and what its jobs would do.
 func (s *Service) PlanModeratorUndo(ctx context.Context, undo board.BulkAction) (board.ModeratorUndo, board.RollbackPlan, error) {
 	jobs, bans, err := s.jobsAndBans(ctx)
+	if err == nil {
+		undo.Reversed.Groups, err = s.countGroupDecisions(ctx, &undo)
+	}
 	if err != nil {
 		return board.ModeratorUndo{}, board.RollbackPlan{}, err
 	}
@@ -53,6 +62,12 @@ func (s *Service) UndoModerator(ctx context.Context, undo board.BulkAction) (boa
 		return board.ModeratorUndo{}, err
 	}
 	jobs, bans, err := s.jobsAndBans(ctx)
+	if err == nil {
+		undo.Reversed.Groups, err = s.countGroupDecisions(ctx, &undo)
+	}
+	if err == nil && undo.Reversed.Groups > 0 {
+		err = s.cfg.People.UseFeature(ctx, feature.GroupUndos)
+	}
 	if err == nil {
 		err = s.storeBulk(ctx, func(ctx context.Context) (err error) {
 			undo, err = s.cfg.People.UndoModerator(ctx, undo, jobs, bans)

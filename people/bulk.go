@@ -44,6 +44,9 @@ func (reg *Registry) applyBulk(a *board.BulkAction, epoch uint64) {
 	if epoch != reg.reports.epoch {
 		b.earlierEpochMs, b.finishedMs = max(b.earlierEpochMs, a.AtMs), max(b.finishedMs, a.AtMs)
 	}
+	if a.Reversed.Groups > 0 { // other undos were made by releases or at times that left groups alone
+		b.removed.add(a, []board.UserID{a.Moderator})
+	}
 	if a.Scope.BanUntilMs != 0 {
 		for _, user := range a.Users {
 			ban := board.Ban{User: user, UntilMs: a.Scope.BanUntilMs, By: board.UserID(a.By), Why: a.Why, Reason: a.Scope.Reason, AtMs: a.AtMs}

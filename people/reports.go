@@ -122,7 +122,7 @@ func (r *reports) decideAdd(report board.Report, nowMs int64) (*event, error) {
 	waiting := r.waiting()
 	i := slices.IndexFunc(waiting, func(o *openReport) bool {
 		if o.Group != "" || report.Group != "" {
-			return o.Group == report.Group
+			return o.Group == report.Group && o.Template == report.Template && o.User == report.User
 		}
 		dx, dy := o.X-report.X, o.Y-report.Y
 		samePainter := o.User == report.User

@@ -29,7 +29,7 @@ func (reg *Registry) undosOfThisEpoch() undoList {
 }
 
 // PlanModeratorUndo fills in the time and the counts for undoing undo.Moderator since undo.SinceMs. It stores nothing.
-// jobs are all jobs of the board, oldest first, and rows are the bans in users' rows.
+// jobs are all jobs of the board, oldest first, and rows are the bans in users' rows. The caller sets undo.Reversed.Groups.
 func (s *Service) PlanModeratorUndo(undo board.BulkAction, jobs []board.Job, rows []board.Ban) board.BulkAction {
 	return read(s, func(reg *Registry) board.BulkAction {
 		reg.planModeratorUndo(&undo, jobs, rows, time.Now().UnixMilli())
@@ -90,7 +90,7 @@ func (reg *Registry) planModeratorUndo(undo *board.BulkAction, jobs []board.Job,
 	}
 	counts.Removals, counts.Reports = len(removals), len(reg.reports.reversedBy(undo))
 	counts.Bans, counts.Unbans = reg.countBanChanges(undo, rows, nowMs)
-	return counts.Jobs+counts.Removals > 0 ||
+	return counts.Jobs+counts.Removals+counts.Groups > 0 ||
 		slices.ContainsFunc(reg.bans.single, func(ban board.Ban) bool { return isNew(string(ban.By), ban.AtMs) }) ||
 		slices.ContainsFunc(reg.reports.reversedBy(undo), func(r board.Report) bool { return isNew(r.By, r.HandledMs) })
 }

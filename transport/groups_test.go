@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -133,7 +136,7 @@ func TestFollowersHearOfChanges(t *testing.T) {
 	device("the first message", wire.Groups{})
 	wantStatus(t, "following", h.follow(bob, g.ID), 200)
 	device("the other device to hear of the follow", wire.Groups{Followed: at(2)})
-	wantStatus(t, "an editor", h.do("POST", path+"/editors", `{"name":"Bob"}`, ann, contentJSON), 200)
+	wantStatus(t, "an editor", h.do("POST", path+"/editors", `{"name":"bOB"}`, ann, contentJSON), 200)
 	h.patchSettings(fmt.Sprintf(`"pinned_group":%q`, g.ID))
 	spectator("the pinned group", wire.Groups{Pinned: at(3)})
 
@@ -143,7 +146,7 @@ func TestFollowersHearOfChanges(t *testing.T) {
 	}
 	wantStatus(t, "the erasure", h.admin("POST", "/admin/v1/people/erase", `{"user":"Anna"}`), 200)
 	device("the founder's erasure", wire.Groups{Followed: at(4), Pinned: at(4)})
-	if decodeOK(t, h.do("GET", path, ""), &g); !slices.Equal(g.Editors, []board.UserID{"Bob"}) || g.Name == "Red" {
+	if decodeOK(t, h.do("GET", path, ""), &g); !slices.Equal(g.Editors, []board.UserID{board.NoFounder, "Bob"}) || g.Name == "Red" {
 		t.Errorf("after the founder's erasure, the group is %+v", g)
 	}
 
@@ -181,4 +184,117 @@ func TestModeratorsRemoveAReportedGroup(t *testing.T) {
 	if len(log) != 2 || log[0].What != "settled" || log[1].What != "remove_group" || log[1].Target != "Rude" || log[1].Why != "spam" {
 		t.Errorf("the log has %+v", log)
 	}
+}
+
+// searchLog returns the entries of the log that contain a text.
+func (h *harness) searchLog(staff, text string) (log []moderation.LogEntry) {
+	h.t.Helper()
+	decodeOK(h.t, h.do("GET", "/api/v1/desk/log?q="+text, "", staff), &log)
+	return log
+}
+
+func TestARemovalHidesWhatItsUsersMadeInGroups(t *testing.T) {
+	t.Parallel()
+	h := startRealNamed(t, "")
+	ann, troll, bob := h.veteran("Ann"), h.veteran("Troll"), h.join("Bob")
+	own, ownPath := h.foundWithDot(troll, "Trolls")
+	honest, path := h.foundWithDot(ann, "Owls")
+	wantStatus(t, "the troll follows", h.follow(troll, honest.ID), 200)
+	wantStatus(t, "an editor", h.do("POST", path+"/editors", `{"name":"Troll"}`, ann, contentJSON), 200)
+	wantStatus(t, "a resignation", h.do("DELETE", path+"/editors?name=ann", "", ann), 200)
+	wantStatus(t, "taking over", h.do("POST", path+"/founder", "", troll), 200)
+	wantStatus(t, "a rename", h.do("PUT", path+"/name", `{"name":"Rude"}`, troll, contentJSON), 200)
+	wantStatus(t, "a template", h.do("PUT", path+"/templates/rude", whiteDot, troll, contentJSON), 200)
+	wantStatus(t, "a follower", h.follow(bob, own.ID), 200)
+	h.patchSettings(fmt.Sprintf(`"pinned_group":%q`, honest.ID))
+	for _, template := range []string{"dot", "rude"} {
+		body := fmt.Sprintf(`{"reason":"picture","template":%q}`, template)
+		wantStatus(t, "a report", h.do("POST", path+"/reports", body, bob, contentJSON), 202)
+	}
+	details := adminGet[board.GroupDetails](h, "/admin/v1/groups/"+string(honest.ID))
+	if details.NamedBy != "Troll" || details.Authors[0].Picture != "Ann" || details.Authors[1].Picture != "Troll" {
+		t.Errorf("the staff sees %+v", details)
+	}
+	waitForReports := func(want ...board.UserID) {
+		t.Helper()
+		eventually(t, fmt.Sprint("open reports about ", want), func() bool {
+			reports := adminGet[[]board.Report](h, "/admin/v1/reports")
+			reports = slices.DeleteFunc(reports, func(r board.Report) bool { return r.State != board.ReportOpen })
+			return len(reports) == len(want) && !slices.ContainsFunc(reports, func(r board.Report) bool { return !slices.Contains(want, r.User) })
+		})
+	}
+	waitForReports("Ann", "Troll")
+
+	page := h.watchGroups(bob)
+	// carryOut previews and confirms an action. Each one changes the same parts of the groups.
+	carryOut := func(path, body string) (removal board.Removal) {
+		t.Helper()
+		var plan board.RemovalPlan
+		if decodeOK(t, h.admin("POST", path, fmt.Sprintf(body, true)), &plan); plan.Groups != (board.GroupChanges{Groups: 1, Names: 1, Templates: 1}) {
+			t.Errorf("the preview of %s has %+v", path, plan.Groups)
+		}
+		res := h.admin("POST", path, fmt.Sprintf(body, false))
+		if err := json.Unmarshal(res.body, &removal); err != nil || res.StatusCode != 202 {
+			t.Fatalf("%s: %d %s", path, res.StatusCode, res.body)
+		}
+		return removal
+	}
+	removal := carryOut("/admin/v1/removals", `{"users":["Troll"],"since_ms":1,"dry_run":%t}`)
+	wantStatus(t, "the troll's group", h.do("GET", ownPath, ""), 404)
+	wantStatus(t, "its picture", h.do("GET", ownPath+"/pictures/"+own.Templates[0].Picture, ""), 404)
+	if decodeOK(t, h.do("GET", path, ""), &honest); honest.Name != "Owls" || len(honest.Templates) != 1 {
+		t.Errorf("the honest group is %+v", honest)
+	}
+	// The version rises when the removal is stored, finished and undone.
+	page("the removal", wire.Groups{Pinned: board.GroupVersion{ID: honest.ID, Version: details.Version + 2}})
+	waitForReports("Ann")
+
+	carryOut("/admin/v1/removals/"+removal.ID+"/undo", `{"dry_run":%t}`)
+	page("the undo", wire.Groups{
+		Followed: board.GroupVersion{ID: own.ID, Version: own.Version + 3},
+		Pinned:   board.GroupVersion{ID: honest.ID, Version: details.Version + 3},
+	})
+	waitForReports("Ann", "Troll")
+}
+
+func TestUndoingAModeratorReversesTheirDecisionsAboutGroups(t *testing.T) {
+	t.Parallel()
+	h := startRealNamed(t, "")
+	mo := bearerHeader(h.withRole("Mo", board.RoleModerator))
+	g, path := h.foundWithDot(h.veteran("Ann"), "Owls")
+	desk := "/api/v1/desk/groups/" + string(g.ID)
+	wantStatus(t, "a rename", h.do("PUT", desk+"/name", `{"name":"Plain"}`, mo, contentJSON), 204)
+	wantStatus(t, "a deletion", h.do("DELETE", desk+"/templates/dot", "", mo), 204)
+	wantStatus(t, "a removal", h.do("DELETE", desk, "", mo), 204)
+	if level := h.upgradeReport().Level; level != 1 {
+		t.Errorf("the board has level %d, although 0.3.0 can read it", level)
+	}
+	log := h.searchLog(mo, "Plain")
+	if len(log) != 3 || !log[0].InForce || log[0].Group != g.ID || log[1].TemplateTitle != "Dot" || log[2].What != "rename_group" {
+		t.Fatalf("the log has %+v", log)
+	}
+	eventually(t, "a later millisecond", func() bool { return time.Now().UnixMilli() > log[0].AtMs })
+	res := h.admin("POST", "/admin/v1/moderators/undo", `{"user":"Mo","since_ms":1,"dry_run":false}`)
+	wantContain(t, string(res.body), `"groups":3`)
+	if decodeOK(t, h.do("GET", path, ""), &g); g.Name != "Owls" || len(g.Templates) != 1 || h.searchLog(mo, "Plain")[0].InForce {
+		t.Errorf("after the undo, the group is %+v, or the log offers to restore it", g)
+	}
+	if level := h.upgradeReport().Level; level != 2 {
+		t.Errorf("the board has level %d, although 0.3.0 would take the group for removed", level)
+	}
+}
+
+// Version 0.3.0 stops reading the journal at any event of a group that was removed.
+func TestRestoringAGroupWaitsForOlderNodes(t *testing.T) {
+	t.Parallel()
+	gate := &feature.Gate{}
+	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 1}})
+	h := startReal(t, nil, func(c *app.Config) { c.Gate = gate })
+	g, path := h.foundWithDot(bearerHeader(h.withRole("Mo", board.RoleModerator)), "Owls")
+	admin := "/admin/v1/groups/" + string(g.ID)
+	wantStatus(t, "a removal", h.admin("DELETE", admin, ""), 204)
+	wantContain(t, wantProblem(t, "a restore", h.admin("POST", admin+"/restore", "{}"), 409, problem.Refused).Detail, olderAddress)
+	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: feature.Level()}})
+	wantStatus(t, "a restore after the upgrade", h.admin("POST", admin+"/restore", "{}"), 204)
+	wantStatus(t, "the group", h.do("GET", path, ""), 200)
 }

@@ -87,6 +87,7 @@ var scenarios = []scenario{
 	{anyone, "GET /api/v1/groups/{group}/activity", "", 200},
 	{anyone, "GET /api/v1/groups/{group}/pictures/x", "", 404},
 	{named, "PUT /api/v1/groups/{group}/name", `{"name":"Blue"}`, 200},
+	{named, "POST /api/v1/groups/{group}/founder", "", 200},
 	{named, "POST /api/v1/groups/{group}/editors", `{"name":"bob"}`, 409}, // he does not follow it
 	{named, "DELETE /api/v1/groups/{group}/editors?name=bob", "", 200},
 	{named, "PUT /api/v1/groups/{group}/templates/t", `{"version":0,"title":"","x":1,"y":2,"picture":{"width":1,"height":1,"tiles":"AA==","palette":[16777215]}}`, 200},
@@ -96,6 +97,10 @@ var scenarios = []scenario{
 	{player, "PUT /api/v1/me/group", `{"group":"{group}"}`, 200},
 	{signedIn, "GET /api/v1/me/group", "", 200},
 	{moderator, "GET /groups?search=e", "", 200},
+	{moderator, "GET /groups/{group}", "", 200},
+	{moderator, "PUT /groups/{group}/name", `{"name":"Green"}`, 204},
+	{moderator, "DELETE /groups/{group}/templates/none", "", 404},
+	{moderator, "POST /groups/{group}/restore", `{}`, 204},
 	{moderator, "DELETE /groups/{group}?why=spam", "", 204},
 
 	{moderator, "GET /", "", 200},

@@ -187,4 +187,6 @@ func TestGroupsOutlastEventsAndRestores(t *testing.T) {
 	wantExit(t, s.ctl("groups", "remove", "Stripes", "--yes"), 2, "no group has the ID")
 	wantContains(t, s.mustCtl("groups", "remove", string(g.ID), "--yes").stdout, `"Stripes" is removed`)
 	wantContains(t, s.mustCtl("groups", "list").stdout, "No group")
+	wantContains(t, s.mustCtl("groups", "restore", string(g.ID)).stdout, "Stripes", "PICTURE BY")
+	wantGroup(s)
 }

@@ -25,6 +25,8 @@ var (
 	NextEvents     = add(1, "next events")
 	Groups         = add(1, "groups")
 	SavedTurns     = add(1, "saved turns")
+
+	GroupUndos = add(2, "undos of the staff's decisions about groups")
 )
 
 var all []Feature

@@ -39,19 +39,19 @@ func (s *Service) AddEditor(ctx context.Context, id board.GroupID, user, editor 
 	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideAddEditor(id, user, editor) })
 }
 
-// RemoveEditor lets the founder remove an editor, or an editor resign. If the founder resigns, the next editor takes over.
+// RemoveEditor lets the founder remove an editor, or an editor resign. If the founder resigns, the group has none.
 func (s *Service) RemoveEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error {
 	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideRemoveEditor(id, user, editor) })
+}
+
+// TakeOver lets an editor become the founder of a group that has none.
+func (s *Service) TakeOver(ctx context.Context, id board.GroupID, user board.UserID) error {
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideTakeOver(id, user) })
 }
 
 // Dissolve lets the founder remove a group for good.
 func (s *Service) Dissolve(ctx context.Context, id board.GroupID, user board.UserID) error {
 	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideDissolve(id, user) })
-}
-
-// Remove is Dissolve for the staff.
-func (s *Service) Remove(ctx context.Context, id board.GroupID, by, why string) error {
-	return s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return st.decideRemove(id, by, why) })
 }
 
 // PutTemplate lets an editor add or change a template. The error may be board.ErrEditConflict, or wrap board.ErrTemplate.

@@ -27,7 +27,7 @@ type cachedPicture struct {
 // The error is board.ErrNoGroup unless one of the group's templates has the picture now.
 func (s *Service) Picture(ctx context.Context, id board.GroupID, picture string) (plain, gzipped []byte, _ error) {
 	used := false
-	err := s.visit(ctx, id, func(g *group) bool {
+	err := s.visit(ctx, id, 0, func(g *group) bool {
 		used = g.hasPicture(picture)
 		return used
 	})

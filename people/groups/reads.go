@@ -20,7 +20,7 @@ const (
 
 // read returns what f reads from the state.
 func read[T any](s *Service, f func(*state) T) T {
-	s.mu.RLock()
+	s.lockForReading()
 	defer s.mu.RUnlock()
 	return f(s.state)
 }
@@ -35,8 +35,8 @@ func (s *Service) awaitLoaded(ctx context.Context) error {
 	}
 }
 
-// visit calls f with a group. While the group is unknown or f returns false, it tries again for up to lagMax.
-func (s *Service) visit(ctx context.Context, id board.GroupID, f func(*group) (current bool)) error {
+// visit calls f with a group. While the group is unknown or older than a version, or f returns false, it tries again for up to lagMax.
+func (s *Service) visit(ctx context.Context, id board.GroupID, version uint64, f func(*group) (current bool)) error {
 	if err := s.awaitLoaded(ctx); err != nil {
 		return err
 	}
@@ -44,10 +44,11 @@ func (s *Service) visit(ctx context.Context, id board.GroupID, f func(*group) (c
 		var err error
 		final := read(s, func(st *state) bool {
 			if g := st.groups[id]; g != nil {
-				return f(g)
+				return f(g) && g.Version >= version
 			}
 			err = board.ErrNoGroup
-			return st.gone[id] || !id.Valid()
+			hidden := st.all[id] != nil && st.all[id].Version >= version
+			return hidden || st.gone[id] || !id.Valid()
 		})
 		if final || !s.cfg.Store.Capabilities().Shared || time.Since(began) > lagMax {
 			return err
@@ -57,9 +58,9 @@ func (s *Service) visit(ctx context.Context, id board.GroupID, f func(*group) (c
 
 // Group returns a group, or board.ErrNoGroup. If this node has an older version than the one given, it waits a moment for the newer one.
 func (s *Service) Group(ctx context.Context, id board.GroupID, version uint64) (found board.Group, _ error) {
-	err := s.visit(ctx, id, func(g *group) bool {
+	err := s.visit(ctx, id, version, func(g *group) bool {
 		found = g.Group
-		return g.Version >= version
+		return true
 	})
 	found.Editors = slices.Clone(found.Editors) // callers replace them by names
 	return found, err
@@ -67,7 +68,7 @@ func (s *Service) Group(ctx context.Context, id board.GroupID, version uint64) (
 
 // Summary is Group for a summary.
 func (s *Service) Summary(ctx context.Context, id board.GroupID) (found board.GroupSummary, _ error) {
-	err := s.visit(ctx, id, func(g *group) bool {
+	err := s.visit(ctx, id, 0, func(g *group) bool {
 		found = g.summary()
 		return true
 	})
@@ -91,16 +92,34 @@ func (s *Service) List(ctx context.Context, keep func(*board.Group) bool) ([]boa
 	return list, nil
 }
 
+// Members returns the editors and followers of a group for whom keep is true. keep must not block.
+// Only an editor may ask; anybody else gets nobody.
+func (s *Service) Members(id board.GroupID, editor board.UserID, keep func(board.UserID) bool) []board.UserID {
+	return read(s, func(st *state) (members []board.UserID) {
+		g := st.groups[id]
+		if g == nil || !slices.Contains(g.editors, editor) {
+			return nil
+		}
+		members = slices.DeleteFunc(slices.Clone(g.editors), func(user board.UserID) bool { return !keep(user) })
+		for user := range g.followers {
+			if keep(user) && !slices.Contains(g.editors, user) {
+				members = append(members, user)
+			}
+		}
+		return members
+	})
+}
+
 // Versions returns the group that a user follows and one other group, as far as they exist.
 func (s *Service) Versions(user board.UserID, id board.GroupID) (followed, other board.GroupVersion) {
-	s.mu.RLock()
+	s.lockForReading()
 	defer s.mu.RUnlock()
 	return versionOf(s.state.following[user]), versionOf(s.state.groups[id])
 }
 
 // Edited returns the groups that were edited or removed since a Unix time in milliseconds, newest first, and at most editsMax.
 func (s *Service) Edited(sinceMs int64) (groups []board.GroupVersion) {
-	s.mu.RLock()
+	s.lockForReading()
 	defer s.mu.RUnlock()
 	for _, e := range s.state.edits {
 		if e.atMs >= sinceMs {
@@ -111,7 +130,7 @@ func (s *Service) Edited(sinceMs int64) (groups []board.GroupVersion) {
 }
 
 func versionOf(g *group) board.GroupVersion {
-	if g == nil {
+	if g == nil || !g.view.shown {
 		return board.GroupVersion{}
 	}
 	return board.GroupVersion{ID: g.ID, Version: g.Version}
@@ -122,7 +141,7 @@ func (s *Service) Progress() uint64 {
 	if !s.journal.IsLoaded() {
 		return 0
 	}
-	return read(s, func(st *state) uint64 { return st.version + 1 })
+	return read(s, func(st *state) uint64 { return st.version + s.moderated.Load() + 1 })
 }
 
 // EachGroup calls f with every group and its followers. It takes the lock for one group at a time, so that changes need not wait long.
@@ -136,11 +155,6 @@ func (s *Service) EachGroup(f func(id board.GroupID, name board.Name, followers 
 		s.mu.RUnlock()
 		f(g.ID, name, followers)
 	}
-}
-
-// Removals returns the removals by the staff, oldest first.
-func (s *Service) Removals() []board.GroupRemoval {
-	return read(s, func(st *state) []board.GroupRemoval { return slices.Clone(st.removals) })
 }
 
 // Warnings describes the limits of the whole board that are reached, for operators.

@@ -14,7 +14,7 @@ import (
 
 // Limits of all groups. A change that exceeds one is refused. Service.Warnings tells the operator of the last four.
 const (
-	// foundedMax is how many groups a player may be the founder of before they found another. Inheriting a group can exceed it.
+	// foundedMax is how many groups a player may be the founder of before they found another. Taking over a group can exceed it.
 	foundedMax = 3
 	// groupPictureBytesMax bounds the compressed pictures that one group ever stores, because blobs are never deleted.
 	groupPictureBytesMax = 4 << 20
@@ -45,7 +45,7 @@ func (st *state) warnings() (warnings []string) {
 		}
 	}
 	add(len(st.groups) >= groupsMax, "The board has %d groups, so nobody can found another. Remove some: see placed ctl groups list.", groupsMax)
-	add(len(st.following) >= followersMax, "%d players follow a group, so no further player can. Removing a group makes room.", followersMax)
+	add(st.followers >= followersMax, "%d players follow a group, so no further player can. Removing a group makes room.", followersMax)
 	add(st.pictureBytes+2*board.TemplateTilesMax > pictureBytesMax, "Templates have used up their %d MiB, so new pictures are refused. Only a new board has room again.", pictureBytesMax>>20)
 	add(st.changes >= changesMax, "Groups have had %d changes, so further edits and follows are refused. Only a new board has room again.", changesMax)
 	return warnings
@@ -56,7 +56,7 @@ func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
 	switch g := st.groups[id]; {
 	case g == nil:
 		return nil, board.ErrNoGroup
-	case !slices.Contains(g.Editors, user):
+	case !slices.Contains(g.editors, user):
 		return nil, fmt.Errorf("%w: only the group's editors can change it. Ask its founder", board.ErrNotAllowed)
 	case st.changes >= changesMax:
 		return nil, errJournalFull
@@ -65,13 +65,18 @@ func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
 	}
 }
 
-// owned is editable for the changes that only the founder may make.
+// owned is editable for the changes that only the founder may make. While a group has no founder, any editor may make
+// them, and thereby agrees to take over. Banned players cannot edit, so no group passes to one.
 func (st *state) owned(id board.GroupID, user board.UserID) (*group, error) {
 	g, err := st.editable(id, user)
-	if err == nil && g.Editors[0] != user {
+	if err == nil && !g.mayLead(user) {
 		return nil, errNotFounder
 	}
 	return g, err
+}
+
+func (g *group) mayLead(user board.UserID) bool {
+	return g.isFounder(user) || !g.led && slices.Contains(g.editors, user)
 }
 
 var errNotFounder = fmt.Errorf("%w: only the group's founder can do that", board.ErrNotAllowed)
@@ -79,8 +84,10 @@ var errNotFounder = fmt.Errorf("%w: only the group's founder can do that", board
 // checkName returns an error that wraps board.ErrNameTaken if people could mistake the name for another group's.
 func (st *state) checkName(name board.Name, own board.GroupID) error {
 	for _, key := range nameKeys(name) {
-		if other := st.groups[st.bySkeleton[key]]; other != nil && other.ID != own {
-			return fmt.Errorf("%w: a group is called %q", board.ErrNameTaken, other.Name)
+		for _, other := range st.bySkeleton[key] {
+			if other.ID != own {
+				return fmt.Errorf("%w: a group is called %q", board.ErrNameTaken, other.Name)
+			}
 		}
 	}
 	return nil
@@ -95,7 +102,7 @@ func nameKeys(name board.Name) []string {
 // foundedBy returns the groups whose founder a user is.
 func (st *state) foundedBy(user board.UserID) (founded []*group) {
 	for _, g := range st.groups {
-		if g.Editors[0] == user {
+		if g.isFounder(user) {
 			founded = append(founded, g)
 		}
 	}
@@ -118,7 +125,7 @@ func (st *state) decideFound(random board.GroupID, user board.UserID, name board
 		err = refused("this board has %d groups, and no room for more. Tell the host", groupsMax)
 	case st.changes >= changesMax:
 		err = errJournalFull
-	case st.groups[random] != nil || st.gone[random]:
+	case st.all[random] != nil || st.gone[random]:
 		err = board.ErrRegistryBusy // the retry draws another ID
 	}
 	return &event{Kind: kindFounded, Group: random, User: user, Name: name}, random, err
@@ -132,45 +139,52 @@ func (st *state) decideRename(id board.GroupID, user board.UserID, name board.Na
 	return &event{Kind: kindRenamed, Group: id, User: user, Name: name}, st.checkName(name, id)
 }
 
+func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event, error) {
+	g, err := st.editable(id, user)
+	switch {
+	case err != nil || g.isFounder(user):
+		return nil, err
+	case g.led:
+		return nil, fmt.Errorf("%w: the group has a founder", board.ErrNotAllowed)
+	}
+	return &event{Kind: kindEditors, Group: id, User: user, Editors: g.editorsLedBy(user)}, nil
+}
+
 // decideAddEditor takes only followers, so that nobody's name appears on a group that they have never seen.
 func (st *state) decideAddEditor(id board.GroupID, user, editor board.UserID) (*event, error) {
 	g, err := st.owned(id, user)
 	switch {
-	case err != nil || slices.Contains(g.Editors, editor):
+	case err != nil || slices.Contains(g.editors, editor):
 		return nil, err
 	case st.following[editor] != g:
 		return nil, refused("no follower of the group has that name. Ask the player to follow it first")
-	case len(g.Editors) >= board.GroupEditorsMax:
+	case len(g.editors) >= board.GroupEditorsMax:
 		return nil, refused("a group has at most %d editors. Remove one first", board.GroupEditorsMax)
 	}
-	return &event{Kind: kindEditors, Group: id, Editors: append(slices.Clone(g.Editors), editor)}, nil
+	return &event{Kind: kindEditors, Group: id, User: user, Editors: append(g.editorsLedBy(user), editor)}, nil
 }
 
 func (st *state) decideRemoveEditor(id board.GroupID, user, editor board.UserID) (*event, error) {
 	g, err := st.editable(id, user)
 	switch {
-	case err != nil || !slices.Contains(g.Editors, editor):
+	case err != nil || !slices.Contains(g.editors, editor):
 		return nil, err
-	case user != editor && user != g.Editors[0]:
+	case user != editor && !g.mayLead(user):
 		return nil, errNotFounder
-	case len(g.Editors) == 1:
+	case len(g.editors) == 1:
 		return nil, refused("you are the group's only editor. Add another one first, or dissolve the group")
 	}
-	return &event{Kind: kindEditors, Group: id, Editors: without(g.Editors, editor)}, nil
+	return &event{Kind: kindEditors, Group: id, User: user, Editors: without(g.editorsLedBy(user), editor)}, nil
 }
 
 func (st *state) decideDissolve(id board.GroupID, user board.UserID) (*event, error) {
-	if g := st.groups[id]; g != nil && g.Editors[0] != user {
+	switch g := st.groups[id]; {
+	case g == nil:
+		return nil, board.ErrNoGroup
+	case !g.mayLead(user):
 		return nil, errNotFounder
 	}
-	return st.decideRemove(id, "", "")
-}
-
-func (st *state) decideRemove(id board.GroupID, by, why string) (*event, error) {
-	if st.groups[id] == nil {
-		return nil, board.ErrNoGroup
-	}
-	return &event{Kind: kindRemoved, Group: id, By: by, Why: why}, nil
+	return &event{Kind: kindRemoved, Group: id}, nil
 }
 
 // currentTemplate returns a group and one of its templates, if that has the version which the editor has read. A new one has version 0.
@@ -207,8 +221,8 @@ func (st *state) decideTemplate(id board.GroupID, user board.UserID, t board.Tem
 	case current.Version == 0 && len(g.Templates) >= board.GroupTemplatesMax:
 		return nil, refused("a group has at most %d templates. Delete one first", board.GroupTemplatesMax)
 	}
-	t.Version = g.Version + 1
-	return &event{Kind: kindTemplate, Group: id, Template: t}, nil
+	t.Version = g.edits + 1
+	return &event{Kind: kindTemplate, Group: id, User: user, Template: t, Base: current.Version}, nil
 }
 
 // decideUpload counts the picture of a template before it is stored, so that even an edit that then fails stays within the limits.
@@ -232,7 +246,7 @@ func (st *state) decideDeleteTemplate(id board.GroupID, user board.UserID, t boa
 	if _, _, err := st.currentTemplate(id, user, &t); err != nil || t.Version == 0 {
 		return nil, err
 	}
-	return &event{Kind: kindDeleted, Group: id, Template: t}, nil
+	return &event{Kind: kindDeleted, Group: id, User: user, Template: t}, nil
 }
 
 // follow is a user's wish to follow a group, or none.
@@ -254,7 +268,7 @@ func (st *state) decideFollows(follows []follow) (*event, []error) {
 			delete(e.Follows, f.user)
 		case g != nil && st.changes >= changesMax:
 			refusals[i] = errJournalFull
-		case st.following[f.user] == nil && len(st.following)+len(e.Follows) >= followersMax:
+		case g != nil && versionOf(st.following[f.user]).ID == "" && st.followers+len(e.Follows) >= followersMax:
 			refusals[i] = refused("%d players follow a group, and this board has no room for more. Tell the host", followersMax)
 		default:
 			e.Follows[f.user] = f.group

@@ -23,7 +23,7 @@ type core struct {
 }
 
 func newCore(t *testing.T) core {
-	c := core{newState(), t}
+	c := core{newState(&fakeModeration{}), t}
 	c.must(c.found(red, "ann", "Red"))
 	c.must(c.follows("bob", red))
 	c.must(c.decideAddEditor(red, "ann", "bob"))
@@ -105,7 +105,7 @@ func TestWhoMayChangeAGroup(t *testing.T) {
 	c.wants(board.ErrRefused)(c.decideRemoveEditor(red, "bob", "bob"))
 	c.must(c.decideDissolve(red, "bob"))
 	c.wants(board.ErrNoGroup)(c.follows("eve", red))
-	if len(c.following)+len(c.bySkeleton)+len(c.removals) > 0 {
+	if len(c.following)+len(c.bySkeleton)+len(c.decisions) > 0 {
 		t.Errorf("a dissolved group has left followers, its name, or an entry in the moderators' log: %+v", c.state)
 	}
 }
@@ -178,7 +178,7 @@ func TestLimitsOfTheBoard(t *testing.T) {
 		}
 		c.wants(board.ErrRefused)(c.found("bbbbbbbb", "eve", "Blue"))
 		c.wantWarning("10000 groups")
-		c.must(c.decideRemove("7", "mod", ""))
+		c.must(c.staff(board.GroupRemoved, "7"))
 		c.must(c.found("bbbbbbbb", "eve", "Blue"))
 	})
 	t.Run("pictures", func(t *testing.T) {
@@ -195,7 +195,7 @@ func TestLimitsOfTheBoard(t *testing.T) {
 		c.wants(errJournalFull)(c.found("bbbbbbbb", "eve", "Blue"))
 		c.wantWarning("changes")
 		c.must(c.follows("bob", ""))
-		c.must(c.decideRemove(red, "mod", ""))
+		c.must(c.staff(board.GroupRemoved, red))
 	})
 }
 
@@ -206,7 +206,7 @@ func TestErasureLeavesNoTrace(t *testing.T) {
 	version := c.groups[red].Version
 	c.must(&event{Kind: kindErased, User: "ann"}, nil)
 	g := c.groups[red]
-	if g.Name != "group aaaaaaaa" || !slices.Equal(g.Editors, []board.UserID{"bob"}) || g.Version == version || len(c.groups) != 1 || c.knows("ann") {
+	if g.Name != "group aaaaaaaa" || !slices.Equal(g.Editors, []board.UserID{board.NoFounder, "bob"}) || g.Version == version || len(c.groups) != 1 || c.knows("ann") {
 		t.Errorf("got %+v of %d groups, want only bob's, without its name", g, len(c.groups))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru"
@@ -28,6 +29,15 @@ type People interface {
 	UseFeature(ctx context.Context, f feature.Feature) error
 	// Erased returns all erased users. Later calls return longer lists with the same beginning.
 	Erased() []board.UserID
+	Moderation
+}
+
+// Moderation says what removals and undos hide. people.Service describes the methods, which read only memory.
+type Moderation interface {
+	Removed(user board.UserID, madeAtMs int64) bool
+	Reversed(by string, decidedAtMs int64) bool
+	HidingChanges(authors []board.UserID) uint64
+	HidingRevision() uint64
 }
 
 // Config is what a Service needs.
@@ -54,14 +64,15 @@ type Service struct {
 	pictures    *lru.Cache // see Service.Picture
 	erasures    int        // how many of People.Erased are done. Only poll uses it
 
-	mu    sync.RWMutex // guards state. The journal's goroutine reads state without it
-	state *state
+	mu        sync.RWMutex // guards state
+	state     *state
+	moderated atomic.Uint64 // the Moderation.HidingRevision that state has applied
 }
 
 // Open starts the service. It reads the journal in the background, so that the node need not wait for it. Calls wait until then.
 func Open(cfg Config) *Service {
 	pictures, _ := lru.New(picturesMax) // only a size below 1 fails
-	s := &Service{cfg: cfg, pictures: pictures, state: newState(), follows: make(chan waitingFollow, followsQueuedMax)}
+	s := &Service{cfg: cfg, pictures: pictures, state: newState(cfg.People), follows: make(chan waitingFollow, followsQueuedMax)}
 	s.journal = journal.New(journal.Config[event]{
 		Name: "groups", Store: cfg.Store, Partition: store.Groups(), Owner: cfg.Owner, MayBeMissing: true,
 		UrgentMax: queueMax, OrdinaryMax: queueMax, Encode: encode, Apply: s.apply,
@@ -105,7 +116,7 @@ func (s *Service) erase(ctx context.Context, user board.UserID) error {
 	defer cancel()
 	return s.journal.Submit(ctx, journal.Urgent, func() (*event, error) {
 		s.state.erased[user] = true // only the journal's goroutine uses the map
-		if !s.state.knows(user) {
+		if !read(s, func(st *state) bool { return st.knows(user) }) {
 			return nil, nil
 		}
 		return &event{Kind: kindErased, User: user}, nil
@@ -120,8 +131,23 @@ func (s *Service) submit(ctx context.Context, queue journal.Queue, decide func(*
 		if err := refresh(); err != nil {
 			return nil, err
 		}
+		s.lockForReading()
+		defer s.mu.RUnlock()
 		return decide(s.state)
 	})
+}
+
+// lockForReading applies new removals and undos, and takes the read lock. So they show as soon as this node knows them.
+func (s *Service) lockForReading() {
+	if revision := s.cfg.People.HidingRevision(); revision > s.moderated.Load() {
+		s.mu.Lock()
+		if revision > s.moderated.Load() {
+			s.state.applyModeration(time.Now().UnixMilli())
+			s.moderated.Store(revision)
+		}
+		s.mu.Unlock()
+	}
+	s.mu.RLock()
 }
 
 // encode completes and encodes a new record.

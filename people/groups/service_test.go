@@ -25,6 +25,10 @@ type fixedPeople struct {
 
 func (p fixedPeople) UseFeature(context.Context, feature.Feature) error { return p.waiting }
 func (p fixedPeople) Erased() []board.UserID                            { return p.erased }
+func (fixedPeople) Removed(board.UserID, int64) bool                    { return false }
+func (fixedPeople) Reversed(string, int64) bool                         { return false }
+func (fixedPeople) HidingChanges([]board.UserID) uint64                 { return 0 }
+func (fixedPeople) HidingRevision() uint64                              { return 0 }
 
 // openNode starts one of several nodes that share data. script may be nil.
 func openNode(t *testing.T, data *mem.Data, people People, script mem.Script) *Service {

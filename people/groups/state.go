@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -11,15 +12,17 @@ import (
 // kind says what an event does. It is stored.
 type kind string
 
-// The kinds of events, with the fields that each has besides Group.
+// The kinds of events, with the fields that each has besides Group. A decision of the staff has By and Why, and no User.
+// Version 0.3.0 stored User only for kindFounded, kindRenamed and kindErased.
 const (
 	kindFounded  kind = "founded"  // User, Name
-	kindRenamed  kind = "renamed"  // User, Name
-	kindEditors  kind = "editors"  // Editors
+	kindRenamed  kind = "renamed"  // User or By, Name
+	kindEditors  kind = "editors"  // User, Editors
 	kindUpload   kind = "upload"   // Bytes: a picture is about to be stored
-	kindTemplate kind = "template" // Template
-	kindDeleted  kind = "deleted"  // Template, of which only the ID counts
-	kindRemoved  kind = "removed"  // By and Why, unless the founder has dissolved the group
+	kindTemplate kind = "template" // User, Template, Base
+	kindDeleted  kind = "deleted"  // User or By, Template
+	kindRemoved  kind = "removed"  // By, unless the founder has dissolved the group
+	kindRestored kind = "restored" // By: it undoes a removal by the staff, and needs feature.GroupUndos
 	kindFollows  kind = "follows"  // Follows, and no Group
 	kindErased   kind = "erased"   // User, and no Group
 )
@@ -36,18 +39,30 @@ type event struct {
 	Editors  []board.UserID                 `json:"editors,omitempty"`
 	Bytes    int                            `json:"bytes,omitempty"`
 	Template board.Template                 `json:"template,omitzero"`
+	Base     uint64                         `json:"base,omitempty"`    // the template's version that the editor has read
 	Follows  map[board.UserID]board.GroupID `json:"follows,omitempty"` // "" leaves
 	By       string                         `json:"by,omitempty"`
 	Why      string                         `json:"why,omitempty"`
 }
 
-// group is a group that exists. Its slices are replaced and never changed, so readers may keep them.
+// group is a group that was not dissolved.
 type group struct {
+	// Group and view are what readers see; state.refresh derives them from the other fields.
+	// Their slices are replaced and never changed, so readers may keep them.
 	board.Group
-	namedBy      board.UserID
+	view view
+
+	edits     uint64         // how many events have changed it. Group.Version also counts what moderation has changed
+	editors   []board.UserID // the founder first, if there is one
+	led       bool           // false from when the founder leaves until an editor takes over
+	names     history[board.Name]
+	templates []*templateHistory
+	removals  history[bool]
+	authors   []board.UserID // everybody who has ever made one of these revisions, sorted
+
 	foundedMs    int64
-	followers    map[board.UserID]struct{}
-	pictureBytes int // of all pictures that it has ever stored
+	followers    map[board.UserID]struct{} // they stay while the group is not shown
+	pictureBytes int                       // of all pictures that it has ever stored
 }
 
 // editsMax is how many edited groups a node remembers for the live feed. Beyond that, pages that poll can miss an edit.
@@ -59,15 +74,19 @@ type edit struct {
 	atMs int64
 }
 
-// state is the result of the journal up to a version.
+// state is the result of the journal up to a version, and of what moderation hides. Only readers and decisions depend on
+// the latter. So every node can apply every event, whatever it has heard of removals.
 type state struct {
+	moderation Moderation
 	version    uint64
-	groups     map[board.GroupID]*group
-	gone       map[board.GroupID]bool
-	bySkeleton map[string]board.GroupID // see nameKeys
+	all        map[board.GroupID]*group
+	groups     map[board.GroupID]*group // those that are shown
+	gone       map[board.GroupID]bool   // the dissolved ones
+	bySkeleton map[string][]*group      // see nameKeys. A name that comes back may be another group's too
 	following  map[board.UserID]*group
-	removals   []board.GroupRemoval // by the staff, oldest first
-	edits      []edit               // the latest edit of each of the groups that were edited last, newest first
+	followers  int        // of the groups that are shown
+	decisions  []decision // by the staff, oldest first
+	edits      []edit     // the latest edit of each of the groups that were edited last, newest first
 	// erased comes from the registry of names, not from this journal. A request of such a user may still have been on its way.
 	erased map[board.UserID]bool
 
@@ -75,10 +94,11 @@ type state struct {
 	pictureBytes int
 }
 
-func newState() *state {
+func newState(moderation Moderation) *state {
 	return &state{
-		groups: map[board.GroupID]*group{}, gone: map[board.GroupID]bool{}, erased: map[board.UserID]bool{},
-		bySkeleton: map[string]board.GroupID{}, following: map[board.UserID]*group{},
+		moderation: moderation, all: map[board.GroupID]*group{}, groups: map[board.GroupID]*group{},
+		gone: map[board.GroupID]bool{}, erased: map[board.UserID]bool{},
+		bySkeleton: map[string][]*group{}, following: map[board.UserID]*group{},
 	}
 }
 
@@ -86,13 +106,14 @@ func newState() *state {
 func (st *state) apply(e *event) error {
 	switch e.Kind {
 	case kindFounded:
-		g := &group{Group: board.Group{ID: e.Group, Version: 1, Editors: []board.UserID{e.User}}, foundedMs: e.AtMs, followers: map[board.UserID]struct{}{}}
-		st.groups[g.ID] = g
-		st.rename(g, e.Name, e.User)
+		g := &group{edits: 1, editors: []board.UserID{e.User}, led: true, foundedMs: e.AtMs, followers: map[board.UserID]struct{}{}}
+		g.ID, st.all[e.Group] = e.Group, g
+		g.names.add(g.markOf(e), e.Name)
+		st.refresh(g)
 		st.follow(e.User, g)
 	case kindFollows:
 		for user, id := range e.Follows {
-			st.follow(user, st.groups[id])
+			st.follow(user, st.all[id])
 		}
 	case kindErased:
 		st.erase(e.User, e.AtMs)
@@ -108,43 +129,110 @@ func (st *state) apply(e *event) error {
 
 // applyToGroup applies an event that changes one existing group.
 func (st *state) applyToGroup(e *event) error {
-	g := st.groups[e.Group]
+	g := st.all[e.Group]
 	if g == nil {
 		return fmt.Errorf("%w: an event %q for the unknown group %q", store.ErrCorrupt, e.Kind, e.Group)
 	}
-	switch i := g.templateIndex(e.Template.ID); e.Kind {
+	switch e.Kind {
 	case kindUpload:
 		g.pictureBytes += e.Bytes
 		st.pictureBytes += e.Bytes
 		return nil // followers have nothing to fetch
 	case kindRenamed:
-		st.rename(g, e.Name, e.User)
+		g.names.add(g.markOf(e), e.Name)
+		if !g.led && slices.Contains(g.editors, e.User) {
+			g.editors, g.led = g.editorsLedBy(e.User), true
+		}
 	case kindEditors:
-		g.Editors = e.Editors
+		// Nobody becomes the founder through somebody else's change. In 0.3.0, only the founder could add an editor.
+		takesOver := e.Editors[0] == e.User || e.User == "" && len(e.Editors) > len(g.editors)
+		g.led = takesOver || g.isFounder(e.Editors[0])
+		g.editors = e.Editors
 	case kindTemplate:
-		if g.Templates = slices.Clone(g.Templates); i >= 0 {
-			g.Templates[i] = e.Template
-		} else {
-			g.Templates = append(g.Templates, e.Template)
-		}
+		g.putTemplate(e, g.markOf(e))
 	case kindDeleted:
-		g.Templates = slices.DeleteFunc(slices.Clone(g.Templates), func(t board.Template) bool { return t.ID == e.Template.ID })
-	case kindRemoved:
-		if e.By != "" {
-			st.removals = append(st.removals, board.GroupRemoval{Name: g.Name, By: e.By, Why: e.Why, AtMs: e.AtMs})
+		g.deleteTemplate(e.Template.ID, g.markOf(e))
+	case kindRemoved, kindRestored:
+		if e.By == "" {
+			st.dissolve(g)
+		} else {
+			g.removals.add(g.markOf(e), e.Kind == kindRemoved)
 		}
-		st.remove(g)
 	default:
 		return fmt.Errorf("%w: an event of the unknown kind %q", store.ErrFormat, e.Kind)
 	}
-	st.raiseVersion(g, e.AtMs)
+	if e.By != "" {
+		st.decisions = append(st.decisions, decisionOf(e, g))
+	}
+	g.edits++
+	st.publish(g, e.AtMs)
 	return nil
 }
 
-func (st *state) raiseVersion(g *group, atMs int64) {
-	g.Version++
+// markOf returns who made an event, and adds them to the group's authors.
+func (g *group) markOf(e *event) mark {
+	m, authors := mark{atMs: e.AtMs, edit: g.edits}, g.editors
+	if user := cmp.Or(e.User, board.UserID(e.By)); user != "" {
+		authors = []board.UserID{user}
+	}
+	if m.staff = e.By; e.By == "" {
+		m.players = authors
+	}
+	for _, user := range authors {
+		if i, found := slices.BinarySearch(g.authors, user); !found {
+			g.authors = slices.Insert(g.authors, i, user)
+		}
+	}
+	return m
+}
+
+// judge returns what moderation hides now.
+func (st *state) judge() judge { return judge{st.moderation.Removed, st.moderation.Reversed} }
+
+// versionNow returns the version that a group has after a refresh. All nodes come to the same number, and it never falls.
+func (st *state) versionNow(g *group) uint64 { return g.edits + st.moderation.HidingChanges(g.authors) }
+
+// refresh derives what readers see of a group.
+func (st *state) refresh(g *group) {
+	if g.view.shown {
+		delete(st.groups, g.ID)
+		st.followers -= len(g.followers)
+		st.releaseName(g)
+	}
+	g.Version = st.versionNow(g) // first, so that the content is never older than its version
+	g.view = g.viewBy(st.judge())
+	g.view.shown = g.view.shown && !st.gone[g.ID]
+	g.Name, g.Editors, g.Templates = g.view.name.value, g.editors, nil
+	if !g.led {
+		g.Editors = slices.Concat([]board.UserID{board.NoFounder}, g.editors)
+	}
+	for _, t := range g.view.templates {
+		g.Templates = append(g.Templates, t.Template)
+	}
+	if g.view.shown {
+		st.groups[g.ID] = g
+		st.followers += len(g.followers)
+		for _, key := range nameKeys(g.Name) {
+			st.bySkeleton[key] = append(st.bySkeleton[key], g)
+		}
+	}
+}
+
+// publish refreshes a group, and names its new version in the live feed.
+func (st *state) publish(g *group, atMs int64) {
+	st.refresh(g)
 	others := slices.DeleteFunc(st.edits, func(e edit) bool { return e.ID == g.ID })
-	st.edits = slices.Insert(others[:min(len(others), editsMax-1)], 0, edit{versionOf(g), atMs})
+	latest := edit{board.GroupVersion{ID: g.ID, Version: g.Version}, atMs}
+	st.edits = slices.Insert(others[:min(len(others), editsMax-1)], 0, latest)
+}
+
+// applyModeration publishes the groups that a new removal or undo concerns.
+func (st *state) applyModeration(nowMs int64) {
+	for _, g := range st.all {
+		if g.Version != st.versionNow(g) {
+			st.publish(g, nowMs)
+		}
+	}
 }
 
 // follow makes a user follow a group, or none if g is nil.
@@ -152,68 +240,84 @@ func (st *state) follow(user board.UserID, g *group) {
 	if old := st.following[user]; old != nil {
 		delete(old.followers, user)
 		delete(st.following, user)
+		if old.view.shown {
+			st.followers--
+		}
 	}
 	if g != nil {
 		st.following[user], g.followers[user] = g, struct{}{}
-	}
-}
-
-func (st *state) rename(g *group, name board.Name, by board.UserID) {
-	st.releaseName(g)
-	g.Name, g.namedBy = name, by
-	for _, key := range nameKeys(name) {
-		st.bySkeleton[key] = g.ID
+		if g.view.shown {
+			st.followers++
+		}
 	}
 }
 
 func (st *state) releaseName(g *group) {
 	for _, key := range nameKeys(g.Name) {
-		if st.bySkeleton[key] == g.ID {
+		st.bySkeleton[key] = slices.DeleteFunc(st.bySkeleton[key], func(other *group) bool { return other == g })
+		if len(st.bySkeleton[key]) == 0 {
 			delete(st.bySkeleton, key)
 		}
 	}
 }
 
-func (st *state) remove(g *group) {
+// dissolve ends a group for good. The caller then publishes it.
+func (st *state) dissolve(g *group) {
 	for user := range g.followers {
 		delete(st.following, user)
 	}
-	st.releaseName(g)
-	delete(st.groups, g.ID)
+	delete(st.all, g.ID)
 	st.gone[g.ID] = true
 }
 
-// erase takes a user out of all groups. A name that they chose goes too, because it may contain their own.
+// erase takes a user out of all groups. The names that they chose go too, because they may contain their own.
 func (st *state) erase(user board.UserID, atMs int64) {
 	st.follow(user, nil)
-	for _, g := range st.groups {
-		if !g.shows(user) {
+	for _, g := range st.all {
+		if !g.knows(user) {
 			continue
 		}
-		g.Editors = without(g.Editors, user)
-		st.raiseVersion(g, atMs)
-		switch {
-		case len(g.Editors) == 0:
-			st.remove(g)
-		case g.namedBy == user:
-			st.rename(g, board.Name("group "+g.ID), "")
+		g.led = g.led && !g.isFounder(user)
+		g.editors = without(g.editors, user)
+		for i := range g.names {
+			if g.names[i].player() == user {
+				g.names[i].value = neutralName(g.ID)
+			}
+		}
+		if len(g.editors) == 0 {
+			st.dissolve(g)
+		}
+		g.edits++
+		st.publish(g, atMs)
+	}
+	for i := range st.decisions {
+		if d := &st.decisions[i]; d.namedBy == user {
+			d.Name, d.namedBy = neutralName(d.Group), ""
 		}
 	}
 }
 
 // knows reports whether erasing a user would change anything.
 func (st *state) knows(user board.UserID) bool {
-	for _, g := range st.groups {
-		if g.shows(user) {
+	for _, g := range st.all {
+		if g.knows(user) {
 			return true
 		}
 	}
-	return st.following[user] != nil
+	return st.following[user] != nil || slices.ContainsFunc(st.decisions, func(d decision) bool { return d.namedBy == user })
 }
 
-// shows reports whether a user is among the group's editors, or has chosen its name.
-func (g *group) shows(user board.UserID) bool {
-	return g.namedBy == user || slices.Contains(g.Editors, user)
+// knows reports whether a user is among the group's editors, or has chosen one of its names.
+func (g *group) knows(user board.UserID) bool {
+	chose := func(r revision[board.Name]) bool { return r.player() == user && r.value != neutralName(g.ID) }
+	return slices.Contains(g.editors, user) || slices.ContainsFunc(g.names, chose)
+}
+
+func (g *group) isFounder(user board.UserID) bool { return g.led && g.editors[0] == user }
+
+// editorsLedBy returns the editors with one of them in the founder's place.
+func (g *group) editorsLedBy(user board.UserID) []board.UserID {
+	return slices.Insert(without(g.editors, user), 0, user)
 }
 
 // templateIndex returns the position of a template, or -1.
@@ -227,7 +331,8 @@ func (g *group) hasPicture(id string) bool {
 
 func (g *group) summary() board.GroupSummary {
 	return board.GroupSummary{
-		ID: g.ID, Name: g.Name, Editors: slices.Clone(g.Editors), Templates: len(g.Templates), Followers: len(g.followers), FoundedMs: g.foundedMs,
+		ID: g.ID, Name: g.Name, NamedBy: g.view.name.author(), Editors: slices.Clone(g.Editors),
+		Templates: len(g.Templates), Followers: len(g.followers), FoundedMs: g.foundedMs,
 	}
 }
 

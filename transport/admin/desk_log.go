@@ -44,7 +44,7 @@ func (a *API) searchLog(ctx context.Context, entries []moderation.LogEntry, text
 	}, entries)
 	matches, author := names.Search(text), string(board.Name(strings.TrimSpace(by)).Short())
 	return slices.DeleteFunc(entries, func(e moderation.LogEntry) bool {
-		texts := append(asTexts(e.Removed), e.By, e.Target, e.Why)
+		texts := append(asTexts(e.Removed), e.By, e.Target, e.Why, e.TemplateTitle)
 		if e.Ban != nil {
 			texts = append(texts, e.Ban.Reason)
 		}
@@ -80,7 +80,7 @@ func nameLogEntry(n naming.Namer, e *moderation.LogEntry) {
 	case e.Job != nil:
 		n.Job(e.Job)
 		e.Target = jobTarget(e.Job)
-	case e.What != moderation.WhatRoom && e.What != moderation.WhatRemoveGroup:
+	case e.What != moderation.WhatRoom && e.Group == "":
 		n.User((*board.UserID)(&e.Target))
 	}
 }

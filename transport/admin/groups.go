@@ -1,10 +1,12 @@
 package admin
 
 import (
+	"errors"
 	"net/http"
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/httpjson"
@@ -18,7 +20,11 @@ const groupsListedMax = 200
 func (a *API) groupRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/groups", Role: route.Moderator, Handle: a.getGroups},
+		{Method: "GET", Path: "/groups/{group}", Role: route.Moderator, Handle: a.getGroup},
 		{Method: "DELETE", Path: "/groups/{group}", Role: route.Moderator, Handle: a.deleteGroup},
+		{Method: "POST", Path: "/groups/{group}/restore", Role: route.Moderator, Handle: a.postGroupRestore},
+		{Method: "PUT", Path: "/groups/{group}/name", Role: route.Moderator, Handle: a.putGroupName},
+		{Method: "DELETE", Path: "/groups/{group}/templates/{template}", Role: route.Moderator, Handle: a.deleteTemplate},
 	}
 }
 
@@ -43,14 +49,67 @@ func searchGroups(list []board.GroupSummary, text string) []board.GroupSummary {
 	return slices.DeleteFunc(list, func(g board.GroupSummary) bool { return !matches(string(g.Name)) })
 }
 
-// deleteGroup answers DELETE /groups/{group}. It also settles the report about the group.
-func (a *API) deleteGroup(w http.ResponseWriter, r *http.Request) error {
-	id := board.GroupID(r.PathValue("group"))
-	by, why, err := authorAndReason(r, r.URL.Query().Get("by"), r.URL.Query().Get("why"))
-	if err == nil {
-		err = a.deps.Moderation.RemoveGroup(r.Context(), id, by, why)
-	}
+func groupOf(r *http.Request) board.GroupID { return board.GroupID(r.PathValue("group")) }
+
+// getGroup answers GET /groups/{group} with the group and its authors.
+func (a *API) getGroup(w http.ResponseWriter, r *http.Request) error {
+	details, err := a.deps.Groups.Details(r.Context(), groupOf(r))
 	if err != nil {
+		return groups.Problem(err)
+	}
+	return httpjson.Write(w, http.StatusOK, withNames(r.Context(), a, naming.Namer.GroupDetails, details))
+}
+
+// deleteGroup answers DELETE /groups/{group}?why=TEXT.
+func (a *API) deleteGroup(w http.ResponseWriter, r *http.Request) error {
+	return a.decideByQuery(w, r, board.GroupDecision{Kind: board.GroupRemoved})
+}
+
+// deleteTemplate answers DELETE /groups/{group}/templates/{template}?why=TEXT.
+func (a *API) deleteTemplate(w http.ResponseWriter, r *http.Request) error {
+	return a.decideByQuery(w, r, board.GroupDecision{Kind: board.GroupTemplateDeleted, Template: r.PathValue("template")})
+}
+
+// postGroupRestore answers POST /groups/{group}/restore.
+func (a *API) postGroupRestore(w http.ResponseWriter, r *http.Request) error {
+	var body authorship
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
+		return err
+	}
+	return a.decideOnGroup(w, r, board.GroupDecision{Kind: board.GroupRestored, By: body.By, Why: body.Why})
+}
+
+// putGroupName answers PUT /groups/{group}/name.
+func (a *API) putGroupName(w http.ResponseWriter, r *http.Request) error {
+	var body struct {
+		Name string `json:"name"`
+		authorship
+	}
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
+		return err
+	}
+	name, err := groups.ParseName(body.Name, true)
+	if err != nil {
+		return err
+	}
+	return a.decideOnGroup(w, r, board.GroupDecision{Kind: board.GroupRenamed, Name: name, By: body.By, Why: body.Why})
+}
+
+// decideByQuery is decideOnGroup for a request without a body.
+func (a *API) decideByQuery(w http.ResponseWriter, r *http.Request, d board.GroupDecision) (err error) {
+	if d.By, d.Why, err = authorAndReason(r, r.URL.Query().Get("by"), r.URL.Query().Get("why")); err != nil {
+		return err
+	}
+	return a.decideOnGroup(w, r, d)
+}
+
+// decideOnGroup carries out a decision about the request's group, and answers 204.
+func (a *API) decideOnGroup(w http.ResponseWriter, r *http.Request, d board.GroupDecision) error {
+	d.Group = groupOf(r)
+	switch err := a.deps.Moderation.DecideOnGroup(r.Context(), d); {
+	case errors.Is(err, feature.ErrWaiting):
+		return err // unlike players, the staff is told which node is older
+	case err != nil:
 		return groups.Problem(err)
 	}
 	w.WriteHeader(http.StatusNoContent)

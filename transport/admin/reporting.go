@@ -110,13 +110,14 @@ func (a *API) readGroupReport(w http.ResponseWriter, r *http.Request) (board.Rep
 	if a.deps.Board.Settings().GroupsOff {
 		return board.Report{}, problem.New(problem.GroupsOff, "")
 	}
-	var body complaint
+	var body struct {
+		Template string `json:"template"`
+		complaint
+	}
 	if err := body.read(w, r, &body); err != nil {
 		return board.Report{}, err
 	}
-	g, err := a.deps.Groups.Summary(r.Context(), board.GroupID(r.PathValue("group")))
-	if err != nil {
-		return board.Report{}, groups.Problem(err)
-	}
-	return board.Report{Group: g.ID, GroupName: g.Name, User: g.Editors[0], Reason: body.Reason, Text: body.Text}, nil
+	report := board.Report{Group: groupOf(r), Template: body.Template, Reason: body.Reason, Text: body.Text}
+	report, err := a.deps.Groups.Blame(r.Context(), report)
+	return report, groups.Problem(err)
 }

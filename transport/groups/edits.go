@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
@@ -72,14 +74,18 @@ func readName(w http.ResponseWriter, r *http.Request) (string, error) {
 	return body.Name, err
 }
 
-// readGroupName applies the rules for the names of players.
 func readGroupName(w http.ResponseWriter, r *http.Request, who auth.Identity) (board.Name, error) {
 	text, err := readName(w, r)
 	if err != nil {
 		return "", err
 	}
+	return ParseName(text, who.Role != board.RoleNone)
+}
+
+// ParseName applies the rules for the names of players to that of a group. The error is a problem.
+func ParseName(text string, byStaff bool) (board.Name, error) {
 	switch name, err := names.Choose(text); {
-	case errors.Is(err, names.ErrReserved) || err == nil && who.Role == board.RoleNone && names.IsStaffTitle(name):
+	case errors.Is(err, names.ErrReserved) || err == nil && !byStaff && names.IsStaffTitle(name):
 		return "", problem.New(problem.Reserved, "")
 	case err != nil:
 		return "", problem.New(problem.UserName, err.Error())
@@ -114,13 +120,18 @@ func (a *API) deleteGroup(w http.ResponseWriter, r *http.Request, who auth.Ident
 	return nil
 }
 
+// postFounder answers POST /api/v1/groups/{group}/founder.
+func (a *API) postFounder(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
+	return a.writeOutcome(w, r, a.deps.Groups.TakeOver(r.Context(), groupOf(r), who.User))
+}
+
 // postEditor answers POST /api/v1/groups/{group}/editors.
 func (a *API) postEditor(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
 	name, err := readName(w, r)
 	if err != nil {
 		return err
 	}
-	editor, err := a.namedUser(r.Context(), name)
+	editor, err := a.namedMember(r, who, name)
 	if err == nil {
 		err = a.deps.Groups.AddEditor(r.Context(), groupOf(r), who.User, editor)
 	}
@@ -129,15 +140,16 @@ func (a *API) postEditor(w http.ResponseWriter, r *http.Request, who auth.Identi
 
 // deleteEditor answers DELETE /api/v1/groups/{group}/editors?name=NAME.
 func (a *API) deleteEditor(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
-	editor, err := a.namedUser(r.Context(), r.URL.Query().Get("name"))
+	editor, err := a.namedMember(r, who, r.URL.Query().Get("name"))
 	if err == nil {
 		err = a.deps.Groups.RemoveEditor(r.Context(), groupOf(r), who.User, editor)
 	}
 	return a.writeOutcome(w, r, err)
 }
 
-// namedUser returns the user who has a name now, or "".
-func (a *API) namedUser(ctx context.Context, text string) (board.UserID, error) {
+// namedMember returns the user who has a name now, or "". If just one editor or follower of the request's group has the
+// name in some letter case, it returns that one.
+func (a *API) namedMember(r *http.Request, who auth.Identity, text string) (board.UserID, error) {
 	name, err := names.Existing(text)
 	switch {
 	case err != nil:
@@ -145,7 +157,23 @@ func (a *API) namedUser(ctx context.Context, text string) (board.UserID, error) 
 	case names.IsGenerated(name.Short()):
 		return "", problem.New(problem.Refused, "an editor needs a name. Ask the player to choose one")
 	}
-	return a.deps.Names.UserCalled(ctx, name)
+	alike, err := a.deps.Names.Like(r.Context(), name)
+	if err != nil {
+		return "", problem.Store(err)
+	}
+	members := a.deps.Groups.Members(groupOf(r), who.User, func(user board.UserID) bool {
+		isUser := func(entry board.NameEntry) bool { return entry.User == user }
+		return slices.ContainsFunc(alike, isUser) || strings.EqualFold(string(user), string(name)) // a name without an entry is its ID
+	})
+	called, err := a.deps.Names.NamesOf(r.Context(), members)
+	if err != nil {
+		return "", problem.Store(err)
+	}
+	members = slices.DeleteFunc(members, func(user board.UserID) bool { return !strings.EqualFold(string(called[user]), string(name)) })
+	if len(members) == 1 {
+		return members[0], nil
+	}
+	return a.deps.Names.UserCalled(r.Context(), name)
 }
 
 // putTemplate answers PUT /api/v1/groups/{group}/templates/{template}.

@@ -32,6 +32,7 @@ func (a *API) getMine(w http.ResponseWriter, r *http.Request, who auth.Identity)
 
 func (a *API) writeMine(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
 	editing, err := a.deps.Groups.List(r.Context(), func(g *board.Group) bool { return slices.Contains(g.Editors, who.User) })
+	naming.Each(editing, func(g *board.GroupSummary) { g.NamedBy = "" }) // only the staff sees authors
 	if err == nil {
 		err = naming.Apply(r.Context(), a.deps.Names, func(n naming.Namer) { naming.Each(editing, n.GroupSummary) })
 	}

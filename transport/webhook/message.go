@@ -41,7 +41,7 @@ type report struct {
 	Reason  string     `json:"reason"`
 	Text    string     `json:"text"`
 
-	// Group is set for a report about a group. Painter is then its founder.
+	// Group is set for a report about a group. Painter is then the author of what was reported, if that is known.
 	Group     board.GroupID `json:"group,omitempty"`
 	GroupName board.Name    `json:"group_name,omitempty"`
 }
@@ -77,8 +77,10 @@ func (s site) reported(count int, listed []report, at time.Time) *message {
 	m.Data.Count, m.Data.Reports, m.Data.URL, m.label = count, listed, s.url+"?desk=reports", "Open the reports"
 	for _, r := range listed {
 		l := line{"Tile %d, %d by %s, reported as %s", []any{r.X, r.Y, string(r.Painter), r.Reason}}
-		if r.Group != "" {
-			l = line{"Group %s by %s, reported as %s", []any{string(r.GroupName), string(r.Painter), r.Reason}}
+		if r.Group != "" && r.Painter == "" {
+			l = line{"Group %s, reported as %s", []any{string(r.GroupName), r.Reason}}
+		} else if r.Group != "" {
+			l = line{"Group %s, reported as %s for what %s made", []any{string(r.GroupName), r.Reason, string(r.Painter)}}
 		}
 		if r.Text != "" {
 			l = line{l.format + ": %s", append(l.args, r.Text)}

@@ -89,8 +89,21 @@ func (n Namer) Report(r *board.Report) {
 	n.By(&r.By)
 }
 
-// GroupSummary replaces the IDs of a group's editors.
-func (n Namer) GroupSummary(g *board.GroupSummary) { Each(g.Editors, n.User) }
+// GroupSummary replaces the IDs in a group's summary.
+func (n Namer) GroupSummary(g *board.GroupSummary) {
+	Each(g.Editors, n.User)
+	n.User(&g.NamedBy)
+}
+
+// GroupDetails replaces the IDs of a group's editors and authors.
+func (n Namer) GroupDetails(g *board.GroupDetails) {
+	Each(g.Editors, n.User)
+	n.User(&g.NamedBy)
+	Each(g.Authors, func(a *board.TemplateAuthors) {
+		n.User(&a.Picture)
+		n.User(&a.Title)
+	})
+}
 
 // Settings replaces the IDs in a version of the settings. It copies the plan, which other readers share.
 func (n Namer) Settings(s *board.SettingsRecord) {

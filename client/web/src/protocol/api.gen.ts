@@ -560,6 +560,7 @@ export type RemovalPlan = {
     readonly tiles: number;
     /** @description Placements that would leave the public past. For an undo, those that would return. */
     readonly hidden: number;
+    readonly groups?: GroupChanges;
     /** @description The area that png shows. */
     readonly picture: Rect;
     /** @description The result, base64. */
@@ -579,6 +580,8 @@ export type ModeratorUndo = {
     readonly unbans: number;
     /** @description Closed reports that open again. */
     readonly reports: number;
+    /** @description Decisions about groups. */
+    readonly groups?: number;
     /** @description In a preview, the tiles that would change. */
     readonly tiles: number;
     /** @description The area that png shows. */
@@ -610,25 +613,63 @@ export type Report = {
     readonly handled_ms?: number;
     /** @description The ID of the rollback that has settled it by hiding its placement. */
     readonly job?: string;
-    /** @description The ID of the reported group. Then user is its founder, and x and y are 0. */
+    /** @description The ID of the reported group. Then x and y are 0, and user is the author of what was reported, or empty if that is unknown. */
     readonly group?: string;
     /** @description Its name at that time. */
     readonly group_name?: string;
+    /** @description The ID of the reported template. */
+    readonly template?: string;
+    /** @description Its title at that time. */
+    readonly template_title?: string;
 };
 export type GroupID = string;
 export type Group = {
     readonly id: GroupID;
     readonly name: string;
-    /** @description It increases with every edit. */
+    /** @description It increases with every edit, and when moderation hides or shows something. */
     readonly version: number;
-    /** @description Their names, the founder first. */
+    /** @description Their names, the founder first. The first is empty while the group has no founder. */
     readonly editors: readonly string[];
     /** @description Oldest first. Where they overlap, the later one wins. */
     readonly templates: readonly Template[];
 };
+export type GroupDetails = {
+    readonly id: GroupID;
+    readonly name: string;
+    readonly version: number;
+    /** @description As in Group. */
+    readonly editors: readonly string[];
+    readonly templates: readonly Template[];
+    readonly named_by: string;
+    /** @description One for each template, in the same order. */
+    readonly authors: readonly TemplateAuthors[];
+};
+export type TemplateAuthors = {
+    /** @description Who has uploaded the picture. */
+    readonly picture: string;
+    /** @description Who has written the title. */
+    readonly title: string;
+};
+export type GroupChanges = {
+    /** @description Groups that would disappear or come back. */
+    readonly groups: number;
+    /** @description Other groups whose name would change. */
+    readonly names: number;
+    /** @description Templates of other groups that would disappear, come back or change. */
+    readonly templates: number;
+};
+export type GroupRestore = {
+    readonly by?: string;
+    readonly why?: Why;
+};
+export type GroupRename = {
+    readonly name: string;
+    readonly by?: string;
+    readonly why?: Why;
+};
 export type Template = {
     readonly id: string;
-    /** @description The group's version at the template's last change. */
+    /** @description It differs after each change, and goes back when moderation reverts one. */
     readonly version: number;
     readonly title: string;
     readonly x: number;
@@ -676,8 +717,10 @@ export type MyGroups = {
 export type GroupSummary = {
     readonly id: GroupID;
     readonly name: string;
-    /** @description Their names, the founder first. */
+    /** @description Their names, the founder first. The first is empty while the group has no founder. */
     readonly editors: readonly string[];
+    /** @description Only for the staff: who chose the name. */
+    readonly named_by?: string;
     readonly templates: number;
     readonly followers: number;
     readonly founded_ms: number;
@@ -707,15 +750,18 @@ export type LogEntry = {
     readonly at_ms: number;
     readonly by: string;
     /** @enum {string} */
-    readonly what: "rollback" | "clear" | "stamp" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed" | "reopened" | "removal" | "undo_removal" | "undo_moderator" | "remove_group";
-    /** @description Names of users; for room, on or off; for remove_group, the group's name. */
+    readonly what: "rollback" | "clear" | "stamp" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed" | "reopened" | "removal" | "undo_removal" | "undo_moderator" | "remove_group" | "restore_group" | "rename_group" | "delete_template";
+    /** @description Names of users; for room, on or off; for a group, its name. */
     readonly target: string;
+    readonly group?: GroupID;
+    /** @description That of the deleted template. */
+    readonly template_title?: string;
     readonly why: string;
     readonly job?: Job;
     /** @description The ID of the job, unless it is undone. */
     readonly undo?: string;
     readonly ban?: Ban;
-    /** @description The ban still applies. */
+    /** @description The ban, or the removal of the group, still applies. */
     readonly in_force?: boolean;
     /** @description The new values of the settings that changed. */
     readonly changes?: Record<string, never>;

@@ -83,6 +83,14 @@ func (c *removeCommand) printPlan(w *tabwriter.Writer, p board.RemovalPlan) {
 		}
 		fmt.Fprintf(w, "%s would change, and %s would leave the public past.\n", terminal.FormatCount(p.Tiles, "tile"), placements)
 	}
+	if g := p.Groups; g.Groups > 0 && c.Undo != "" {
+		fmt.Fprintf(w, "%s would come back.\n", terminal.FormatCount(g.Groups, "group"))
+	} else if g.Groups > 0 {
+		fmt.Fprintf(w, "%s would disappear.\n", terminal.FormatCount(g.Groups, "group"))
+	}
+	if g := p.Groups; g.Names+g.Templates > 0 {
+		fmt.Fprintf(w, "%s and %s would change.\n", terminal.FormatCount(g.Names, "group name"), terminal.FormatCount(g.Templates, "template"))
+	}
 	for _, user := range p.LeftOut {
 		fmt.Fprintf(w, "%s has a role, and is left out.\n", user)
 	}

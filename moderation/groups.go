@@ -1,0 +1,92 @@
+package moderation
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
+)
+
+// DecideOnGroup removes, restores or renames a group of players, or deletes one of its templates.
+// It also settles the reports about what is gone.
+func (s *Service) DecideOnGroup(ctx context.Context, d board.GroupDecision) error {
+	if err := s.cfg.Groups.Decide(ctx, d); err != nil {
+		return err
+	}
+	s.cfg.Log.Info("decided on a group", "what", d.Kind, "group", d.Group, "template", d.Template, "by", d.By, "why", d.Why)
+	for _, report := range s.cfg.People.Reports() {
+		if report.Group == d.Group && report.State == board.ReportOpen && settles(&d, &report) {
+			_, _ = s.cfg.People.SettleReport(ctx, report.ID, board.ReportSettled, d.By) // if that fails, the desk still lists it
+		}
+	}
+	return nil
+}
+
+// settles reports whether a decision deals with a report about its group.
+func settles(d *board.GroupDecision, report *board.Report) bool {
+	switch d.Kind {
+	case board.GroupRenamed:
+		return report.Template == "" && report.Reason == "text" && report.GroupName != d.Name
+	case board.GroupTemplateDeleted:
+		return report.Template == d.Template
+	default:
+		return d.Kind == board.GroupRemoved
+	}
+}
+
+// settleGroupReport closes a report about a group if a removal of its author has hidden what was reported.
+// rollbacks are the author's rollbacks in effect. Undoing the removal undoes its job, and that reopens the report.
+func (s *Service) settleGroupReport(ctx context.Context, report board.Report, rollbacks []*board.Job) error {
+	i := slices.IndexFunc(rollbacks, func(job *board.Job) bool { return job.Removal != "" && job.AtMs >= report.AtMs })
+	if i < 0 || report.User == "" {
+		return nil
+	}
+	switch now, err := s.cfg.Groups.Blame(ctx, report); {
+	case err == nil && now.User == report.User:
+		return nil
+	case err != nil && !errors.Is(err, board.ErrNoGroup):
+		return err
+	}
+	return s.cfg.People.SettleByJob(ctx, report.ID, *rollbacks[i])
+}
+
+// planGroups returns what a removal would change in groups.
+func (s *Service) planGroups(ctx context.Context, removal *board.BulkAction) (board.GroupChanges, error) {
+	named := map[board.UserID]bool{}
+	for _, user := range removal.Users {
+		named[user] = true
+	}
+	return s.cfg.Groups.PlanRemoval(ctx, func(user board.UserID, madeAtMs int64) bool {
+		return named[user] && madeAtMs >= removal.Scope.SinceMs || s.cfg.People.Removed(user, madeAtMs)
+	})
+}
+
+// countGroupDecisions returns how many decisions about groups the undo of a moderator would reverse. While older nodes
+// run, the undo leaves groups alone, so that the rest of it need not wait.
+func (s *Service) countGroupDecisions(ctx context.Context, undo *board.BulkAction) (count int, _ error) {
+	if s.cfg.People.CheckFeature(feature.GroupUndos) != nil {
+		return 0, nil
+	}
+	if err := s.cfg.Groups.Refresh(ctx); err != nil {
+		return 0, err
+	}
+	for _, d := range s.cfg.Groups.Decisions() {
+		if d.By == string(undo.Moderator) && d.AtMs >= undo.SinceMs && !s.cfg.People.Reversed(d.By, d.AtMs) {
+			count++
+		}
+	}
+	return count, nil
+}
+
+func groupEntries(decisions []board.GroupDecision) []LogEntry {
+	var entries []LogEntry
+	for _, d := range decisions {
+		entries = append(entries, LogEntry{
+			AtMs: d.AtMs, By: d.By, What: string(d.Kind), Target: string(d.Name), Why: d.Why,
+			Group: d.Group, TemplateTitle: d.Title, InForce: d.InForce,
+		})
+	}
+	return entries
+}

@@ -1,0 +1,207 @@
+package groups
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// A group keeps the earlier versions of its name and of each template, with their authors. Readers see the newest version
+// that moderation does not hide. So a removal reverts a troll's edits without any event, and its undo brings them back.
+
+// Bounds of what a group remembers.
+const (
+	// revisionsMax is how many revisions by one author a history keeps: the first and the newest ones.
+	// So nobody can push another author's work out.
+	revisionsMax = 4
+	// deletedMax is how many deleted templates a group remembers. Older ones cannot come back.
+	deletedMax = 200
+)
+
+// mark says who made a change, and when.
+type mark struct {
+	// players has the player who made it. Version 0.3.0 did not store who changed a template, so such a change has all
+	// the editors of that time.
+	players []board.UserID
+	staff   string // set instead of players for a decision of the staff
+	atMs    int64
+	edit    uint64 // group.edits before the change. Unlike clocks, it orders the changes of a group
+}
+
+// player returns the player who made the change, or "" if that is unknown or it was the staff.
+func (m mark) player() board.UserID {
+	if len(m.players) != 1 {
+		return ""
+	}
+	return m.players[0]
+}
+
+// author returns the player or the member of staff who made the change, or "" if that is unknown.
+func (m mark) author() board.UserID {
+	if m.staff != "" {
+		return board.UserID(m.staff)
+	}
+	return m.player()
+}
+
+// judge says which changes moderation hides.
+type judge struct {
+	removed  func(user board.UserID, madeAtMs int64) bool
+	reversed func(by string, decidedAtMs int64) bool
+}
+
+// hides reports whether a change is hidden. If its player is not known for sure, all candidates must be removed.
+func (j judge) hides(m mark) bool {
+	if m.staff != "" {
+		return j.reversed(m.staff, m.atMs)
+	}
+	return !slices.ContainsFunc(m.players, func(user board.UserID) bool { return !j.removed(user, m.atMs) })
+}
+
+// revision is a value that somebody has set.
+type revision[T any] struct {
+	mark
+	value T
+}
+
+// history has the revisions of one value, oldest first.
+type history[T any] []revision[T]
+
+func (h *history[T]) add(m mark, value T) {
+	var own []int
+	for i, r := range *h {
+		if r.author() == m.author() {
+			own = append(own, i)
+		}
+	}
+	if len(own) == revisionsMax {
+		*h = slices.Delete(*h, own[1], own[1]+1)
+	}
+	*h = append(*h, revision[T]{m, value})
+}
+
+// current returns the newest revision that is not hidden, or else the zero value.
+func (h history[T]) current(j judge) revision[T] {
+	for _, r := range slices.Backward(h) {
+		if !j.hides(r.mark) {
+			return r
+		}
+	}
+	return revision[T]{}
+}
+
+// newest returns the newest revision, even if it is hidden. The history must not be empty.
+func (h history[T]) newest() revision[T] { return h[len(h)-1] }
+
+// authored is a template with the changes that gave it its picture and its title. Moving it makes nobody their author.
+type authored struct {
+	board.Template
+	pictureBy, titleBy mark
+}
+
+// deleted reports whether this stands for a deletion.
+func (t authored) deleted() bool { return t.Picture == "" }
+
+// templateHistory has the revisions of the template with one ID.
+type templateHistory struct {
+	id        string
+	revisions history[authored]
+}
+
+// current returns the newest revision that contains nothing hidden. It returns a deletion if there is none.
+func (h *templateHistory) current(j judge) authored {
+	for _, r := range slices.Backward(h.revisions) {
+		if t := r.value; !j.hides(r.mark) && (t.deleted() || !j.hides(t.pictureBy) && !j.hides(t.titleBy)) {
+			return t
+		}
+	}
+	return authored{}
+}
+
+func (h *templateHistory) deleted() bool { return h.revisions.newest().value.deleted() }
+
+// base returns the revision that an event's editor has read, or a deletion for a new template.
+func (h *templateHistory) base(e *event) authored {
+	for _, r := range slices.Backward(h.revisions) {
+		if e.User == "" || r.value.Version == e.Base { // version 0.3.0 stored neither, and hid nothing
+			return r.value
+		}
+	}
+	return authored{}
+}
+
+// putTemplate applies an event of kindTemplate.
+func (g *group) putTemplate(e *event, by mark) {
+	h := g.historyOf(e.Template.ID)
+	t, base := authored{e.Template, by, by}, h.base(e)
+	if base.deleted() {
+		g.moveToEnd(h)
+	}
+	if t.Picture == base.Picture {
+		t.pictureBy = base.pictureBy
+	}
+	if t.Title == base.Title && t.Title != "" {
+		t.titleBy = base.titleBy
+	}
+	h.revisions.add(by, t)
+}
+
+// deleteTemplate applies an event of kindDeleted. It forgets a template that nobody else has worked on.
+func (g *group) deleteTemplate(id string, by mark) {
+	h := g.historyOf(id)
+	h.revisions.add(by, authored{})
+	if !slices.ContainsFunc(h.revisions, func(r revision[authored]) bool { return r.author() != by.author() }) {
+		g.forget(h)
+	}
+	deleted := slices.DeleteFunc(slices.Clone(g.templates), func(h *templateHistory) bool { return !h.deleted() })
+	if len(deleted) > deletedMax {
+		g.forget(slices.MinFunc(deleted, func(a, b *templateHistory) int {
+			return cmp.Compare(a.revisions.newest().edit, b.revisions.newest().edit)
+		}))
+	}
+}
+
+// historyOf returns the history of a template, or an empty one that is not yet part of the group.
+func (g *group) historyOf(id string) *templateHistory {
+	if i := slices.IndexFunc(g.templates, func(h *templateHistory) bool { return h.id == id }); i >= 0 {
+		return g.templates[i]
+	}
+	return &templateHistory{id: id}
+}
+
+func (g *group) forget(h *templateHistory) {
+	g.templates = slices.DeleteFunc(g.templates, func(other *templateHistory) bool { return other == h })
+}
+
+func (g *group) moveToEnd(h *templateHistory) {
+	g.forget(h)
+	g.templates = append(g.templates, h)
+}
+
+// view is what is left of a group's histories after moderation.
+type view struct {
+	name      revision[board.Name]
+	templates []authored
+	removal   revision[bool] // true while the staff has removed the group
+	shown     bool           // false if the group is removed, or if nothing is left of it
+}
+
+func (g *group) viewBy(j judge) view {
+	v := view{name: g.names.current(j), removal: g.removals.current(j)}
+	if v.name.value == "" {
+		v.name.value = neutralName(g.ID)
+	}
+	for _, h := range g.templates {
+		// Templates that come back can exceed the limit. The newest then wait until there is room.
+		if t := h.current(j); !t.deleted() && len(v.templates) < board.GroupTemplatesMax {
+			v.templates = append(v.templates, t)
+		}
+	}
+	namedByPlayer := slices.ContainsFunc(g.names, func(r revision[board.Name]) bool { return r.staff == "" && !j.hides(r.mark) })
+	v.shown = !v.removal.value && (namedByPlayer || len(v.templates) > 0)
+	return v
+}
+
+// neutralName stands in for a name that is hidden or erased.
+func neutralName(id board.GroupID) board.Name { return board.Name("group " + id) }
