@@ -1,6 +1,7 @@
 // Groups, on a board without a cooldown. An editor founds one, and a follower on a phone paints it.
 
 import assert from "node:assert/strict";
+import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
 import { api, check, DESKTOP, ignoreFaults, open, placeAs, shot, suite, tokens, WAIT, waitLive } from "./harness.mjs";
 import { checkPanel, checkPanelInEveryLanguage, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 
@@ -80,4 +81,57 @@ check("the follower hears that the work is being painted over", async () => {
   await waitExactText(follower, "#group-alert span", "“Ribbon” is being painted over.");
   await shot(follower, "group-alert");
   await checkPanelInEveryLanguage(editor, "#template", () => fromMenu(editor, "#template-open"));
+});
+
+check("a report names a template's author, and a moderator's decisions reach the follower", async () => {
+  await follower.tap("#template-list");
+  await follower.tap(".group-open");
+  await follower.tap("#group-report");
+  await follower.selectOption("#report-part", { label: "Template 1: Ribbon" });
+  await follower.check('#report [value="picture"]');
+  await checkPanel(follower, "#report");
+  await follower.tap("#report .primary");
+  await follower.waitForSelector("#report", { ...WAIT, state: "detached" });
+
+  const ada = await openWithRole(DESKTOP, "Ada", "moderator");
+  await tab(ada, "reports");
+  await waitVisible(ada, "Made by");
+  await press(ada, "Show");
+  await waitVisible(ada, "Named by");
+  await checkDesk(ada, "group");
+  await press(ada, "Rename…");
+  await ada.getByLabel("New name").fill("Larks");
+  await confirmStep(ada);
+  await waitExactText(follower, "#template-group", /Larks/);
+
+  await tab(ada, "reports");
+  await press(ada, "Remove group…");
+  await confirmStep(ada);
+  await follower.waitForSelector(".group-card", { ...WAIT, state: "detached" });
+  await tab(ada, "log");
+  await press(ada, "Undo", entry(ada, "Removed the group"));
+  await confirmStep(ada);
+  await follower.waitForSelector(".group-card", { ...WAIT, state: "attached" });
+  ignoreFaults(/404/);
+
+  await tab(ada, "people");
+  await section(ada, "Players' groups");
+  await press(ada, "Manage…", entry(ada, "Larks"));
+  await press(ada, "Delete template…");
+  await confirmStep(ada);
+  assert.equal(await templateOf(), undefined);
+});
+
+check("an editor takes over after the founder has left", async () => {
+  const bea = suite.pages.bea = await open(DESKTOP, "Bea");
+  await send(tokens.get("Bea"), "PUT", "me/group", { group: id });
+  await send(tokens.get("Ann"), "POST", `groups/${id}/editors`, { name: "bea" });
+  await send(tokens.get("Ann"), "DELETE", `groups/${id}/editors?name=Ann`);
+  await bea.reload(WAIT);
+  await waitLive(bea);
+  await fromMenu(bea, "#template-open");
+  await bea.click(".group-open");
+  await bea.click("#group-take-over");
+  await bea.waitForSelector("#group-name", WAIT);
+  assert.deepEqual((await api(`/api/v1/groups/${id}`)).editors, ["Bea"]);
 });

@@ -59,6 +59,22 @@ test("an announced version is fetched with its new pictures only, and an older c
   assert.deepEqual(versions(), [2]);
 });
 
+test("a pinned group that moderation has hidden comes back through the live feed", async () => {
+  const { node, tracker, announce, versions } = tracked();
+  const feed = async (version: number) => {
+    tracker.announceEdits([{ id: "owls", version }]);
+    await flushPromises();
+  };
+  await announce("", 1, "owls");
+  node.group = refusal("not_found");
+  await feed(2);
+  await feed(3);
+  assert.deepEqual([versions(), node.gone], [[], ["Owls"]]);
+  node.group = group(4, {});
+  await feed(4);
+  assert.deepEqual(versions(), [4]);
+});
+
 test("a failed request is repeated, also if a cache is behind or a picture was replaced meanwhile", async () => {
   for (const failure of [new Error("offline"), group(1, {}), group(2, { picture: "replaced" })]) {
     const { node, clock, announce, versions } = tracked();

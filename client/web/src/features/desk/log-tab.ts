@@ -8,6 +8,7 @@ import { banText, liftButton } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { pages, Search, type Page } from "./lists.ts";
 import { isMe } from "./person.ts";
+import { restoreGroupButton } from "./player-groups.ts";
 import { reasonText } from "./reports-tab.ts";
 import { jobTitle, removalTitle, undoButton, undoRemovalButton } from "./rollback.ts";
 import { periodText, scopeText } from "./scope.ts";
@@ -18,7 +19,10 @@ import { byText, duration, item, keyed, nameList, names, quoted, stack, timeText
 /** A page of this length may be followed by an older one. */
 const PAGE_ENTRIES = 100;
 /** The actions that the undo of a moderator reverses. */
-const REVERSIBLE: readonly LogEntry["what"][] = ["rollback", "stamp", "undo", "removal", "undo_removal", "ban", "unban", "settled", "dismissed"];
+const REVERSIBLE: readonly LogEntry["what"][] = [
+  "rollback", "stamp", "undo", "removal", "undo_removal", "ban", "unban", "settled", "dismissed",
+  "remove_group", "restore_group", "rename_group", "delete_template",
+];
 
 export function logTab(desk: Desk): Part {
   const search = new Search(t("desk.findEntry"), (q) => {
@@ -38,11 +42,12 @@ function logItem(desk: Desk, e: LogEntry): HTMLElement {
   if (desk.isHost && REVERSIBLE.includes(e.what) && !isMe(desk, e.by)) {
     by.append(desk.button(`${t("desk.undoModerator")}…`, () => confirmUndoModerator(desk, e.by, e.at_ms), "small"));
   }
-  return item(title(e), [...effects(desk, e), e.why, by], control(desk, e));
+  return item(title(e), [...effects(desk, e), quoted(e.template_title), e.why, by], control(desk, e));
 }
 
 function control(desk: Desk, e: LogEntry): Child {
   if (e.what === "removal" && e.removal && e.removal.state !== "undone") return undoRemovalButton(desk, e.removal);
+  if (e.group && e.in_force) return restoreGroupButton(desk, e.group, e.target);
   if ((e.undoes ?? e.job)?.stamp && !desk.isHost) return "";
   if (e.undo && e.job) return undoButton(desk, e.job, e.job.undoes ? e.undoes : e.job);
   return e.ban && e.in_force ? liftButton(desk, e.ban.user) : "";
@@ -67,7 +72,7 @@ function effects(desk: Desk, { what, job, ban, removal, reversed, report }: LogE
 }
 
 function title(e: LogEntry): string {
-  const target = userWords(e.target ?? "");
+  const target = e.group ? e.target : userWords(e.target ?? "");
   switch (e.what) {
     case "settings":
       return changesText(e) || t("desk.did.settings");

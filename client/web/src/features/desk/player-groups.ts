@@ -1,11 +1,12 @@
 // The groups that players have founded to share templates (docs/groups.md). network-groups.ts is about painters from one network.
 
-import { h, problem, t, url } from "../../app.js";
-import type { Group, GroupSummary, Template } from "../../protocol/api.gen.ts";
+import { h, problem, t, url, userWords } from "../../app.js";
+import type { GroupChanges, GroupDetails, GroupSummary, Template, TemplateAuthors } from "../../protocol/api.gen.ts";
 import { decodePicture } from "../groups/picture.ts";
 import { canvasOf } from "../templates/picture.ts";
 import type { Desk } from "./desk.ts";
 import { Search } from "./lists.ts";
+import { nameInput } from "./person.ts";
 import { field, hint, item, list, nameList, question, rectText, row, section, type Child, type Part } from "./widgets.ts";
 
 /** At three bytes a character, this is the longest note that the server accepts. */
@@ -26,8 +27,24 @@ function hostButtons(desk: Desk): Child {
   return row(pinned ? desk.button(t("desk.unpin"), () => desk.save({ patch: { pinned_group: "" } })) : "", desk.button(`${label}…`, toggle));
 }
 
-function groupItem(desk: Desk, { id, name, editors, followers }: GroupSummary): HTMLElement {
-  const lines = [id === desk.settings.pinned_group ? t("desk.pinned") : "", t("desk.followers", { n: followers }), t("desk.editedBy", { users: nameList(editors) })];
+/** The first editor is "" while the group has no founder. */
+const editedBy = (editors: readonly string[]) => t("desk.editedBy", { users: nameList(editors.filter(Boolean)) });
+
+/** Names an author, unless they are unknown. */
+export const authorText = (key: string, user = "") => user && t(key, { user: userWords(user) });
+
+/** Says what a removal, or its undo, would change in groups. */
+export function groupChangesText(changes: GroupChanges | undefined, isUndo: boolean): string {
+  const counts = [
+    [isUndo ? "desk.groupsReturn" : "desk.groupsVanish", changes?.groups],
+    ["desk.groupNamesChange", changes?.names],
+    ["desk.templatesChange", changes?.templates],
+  ] as const;
+  return counts.flatMap(([key, count]) => (count ? t(key, { count: String(count) }) : [])).join(" ");
+}
+
+function groupItem(desk: Desk, { id, name, named_by, editors, followers }: GroupSummary): HTMLElement {
+  const lines = [id === desk.settings.pinned_group ? t("desk.pinned") : "", t("desk.followers", { n: followers }), editedBy(editors), authorText("desk.namedBy", named_by)];
   return item(name, lines, desk.button(`${t("desk.manage")}…`, () => openGroup(desk, id, name)));
 }
 
@@ -36,36 +53,92 @@ export function openGroup(desk: Desk, id: string, name: string): void {
   const pin = () => desk.confirm(t("desk.pin"), t("desk.pinTitle", { name }), t("desk.pinEffect"), { patch: { pinned_group: id } });
   const mayPin = desk.isHost && id !== desk.settings.pinned_group;
   const load = async () => {
-    const group = (await (await fetchPublic(`groups/${id}`)).json()) as Group;
-    const items = await Promise.all(group.templates.map((template) => templateItem(desk, id, template)));
-    return [hint(t("desk.editedBy", { users: nameList(group.editors) })), list(items)];
+    const group = await desk.server.get<GroupDetails>(`groups/${id}`);
+    const items = await Promise.all(group.templates.map((template, i) => templateItem(desk, group, template, group.authors[i]!)));
+    return [hint(editedBy(group.editors)), hint(authorText("desk.namedBy", group.named_by)), list(items)];
   };
-  desk.openStep({
-    title: name,
-    body: [row(mayPin ? desk.button(`${t("desk.pin")}…`, pin) : "", removeGroupButton(desk, id, name)), desk.load(load, (parts) => parts)],
-  });
+  const buttons = row(mayPin ? desk.button(`${t("desk.pin")}…`, pin) : "", renameButton(desk, id, name), removeGroupButton(desk, id, name));
+  desk.openStep({ title: name, body: [buttons, desk.load(load, (parts) => parts)] });
+}
+
+/** A decision about a group. */
+interface Decision {
+  readonly label: string;
+  readonly title: string;
+  readonly body: readonly Child[];
+  readonly variant?: "danger";
+  /** Carries it out with a note for the log, and returns what to tell the moderator. */
+  send(why: string): Promise<string>;
+}
+
+function confirmDecision(desk: Desk, { label, title, body, variant, send }: Decision): void {
+  const why = h("input", { maxlength: WHY_CHARS_MAX, autocomplete: "off" });
+  const run = async () => {
+    const outcome = await send(why.value.trim());
+    await desk.server.refresh(); // reports may be settled now
+    desk.showNotice("good", outcome);
+  };
+  desk.openStep({ title: question(title), body: [...body, field(t("desk.logNote"), why)], action: { label, run, ...(variant && { variant }) } });
 }
 
 export function removeGroupButton(desk: Desk, id: string, name: string): HTMLElement {
-  return desk.button(`${t("desk.removeGroup")}…`, () => {
-    const why = h("input", { maxlength: WHY_CHARS_MAX, autocomplete: "off" });
-    const run = async () => {
-      await desk.server.send("DELETE", `groups/${id}?${new URLSearchParams({ why: why.value.trim() })}`);
-      await desk.server.refresh(); // the reports about it are settled now
-      desk.showNotice("good", t("desk.did.remove_group", { target: name }));
-    };
-    desk.openStep({
-      title: question(t("desk.removeGroupTitle", { name })),
-      body: [h("p", {}, t("desk.removeGroupEffect")), field(t("desk.logNote"), why)],
-      action: { label: t("desk.removeGroup"), variant: "danger", run },
+  return desk.button(`${t("desk.removeGroup")}…`, () => confirmDecision(desk, {
+    label: t("desk.removeGroup"),
+    title: t("desk.removeGroupTitle", { name }),
+    body: [h("p", {}, t("desk.removeGroupEffect"))],
+    variant: "danger",
+    async send(why) {
+      await desk.server.send("DELETE", `groups/${id}?${new URLSearchParams({ why })}`);
+      return t("desk.did.remove_group", { target: name });
+    },
+  }));
+}
+
+export function restoreGroupButton(desk: Desk, id: string, name: string): HTMLElement {
+  return desk.button(t("desk.undo"), () => confirmDecision(desk, {
+    label: t("desk.undo"),
+    title: t("desk.undoTitle", { what: t("desk.did.remove_group", { target: name }) }),
+    body: [h("p", {}, t("desk.restoreGroupEffect"))],
+    async send(why) {
+      await desk.server.send("POST", `groups/${id}/restore`, { why });
+      return t("desk.did.restore_group", { target: name });
+    },
+  }));
+}
+
+function renameButton(desk: Desk, id: string, name: string): HTMLElement {
+  return desk.button(`${t("desk.rename")}…`, () => {
+    const input = nameInput();
+    confirmDecision(desk, {
+      label: t("desk.rename"),
+      title: t("desk.renameGroupTitle", { name }),
+      body: [field(t("desk.newName"), input), hint(t("desk.renameGroupEffect"))],
+      async send(why) {
+        await desk.server.send("PUT", `groups/${id}/name`, { name: input.value.trim(), why });
+        return t("desk.did.rename_group", { target: input.value.trim() });
+      },
     });
   });
 }
 
-async function templateItem(desk: Desk, group: string, template: Template): Promise<HTMLElement> {
-  const bytes = new Uint8Array(await (await fetchPublic(`groups/${group}/pictures/${template.picture}`)).arrayBuffer());
+function deleteTemplateButton(desk: Desk, group: GroupDetails, { id, title }: Template): HTMLElement {
+  return desk.button(`${t("desk.deleteTemplate")}…`, () => confirmDecision(desk, {
+    label: t("desk.deleteTemplate"),
+    title: t("desk.deleteTemplateTitle", { title }),
+    body: [h("p", {}, t("desk.deleteTemplateEffect"))],
+    variant: "danger",
+    async send(why) {
+      await desk.server.send("DELETE", `groups/${group.id}/templates/${id}?${new URLSearchParams({ why })}`);
+      return t("desk.did.delete_template", { target: group.name });
+    },
+  }));
+}
+
+async function templateItem(desk: Desk, group: GroupDetails, template: Template, by: TemplateAuthors): Promise<HTMLElement> {
+  const bytes = new Uint8Array(await (await fetchPublic(`groups/${group.id}/pictures/${template.picture}`)).arrayBuffer());
   const picture = h("div", { class: "desk-template", role: "img", "aria-label": t("desk.templatePicture") }, canvasOf(decodePicture(bytes, template, []).original));
-  const element = item(template.title, [rectText(template)], desk.button(t("desk.show"), () => desk.overlay.frame(template)));
+  const lines = [rectText(template), authorText("desk.madeBy", by.picture), by.title === by.picture ? "" : authorText("desk.titleBy", by.title)];
+  const element = item(template.title, lines, row(desk.button(t("desk.show"), () => desk.overlay.frame(template)), deleteTemplateButton(desk, group, template)));
   element.append(picture);
   return element;
 }

@@ -7,7 +7,8 @@ import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { nameButton } from "./person.ts";
-import { openGroup, removeGroupButton } from "./player-groups.ts";
+import { authorText, openGroup, removeGroupButton } from "./player-groups.ts";
+import { confirmRollback } from "./rollback.ts";
 import { hint, item, keyed, list, quoted, row, stack, type Part } from "./widgets.ts";
 
 /** A report's picture is this many tiles wide and high. */
@@ -88,11 +89,15 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
 
 function groupReportItem(desk: Desk, r: Report, id: string): HTMLElement {
   const name = r.group_name ?? id;
-  const ban = desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user]));
+  const subject = r.template ? t("desk.ofTemplate", { name, title: r.template_title ?? "" }) : t("desk.ofGroup", { name });
+  const sanctions = r.user === "" ? [] : [
+    desk.button(`${t("desk.removal")}…`, () => confirmRollback(desk, [{ user: r.user }], { rect: undefined, since_ms: 1 }, { ban: true })),
+    desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user])),
+  ];
   return item(
     reasonText(r.reason),
-    [t("desk.foundedBy", { name, user: userWords(r.user) }), ...reportLines(desk, r)],
-    row(desk.button(t("desk.show"), () => openGroup(desk, id, name), "main"), removeGroupButton(desk, id, name), ban),
+    [subject, authorText("desk.madeBy", r.user), ...reportLines(desk, r)],
+    row(desk.button(t("desk.show"), () => openGroup(desk, id, name), "main"), removeGroupButton(desk, id, name), ...sanctions),
     settleButtons(desk, r),
   );
 }

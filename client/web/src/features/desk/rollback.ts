@@ -4,6 +4,7 @@ import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { groupChangesText } from "./player-groups.ts";
 import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
 import { isWholeBoard, scopeText, type Scope } from "./scope.ts";
 import { messageOf } from "./server.ts";
@@ -161,7 +162,7 @@ async function planRemoval(desk: Desk, request: Request, sanctions: () => Sancti
   const plan = await dryRun<RemovalPlan>(desk, "removals", request);
   const outside = outsideText(desk, request);
   const run = async () => {
-    if (isEmpty(plan) && Object.keys(sanctions()).length === 0) return desk.showNotice("busy", t("desk.nothing"));
+    if (isEmpty(plan) && !plan.groups && Object.keys(sanctions()).length === 0) return desk.showNotice("busy", t("desk.nothing"));
     const removal = await runRemoval(desk, "removals", { ...request, ...sanctions() });
     if (removal.state === "undone") return desk.showNotice("busy", t("desk.alreadyUndone"));
     const banned = Boolean(removal.ban_until_ms) && t("desk.banned", { users: names(removal.sample, removal.names) });
@@ -169,7 +170,7 @@ async function planRemoval(desk: Desk, request: Request, sanctions: () => Sancti
     desk.showNotice("good", outcome, undoRemovalButton(desk, removal));
   };
   const summary = [
-    h("p", {}, sentences(isEmpty(plan) ? changesText(0) : effectText(plan), outside)),
+    h("p", {}, sentences(isEmpty(plan) ? changesText(0) : effectText(plan), outside, groupChangesText(plan.groups, false))),
     hint(scopeText(desk, plan.removal)),
     plan.left_out.length > 0 ? h("p", { class: "desk-banned" }, t("desk.leftOut", { users: nameList(plan.left_out) })) : "",
   ];
@@ -184,6 +185,7 @@ export function undoRemovalButton(desk: Desk, removal: Removal): HTMLElement {
     const effect = sentences(
       changesText(plan.tiles),
       plan.hidden > 0 && t("desk.returns", { n: plan.hidden }),
+      groupChangesText(plan.groups, true),
       Boolean(removal.ban_until_ms) && t("desk.bansEnd"),
       Boolean(removal.network) && t("desk.networkOpens"),
     );

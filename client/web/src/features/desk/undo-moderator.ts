@@ -11,7 +11,7 @@ import { check, field, hint } from "./widgets.ts";
 
 /** Counts what an undo reverses, by kind; "" for nothing. */
 export function reversedText(r: ModeratorUndo): string {
-  const counts = { jobs: r.jobs + r.removals, bans: r.bans, unbans: r.unbans, reports: r.reports };
+  const counts = { jobs: r.jobs + r.removals, bans: r.bans, unbans: r.unbans, reports: r.reports, groups: r.groups ?? 0 };
   return Object.entries(counts).filter(([, n]) => n > 0).map(([kind, n]) => t(`desk.reversed.${kind}`, { n })).join(" · ");
 }
 

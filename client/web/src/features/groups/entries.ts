@@ -39,7 +39,7 @@ export class SharedEntries {
       const key = `${group.id}/${record.id}`;
       if (held?.shared.key === key) return held;
       const old = before.get(key);
-      const editable = group.editors.includes(user);
+      const editable = user !== "" && group.editors.includes(user);
       const { title: name, x, y, width, height, version, picture } = record;
       if (old?.shared.record.version === version && old.shared.editable === editable) {
         old.shared.group = group;

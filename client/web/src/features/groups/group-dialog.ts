@@ -13,8 +13,11 @@ import type { Groups } from "./groups.ts";
 const EDITORS_MAX = 5;
 
 export function openGroupDialog(groups: Groups, group: Group, ui: UI): void {
-  const { id, name, editors } = group;
-  const isFounder = editors[0] === groups.user;
+  const { id, name } = group;
+  const founder = group.editors[0]; // "" if the founder has left
+  const editors = group.editors.filter((editor) => editor !== "");
+  const isFounder = founder !== "" && founder === groups.user;
+  const mayTakeOver = founder === "" && editors.includes(groups.user);
   const error = h("p", { class: "error", role: "alert" });
   const showError = (err: unknown) => setText(error, explain(err));
   /** Sends a change, and shows the dialog again with its result. */
@@ -38,7 +41,7 @@ export function openGroupDialog(groups: Groups, group: Group, ui: UI): void {
     const removable = editors.length > 1 && (isFounder || editor === groups.user);
     const remove = () => void change("DELETE", `editors?${new URLSearchParams({ name: editor })}`).catch(showError);
     return h("li", {},
-      h("span", { class: "template-summary" }, h("strong", {}, userWords(editor)), i === 0 ? h("span", {}, t("group.founder")) : ""),
+      h("span", { class: "template-summary" }, h("strong", {}, userWords(editor)), editor === founder ? h("span", {}, t("group.founder")) : ""),
       removable ? confirmButton(`group-editor-${i}`, t("group.removeEditor"), t("group.confirmRemove"), remove, "link") : "");
   };
   const addEditor = (editor: string) => change("POST", "editors", { name: editor });
@@ -52,11 +55,24 @@ export function openGroupDialog(groups: Groups, group: Group, ui: UI): void {
     h("p", {}, activity === undefined ? "" : `${t("group.followers", { n: activity.followers })} · ${groups.peopleWords(id)}`),
     h("h3", {}, t("group.editors")),
     h("ul", { id: "group-editors" }, ...editors.map(editorRow)),
+    ...(founder === "" ? [h("p", {}, t("group.noFounder"))] : []),
+    ...(mayTakeOver ? [button("group-take-over", t("group.takeOver"), () => void change("POST", "founder").catch(showError))] : []),
     ...founderForms,
     error,
     h("div", { class: "grid" },
       groups.follows(id) ? button("group-leave", t("group.leave"), leave) : "",
-      isFounder
+      isFounder || (mayTakeOver && editors.length === 1) // the only editor cannot resign
         ? confirmButton("group-dissolve", t("group.dissolve"), t("group.confirm"), () => void dissolve().catch(showError))
-        : button("group-report", t("group.report"), () => openReportDialog(t("group.reportTitle", { name }), `groups/${id}/reports`, {}, ui))));
+        : "",
+      isFounder ? "" : button("group-report", t("group.report"), () => report(group, ui))));
+}
+
+/** Asks which part of the group the player reports, because the report names that part's author. */
+function report({ id, name, templates }: Group, ui: UI): void {
+  const options = templates.map(({ id: value, title }, i) => h("option", { value }, t("group.reportTemplate", { number: String(i + 1), title })));
+  const choices = options.length === 0 ? [] : [
+    h("label", { for: "report-part" }, t("group.reportWhat")),
+    h("select", { id: "report-part", name: "template" }, h("option", { value: "" }, t("group.name")), ...options),
+  ];
+  openReportDialog(t("group.reportTitle", { name }), `groups/${id}/reports`, {}, ui, choices);
 }

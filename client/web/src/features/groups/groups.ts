@@ -164,7 +164,7 @@ export class Groups {
   /** The group that the player follows, if they may also edit it. */
   get edited(): Group | undefined {
     const group = this.tracker.recordOf("followed");
-    return group?.editors.includes(this.user) ? group : undefined;
+    return this.user !== "" && group?.editors.includes(this.user) ? group : undefined;
   }
 
   /** Reports whether the player has hidden a group. That counts only while the page has it for no other reason than the pin. */

@@ -40,6 +40,7 @@ export class GroupTracker {
   readonly #activity = new Map<string, GroupActivity>();
   readonly #announced = new Map<string, number>(); // the newest version that the live feed has named
   readonly #retries = new Map<string, () => void>(); // cancels the next attempt to fetch a group
+  #pin: GroupVersion = { id: "", version: 0 }; // the host's choice, which outlasts a removal of the group
 
   constructor(source: GroupSource, clock: Clock) {
     this.#source = source;
@@ -67,6 +68,7 @@ export class GroupTracker {
   /** Handles the node's message. */
   announce({ followed, followedVersion, pinned, pinnedVersion }: Announcement): void {
     const former = this.recordOf("followed");
+    this.#pin = { id: pinned, version: pinnedVersion };
     void this.set("followed", followed, followedVersion);
     void this.set("pinned", pinned, pinnedVersion);
     // The message does not say whether the player has left on another device, or the group was removed.
@@ -78,6 +80,10 @@ export class GroupTracker {
   /** Handles the live feed's list of edited groups. Several seconds name the same version. */
   announceEdits(groups: readonly GroupVersion[]): void {
     for (const { id, version } of groups) {
+      if (id === this.#pin.id && version > this.#pin.version) {
+        this.#pin = { id, version };
+        this.#ids.pinned = id; // the group may have come back
+      }
       if (!this.#wants(id) || version <= (this.#announced.get(id) ?? 0)) continue;
       this.#announced.set(id, version);
       void this.fetch(id, version);
@@ -157,8 +163,10 @@ export class GroupTracker {
       if (!this.#wants(id)) return;
       if (!found && isGone(err)) {
         const name = this.#known.get(id)?.record.name ?? "";
+        const asked = id === this.#ids.linked || id === this.#ids.followed;
         this.drop(id);
-        return this.onGone(name);
+        if (asked || name !== "") this.onGone(name); // nobody misses a pinned group that they never saw
+        return;
       }
     }
     this.#retries.get(id)?.();

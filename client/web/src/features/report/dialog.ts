@@ -10,8 +10,8 @@ const REASONS = { picture: "report.picture", text: "report.text", bot: "report.b
 /** At three bytes a character, this is the longest text that the server accepts. */
 const TEXT_CHARS_MAX = 100;
 
-/** Opens the dialog. It posts the reason, the details and the fields of `subject` to a route below /api/v1. */
-export function openReportDialog(title: string, path: string, subject: object, ui: UI): void {
+/** Opens the dialog. It posts the reason, the details and the fields of `subject` to a route below /api/v1. `choices` are further fields. */
+export function openReportDialog(title: string, path: string, subject: object, ui: UI, choices: readonly Node[] = []): void {
   if (document.getElementById("report") !== null) return;
   const error = h("p", { class: "error", role: "alert" });
   const send = h("button", { class: "primary" }, t("report.send"));
@@ -29,6 +29,7 @@ export function openReportDialog(title: string, path: string, subject: object, u
   const form = h("form", { submit },
     h("h2", { id: "report-title" }, title),
     h("p", {}, t("report.who")),
+    ...choices,
     h("fieldset", { "aria-labelledby": "report-title" }, ...reasons),
     h("label", { for: "report-text" }, t("report.details")),
     h("input", { id: "report-text", name: "text", maxlength: TEXT_CHARS_MAX, autocomplete: "off" }),
