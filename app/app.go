@@ -86,10 +86,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 		s.Workers.Start(s.Past.Worker())
 		s.Workers.Start(history.NewFollower(cfg.Store).Worker(cfg.Reader))
 	}
-	s.Moderation = moderation.New(moderation.Config{
-		People: s.People, Networks: s.Networks, Groups: s.Groups,
-		Operator: cfg.Operator, Settings: cfg.Reader.Settings, Log: cfg.Log,
-	})
+	s.Moderation = s.newModeration(&cfg)
 	s.Workers.Start(s.Moderation.Worker())
 	return s, nil
 }
@@ -105,11 +102,19 @@ func (s *Services) Close() {
 
 func (s *Services) peopleConfig(cfg *Config) people.Config {
 	config := people.Config{
-		Store: cmp.Or(cfg.PeopleStore, cfg.Store), Owner: cfg.Owner, Epoch: cfg.Reader.Epoch(), SignIn: cfg.SignIn,
+		Store: cmp.Or(cfg.PeopleStore, cfg.Store), Owner: cfg.Owner, SignIn: cfg.SignIn,
+		Epoch: cfg.Reader.Epoch(), CreatedMs: cfg.Reader.CreatedMs(),
 		Gate: cfg.Gate, Outdated: cfg.Outdated, Workers: s.Workers, Log: cfg.Log,
 	}
 	if st, ok := cfg.Store.(interface{ ExcludeOldReleases(context.Context) error }); ok {
 		config.ExcludeOldReleases = st.ExcludeOldReleases
 	}
 	return config
+}
+
+func (s *Services) newModeration(cfg *Config) *moderation.Service {
+	return moderation.New(moderation.Config{
+		People: s.People, Networks: s.Networks, Groups: s.Groups,
+		Operator: cfg.Operator, Settings: cfg.Reader.Settings, Log: cfg.Log,
+	})
 }

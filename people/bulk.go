@@ -15,8 +15,8 @@ type bulkActions struct {
 	actions []*board.BulkAction // oldest first
 	byTime  map[int64]*board.BulkAction
 	removed removedIndex
-	// The actions up to earlierEpochMs happened before a reset or a restore. Their bans still exist, but their jobs may be gone.
-	// So they count as finished, and a new request never counts as a repeat of one of them.
+	// The actions up to earlierEpochMs happened before a reset or a restore. A new request never counts as a repeat of one of them,
+	// because their jobs may be gone: a reset deletes those, and so did a restore up to 0.3.0.
 	earlierEpochMs int64
 	finishedMs     int64 // the actions up to this time are finished
 	latestMs       int64 // the time of the latest moderation event; the next action is later
@@ -28,21 +28,29 @@ func (reg *Registry) applyModeration(e *event) {
 	b.latestMs = max(b.latestMs, e.AtMs)
 	reg.applyBans(e)
 	switch {
-	case e.Report != nil:
+	case e.Report != nil && !reg.precedesReset(e):
 		reg.reports.apply(e)
 	case e.Bulk != nil:
-		reg.applyBulk(e.Bulk, e.Epoch)
+		reg.applyBulk(e)
 	case e.Kind == kindBulkFinished:
 		b.finishedMs = max(b.finishedMs, e.ThroughMs)
 	}
 	reg.indexRemoved(e)
 }
 
-func (reg *Registry) applyBulk(a *board.BulkAction, epoch uint64) {
-	b := &reg.bulk
+// precedesReset reports whether a report or a bulk action is about tiles that a reset has deleted. The journal survives a reset.
+func (reg *Registry) precedesReset(e *event) bool {
+	return e.Epoch != reg.reports.epoch && e.AtMs <= reg.createdMs
+}
+
+func (reg *Registry) applyBulk(e *event) {
+	a, b := e.Bulk, &reg.bulk
 	b.actions, b.byTime[a.AtMs] = append(b.actions, a), a
-	if epoch != reg.reports.epoch {
-		b.earlierEpochMs, b.finishedMs = max(b.earlierEpochMs, a.AtMs), max(b.finishedMs, a.AtMs)
+	if e.Epoch != reg.reports.epoch {
+		b.earlierEpochMs = max(b.earlierEpochMs, a.AtMs)
+	}
+	if reg.precedesReset(e) {
+		b.finishedMs = max(b.finishedMs, a.AtMs)
 	}
 	if a.Reversed.Groups > 0 { // other undos were made by releases or at times that left groups alone
 		b.removed.add(a, []board.UserID{a.Moderator})

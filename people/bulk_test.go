@@ -223,11 +223,15 @@ func TestUndoModeratorReachesFarBack(t *testing.T) {
 	}
 }
 
-// After a reset, an unfinished removal must not run on the new board, and must not swallow a new request.
-func TestNewEpochFinishesBulkActions(t *testing.T) {
+// After a restore, an unfinished removal goes on. After a reset, it must not run on the new board, nor swallow a new request.
+func TestOnlyAResetFinishesBulkActions(t *testing.T) {
 	st, request := mem.New(), removalOf("Ada", board.BannedForever, "eve")
 	old := remove(t, openWith(t, Config{Store: st, Epoch: 1}), request)
-	s := openWith(t, Config{Store: st, Epoch: 2})
+	restored := openWith(t, Config{Store: st, Epoch: 2}).BulkActions()[0]
+	if restored.Finished {
+		t.Error("after a restore, the removal counts as finished")
+	}
+	s := openWith(t, Config{Store: st, Epoch: 3, CreatedMs: restored.AtMs})
 	if id, actions := remove(t, s, request), s.BulkActions(); id == old || !actions[0].Finished || actions[1].Finished {
 		t.Errorf("got %+v, want the old removal finished, and a new one", actions)
 	}

@@ -23,6 +23,8 @@ type Registry struct {
 	version uint64
 	level   int // the board's; see level.go
 
+	createdMs int64 // when the board was created or reset
+
 	list           []*board.NameEntry // oldest first
 	byID           map[string]*board.NameEntry
 	byUser         map[board.UserID]*board.NameEntry // each user's newest entry

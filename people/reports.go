@@ -35,8 +35,7 @@ const (
 
 // reports is the part of the registry that holds players' reports.
 type reports struct {
-	// epoch is the board's. The journal survives a reset, but reports about the old tiles are ignored.
-	epoch   uint64
+	epoch   uint64                   // the board's
 	open    []*openReport            // oldest first
 	handled []handledReport          // in the order in which they were handled
 	sentMs  map[board.UserID][]int64 // times of each user's latest ReportsPerHour reports, oldest first
@@ -46,9 +45,6 @@ type reports struct {
 
 // apply applies an event of kindReported or kindReportHandled.
 func (r *reports) apply(e *event) {
-	if e.Epoch != r.epoch {
-		return
-	}
 	i := r.index(e.Report.ID)
 	switch {
 	case e.Kind == kindReported:

@@ -178,12 +178,12 @@ func TestRemovalHidesReportsUntilItsUndo(t *testing.T) {
 		`500 troll [troll] 1 "" ""`, `501 cy [cy] 1 "" ""`) // nothing merges into a hidden report
 }
 
-func TestReportsSurviveARestartButNotAReset(t *testing.T) {
+func TestReportsSurviveARestoreButNotAReset(t *testing.T) {
 	core := mem.NewData()
-	start := func(epoch uint64) *Service {
-		return openWith(t, Config{Store: mem.NewShared(core), Epoch: epoch})
+	start := func(epoch uint64, createdMs int64) *Service {
+		return openWith(t, Config{Store: mem.NewShared(core), Epoch: epoch, CreatedMs: createdMs})
 	}
-	first := start(1)
+	first := start(1, 0)
 	for _, user := range []board.UserID{"troll", "other"} {
 		if err := first.AddReport(t.Context(), board.Report{Reporter: "ann", User: user}); err != nil {
 			t.Fatal(err)
@@ -192,10 +192,10 @@ func TestReportsSurviveARestartButNotAReset(t *testing.T) {
 	if _, err := first.SettleReport(t.Context(), first.Reports()[0].ID, board.ReportDismissed, "Ada"); err != nil {
 		t.Fatal(err)
 	}
-	if got := start(1).Reports(); len(got) != 2 || !slices.Equal(got, first.Reports()) || got[1].By != "Ada" {
-		t.Errorf("after a restart: %+v", got)
+	if got := start(2, 0).Reports(); len(got) != 2 || !slices.Equal(got, first.Reports()) || got[1].By != "Ada" {
+		t.Errorf("after a restore: %+v", got)
 	}
-	if got := start(2).Reports(); len(got) != 0 {
+	if got := start(3, first.Reports()[1].HandledMs).Reports(); len(got) != 0 {
 		t.Errorf("after a reset: %+v", got)
 	}
 }

@@ -36,8 +36,9 @@ type Config struct {
 	Workers *worker.Group
 	// SignIn is the node's sign-in mode, as in board.Settings.
 	SignIn string
-	// Epoch is the board's. Reports from other epochs are ignored.
-	Epoch uint64
+	// Epoch and CreatedMs are the board's (store.Meta). A restore changes only the epoch, and a reset changes both.
+	Epoch     uint64
+	CreatedMs int64
 	// Gate knows the levels of the other nodes. It is nil if there are none.
 	Gate *feature.Gate
 	// Outdated is called when a newer release has raised the board's level beyond this one's. The node must then stop. It may be nil.
@@ -94,7 +95,7 @@ func load(ctx context.Context, cfg Config) (*Service, error) {
 		cfg: cfg, registry: newRegistry(), rows: newRows(cfg.Store), claims: newGate(cfg.Log),
 		erasures: make(chan struct{}, 1),
 	}
-	s.registry.signIn, s.registry.reports.epoch = cfg.SignIn, cfg.Epoch
+	s.registry.signIn, s.registry.reports.epoch, s.registry.createdMs = cfg.SignIn, cfg.Epoch, cfg.CreatedMs
 	s.journal = journal.New(journal.Config[event]{
 		Name: "people", Store: cfg.Store, Partition: store.People(), Owner: cfg.Owner,
 		UrgentMax: queueMax, OrdinaryMax: publicQueueMax, Encode: s.encode, Apply: s.apply,

@@ -187,7 +187,7 @@ type Meta struct {
 	Epoch       uint64 `json:"epoch"` // random, new at creation, restore and import
 	Shards      int    `json:"shards"`
 	DataCentre  string `json:"data_centre,omitempty"`
-	CreatedAtMs int64  `json:"created_at_ms"`
+	CreatedAtMs int64  `json:"created_at_ms"` // a restore keeps it, and a reset renews it
 }
 
 // Snapshot is a block's derived state at a version.

@@ -149,10 +149,10 @@ func (r release) check(n *node, answers string, restored bool) {
 }
 
 // allowForRestore removes what a restore changes from a recorded output and today's. file is a key of recordedCommands.
-// A restore adds a version of the settings. Reports belong to an epoch, and a restore starts a new one.
+// A restore adds a version of the settings.
 func (r release) allowForRestore(file string, want, got any) (any, any) {
 	switch {
-	case file == "settings" || file == "reports":
+	case file == "settings":
 		return nil, nil
 	case file == "settings-history":
 		return want, got.([]any)[:len(want.([]any))]

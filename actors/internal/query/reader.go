@@ -43,6 +43,9 @@ func (r *Reader) Settings() board.SettingsRecord { return r.node.Rules().Record 
 // Epoch returns the board's epoch.
 func (r *Reader) Epoch() uint64 { return r.node.Meta.Epoch }
 
+// CreatedMs returns when the board was created or reset, in Unix milliseconds. A restore keeps that time.
+func (r *Reader) CreatedMs() int64 { return r.node.Meta.CreatedAtMs }
+
 // Online returns how many people are connected to all nodes.
 func (r *Reader) Online() int { return r.peers.Online() }
 
