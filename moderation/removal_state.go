@@ -36,7 +36,7 @@ func (s *bulkState) removal(id string) board.Removal {
 	parts, jobs := s.parts[id], s.jobs.byBulk[id]
 	removal := describeParts(parts)
 	finished, after, during := parts[len(parts)-1].Finished, board.RemovalDone, board.RemovalRunning
-	// A restore may bring back the jobs of an undone removal without those of its undo. It can then be undone again.
+	// A restore by 0.3.0 may have brought back the jobs of an undone removal without those of its undo. It can then be undone again.
 	jobsUndone := !slices.ContainsFunc(jobs, func(job *board.Job) bool { return !s.jobs.undone[job.ID] })
 	if undo := s.undoOf(parts); undo != nil && (jobsUndone || !undo.Finished) {
 		finished, after, during, removal.UndoneBy = undo.Finished, board.RemovalUndone, board.RemovalUndoing, undo.By

@@ -45,7 +45,7 @@ func (s *testNode) wantRaid(count int, removed bool) {
 	})
 }
 
-// A node that stops during a removal finishes it after its restart. After the restore of a backup from then, the removal can be undone again.
+// A node that stops during a removal finishes it after its restart. A restore keeps the newer undo, without a second request.
 func TestRemovalSurvivesARestartAndARestore(t *testing.T) {
 	const count = 120
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
@@ -69,10 +69,6 @@ func TestRemovalSurvivesARestartAndARestore(t *testing.T) {
 	s.stop()
 	mustRun(t, "restore", archive, "--yes")
 	s = serve(t)
-	if got := s.colours(2); got[0] != 0 {
-		t.Fatalf("the restored board shows %v, want the removal in effect", got)
-	}
-	s.mustCtl("remove", "--undo", removal.ID, "--yes", "--wait")
 	s.wantRaid(count, false)
 	s.verify()
 }

@@ -150,9 +150,11 @@ func (s *Service) lockForReading() {
 	s.mu.RLock()
 }
 
-// encode completes and encodes a new record.
+// encode completes and encodes a new record. One that a restore copies is complete already.
 func encode(e *event) ([]byte, error) {
-	e.Attempt, e.AtMs = rand.Text(), time.Now().UnixMilli()
+	if e.Attempt == "" {
+		e.Attempt, e.AtMs = rand.Text(), time.Now().UnixMilli()
+	}
 	return json.Marshal(e)
 }
 

@@ -123,7 +123,7 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	if exists(other.Board()) {
 		t.Error("the board is there before FinishRestoreOrReset")
 	}
-	if result, err := other.FinishRestoreOrReset(noClaims, discardLog); err != nil || result.Replaced != "" {
+	if result, err := other.FinishRestoreOrReset(nothingElse, discardLog); err != nil || result.Replaced != "" {
 		t.Fatalf("settle: %+v, %v", result, err)
 	}
 	restored := mustOpen(t, other.Board())
@@ -210,7 +210,7 @@ func TestInterruptedRestores(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 2 { // the second call must change nothing
-			if _, err := dataDir.FinishRestoreOrReset(noClaims, discardLog); err != nil {
+			if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
@@ -271,14 +271,14 @@ func TestBoardInUseIsNotReplaced(t *testing.T) {
 	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := dataDir.FinishRestoreOrReset(noClaims, discardLog); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("replacing an open board: got %v, want ErrLocked", err)
 	}
 	if n := checkJournal(t, st); n != 1 {
 		t.Errorf("got %d commits, want 1", n)
 	}
 	mustClose(t, st)
-	if result, err := dataDir.FinishRestoreOrReset(noClaims, discardLog); err != nil || result.Replaced == "" {
+	if result, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil || result.Replaced == "" {
 		t.Errorf("got %+v, %v, want a replaced board", result, err)
 	}
 }

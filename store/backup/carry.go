@@ -1,8 +1,8 @@
 package backup
 
 import (
-	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -17,19 +17,26 @@ import (
 // Carried says what was copied from the replaced board because it was newer there.
 type Carried struct {
 	Bans   int    // users with a newer ban or unban
-	People int    // events and claims of the registry of names
+	People int    // events and claims about names, roles and invites
 	SignIn string // the sign-in mode, if it differs from the new board's own
+
+	Removals, Rollbacks int
+	Undos               int // of jobs, removals and moderators
+	Groups, Reports     int // decisions of the staff
+	Corrections         int // of finished events
+	LostJobs            int // newer jobs that were not copied, such as clears and stamps
 }
 
-// CarryClaims copies the names that players have claimed from one board to another, and returns how many. Package people has it.
-type CarryClaims func(ctx context.Context, from, to store.Store, log *slog.Logger) (int, error)
+// CarryRest copies what this package cannot read, adds that to c, and carries out the moderation that the new board has got.
+// It can be interrupted and called again. Package app has it.
+type CarryRest func(ctx context.Context, from, to store.Store, c *Carried, log *slog.Logger) error
 
-// carryOver copies the newer bans, unbans and names of the board that is about to be replaced. Otherwise a restore
-// would bring back everybody who was banned since the backup. It can be interrupted and called again. Unreadable parts
+// carryOver copies the newer names and moderation of the board that is about to be replaced. Otherwise a restore would
+// bring back every troll who was removed since the backup. It can be interrupted and called again. Unreadable parts
 // of the old board are logged and skipped, since damage may be the reason for the restore.
-func (d DataDir) carryOver(ctx context.Context, carryClaims CarryClaims, log *slog.Logger) (c Carried, err error) {
+func (d DataDir) carryOver(ctx context.Context, carryRest CarryRest, log *slog.Logger) (c Carried, err error) {
 	unreadable := func(err error) {
-		log.Warn("cannot read all bans and invites of the replaced board, so newer ones may be lost: check placed ctl ban list", "error", err)
+		log.Warn("cannot read all moderation and invites of the replaced board, so newer ones may be lost: check placed ctl ban list", "error", err)
 	}
 	old, err := openBoard(d.Board(), log)
 	if err != nil {
@@ -61,15 +68,25 @@ func (d DataDir) carryOver(ctx context.Context, carryClaims CarryClaims, log *sl
 	if err := carryAttachments(ctx, old, next, log); err != nil {
 		return c, err
 	}
+	meta, err := next.Meta(ctx)
+	if err != nil {
+		return c, err
+	}
 	events, err := readPeopleEvents(ctx, old)
 	if err != nil {
 		unreadable(err)
 	}
-	if c.People, err = carryPeople(ctx, next, events); err != nil {
+	if err := c.carryPeople(ctx, next, meta.CreatedAtMs, events); err != nil {
 		return c, err
 	}
-	claims, err := carryClaims(ctx, old, next, log)
-	c.People += claims
+	jobs, err := readJobsToCarry(ctx, old, meta.CreatedAtMs)
+	if err != nil {
+		unreadable(err)
+	}
+	if err := c.carryJobs(ctx, next, jobs); err != nil {
+		return c, err
+	}
+	err = carryRest(ctx, old, next, &c, log)
 	return c, err
 }
 
@@ -104,19 +121,24 @@ func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans 
 		return 0, err
 	}
 	for batch := range slices.Chunk(rows, bansPerCommit) {
-		head, err := st.Head(ctx, shard)
-		if err != nil {
-			return 0, fmt.Errorf("%v: %w", shard, err)
-		}
-		if head.Version == 0 {
-			head.State = (&store.ShardState{LastAtMs: time.Now().UnixMilli()}).AppendTo(nil)
-		}
-		owner := store.Owner{Address: "restore", Incarnation: rand.Uint64(), SettingsVersion: max(head.Owner.SettingsVersion, 1)}
-		if err := commit(ctx, st, shard, store.Head{Version: head.Version + 1, Owner: owner, State: head.State}, batch); err != nil {
+		if err := commitToShard(ctx, st, shard, batch...); err != nil {
 			return 0, err
 		}
 	}
 	return len(rows), nil
+}
+
+// commitToShard writes rows, and keeps the shard's outbox.
+func commitToShard(ctx context.Context, st store.Store, shard store.Partition, rows ...store.Row) error {
+	head, err := st.Head(ctx, shard)
+	if err != nil {
+		return fmt.Errorf("%v: %w", shard, err)
+	}
+	if head.Version == 0 {
+		head.State = (&store.ShardState{LastAtMs: time.Now().UnixMilli()}).AppendTo(nil)
+	}
+	owner := store.Owner{Address: "restore", Incarnation: rand.Uint64(), SettingsVersion: max(head.Owner.SettingsVersion, 1)}
+	return commit(ctx, st, shard, store.Head{Version: head.Version + 1, Owner: owner, State: head.State}, rows)
 }
 
 // readPeopleEvents returns the journal of the registry of names. After an error it returns the events read so far.
@@ -131,35 +153,69 @@ func readPeopleEvents(ctx context.Context, st store.Store) ([][]byte, error) {
 	return events, nil
 }
 
-// banEventPrefix begins the events in which package people records a ban. Carried.Bans counts their users already.
-const banEventPrefix = `{"kind":"banned"`
+// peopleEvent is what a restore reads of an event of package people.
+type peopleEvent struct {
+	Kind      string           `json:"kind"`
+	ThroughMs int64            `json:"through_ms"` // it marks the bulk actions up to this time as finished
+	Bulk      board.BulkAction `json:"bulk"`
+	Report    board.Report     `json:"report"`
+}
 
-// carryPeople appends the events that the store does not have, and counts those that are not bans. No two events have the same
-// bytes. Each follows the events that it refers to, so appending them in order also merges journals that have diverged.
-func carryPeople(ctx context.Context, st store.Store, events [][]byte) (count int, _ error) {
+// carryPeople appends the events that the store does not have. No two events have the same bytes. Each follows the events
+// that it refers to, so appending them in order also merges journals that have diverged.
+//
+// The new board lacks the jobs of newer removals and their undos. So these arrive as unfinished, and are carried out again
+// (ADR 0025). Only those from before the board was created stay finished, which after a reset is all of them.
+func (c *Carried) carryPeople(ctx context.Context, st store.Store, createdMs int64, events [][]byte) error {
 	existing, err := readPeopleEvents(ctx, st)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	known := make(map[string]bool, len(existing))
 	for _, event := range existing {
 		known[string(event)] = true
 	}
-	version := uint64(len(existing))
+	version, removals := uint64(len(existing)), map[string]bool{}
 	for _, event := range events {
 		if known[string(event)] {
+			continue
+		}
+		var e peopleEvent
+		_ = json.Unmarshal(event, &e) // package people reports damage
+		if e.ThroughMs > createdMs {
 			continue
 		}
 		version++
 		owner := store.Owner{Address: "restore", Incarnation: rand.Uint64(), SettingsVersion: 1}
 		if err := commit(ctx, st, store.People(), store.Head{Version: version, Owner: owner}, []store.Row{{Value: event}}); err != nil {
-			return 0, err
+			return err
 		}
-		if !bytes.HasPrefix(event, []byte(banEventPrefix)) {
-			count++
-		}
+		c.count(&e, removals)
 	}
-	return count, nil
+	c.Removals = len(removals)
+	return nil
+}
+
+// count counts a copied event. A removal may have several events, so count only adds its ID to removals.
+func (c *Carried) count(e *peopleEvent, removals map[string]bool) {
+	switch e.Kind {
+	case "bulk":
+		if e.Bulk.Kind == board.BulkRemoval {
+			removals[e.Bulk.ID] = true
+		} else {
+			c.Undos++
+		}
+	case "settled":
+		if e.Report.Job == "" && e.Report.State != board.ReportOpen { // the others follow from jobs
+			c.Reports++
+		}
+	case "event_corrected":
+		c.Corrections++
+	case "banned", "bans_found": // Bans has their users
+	case "reported", "bulk_finished", "upgraded": // nobody has decided anything
+	default:
+		c.People++
+	}
 }
 
 // carryAttachments copies the rules, links and logo that the new board's settings name. A reset copies only the settings themselves.

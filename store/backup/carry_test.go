@@ -50,7 +50,7 @@ func unbanned(atMs int64) store.Ban {
 	return store.Ban{BanNote: &store.BanNote{By: "op", Why: "mistake", AtMs: atMs}}
 }
 
-func noClaims(context.Context, store.Store, store.Store, *slog.Logger) (int, error) { return 0, nil }
+func nothingElse(context.Context, store.Store, store.Store, *Carried, *slog.Logger) error { return nil }
 
 func writeEvents(t testing.TB, st store.Store, events ...string) {
 	t.Helper()
@@ -92,7 +92,7 @@ func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *sl
 	if _, err := dataDir.Restore(t.Context(), &archive, Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	result, err := dataDir.FinishRestoreOrReset(noClaims, log)
+	result, err := dataDir.FinishRestoreOrReset(nothingElse, log)
 	if err != nil || result.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", result, err)
 	}
@@ -208,11 +208,11 @@ func TestInterruptedCarryOver(t *testing.T) {
 	writeEvents(t, next, "made", "used") // copied before the crash
 	mustClose(t, next)
 	for range 2 {
-		if _, err := dataDir.carryOver(t.Context(), noClaims, discardLog); err != nil {
+		if _, err := dataDir.carryOver(t.Context(), nothingElse, discardLog); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if result, err := dataDir.FinishRestoreOrReset(noClaims, discardLog); err != nil || result.Replaced == "" {
+	if result, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil || result.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", result, err)
 	}
 	st = mustOpen(t, dataDir.Board())

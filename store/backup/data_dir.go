@@ -55,9 +55,9 @@ type Replacement struct {
 }
 
 // FinishRestoreOrReset finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
-// replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or unban, and the
-// names of both boards.
-func (d DataDir) FinishRestoreOrReset(carryClaims CarryClaims, log *slog.Logger) (s Replacement, err error) {
+// replaces the current one; an incomplete one is deleted. The new board first gets the names and the newer moderation of the
+// current one. So no node ever serves it without them.
+func (d DataDir) FinishRestoreOrReset(carryRest CarryRest, log *slog.Logger) (s Replacement, err error) {
 	if err := os.RemoveAll(d.restoring()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
 	}
@@ -68,8 +68,8 @@ func (d DataDir) FinishRestoreOrReset(carryClaims CarryClaims, log *slog.Logger)
 		if err := d.checkUnused(); err != nil {
 			return s, err
 		}
-		if s.Carried, err = d.carryOver(context.Background(), carryClaims, log); err != nil {
-			return s, fmt.Errorf("copy bans and invites from the old board: %w", err)
+		if s.Carried, err = d.carryOver(context.Background(), carryRest, log); err != nil {
+			return s, fmt.Errorf("copy names and moderation from the old board: %w", err)
 		}
 		replaced := d.Board() + ".replaced-" + time.Now().UTC().Format("20060102T150405.000")
 		if err := os.Rename(d.Board(), replaced); err != nil {

@@ -37,7 +37,7 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := dataDir.FinishRestoreOrReset(noClaims, discardLog); err != nil {
+	if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := os.ReadFile(filepath.Join(dataDir.Board(), "FORMAT")); err != nil || !bytes.Equal(got, currentFormat) {

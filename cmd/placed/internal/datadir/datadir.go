@@ -7,7 +7,7 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/pebble"
@@ -82,13 +82,13 @@ func Open(dir string, log *slog.Logger) (_ *Store, err error) {
 			err = errors.Join(err, lock.Close())
 		}
 	}()
-	result, err := dataDir.FinishRestoreOrReset(people.CarryClaims, log)
+	result, err := dataDir.FinishRestoreOrReset(app.CarryOver, log)
 	if err != nil {
 		return nil, err
 	}
 	if result.Replaced != "" {
 		log.Info("the board was replaced: delete the old one when you no longer need it", "old", result.Replaced, "newer_bans_kept", result.Bans,
-			"newer_invite_changes_kept", result.People)
+			"newer_invite_changes_kept", result.People, "newer_moderation_kept", result.Removals+result.Rollbacks+result.Undos+result.Groups)
 	}
 	config := pebble.DefaultConfig(dataDir.Board())
 	config.Logger = log

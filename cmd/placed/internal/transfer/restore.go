@@ -7,7 +7,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -30,18 +33,31 @@ type RestoreCommand struct {
 	storeFlags `embed:""`
 }
 
+// restoredWhy begins the note of the version of the settings that a restore adds.
+const restoredWhy = "restored"
+
+// RestoredMs returns when a board was last restored, or 0. history has all versions of its settings, oldest first.
+func RestoredMs(history []board.SettingsRecord) int64 {
+	for _, r := range slices.Backward(history) {
+		if first, _, _ := strings.Cut(r.Why, ":"); first == restoredWhy {
+			return r.AtMs
+		}
+	}
+	return 0
+}
+
 // Run restores an archive.
 func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	by, err := board.ParseUserID(ctl.Operator(c.By))
 	if err != nil {
 		return terminal.Usagef("--by: %w", err)
 	}
-	audit := backup.Audit{By: string(by), Why: "restored"}
+	audit := backup.Audit{By: string(by), Why: restoredWhy}
 	if c.Why != "" {
 		audit.Why += ": " + c.Why
 	}
 	if len(audit.Why) > board.WhyBytesMax {
-		return terminal.Usagef("--why: at most %d bytes", board.WhyBytesMax-len("restored: "))
+		return terminal.Usagef("--why: at most %d bytes", board.WhyBytesMax-len(restoredWhy+": "))
 	}
 	in := io.Reader(os.Stdin)
 	if c.File != "-" {
@@ -100,7 +116,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		return err
 	}
 	defer lock.Close()
-	if _, err := dir.FinishRestoreOrReset(people.CarryClaims, log); err != nil {
+	if _, err := dir.FinishRestoreOrReset(app.CarryOver, log); err != nil {
 		return err
 	}
 	confirmReplace := func(m *backup.Manifest) error {
@@ -115,7 +131,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 	if err != nil {
 		return err
 	}
-	result, err := dir.FinishRestoreOrReset(people.CarryClaims, log)
+	result, err := dir.FinishRestoreOrReset(app.CarryOver, log)
 	if err != nil {
 		return err
 	}
@@ -123,15 +139,38 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 	if _, err := os.Stat(filepath.Join(c.DataDir, datadir.SessionKeyFile)); err != nil {
 		fmt.Fprintf(s.Out, "To keep people signed in, first copy the board's file %s into it, or set PLACED_SESSION_KEY.\n", datadir.SessionKeyFile)
 	}
-	if result.Bans+result.People > 0 {
-		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: the bans or unbans of %s, and %s to names and invites.\n",
-			terminal.FormatCount(result.Bans, "user"), terminal.FormatCount(result.People, "change"))
-	}
-	if result.SignIn != "" {
-		fmt.Fprintf(s.Out, "The backup's sign-in mode was not restored, because it could let other people in. The board keeps --auth=%s.\n", result.SignIn)
-	}
+	printCarried(s.Out, &result.Carried)
 	if result.Replaced != "" {
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
 	return nil
+}
+
+// printCarried says what a restore has taken from the replaced board.
+func printCarried(w io.Writer, c *backup.Carried) {
+	if c.Bans+c.People > 0 {
+		fmt.Fprintf(w, "These changes are newer than the backup, and still apply: the bans or unbans of %s, and %s to names and invites.\n",
+			terminal.FormatCount(c.Bans, "user"), terminal.FormatCount(c.People, "change"))
+	}
+	var applied []string
+	add := func(count int, noun, rest string) {
+		if count > 0 {
+			applied = append(applied, terminal.FormatCount(count, noun)+rest)
+		}
+	}
+	add(c.Removals, "removal", "")
+	add(c.Rollbacks, "rollback", "")
+	add(c.Undos, "undo", "")
+	add(c.Groups, "decision", " about groups")
+	add(c.Reports, "decision", " about reports")
+	add(c.Corrections, "correction", " of finished events")
+	if len(applied) > 0 {
+		fmt.Fprintf(w, "This moderation is newer than the backup, and was applied to it: %s.\n", strings.Join(applied, ", "))
+	}
+	if c.LostJobs > 0 {
+		fmt.Fprintf(w, "Newer clears, stamps and ends of events are not repeated. That leaves out %s.\n", terminal.FormatCount(c.LostJobs, "job"))
+	}
+	if c.SignIn != "" {
+		fmt.Fprintf(w, "The backup's sign-in mode was not restored, because it could let other people in. The board keeps --auth=%s.\n", c.SignIn)
+	}
 }

@@ -1,0 +1,74 @@
+package groups
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/store"
+)
+
+// CarryDecisions copies the staff's decisions from a board that a restore replaces, and returns how many were new.
+// Each keeps its author and time. It leaves out those about groups that this board lacks. It can be interrupted and called again.
+// It logs and skips what it cannot read of the old board, because damage may be the reason for the restore.
+func (s *Service) CarryDecisions(ctx context.Context, from store.Journals) (count int, _ error) {
+	replaced, err := readDecisions(ctx, from)
+	if err != nil {
+		s.cfg.Log.Warn("cannot read all groups of the replaced board, so removed ones may be back", "err", err)
+	}
+	if len(replaced) == 0 {
+		return 0, nil
+	}
+	own, err := readDecisions(ctx, s.cfg.Store)
+	if err != nil {
+		s.cfg.Log.Warn("cannot read all groups of the backup, so removed ones may be back", "err", err)
+		return 0, nil
+	}
+	known := map[string]bool{}
+	for _, e := range own {
+		known[e.Attempt] = true
+	}
+	for _, e := range replaced {
+		if known[e.Attempt] {
+			continue
+		}
+		err := s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return e, st.checkCarried(e) })
+		if err == nil {
+			count++
+		} else if !errors.Is(err, errNotConcerned) {
+			return count, err
+		}
+	}
+	return count, nil
+}
+
+var errNotConcerned = errors.New("the decision does not concern this board")
+
+// checkCarried returns errNotConcerned if another board's decision is about a group that is missing or removed here.
+// Version 0.3.0 takes any event about a removed group for damage.
+func (st *state) checkCarried(e *event) error {
+	g := st.all[e.Group]
+	if g == nil || e.Kind != kindRestored && g.view.removal.value && g.removals.newest().value {
+		return errNotConcerned
+	}
+	return nil
+}
+
+// readDecisions returns the events that the staff has made. After an error it returns those read so far.
+func readDecisions(ctx context.Context, st store.Journals) (decisions []*event, _ error) {
+	for stored, err := range st.Journal(ctx, store.Groups(), 1) {
+		var e event
+		if err == nil {
+			err = json.Unmarshal(stored.Value, &e)
+		}
+		if err != nil {
+			return decisions, fmt.Errorf("groups: read: %w", err)
+		}
+		if e.By != "" {
+			decisions = append(decisions, &e)
+		}
+	}
+	return decisions, nil
+}
