@@ -259,7 +259,7 @@ func (n *node) serverDeps() transport.Deps {
 }
 
 // startWorkers starts the background work that depends on flags.
-func (n *node) startWorkers(context.Context) error {
+func (n *node) startWorkers(ctx context.Context) error {
 	workers := n.services.Workers
 	n.certificates = n.watchCertificates(n.member, n.metrics)
 	workers.Start(n.certificates.logWarnings(n.log))
@@ -267,7 +267,7 @@ func (n *node) startWorkers(context.Context) error {
 	if remote, isEdge := n.store.(*join.EdgeStore); isEdge {
 		workers.Start(remote.FollowOwner(n.member, n.metrics, n.requestRestart))
 	}
-	return n.startWebhooks()
+	return n.startWebhooks(ctx)
 }
 
 // serve answers requests until the node is to stop, and then drains it.

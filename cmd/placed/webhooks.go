@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/webhook"
 )
@@ -32,12 +33,16 @@ func (f *webhookFlags) checkWebhooks() error {
 }
 
 // startWebhooks starts the notifier. The server must be listening.
-func (n *node) startWebhooks() error {
+func (n *node) startWebhooks(ctx context.Context) error {
 	operator, names := n.system.Operator, n.services.People
-	name := operator.Cluster(context.Background()).Node
+	name := operator.Cluster(ctx).Node
 	if n.member == nil { // a single node has no address in a cluster
 		host, _ := os.Hostname()
 		name = cmp.Or(host, name)
+	}
+	history, err := operator.SettingsHistory(ctx)
+	if err != nil {
+		return err
 	}
 	n.webhooks = webhook.New(n.webhookSource(), n.metrics)
 	sender, err := n.webhooks.Worker(webhook.Deps{
@@ -49,7 +54,7 @@ func (n *node) startWebhooks() error {
 		Claim: func(ctx context.Context, key, claimant string) (bool, error) {
 			return claimMessage(ctx, n.store, key, claimant)
 		},
-		Transport: http.DefaultTransport, Log: n.log,
+		RestoredMs: transfer.RestoredMs(history), Transport: http.DefaultTransport, Log: n.log,
 	})
 	if err == nil {
 		n.services.Workers.Start(sender)

@@ -36,6 +36,8 @@ const (
 
 // world is a board with its store and its cluster, and the receivers of its messages.
 type world struct {
+	restoredMs int64 // for the nodes that start from now on
+
 	t   *testing.T
 	dir string
 	log testlog.Buffer
@@ -130,6 +132,7 @@ func (w *world) start(address string, source Source) node {
 	n := New(source, prometheus.NewRegistry())
 	sender, err := n.Worker(Deps{
 		PageURL: "https://board.example", Node: address, Dir: w.dir, Transport: w, Log: slog.New(slog.NewTextHandler(&w.log, nil)), Claim: w.claim,
+		RestoredMs: w.restoredMs,
 		Settings: func() board.SettingsRecord {
 			return locked(w, func() board.SettingsRecord { return w.settings[len(w.settings)-1] })
 		},

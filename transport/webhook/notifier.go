@@ -32,6 +32,8 @@ type Deps struct {
 	PageURL string // without a slash at the end
 	Node    string // this node's name in messages
 	Dir     string // for files that survive a restart
+	// RestoredMs is when the board was last restored, or 0. What was due before then is not sent, because the backup may lack its claim.
+	RestoredMs int64
 
 	Settings     func() board.SettingsRecord
 	SettingsFrom func(ctx context.Context, version uint64) ([]board.SettingsRecord, error)  // ascending, with that version

@@ -137,6 +137,24 @@ func TestNodesAndRestartsRepeatNothing(t *testing.T) {
 	})
 }
 
+// The replaced board may have sent what the backup has no claim for: its last reports, and the changes on its plan.
+func TestRestoreRepeatsNothing(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.report("eve", "")
+		w.settings[0].Plan = []board.PlannedChange{{AtMs: time.Now().UnixMilli()}}
+		w.pass(time.Minute)
+		w.restoredMs = time.Now().UnixMilli()
+		w.start("a", toJSON)
+		w.setState(true, false) // as planned
+		w.pass(long)
+		w.want()
+		w.setState(false, false)
+		w.report("eve", "")
+		w.pass(long)
+		w.want("board.opened", `"count":1`)
+	})
+}
+
 func TestNotReady(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a", toJSON)

@@ -52,7 +52,7 @@ type watcher struct {
 func newWatcher(deps *Deps, metrics *metrics, r *Receiver) *watcher {
 	w := &watcher{
 		deps: deps, metrics: metrics, receiver: r, log: deps.Log.With("webhook", r.Name), claimant: rand.Text(),
-		sinceMs: time.Now().Add(-catchUp).UnixMilli(), version: 1, seenReports: map[string]bool{},
+		sinceMs: max(time.Now().Add(-catchUp).UnixMilli(), deps.RestoredMs), version: 1, seenReports: map[string]bool{},
 	}
 	if settings := deps.Settings(); settings.AtMs < w.sinceMs {
 		w.version = settings.Version
@@ -131,7 +131,9 @@ func (w *watcher) readChanges(ctx context.Context) error {
 	defer cancel()
 	records, err := w.deps.SettingsFrom(ctx, w.version)
 	for i := 1; i < len(records); i++ {
-		if c, ok := changeBetween(&records[i-1], &records[i]); ok && c.atMs >= w.sinceMs && w.receiver.wants(c.kind) {
+		before, after := &records[i-1], &records[i]
+		repeated := len(before.Plan) > len(after.Plan) && before.Plan[0].AtMs < w.deps.RestoredMs // the backup still had it on its plan
+		if c, ok := changeBetween(before, after); ok && !repeated && c.atMs >= w.sinceMs && w.receiver.wants(c.kind) {
 			w.changes = append(w.changes, c)
 		}
 		w.version = records[i].Version

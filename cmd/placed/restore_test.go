@@ -1,0 +1,164 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// serveWithTrolls starts a board on which troll, vandal and ann have painted the first three tiles, and backs it up.
+func serveWithTrolls(t *testing.T) (s *testNode, archive string) {
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	s, archive = serve(t, "--width=20", "--height=20"), filepath.Join(t.TempDir(), "backup.tar")
+	for x, user := range []string{"troll", "vandal", "ann"} {
+		s.paint(user, x, 5)
+	}
+	mustRun(t, "backup", archive, "--admin", s.admin)
+	return s, archive
+}
+
+// moderate removes troll, rolls vandal back, clears the board and stops the node.
+func (s *testNode) moderate() {
+	s.mustCtl("remove", "troll", "--since=1h", "--yes", "--wait")
+	s.mustCtl("rollback", "--user=vandal", "--since=1h", "--yes", "--wait")
+	s.mustCtl("clear", "0,0,20,20", "--yes", "--wait")
+	s.stop()
+}
+
+// wantStoredColours checks the first tiles of the board in the data directory, on which no node runs.
+func wantStoredColours(t *testing.T, want ...board.Colour) {
+	t.Helper()
+	st, err := datadir.OpenQuietly(os.Getenv("PLACED_DATA_DIR"), t.Output())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer st.Close()
+	state, _, err := store.ReplayBlock(t.Context(), st, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := state.Chunks[0].Tiles[:len(want)]; !slices.Equal(got, want) {
+		t.Errorf("got the colours %v, want %v", got, want)
+	}
+}
+
+// No visitor can see the trolls' tiles, because they are gone before a node starts.
+func TestRestoreAppliesNewerModeration(t *testing.T) {
+	s, archive := serveWithTrolls(t)
+	s.moderate()
+	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "applied to it: 1 removal, 1 rollback.", "leaves out 1 job")
+	wantStoredColours(t, 0, 0, 5)
+	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "applied to it: 1 removal, 1 rollback.")
+	wantStoredColours(t, 0, 0, 5)
+
+	s = serve(t)
+	var jobs []board.Job
+	if s.ctlJSON(&jobs, "jobs"); len(jobs) != 2 || jobs[0].Placed != 1 || jobs[1].Placed != 1 {
+		t.Fatalf("got the jobs %+v, want two that have changed one tile each", jobs)
+	}
+	s.mustCtl("remove", "--undo", jobs[0].Removal, "--yes", "--wait")
+	s.mustCtl("rollback", "--undo", jobs[1].ID, "--yes", "--wait")
+	s.verify()
+	s.stop()
+	wantStoredColours(t, 5, 5, 5)
+}
+
+// The reset has deleted the removal's jobs, but the log still shows the removal.
+func TestRestoreAfterAResetKeepsRemovals(t *testing.T) {
+	s, archive := serveWithTrolls(t)
+	s.mustCtl("remove", "troll", "--since=1h", "--yes", "--wait")
+	s.mustCtl("board", "reset", "--yes", "--backup", archive+".2")
+	s.mustCtl("rollback", "--rect=0,0,20,20", "--since=1h", "--yes", "--wait") // means only the tiles of the new board
+	s.stop()
+	mustRun(t, "restore", archive, "--yes")
+	wantStoredColours(t, 0, 5, 5)
+}
+
+// The process dies before it applies the moderation, and then again before it swaps the boards.
+func TestInterruptedRestoreKeepsModeration(t *testing.T) {
+	s, archive := serveWithTrolls(t)
+	s.moderate()
+	dir, log, died := backup.DataDir{Dir: s.dir}, slog.New(slog.DiscardHandler), errors.New("died")
+	if _, err := dir.Restore(t.Context(), strings.NewReader(readText(t, archive)), backup.Audit{By: "op"}, log, nil); err != nil {
+		t.Fatal(err)
+	}
+	for _, applies := range []bool{false, true} {
+		_, err := dir.FinishRestoreOrReset(func(ctx context.Context, from, to store.Store, c *backup.Carried, log *slog.Logger) error {
+			if applies {
+				return errors.Join(died, app.CarryOver(ctx, from, to, c, log))
+			}
+			return died
+		}, log)
+		if !errors.Is(err, died) {
+			t.Fatal(err)
+		}
+	}
+	wantStoredColours(t, 0, 0, 5)
+	s = serve(t)
+	if jobs := s.mustCtl("-o", "json", "jobs").stdout; strings.Count(jobs, `"id"`) != 2 {
+		t.Errorf("want each job once: %s", jobs)
+	}
+	s.verify()
+}
+
+func TestUnfinishedRemovalGoesOnAfterAMove(t *testing.T) {
+	s, archive := serveWithTrolls(t)
+	var troll board.Painters
+	s.ctlJSON(&troll, "painters", "0,0,1,1")
+	s.stop()
+	storeRemoval(t, s.dir, troll.People[0].ID)
+	mustRun(t, "backup", archive+".2")
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	mustRun(t, "restore", archive+".2")
+	serve(t).wantRaid(1, true)
+}
+
+// storeRemoval leaves a stopped board as a node does that dies right after it has accepted a removal.
+func storeRemoval(t *testing.T, dir string, user board.UserID) {
+	st, err := datadir.OpenQuietly(dir, t.Output())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer st.Close()
+	meta, _ := st.Meta(t.Context())
+	service, err := people.Open(t.Context(), people.Config{Store: st, Epoch: meta.Epoch, Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer service.Close()
+	scope := board.RemovalScope{Rect: board.Rect{Width: 20, Height: 20}, SinceMs: 1, BanUntilMs: board.BannedForever}
+	if _, err := service.BeginRemoval(t.Context(), board.BulkAction{By: "op", Why: "a raid", Users: []board.UserID{user}, Scope: scope}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The backup still has the closing on its plan, so the restored board closes again.
+func TestRestoreRepeatsNoPlannedWebhook(t *testing.T) {
+	hooks := startHookServer(t)
+	s, archive := serveWithTrolls(t)
+	s.planSoon("--frozen")
+	mustRun(t, "backup", archive+".2", "--admin", s.admin)
+	s.stop()
+	t.Setenv("PLACED_WEBHOOKS", hooks.list("gone"))
+	for range 2 {
+		s = serve(t)
+		eventually(t, "the closing", func() bool { return s.settings("get").Frozen })
+		s.stop() // sends what is left
+		mustRun(t, "restore", archive+".2", "--yes")
+	}
+	if types, _ := hooks.received(); !slices.Equal(types, []string{"board.closed"}) {
+		t.Errorf("got %q, want one closing", types)
+	}
+}
