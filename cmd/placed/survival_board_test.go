@@ -1,0 +1,150 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/moderation"
+)
+
+// usedBoard is a board with storedStates, and what the test remembers about them.
+type usedBoard struct {
+	*testNode
+	archive string
+	hooks   *hookServer
+	players map[string]visitor
+	noted   map[string]string // IDs and values that the board has chosen
+	outputs map[string]string // see output
+}
+
+func newUsedBoard(t *testing.T) *usedBoard {
+	b := &usedBoard{
+		testNode: &testNode{t: t}, archive: filepath.Join(t.TempDir(), "backup.tar"), hooks: startHookServer(t),
+		players: map[string]visitor{}, noted: map[string]string{}, outputs: map[string]string{},
+	}
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	t.Setenv("PLACED_WEBHOOKS", b.hooks.list("gone"))
+	b.start("--width=50", "--height=50", "--cooldown=0s")
+	return b
+}
+
+func (b *usedBoard) start(flags ...string) {
+	b.testNode = serve(b.t, append(flags, "--trusted-proxies=127.0.0.1/32")...)
+}
+
+// do runs a command of placed ctl whose arguments have no spaces.
+func (b *usedBoard) do(format string, a ...any) string {
+	b.t.Helper()
+	clear(b.outputs)
+	return b.mustCtl(strings.Fields("-o json " + fmt.Sprintf(format, a...))...).stdout
+}
+
+// note runs a command, and remembers the ID that it prints.
+func (b *usedBoard) note(key string, a age, format string, args ...any) {
+	b.noted[key+a.String()] = decodeOutput[struct{ ID string }](b, b.do(format, args...)).ID
+}
+
+// output returns what a command prints, or has printed since the last change or round of checks.
+func (b *usedBoard) output(command string) string {
+	if b.outputs[command] == "" {
+		b.outputs[command] = b.mustCtl(strings.Fields("-o json " + command)...).stdout
+	}
+	return b.outputs[command]
+}
+
+func decodeOutput[T any](b *usedBoard, text string) (value T) {
+	if err := json.Unmarshal([]byte(text), &value); err != nil {
+		b.t.Fatalf("%v in %s", err, text)
+	}
+	return value
+}
+
+func listOf[T any](b *usedBoard, command string) []T { return decodeOutput[[]T](b, b.output(command)) }
+
+func (b *usedBoard) lists(command, text string, a age) bool {
+	return strings.Contains(b.output(command), `"`+text+a.String()+`"`)
+}
+
+// get reads a route of the operators.
+func (b *usedBoard) get(path string) string {
+	token := strings.TrimSpace(readText(b.t, filepath.Join(b.dir, "admin-token")))
+	return string(visitor{t: b.t, url: b.admin, token: token}.send("GET", "/admin/v1"+path, "").want(200).body)
+}
+
+// logs reports whether the moderators' log has an entry with a note.
+func (b *usedBoard) logs(why string, a age) bool {
+	if b.outputs["log"] == "" {
+		b.outputs["log"] = string(b.player("Clerk", older).desk("GET", "/log", "").want(200).body)
+	}
+	return slices.ContainsFunc(listOf[moderation.LogEntry](b, "log"), func(e moderation.LogEntry) bool { return e.Why == why+a.String() })
+}
+
+func (b *usedBoard) status() board.Status { return decodeOutput[board.Status](b, b.output("status")) }
+func (b *usedBoard) room() string         { return decodeOutput[client.Room](b, b.output("room show")).Code }
+
+func (b *usedBoard) shows(a age, y int) bool {
+	tile := b.player("Clerk", older).send("GET", fmt.Sprintf("/api/v1/tiles/%d/%d", a, y), "").want(200)
+	return decodeReply[board.TileDetails](tile).Colour != 0
+}
+
+// isBack reports whether a tile shows after an undo, unless the whole board is blank.
+func (b *usedBoard) isBack(a age, y int) bool { return b.shows(a, y) == b.shows(older, rowOfBob) }
+
+// join signs a new player in, from a network of their own.
+func (b *usedBoard) join(name string, a age) visitor {
+	address := fmt.Sprintf("198.18.%d.7", len(b.players))
+	v := visitor{t: b.t, url: b.board, header: http.Header{"X-Forwarded-For": {address}}}
+	guest := decodeReply[client.SignedIn](v.send("POST", "/api/v1/anonymous", "").want(200))
+	v.token = guest.Token
+	v.token = decodeReply[client.SignedIn](v.send("POST", "/api/login/"+name+a.String(), "").want(200)).Token
+	b.players[name+a.String()], b.noted[name+a.String()+"'s ID"] = v, string(guest.User)
+	return v
+}
+
+func (b *usedBoard) player(name string, a age) visitor {
+	v := b.players[name+a.String()]
+	v.t, v.url = b.t, b.board
+	return v
+}
+
+func (b *usedBoard) report(reporter string, a age, y int) {
+	b.player(reporter, a).send("POST", "/api/v1/reports", fmt.Sprintf(`{"x":%d,"y":%d,"reason":"picture"}`, a, y)).want(202)
+}
+
+func (b *usedBoard) reportOf(a age, y int) board.Report {
+	for _, report := range listOf[board.Report](b, "reports") {
+		if report.X == int(a) && report.Y == y {
+			return report
+		}
+	}
+	return board.Report{}
+}
+
+// found lets a moderator found a group with a template.
+func (b *usedBoard) found(founder string, a age, name string) {
+	v := b.player(founder, a)
+	id := decodeReply[board.Group](v.send("POST", "/api/v1/groups", fmt.Sprintf(`{"name":"%s%v"}`, name, a)).want(200)).ID
+	const template = `{"version":0,"title":"","x":1,"y":2,"picture":{"width":1,"height":1,"tiles":"AA==","palette":[16777215]}}`
+	v.send("PUT", fmt.Sprintf("/api/v1/groups/%s/templates/t", id), template).want(200)
+	b.noted[name+a.String()] = string(id)
+}
+
+func (b *usedBoard) hasGroup(name string, a age, templates int) bool {
+	return slices.ContainsFunc(listOf[board.GroupSummary](b, "groups list"), func(g board.GroupSummary) bool {
+		return string(g.Name) == name+a.String() && g.Templates == templates
+	})
+}
+
+// pauseWasSentOnce reports whether the webhook has heard of the pause of an age, and of no pause twice.
+func (b *usedBoard) pauseWasSentOnce(a age) bool {
+	_, bodies := b.hooks.received()
+	pauses := strings.Count(bodies, `"board.paused"`)
+	return pauses > int(a) && pauses <= int(newer)+1
+}
