@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/people/groups"
 )
 
@@ -17,6 +18,6 @@ func (s *Services) openGroups(cfg *Config) *groups.Service {
 	}
 	return groups.Open(groups.Config{
 		Store: cfg.Store, Owner: cfg.Owner, People: s.People, Workers: s.Workers, Log: cfg.Log,
-		Reserve: onJobsNode(cfg, "reserve", reserve),
+		Reserve: onJobsNode(cfg, "reserve", reserve), Event: history.NewCurrentEvent(cfg.Store, cfg.Reader.Settings),
 	})
 }

@@ -43,7 +43,7 @@ type RankedPlayer struct {
 	Score
 }
 
-// RankedGroup is a group in a top list. Its tiles are those of its current followers.
+// RankedGroup is a group in a top list. Its tiles are those of its followers: the current ones, or those at the closing.
 type RankedGroup struct {
 	ID   GroupID `json:"id"`
 	Name Name    `json:"name"`

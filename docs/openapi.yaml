@@ -949,6 +949,7 @@ paths:
       tags: [groups]
       operationId: deleteGroup
       summary: Dissolve a group (its founder)
+      description: 409 refused while the group is part of the result of a closed event.
       security: [{cookie: []}, {token: []}]
       responses:
         "204": {description: The group is gone.}
@@ -959,6 +960,7 @@ paths:
       tags: [groups]
       operationId: putGroupName
       summary: Rename a group (its founder)
+      description: 409 refused while the group is part of the result of a closed event.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,12 +35,20 @@ type RankerFeed interface {
 	Settings() board.SettingsRecord
 }
 
+// RankerGroups is what a Ranker needs to know of groups. It makes one call at a time.
+type RankerGroups interface {
+	// Groups returns all groups with their followers. If closedMs is not 0, those are the followers of that time.
+	Groups(ctx context.Context, closedMs int64) ([]ranking.Group, error)
+	// Forget frees what Groups has kept in memory.
+	Forget()
+}
+
 // Ranker keeps the rankings in the memory of the node that runs the jobs (ADR 0033). It is safe for concurrent use.
 // It works in rounds, and only requests start them. So it costs nothing on a board where nobody looks at the rankings.
 type Ranker struct {
 	store  store.Store
 	feed   RankerFeed
-	groups func() []ranking.Group
+	groups RankerGroups
 
 	asked     atomic.Bool   // a request wants a newer result
 	wake      chan struct{} // capacity 1; tells the worker to look at asked now
@@ -47,7 +56,7 @@ type Ranker struct {
 	result    atomic.Pointer[rankResult]
 
 	// Only the worker uses these.
-	rules               *RuleCache
+	event               *CurrentEvent
 	tally               *tally // nil until the first round
 	bans                store.BanFollower
 	unfinished          bool   // the last round has failed or panicked, so the next one needs no request
@@ -64,9 +73,12 @@ type rankResult struct {
 	replaced chan struct{}  // closed when there is a newer result
 }
 
-// NewRanker returns the Ranker of the board in a store. groups returns all groups with their followers. Start its Worker next.
-func NewRanker(st store.Store, feed RankerFeed, groups func() []ranking.Group) *Ranker {
-	r := &Ranker{store: st, feed: feed, groups: groups, rules: NewRuleCache(st), wake: make(chan struct{}, 1), searching: make(chan struct{}, 1)}
+// NewRanker returns the Ranker of the board in a store. Start its Worker next.
+func NewRanker(st store.Store, feed RankerFeed, groups RankerGroups) *Ranker {
+	r := &Ranker{
+		store: st, feed: feed, groups: groups, event: NewCurrentEvent(st, feed.Settings),
+		wake: make(chan struct{}, 1), searching: make(chan struct{}, 1),
+	}
 	r.result.Store(&rankResult{replaced: make(chan struct{})})
 	return r
 }
@@ -152,6 +164,7 @@ func (r *Ranker) update(ctx context.Context) error {
 // forget discards all counts. The next round starts from the journals.
 func (r *Ranker) forget() {
 	r.tally, r.bans = nil, store.BanFollower{}
+	r.groups.Forget()
 	r.publish(rankResult{})
 }
 
@@ -202,15 +215,33 @@ func (r *Ranker) round(ctx context.Context) (*ranking.Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	settings := r.feed.Settings()
+	return r.rank(ctx, began)
+}
+
+// rank makes a table of the counts. After the closing, it uses the size and the followers of that time, and no ban expires.
+// So only moderation changes the result.
+func (r *Ranker) rank(ctx context.Context, began time.Time) (*ranking.Table, error) {
+	closing, err := r.event.Closing(ctx)
+	if err != nil {
+		return nil, err
+	}
+	settings, closedMs := r.feed.Settings(), int64(0)
+	if closing != nil && !r.tally.counts.Empty() { // a new board that its host has closed at once has no result yet
+		settings, closedMs = *closing, closing.AtMs
+	}
+	groups, err := r.groups.Groups(ctx, closedMs)
+	if err != nil {
+		return nil, err
+	}
 	return r.tally.counts.Table(ranking.Moment{
-		AtMs: began.UnixMilli(), Bounds: settings.Bounds(), Frozen: settings.Frozen, Banned: r.bans.BannedAt(time.Now().UnixMilli()), Groups: r.groups(),
+		AtMs: began.UnixMilli(), Bounds: settings.Bounds(), Frozen: settings.Frozen,
+		Banned: r.bans.BannedAt(cmp.Or(closedMs, time.Now().UnixMilli())), Groups: groups,
 	}), nil
 }
 
 // followJobs gives the tally the newest rule. A new event gets a new tally.
 func (r *Ranker) followJobs(ctx context.Context) error {
-	rule, err := r.rules.Latest(ctx)
+	rule, err := r.event.rules.Latest(ctx)
 	if err != nil {
 		return err
 	}

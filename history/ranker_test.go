@@ -22,12 +22,15 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// contest is an event with rankings. It is also the feed and the store of its Rankers.
+// contest is an event with rankings. It is also the feed, the store and the groups of its Rankers.
 type contest struct {
 	*event
 	store.Store
 	banned map[board.UserID]int64
 	groups []ranking.Group
+
+	settings atomic.Pointer[board.SettingsRecord] // see contest.set
+	closedMs atomic.Int64                         // of the last call of Groups
 
 	off, handedOver, placing atomic.Bool
 	frames, reads            atomic.Uint64 // reads counts the commits of blocks
@@ -41,11 +44,12 @@ func newContest(t *testing.T) *contest {
 	st := mem.New()
 	c := &contest{event: newEvent(t, st), Store: st, banned: map[board.UserID]int64{}, midRound: make(chan func(), 1)}
 	c.nowMs = time.Now().UnixMilli()
+	c.settings.Store(&board.SettingsRecord{Settings: board.DefaultSettings()})
 	return c
 }
 
 func (c *contest) start(ctx context.Context) *Ranker {
-	r := NewRanker(c, c, func() []ranking.Group { return c.groups })
+	r := NewRanker(c, c, c)
 	startWorker(ctx, r.Worker())
 	return r
 }
@@ -81,8 +85,17 @@ func (c *contest) FrameNumber() uint64 {
 }
 
 func (c *contest) Settings() board.SettingsRecord {
-	return board.SettingsRecord{Settings: board.Settings{Width: 1000, Height: 1000, RankingsOff: c.off.Load()}}
+	settings := *c.settings.Load()
+	settings.RankingsOff = c.off.Load()
+	return settings
 }
+
+func (c *contest) Groups(_ context.Context, closedMs int64) ([]ranking.Group, error) {
+	c.closedMs.Store(closedMs)
+	return c.groups, nil
+}
+
+func (c *contest) Forget() {}
 
 func (c *contest) BlockCounts(ctx context.Context) (map[board.BlockID]uint64, error) {
 	select {

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -46,6 +48,25 @@ func TestRankingsThroughAnEdge(t *testing.T) {
 		top, _ := ann.Rankings(t.Context())
 		return slices.Equal(top.Event.Standing.Players, want) && top.Event.Placements == 6 && top.Event.Placed.Groups[0].Name == "Reds"
 	})
+
+	// After the closing, her group keeps its name and her tiles.
+	owner.mustCtl("settings", "set", "--frozen", "--yes")
+	renames := 0
+	eventually(t, "the edge to refuse a new name", func() bool {
+		renames++
+		return founder.send("PUT", "/api/v1/groups/"+string(own.Group.ID)+"/name", fmt.Sprintf(`{"name":"Reds %d"}`, renames)).status == http.StatusConflict
+	})
+	if err := ann.Follow(t.Context(), ""); err != nil {
+		t.Fatal(err)
+	}
+	knownMs := time.Now().Add(time.Second).UnixMilli() // the owner has heard of it by then
+	eventually(t, "a later count", func() bool {
+		own, _ = ann.OwnRanks(t.Context(), false)
+		return own.AtMs > knownMs
+	})
+	if own.Group == nil || own.Group.Event.Placed.Tiles != 5 {
+		t.Errorf("after she has left it, her group has %+v", own.Group)
+	}
 
 	owner.mustCtl("settings", "set", "--rankings-off")
 	eventually(t, "rankings to be off", func() bool { return getStatus(edge.board+"/api/v1/rankings") == http.StatusNotFound })

@@ -95,6 +95,9 @@ func (c *Counts) Add(p Placement) {
 	}
 }
 
+// Empty reports whether no player has placed a tile.
+func (c *Counts) Empty() bool { return c.newestMs == 0 }
+
 // ForgetTiles begins the recount of a block. The caller then passes each of its counted placements to Subtract, and adds it again.
 func (c *Counts) ForgetTiles(b board.BlockID) { delete(c.blocks, b) }
 

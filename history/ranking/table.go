@@ -19,7 +19,7 @@ type Moment struct {
 	Groups []Group
 }
 
-// Group is a group with its current followers.
+// Group is a group with the followers whose tiles count for it.
 type Group struct {
 	ID        board.GroupID
 	Name      board.Name

@@ -31,7 +31,7 @@ func (s *Service) Found(ctx context.Context, user board.UserID, name board.Name)
 
 // Rename lets the founder rename a group. The error wraps board.ErrNameTaken as in Found.
 func (s *Service) Rename(ctx context.Context, id board.GroupID, user board.UserID, name board.Name) error {
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideRename(id, user, name) })
+	return s.submitUnlessInResult(ctx, func(st *state) (*event, error) { return st.decideRename(id, user, name) })
 }
 
 // AddEditor lets the founder make a follower an editor.
@@ -51,7 +51,7 @@ func (s *Service) TakeOver(ctx context.Context, id board.GroupID, user board.Use
 
 // Dissolve lets the founder remove a group for good.
 func (s *Service) Dissolve(ctx context.Context, id board.GroupID, user board.UserID) error {
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideDissolve(id, user) })
+	return s.submitUnlessInResult(ctx, func(st *state) (*event, error) { return st.decideDissolve(id, user) })
 }
 
 // PutTemplate lets an editor add or change a template. The error may be board.ErrEditConflict, or wrap board.ErrTemplate.

@@ -46,6 +46,8 @@ type Config struct {
 	Owner  store.Owner // of this node's commits
 	People People
 	Log    *slog.Logger
+	// Event is optional. Without it, the board has one event, which never closes.
+	Event CurrentEvent
 	// Reserve calls Reservations.Reserve on the one node that keeps the reservations.
 	Reserve func(context.Context, board.ReserveRequest) (board.Reservation, error)
 	// Workers runs the background work. If it is nil, the service uses a group of its own.

@@ -90,6 +90,9 @@ type state struct {
 	// erased comes from the registry of names, not from this journal. A request of such a user may still have been on its way.
 	erased map[board.UserID]bool
 
+	// dissolvedMs says when each group was dissolved, unless moderation was hiding it.
+	dissolvedMs map[board.GroupID]int64
+
 	changes      int // events, with each follow counted
 	pictureBytes int
 }
@@ -97,7 +100,7 @@ type state struct {
 func newState(moderation Moderation) *state {
 	return &state{
 		moderation: moderation, all: map[board.GroupID]*group{}, groups: map[board.GroupID]*group{},
-		gone: map[board.GroupID]bool{}, erased: map[board.UserID]bool{},
+		gone: map[board.GroupID]bool{}, erased: map[board.UserID]bool{}, dissolvedMs: map[board.GroupID]int64{},
 		bySkeleton: map[string][]*group{}, following: map[board.UserID]*group{},
 	}
 }
@@ -154,7 +157,7 @@ func (st *state) applyToGroup(e *event) error {
 		g.deleteTemplate(e.Template.ID, g.markOf(e))
 	case kindRemoved, kindRestored:
 		if e.By == "" {
-			st.dissolve(g)
+			st.dissolve(g, e.AtMs)
 		} else {
 			g.removals.add(g.markOf(e), e.Kind == kindRemoved)
 		}
@@ -262,7 +265,10 @@ func (st *state) releaseName(g *group) {
 }
 
 // dissolve ends a group for good. The caller then publishes it.
-func (st *state) dissolve(g *group) {
+func (st *state) dissolve(g *group, atMs int64) {
+	if g.view.shown {
+		st.dissolvedMs[g.ID] = atMs
+	}
 	for user := range g.followers {
 		delete(st.following, user)
 	}
@@ -285,7 +291,7 @@ func (st *state) erase(user board.UserID, atMs int64) {
 			}
 		}
 		if len(g.editors) == 0 {
-			st.dissolve(g)
+			st.dissolve(g, atMs)
 		}
 		g.edits++
 		st.publish(g, atMs)

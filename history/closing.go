@@ -1,0 +1,86 @@
+package history
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"sync/atomic"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// CurrentEvent says when the current event began, and whether it has closed. It is safe for concurrent use.
+type CurrentEvent struct {
+	store    Reader
+	rules    *RuleCache
+	settings func() board.SettingsRecord
+	cached   atomic.Pointer[closing]
+}
+
+// closing is the last closing of the board, as of one version of the settings.
+type closing struct {
+	version uint64
+	openMs  int64                 // the time of the last version with which the board was open
+	closed  *board.SettingsRecord // the version that closed it; nil if none has
+}
+
+// NewCurrentEvent returns the CurrentEvent of the board in a store. settings returns the node's settings.
+func NewCurrentEvent(st Reader, settings func() board.SettingsRecord) *CurrentEvent {
+	return &CurrentEvent{store: st, rules: NewRuleCache(st), settings: settings}
+}
+
+// StartMs returns when the event began, in Unix milliseconds, or 0 during the first one.
+func (e *CurrentEvent) StartMs(ctx context.Context) (int64, error) {
+	rule, err := e.rules.Latest(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return store.EventStartMs(rule.jobs, math.MaxInt64), nil
+}
+
+// Closing returns the version of the settings that has closed the event, and so fixed its result. Callers must not change it.
+// It returns nil if the board is open or paused, if an opening is planned, or if the event has not opened yet.
+func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, error) {
+	current := e.settings()
+	if !staysClosed(&current.Settings) {
+		return nil, nil
+	}
+	c := e.cached.Load()
+	if c == nil || c.version != current.Version {
+		versions, err := store.ReadSettings(ctx, e.store, 1)
+		if err != nil {
+			return nil, fmt.Errorf("history: find the closing: %w", err)
+		}
+		c = lastClosing(versions)
+		e.cached.Store(c)
+	}
+	startMs, err := e.StartMs(ctx)
+	if err != nil || c.openMs < startMs {
+		return nil, err
+	}
+	return c.closed, nil
+}
+
+// staysClosed reports whether the page shows the ending under these settings.
+func staysClosed(s *board.Settings) bool {
+	_, opens := s.NextOpeningOrClosing()
+	return s.Frozen && !s.Paused && !opens
+}
+
+// lastClosing finds the first version that has closed the board since it was last open.
+func lastClosing(versions []board.SettingsRecord) *closing {
+	c := &closing{}
+	for _, v := range slices.Backward(versions) {
+		c.version = max(c.version, v.Version)
+		if !v.Frozen && v.State == board.StateLoaded {
+			c.openMs = v.AtMs
+			return c
+		}
+		if staysClosed(&v.Settings) {
+			c.closed = &v
+		}
+	}
+	return &closing{version: c.version}
+}

@@ -1,0 +1,102 @@
+package groups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// hosted is a board whose event a test closes and ends. It must be used in a synctest bubble.
+type hosted struct {
+	t       *testing.T
+	data    *mem.Data
+	startMs atomic.Int64
+	closing atomic.Pointer[board.SettingsRecord]
+}
+
+func (h *hosted) StartMs(context.Context) (int64, error) { return h.startMs.Load(), nil }
+
+func (h *hosted) Closing(context.Context) (*board.SettingsRecord, error) {
+	return h.closing.Load(), nil
+}
+
+func (h *hosted) startNode() *Service {
+	s := Open(Config{Store: mem.NewShared(h.data), People: fixedPeople{}, Event: h, Log: slog.New(slog.DiscardHandler)})
+	h.t.Cleanup(s.Close)
+	return s
+}
+
+func (h *hosted) ok(errs ...error) {
+	h.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		h.t.Fatal(err)
+	}
+}
+
+func (h *hosted) found(s *Service, user board.UserID, name board.Name) board.GroupID {
+	h.t.Helper()
+	id, err := s.Found(h.t.Context(), user, name)
+	h.ok(err)
+	return id
+}
+
+// tick returns a time between the last change and the next one.
+func tick() int64 {
+	time.Sleep(time.Second)
+	defer time.Sleep(time.Second)
+	return time.Now().UnixMilli()
+}
+
+// wantResult compares the groups of a result, each with its followers.
+func (h *hosted) wantResult(s *Service, final *FinalFollowers, want ...string) {
+	h.t.Helper()
+	var got []string
+	h.ok(s.EachGroupAt(h.t.Context(), h.closing.Load().AtMs, final, func(id board.GroupID, name board.Name, followers []board.UserID) {
+		slices.Sort(followers)
+		got = append(got, strings.Replace(fmt.Sprintf("%s %v", name, followers), string(id), "ID", 1))
+	}))
+	if slices.Sort(got); !slices.Equal(got, want) {
+		h.t.Errorf("the result has %q, want %q", got, want)
+	}
+}
+
+// When this fails, a player can change the winning group after the closing.
+func TestOnlyModerationChangesTheGroupsOfAResult(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, ctx, final := &hosted{t: t, data: mem.NewData()}, t.Context(), &FinalFollowers{}
+		s := h.startNode()
+		reds, blues, early := h.found(s, "ann", "Reds"), h.found(s, "cy", "Blues"), h.found(s, "dan", "Early")
+		h.ok(s.Follow(ctx, "bob", reds), s.Follow(ctx, "eve", blues), s.Follow(ctx, "fay", blues), s.Follow(ctx, "fay", ""))
+		h.ok(s.Follow(ctx, "gus", reds), s.erase(ctx, "gus"), s.Dissolve(ctx, early, "dan"))
+		h.closing.Store(&board.SettingsRecord{AtMs: tick()})
+		h.wantResult(s, final, "Blues [cy eve]", "Reds [ann bob]")
+
+		late := h.found(s, "eve", "Late")
+		h.ok(s.Follow(ctx, "bob", blues), s.Follow(ctx, "ann", ""), s.Follow(ctx, "fay", reds), s.erase(ctx, "bob"))
+		h.ok(s.Rename(ctx, late, "eve", "Later"), s.Dissolve(ctx, late, "eve"))
+		for _, err := range []error{s.Rename(ctx, reds, "ann", "Rude"), s.Dissolve(ctx, reds, "ann")} {
+			if !errors.Is(err, errInResult) {
+				t.Errorf("a change of the winner got %v", err)
+			}
+		}
+		h.wantResult(s, final, "Blues [cy eve]", "Reds [ann bob]")
+
+		h.ok(s.erase(ctx, "cy"), s.Decide(ctx, board.GroupDecision{Kind: board.GroupRenamed, Group: reds, Name: "Pinks", By: "mod"}))
+		h.wantResult(h.startNode(), &FinalFollowers{}, "Pinks [ann bob]", "group ID [cy eve]")
+
+		h.closing.Store(&board.SettingsRecord{AtMs: tick()})
+		h.wantResult(s, final, "Pinks [fay]")
+		h.ok(s.Decide(ctx, board.GroupDecision{Kind: board.GroupRemoved, Group: reds, By: "mod"}), s.erase(ctx, "ann"))
+		h.wantResult(s, final)
+	})
+}
