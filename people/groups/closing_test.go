@@ -100,3 +100,49 @@ func TestOnlyModerationChangesTheGroupsOfAResult(t *testing.T) {
 		h.wantResult(s, final)
 	})
 }
+
+// A group that has used up its quota can upload again in the next event, and a restart neither adds room nor takes any.
+func TestQuotasStartAnewWithEachEvent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, ctx := &hosted{t: t, data: mem.NewData()}, t.Context()
+		s, other := h.startNode(), h.startNode()
+		id := h.found(s, "ann", "Reds")
+		upload := func() error {
+			edit := board.TemplateEdit{Picture: &board.Picture{Width: 1, Height: 1, Tiles: []byte{0}, Palette: []uint32{0xffffff}}}
+			return s.PutTemplate(ctx, id, "ann", "a", edit, new(board.DefaultSettings()))
+		}
+		h.ok(s.journal.Submit(ctx, 0, func() (*event, error) { return &event{Kind: kindUpload, Group: id, Bytes: pictureBytesMax}, nil }))
+		if err := upload(); !errors.Is(err, board.ErrRefused) {
+			t.Errorf("an upload beyond the quota got %v", err)
+		}
+		if h.startMs.Store(tick()); len(other.Warnings()) != 1 {
+			t.Errorf("the operator is told %q", other.Warnings())
+		}
+		if tick(); len(other.Warnings()) != 0 {
+			t.Errorf("in the next event, the operator is told %q", other.Warnings())
+		}
+		h.ok(upload())
+		restarted := h.startNode()
+		tick()
+		for _, node := range []*Service{s, other, restarted} {
+			got := read(node, func(st *state) [4]int {
+				return [4]int{st.groups[id].pictureBytes, st.pictureBytes, st.changes, st.allChanges}
+			})
+			if want := [4]int{pictureBytesMin, pictureBytesMin, 2, 4}; got != want {
+				t.Errorf("a node has counted %v, want %v", got, want)
+			}
+		}
+	})
+}
+
+// However many events a board hosts, a starting node reads a bounded journal.
+func TestChangesOfAllEventsAreLimited(t *testing.T) {
+	c := newCore(t)
+	c.changes, c.allChanges = changesMax, changesMax
+	c.beginEvent(1)
+	c.must(c.follows("eve", red))
+	c.allChanges = allChangesMax
+	c.beginEvent(2)
+	c.wants(errJournalFull)(c.follows("fay", red))
+	c.wantWarning("over all events")
+}

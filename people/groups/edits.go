@@ -61,6 +61,7 @@ func (s *Service) PutTemplate(ctx context.Context, id board.GroupID, user board.
 	}
 	t, bounds := board.Template{ID: template, Version: edit.Version, Title: edit.Title, Rect: board.Rect{X: edit.X, Y: edit.Y}}, settings.Bounds()
 	if edit.Picture != nil {
+		s.renewQuotas(ctx)
 		blob := compress(edit.Picture.Encode())
 		t.Picture, t.Width, t.Height = store.BlobID(blob), edit.Picture.Width, edit.Picture.Height
 		err := s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideUpload(id, user, t, bounds, len(blob)) })

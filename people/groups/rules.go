@@ -12,20 +12,22 @@ import (
 
 // This file decides which changes are allowed. Each decide method returns the event to commit, or nil if nothing would change.
 
-// Limits of all groups. A change that exceeds one is refused. Service.Warnings tells the operator of the last four.
+// Limits of all groups. A change that exceeds one is refused. Service.Warnings tells the operator of the last five.
 const (
 	// foundedMax is how many groups a player may be the founder of before they found another. Taking over a group can exceed it.
 	foundedMax = 3
-	// groupPictureBytesMax bounds the compressed pictures that one group ever stores, because blobs are never deleted.
+	// groupPictureBytesMax bounds the compressed pictures that one group stores during an event, because blobs are never deleted.
 	groupPictureBytesMax = 4 << 20
 	// pictureBytesMin is the least that a picture counts as.
 	pictureBytesMin = 4 << 10
 
 	groupsMax       = 10_000
 	followersMax    = 1_000_000
-	pictureBytesMax = 1 << 30
-	// changesMax bounds the journal, which each node reads at its start. At the limit, one can still leave, dissolve, remove and erase.
+	pictureBytesMax = 1 << 30 // during an event
+	// changesMax bounds the changes during an event. At the limit, one can still leave, dissolve, remove and erase.
 	changesMax = 5_000_000
+	// allChangesMax does the same for all events together. It bounds the journal, which each node reads at its start.
+	allChangesMax = 4 * changesMax
 )
 
 func refused(format string, args ...any) error {
@@ -46,8 +48,9 @@ func (st *state) warnings() (warnings []string) {
 	}
 	add(len(st.groups) >= groupsMax, "The board has %d groups, so nobody can found another. Remove some: see placed ctl groups list.", groupsMax)
 	add(st.followers >= followersMax, "%d players follow a group, so no further player can. Removing a group makes room.", followersMax)
-	add(st.pictureBytes+2*board.TemplateTilesMax > pictureBytesMax, "Templates have used up their %d MiB, so new pictures are refused. Only a new board has room again.", pictureBytesMax>>20)
-	add(st.changes >= changesMax, "Groups have had %d changes, so further edits and follows are refused. Only a new board has room again.", changesMax)
+	add(st.pictureBytes+2*board.TemplateTilesMax > pictureBytesMax, "Templates have used up their %d MiB, so new pictures are refused until the next event.", pictureBytesMax>>20)
+	add(st.changes >= changesMax, "Groups have had %d changes, so further edits and follows are refused until the next event.", changesMax)
+	add(st.allChanges >= allChangesMax, "Groups have had %d changes over all events, so edits and follows are refused. Only a reset makes room.", allChangesMax)
 	return warnings
 }
 
@@ -58,7 +61,7 @@ func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
 		return nil, board.ErrNoGroup
 	case !slices.Contains(g.editors, user):
 		return nil, fmt.Errorf("%w: only the group's editors can change it. Ask its founder", board.ErrNotAllowed)
-	case st.changes >= changesMax:
+	case st.full():
 		return nil, errJournalFull
 	default:
 		return g, nil
@@ -123,7 +126,7 @@ func (st *state) decideFound(random board.GroupID, user board.UserID, name board
 		err = refused("you are the founder of %d groups. Dissolve one first", len(founded))
 	case len(st.groups) >= groupsMax:
 		err = refused("this board has %d groups, and no room for more. Tell the host", groupsMax)
-	case st.changes >= changesMax:
+	case st.full():
 		err = errJournalFull
 	case st.all[random] != nil || st.gone[random]:
 		err = board.ErrRegistryBusy // the retry draws another ID
@@ -234,7 +237,7 @@ func (st *state) decideUpload(id board.GroupID, user board.UserID, t board.Templ
 	case g.hasPicture(t.Picture):
 		return nil, nil
 	case g.pictureBytes+bytes > groupPictureBytesMax:
-		return nil, refused("this group has used up its %d MiB for pictures. You can still move its templates, or found another group", groupPictureBytesMax>>20)
+		return nil, refused("this group has used up its %d MiB for pictures in this event. You can still move its templates, or found another group", groupPictureBytesMax>>20)
 	case st.pictureBytes+bytes > pictureBytesMax:
 		return nil, refused("this board has no room for more pictures. Tell the host")
 	default:
@@ -266,7 +269,7 @@ func (st *state) decideFollows(follows []follow) (*event, []error) {
 			refusals[i] = board.ErrNoGroup
 		case g == st.following[f.user]:
 			delete(e.Follows, f.user)
-		case g != nil && st.changes >= changesMax:
+		case g != nil && st.full():
 			refusals[i] = errJournalFull
 		case g != nil && versionOf(st.following[f.user]).ID == "" && st.followers+len(e.Follows) >= followersMax:
 			refusals[i] = refused("%d players follow a group, and this board has no room for more. Tell the host", followersMax)

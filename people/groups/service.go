@@ -65,6 +65,7 @@ type Service struct {
 	follows     chan waitingFollow
 	pictures    *lru.Cache // see Service.Picture
 	erasures    int        // how many of People.Erased are done. Only poll uses it
+	renewedAt   time.Time  // see renewQuotasIfDue
 
 	mu        sync.RWMutex // guards state
 	state     *state
@@ -103,6 +104,9 @@ func (s *Service) Reserve(ctx context.Context, request board.ReserveRequest) (bo
 func (s *Service) poll(ctx context.Context) error {
 	if err := s.journal.Poll(ctx); err != nil {
 		return err
+	}
+	if len(s.Warnings()) > 0 { // a full journal gets no record that would show the next event
+		s.renewQuotas(ctx)
 	}
 	for _, user := range s.cfg.People.Erased()[s.erasures:] {
 		if err := s.erase(ctx, user); err != nil {
@@ -161,7 +165,8 @@ func encode(e *event) ([]byte, error) {
 }
 
 // apply applies a stored record to the state.
-func (s *Service) apply(_ context.Context, stored store.JournalEntry) error {
+func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
+	s.renewQuotasIfDue(ctx)
 	var e event
 	if err := json.Unmarshal(stored.Value, &e); err != nil {
 		return fmt.Errorf("groups: record %d: %w: %w", stored.Version, store.ErrCorrupt, err)

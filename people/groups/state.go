@@ -62,7 +62,7 @@ type group struct {
 
 	foundedMs    int64
 	followers    map[board.UserID]struct{} // they stay while the group is not shown
-	pictureBytes int                       // of all pictures that it has ever stored
+	pictureBytes int                       // of the pictures that it has stored during the current event
 }
 
 // editsMax is how many edited groups a node remembers for the live feed. Beyond that, pages that poll can miss an edit.
@@ -93,8 +93,11 @@ type state struct {
 	// dissolvedMs says when each group was dissolved, unless moderation was hiding it.
 	dissolvedMs map[board.GroupID]int64
 
-	changes      int // events, with each follow counted
-	pictureBytes int
+	// The quotas; see quotas.go.
+	eventStartMs int64
+	changes      int // records since then, with each follow counted
+	pictureBytes int // stored since then
+	allChanges   int // like changes, for the whole journal
 }
 
 func newState(moderation Moderation) *state {
@@ -126,7 +129,7 @@ func (st *state) apply(e *event) error {
 		}
 	}
 	st.version++
-	st.changes += max(len(e.Follows), 1)
+	st.charge(e)
 	return nil
 }
 
@@ -138,8 +141,6 @@ func (st *state) applyToGroup(e *event) error {
 	}
 	switch e.Kind {
 	case kindUpload:
-		g.pictureBytes += e.Bytes
-		st.pictureBytes += e.Bytes
 		return nil // followers have nothing to fetch
 	case kindRenamed:
 		g.names.add(g.markOf(e), e.Name)
