@@ -281,6 +281,31 @@ func TestWhoMayChangeWhom(t *testing.T) {
 	}
 }
 
+// A host who could read or replace another host's link could act under that name.
+func TestHostsLeaveOtherHostsAlone(t *testing.T) {
+	h := startRealNamed(t, "")
+	hal, hanna := bearerHeader(h.withRole("Hal", board.RoleHost)), bearerHeader(h.withRole("Hanna", board.RoleHost))
+	desk := func(method, path, body string) response {
+		return h.do(method, "/api/v1/desk"+path, body, hal, contentJSON)
+	}
+	for path, body := range map[string]string{
+		"/people/erase":   `{"user":"Hanna"}`,
+		"/people/link":    `{"user":"Hanna"}`,
+		"/invites/revoke": `{"invites":["hanna"]}`,
+		"/moderators":     `{"name":"Hanna","role":"moderator","new_link":true}`,
+	} {
+		wantContain(t, wantProblem(t, path, desk("POST", path, body), 403, problem.Forbidden).Detail, "Hanna is a host")
+	}
+	h.wantMe(hanna, "Hanna/host")
+	wantStatus(t, "an unused link", h.admin("POST", "/admin/v1/moderators", `{"name":"Hugo","role":"host"}`), 200)
+	for _, path := range []string{"/moderators", "/invites", "/people"} {
+		if body := string(desk("GET", path, "").body); !strings.Contains(body, "Hugo") || strings.Contains(body, auth.LinkMark) {
+			t.Errorf("%s: got %s, want Hugo without a link", path, body)
+		}
+	}
+	wantContain(t, string(desk("POST", "/moderators", `{"name":"Hilde","role":"host"}`).body), auth.LinkMark)
+}
+
 func TestPlayersReplaceTheirLink(t *testing.T) {
 	h := startRealNamed(t, "")
 	old := h.join("Ann")

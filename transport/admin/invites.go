@@ -118,7 +118,7 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) error {
 			body.Invites[i] = id
 		}
 	}
-	if err := a.checkNotSelf(r, body.Invites...); err != nil {
+	if err := a.checkNoHost(r, body.Invites...); err != nil {
 		return err
 	}
 	revoked, err := a.deps.Registry.Revoke(r.Context(), body.Invites, body.By, body.Why)
@@ -141,8 +141,14 @@ type EntryWithLink struct {
 
 // withLinks adds states, and links unless the caller is only a moderator. The desk never shows a used link that has or had a role. Otherwise a host could
 // remove the role, copy the link, restore the role, and act under that name.
+// It shows a host's unused link only to the host who has made it.
 func (a *API) withLinks(r *http.Request, entries []board.NameEntry) []EntryWithLink {
-	atDesk, isHost := !route.CallerOf(r).Has(route.Operator), route.CallerOf(r).Has(route.Host)
+	caller := route.CallerOf(r)
+	atDesk, isHost := !caller.Has(route.Operator), caller.Has(route.Host)
+	ofOtherHosts := map[string]bool{} // by ID
+	for _, entry := range entries {
+		ofOtherHosts[entry.ID] = entry.Role == board.RoleHost && entry.By != string(caller.User)
+	}
 	entries = listWithNames(r.Context(), a, func(n naming.Namer, entry *board.NameEntry) { n.By(&entry.By) }, entries)
 	now, mode := time.Now().UnixMilli(), a.deps.Auth.Mode()
 	list := make([]EntryWithLink, 0, len(entries))
@@ -151,7 +157,7 @@ func (a *API) withLinks(r *http.Request, entries []board.NameEntry) []EntryWithL
 		if entry.RevokedMs == 0 && entry.SignIn != "" && entry.SignIn != string(mode) {
 			v.State = "expired" // it was claimed in another sign-in mode
 		}
-		secret := !isHost || atDesk && entry.HadRole && entry.UsedMs != 0
+		secret := !isHost || atDesk && (entry.HadRole && entry.UsedMs != 0 || ofOtherHosts[entry.ID])
 		if !secret && mode.HasLinks() && (v.State == "open" || v.State == "used") {
 			v.Link = a.deps.Auth.Link(entry.ID)
 		}

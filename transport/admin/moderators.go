@@ -56,7 +56,11 @@ func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.R
 	if q.ExpiresMs != 0 && !inFuture(q.ExpiresMs) {
 		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for a role that never expires")
 	}
-	if err = a.checkNotSelf(r, string(q.Name)); err != nil {
+	check := a.checkNotSelf
+	if q.NewLink {
+		check = a.checkNoHost
+	}
+	if err = check(r, string(q.Name)); err != nil {
 		return q, err
 	}
 	q.By, q.Why, err = authorAndReason(r, q.By, q.Why)

@@ -120,6 +120,9 @@ func (a *API) postRename(w http.ResponseWriter, r *http.Request) error {
 // postErase answers POST /people/erase.
 func (a *API) postErase(w http.ResponseWriter, r *http.Request) error {
 	c, err := a.readPersonChange(w, r)
+	if err == nil && c.User != route.CallerOf(r).User {
+		err = a.checkOutranks(r, c.User)
+	}
 	if err != nil {
 		return err
 	}
@@ -135,7 +138,7 @@ func (a *API) postErase(w http.ResponseWriter, r *http.Request) error {
 func (a *API) postNewLink(w http.ResponseWriter, r *http.Request) error {
 	c, err := a.readPersonChange(w, r)
 	if err == nil {
-		err = a.checkNotSelf(r, string(c.User))
+		err = cmp.Or(a.checkNotSelf(r, string(c.User)), a.checkOutranks(r, c.User))
 	}
 	if err != nil {
 		return err

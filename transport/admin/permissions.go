@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -96,12 +97,29 @@ func (a *API) checkNotSelf(r *http.Request, targets ...string) error {
 		return nil
 	}
 	own, _ := a.deps.Registry.EntryOf(r.Context(), caller.User, "")
-	isOwn := func(target string) bool {
-		owner, _ := a.deps.Registry.Owner(r.Context(), board.Name(target)) // finds former names too
-		return target == own.ID || owner.User == caller.User || names.Same(board.Name(target), own.FullName())
-	}
-	if slices.ContainsFunc(targets, isOwn) {
+	if own.User = caller.User; a.isAmong(r.Context(), own, targets) {
 		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
 	}
 	return nil
+}
+
+// checkNoHost keeps hosts from ending a host's link. targets are names or IDs of entries.
+func (a *API) checkNoHost(r *http.Request, targets ...string) error {
+	if err := a.checkNotSelf(r, targets...); err != nil || route.CallerOf(r).Has(route.Operator) {
+		return err
+	}
+	for _, staff := range a.deps.Registry.Moderators(r.Context()) {
+		if staff.Role == board.RoleHost && a.isAmong(r.Context(), staff, targets) {
+			return a.checkOutranks(r, staff.User)
+		}
+	}
+	return nil
+}
+
+// isAmong reports whether one of the targets is an entry's ID, or a name of its user.
+func (a *API) isAmong(ctx context.Context, entry board.NameEntry, targets []string) bool {
+	return slices.ContainsFunc(targets, func(target string) bool {
+		owner, _ := a.deps.Registry.Owner(ctx, board.Name(target)) // finds former names too
+		return target == entry.ID || owner.User == entry.User || names.Same(board.Name(target), entry.FullName())
+	})
 }
