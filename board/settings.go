@@ -81,6 +81,8 @@ type Settings struct {
 
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it at startup. It is "" on older boards.
 	SignIn string `json:"sign_in,omitempty"`
+	// Private hides the board from everybody who is not signed in.
+	Private bool `json:"private,omitempty"`
 	// KeepNames reserves each name for its first user, if SignIn is "open". Without it, several people can use one name.
 	KeepNames bool `json:"keep_names,omitempty"`
 	// NewcomerWaitMs is how long a new identity waits before its first tile, 0 to 24 h. Invited guests do not wait.

@@ -55,6 +55,7 @@ var SettingFields = []SettingField{
 
 	{Name: "groups_off", Label: "groups off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "saved_turns", Label: "saved turns", Kind: SettingCount, Max: SavedTurnsMax, Zero: "1", Role: RoleHost, KeepIfOmitted: true},
+	{Name: "private", Label: "private", Kind: SettingSwitch, Private: true, KeepIfOmitted: true},
 	{Name: "keep_names", Label: "keep names", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "newcomer_wait_ms", Label: "newcomers wait", Kind: SettingMilliseconds, Max: CooldownMsMax, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "rankings_off", Label: "rankings off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},

@@ -30,6 +30,7 @@ type SettingsPatch struct {
 	GroupsOff   *bool    `json:"groups_off,omitempty"`
 	PinnedGroup *GroupID `json:"pinned_group,omitempty"`
 
+	Private        *bool  `json:"private,omitempty"`
 	KeepNames      *bool  `json:"keep_names,omitempty"`
 	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
 

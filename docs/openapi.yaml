@@ -9,6 +9,8 @@ info:
 
     Errors are application/problem+json with a machine-readable `code` (schema Problem). Responses that are the same for everybody
     may be cached; all others are marked `private`. HEAD works wherever GET does.
+    On a private board, every answer is marked `private`, and reading needs a sign-in too: strangers get 401 private (sign-in.md).
+    A stranger's browser that opens another page than the index is redirected there.
     Pages of `--allowed-origins` get CORS headers and preflights, as bots.md describes.
     In descriptions, "409 name_taken" means status 409 with that code, and "auth jwt" means a node that runs with `--auth jwt`.
     "Counts as ten requests" refers to the rate limit per address.
@@ -66,7 +68,7 @@ paths:
           description: The picture.
           headers:
             ETag: {schema: {type: string, pattern: '^"[^"]+"$'}}
-            Cache-Control: {required: true, schema: {enum: ["public, max-age=1, stale-while-revalidate=30", "public, max-age=4"]}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=1, stale-while-revalidate=30", "public, max-age=4", "private, no-cache"]}}
             Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
@@ -104,7 +106,7 @@ paths:
         "200":
           description: The picture.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
           content:
             image/png: {}
         default: {$ref: "#/components/responses/Problem"}
@@ -155,7 +157,7 @@ paths:
         "200":
           description: The picture.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
           content:
             image/png: {}
         default: {$ref: "#/components/responses/Problem"}
@@ -196,13 +198,13 @@ paths:
       responses:
         "200":
           description: The second.
-          headers: {Cache-Control: {required: true, schema: {const: "public, max-age=60, immutable"}}}
+          headers: {Cache-Control: {required: true, schema: {enum: ["public, max-age=60, immutable", "private, no-cache"]}}}
           content:
             application/octet-stream: {}
         "404":
           description: The node does not have this second, or the board has another epoch.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=1"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=1", "private, no-cache"]}}
             Placed-Second: {description: The newest second that exists., required: true, schema: {type: integer}}
             Placed-Epoch: {required: true, schema: {$ref: "#/components/schemas/Hex64"}}
           content:
@@ -210,7 +212,7 @@ paths:
         "503":
           description: The board is loading, the node has stalled, or too many pages poll it without a cache. Only the last is private.
           headers:
-            Cache-Control: {required: true, schema: {enum: ["public, max-age=1", "private, no-store"]}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=1", "private, no-store", "private, no-cache"]}}
             Retry-After: {required: true, schema: {type: integer}}
           content:
             application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
@@ -237,7 +239,7 @@ paths:
       responses:
         "200":
           description: The tile. A position outside the board gets 422 bounds.
-          headers: {Cache-Control: {schema: {const: "public, max-age=1"}}}
+          headers: {Cache-Control: {schema: {enum: ["public, max-age=1", "private, no-cache"]}}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/TileDetails"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -280,7 +282,7 @@ paths:
         "200":
           description: The rankings.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/Rankings"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -311,7 +313,7 @@ paths:
         "200":
           description: The time range. Both times are 0 if nobody has placed anything.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/PastSpan"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -336,7 +338,7 @@ paths:
         "200":
           description: The board.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
             Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             application/octet-stream: {}
@@ -361,7 +363,7 @@ paths:
         "200":
           description: The board.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
             Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
@@ -383,7 +385,7 @@ paths:
         "200":
           description: The picture.
           headers:
-            Cache-Control: {required: true, schema: {const: "public, max-age=4"}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
             Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {}
@@ -418,9 +420,21 @@ paths:
       responses:
         "200":
           description: Settings and limits.
-          headers: {Cache-Control: {schema: {const: "public, max-age=1"}}}
+          headers: {Cache-Control: {schema: {enum: ["public, max-age=1", "private, no-cache"]}}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/Config"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/sign-in:
+    get:
+      tags: [people]
+      operationId: getSignInOptions
+      summary: How people sign in
+      description: The part of the configuration that strangers may read on a private board.
+      responses:
+        "200":
+          description: The sign-in mode and its options.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SignInOptions"}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/ws:
     get:
@@ -451,7 +465,7 @@ paths:
         "200":
           description: The stream. It ends when the node stops.
           headers:
-            Cache-Control: {required: true, schema: {const: no-store}}
+            Cache-Control: {required: true, schema: {enum: [no-store, "private, no-store"]}}
           content:
             text/event-stream: {}
         default: {$ref: "#/components/responses/Problem"}
@@ -787,6 +801,7 @@ paths:
       operationId: getPlace2017
       summary: The page with its configuration, or the websocket of 2017
       responses:
+        "303": {description: "The board is private, and the browser has to sign in at the index.", content: {text/html: {}}}
         "101": {description: The websocket is open. Its signed URL is in the page's configuration.}
         "200": {description: The page., content: {text/html: {}, text/plain: {}}}
         "304": {$ref: "#/components/responses/NotModified"}
@@ -3014,7 +3029,7 @@ components:
     ETag: {required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
     PlacedSecond: {description: The body has all changes before this second of the live feed. A 304 has it too., required: true, schema: {type: integer}}
     Shrink: {description: "The side of a pixel in tiles, if the result is scaled down.", schema: {type: integer, enum: [2, 5, 10]}}
-    CacheBoard: {required: true, schema: {const: "public, max-age=1, stale-while-revalidate=30"}}
+    CacheBoard: {required: true, schema: {enum: ["public, max-age=1, stale-while-revalidate=30", "private, no-cache"]}}
   responses:
     Attached:
       description: The attachment is stored.
@@ -3052,7 +3067,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/responses/History/content/application~1json/schema"}}}
     History:
       description: One page; without `next` it is the last. Any page may be short or empty.
-      headers: {Cache-Control: {required: true, schema: {const: "public, max-age=1"}}}
+      headers: {Cache-Control: {required: true, schema: {enum: ["public, max-age=1", "private, no-cache"]}}}
       content:
         application/json:
           schema:
@@ -3282,6 +3297,7 @@ components:
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
+        private: {type: boolean, description: Only people who are signed in see the board.}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         by: {type: string}
@@ -3314,6 +3330,7 @@ components:
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
+        private: {type: boolean, description: Only people who are signed in see the board.}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
     AddressLimit:
@@ -3353,6 +3370,16 @@ components:
         plan_remove: {type: array, description: IDs of planned changes., items: {type: string}}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
+    SignInOptions:
+      type: object
+      required: [auth]
+      additionalProperties: false
+      properties:
+        auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: The sign-in mode.}
+        accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
+        room: {type: boolean, description: New players need the room code.}
+        keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
+        sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
     Config:
       type: object
       required: [epoch, version, protocol, subprotocol, auth, whole, chunk_size, online, server_time_ms, message_bytes_max, messages_per_second, ping_after_ms, dead_after_ms, settings]
@@ -4073,6 +4100,7 @@ components:
         - edit_conflict
         - event_id
         - forbidden
+        - private
         - frozen
         - groups_off
         - idempotency_key

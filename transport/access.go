@@ -2,6 +2,8 @@ package transport
 
 import (
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
@@ -11,12 +13,17 @@ import (
 
 // identifyPlayer returns the caller of a public route, or tells them why they may not call it. The desk has its own explanations.
 func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed route.Role) (route.Caller, error) {
+	if needed == route.Anyone && !s.private() {
+		return route.Caller{Role: route.Anyone}, nil
+	}
 	caller, err := s.auth.Caller(r, needed)
 	placing := r.URL.Path == placementsPath
 	switch {
 	case err != nil && placing: // a page that polls then places as a new guest
 		s.auth.DropBadCookie(w, r, caller.Identity.(auth.Identity), err)
 	case err != nil || caller.Has(needed):
+	case needed == route.Anyone:
+		err = problem.New(problem.Private, "")
 	case caller.User == "" && (placing || r.URL.Path == ownRanksPath): // these routes were released with another code
 		err = problem.Refusal(board.CodeSignIn, 0)
 	case caller.User == "":
@@ -27,4 +34,17 @@ func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed r
 		err = problem.New(problem.Forbidden, "choose a name first")
 	}
 	return caller, err
+}
+
+// refusePlayer answers with an error of identifyPlayer. A browser that opens another page of a private board goes to the index, to sign in.
+func (s *Server) refusePlayer(w http.ResponseWriter, r *http.Request, err error) {
+	opensPage := !strings.HasPrefix(r.URL.Path, "/api/") && strings.Contains(r.Header.Get("Accept"), "text/html")
+	switch {
+	case opensPage && problem.From(err).Status == http.StatusUnauthorized:
+		http.Redirect(w, r, s.cfg.BasePath+"/", http.StatusSeeOther)
+	case slices.ContainsFunc(s.routes2017(), func(old route.Route) bool { return old.Pattern() == r.Pattern }):
+		s.failLegacy(w, err)
+	default:
+		s.problems.Write(w, r, err)
+	}
 }

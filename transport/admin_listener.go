@@ -31,7 +31,7 @@ func (s *Server) newAdminMux() *route.Mux {
 		{Method: "GET", Path: "/debug/pprof/trace", Role: route.Operator, Handle: route.Plain(pprof.Trace)},
 		{Method: "POST", Path: "/debug/free-memory", Role: route.Operator, Handle: freeMemory},
 	}...)
-	mux.Add(route.Mount{}, append(s.healthRoutes(), s.metricsRoute())...)
+	mux.Add(route.Mount{}, append(s.healthRoutes(), s.metricsRoute(route.Stranger))...) // adminHandler has checked a token
 	return mux
 }
 
@@ -105,6 +105,9 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status.Sessions, status.Watchers = s.sessions.Count(), s.live.Watchers()
 	status.Readiness = s.withDraining(status.Readiness)
 	status.Warnings = slices.Concat(s.clients.Warnings(), s.certificateWarnings(), s.deps.Groups.Warnings(), s.deps.Workers.Warnings())
+	if warning := s.PrivacyWarning(); warning != "" {
+		status.Warnings = append(status.Warnings, warning)
+	}
 	if s.deps.Warnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.Warnings()...)
 	}

@@ -41,8 +41,8 @@ func (s *Server) routes2017() []route.Route {
 		return nil
 	}
 	return append(s.legacy.Routes(),
-		route.Route{Method: "POST", Path: "/api/login", Role: route.Anyone, Handle: s.auth.Only(auth.Open, s.postLoginForm)},
-		route.Route{Method: "POST", Path: "/post/login", Role: route.Anyone, Handle: s.auth.Only(auth.Open, s.postLoginForm)},
+		route.Route{Method: "POST", Path: "/api/login", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLoginForm)},
+		route.Route{Method: "POST", Path: "/post/login", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLoginForm)},
 	)
 }
 
@@ -98,7 +98,7 @@ func (h *LegacyHost) NamesOf(ctx context.Context, users []board.UserID) (map[boa
 
 // Upgrade turns a request into a websocket that only listens, or answers why not. See ws.Server.Serve2017.
 func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn)) {
-	if err := h.s.sessions.Serve2017(w, r, join, leave); err != nil {
+	if err := h.s.sessions.Serve2017(w, r, h.s.listenerSignedOut(r), join, leave); err != nil {
 		h.s.failLegacy(w, err)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+
+	"github.com/placed-board/placed/transport/route"
 )
 
 // page holds the page's files, ready to serve.
@@ -21,6 +23,7 @@ type page struct {
 	hash  string
 	files map[string]*file // by name without a leading "assets/"
 	index *file
+	gate  *file // the index for strangers on a private board
 
 	scriptSources string // for the Content-Security-Policy: the hash of the script inside the index
 }
@@ -40,6 +43,9 @@ const (
 	pageHashDigits = 16
 )
 
+// gateTag tells the page to ask for a sign-in instead of loading the board.
+const gateTag = `<meta name="placed-private" content="1">` + "\n"
+
 // plainIndex is what a node without a page shows.
 const plainIndex = "placed: a collaborative pixel board. This program was built without its page.\n\n" +
 	"GET  /api/v1/config       settings\nGET  /api/v1/board        the whole board\nGET  /api/v1/board.png    as an image\n" +
@@ -50,6 +56,7 @@ func newPage(web fs.FS) (*page, error) {
 	p := &page{files: map[string]*file{}}
 	if web == nil {
 		p.index = newFile("index.txt", []byte(plainIndex))
+		p.gate = p.index
 		return p, nil
 	}
 	bodies := map[string][]byte{}
@@ -89,6 +96,7 @@ func newPage(web fs.FS) (*page, error) {
 		head, p.scriptSources = inlineScripts([][2]string{{"reload", string(reload.body)}})
 		p.index = newFile(indexName, insertScripts(p.index, head))
 	}
+	p.gate = newFile(indexName, bytes.Replace(p.index.body, []byte("</head>"), []byte(gateTag+"</head>"), 1))
 	return p, nil
 }
 
@@ -134,8 +142,13 @@ const (
 // getIndex answers GET /. A browser without a valid cookie gets an anonymous identity, so that its user can place at once. When the
 // sign-in quota of its network is used up, the page comes without one.
 // While pages poll, nobody gets an identity here, so that caches can keep the index.
+// On a private board, strangers get neither an identity nor the event's title, logo and link preview.
 func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) error {
-	poll, cache := s.pagesPoll(), "private, no-cache"
+	if _, err := s.identifyPlayer(w, r, route.Anyone); err != nil {
+		s.serveFile(w, r, s.page.gate, cachePrivate)
+		return nil
+	}
+	poll, cache := s.pagesPoll(), cachePrivate
 	if !poll {
 		s.auth.Welcome(w, r)
 	} else if s.mayShareIndex(r) {

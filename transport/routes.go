@@ -35,12 +35,13 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: "/archive/{event}/{$}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: "/api/v1/config", Role: route.Anyone, Handle: s.getConfig},
+		{Method: "GET", Path: "/api/v1/sign-in", Role: route.Stranger, Handle: s.getSignIn},
 		{Method: "GET", Path: "/api/v1/ws", Role: route.Anyone, Handle: s.serveWS},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.getEvents},
-		{Method: "GET", Path: "/api/v1/me", Role: route.Anyone, Handle: s.getMe},
+		{Method: "GET", Path: "/api/v1/me", Role: route.Stranger, Handle: s.getMe},
 		{Method: "POST", Path: placementsPath, Role: route.SignedIn, Handle: s.postPlacement}, // the user's actor enforces bans
-		{Method: "POST", Path: "/api/login/{name}", Role: route.Anyone, Handle: s.auth.Only(auth.Open, s.postLogin)},
-		{Method: "GET", Path: "/{$}", Role: route.Anyone, Handle: s.getIndex},
+		{Method: "POST", Path: "/api/login/{name}", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLogin)},
+		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.getIndex},
 		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.getPreview},
 		{Method: "GET", Path: "/api/v1/preview.png", Role: route.Anyone, Handle: s.getBoardPreview},
 		{Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone, Handle: s.getAttachment},
@@ -62,26 +63,26 @@ func (s *Server) staffRoutes() []route.Route {
 // healthRoutes returns the routes for load balancers, which both listeners serve.
 func (s *Server) healthRoutes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: livezPath, Role: route.Anyone, Handle: s.getLivez},
-		{Method: "GET", Path: readyzPath, Role: route.Anyone, Handle: s.getReadyz},
+		{Method: "GET", Path: livezPath, Role: route.Stranger, Handle: s.getLivez},
+		{Method: "GET", Path: readyzPath, Role: route.Stranger, Handle: s.getReadyz},
 	}
 }
 
-// metricsRoute needs no role, because the operators' listener has checked a token already, and --public-metrics asks for none.
-func (s *Server) metricsRoute() route.Route {
+// metricsRoute returns the route for Prometheus.
+func (s *Server) metricsRoute(role route.Role) route.Route {
 	handler := promhttp.HandlerFor(s.deps.Metrics, promhttp.HandlerOpts{})
-	return route.Route{Method: "GET", Path: metricsPath, Role: route.Anyone, Handle: route.Plain(handler.ServeHTTP)}
+	return route.Route{Method: "GET", Path: metricsPath, Role: role, Handle: route.Plain(handler.ServeHTTP)}
 }
 
 // newPublicMux returns all routes of the public listener.
 func (s *Server) newPublicMux() *route.Mux {
 	mux := route.NewMux(s.problems)
-	players := route.Mount{Identify: s.identifyPlayer}
+	players := route.Mount{Identify: s.identifyPlayer, Refuse: s.refusePlayer}
 	mux.Add(players, slices.Concat(s.boardRoutes(), s.healthRoutes(), s.live.Routes(), s.auth.Routes(), s.adminAPI.PlayerRoutes(),
 		s.groupsAPI.Routes(), s.routes2017())...)
 	s.adminAPI.AddDesk(mux, s.staffRoutes()...)
 	if s.cfg.PublicMetrics {
-		mux.Add(route.Mount{}, s.metricsRoute())
+		mux.Add(players, s.metricsRoute(route.Anyone))
 	}
 	for _, r := range mux.Routes { // every series of the metric exists from the start
 		s.metrics.requests.WithLabelValues(r.Pattern())
@@ -129,7 +130,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, r, problem.New(problem.Origin, err.Error()))
 		return
 	}
-	if r.URL.Path == boardPath && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
+	private := s.private()
+	if !private && r.URL.Path == boardPath && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
 		s.metrics.boardRequests.Inc() // the busiest route skips the mux
 		if err := s.getBoard(w, r); err != nil {
 			s.problems.Write(w, r, err)
@@ -146,6 +148,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.metrics.requests.WithLabelValues(pattern).Inc()
+	if private {
+		writer := &privateWriter{ResponseWriter: w}
+		defer writer.markPrivate() // for a handler that writes nothing
+		w = writer
+	}
 	s.publicMux.ServeHTTP(w, r)
 }
 

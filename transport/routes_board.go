@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/live"
@@ -117,26 +116,22 @@ func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
 
 // configResponse is the response to GET /api/v1/config. It is the same for all clients.
 type configResponse struct {
-	Epoch          string          `json:"epoch"` // 16 hexadecimal digits
-	Version        string          `json:"version"`
-	Protocol       int             `json:"protocol"`
-	Subprotocol    string          `json:"subprotocol"`
-	Auth           auth.Mode       `json:"auth"`                  // the sign-in mode
-	SignInURL      string          `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
-	Accounts       []auth.Provider `json:"accounts,omitempty"`
-	Room           bool            `json:"room,omitempty"` // newcomers need the room code
-	KeepNames      bool            `json:"keep_names,omitempty"`
-	Whole          bool            `json:"whole"`
-	ChunkSize      int             `json:"chunk_size"`
-	Online         int             `json:"online"`
-	Watchers       int             `json:"watchers"` // estimated pages that poll; not part of Online
-	Poll           bool            `json:"poll"`     // pages should poll the live feed
-	ServerTimeMs   int64           `json:"server_time_ms"`
-	MessageBytes   int             `json:"message_bytes_max"`
-	MessagesPerSec int             `json:"messages_per_second"`
-	PingAfterMs    int64           `json:"ping_after_ms"`
-	DeadAfterMs    int64           `json:"dead_after_ms"`
-	Settings       board.Settings  `json:"settings"`
+	Epoch       string `json:"epoch"` // 16 hexadecimal digits
+	Version     string `json:"version"`
+	Protocol    int    `json:"protocol"`
+	Subprotocol string `json:"subprotocol"`
+	signInOptions
+	Whole          bool           `json:"whole"`
+	ChunkSize      int            `json:"chunk_size"`
+	Online         int            `json:"online"`
+	Watchers       int            `json:"watchers"` // estimated pages that poll; not part of Online
+	Poll           bool           `json:"poll"`     // pages should poll the live feed
+	ServerTimeMs   int64          `json:"server_time_ms"`
+	MessageBytes   int            `json:"message_bytes_max"`
+	MessagesPerSec int            `json:"messages_per_second"`
+	PingAfterMs    int64          `json:"ping_after_ms"`
+	DeadAfterMs    int64          `json:"dead_after_ms"`
+	Settings       board.Settings `json:"settings"`
 }
 
 // getConfig answers GET /api/v1/config. Details about the caller are at /api/v1/me.
@@ -145,8 +140,8 @@ func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) error {
 	settings := record.Public()
 	return httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", configResponse{
 		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: ws.Subprotocol,
-		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Whole: settings.Whole(), ChunkSize: board.ChunkSize, Online: s.deps.Board.Online(),
-		Accounts: s.auth.Providers(), Room: s.auth.RoomCode() != "", KeepNames: record.KeepNames, Watchers: s.live.Watchers(), Poll: s.pagesPoll(),
+		signInOptions: s.signInOptions(), Whole: settings.Whole(), ChunkSize: board.ChunkSize,
+		Online: s.deps.Board.Online(), Watchers: s.live.Watchers(), Poll: s.pagesPoll(),
 		ServerTimeMs: time.Now().UnixMilli(), MessageBytes: wire.ClientMessageBytesMax, MessagesPerSec: s.cfg.MessagesPerSecond,
 		PingAfterMs: s.cfg.PingAfter.Milliseconds(), DeadAfterMs: s.cfg.DeadAfter.Milliseconds(), Settings: settings,
 	})

@@ -14,6 +14,27 @@ import (
 // Auth returns the server's authenticator.
 func (s *Server) Auth() *auth.Authenticator { return s.auth }
 
+// signInOptions says how people sign in. It is all that strangers learn about a private board.
+type signInOptions struct {
+	Auth      auth.Mode       `json:"auth"`                  // the sign-in mode
+	SignInURL string          `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
+	Accounts  []auth.Provider `json:"accounts,omitempty"`
+	Room      bool            `json:"room,omitempty"` // newcomers need the room code
+	KeepNames bool            `json:"keep_names,omitempty"`
+}
+
+func (s *Server) signInOptions() signInOptions {
+	return signInOptions{
+		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Accounts: s.auth.Providers(),
+		Room: s.auth.RoomCode() != "", KeepNames: s.deps.Board.Settings().KeepNames,
+	}
+}
+
+// getSignIn answers GET /api/v1/sign-in.
+func (s *Server) getSignIn(w http.ResponseWriter, _ *http.Request) error {
+	return httpjson.Write(w, http.StatusOK, s.signInOptions())
+}
+
 // postLogin answers POST /api/login/{name}, for this API and that of 2017.
 func (s *Server) postLogin(w http.ResponseWriter, r *http.Request) error {
 	r.Body = http.MaxBytesReader(w, r.Body, placementBytesMax)

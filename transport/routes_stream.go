@@ -3,6 +3,7 @@ package transport
 import (
 	"cmp"
 	"net/http"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/internal/picture"
@@ -33,5 +34,7 @@ func (s *Server) getEvents(w http.ResponseWriter, r *http.Request) error {
 	if err := s.clients.TakeCost(r, historyCost); err != nil {
 		return err
 	}
+	signedOut := s.listenerSignedOut(r)
+	request.Refused = func() bool { return s.private() && signedOut(time.Now()) }
 	return s.streams.Serve(w, r, request)
 }

@@ -25,6 +25,7 @@ type scenario struct {
 }
 
 const (
+	stranger  = route.Stranger
 	anyone    = route.Anyone
 	signedIn  = route.SignedIn
 	player    = route.Player
@@ -38,11 +39,12 @@ const (
 // The caller has founded a group.
 // Routes that belong to another sign-in mode get 403 here.
 var scenarios = []scenario{
-	{anyone, "GET /", "", 200},
-	{anyone, "GET /livez", "", 200},
-	{anyone, "GET /readyz", "", 200},
+	{stranger, "GET /", "", 200},
+	{stranger, "GET /livez", "", 200},
+	{stranger, "GET /readyz", "", 200},
 	{anyone, "GET /metrics", "", 200},
 	{anyone, "GET /api/v1/config", "", 200},
+	{stranger, "GET /api/v1/sign-in", "", 200},
 	{anyone, "GET /api/v1/board", "", 200},
 	{anyone, "GET /api/v1/board.png", "", 200},
 	{anyone, "GET /api/v1/overview.png", "", 200},
@@ -66,17 +68,17 @@ var scenarios = []scenario{
 	{anyone, "GET /archive/1/board.png", "", 404},
 	{anyone, "GET /api/v1/ws", "", 426},                                // this is no websocket request
 	{anyone, "GET /api/v1/events?after=0000000000000000-5-0", "", 410}, // a stream would never end
-	{anyone, "GET /api/v1/me", "", 200},
-	{anyone, "POST /api/v1/anonymous", "", 200},
-	{anyone, "POST /api/login/zoe", "", 200},
-	{anyone, "POST /api/v1/invite", `{"invite":"x"}`, 403}, // this is no link of the board
-	{anyone, "POST /api/v1/link", "", 200},
+	{stranger, "GET /api/v1/me", "", 200},
+	{stranger, "POST /api/v1/anonymous", "", 200},
+	{stranger, "POST /api/login/zoe", "", 200},
+	{stranger, "POST /api/v1/invite", `{"invite":"x"}`, 403}, // this is no link of the board
+	{stranger, "POST /api/v1/link", "", 200},
 	{signedIn, "POST /api/v1/me/erase", `{"name":"somebody else"}`, 409},
-	{anyone, "POST /api/v1/session", "", 403},
-	{anyone, "GET /api/v1/accounts/x", "", 403},
-	{anyone, "GET /api/v1/accounts/x/back", "", 403},
-	{anyone, "POST /api/v1/accounts/name", "", 403},
-	{anyone, "POST /api/logout", "", 204},
+	{stranger, "POST /api/v1/session", "", 403},
+	{stranger, "GET /api/v1/accounts/x", "", 403},
+	{stranger, "GET /api/v1/accounts/x/back", "", 403},
+	{stranger, "POST /api/v1/accounts/name", "", 403},
+	{stranger, "POST /api/logout", "", 204},
 	{signedIn, "POST /api/v1/placements", `{"x":7,"y":8,"colour":3}`, 200},
 	{player, "POST /api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, 202},
 	{signedIn, "POST /api/v1/qr", `{"text":"x"}`, 200},

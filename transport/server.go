@@ -223,6 +223,8 @@ func (s *Server) Run(ctx context.Context) error {
 	go func() { ended <- s.Serve(ln) }()
 	stopNotices := s.deps.Workers.Start(s.sessions.GroupsWorker())
 	defer stopNotices()
+	stopChecks := s.deps.Workers.Start(s.strangersWorker())
+	defer stopChecks()
 	var failed error
 	for done := ctx.Done(); serving > 0; {
 		select {

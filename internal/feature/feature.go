@@ -27,6 +27,8 @@ var (
 	SavedTurns     = add(1, "saved turns")
 
 	GroupUndos = add(2, "undos of the staff's decisions about groups")
+	// PrivateBoards waits because an older node would show the board to everybody.
+	PrivateBoards = add(2, "private boards")
 )
 
 var all []Feature

@@ -98,6 +98,9 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err == nil && savesTurnsNowOrLater(&next) {
 		err = a.deps.Registry.UseFeature(r.Context(), feature.SavedTurns)
 	}
+	if err == nil && isPrivateNowOrLater(&next) {
+		err = a.deps.Registry.UseFeature(r.Context(), feature.PrivateBoards)
+	}
 	if err != nil {
 		return err
 	}
@@ -111,6 +114,11 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 // savesTurnsNowOrLater reports whether the settings or a planned change allow saved turns. Nothing can refuse a planned change when it is due.
 func savesTurnsNowOrLater(s *board.Settings) bool {
 	return s.SavesTurns() || slices.ContainsFunc(s.Plan, func(c board.PlannedChange) bool { return c.Patch.SavedTurns != nil && *c.Patch.SavedTurns > 1 })
+}
+
+// isPrivateNowOrLater reports whether the settings or a planned change make the board private.
+func isPrivateNowOrLater(s *board.Settings) bool {
+	return s.Private || slices.ContainsFunc(s.Plan, func(c board.PlannedChange) bool { return c.Patch.Private != nil && *c.Patch.Private })
 }
 
 // conflict returns the problem for a change whose base is outdated.

@@ -112,17 +112,17 @@ func (a *Authenticator) Signer() *Signer { return a.signer }
 // Routes returns the routes for signing in and out.
 func (a *Authenticator) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/api/v1/anonymous", Role: route.Anyone, Handle: a.Only(Open, a.postAnonymous)},
-		{Method: "POST", Path: "/api/v1/session", Role: route.Anyone, Handle: a.Only(JWT, a.signIn(signInToken, a.postSession))},
-		{Method: "POST", Path: "/api/v1/invite", Role: route.Anyone, Handle: a.onlyIf(a.cfg.Mode.HasLinks(), a.signIn(signInInvite, a.useLink))},
-		{Method: "POST", Path: "/api/v1/link", Role: route.Anyone, Handle: a.postLink},
+		{Method: "POST", Path: "/api/v1/anonymous", Role: route.Stranger, Handle: a.Only(Open, a.postAnonymous)},
+		{Method: "POST", Path: "/api/v1/session", Role: route.Stranger, Handle: a.Only(JWT, a.signIn(signInToken, a.postSession))},
+		{Method: "POST", Path: "/api/v1/invite", Role: route.Stranger, Handle: a.onlyIf(a.cfg.Mode.HasLinks(), a.signIn(signInInvite, a.useLink))},
+		{Method: "POST", Path: "/api/v1/link", Role: route.Stranger, Handle: a.postLink},
 		{Method: "POST", Path: "/api/v1/link/replace", Role: route.SignedIn, Handle: a.onlyIf(a.cfg.Mode.HasLinks(), a.postReplaceLink)},
 		{Method: "POST", Path: "/api/v1/me/erase", Role: route.SignedIn, Handle: a.postErase},
 		{Method: "POST", Path: "/api/v1/qr", Role: route.SignedIn, Handle: a.postQR},
-		{Method: "GET", Path: "/api/v1/accounts/{provider}", Role: route.Anyone, Handle: a.withProvider(a.getAccount)},
-		{Method: "GET", Path: "/api/v1/accounts/{provider}/back", Role: route.Anyone, Handle: a.withProvider(a.getAccountCallback)},
-		{Method: "POST", Path: "/api/v1/accounts/name", Role: route.Anyone, Handle: a.Only(Accounts, a.signIn(signInAccount, a.postAccountName))},
-		{Method: "POST", Path: "/api/logout", Role: route.Anyone, Handle: a.postLogout},
+		{Method: "GET", Path: "/api/v1/accounts/{provider}", Role: route.Stranger, Handle: a.withProvider(a.getAccount)},
+		{Method: "GET", Path: "/api/v1/accounts/{provider}/back", Role: route.Stranger, Handle: a.withProvider(a.getAccountCallback)},
+		{Method: "POST", Path: "/api/v1/accounts/name", Role: route.Stranger, Handle: a.Only(Accounts, a.signIn(signInAccount, a.postAccountName))},
+		{Method: "POST", Path: "/api/logout", Role: route.Stranger, Handle: a.postLogout},
 	}
 }
 

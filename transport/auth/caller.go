@@ -20,6 +20,8 @@ func (a *Authenticator) Caller(r *http.Request, needed route.Role) (route.Caller
 	caller := route.Caller{User: who.User, Identity: who}
 	switch {
 	case err != nil:
+	case who.User == "" && a.deps.Board.Settings().Private:
+		caller.Role = route.Stranger
 	case who.User == "":
 		caller.Role = route.Anyone
 	case needed <= route.SignedIn || a.banned(r.Context(), who.User):

@@ -20,10 +20,22 @@ func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, text, pass
 	}
 	who, err := a.takeName(r, name, password)
 	if err != nil {
-		return SignedIn{}, err
+		return SignedIn{}, a.hideTakenName(r, err)
 	}
 	a.metrics.signIns[signInNamed].Inc()
 	return a.issue(w, r, who), nil
+}
+
+// hideTakenName keeps strangers from testing which names a private board has. Those who may not join get the same refusal for every name.
+func (a *Authenticator) hideTakenName(r *http.Request, err error) error {
+	if !problem.Is(err, problem.NameTaken) || !a.deps.Board.Settings().Private {
+		return err
+	}
+	if current, _ := a.visitor(r); current.User != "" {
+		return err
+	}
+	_, refused := a.admit(r, "")
+	return cmp.Or(refused, err)
 }
 
 // takeName returns the identity of a client that asks for a name.

@@ -57,6 +57,7 @@ const (
 	BadRequest       = "bad_request"
 	Origin           = "origin"
 	Token            = "token"
+	Private          = "private"
 	UserName         = "user_name"
 	Reserved         = "user_reserved"
 	SignIns          = "sign_ins"
@@ -104,6 +105,7 @@ var ownProblems = map[string]struct {
 	BadRequest:       {http.StatusBadRequest, "That request was not understood."},
 	Origin:           {http.StatusForbidden, "Requests from that origin are not allowed."},
 	Token:            {http.StatusUnauthorized, "Your session is not valid any more: sign in again."},
+	Private:          {http.StatusUnauthorized, "This board is private. Sign in to see it."},
 	UserName:         {http.StatusUnprocessableEntity, "That name cannot be used."},
 	Reserved:         {http.StatusUnprocessableEntity, "That name is reserved. Choose another one."},
 	SignIns:          {http.StatusTooManyRequests, "Too many new guests have come from your network just now: try again a little later, or ask the host."},

@@ -11,7 +11,8 @@ type Role uint8
 
 // The roles. The zero Role may do nothing. Somebody who is banned has SignedIn, even if they are a host.
 const (
-	Anyone    Role = iota + 1 // signed in or not
+	Stranger  Role = iota + 1 // everybody, even on a private board. Only for what people need to sign in
+	Anyone                    // may see the board. On a private board, that takes a sign-in
 	SignedIn                  // has an identity, which may be anonymous or banned
 	Player                    // signed in, and not banned
 	Named                     // a Player who is not anonymous
@@ -40,11 +41,11 @@ type Caller struct {
 }
 
 // Has reports whether the caller has a role or a higher one.
-func (c Caller) Has(needed Role) bool { return c.Role >= max(needed, Anyone) }
+func (c Caller) Has(needed Role) bool { return c.Role >= max(needed, Stranger) }
 
 type callerKey struct{}
 
-// CallerOf returns the caller of a route that needs a role. For any other request, it returns the zero Caller.
+// CallerOf returns the caller of a route that needs SignedIn or more. For any other request, it returns the zero Caller.
 func CallerOf(r *http.Request) Caller {
 	caller, _ := r.Context().Value(callerKey{}).(Caller)
 	return caller

@@ -34,12 +34,14 @@ func Plain(handle http.HandlerFunc) Handler {
 	}
 }
 
-// Mount is a place where routes are served. The zero Mount takes only routes for Anyone.
+// Mount is a place where routes are served. The zero Mount takes only routes for Stranger.
 type Mount struct {
 	Prefix string // of all paths
-	// Identify returns the caller of a route that needs a role. It may refuse with an error that says more than "forbidden".
+	// Identify returns the caller of a route that is not for Stranger. It may refuse with an error that says more than "forbidden".
 	Identify func(w http.ResponseWriter, r *http.Request, needed Role) (Caller, error)
-	Timeout  time.Duration // ends the context of a request; 0: never
+	// Refuse answers a request with an error of Identify. If it is nil, the Mux sends the problem.
+	Refuse  func(w http.ResponseWriter, r *http.Request, err error)
+	Timeout time.Duration // ends the context of a request; 0: never
 }
 
 // Mux serves the routes of one listener.
@@ -58,7 +60,7 @@ func NewMux(problems *problem.Writer) *Mux {
 func (m *Mux) Add(at Mount, routes ...Route) {
 	for _, route := range routes {
 		route.Path = at.Prefix + route.Path
-		if route.Role < Anyone || route.Role > Anyone && at.Identify == nil {
+		if route.Role < Stranger || route.Role > Stranger && at.Identify == nil {
 			panic(fmt.Sprintf("route: nobody can call %s: give it a role that its mount can identify", route.Pattern()))
 		}
 		m.Routes = append(m.Routes, route)
@@ -72,15 +74,20 @@ func (m *Mux) Add(at Mount, routes ...Route) {
 
 // serve calls a route's handler if the caller has its role.
 func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) error {
-	if route.Role == Anyone {
+	if route.Role == Stranger {
 		return route.Handle(w, r)
 	}
 	caller, err := at.Identify(w, r, route.Role)
-	if err != nil {
+	switch {
+	case err != nil && at.Refuse != nil:
+		at.Refuse(w, r, err)
+		return nil
+	case err != nil:
 		return err
-	}
-	if !caller.Has(route.Role) {
+	case !caller.Has(route.Role):
 		return problem.New(problem.Role, "")
+	case route.Role == Anyone: // the answer must not depend on the caller
+		return route.Handle(w, r)
 	}
 	ctx := context.WithValue(r.Context(), callerKey{}, caller)
 	if at.Timeout > 0 {

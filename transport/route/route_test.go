@@ -58,7 +58,7 @@ func TestRouteThatNobodyCanCallFailsAtStartup(t *testing.T) {
 	for name, c := range map[string]struct {
 		at   Mount
 		role Role
-	}{"no role": {as(Caller{Role: Operator}), 0}, "a role on a public mount": {Mount{}, Moderator}} {
+	}{"no role": {as(Caller{Role: Operator}), 0}, "a mount that lets strangers in": {Mount{}, Anyone}} {
 		t.Run(name, func(t *testing.T) {
 			defer func() {
 				if recover() == nil {

@@ -113,6 +113,9 @@ func (r *Request) wants(item *board.HistoryItem) bool {
 
 // send writes with a new deadline, which replaces the server's limit for a whole response.
 func (l *listener) send(ctx context.Context, text []byte) error {
+	if l.Refused != nil && l.Refused() {
+		return os.ErrPermission
+	}
 	if err := l.control.SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 		return err
 	}

@@ -47,6 +47,8 @@ type Request struct {
 	After string     // an event ID
 	Rect  board.Rect // only placements in this area
 	User  board.Name // only placements of the user who has this name
+	// Refused is asked before each write, and ends the stream if it returns true. It is optional.
+	Refused func() bool
 }
 
 // Server serves the event streams of a node. It is safe for concurrent use.

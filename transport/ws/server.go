@@ -123,6 +123,15 @@ func (s *Server) SignOut(users []board.UserID) {
 	}
 }
 
+// CloseStrangers closes the sessions of everybody who is not signed in, or no longer, with wire.CloseSignedOut.
+func (s *Server) CloseStrangers() {
+	for _, session := range s.sessionList() {
+		if signedOut := session.user.SignedOut; signedOut == nil || signedOut(time.Now()) {
+			session.Close(wire.CloseSignedOut, "this board is private: sign in to see it")
+		}
+	}
+}
+
 // Reconnect asks the users' clients to connect again now.
 func (s *Server) Reconnect(users []board.UserID) {
 	move := wire.Prepare(&wire.Move{})

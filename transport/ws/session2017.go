@@ -36,7 +36,10 @@ func legacyConfig(cfg Config) *Config {
 
 // Serve2017 turns a request into a session that only listens. It calls join with the handshake response, which join has to send
 // first, and leave when the connection is gone. If it returns a problem, the caller has to send it.
-func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn)) error {
+// signedOut is for CloseStrangers.
+func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, signedOut func(time.Time) bool,
+	join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn),
+) error {
 	if s.deps.Draining() {
 		p := problem.Refusal(board.CodeDraining, 0)
 		p.Status, p.RetryAfterMs = http.StatusGone, 0
@@ -49,7 +52,7 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(con
 	if !s.deps.Clients.Admit(from) {
 		return problem.New(problem.Connections, "")
 	}
-	session := &legacySession{session: session{server: s, legacy: true, unlimited: from.Unlimited}, leave: leave}
+	session := &legacySession{session: session{server: s, user: User{SignedOut: signedOut}, legacy: true, unlimited: from.Unlimited}, leave: leave}
 	var refused error
 	upgrader := newUpgrader(func(status int, reason error) {
 		problem.NameUpgrade(w.Header())

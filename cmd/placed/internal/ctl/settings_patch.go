@@ -42,6 +42,8 @@ type patchFlags struct {
 	GroupsOff   *bool          `env:"-" setting:"groups_off" help:"Hide all groups from players; --groups-off=false shows them again."`
 	PinnedGroup *board.GroupID `env:"-" placeholder:"ID" help:"The group whose templates everybody sees; empty for none."`
 
+	Private *bool `env:"-" setting:"private" help:"Show the board only to people who are signed in; --private=false shows it to everybody again."`
+
 	KeepNames    *bool          `env:"-" setting:"keep_names" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
 	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
 	NewcomerWait *time.Duration `env:"-" setting:"newcomer_wait_ms" help:"How long new players wait before their first tile, such as 2m."`

@@ -1,0 +1,165 @@
+package transport
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/wire"
+)
+
+// openToStrangers lists all that a private board offers without a sign-in. Add a route only if people need it to sign in.
+var openToStrangers = []string{
+	"GET /{$}", "GET /livez", "GET /readyz", "GET /api/v1/sign-in", "GET /api/v1/me", "POST /api/v1/link", "POST /api/logout",
+	"POST /api/v1/anonymous", "POST /api/login/{name}", "POST /api/login", "POST /post/login", "POST /api/v1/invite", "POST /api/v1/session",
+	"GET /api/v1/accounts/{provider}", "GET /api/v1/accounts/{provider}/back", "POST /api/v1/accounts/name",
+	"POST /api/place/drawrect.json", // it needs the admin token
+}
+
+// setPrivate changes the setting, and waits until the node has applied it.
+func (h *harness) setPrivate(private bool) {
+	h.t.Helper()
+	h.patchSettings(fmt.Sprintf(`"private":%v`, private))
+	h.settings()
+}
+
+// Strangers must learn nothing from any route, and no shared cache may keep what a member gets.
+func TestEveryRouteOfAPrivateBoard(t *testing.T) {
+	h := startReal(t, func(cfg *Config) {
+		cfg.PublicMetrics, cfg.Web = true, fstest.MapFS{"index.html": {Data: []byte("<head><title>placed</title></head>")}}
+	}, nil)
+	h.paint("bob", 1, 2)
+	member := bearerHeader(h.useLink(h.invite(`{"names":["ann"]}`)))
+	if _, err := h.deps.Groups.Found(t.Context(), "bob", "Red"); err != nil {
+		t.Fatal(err)
+	}
+	h.patchSettings(`"title":"Class 4b","polling":true`)
+	h.setPrivate(true)
+	for _, r := range h.publicMux.Routes {
+		s := scenario{request: r.Method + " " + strings.TrimSuffix(r.Path, "{$}")} // the routes of 2017 have no row
+		if i := slices.IndexFunc(scenarios, func(s scenario) bool { return h.routeOf(h.publicMux, s.publicRequest()) == r.Pattern() }); i >= 0 {
+			s = scenarios[i]
+			s.request = s.publicRequest()
+		}
+		method, path, _ := strings.Cut(h.fill(s.request), " ")
+		var answers []response
+		for _, credentials := range []string{"X-Nothing: none", h.cookieOf("forged")} {
+			res := h.do(method, path, s.body, credentials, contentJSON)
+			if res.StatusCode != 401 && !slices.Contains(openToStrangers, r.Pattern()) || strings.Contains(string(res.body), "Class 4b") {
+				t.Errorf("%s: a stranger gets %d %.300s", r.Pattern(), res.StatusCode, res.body)
+			}
+			answers = append(answers, res)
+		}
+		if method == http.MethodGet && s.role <= anyone {
+			res := h.do(method, path, "", member)
+			if res.StatusCode == 401 || s.status == 200 && res.StatusCode != 200 {
+				t.Errorf("%s: a member gets %d %.300s", r.Pattern(), res.StatusCode, res.body)
+			}
+			answers = append(answers, res)
+		}
+		for _, res := range answers {
+			if cache := res.Header.Get("Cache-Control"); !strings.HasPrefix(cache, "private, no-") {
+				t.Errorf("%s: status %d with Cache-Control %q", r.Pattern(), res.StatusCode, cache)
+			}
+		}
+	}
+	const browser = "Accept: text/html"
+	if res := h.do("GET", "/?at=1,2", "", browser); len(res.Cookies()) > 0 || !strings.Contains(string(res.body), gateTag) {
+		t.Errorf("got %v %s, want the gate without an identity", res.Header, res.body)
+	}
+	wantContain(t, string(h.do("GET", "/", "", member).body), "<title>Class 4b")
+	wantStatus(t, "a stranger opens another page", h.do("GET", "/place", "", browser), 303)
+	wantStatus(t, "HEAD", h.do("HEAD", boardPath, ""), 401)
+	wantStatus(t, "the operator's metrics", h.admin("GET", metricsPath, ""), 200)
+	h.setPrivate(false)
+	wantStatus(t, "a public board", h.do("GET", boardPath, ""), 200)
+}
+
+// listen opens an event stream and a websocket of 2017. The returned function waits until both have ended, and returns the stream.
+func (h *harness) listen(t *testing.T, credentials string) (awaitEnd func() string) {
+	t.Helper()
+	name, value, _ := strings.Cut(credentials, ": ")
+	request, _ := http.NewRequest("GET", h.url+"/api/v1/events", nil)
+	request.Header.Set(name, value)
+	stream, err := h.client.Do(request)
+	if err != nil || stream.StatusCode != 200 {
+		t.Fatal(stream, err)
+	}
+	t.Cleanup(func() { stream.Body.Close() })
+	socket, _, err := websocket.DefaultDialer.Dial(h.address2017(), request.Header)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { socket.Close() })
+	return func() string {
+		t.Helper()
+		if code := closeCode(t, socket); code != wire.CloseSignedOut {
+			t.Errorf("the websocket of 2017 ends with %d", code)
+		}
+		events, err := io.ReadAll(stream.Body)
+		if err != nil {
+			t.Errorf("the stream does not end: %v", err)
+		}
+		return string(events)
+	}
+}
+
+// Whoever was watching must stop seeing the board when it turns private, or when their link is revoked.
+func TestPrivateBoardEndsTheConnectionsOfStrangers(t *testing.T) {
+	h := startReal(t, nil, nil)
+	ann := bearerHeader(h.useLink(h.invite(`{"names":["ann"]}`)))
+	visitorSocket, annSocket := h.dial(), h.dial(ann)
+	visitorEnds, annEnds := h.listen(t, "X-Nothing: none"), h.listen(t, ann)
+	h.setPrivate(true)
+	h.paint("pupil", 1, 2)
+	if code, events := closeCode(t, visitorSocket), visitorEnds(); code != wire.CloseSignedOut || strings.Contains(events, "pupil") {
+		t.Errorf("the visitor's session ends with %d, and their stream has %q", code, events)
+	}
+	h.awaitSessions(2) // those of ann
+	next(t, h.dial(ann))
+	wantStatus(t, "the revocation", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["ann"]}`), 200)
+	h.paint("latecomer", 3, 4)
+	if code, events := closeCode(t, annSocket), annEnds(); code != wire.CloseSignedOut || strings.Contains(events, "latecomer") {
+		t.Errorf("ann's session ends with %d, and her stream has %q", code, events)
+	}
+}
+
+func TestPrivateBoardWithOpenSignIn(t *testing.T) {
+	h := startRealNamed(t, "")
+	ann := h.join("Ann")
+	h.setPrivate(true)
+	warnings := func() string { return fmt.Sprint(adminGet[board.Status](h, "/admin/v1/status").Warnings) }
+	wantContain(t, warnings(), "anybody can sign in")
+	wantStatus(t, "a room code", h.admin("POST", "/admin/v1/room", `{"on":true}`), 200)
+	if strings.Contains(warnings(), "anybody can sign in") {
+		t.Errorf("with a room code, the warnings are %s", warnings())
+	}
+	for _, name := range []string{"Ann", "Zoe"} { // the answer must not tell which name exists
+		wantProblem(t, name, h.login(name), 403, problem.Room)
+	}
+	wantStatus(t, "a member", h.login("Ann", ann), 200)
+}
+
+// A node of 0.3.0 would show the board to everybody.
+func TestPrivateBoardsWaitForOlderNodes(t *testing.T) {
+	planned := fmt.Sprintf(`"plan_add":[{"at_ms":%d,"patch":{"private":true}}]`, time.Now().Add(time.Hour).UnixMilli())
+	for _, change := range []string{`"patch":{"private":true}`, planned} {
+		h, finish := startUpgrading(t)
+		body := fmt.Sprintf(`{"base":%d,%s}`, h.settings().Version, change)
+		wantContain(t, wantProblem(t, change, h.admin("PUT", "/admin/v1/settings", body), 409, problem.Refused).Detail, "private boards must wait")
+		finish()
+		wantStatus(t, change, h.admin("PUT", "/admin/v1/settings", body), 200)
+		if level := h.upgradeReport().Level; level != 2 {
+			t.Errorf("%s: the board has level %d, want 2", change, level)
+		}
+	}
+}
