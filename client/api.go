@@ -26,6 +26,7 @@ type API struct {
 	HTTPClient *http.Client // nil: one shared by the process
 	Room       string       // the room code, if the board asks new players for one
 	token      atomic.Pointer[string]
+	private    atomic.Bool // the board has refused a read without the token
 }
 
 // sharedHTTP keeps enough idle connections for a process of many sessions.
@@ -198,7 +199,7 @@ func (a *API) board(ctx context.Context, buf []byte, fresh bool) ([]byte, *wire.
 	if fresh {
 		header.Set("Cache-Control", "no-cache")
 	}
-	resp, err := a.do(ctx, http.MethodGet, "/api/v1/board", header, nil) // no token: the response is public
+	resp, err := a.read(ctx, "/api/v1/board", header)
 	if err != nil {
 		return buf, nil, err
 	}
@@ -212,6 +213,19 @@ func (a *API) board(ctx context.Context, buf []byte, fresh bool) ([]byte, *wire.
 		return buf, nil, fmt.Errorf("client: %w", err)
 	}
 	return buf, body, nil
+}
+
+// read fetches what is the same for everybody. Some caches pass on every request with a token, so only a private board gets one.
+func (a *API) read(ctx context.Context, path string, header http.Header) (*http.Response, error) {
+	if !a.private.Load() {
+		resp, err := a.do(ctx, http.MethodGet, path, header, nil)
+		if p, ok := errors.AsType[*Problem](err); !ok || p.Status != http.StatusUnauthorized || a.Token() == "" {
+			return resp, err
+		}
+		a.private.Store(true)
+	}
+	a.authorise(header)
+	return a.do(ctx, http.MethodGet, path, header, nil)
 }
 
 // getJSON fetches a path and decodes the response as a T.

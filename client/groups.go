@@ -59,7 +59,7 @@ func (a *API) GroupTiles(ctx context.Context, g *board.Group, settings *board.Se
 }
 
 func (a *API) templatePicture(ctx context.Context, id board.GroupID, t *board.Template) (*board.Picture, error) {
-	resp, err := a.do(ctx, http.MethodGet, groupPath(id)+"/pictures/"+url.PathEscape(t.Picture), nil, nil)
+	resp, err := a.read(ctx, groupPath(id)+"/pictures/"+url.PathEscape(t.Picture), http.Header{})
 	if err != nil {
 		return nil, err
 	}

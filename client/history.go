@@ -70,7 +70,7 @@ func (a *API) HeatPNG(ctx context.Context, minutes int) ([]byte, error) {
 }
 
 func (a *API) bytes(ctx context.Context, path string) ([]byte, error) {
-	resp, err := a.do(ctx, http.MethodGet, path, http.Header{}, nil) // no token: the response is public
+	resp, err := a.read(ctx, path, http.Header{})
 	if err != nil {
 		return nil, err
 	}

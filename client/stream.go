@@ -49,6 +49,7 @@ func (a *API) Events(ctx context.Context, o EventOptions) iter.Seq2[Event, error
 		s := eventStream{api: &API{URL: a.URL, HTTPClient: &httpClient}, EventOptions: o}
 		backoff := Backoff{Base: cmp.Or(o.Backoff.Base, DefaultBackoff.Base), Max: cmp.Or(o.Backoff.Max, DefaultBackoff.Max)}
 		for failures := 0; ; failures++ {
+			s.api.SetToken(a.Token())
 			before := s.received
 			err := s.listen(ctx, yield)
 			if err == nil {
@@ -84,7 +85,7 @@ func (s *eventStream) listen(ctx context.Context, yield func(Event, error) bool)
 	defer cancel()
 	watchdog := time.AfterFunc(streamSilenceMax, cancel)
 	defer watchdog.Stop()
-	resp, err := s.api.do(ctx, http.MethodGet, s.path(), nil, nil)
+	resp, err := s.api.read(ctx, s.path(), http.Header{})
 	if err != nil {
 		return err
 	}
