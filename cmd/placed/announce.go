@@ -58,7 +58,13 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 		c.announceAdmin(s, a)
 	}
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
+	if settings.Private {
+		fmt.Fprintln(s.Out, "  private    only people who are signed in see the board")
+	}
 	c.announceSignIn(s, server)
+	if warning := server.PrivacyWarning(); warning != "" {
+		fmt.Fprintf(s.Err, "WARNING: %s.\n", warning)
+	}
 	if loopback && c.Domain == "" {
 		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
 		if mode == auth.Open && c.EdgeOf == "" && server.Auth().HostCode() != "" { // a board with a host is past its first try

@@ -104,6 +104,8 @@ func (c *serveCommand) checkEdge() error {
 		return terminal.Usagef("an edge uses the store of its owner: leave out --store")
 	case c.Auth != "":
 		return terminal.Usagef("an edge uses the sign-in mode of its owner: give --auth to the owner only")
+	case c.Private != nil:
+		return terminal.Usagef("an edge is private if its owner is: give --private to the owner only")
 	case !cluster.IsLoopback(host) && !c.Insecure && !c.secretGiven() && (c.GossipKeys == "" || c.ClusterCert == ""):
 		return terminal.Usagef("--edge-of %s is not on the loopback interface, so the edge needs the cluster's keys: "+
 			"run the owner's join command, which sets %s. Or give --gossip-keys, --cluster-cert, --cluster-key and --cluster-ca, "+

@@ -28,6 +28,7 @@ func TestEdgeFlags(t *testing.T) {
 		{func(c *serveCommand) { c.EdgeOf = "http://localhost:8080" }, "not a host and a port"},
 		{func(c *serveCommand) { c.Store = "cassandra" }, "leave out --store"},
 		{func(c *serveCommand) { c.Auth = "open" }, "to the owner only"},
+		{func(c *serveCommand) { c.Private = new(true) }, "to the owner only"},
 		{func(c *serveCommand) { c.EdgeOf = "owner.invalid:7947" }, "needs the cluster's keys"},
 		{func(c *serveCommand) { c.EdgeOf, c.GossipKeys = "owner.invalid:7947", "keys" }, "needs the cluster's keys"},
 		{func(c *serveCommand) { c.EdgeOf, c.GossipKeys, c.ClusterCert = "owner.invalid:7947", "keys", "cert" }, ""},

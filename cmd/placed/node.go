@@ -52,6 +52,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		n.resolveAuth,
 		n.openServices,
 		n.saveTurnsOnNewBoard,
+		n.applyPrivate,
 		n.scheduleBackups,
 		n.listen,
 		n.startWorkers,

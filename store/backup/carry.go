@@ -16,9 +16,10 @@ import (
 
 // Carried says what was copied from the replaced board because it was newer there.
 type Carried struct {
-	Bans   int    // users with a newer ban or unban
-	People int    // events and claims about names, roles and invites
-	SignIn string // the sign-in mode, if it differs from the new board's own
+	Bans    int    // users with a newer ban or unban
+	People  int    // events and claims about names, roles and invites
+	SignIn  string // the sign-in mode, if it differs from the new board's own
+	Private bool   // the new board is private only because the replaced one was
 
 	Removals, Rollbacks int
 	Undos               int // of jobs, removals and moderators
@@ -63,6 +64,8 @@ func (d DataDir) carryOver(ctx context.Context, carryRest CarryRest, log *slog.L
 	if settings, err := newestSettings(ctx, old); err != nil {
 		unreadable(err)
 	} else if c.SignIn, err = carrySignIn(ctx, next, settings.SignIn); err != nil {
+		return c, err
+	} else if c.Private, err = carryPrivate(ctx, next, settings.Private); err != nil {
 		return c, err
 	}
 	if err := carryAttachments(ctx, old, next, log); err != nil {
@@ -252,4 +255,17 @@ func carrySignIn(ctx context.Context, st store.Store, mode string) (kept string,
 	}
 	r.Version, r.SignIn, r.Why = r.Version+1, mode, "kept the sign-in mode of the replaced board"
 	return mode, commitSettings(ctx, st, r)
+}
+
+// carryPrivate keeps a private board private. It reports whether that changed anything. The board's level comes with the events of people.
+func carryPrivate(ctx context.Context, st store.Store, private bool) (kept bool, err error) {
+	if !private {
+		return false, nil
+	}
+	r, err := newestSettings(ctx, st)
+	if err != nil || r.Version == 0 || r.Private {
+		return false, err
+	}
+	r.Version, r.Private, r.Why = r.Version+1, true, "kept the board private"
+	return true, commitSettings(ctx, st, r)
 }

@@ -173,4 +173,7 @@ func printCarried(w io.Writer, c *backup.Carried) {
 	if c.SignIn != "" {
 		fmt.Fprintf(w, "The backup's sign-in mode was not restored, because it could let other people in. The board keeps --auth=%s.\n", c.SignIn)
 	}
+	if c.Private {
+		fmt.Fprintln(w, "The backup is from a time when everybody could see the board. The board stays private.")
+	}
 }

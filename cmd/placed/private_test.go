@@ -1,0 +1,71 @@
+package main
+
+import (
+	"context"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testport"
+)
+
+func (s *testNode) isPrivate() bool {
+	return getStatus(s.board+"/api/v1/board") == http.StatusUnauthorized
+}
+
+// A board must not become public because a flag was forgotten, or an older backup was restored.
+func TestBoardStaysPrivate(t *testing.T) {
+	dir, backup := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
+	t.Setenv("PLACED_DATA_DIR", dir)
+	start := func(private bool, flags ...string) *testNode {
+		t.Helper()
+		s := serve(t, flags...)
+		if s.isPrivate() != private {
+			t.Errorf("%v: want private to be %v", flags, private)
+		}
+		return s
+	}
+	s := start(false)
+	s.mustCtl("board", "reset", "--yes", "--backup", backup)
+	s.stop()
+	start(true, "--private").stop()
+	s = start(true)
+	s.mustCtl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "private.tar"))
+	if !s.isPrivate() {
+		t.Error("a reset has made the board public")
+	}
+	s.stop()
+	mustRun(t, "restore", backup, "--data-dir", dir, "--yes")
+	start(true).stop()
+	start(false, "--private=false").stop()
+	start(false).stop()
+}
+
+// An edge follows its owner, and the Go client reads a private board through it.
+func TestPrivateBoardThroughAnEdge(t *testing.T) {
+	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
+	remote := testport.Command.Free(t)
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	serve(t, "--width=100", "--height=100", "--private").stop() // raises the board's level, so that the owner waits for no older node
+	owner := serve(t, "--private=false", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	t.Setenv("PLACED_DATA_DIR", "")
+	edge := serve(t, "--edge-of", remote)
+	owner.settings("set", "--private")
+	eventually(t, "the edge to be private", edge.isPrivate)
+	if _, err := (&client.API{URL: edge.board}).Board(t.Context()); statusOf(err) != http.StatusUnauthorized {
+		t.Errorf("a stranger: got %v, want 401", err)
+	}
+	ann := edge.login("ann")
+	if _, err := ann.Board(t.Context()); err != nil {
+		t.Error(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	for _, err := range ann.Events(ctx, client.EventOptions{OnPosition: func(string) { stop() }}) {
+		if ctx.Err() == nil {
+			t.Errorf("the event stream: %v", err)
+		}
+	}
+}
