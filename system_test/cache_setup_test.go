@@ -75,7 +75,7 @@ func startCache(t *testing.T, n *node, program string, prepare func(testcache.Op
 		default:
 		}
 		a, err := tryRequest(t.Context(), c.http, http.MethodGet, c.url+"/api/v1/board", "")
-		return err == nil && a.status == http.StatusOK
+		return err == nil && (a.status == http.StatusOK || a.status == http.StatusUnauthorized) // the board may be private
 	})
 	return c
 }

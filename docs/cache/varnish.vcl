@@ -44,13 +44,12 @@ sub vcl_recv {
 		return (pass);
 	}
 	# Answers that are the same for everybody. Cookies and ranges do not bypass the cache.
+	# Cookies and tokens pass, because a private board needs them. It marks its answers private, so Varnish stores none of them.
 	if (req.url ~ "^/api/v1/(board|(board|overview|heat|preview)\.png|config|rankings|manifest\.webmanifest|(chunks|tiles|previews)/[0-9/]+(history)?|(live|past|attachments)/[0-9a-z/.]+|groups/[a-z2-7]+(/activity|/pictures/[0-9a-f]+)?)(\?|$)") {
 		# The query counts only where it chooses the answer: a group's version, a part of a picture, a time, a page of a history.
 		if (req.url !~ "^/api/v1/(groups/[a-z2-7]+\?version=[0-9]+$|board\.png\?(.*&)?(rect|shrink)=|past/|heat\.png|tiles/[0-9/]+history)") {
 			set req.url = regsub(req.url, "\?.*$", "");
 		}
-		unset req.http.Cookie;
-		unset req.http.Authorization;
 		unset req.http.Range;
 		# The cache keeps one copy for the pages of all origins. vcl_deliver adds their CORS headers.
 		set req.http.X-Page-Origin = req.http.Origin;
@@ -69,8 +68,6 @@ sub vcl_recv {
 	# allows. With the flag nocache they ask for the newest one. Answers to pages (with Origin) differ by page and are not cached.
 	if (req.url ~ "^/api/place/board-bitmap(\?|$)" && req.url !~ "[?&]nocache(=|&|$)" && !req.http.Origin) {
 		set req.url = "/api/place/board-bitmap";
-		unset req.http.Cookie;
-		unset req.http.Authorization;
 		unset req.http.Range;
 		set req.grace = 1s;
 		return (hash);
