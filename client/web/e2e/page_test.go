@@ -39,6 +39,14 @@ func TestInvitesInChromium(t *testing.T) {
 	runScript(t, s, "invite.test.mjs", t.ArtifactDir())
 }
 
+// TestPrivateBoardInChromium runs private.test.mjs against a server that requires invites.
+func TestPrivateBoardInChromium(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, cooldown)
+	s.restart(t, "--auth", "invite")
+	runScript(t, s, "private.test.mjs", t.ArtifactDir())
+}
+
 // TestPageInFirefox runs firefox.test.mjs, which drives Firefox.
 func TestPageInFirefox(t *testing.T) {
 	t.Parallel()

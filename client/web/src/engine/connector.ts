@@ -2,7 +2,7 @@
 // The new kind is opened beside the old one, and replaces it only when it works.
 
 import type { ClientMessage } from "../protocol/wire.ts";
-import { CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type SessionDeps } from "./session-deps.ts";
+import { CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type SessionDeps } from "./session-deps.ts";
 import { Timers } from "./timers.ts";
 
 /** The page tries polling after this many websockets in a row have failed before Hello. */
@@ -113,7 +113,7 @@ export class Connector {
     if (this.#greeted && kind !== this.#kind) return this.#timers.cancel("hang"); // a switch has failed
     const busy = code === CLOSE_TRY_LATER;
     this.#busy ||= busy;
-    if (!this.#greeted) {
+    if (!this.#greeted && code !== CLOSE_SIGNED_OUT) { // the other kind would be refused too
       if (kind === "poll" || busy || ++this.#failures >= FAILURES_MAX) this.#tryBoth(kind);
       if (this.#open.size > 0) return;
     }

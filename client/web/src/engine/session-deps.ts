@@ -20,6 +20,8 @@ export interface Armed {
 
 /** The close code of a node that is too busy. */
 export const CLOSE_TRY_LATER = 1013;
+/** The close code of a node that has found no valid sign-in. */
+export const CLOSE_SIGNED_OUT = 4003;
 
 /** A message of the websocket, or of a connection that polls. */
 export type Message =
@@ -99,7 +101,8 @@ export type SessionState =
   | { readonly kind: "loading" }
   | { readonly kind: "catchingUp"; readonly chunks: number }
   | { readonly kind: "live" }
-  | { readonly kind: "waiting"; readonly untilMs: number; readonly busy?: boolean } // monotonic time; busy: the server has said so
+  // untilMs is monotonic time. The server has said that it is busy, or that the sign-in is missing.
+  | { readonly kind: "waiting"; readonly untilMs: number; readonly busy?: boolean; readonly signedOut?: boolean }
   | { readonly kind: "parked" } // disconnected while the page is hidden or suspended
   | { readonly kind: "stopped" }; // after a protocol error; it does not reconnect by itself
 

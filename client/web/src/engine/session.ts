@@ -8,7 +8,7 @@ import type * as wire from "../protocol/wire.ts";
 import { Board } from "./board.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import {
-  CLOSE_TRY_LATER, type Connection, type Message, type SecondSync, type SessionDeps, type SessionEvents, type SessionState, type Sync, type SyncHost,
+  CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, type Connection, type Message, type SecondSync, type SessionDeps, type SessionEvents, type SessionState, type Sync, type SyncHost,
 } from "./session-deps.ts";
 import { SocketSync } from "./socket-sync.ts";
 import { Timers } from "./timers.ts";
@@ -218,7 +218,7 @@ export class Session {
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
     this.#attempts++;
     const ms = maxMs * this.#deps.random();
-    this.#setState({ kind: "waiting", untilMs: clock.now() + ms, busy: code === CLOSE_TRY_LATER });
+    this.#setState({ kind: "waiting", untilMs: clock.now() + ms, busy: code === CLOSE_TRY_LATER, ...(code === CLOSE_SIGNED_OUT && { signedOut: true }) });
     this.#timers.after("reconnect", ms, () => this.connect());
   }
 

@@ -9,7 +9,8 @@ import { parseWord, ZERO_WORD } from "../../protocol/hash.ts";
 import { Code } from "../../protocol/refusals.ts";
 import type * as wire from "../../protocol/wire.ts";
 import type { FeedConfig } from "../feed-api.ts";
-import { CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type PollDeps } from "../session-deps.ts";
+import type { Refused } from "../http.ts";
+import { CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type PollDeps } from "../session-deps.ts";
 import { Timers } from "../timers.ts";
 import { FeedSync } from "./feed-sync.ts";
 import { busyMs, SecondReader } from "./seconds.ts";
@@ -63,7 +64,8 @@ export class PollConnection implements Connection {
   #fail(err: unknown): void {
     if (!this.#open) return;
     this.close();
-    this.#events.closed(busyMs(err) === null ? 0 : CLOSE_TRY_LATER);
+    const signedOut = (err as Refused).code === "private";
+    this.#events.closed(signedOut ? CLOSE_SIGNED_OUT : busyMs(err) === null ? 0 : CLOSE_TRY_LATER);
   }
 
   async #run(mayBeSignedIn: boolean): Promise<void> {

@@ -57,9 +57,15 @@ export async function post<Answer>(path: string, body: object = {}): Promise<Ans
   }
 }
 
+/** Fetches how people sign in. Caches keep the config, but a private board refuses it to strangers. */
+async function fetchOptions(): Promise<Response> {
+  const config = await fetch(url("config"), { cache: "no-cache" });
+  return config.status === 401 ? fetch(url("sign-in")) : config;
+}
+
 /** Fetches the state each time, because the host can change the rules while the page is open. */
 export async function fetchState(): Promise<State> {
-  const [config, who] = await Promise.all([fetch(url("config"), { cache: "no-cache" }), post<Pick<State, "user" | "display_name" | "anonymous" | "link">>("link")]);
+  const [config, who] = await Promise.all([fetchOptions(), post<Pick<State, "user" | "display_name" | "anonymous" | "link">>("link")]);
   if (!config.ok) throw await problem(config);
   return { ...((await config.json()) as State), ...who, link: who.link && localLink(who.link) };
 }

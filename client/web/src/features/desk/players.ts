@@ -29,7 +29,7 @@ function playerItem(desk: Desk, person: Invite): HTMLElement {
   const lines = [role ? t(`desk.role.${role}`) : "", state === "revoked" || state === "expired" ? t("desk.linkEnded") : ""];
   return item(whole, lines, desk.menu(whole, [
     mayRename ? desk.button(`${t("desk.rename")}…`, () => confirmRename(desk, whole)) : "",
-    ...(desk.isHost && !me ? [...linkButtons(desk, person), desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, whole))] : []),
+    ...(desk.isHost && role !== "host" ? [...linkButtons(desk, person), desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, whole))] : []),
   ]));
 }
 

@@ -59,6 +59,11 @@ export async function storeBoard(board: BoardView, s: Settings, atMs: number): P
   }
 }
 
+/** Deletes the saved board, if there is one. */
+export async function deleteBoard(): Promise<void> {
+  if ("caches" in globalThis) await caches.delete(CACHE).catch(() => {});
+}
+
 /** Loads the saved board, or returns null. */
 export async function loadBoard(): Promise<StoredBoard | null> {
   if (!("caches" in globalThis)) return null;
