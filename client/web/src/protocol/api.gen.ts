@@ -143,6 +143,8 @@ export type SettingsRecord = {
     readonly connections_per_address?: AddressLimit;
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
+    /** @description Only people who are signed in see the board. */
+    readonly private?: boolean;
     /** @description With open sign-in, a name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description How long a new identity waits before its first tile. */
@@ -175,6 +177,8 @@ export type SettingsPatch = {
     readonly connections_per_address?: AddressLimit;
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
+    /** @description Only people who are signed in see the board. */
+    readonly private?: boolean;
     /** @description With open sign-in, a name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description How long a new identity waits before its first tile. */
@@ -207,6 +211,23 @@ export type SettingsChange = {
     readonly plan_remove?: readonly string[];
     readonly by?: string;
     readonly why?: Why;
+};
+export type SignInOptions = {
+    /**
+     * @description The sign-in mode.
+     * @enum {string}
+     */
+    readonly auth: "open" | "invite" | "accounts" | "jwt" | "proxy";
+    readonly accounts?: readonly {
+        readonly id: string;
+        readonly title: string;
+    }[];
+    /** @description New players need the room code. */
+    readonly room?: boolean;
+    /** @description A chosen name belongs to whoever takes it first. */
+    readonly keep_names?: boolean;
+    /** @description Where people sign in with jwt and proxy. */
+    readonly sign_in_url?: string;
 };
 export type Config = {
     readonly epoch: Hex64;
@@ -918,4 +939,4 @@ export type Problem = {
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };
-export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "busy" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
+export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "busy" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
