@@ -623,7 +623,10 @@ export type Report = {
     /** @enum {string} */
     readonly reason: "picture" | "text" | "bot" | "other";
     readonly text: string;
+    /** @description The first of the reporters. */
     readonly reporter: string;
+    /** @description The first players who reported it. Entries of the log from before 0.4.0 have none. */
+    readonly reporters?: readonly string[];
     /** @description A line "reason: text" for each of the first 30 merged reports that said something new. */
     readonly later?: string;
     readonly at_ms: number;
