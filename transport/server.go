@@ -218,7 +218,7 @@ func (s *Server) Run(ctx context.Context) error {
 	if adminLn != nil {
 		serving++
 		adminLn = s.adminTLS(adminLn) // logs its warning before the node answers any request
-		go func() { ended <- ignoreClosed(s.admin.Serve(adminLn)) }()
+		go func() { ended <- s.ServeAdmin(adminLn) }()
 	}
 	go func() { ended <- s.Serve(ln) }()
 	stopNotices := s.deps.Workers.Start(s.sessions.GroupsWorker())
@@ -249,6 +249,9 @@ func (s *Server) Serve(ln net.Listener) error {
 	s.mu.Unlock()
 	return ignoreClosed(s.public.Serve(s.publicTLS(s.clients.Listener(ln))))
 }
+
+// ServeAdmin serves the operators' routes on ln until Drain or Close. It adds no TLS.
+func (s *Server) ServeAdmin(ln net.Listener) error { return ignoreClosed(s.admin.Serve(ln)) }
 
 func ignoreClosed(err error) error {
 	if errors.Is(err, http.ErrServerClosed) {
