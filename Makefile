@@ -30,6 +30,7 @@ TEST_MINUTES_MAX := 60
 TESTFLAGS ?=
 
 STORM ?= --duration 10s
+SEEDS ?= 2000
 
 .PHONY: help
 help: ## list the targets
@@ -110,7 +111,7 @@ test-light:
 	$(GO_TEST) -p 3 $(FIRST) $(light)
 
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
-SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay)$$
+SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel)$$
 
 # race-build fills the build cache for test-race.
 .PHONY: race-build
@@ -126,8 +127,13 @@ test-race: ## run the tests that need only Go under the race detector
 .PHONY: system-test
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
 	@if [ -z '$(SCENARIO)' ]; then $(GO) test -tags integration,campaign -count=1 -v -p 1 -timeout 30m -run '^Test(Ring|StreamThroughTenKills)' ./store/cassandra/... ./system_test; fi
+	@if [ -z '$(SCENARIO)' ]; then $(MAKE) model-test; fi
 	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test$(if $(SCENARIO),-$(subst $() ,-,$(SCENARIO))).md' \
 		$(GO) test -tags integration -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
+
+.PHONY: model-test
+model-test: ## the model test over SEEDS (2000) seeds, and some on Cassandra and through an edge; system-test runs it too
+	$(GO) test -tags integration,campaign -count=1 -timeout 2h -run '^TestModel' ./cmd/placed -seeds $(SEEDS)
 
 .PHONY: system-mutants
 system-mutants: ## check that the fault campaign catches deliberate bugs

@@ -1,0 +1,48 @@
+//go:build integration && campaign
+
+package main
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/placed-board/placed/internal/testkit/model"
+)
+
+// playInRealTime plays some seeds of the model test on another set-up. They mostly wait, so several run at once.
+func playInRealTime(t *testing.T, pause time.Duration, setUp func(*modelNode), without ...string) {
+	const seeds, atOnce = 12, 4
+	var games errgroup.Group
+	games.SetLimit(atOnce)
+	for seed := 1; seed <= seeds; seed++ {
+		games.Go(func() error {
+			t.Run(strconv.Itoa(seed), func(t *testing.T) {
+				node := newModelNode(t)
+				setUp(node)
+				if err := model.Play(t.Context(), node, model.Steps(seed, without...), pause); err != nil {
+					t.Fatalf("\n%v", err)
+				}
+			})
+			return nil
+		})
+	}
+	_ = games.Wait()
+}
+
+// Cassandra has no reset, and takes a backup only into an empty keyspace.
+func TestModelOnCassandra(t *testing.T) {
+	playInRealTime(t, 20*time.Millisecond, func(m *modelNode) {
+		m.emptyStore = func() []string { return append(newKeyspace(m.t), "--create-schema") }
+		m.storeFlags = m.emptyStore()
+	}, "restore", "reset")
+}
+
+// An edge polls for some changes once a second.
+func TestModelThroughAnEdge(t *testing.T) {
+	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
+	playInRealTime(t, 1500*time.Millisecond, func(m *modelNode) { m.withEdge = true })
+}

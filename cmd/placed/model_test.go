@@ -1,0 +1,264 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/testkit/model"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+)
+
+var modelSeeds = flag.Int("seeds", 20, "how many seeds TestModel plays")
+
+// TestModel plays random actions against a whole node and a naive model (package model), in virtual time.
+// A failure lists the fewest actions that cause it. With -short, it saves that search and lists all.
+func TestModel(t *testing.T) {
+	for seed := 1; seed <= *modelSeeds; seed++ {
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+			play := func(steps []model.Step) (err error) {
+				synctest.Test(t, func(t *testing.T) {
+					time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // virtual time begins in 2000
+					err = model.Play(t.Context(), newModelNode(t), steps, 2*time.Millisecond)
+				})
+				// Two collections empty all sync.Pools. A channel in one of them would panic outside the bubble that made it.
+				runtime.GC()
+				runtime.GC()
+				return err
+			}
+			steps := model.Steps(seed)
+			if err := play(steps); err != nil {
+				if !testing.Short() {
+					err = model.Shorten(steps, err, play)
+				}
+				t.Fatalf("\n%v\nTo play it again: go test ./cmd/placed -run '^TestModel$/^%d$' -seeds %[2]d", err, seed)
+			}
+		})
+	}
+}
+
+// modelNode implements model.Node. It runs the steps of runOnce, but serves on listeners in memory.
+type modelNode struct {
+	t          *testing.T
+	dir        string
+	withEdge   bool            // players use an edge of the node
+	emptyStore func() []string // returns the flags of a new store; nil for the embedded one
+	storeFlags []string
+
+	node      *node // nil while it is stopped
+	edge      *testNode
+	fuse      *fusedStore
+	transport *http.Transport
+}
+
+func newModelNode(t *testing.T) *modelNode {
+	m := &modelNode{t: t, dir: filepath.Join(t.TempDir(), "data")}
+	t.Cleanup(func() { m.stop() })
+	return m
+}
+
+func (m *modelNode) Start() (string, *client.Admin, error) {
+	if err := m.stop(); err != nil {
+		return "", nil, err
+	}
+	parser, _ := newParser(m.t.Context(), terminal.NewStreams(io.Discard, io.Discard))
+	args := slices.Concat(freePorts, m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s"})
+	args = append(args, "--width", strconv.Itoa(model.FirstSize.Width), "--height", strconv.Itoa(model.FirstSize.Height))
+	if m.withEdge {
+		args = append(args, "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
+	}
+	parsed, err := parser.Parse(args)
+	if err != nil {
+		return "", nil, err
+	}
+	n := parsed.Selected().Target.Addr().Interface().(*serveCommand).newNode(m.t.Context(), m.logger())
+	m.node, m.fuse, m.transport = n, &fusedStore{}, &http.Transport{}
+	if err := n.start(m.t.Context(), n.readFlags, n.openStore); err != nil {
+		return "", nil, err
+	}
+	m.fuse.Store, n.store = n.store, m.fuse
+	err = n.start(m.t.Context(), n.startActors, n.resolveAuth, n.openServices)
+	n.store = m.fuse.Store // a backup and a reset need the store itself
+	if err == nil {
+		err = n.start(m.t.Context(), n.listen, n.startWorkers, m.serve)
+	}
+	admin := &client.Admin{URL: "http://admin", Token: n.config.AdminToken, By: "operator", HTTPClient: &http.Client{Transport: m.transport}}
+	if err != nil || !m.withEdge {
+		return "http://public", admin, err
+	}
+	m.edge = serve(m.t, "--edge-of", n.member.Cluster.Address())
+	return m.edge.board, admin, nil
+}
+
+// logger shows the node's warnings with -v.
+func (m *modelNode) logger() *slog.Logger {
+	if !testing.Verbose() {
+		return slog.New(slog.DiscardHandler)
+	}
+	return slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+}
+
+// serve replaces node.serve. Virtual time would stand still while a goroutine waits for a real socket.
+func (m *modelNode) serve(context.Context) error {
+	n := m.node
+	public, admin := newPipeListener(), newPipeListener()
+	go n.server.Serve(public)
+	go n.server.ServeAdmin(admin)
+	m.transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		switch address {
+		case "public:80":
+			return public.dial()
+		case "admin:80":
+			return admin.dial()
+		}
+		return new(net.Dialer).DialContext(ctx, network, address) // an edge
+	}
+	return nil
+}
+
+// pipeListener is a listener in memory. Its connections come from a loopback address, which has no rate limits.
+type pipeListener struct {
+	conns  chan net.Conn
+	closed context.Context
+	close  context.CancelFunc
+}
+
+func newPipeListener() *pipeListener {
+	closed, cancel := context.WithCancel(context.Background())
+	return &pipeListener{make(chan net.Conn), closed, cancel}
+}
+
+func (l *pipeListener) dial() (net.Conn, error) {
+	near, far := net.Pipe()
+	select {
+	case l.conns <- loopbackConn{far}:
+		return near, nil
+	case <-l.closed.Done():
+		return nil, net.ErrClosed
+	}
+}
+
+func (l *pipeListener) Accept() (net.Conn, error) {
+	select {
+	case conn := <-l.conns:
+		return conn, nil
+	case <-l.closed.Done():
+		return nil, net.ErrClosed
+	}
+}
+
+func (l *pipeListener) Close() error {
+	l.close()
+	return nil
+}
+
+func (l *pipeListener) Addr() net.Addr { return loopbackConn{}.RemoteAddr() }
+
+type loopbackConn struct{ net.Conn }
+
+func (loopbackConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+
+func (m *modelNode) stop() error {
+	n := m.node
+	if n == nil {
+		return nil
+	}
+	if m.edge != nil {
+		m.edge.stop()
+	}
+	m.node, m.edge = nil, nil
+	m.transport.CloseIdleConnections()
+	if m.Crashed() {
+		n.stopTimeout = shortStopTimeout
+	}
+	return n.close()
+}
+
+func (m *modelNode) Restore(archive []byte, overBoard bool) error {
+	err := m.stop()
+	switch {
+	case overBoard:
+	case m.emptyStore != nil:
+		m.storeFlags = m.emptyStore()
+	default:
+		err = errors.Join(err, os.RemoveAll(backup.DataDir{Dir: m.dir}.Board()))
+	}
+	file := tempFile(m.t, "backup.tar", string(archive))
+	if r := runPlaced(m.t.Context(), append([]string{"restore", file, "--data-dir", m.dir, "--yes"}, m.storeFlags...)...); r.code != 0 {
+		return fmt.Errorf("placed restore: %s", r.stderr)
+	}
+	return err
+}
+
+// lastAnswers is how long a crashed node can still answer the requests whose writes were stored. Then it drops its connections.
+const lastAnswers = 2 * time.Second
+
+func (m *modelNode) CrashAfter(writes int) {
+	server := m.node.server
+	m.fuse.mu.Lock()
+	defer m.fuse.mu.Unlock()
+	if m.fuse.onCrash == nil {
+		m.fuse.left, m.fuse.onCrash = writes, func() { time.AfterFunc(lastAnswers, func() { server.Close() }) }
+	}
+}
+
+func (m *modelNode) Crashed() bool {
+	m.fuse.mu.Lock()
+	defer m.fuse.mu.Unlock()
+	return m.fuse.left < 0
+}
+
+// fusedStore loses all writes after some number. That leaves the same data as killing the process at that moment.
+type fusedStore struct {
+	store.Store
+
+	mu      sync.Mutex
+	onCrash func() // nil until a crash is planned
+	left    int    // the writes until then
+}
+
+var errCrashed = errors.New("the node has crashed")
+
+// blown counts a write, and reports whether it is lost.
+func (s *fusedStore) blown() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.onCrash != nil {
+		if s.left--; s.left == -1 {
+			s.onCrash()
+		}
+	}
+	return s.left < 0
+}
+
+func (s *fusedStore) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
+	if s.blown() {
+		return store.Result{}, errCrashed
+	}
+	return s.Store.Commit(ctx, c)
+}
+
+func (s *fusedStore) PutSnapshot(ctx context.Context, b board.BlockID, snapshot store.Snapshot) error {
+	if s.blown() {
+		return errCrashed
+	}
+	return s.Store.PutSnapshot(ctx, b, snapshot)
+}

@@ -1,0 +1,299 @@
+package model
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/placed-board/placed/client"
+)
+
+const (
+	stepsPerSeed = 50
+	// waitLimit is how long the node may take to agree with the model. Then the seed fails.
+	waitLimit = 30 * time.Second
+)
+
+// Node is the node under test. Its board must be new, have FirstSize and no cooldown.
+type Node interface {
+	// Start stops the node if it runs, starts it, and returns where players and operators reach it.
+	Start() (publicURL string, admin *client.Admin, _ error)
+	// Restore stops the node, and restores a backup over its board, or else into an empty store.
+	Restore(archive []byte, overBoard bool) error
+	// CrashAfter lets the store take this many more writes. It loses all later ones, until the next Start.
+	CrashAfter(writes int)
+	// Crashed reports whether the store has lost a write.
+	Crashed() bool
+}
+
+// Step is an action with the random numbers for its choices. An action chooses among what exists, so every list of steps can be played.
+type Step struct {
+	action action
+	dice   []int
+}
+
+// Steps returns the steps of a seed, without the actions that have one of these names.
+func Steps(seed int, without ...string) []Step {
+	var weighted []action
+	for _, a := range actions {
+		weighted = append(weighted, slices.Repeat([]action{a}, a.weight)...)
+	}
+	steps := rapid.Custom(func(t *rapid.T) (steps []Step) {
+		// rapid prefers the first items of a list. After a shuffle, each seed has its own favourite actions.
+		choice := rapid.SampledFrom(rapid.Permutation(weighted).Draw(t, "order"))
+		dice := rapid.SliceOfN(rapid.IntRange(0, 1<<16), 8, 8)
+		for range stepsPerSeed {
+			steps = append(steps, Step{choice.Draw(t, "action"), dice.Draw(t, "dice")})
+		}
+		return steps
+	}).Example(seed)
+	return filter(steps, func(s Step) bool { return !slices.Contains(without, s.action.name) && !slices.Contains(leftOut, s.action.name) })
+}
+
+// Shorten leaves out each step that a failure does not need. It returns the error of the shortest list.
+func Shorten(steps []Step, err error, play func([]Step) error) error {
+	for before := len(steps) + 1; len(steps) < before; {
+		before = len(steps)
+		for i := range slices.Backward(steps) {
+			shorter := slices.Delete(slices.Clone(steps), i, i+1)
+			if shorterErr := play(shorter); shorterErr != nil {
+				steps, err = shorter, shorterErr
+			}
+		}
+	}
+	return err
+}
+
+// game is one run of some steps.
+type game struct {
+	model
+
+	ctx   context.Context
+	node  Node
+	url   string
+	admin *client.Admin
+	pause time.Duration
+
+	now   int64   // when the current action began
+	times []int64 // of all actions so far
+	dice  []int   // what is left for the current action
+	story []string
+
+	backups []backup
+	seconds []int64 // at which the past is compared
+	stream  listener
+}
+
+// failure is the panic value that ends a game, or one attempt of a reader.
+type failure struct{ error }
+
+func check(err error) {
+	if err != nil {
+		panic(failure{err})
+	}
+}
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+// try returns the error that f has passed to check or must.
+func try(f func()) (err error) {
+	defer func() {
+		r := recover()
+		if failed, ok := r.(failure); ok {
+			err = failed.error
+		} else if r != nil {
+			panic(r)
+		}
+	}()
+	f()
+	return nil
+}
+
+// Play runs steps against a node and the model. Its error lists the actions, and says where the two differ.
+// pause is the time between two actions. It must be enough for a change to reach an edge, and at least 2 ms.
+func Play(ctx context.Context, node Node, steps []Step, pause time.Duration) error {
+	g := &game{ctx: ctx, node: node, pause: pause}
+	g.settings = []settings{{size: FirstSize}}
+	err := try(func() {
+		g.startNewEpoch()
+		for range 3 {
+			g.play(Step{action: action{run: (*game).join}})
+		}
+		for _, step := range steps {
+			g.play(step)
+		}
+		g.play(Step{action: action{run: (*game).look}})
+	})
+	if err != nil {
+		return fmt.Errorf("%s\n%w", strings.Join(g.story, "\n"), err)
+	}
+	return nil
+}
+
+func (g *game) play(step Step) {
+	g.dice = step.dice
+	g.nextMoment()
+	step.action.run(g)
+	g.awaitJobs()
+}
+
+// nextMoment begins an action. All that the node does for it has a time between g.now and that of the next action.
+func (g *game) nextMoment() {
+	time.Sleep(g.pause)
+	g.recoverFromCrash()
+	g.now = time.Now().UnixMilli()
+	g.times = append(g.times, g.now)
+}
+
+// tell adds the current action to the story.
+func (g *game) tell(format string, args ...any) {
+	g.story = append(g.story, fmt.Sprintf("%3d. ", g.number(g.now))+fmt.Sprintf(format, args...))
+}
+
+// number returns the number that the story gives to the action at a time.
+func (g *game) number(at int64) int {
+	return len(filter(g.times, func(t int64) bool { return t <= at }))
+}
+
+// roll returns a random number below n.
+func (g *game) roll(n int) int {
+	die := g.dice[0]
+	g.dice = append(slices.Clone(g.dice[1:]), die/n)
+	return die % n
+}
+
+// pick returns a random item, or the zero value if there is none.
+func pick[T any](g *game, list []T) (item T) {
+	if len(list) > 0 {
+		item = list[len(list)-1-g.roll(len(list))] // small numbers are more likely, and so are new items
+	}
+	return item
+}
+
+// eventually repeats f until it passes, and starts the node again whenever it has crashed.
+func (g *game) eventually(f func()) {
+	deadline := time.Now().Add(waitLimit)
+	for wait := 10 * time.Millisecond; ; wait = min(4*wait, 2*time.Second) {
+		err := try(f)
+		if !g.recoverFromCrash() && (err == nil || time.Now().After(deadline)) {
+			check(err)
+			return
+		}
+		time.Sleep(wait)
+	}
+}
+
+func (g *game) start() {
+	var err error
+	g.url, g.admin, err = g.node.Start()
+	check(err)
+	g.eventually(func() { g.get("/readyz") })
+}
+
+// recoverFromCrash starts the node again if it has crashed, and reports whether it has.
+func (g *game) recoverFromCrash() bool {
+	if !g.node.Crashed() {
+		return false
+	}
+	g.tell("the node crashes, and starts again")
+	g.start()
+	return true
+}
+
+// awaitJobs waits until the node has carried out all decisions.
+func (g *game) awaitJobs() {
+	g.eventually(func() {
+		for _, r := range g.removals {
+			if state := must(g.admin.Removal(g.ctx, r.id)).State; state != "done" && state != "undone" {
+				check(fmt.Errorf("the removal of %s is still %s", r.player.name, state))
+			}
+		}
+		for _, job := range must(g.admin.Jobs(g.ctx)) {
+			if !job.Done {
+				check(fmt.Errorf("this job does not finish: %+v", job))
+			}
+		}
+	})
+}
+
+// send sends the request of an action, and returns the node's answer. The node must refuse it exactly if the model does.
+// If a crash has prevented the answer, send repeats the request, as a person would.
+func send[T any](g *game, allowed bool, request func() (T, error)) (answer T, done bool) {
+	attempt := func() error { return try(func() { answer = must(request()) }) }
+	err := attempt()
+	if g.recoverFromCrash() && err != nil {
+		if err = attempt(); allowed && statusOf(err) == http.StatusNotFound {
+			err = nil // the first attempt has deleted it; if not, a reader will notice
+		}
+	}
+	switch status := statusOf(err); {
+	case allowed:
+		check(err)
+	case status == 0 || status >= http.StatusInternalServerError:
+		check(fmt.Errorf("the node must refuse this, but the error is %v", err))
+	default:
+		g.story[len(g.story)-1] += " (refused)"
+	}
+	return answer, allowed
+}
+
+// statusOf returns the HTTP status in an error, or 0.
+func statusOf(err error) int {
+	if problem, ok := errors.AsType[*client.Problem](err); ok {
+		return problem.Status
+	}
+	return 0
+}
+
+// api returns the client of a player, or of a visitor if p is nil.
+func (g *game) api(p *player) *client.API {
+	api := &client.API{URL: g.url, HTTPClient: g.admin.HTTPClient}
+	if p != nil {
+		api.SetToken(p.token)
+	}
+	return api
+}
+
+// call sends a request for which the Go client has no method. An error status gives a *client.Problem.
+func (g *game) call(token, method, url string, body any) ([]byte, error) {
+	var content []byte
+	if body != nil {
+		content = must(json.Marshal(body))
+	}
+	request := must(http.NewRequestWithContext(g.ctx, method, url, bytes.NewReader(content)))
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Origin", g.url) // as the page does
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	response, err := g.admin.HTTPClient.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	answer, err := io.ReadAll(response.Body)
+	if response.StatusCode >= http.StatusBadRequest {
+		return nil, fmt.Errorf("%s %s: %w", method, url, &client.Problem{Status: response.StatusCode, Title: string(answer)})
+	}
+	return answer, err
+}
+
+// get returns what a visitor gets for a path.
+func (g *game) get(path string) []byte { return must(g.call("", http.MethodGet, g.url+path, nil)) }
+
+func decode[T any](text []byte) (v T) {
+	check(json.Unmarshal(text, &v))
+	return v
+}
