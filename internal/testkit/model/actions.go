@@ -56,14 +56,14 @@ var actions = []action{
 }
 
 // leftOut names the actions and readers whose faults are not fixed yet.
-var leftOut = []string{"resize", "next event", "restore", "reports", "found a group"}
+var leftOut = []string{"resize", "next event"}
 
 // colours is how many colours of the palette are used. Few, so that they repeat.
 const colours = 4
 
 // somebody returns a player who can still sign in.
 func (g *game) somebody() *player {
-	return pick(g, filter(g.players, func(p *player) bool { return !p.erased }))
+	return pick(g, filter(g.players, func(p *player) bool { return p.existsAt(forever) }))
 }
 
 // painter returns a player who has placed on this board, or nil.
@@ -73,7 +73,7 @@ func (g *game) painter() *player {
 
 // join signs in as the page does: as a guest, who then chooses a name.
 func (g *game) join() {
-	p := &player{name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
+	p := &player{erased: forever, name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
 	g.tell("%s joins", p.name)
 	guest, _ := send(g, true, func() (client.SignedIn, error) { return g.api(nil).Anonymous(g.ctx) })
 	named, _ := send(g, true, func() ([]byte, error) { return g.call(guest.Token, "POST", g.url+"/api/login/"+p.name, nil) })
@@ -82,7 +82,7 @@ func (g *game) join() {
 }
 
 func (g *game) place() {
-	p := pick(g, filter(g.players, func(p *player) bool { return !p.erased && !g.banned(p) }))
+	p := pick(g, filter(g.players, func(p *player) bool { return p.existsAt(forever) && !g.banned(p) }))
 	if p == nil || g.roll(6) == 5 { // this one may be refused
 		g.placeAs(g.somebody(), pick(g, tiles))
 		return
@@ -353,7 +353,7 @@ func (g *game) erase() {
 	p := g.somebody()
 	g.tell("erase %s", p.name)
 	answer, _ := send(g, true, func() (client.PersonChanged, error) { return g.admin.Erase(g.ctx, p.name, "") })
-	p.name, p.erased = string(answer.User), true
+	p.name, p.erased = string(answer.User), g.now
 	g.nextMoment()
 	g.join()
 }

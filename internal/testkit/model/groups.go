@@ -52,7 +52,7 @@ type group struct {
 
 // groupAt replays the changes that players have made up to a time, and all moderation.
 func (m *model) groupAt(id board.GroupID, at int64) group {
-	g := group{id: id, name: "group " + string(id), templates: map[string]groupChange{}}
+	g := group{id: id, name: neutralName(id), templates: map[string]groupChange{}}
 	named := false
 	for _, c := range filter(m.groupChanges, func(c groupChange) bool { return c.group == id && (c.by == nil || c.at <= at) }) {
 		g.applyRoles(c)
@@ -66,15 +66,29 @@ func (m *model) groupAt(id board.GroupID, at int64) group {
 			delete(g.templates, c.template)
 		}
 	}
-	if g.namedBy != nil && g.namedBy.erased { // the name may contain their own
-		g.name = "group " + string(id)
+	if g.namedBy != nil && !g.namedBy.existsAt(forever) { // the name may contain their own
+		g.name = neutralName(id)
 	}
-	if g.editors = filter(g.editors, func(p *player) bool { return !p.erased }); !slices.Contains(g.editors, g.founder) {
+	if g.editors = filter(g.editors, func(p *player) bool { return p.existsAt(at) }); !slices.Contains(g.editors, g.founder) {
 		g.founder = nil
 	}
 	g.dissolved = g.dissolved || len(g.editors) == 0
 	g.shown = !g.dissolved && !g.removed && (named || len(g.templates) > 0)
 	return g
+}
+
+func neutralName(id board.GroupID) string { return "group " + string(id) }
+
+// rankedGroup returns the name of the group for which a player's tiles count, or "".
+func (m *model) rankedGroup(p *player) string {
+	id := m.followed(p, m.closing())
+	switch group := m.groupAt(id, forever); {
+	case group.shown:
+		return group.name
+	case group.dissolved && m.groupAt(id, m.closing()).shown: // an erasure must not change the result
+		return neutralName(id)
+	}
+	return ""
 }
 
 // applyRoles applies the part of a change that no removal hides. Whoever uses a founder's rights has agreed to lead.
@@ -117,7 +131,7 @@ func isShown(g group) bool { return g.shown }
 // followed returns the group that a player followed at a time, or "".
 func (m *model) followed(p *player, at int64) board.GroupID {
 	return last(filter(m.groupChanges, func(c groupChange) bool {
-		return c.by == p && !p.erased && c.at <= at && (c.verb == founds || c.verb == follows)
+		return c.by == p && p.existsAt(at) && c.at <= at && (c.verb == founds || c.verb == follows)
 	})).group
 }
 
@@ -175,10 +189,11 @@ func (g *game) editGroup() {
 		return
 	}
 	path, leads := "/groups/"+string(group.id), group.founder == nil || group.founder == c.by
+	inResult := g.resultIsFinal() && len(g.groupAt(group.id, g.closing()).editors) > 0
 	switch n := g.number(g.now); c.verb {
 	case renames:
 		c.text = fmt.Sprint("Owls", n)
-		g.changeGroup(c, leads, "PUT", path+"/name", map[string]any{"name": c.text})
+		g.changeGroup(c, leads && !inResult, "PUT", path+"/name", map[string]any{"name": c.text})
 	case appoints:
 		c.editor = g.somebody()
 		if slices.Contains(group.editors, c.editor) || len(group.editors) == board.GroupEditorsMax {
@@ -190,7 +205,7 @@ func (g *game) editGroup() {
 	case resigns:
 		g.changeGroup(c, len(group.editors) > 1, "DELETE", path+"/editors?name="+url.QueryEscape(c.by.name), nil)
 	case dissolves:
-		g.changeGroup(c, leads, "DELETE", path, nil)
+		g.changeGroup(c, leads && !inResult, "DELETE", path, nil)
 	case draws:
 		c.template, c.text = pick(g, []string{"a", "b"}), fmt.Sprint("Title ", n)
 		edit := board.TemplateEdit{Version: g.templateVersion(c), Title: c.text, Picture: uniquePicture(n)}

@@ -99,8 +99,11 @@ func (s *selection) contains(w write) bool {
 type player struct {
 	name   string // the current one
 	token  string
-	erased bool
+	erased int64 // when, or forever
 }
+
+// existsAt reports whether the player was not yet erased at a time.
+func (p *player) existsAt(at int64) bool { return p.erased == forever || p.erased > at }
 
 // ban is a ban for ever, or its lifting.
 type ban struct {
@@ -223,6 +226,12 @@ func (m *model) closing() int64 {
 		at = s.at
 	}
 	return at
+}
+
+// resultIsFinal reports whether the current event has opened, and is closed now.
+func (m *model) resultIsFinal() bool {
+	opened := func(s settings) bool { return !s.closed && s.at >= m.eventStart(forever) }
+	return m.current().closed && slices.ContainsFunc(m.settings, opened)
 }
 
 // record returns the title and the size of a finished event. What a host sets after the closing is for the next event.

@@ -302,8 +302,8 @@ func (g *game) readRankings(got, want *lines) {
 		players, groups := map[string]int{}, map[string]int{}
 		for _, p := range filter(painters, func(p *player) bool { return p != nil && !g.banned(p) }) {
 			players[p.name]++
-			if group := g.groupAt(g.followed(p, g.closing()), g.closing()); group.shown {
-				groups[group.name]++
+			if group := g.rankedGroup(p); group != "" {
+				groups[group]++
 			}
 		}
 		want.addScores(label, players)
