@@ -17,7 +17,7 @@ type removedIndex struct {
 	revision uint64 // the sum of all actions' changes
 }
 
-// hidingAction is a part of a removal.
+// hidingAction is a part of a removal, or the undo of a moderator who has decided about groups.
 type hidingAction struct {
 	*board.BulkAction
 	// endMs is when the removal was finished. Its bans are written by then, so it covers nothing that is made later.

@@ -178,3 +178,27 @@ func TestGroupsWaitForAnUpgrade(t *testing.T) {
 		t.Errorf("got %v, want nothing to be stored", err)
 	}
 }
+
+// A crash leaves a single commit done or not begun, and a node that starts afterwards needs nothing else.
+func TestEachDecisionOfTheStaffIsOneCommit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data := mem.NewData()
+		s := openNode(t, data, fixedPeople{}, nil)
+		id, picture := mustFound(t, s), &board.Picture{Width: 1, Height: 1, Tiles: []byte{0}, Palette: []uint32{0xffffff}}
+		if err := s.PutTemplate(t.Context(), id, "ann", "a", board.TemplateEdit{Picture: picture}, new(board.DefaultSettings())); err != nil {
+			t.Fatal(err)
+		}
+		for _, step := range []struct {
+			kind      board.GroupDecisionKind
+			name      board.Name
+			templates int
+		}{{board.GroupRenamed, "Plain", 1}, {board.GroupRemoved, "", 0}, {board.GroupRestored, "Plain", 1}, {board.GroupTemplateDeleted, "Plain", 0}} {
+			before := data.Head(store.Groups()).Version
+			err := s.Decide(t.Context(), board.GroupDecision{Kind: step.kind, Group: id, Name: "Plain", Template: "a", By: "mod"})
+			g, _ := openNode(t, data, fixedPeople{}, nil).Group(t.Context(), id, 0)
+			if commits := data.Head(store.Groups()).Version - before; err != nil || commits != 1 || g.Name != step.name || len(g.Templates) != step.templates {
+				t.Errorf("%s: %v after %d commits, and a new node has %+v", step.kind, err, commits, g)
+			}
+		}
+	})
+}
