@@ -38,7 +38,9 @@ func (g *game) restore() {
 	check(g.node.Restore(b.archive, true))
 	replaced := g.history
 	g.history = b.clone()
-	has := func(id string) bool { return slices.ContainsFunc(g.decisions, func(d decision) bool { return d.id == id }) }
+	has := func(id string) bool {
+		return slices.ContainsFunc(g.decisions, func(d decision) bool { return d.id == id })
+	}
 	for _, d := range replaced.decisions {
 		if !has(d.id) && (has(d.undoes) || d.hides != nil && g.fits(d.hides, replaced.created)) {
 			g.decisions = append(g.decisions, d)

@@ -79,10 +79,10 @@ type write struct {
 
 // decision is a job of the staff: a stamp, a clear, a rollback or an undo.
 type decision struct {
-	at      int64
-	id      string
-	hides   *selection // of a rollback
-	undoes  string     // of an undo
+	at     int64
+	id     string
+	hides  *selection // of a rollback
+	undoes string     // of an undo
 }
 
 // selection is what a rollback hides.

@@ -56,7 +56,9 @@ func Steps(seed int, without ...string) []Step {
 		}
 		return steps
 	}).Example(seed)
-	return filter(steps, func(s Step) bool { return !slices.Contains(without, s.action.name) && !slices.Contains(leftOut, s.action.name) })
+	return filter(steps, func(s Step) bool {
+		return !slices.Contains(without, s.action.name) && !slices.Contains(leftOut, s.action.name)
+	})
 }
 
 // Shorten leaves out each step that a failure does not need. It returns the error of the shortest list.
