@@ -29,7 +29,7 @@ const (
 )
 
 // storedStates has the rows of docs/what-survives.md, in the order in which the test creates them. Names and notes end with the age.
-// Ann makes things. The erasure erases her, Calm, Raider and Troll.
+// The last column erases Ann, Calm, Raider and Troll. The test uses no sign-in provider, so it creates no account.
 var storedStates = []storedState{{
 	row: "names, links and accounts", stores: "ClassPeople ClassClaims UserPrefix NamePrefix LinkPrefix AccountPrefix people:claimed people:relinked",
 	create: func(b *usedBoard, a age) { b.join("Ann", a) },
@@ -244,6 +244,14 @@ var storedStates = []storedState{{
 	exists: func(b *usedBoard, a age) bool {
 		return b.room() != "" && (b.room() == b.noted["room"+a.String()] || b.room() == b.noted["room"+newer.String()])
 	},
+}, {
+	row: "being private",
+	create: func(b *usedBoard, a age) {
+		if a == newer {
+			b.do("settings set --private")
+		}
+	},
+	exists: func(b *usedBoard, a age) bool { return a == older || b.settings("get").Private },
 }, fileState("session key and other secrets", "session-key admin-token metrics-token join-key"),
 	fileState("scheduled backups, replaced boards and certificates", "backups board.replaced acme"),
 }
