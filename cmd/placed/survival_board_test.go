@@ -87,7 +87,8 @@ func (b *usedBoard) logs(why string, a age) bool {
 }
 
 func (b *usedBoard) status() board.Status { return decodeOutput[board.Status](b, b.output("status")) }
-func (b *usedBoard) room() string         { return decodeOutput[client.Room](b, b.output("room show")).Code }
+
+func (b *usedBoard) room() string { return decodeOutput[client.Room](b, b.output("room show")).Code }
 
 func (b *usedBoard) shows(a age, y int) bool {
 	tile := b.player("Clerk", older).send("GET", fmt.Sprintf("/api/v1/tiles/%d/%d", a, y), "").want(200)
