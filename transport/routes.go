@@ -142,7 +142,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if pattern == "" && s.getFile(w, r) {
 		return
 	}
-	if pattern == "" {
+	if pattern == "" || lacksSlash(r, pattern) {
 		s.metrics.requests.WithLabelValues(routeNone).Inc()
 		s.failUnrouted(w, r, handler)
 		return
@@ -154,6 +154,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w = writer
 	}
 	s.publicMux.ServeHTTP(w, r)
+}
+
+// lacksSlash reports whether a request matches a pattern only with one more slash. The mux would redirect it, but without the base path.
+func lacksSlash(r *http.Request, pattern string) bool {
+	return strings.HasSuffix(pattern, "/{$}") && !strings.HasSuffix(r.URL.Path, "/")
 }
 
 // takeRequest counts a request against the limits for its path. Health checks have none.
@@ -200,7 +205,7 @@ func (s *Server) failUnrouted(w http.ResponseWriter, r *http.Request, handler ht
 		w.Header().Set("Allow", allow)
 		s.problems.Write(w, r, problem.New(problem.Method, "allowed: "+allow))
 	case recorder.status >= 300 && recorder.status < 400:
-		w.Header().Set("Location", recorder.header.Get("Location"))
+		w.Header().Set("Location", s.cfg.BasePath+recorder.header.Get("Location"))
 		w.WriteHeader(recorder.status)
 	default:
 		s.problems.Write(w, r, problem.New(problem.NotFound, ""))

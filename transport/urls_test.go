@@ -60,6 +60,7 @@ func TestBasePath(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		"/play/board": "/play/board/", "/play/board//": "/play/board/", "/play/board//api/v1/config?a=1": "/play/board/api/v1/config?a=1",
+		"/play/board/archive/1?a=1": "/play/board/archive/1/?a=1", "/play/board/api/v1/desk": "/play/board/api/v1/desk/",
 	} {
 		if got := h.do("GET", path, "").Header.Get("Location"); got != want {
 			t.Errorf("%s redirects to %q, want %q", path, got, want)
