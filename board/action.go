@@ -13,6 +13,11 @@ const (
 	ActionRename  ActionKind = "rename"
 	ActionErase   ActionKind = "erase"
 	ActionNewLink ActionKind = "new_link"
+
+	// These concern a finished event, whose number is in Action.Count.
+	ActionRenameEvent ActionKind = "rename_event"
+	ActionHideEvent   ActionKind = "hide_event"
+	ActionShowEvent   ActionKind = "show_event"
 )
 
 // Action is an entry of the moderators' log: somebody changed invites, a player, a role or the room code.

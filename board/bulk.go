@@ -45,6 +45,8 @@ type Preview struct {
 	Picture Rect   `json:"picture"`          // the area that PNG shows
 	PNG     []byte `json:"png,omitempty"`    // the result
 	Shrink  int    `json:"shrink,omitempty"` // see RollbackPlan
+
+	Events []EventEffect `json:"events,omitempty"` // see RollbackPlan
 }
 
 // RemovalPlan is the result of a dry run of a removal, or of its undo.

@@ -172,3 +172,6 @@ func (b BlockID) Rect() Rect {
 func ChunkGrid(width, height int) (cols, rows int) {
 	return (width + ChunkSize - 1) / ChunkSize, (height + ChunkSize - 1) / ChunkSize
 }
+
+// Everywhere returns the rectangle that contains every board. In a rollback or a removal, it selects the whole board with its hidden tiles.
+func Everywhere() Rect { return Rect{Width: SideMax, Height: SideMax} }

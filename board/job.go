@@ -49,6 +49,8 @@ type RollbackPlan struct {
 	Changes map[Point]Colour `json:"-"`
 	// StaysProtected is true if the job undoes a stamp in a protected area. The undo does not remove the protection.
 	StaysProtected bool `json:"stays_protected,omitempty"`
+	// Events lists the finished events that would change or are left out, oldest first.
+	Events []EventEffect `json:"events,omitempty"`
 }
 
 // UserList is a list of users. It is a string, because Job must stay comparable with ==. In JSON it is an array of names. The zero value is

@@ -1447,6 +1447,38 @@ paths:
           description: The events, oldest first.
           content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/FinishedEvent"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/finished-events/{event}:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostFinishedEvent
+      summary: Correct a finished event's title, hide the event, or show it again
+      description: A hidden event's page and its past boards answer 404. A field that is left out stays as it is.
+      security: [{admin: []}]
+      parameters:
+        - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/EventCorrection"}}}
+      responses:
+        "200":
+          description: The corrected event.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FinishedEvent"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/finished-events/{event}/{file}:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetFinishedEventFile
+      summary: A file of a finished event's page, even if the event is hidden
+      security: [{admin: []}]
+      parameters:
+        - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
+        - {name: file, in: path, required: true, description: "Such as index.html, board.png or event.zip.", schema: {type: string}}
+      responses:
+        "200": {description: The file., content: {"*/*": {}}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/next-event:
     servers: [{url: "http://localhost:8081"}]
     post:
@@ -2443,6 +2475,35 @@ paths:
           description: The events, oldest first.
           content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/FinishedEvent"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/finished-events/{event}:
+    post:
+      tags: [desk]
+      operationId: deskPostFinishedEvent
+      summary: Correct a finished event's title, hide the event, or show it again (host)
+      description: A hidden event's page and its past boards answer 404. A field that is left out stays as it is.
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/EventCorrection"}}}
+      responses:
+        "200":
+          description: The corrected event.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FinishedEvent"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/finished-events/{event}/{file}:
+    get:
+      tags: [desk]
+      operationId: deskGetFinishedEventFile
+      summary: A file of a finished event's page, even if the event is hidden (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
+        - {name: file, in: path, required: true, description: "Such as index.html, board.png or event.zip.", schema: {type: string}}
+      responses:
+        "200": {description: The file., content: {"*/*": {}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/next-event:
     post:
       tags: [desk]
@@ -3149,7 +3210,7 @@ components:
       properties:
         first_ms: {type: integer, description: Time of the first placement in Unix milliseconds.}
         last_ms: {type: integer, description: Time of the last placement in Unix milliseconds.}
-        previous_event: {type: integer, description: "The number of the last finished event, whose page is under /archive. Omitted once the current event has a placement."}
+        previous_event: {type: integer, description: "The number of the last finished event, whose page is under /archive. Omitted if it is hidden, and once the current event has a placement."}
     SignedIn:
       type: object
       required: [user, anonymous, token, expires_ms]
@@ -3631,7 +3692,7 @@ components:
         done: {type: boolean}
     FinishedEvent:
       type: object
-      required: [number, title, start_ms, end_ms, path]
+      required: [number, title, start_ms, end_ms, path, width, height]
       additionalProperties: false
       properties:
         number: {type: integer, description: The first event is 1.}
@@ -3639,6 +3700,26 @@ components:
         start_ms: {type: integer, description: When the event before it ended; 0 for the first.}
         end_ms: {type: integer}
         path: {type: string, description: "Of its page, relative to the board's."}
+        width: {type: integer, description: The largest that the board had between the event's first tile and its closing.}
+        height: {type: integer}
+        hidden: {type: boolean, description: Only the staff can see the event.}
+    EventCorrection:
+      type: object
+      additionalProperties: false
+      properties:
+        title: {type: string, maxLength: 60}
+        hidden: {type: boolean}
+        by: {type: string}
+        why: {$ref: "#/components/schemas/Why"}
+    EventEffect:
+      type: object
+      description: What a rollback, a removal or an undo would do to a finished event.
+      required: [number, placements]
+      additionalProperties: false
+      properties:
+        number: {type: integer}
+        placements: {type: integer, description: "Those that would leave the event's page, or return to it. 0 if only a stamp or a clear would."}
+        left_out: {type: boolean, description: "The event stays as it is, although the requested period reaches into it."}
     Painters:
       type: object
       required: [placements, people, more]
@@ -3727,6 +3808,7 @@ components:
         tiles: {type: integer, description: Tiles that would change.}
         hidden: {type: integer, description: "Placements that would leave the public past. For an undo, those that would return."}
         groups: {$ref: "#/components/schemas/GroupChanges"}
+        events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
         png: {type: string, description: "The result, base64."}
         shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}
@@ -3745,6 +3827,7 @@ components:
         reports: {type: integer, description: Closed reports that open again.}
         groups: {type: integer, description: Decisions about groups.}
         tiles: {type: integer, description: "In a preview, the tiles that would change."}
+        events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
         png: {type: string, description: "In a preview, the result, base64."}
         shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}
@@ -3929,7 +4012,7 @@ components:
       properties:
         at_ms: {type: integer}
         by: {type: string}
-        what: {type: string, enum: [rollback, clear, stamp, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed, reopened, removal, undo_removal, undo_moderator, remove_group, restore_group, rename_group, delete_template]}
+        what: {type: string, enum: [rollback, clear, stamp, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed, reopened, removal, undo_removal, undo_moderator, rename_event, hide_event, show_event, remove_group, restore_group, rename_group, delete_template]}
         target: {type: string, description: "Names of users; for room, on or off; for a group, its name."}
         group: {$ref: "#/components/schemas/GroupID"}
         template_title: {type: string, description: That of the deleted template.}
@@ -3941,7 +4024,7 @@ components:
         changes: {type: object, description: The new values of the settings that changed.}
         planned: {type: boolean, description: The plan made the change.}
         role: {type: string, enum: [moderator, host]}
-        count: {type: integer, description: Number of invites.}
+        count: {type: integer, description: "Number of invites, or the number of the finished event."}
         undoes: {allOf: [{$ref: "#/components/schemas/Job"}], description: "For an undo, the rollback, clear or stamp that it concerns."}
         removal: {$ref: "#/components/schemas/Removal"}
         reversed: {$ref: "#/components/schemas/ModeratorUndo"}
@@ -3957,6 +4040,7 @@ components:
         hidden: {type: integer, description: "Placements that would leave the public past, even if no tile changes. For an undo, those that would return."}
         off_palette: {type: integer, description: "For a stamp, the tiles that get the nearest colour instead of their own."}
         stays_protected: {type: boolean, description: The job undoes a stamp in a protected area. An undo changes no settings.}
+        events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
         png: {type: string, description: "The result, base64."}
         shrink: {type: integer, description: "The side of a pixel of png in tiles, if it is scaled down. A changed tile then colours its whole pixel."}

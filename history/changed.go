@@ -5,17 +5,24 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sort"
 	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
-// CountChanged returns how many players' placements new jobs hide, or make public again. after is before plus the new jobs.
+// Changed says how new jobs change the public past.
+type Changed struct {
+	Placements int                 // players' placements that they hide, or make public again
+	Events     []board.EventEffect // the finished events whose pages change, oldest first
+}
+
+// CountChanged returns how new jobs change the public past. after is before plus the new jobs.
 //
 // Cost: for a job with users, it reads each of their placements since SinceMs. For any other job, it reads the journals of the job's
 // rectangle and period.
-func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (int, error) {
+func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (Changed, error) {
 	var ofAll []*store.Job
 	sinceMs := map[board.UserID]int64{}
 	for i := len(before); i < len(after); i++ {
@@ -39,7 +46,8 @@ func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (in
 		sources = append(sources, placedSince(ctx, st, user, since))
 	}
 	old, next := NewRule(before), NewRule(after)
-	var count atomic.Int64
+	events := old.FinishedEvents()
+	counts := make([]atomic.Int64, len(events)+1) // by event; the current one is last
 	err := forUsers(len(sources), func(i int) error {
 		earlier := ofAll[:min(i, len(ofAll))] // the sources of these jobs count their own placements
 		for p, err := range sources[i] {
@@ -48,12 +56,37 @@ func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (in
 			}
 			counted := slices.ContainsFunc(earlier, func(j *store.Job) bool { return j.Covers(p.Point(), p.AtMs) })
 			if !counted && InUserHistory(p) && old.Public(p) != next.Public(p) {
-				count.Add(1)
+				counts[sort.Search(len(events), func(i int) bool { return p.AtMs < events[i].EndMs })].Add(1)
 			}
 		}
 		return nil
 	})
-	return int(count.Load()), err
+	changed := Changed{Placements: int(counts[len(events)].Load())}
+	for i, e := range events {
+		count := int(counts[i].Load())
+		changed.Placements += count
+		if count > 0 || changesJobOf(e, old, next, ofAll) {
+			changed.Events = append(changed.Events, board.EventEffect{Number: e.Number, Placements: count})
+		}
+	}
+	return changed, err
+}
+
+// changesJobOf reports whether the next rule hides or brings back a stamp or a clear of a finished event.
+// ofAll are the rollbacks of everybody's placements that begin or end with that rule.
+func changesJobOf(e Event, old, next *Rule, ofAll []*store.Job) bool {
+	active := func(r *Rule, j *store.Job) bool { return r.clears[j.Number] != nil || r.stamps[j.Number] != nil }
+	for i := range old.jobs {
+		j := &old.jobs[i]
+		if !j.Paints() || j.AtMs <= e.StartMs || j.AtMs >= e.EndMs {
+			continue
+		}
+		selects := func(r *store.Job) bool { return r.Rect.Overlaps(j.Rect) && j.AtMs >= r.SinceMs && j.AtMs <= r.EndMs() }
+		if active(old, j) != active(next, j) || active(next, j) && slices.ContainsFunc(ofAll, selects) {
+			return true
+		}
+	}
+	return false
 }
 
 // inPeriodOf yields the placements in a job's rectangle and period, block by block.

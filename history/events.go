@@ -13,7 +13,8 @@ import (
 
 // Event is the period of a finished event: after StartMs, and before EndMs.
 type Event struct {
-	Number         int // from 1
+	Number         int    // from 1
+	EndJob         string // the ID of the job that ended it. Unlike Number, it does not return after a reset
 	StartMs, EndMs int64
 	// Version grows with each job that may have changed the event's public past. Moderators can still roll back parts of a finished event.
 	Version int
@@ -40,7 +41,8 @@ func (r *Rule) FinishedEvents() []Event {
 			}
 		}
 		if j.EndsEvent != 0 {
-			events, startMs = append(events, Event{Number: j.EndsEvent, StartMs: startMs, EndMs: j.AtMs}), j.AtMs
+			events = append(events, Event{Number: j.EndsEvent, EndJob: fmt.Sprintf("%016x", j.Number), StartMs: startMs, EndMs: j.AtMs})
+			startMs = j.AtMs
 		}
 	}
 	return events

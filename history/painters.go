@@ -21,7 +21,7 @@ func Painters(ctx context.Context, st Reader, jobs []store.Job, rect board.Rect,
 		return board.Painters{}, fmt.Errorf("history: list painters: list blocks: %w", err)
 	}
 	t := painterTally{rule: newRule(jobs, rect), rect: rect, sinceMs: sinceMs, untilMs: cmp.Or(untilMs, math.MaxInt64), people: map[board.UserID]*board.Painter{}}
-	t.sinceMs = max(sinceMs, store.EventStartMs(jobs, t.untilMs)) // as in a rollback of this period
+	t.sinceMs = max(sinceMs, store.EventStartMs(jobs, t.untilMs)) // as in a rollback of everybody's placements
 	for _, b := range blocks {
 		if !b.Rect().Overlaps(rect) {
 			continue

@@ -224,7 +224,7 @@ func TestPublicPastAgreesWithANaiveReplay(t *testing.T) {
 					before := len(byPlayers(e.public()))
 					e.run(e.randomJob(r, people))
 					changed := before - len(byPlayers(e.public()))
-					if got := must(CountChanged(t.Context(), e.Store, e.jobs[:len(e.jobs)-1], e.jobs)); got != max(changed, -changed) {
+					if got := must(CountChanged(t.Context(), e.Store, e.jobs[:len(e.jobs)-1], e.jobs)).Placements; got != max(changed, -changed) {
 						t.Fatalf("seed %d, step %d: the job changes %d placements, want %d", seed, step, got, changed)
 					}
 				}
@@ -342,7 +342,7 @@ func TestOverlappingJobsCountAPlacementOnce(t *testing.T) {
 	for _, j := range []store.Job{{Rect: stage}, {Rect: stage}, {Rect: everywhere, Users: []board.UserID{"troll"}}} {
 		e.run(j)
 	}
-	if got := must(CountChanged(t.Context(), e.Store, nil, e.jobs)); got != 2 {
+	if got := must(CountChanged(t.Context(), e.Store, nil, e.jobs)).Placements; got != 2 {
 		t.Errorf("%d placements are hidden, want 2", got)
 	}
 }
@@ -361,7 +361,7 @@ func TestRollbackOfManyUsers(t *testing.T) {
 	if _, err := planner.Plan(t.Context(), unreadableUser{e.Store, users[20]}, jobs, everywhere); err == nil {
 		t.Error("the plan ignores a user whom it cannot read")
 	}
-	changes, hidden := must(planner.Plan(t.Context(), e.Store, jobs, everywhere)), must(CountChanged(t.Context(), e.Store, nil, jobs))
+	changes, hidden := must(planner.Plan(t.Context(), e.Store, jobs, everywhere)), must(CountChanged(t.Context(), e.Store, nil, jobs)).Placements
 	if len(changes) != 2*len(users) || hidden != 2*len(users) {
 		t.Errorf("%d tiles change and %d placements are hidden, want %d", len(changes), hidden, 2*len(users))
 	}

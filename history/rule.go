@@ -33,7 +33,7 @@ type Rule struct {
 }
 
 // everywhere contains every board.
-var everywhere = board.Rect{Width: board.SideMax, Height: board.SideMax}
+var everywhere = board.Everywhere()
 
 // NewRule returns the rule after these jobs, which are given oldest first.
 func NewRule(jobs []store.Job) *Rule { return newRule(jobs, everywhere) }

@@ -1,7 +1,9 @@
 package moderation
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -39,6 +41,49 @@ func (s *Service) EndEvent(ctx context.Context, number int, by, why string) (boa
 	}
 	s.cfg.Log.Info("starting the next event", "ends", number, "job", job.ID, "by", by, "why", why)
 	return job, nil
+}
+
+// ErrNoEvent means that no finished event has a number.
+var ErrNoEvent = errors.New("no event with this number has finished")
+
+// CorrectEvent changes a finished event's title, hides the event, or shows it again. The caller has validated the change.
+// For an unknown number, the error is ErrNoEvent.
+func (s *Service) CorrectEvent(ctx context.Context, number int, change board.EventCorrection, by, why string) error {
+	all, err := s.cfg.Operator.AllJobs(ctx)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(all, func(j board.Job) bool { return j.EndsEvent != 0 && j.EndsEvent == number })
+	if i < 0 {
+		return ErrNoEvent
+	}
+	if err := s.cfg.People.UseFeature(ctx, feature.EventCorrections); err != nil {
+		return err
+	}
+	if err := s.cfg.People.CorrectEvent(ctx, all[i], change, by, why); err != nil {
+		return err
+	}
+	s.cfg.Log.Info("finished event corrected", "event", number, "by", by, "why", why)
+	return nil
+}
+
+// limitPeriod returns the time from which a rollback of some period takes effect, and the finished events that it leaves out.
+//
+// A rollback of named users covers its whole period. One of everybody's placements stays within the event in which its period ends,
+// and so does every rollback while an older node may run the jobs.
+func (s *Service) limitPeriod(ctx context.Context, named bool, sinceMs, untilMs int64) (int64, []board.EventEffect, error) {
+	if named && s.cfg.People.CheckFeature(feature.RollbacksAcrossEvents) == nil {
+		return sinceMs, nil, nil
+	}
+	all, err := s.cfg.Operator.AllJobs(ctx)
+	var leftOut []board.EventEffect
+	for _, job := range all {
+		if job.EndsEvent != 0 && sinceMs < job.AtMs && job.AtMs <= cmp.Or(untilMs, job.AtMs) {
+			leftOut = append(leftOut, board.EventEffect{Number: job.EndsEvent, LeftOut: true})
+			sinceMs = job.AtMs
+		}
+	}
+	return sinceMs, leftOut, err
 }
 
 // checkMayEnd refuses to end any but the current event. No job may still paint it, because its page would lack those tiles.

@@ -45,10 +45,15 @@ func (s *Service) PlanRollback(ctx context.Context, r RollbackRequest) (board.Ro
 	if err == nil && r.Job.UntilMs != 0 {
 		err = s.cfg.People.CheckFeature(feature.RollbackEnds)
 	}
+	var leftOut []board.EventEffect
+	if err == nil && r.Job.Undoes == "" {
+		r.Job.SinceMs, leftOut, err = s.limitPeriod(ctx, r.Job.Users != "", r.Job.SinceMs, r.Job.UntilMs)
+	}
 	if err != nil {
 		return board.RollbackPlan{}, err
 	}
 	plan, err := s.cfg.Operator.PlanRollback(ctx, r.Job)
+	plan.Events = append(leftOut, plan.Events...)
 	plan.StaysProtected = undoesStamp && slices.ContainsFunc(s.cfg.Settings().Protected, plan.Job.Rect.Overlaps)
 	return plan, SearchError(ctx, err)
 }
@@ -58,6 +63,9 @@ func (s *Service) Rollback(ctx context.Context, r RollbackRequest) (board.Job, e
 	_, err := s.checkUndo(ctx, r)
 	if err == nil && r.Job.UntilMs != 0 {
 		err = s.cfg.People.UseFeature(ctx, feature.RollbackEnds)
+	}
+	if err == nil && r.Job.Undoes == "" {
+		r.Job.SinceMs, _, err = s.limitPeriod(ctx, r.Job.Users != "", r.Job.SinceMs, r.Job.UntilMs)
 	}
 	if err != nil {
 		return board.Job{}, err

@@ -36,6 +36,11 @@ type RemovalPlan struct {
 
 // PlanRemoval returns what Remove would do now.
 func (s *Service) PlanRemoval(ctx context.Context, r RemovalRequest) (RemovalPlan, error) {
+	sinceMs, eventsLeftOut, err := s.limitPeriod(ctx, true, r.Scope.SinceMs, r.Scope.UntilMs)
+	if err != nil {
+		return RemovalPlan{}, err
+	}
+	r.Scope.SinceMs = sinceMs
 	action, staff, err := s.removalOf(ctx, r)
 	if err != nil {
 		return RemovalPlan{}, err
@@ -48,12 +53,18 @@ func (s *Service) PlanRemoval(ctx context.Context, r RemovalRequest) (RemovalPla
 	if err != nil {
 		return RemovalPlan{}, err
 	}
+	plan.Events = append(eventsLeftOut, plan.Events...)
 	groups, err := s.planGroups(ctx, &action)
 	return RemovalPlan{Removal: describeParts([]board.BulkAction{action}), LeftOut: staff, Jobs: plan, Groups: groups}, err
 }
 
 // Remove stores a removal, which the worker then carries out. After an error, repeating the request completes it.
 func (s *Service) Remove(ctx context.Context, r RemovalRequest) (board.Removal, error) {
+	sinceMs, _, err := s.limitPeriod(ctx, true, r.Scope.SinceMs, r.Scope.UntilMs)
+	if err != nil {
+		return board.Removal{}, err
+	}
+	r.Scope.SinceMs = sinceMs
 	action, _, err := s.removalOf(ctx, r)
 	if err == nil {
 		err = s.cfg.People.UseFeature(ctx, feature.Removals)

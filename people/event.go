@@ -39,12 +39,15 @@ const (
 	kindBansFound    kind = "bans_found" // bans from users' rows that the journal lacked
 	kindBulk         kind = "bulk"
 	kindBulkFinished kind = "bulk_finished"
+
+	kindEventCorrected kind = "event_corrected" // needs feature.EventCorrections
 )
 
 // kinds are the kinds that this version can read.
 var kinds = []kind{
 	kindCreated, kindLinkUsed, kindRevoked, kindClaimed, kindFirstHost, kindRole, kindRoom,
 	kindUpgraded, kindNewLink, kindRenamed, kindErased, kindReported, kindReportHandled, kindBanned, kindBansFound, kindBulk, kindBulkFinished,
+	kindEventCorrected,
 }
 
 // event is one commit of the journal, as JSON.
@@ -79,6 +82,8 @@ type event struct {
 
 	Bulk      *board.BulkAction `json:"bulk,omitempty"`       // kindBulk
 	ThroughMs int64             `json:"through_ms,omitempty"` // kindBulkFinished
+
+	Correction *correction `json:"correction,omitempty"` // kindEventCorrected
 }
 
 // user returns the user of the i-th entry, or "" if the event does not say. Unless Users has an ID, the name is the ID.
@@ -117,11 +122,13 @@ func (e *event) moderates() bool {
 func (e *event) validate() error {
 	needsReport := e.Kind == kindReported || e.Kind == kindReportHandled
 	needsBan := e.Kind == kindBanned
-	needsIDs := e.Kind != kindRoom && e.Kind != kindUpgraded && !e.changesName() && !e.moderates()
+	needsIDs := e.Kind != kindRoom && e.Kind != kindUpgraded && !e.changesName() && !e.moderates() && e.Correction == nil
 	fits := func(n int) bool { return n == 0 || n == len(e.IDs) }
 	switch hasReport, hasBan, hasIDs := e.Report != nil, e.Ban != nil, len(e.IDs) > 0; {
 	case hasReport != needsReport || hasBan != needsBan || (e.Bulk != nil) != (e.Kind == kindBulk):
 		return fmt.Errorf("%s: a report, ban or bulk action is missing or misplaced", e.Kind)
+	case (e.Correction != nil) != (e.Kind == kindEventCorrected):
+		return fmt.Errorf("%s: a correction is missing or misplaced", e.Kind)
 	case hasIDs != needsIDs:
 		return fmt.Errorf("%s: %d entries", e.Kind, len(e.IDs))
 	case e.changesName() && (len(e.Names) != 1 || len(e.Users) != 1),

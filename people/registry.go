@@ -41,6 +41,8 @@ type Registry struct {
 	reports reports
 	bans    banHistory
 	bulk    bulkActions
+
+	corrections map[string]board.EventCorrection // of finished events, by the ID of the job that ended them
 }
 
 // hasRows reports whether players' claims may be in rows.
@@ -53,6 +55,7 @@ func newRegistry() *Registry {
 		passwordHashes: map[string]string{}, linkReplaced: map[board.UserID]bool{}, takenOver: map[board.UserID]bool{}, names: newJournalNames(),
 		reports: reports{sentMs: map[board.UserID][]int64{}}, bans: banHistory{byUser: map[board.UserID][]banRecord{}},
 		bulk: bulkActions{byTime: map[int64]*board.BulkAction{}}, beganAsRow: map[string]bool{},
+		corrections: map[string]board.EventCorrection{},
 	}
 	reg.reports.removed = reg.removed
 	return reg
@@ -82,6 +85,8 @@ func (reg *Registry) apply(version uint64, e *event) (signedOut []board.UserID, 
 		signedOut = e.Users
 	case kindRoom:
 		reg.room = e.Room
+	case kindEventCorrected:
+		reg.applyCorrection(e)
 	}
 	if e.moderates() {
 		reg.applyModeration(e)

@@ -14,6 +14,7 @@ import (
 const (
 	AccountPrefix = "account/" // whose account this is; written after the row of its user
 	BlobPrefix    = "blob/"    // a part of a blob
+	EventPrefix   = "event/"   // the record of a finished event
 	HookPrefix    = "hook/"    // which node sends a webhook's message
 	LinkPrefix    = "link/"    // whose personal link this is
 	NamePrefix    = "name/"    // who has reserved a name

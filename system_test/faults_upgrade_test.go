@@ -114,7 +114,7 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 	if u.featuresWait {
 		tr.checkFeaturesWait(first, u.from)
 	} else {
-		tr.checkNothingWaits(first, last)
+		tr.checkOldFeaturesWork(first, last)
 	}
 	tr.checkSettingsSurvive(first, last)
 	tr.replace(first, previous, crowd)
@@ -173,13 +173,13 @@ func (tr *trial) checkFeaturesWait(upgraded *node, version string) {
 	}
 }
 
-// checkNothingWaits checks that a feature works at once in a mixed cluster, and that each release reads what the other wrote.
-func (tr *trial) checkNothingWaits(upgraded, old *node) {
+// checkOldFeaturesWork checks that a feature of both releases works at once in a mixed cluster, and that each release reads what the other wrote.
+func (tr *trial) checkOldFeaturesWork(upgraded, old *node) {
 	tr.t.Helper()
-	eventually(tr.t, waitTimeout, "no feature to wait", func() bool { // a node that starts alone waits for older ones
+	eventually(tr.t, waitTimeout, "renames not to wait", func() bool { // a node that starts alone waits for older ones
 		var report board.ClusterReport
 		upgraded.ctl(&report, "cluster", "status")
-		return len(report.Upgrade.Waiting) == 0
+		return !slices.Contains(report.Upgrade.Waiting, "renames")
 	})
 	status, token := old.claim("Ann", "")
 	if status != http.StatusOK {

@@ -21,16 +21,32 @@ import (
 type Archive interface {
 	admin.Events
 	// OpenEvent returns a ZIP file with the folder of an event. Its name changes whenever its content does.
-	// The error wraps os.ErrNotExist if no such event has finished. If ctx ends before the file is made, the work goes on.
-	OpenEvent(ctx context.Context, number int) (*os.File, error)
+	// The error wraps os.ErrNotExist if no such event has finished, or if it is hidden and forStaff is false.
+	// If ctx ends before the file is made, the work goes on.
+	OpenEvent(ctx context.Context, number int, forStaff bool) (*os.File, error)
+	// HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.
+	HiddenAt(ctx context.Context, atMs int64) (bool, error)
 }
 
-// archiveZIP is the name under which an event's whole folder is served.
-const archiveZIP = "event.zip"
+const (
+	// archiveZIP is the name under which an event's whole folder is served.
+	archiveZIP = "event.zip"
+	// staffArchiveTimeout bounds the staff's download of a file. A slower one is cut off.
+	staffArchiveTimeout = time.Hour
+)
 
 // getArchiveFile answers GET /archive/{event}/{file} with a file of a finished event's page.
 func (s *Server) getArchiveFile(w http.ResponseWriter, r *http.Request) error {
-	file, err := s.openEvent(w, r)
+	return s.serveArchiveFile(w, r, false)
+}
+
+// getStaffArchiveFile answers GET /finished-events/{event}/{file}. It serves hidden events too, so that the staff can clean them.
+func (s *Server) getStaffArchiveFile(w http.ResponseWriter, r *http.Request) error {
+	return s.serveArchiveFile(w, r, true)
+}
+
+func (s *Server) serveArchiveFile(w http.ResponseWriter, r *http.Request, forStaff bool) error {
+	file, err := s.openEvent(w, r, forStaff)
 	if err != nil {
 		return err
 	}
@@ -49,7 +65,11 @@ func (s *Server) getArchiveFile(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	h := w.Header()
-	h.Set("Cache-Control", cacheSlow)
+	if forStaff {
+		h.Set("Cache-Control", "private, no-store")
+	} else {
+		h.Set("Cache-Control", cacheSlow)
+	}
 	h.Set("Content-Security-Policy", s.policy)
 	h.Set("ETag", strconv.Quote(filepath.Base(file.Name())))
 	h.Set("Content-Type", mediaTypes[path.Ext(name)])
@@ -58,19 +78,19 @@ func (s *Server) getArchiveFile(w http.ResponseWriter, r *http.Request) error {
 }
 
 // openEvent opens the ZIP file of the path's event. While the file is being built, it tells browsers to retry.
-func (s *Server) openEvent(w http.ResponseWriter, r *http.Request) (*os.File, error) {
+func (s *Server) openEvent(w http.ResponseWriter, r *http.Request, forStaff bool) (*os.File, error) {
 	number, ok := parseCanonicalInt(r.PathValue("event"))
 	if !ok {
 		return nil, problem.New(problem.NotFound, "")
 	}
 	ctx, cancel := s.readContext(r)
 	defer cancel()
-	file, err := s.deps.Archive.OpenEvent(ctx, number)
+	file, err := s.deps.Archive.OpenEvent(ctx, number, forStaff)
 	switch {
 	case err == nil:
 		return file, nil
 	case errors.Is(err, os.ErrNotExist):
-		return nil, problem.New(problem.NotFound, "no event with this number has finished")
+		return nil, problem.New(problem.NotFound, "no event with this number has a page")
 	case ctx.Err() != nil:
 		w.Header().Set("Refresh", strconv.Itoa(pastRetryMs/1000))
 		busy := problem.Refusal(board.CodeBusy, pastRetryMs)

@@ -50,6 +50,7 @@ type pastSpan struct {
 	FirstMs int64 `json:"first_ms"` // of the first placement, Unix milliseconds
 	LastMs  int64 `json:"last_ms"`  // of the last one
 	// PreviousEvent is the number of the last finished event, until the next one has a placement. Pages show its ending meanwhile.
+	// It is 0 if that event is hidden.
 	PreviousEvent int `json:"previous_event,omitempty"`
 }
 
@@ -121,13 +122,17 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return slowResponse{}, err
 		}
-		var finished []board.FinishedEvent
+		span := pastSpan{FirstMs: first, LastMs: last}
 		if !used {
-			if finished, err = s.deps.Archive.FinishedEvents(ctx); err != nil {
+			finished, err := s.deps.Archive.FinishedEvents(ctx)
+			if err != nil {
 				return slowResponse{}, err
 			}
+			if n := len(finished); n > 0 && !finished[n-1].Hidden {
+				span.PreviousEvent = n
+			}
 		}
-		body, err := json.Marshal(pastSpan{FirstMs: first, LastMs: last, PreviousEvent: len(finished)})
+		body, err := json.Marshal(span)
 		return slowResponse{body: body}, err
 	})
 }
@@ -164,6 +169,12 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, format p
 	}
 	etag := fmt.Sprintf("%s-%s-%d-%d", r.PathValue("epoch"), format.name, at, key.rule) // it need not differ between views, as their URLs do
 	return s.serveSlow(w, r, &s.past, key, etag, format.mediaType, func(ctx context.Context) (slowResponse, error) {
+		switch hidden, err := s.deps.Archive.HiddenAt(ctx, int64(at)); {
+		case err != nil:
+			return slowResponse{}, err
+		case hidden:
+			return slowResponse{}, problem.New(problem.NotFound, "the event of that time is not public")
+		}
 		return s.encodePast(ctx, s.deps.Past.BoardAt, int64(at), view, format)
 	})
 }

@@ -120,6 +120,8 @@ var scenarios = []scenario{
 	{moderator, "POST /removals/{removal}/undo", `{"dry_run":true}`, 200},
 	{moderator, "GET /jobs", "", 200},
 	{moderator, "GET /finished-events", "", 200},
+	{moderator, "GET /finished-events/1/board.png", "", 404},
+	{host, "POST /finished-events/1", `{"hidden":true}`, 404},
 	{host, "POST /next-event", `{"ends":2}`, 409},
 	{moderator, "POST /bans", `{"user":"bob","why":"spam"}`, 200},
 	{moderator, "GET /bans", "", 200},

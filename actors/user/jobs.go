@@ -144,8 +144,9 @@ func (l *jobs) add(j *job) {
 	if n := len(l.all); n > 0 {
 		j.AtMs = max(j.AtMs, l.all[n-1].AtMs+1)
 	}
-	// A rollback stays within the event in which its period ends. Otherwise it could revert the clear that ended an earlier one.
-	if j.rollsBack() && j.Undoes == "" {
+	// A rollback of everybody's placements stays within the event in which its period ends. Otherwise it would revert the clear
+	// that ended an earlier one. A rollback of named users reverts no clear, so it may cover several events.
+	if j.rollsBack() && j.Undoes == "" && j.Users == "" {
 		j.SinceMs = max(j.SinceMs, store.EventStartMs(l.forPlan, cmp.Or(j.UntilMs, j.AtMs)))
 	}
 	l.all, l.forPlan = append(l.all, j), append(l.forPlan, j.row().Selection())

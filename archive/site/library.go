@@ -2,6 +2,7 @@ package site
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -24,15 +25,24 @@ const (
 	retryAfter = 10 * time.Second
 )
 
-// Library keeps the page of each finished event as a ZIP file in a directory. The directory is only a cache.
-// The Library builds a file on the first request, and again after a rollback has changed that event. It is safe for concurrent use.
+// Corrections knows how hosts have changed finished events (package people).
+type Corrections interface {
+	// EventCorrection returns the sum of the corrections of the event that a job has ended.
+	EventCorrection(endJob string) board.EventCorrection
+}
+
+// Library has the record of each finished event, and keeps its page as a ZIP file in a directory. The directory is only a cache.
+// The Library builds a file on the first request, and again after a rollback or a new title. It is safe for concurrent use.
 type Library struct {
 	ctx    context.Context // ends at Close
 	cancel context.CancelFunc
 	dir    string
 	epoch  uint64
-	store  history.Reader
+	store  store.Store
 	rules  *history.RuleCache
+
+	corrections Corrections
+	records     sync.Map // the records that the node has read, by history.Event.EndJob
 
 	mu   sync.Mutex // guards last
 	last *build     // only one runs at a time
@@ -48,7 +58,7 @@ type build struct {
 
 // NewLibrary returns the library of the board with this epoch.
 // It deletes the files of boards that a reset or a restore has replaced.
-func NewLibrary(dir string, epoch uint64, st history.Reader) *Library {
+func NewLibrary(dir string, epoch uint64, st store.Store, corrections Corrections) *Library {
 	files, _ := filepath.Glob(filepath.Join(dir, "event-*-????????????????-*.zip"))
 	for _, file := range files {
 		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", epoch)) {
@@ -56,7 +66,7 @@ func NewLibrary(dir string, epoch uint64, st history.Reader) *Library {
 		}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	return &Library{ctx: ctx, cancel: cancel, dir: dir, epoch: epoch, store: st, rules: history.NewRuleCache(st)}
+	return &Library{ctx: ctx, cancel: cancel, dir: dir, epoch: epoch, store: st, rules: history.NewRuleCache(st), corrections: corrections}
 }
 
 // Close interrupts a running build, and waits until it has removed its file.
@@ -70,42 +80,84 @@ func (l *Library) Close() {
 	}
 }
 
-// FinishedEvents returns the events before the current one, oldest first.
+// FinishedEvents returns the events before the current one, oldest first. It includes hidden ones.
 func (l *Library) FinishedEvents(ctx context.Context) ([]board.FinishedEvent, error) {
 	rule, err := l.rules.Latest(ctx)
 	if err != nil {
 		return nil, err
 	}
-	records, err := store.ReadSettings(ctx, l.store, 1)
-	if err != nil {
-		return nil, err
-	}
 	list := []board.FinishedEvent{}
 	for _, e := range rule.FinishedEvents() {
-		title := history.SettingsAt(records, e.EndMs-1).Title
-		list = append(list, board.FinishedEvent{Number: e.Number, Title: title, StartMs: e.StartMs, EndMs: e.EndMs, Path: fmt.Sprintf("archive/%d/", e.Number)})
+		r, err := l.correctedRecord(ctx, e)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, board.FinishedEvent{
+			Number: r.Number, Title: r.Title, StartMs: r.StartMs, EndMs: r.EndMs, Path: fmt.Sprintf("archive/%d/", r.Number),
+			Width: r.Width, Height: r.Height, Hidden: l.isHidden(e),
+		})
 	}
 	return list, nil
 }
 
-// OpenEvent returns the ZIP file of an event. The file's name changes whenever its content does.
-// The error wraps os.ErrNotExist if no such event has finished. If ctx ends first, the build continues in the background.
-func (l *Library) OpenEvent(ctx context.Context, number int) (*os.File, error) {
+// correctedRecord returns an event's record with its present title.
+func (l *Library) correctedRecord(ctx context.Context, e history.Event) (record, error) {
+	r, err := l.record(ctx, e)
+	if title := l.corrections.EventCorrection(e.EndJob).Title; title != nil {
+		r.Title = *title
+	}
+	return r, err
+}
+
+func (l *Library) isHidden(e history.Event) bool {
+	hidden := l.corrections.EventCorrection(e.EndJob).Hidden
+	return hidden != nil && *hidden
+}
+
+// HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.
+// That lasts until the board opens again, because the clear that ends an event takes a while.
+func (l *Library) HiddenAt(ctx context.Context, atMs int64) (bool, error) {
+	rule, err := l.rules.Current(ctx)
+	if err != nil {
+		return false, err
+	}
+	var endMs int64 // of the last hidden event before atMs
+	for _, e := range rule.FinishedEvents() {
+		if e.StartMs <= atMs && l.isHidden(e) {
+			endMs = e.EndMs
+		}
+	}
+	if endMs == 0 || atMs <= endMs {
+		return endMs != 0, nil
+	}
+	versions, err := store.ReadSettings(ctx, l.store, 1)
+	opened := slices.ContainsFunc(versions, func(v board.SettingsRecord) bool { return !v.Frozen && endMs < v.AtMs && v.AtMs <= atMs })
+	return !opened, err
+}
+
+// OpenEvent returns the ZIP file of an event. The file's name changes whenever its content does. If ctx ends first, the build
+// continues in the background. The error wraps os.ErrNotExist if no such event has finished, or if it is hidden and forStaff is false.
+func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os.File, error) {
 	rule, err := l.rules.Current(ctx)
 	if err != nil {
 		return nil, err
 	}
 	events := rule.FinishedEvents()
 	i := slices.IndexFunc(events, func(e history.Event) bool { return e.Number == number })
-	if i < 0 {
+	if i < 0 || !forStaff && l.isHidden(events[i]) {
 		return nil, fmt.Errorf("site: event %d: %w", number, os.ErrNotExist)
 	}
-	path := l.path(number, events[i].Version)
+	r, err := l.correctedRecord(ctx, events[i])
+	if err != nil {
+		return nil, err
+	}
+	title := sha256.Sum256([]byte(r.Title))
+	path := l.path(number, fmt.Sprintf("%d-%x", events[i].Version, title[:8]))
 	for {
 		if file, err := os.Open(path); err == nil {
 			return file, nil
 		}
-		b := l.start(path, events[i])
+		b := l.start(path, r)
 		select {
 		case <-b.done:
 		case <-ctx.Done():
@@ -117,12 +169,12 @@ func (l *Library) OpenEvent(ctx context.Context, number int) (*os.File, error) {
 	}
 }
 
-func (l *Library) path(event, version int) string {
-	return filepath.Join(l.dir, fmt.Sprintf("event-%d-%016x-%d.zip", event, l.epoch, version))
+func (l *Library) path(event int, version string) string {
+	return filepath.Join(l.dir, fmt.Sprintf("event-%d-%016x-%s.zip", event, l.epoch, version))
 }
 
 // start returns the running build, which may be for another file, or a recently failed build of this file. Otherwise it starts a new build.
-func (l *Library) start(path string, event history.Event) *build {
+func (l *Library) start(path string, event record) *build {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if b := l.last; b != nil && (b.endedAt.IsZero() || b.path == path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
@@ -140,15 +192,14 @@ func (l *Library) start(path string, event history.Event) *build {
 	return b
 }
 
-// save writes an event's file, and deletes its older versions. Several nodes may share the directory.
-func (l *Library) save(path string, event history.Event) error {
+// save writes an event's file, and deletes its other versions. Several nodes may share the directory.
+func (l *Library) save(path string, event record) error {
 	ctx, cancel := context.WithTimeout(l.ctx, buildTimeout)
 	defer cancel()
-	records, err := store.ReadSettings(ctx, l.store, 1)
+	settings, err := pageSettings(ctx, l.store, event)
 	if err != nil {
 		return err
 	}
-	settings := history.SettingsAt(records, event.EndMs-1)
 	if err := os.MkdirAll(l.dir, 0o700); err != nil {
 		return err
 	}
@@ -160,8 +211,9 @@ func (l *Library) save(path string, event history.Event) error {
 	if err := errors.Join(write(ctx, file, l.store, event, &settings), file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	for version := range event.Version {
-		_ = os.Remove(l.path(event.Number, version)) // most do not exist
+	others, _ := filepath.Glob(l.path(event.Number, "*"))
+	for _, other := range others {
+		_ = os.Remove(other) // the next build tries again
 	}
 	return os.Rename(file.Name(), path)
 }

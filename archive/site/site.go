@@ -1,4 +1,5 @@
-// Package site makes the web page of a finished event: a folder of static files with its picture, film and totals. Begin with Library.
+// Package site keeps the records of finished events, and makes their web pages. A page is a folder of static files with the event's
+// picture, film and totals. Begin with Library.
 //
 // The files are derived from the journals. So every node can build them, and backups do not need to include them.
 package site
@@ -56,8 +57,8 @@ type totals struct {
 // Date returns a time as the page shows it without its script.
 func (totals) Date(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC") }
 
-// write writes an event's page as a ZIP file. settings are the settings at the end of the event.
-func write(ctx context.Context, w io.Writer, st history.Reader, event history.Event, settings *board.Settings) error {
+// write writes an event's page as a ZIP file. settings are those of pageSettings.
+func write(ctx context.Context, w io.Writer, st history.Reader, event record, settings *board.Settings) error {
 	sums, picture, err := replay(ctx, st, event, settings)
 	if err != nil {
 		return err
@@ -111,7 +112,7 @@ func write(ctx context.Context, w io.Writer, st history.Reader, event history.Ev
 }
 
 // replay returns an event's totals and its last picture.
-func replay(ctx context.Context, st history.Reader, event history.Event, settings *board.Settings) (totals, *history.Picture, error) {
+func replay(ctx context.Context, st history.Reader, event record, settings *board.Settings) (totals, *history.Picture, error) {
 	sums := totals{Title: settings.Title, Width: settings.Width, Height: settings.Height}
 	picture := history.NewPicture(settings.Bounds())
 	painters, seed := map[uint64]struct{}{}, maphash.MakeSeed() // hashes take a fifth of the memory of IDs

@@ -17,7 +17,7 @@ func TestImportedPicturesAndAreasAreNotInTheTotals(t *testing.T) {
 		p.Kind, p.Colour, p.AtMs = board.KindImport, 3, int64(1+x)
 		w.Add(p, board.Point{X: x})
 	}
-	sums, picture, err := replay(t.Context(), st, history.Event{EndMs: 9}, new(board.DefaultSettings()))
+	sums, picture, err := replay(t.Context(), st, record{EndMs: 9}, new(board.DefaultSettings()))
 	if err != nil || sums.Placements != 1 || sums.Painters != 1 || sums.LastMs != 3 || picture.At(board.Point{X: 2}) != 3 {
 		t.Errorf("got %+v, %v", sums, err)
 	}

@@ -64,12 +64,19 @@ var storedStates = []storedState{
 	},
 	{
 		// Ending an event clears the other states. So fill ends one first, and only the restore ends a newer one, which must be lost.
-		row: "finished events", once: true,
+		row: "finished events", stores: "EventPrefix", once: true,
 		exists: func(b *usedBoard, a age) bool {
 			return len(listOf[board.FinishedEvent](b, "event list")) > 0 && b.logs("end", older) && !b.logs("end", newer)
 		},
 	},
 	{
+		row: "corrections of finished events: titles and hiding", stores: "people:event_corrected",
+		create: func(b *usedBoard, a age) { b.do("event %s", [...]string{"rename 1 Spring", "hide 1"}[a]) },
+		exists: func(b *usedBoard, a age) bool {
+			events := listOf[board.FinishedEvent](b, "event list")
+			return len(events) > 0 && [...]bool{events[0].Title == "Spring", events[0].Hidden}[a]
+		},
+	}, {
 		row: "epoch, and IDs of the event stream", stores: "ClassEvents", once: true,
 		create: func(b *usedBoard, a age) { b.noted["epoch"] = b.status().Epoch },
 		exists: func(b *usedBoard, a age) bool { return b.status().Epoch == b.noted["epoch"] },

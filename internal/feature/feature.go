@@ -29,6 +29,10 @@ var (
 	GroupUndos = add(2, "undos of the staff's decisions about groups")
 	// PrivateBoards waits because an older node would show the board to everybody.
 	PrivateBoards = add(2, "private boards")
+
+	EventCorrections = add(2, "corrections of finished events")
+	// RollbacksAcrossEvents never raises the board's level. An older node reads such a job correctly, but would not start one.
+	RollbacksAcrossEvents = add(2, "rollbacks across events")
 )
 
 var all []Feature

@@ -12,7 +12,7 @@ import (
 // drawPlan draws the live board with a plan's changes. The parameters rect and shrink may choose the view.
 // In a picture that is scaled down, a changed tile colours its whole pixel, so that it does not vanish.
 func (a *API) drawPlan(r *http.Request, plan *board.RollbackPlan) (board.Preview, error) {
-	out := board.Preview{Tiles: plan.Tiles}
+	out := board.Preview{Tiles: plan.Tiles, Events: plan.Events}
 	view, err := picture.ParseView(r.URL.Query().Get("rect"), r.URL.Query().Get("shrink"))
 	if err != nil {
 		return out, err
@@ -20,7 +20,7 @@ func (a *API) drawPlan(r *http.Request, plan *board.RollbackPlan) (board.Preview
 	settings := a.deps.Board.Settings().Settings
 	bounds := settings.Bounds()
 	if view.Rect == (board.Rect{}) {
-		if bounds = previewArea(plan); !bounds.Valid() {
+		if bounds = previewArea(plan, bounds); !bounds.Valid() {
 			return out, nil
 		}
 	}
@@ -44,13 +44,15 @@ func (a *API) drawPlan(r *http.Request, plan *board.RollbackPlan) (board.Preview
 	return out, nil
 }
 
-// previewArea returns the jobs' rectangle. If that would be scaled down, it returns only the blocks around the changes, which may be none.
-func previewArea(plan *board.RollbackPlan) (area board.Rect) {
-	if picture.ShrinkFor(plan.Picture, picture.PixelsMax) == 1 {
-		return plan.Picture
+// previewArea returns the part of the jobs' rectangle that the board shows. If that would be scaled down, it returns only the blocks
+// around the changes, which may be none.
+func previewArea(plan *board.RollbackPlan, bounds board.Rect) (area board.Rect) {
+	shown := plan.Picture.Intersect(bounds)
+	if picture.ShrinkFor(shown, picture.PixelsMax) == 1 {
+		return shown
 	}
 	for at := range plan.Changes {
 		area = area.Union(at.Block().Rect())
 	}
-	return area.Intersect(plan.Picture)
+	return area.Intersect(shown)
 }

@@ -18,6 +18,8 @@ type Jobs interface {
 	Clear(ctx context.Context, rect board.Rect, by, why string) (board.Job, error)
 	PlanClear(ctx context.Context, rect board.Rect, by, why string) (board.RollbackPlan, error)
 	PlanStamp(ctx context.Context, stamp *board.Stamp, by, why string) (board.RollbackPlan, error)
+	// ClipToExtent returns the part of a rectangle that lies on the board or on its hidden tiles.
+	ClipToExtent(ctx context.Context, r board.Rect) (board.Rect, error)
 	// Jobs returns the latest jobs, the newest first.
 	Jobs(ctx context.Context) ([]board.Job, error)
 }
@@ -43,7 +45,7 @@ type rollbackRequest struct {
 
 // selection is the area and the period of a rollback or a removal.
 type selection struct {
-	Rect    *board.Rect `json:"rect"`     // none: the whole board
+	Rect    *board.Rect `json:"rect"`     // none: the whole board, with its hidden tiles
 	SinceMs int64       `json:"since_ms"` // Unix milliseconds
 	UntilMs int64       `json:"until_ms"` // none: now
 }
@@ -75,8 +77,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
 		return err
 	}
-	settings := a.deps.Board.Settings()
-	job, err := body.job(settings.Bounds())
+	job, err := body.job()
 	if err != nil {
 		return err
 	}
@@ -120,8 +121,8 @@ func (b *rollbackRequest) names() []string {
 }
 
 // job validates the request and returns its job, still without users.
-func (b *rollbackRequest) job(bounds board.Rect) (board.Job, error) {
-	job := board.Job{Undoes: b.Undo, SinceMs: b.SinceMs, UntilMs: b.UntilMs, Rect: bounds, By: b.By, Why: b.Why}
+func (b *rollbackRequest) job() (board.Job, error) {
+	job := board.Job{Undoes: b.Undo, SinceMs: b.SinceMs, UntilMs: b.UntilMs, Rect: board.Everywhere(), By: b.By, Why: b.Why}
 	users := b.names()
 	switch {
 	case b.Undo != "" && (len(users) > 0 || b.selection != selection{}):

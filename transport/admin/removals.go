@@ -43,9 +43,9 @@ type removalRequest struct {
 	confirmation
 }
 
-// scope validates the request, apart from its names and its network.
-func (b *removalRequest) scope(bounds board.Rect) (board.RemovalScope, error) {
-	scope := board.RemovalScope{Rect: bounds, SinceMs: b.SinceMs, UntilMs: b.UntilMs, BanUntilMs: b.BanUntilMs, Reason: b.Reason, Network: b.CloseNetwork}
+// scope validates the request, apart from its names and its network. extent is the board with its hidden tiles.
+func (b *removalRequest) scope(extent board.Rect) (board.RemovalScope, error) {
+	scope := board.RemovalScope{Rect: extent, SinceMs: b.SinceMs, UntilMs: b.UntilMs, BanUntilMs: b.BanUntilMs, Reason: b.Reason, Network: b.CloseNetwork}
 	switch {
 	case len(b.Users) == 0:
 		return scope, badRequestf("users is needed: the names or IDs of those to remove")
@@ -55,13 +55,13 @@ func (b *removalRequest) scope(bounds board.Rect) (board.RemovalScope, error) {
 		return scope, badRequestf("%s", b.fault())
 	case b.SinceMs > time.Now().UnixMilli():
 		return scope, badRequestf("since_ms must be in the past")
-	case b.Rect != nil && !b.Rect.Overlaps(bounds):
+	case b.Rect != nil && !b.Rect.Overlaps(extent):
 		return scope, badRequestf("rect does not lie on the board")
 	case b.BanUntilMs != 0 && !inFuture(b.BanUntilMs):
 		return scope, badRequestf("ban_until_ms must be in the future. Leave it out to ban nobody")
 	}
 	if b.Rect != nil {
-		scope.Rect = b.Rect.Intersect(bounds)
+		scope.Rect = b.Rect.Intersect(extent)
 	}
 	return scope, checkBanTexts(b.Why, b.Reason)
 }
@@ -72,8 +72,11 @@ func (a *API) postRemoval(w http.ResponseWriter, r *http.Request) error {
 	if err := readChange(w, r, removalBytesMax, &body); err != nil {
 		return err
 	}
-	settings := a.deps.Board.Settings()
-	scope, err := body.scope(settings.Bounds())
+	extent, err := a.deps.Operations.ClipToExtent(r.Context(), board.Everywhere())
+	if err != nil {
+		return err
+	}
+	scope, err := body.scope(extent)
 	if err != nil {
 		return err
 	}

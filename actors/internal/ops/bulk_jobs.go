@@ -2,10 +2,8 @@ package ops
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
-	"github.com/placed-board/placed/actors/internal/query"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -70,7 +68,7 @@ func (o *Operator) plan(ctx context.Context, jobs []store.Job, count int) (plan 
 			continue
 		}
 		sharedPlanned = sharedPlanned || shares
-		changes, err := history.NewRollback(jobs, job.Number).Plan(ctx, o.node.Store, jobs, board.Rect{Width: board.SideMax, Height: board.SideMax})
+		changes, err := history.NewRollback(jobs, job.Number).Plan(ctx, o.node.Store, jobs, board.Everywhere())
 		if err != nil {
 			return plan, fmt.Errorf("actors: %w", err)
 		}
@@ -80,9 +78,11 @@ func (o *Operator) plan(ctx context.Context, jobs []store.Job, count int) (plan 
 		}
 	}
 	plan.Tiles = len(plan.Changes)
-	if plan.Hidden, err = history.CountChanged(ctx, o.node.Store, before, jobs); err != nil {
+	changed, err := history.CountChanged(ctx, o.node.Store, before, jobs)
+	if err != nil {
 		return plan, fmt.Errorf("actors: %w", err)
 	}
+	plan.Hidden, plan.Events = changed.Placements, changed.Events
 	return plan, nil
 }
 
@@ -92,15 +92,13 @@ const reportLookBack = 500
 // ReportedMs returns the time of the placement that a report is about: its painter's last one on the tile before the report. It is 0 if
 // there is none.
 func (o *Operator) ReportedMs(ctx context.Context, report board.Report) (int64, error) {
-	items, _, err := o.reader.TileHistory(ctx, board.Point{X: report.X, Y: report.Y}, board.HistoryQuery{Limit: reportLookBack, WithHidden: true})
+	at := board.Point{X: report.X, Y: report.Y} // the board may have shrunk since the report
+	items, _, err := o.reader.AnyTileHistory(ctx, at, board.HistoryQuery{Limit: reportLookBack, WithHidden: true})
 	for _, item := range items {
 		byPlayer := item.Kind == board.KindUser.String() || item.Kind == board.KindImport.String()
 		if byPlayer && item.User == report.User && item.AtMs <= report.AtMs {
 			return item.AtMs, nil
 		}
-	}
-	if errors.Is(err, query.ErrBounds) { // the board has shrunk
-		return 0, nil
 	}
 	return 0, err
 }

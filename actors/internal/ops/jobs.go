@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
 )
 
@@ -19,10 +20,14 @@ func (o *Operator) Clear(ctx context.Context, rect board.Rect, by, why string) (
 	return o.startJob(ctx, job)
 }
 
-// EndEvent starts the job that ends an event and clears the board. The error wraps board.ErrRefused unless that is the current event.
+// EndEvent starts the job that ends an event and clears the board, with its hidden tiles.
+// The error wraps board.ErrRefused unless that is the current event.
 func (o *Operator) EndEvent(ctx context.Context, number int, by, why string) (board.Job, error) {
 	job, err := o.clearJob(o.node.Settings().Bounds(), by, why)
 	if err != nil {
+		return job, err
+	}
+	if job.Rect, err = o.ClipToExtent(ctx, board.Everywhere()); err != nil {
 		return job, err
 	}
 	job.EndsEvent = number
@@ -48,7 +53,7 @@ func (o *Operator) clearJob(rect board.Rect, by, why string) (board.Job, error) 
 	wallMs, _ := o.node.Clock.Now()
 	job := board.Job{Kind: board.KindClear.String(), By: by, Why: why, AtMs: wallMs}
 	var err error
-	if job.Rect, err = o.clip(rect); err != nil {
+	if job.Rect, err = clip(rect, o.node.Settings().Bounds()); err != nil {
 		return job, err
 	}
 	return job, user.CheckJob(&job)
@@ -84,7 +89,7 @@ func (o *Operator) rollbackJob(ctx context.Context, j board.Job) (board.Job, []s
 	if err != nil {
 		return j, nil, err
 	}
-	return user.PrepareRollback(j, rows, o.clip)
+	return user.PrepareRollback(j, rows, func(r board.Rect) (board.Rect, error) { return o.ClipToExtent(ctx, r) })
 }
 
 // startJob waits until a job is durable.
@@ -105,9 +110,18 @@ func (o *Operator) Jobs(ctx context.Context) ([]board.Job, error) {
 	return node.Ask(ctx, func(reply func([]board.Job)) { o.router.ToShard(board.OpsShard, user.GetJobs{Reply: reply}) })
 }
 
-// clip returns the part of a rectangle that lies on the board.
-func (o *Operator) clip(r board.Rect) (board.Rect, error) {
-	b := o.node.Settings().Bounds()
+// ClipToExtent returns the part of a rectangle that lies on the board or on its hidden tiles (history.Extent).
+// The error wraps board.ErrRefused if there is none.
+func (o *Operator) ClipToExtent(ctx context.Context, r board.Rect) (board.Rect, error) {
+	extent, err := history.Extent(ctx, o.node.Store)
+	if err != nil {
+		return r, fmt.Errorf("actors: %w", err)
+	}
+	return clip(r, extent)
+}
+
+// clip returns the part of a rectangle that lies within b, which begins at the origin.
+func clip(r, b board.Rect) (board.Rect, error) {
 	if r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 || !r.Overlaps(b) {
 		return r, fmt.Errorf("actors: %w: the rectangle (%d,%d %dx%d) does not lie on the board", board.ErrRefused, r.X, r.Y, r.Width, r.Height)
 	}

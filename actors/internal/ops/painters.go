@@ -11,7 +11,7 @@ import (
 
 // Painters returns history.Painters for the board's jobs. The error wraps board.ErrRefused if the rectangle is off the board.
 func (o *Operator) Painters(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) (board.Painters, error) {
-	rect, err := o.clip(rect)
+	rect, err := o.ClipToExtent(ctx, rect)
 	if err != nil {
 		return board.Painters{}, err
 	}

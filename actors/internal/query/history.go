@@ -18,6 +18,9 @@ var ErrBounds = errors.New("actors: tile outside the board")
 // Tile returns who placed a tile and when. The block knows the commit that placed it last, and the journal holds that commit, so the answer
 // never contradicts the board (I6). It never names a player whose placement is hidden.
 func (r *Reader) Tile(ctx context.Context, p board.Point) (board.TileDetails, error) {
+	if !r.node.Settings().Bounds().Contains(p) {
+		return board.TileDetails{X: p.X, Y: p.Y}, ErrBounds
+	}
 	tile, err := r.tileState(ctx, p)
 	details := board.TileDetails{X: p.X, Y: p.Y, Colour: tile.Colour}
 	if err != nil || tile.Version == 0 {
@@ -74,9 +77,6 @@ func (r *Reader) newestPlacements(ctx context.Context, p board.Point, version ui
 
 // tileState asks the tile's block for its colour and the commit that placed it last.
 func (r *Reader) tileState(ctx context.Context, p board.Point) (region.TileState, error) {
-	if !r.node.Settings().Bounds().Contains(p) {
-		return region.TileState{}, ErrBounds
-	}
 	if err := r.node.CheckOwner(); err != nil {
 		return region.TileState{}, err
 	}
@@ -90,6 +90,14 @@ func (r *Reader) tileState(ctx context.Context, p board.Point) (region.TileState
 // TileHistory returns up to query.Limit placements of a tile, newest first, and the cursor of the next page. A page may be short or empty
 // before the end. It returns ErrBounds for a tile off the board, and board.ErrCursor for a cursor of another history.
 func (r *Reader) TileHistory(ctx context.Context, p board.Point, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
+	if query.From == (board.HistoryCursor{}) && !r.node.Settings().Bounds().Contains(p) {
+		return nil, query.From, ErrBounds
+	}
+	return r.AnyTileHistory(ctx, p, query)
+}
+
+// AnyTileHistory is like TileHistory, but also reads a tile that is hidden because the board has shrunk.
+func (r *Reader) AnyTileHistory(ctx context.Context, p board.Point, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
 	if query.From == (board.HistoryCursor{}) {
 		tile, err := r.tileState(ctx, p)
 		if err != nil {

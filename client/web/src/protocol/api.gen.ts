@@ -5,7 +5,7 @@ export type PastSpan = {
     readonly first_ms: number;
     /** @description Time of the last placement in Unix milliseconds. */
     readonly last_ms: number;
-    /** @description The number of the last finished event, whose page is under /archive. Omitted once the current event has a placement. */
+    /** @description The number of the last finished event, whose page is under /archive. Omitted if it is hidden, and once the current event has a placement. */
     readonly previous_event?: number;
 };
 export type SignedIn = {
@@ -484,6 +484,24 @@ export type FinishedEvent = {
     readonly end_ms: number;
     /** @description Of its page, relative to the board's. */
     readonly path: string;
+    /** @description The largest that the board had between the event's first tile and its closing. */
+    readonly width: number;
+    readonly height: number;
+    /** @description Only the staff can see the event. */
+    readonly hidden?: boolean;
+};
+export type EventCorrection = {
+    readonly title?: string;
+    readonly hidden?: boolean;
+    readonly by?: string;
+    readonly why?: Why;
+};
+export type EventEffect = {
+    readonly number: number;
+    /** @description Those that would leave the event's page, or return to it. 0 if only a stamp or a clear would. */
+    readonly placements: number;
+    /** @description The event stays as it is, although the requested period reaches into it. */
+    readonly left_out?: boolean;
 };
 export type Painters = {
     readonly placements: number;
@@ -582,6 +600,8 @@ export type RemovalPlan = {
     /** @description Placements that would leave the public past. For an undo, those that would return. */
     readonly hidden: number;
     readonly groups?: GroupChanges;
+    /** @description In a preview, the finished events that would change or are left out. */
+    readonly events?: readonly EventEffect[];
     /** @description The area that png shows. */
     readonly picture: Rect;
     /** @description The result, base64. */
@@ -605,6 +625,8 @@ export type ModeratorUndo = {
     readonly groups?: number;
     /** @description In a preview, the tiles that would change. */
     readonly tiles: number;
+    /** @description In a preview, the finished events that would change or are left out. */
+    readonly events?: readonly EventEffect[];
     /** @description The area that png shows. */
     readonly picture: Rect;
     /** @description In a preview, the result, base64. */
@@ -774,7 +796,7 @@ export type LogEntry = {
     readonly at_ms: number;
     readonly by: string;
     /** @enum {string} */
-    readonly what: "rollback" | "clear" | "stamp" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed" | "reopened" | "removal" | "undo_removal" | "undo_moderator" | "remove_group" | "restore_group" | "rename_group" | "delete_template";
+    readonly what: "rollback" | "clear" | "stamp" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed" | "reopened" | "removal" | "undo_removal" | "undo_moderator" | "rename_event" | "hide_event" | "show_event" | "remove_group" | "restore_group" | "rename_group" | "delete_template";
     /** @description Names of users; for room, on or off; for a group, its name. */
     readonly target: string;
     readonly group?: GroupID;
@@ -793,7 +815,7 @@ export type LogEntry = {
     readonly planned?: boolean;
     /** @enum {string} */
     readonly role?: "moderator" | "host";
-    /** @description Number of invites. */
+    /** @description Number of invites, or the number of the finished event. */
     readonly count?: number;
     /** @description For an undo, the rollback, clear or stamp that it concerns. */
     readonly undoes?: Job;
@@ -813,6 +835,8 @@ export type RollbackPlan = {
     readonly off_palette?: number;
     /** @description The job undoes a stamp in a protected area. An undo changes no settings. */
     readonly stays_protected?: boolean;
+    /** @description In a preview, the finished events that would change or are left out. */
+    readonly events?: readonly EventEffect[];
     /** @description The area that png shows. */
     readonly picture: Rect;
     /** @description The result, base64. */

@@ -156,6 +156,7 @@ func (c *moderatorUndo) Run(ctx context.Context, root *Command, s *terminal.Stre
 			return
 		}
 		fmt.Fprintf(w, "%s would change.\n", terminal.FormatCount(u.Tiles, "tile"))
+		printEventEffects(w, u.Events)
 		printPicture(w, c.PNG, u.Picture, u.Shrink)
 		fmt.Fprintln(w, "Nothing was changed: add --yes to do it.")
 	})

@@ -62,6 +62,7 @@ func (c *removeCommand) Run(ctx context.Context, root *Command, s *terminal.Stre
 	}, func(w *tabwriter.Writer, r board.Removal) {
 		fmt.Fprintf(w, "The removal %s of %s is %s. It has changed %s.\n", r.ID, terminal.FormatCount(r.Names, "user"), r.State, terminal.FormatCount(r.Placed, "tile"))
 		if c.Undo == "" {
+			printShortenedPeriod(w, request.SinceMs, r.SinceMs)
 			fmt.Fprintf(w, "To reverse it: %s\n", root.CommandLine("remove --undo "+r.ID))
 		}
 	})
@@ -94,6 +95,7 @@ func (c *removeCommand) printPlan(w *tabwriter.Writer, p board.RemovalPlan) {
 	for _, user := range p.LeftOut {
 		fmt.Fprintf(w, "%s has a role, and is left out.\n", user)
 	}
+	printEventEffects(w, p.Events)
 	printPicture(w, c.PNG, p.Picture, p.Shrink)
 	fmt.Fprintln(w, "Nothing was changed: add --yes to do it.")
 }

@@ -40,7 +40,10 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 				job, err = waitForJob(ctx, a, job)
 			}
 			return job, err
-		}, printStartedJob)
+		}, func(w *tabwriter.Writer, job board.Job) {
+			printStartedJob(w, job)
+			printShortenedPeriod(w, request.SinceMs, job.SinceMs)
+		})
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.RollbackPlan, error) {
 		plan, err := a.PlanRollback(ctx, request)
@@ -49,7 +52,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 		if p.StaysProtected {
 			fmt.Fprintln(w, "The area stays protected. To change that, see placed ctl settings set --help.")
 		}
-		if c.Undo != "" && p.Tiles == 0 && p.Hidden == 0 {
+		if c.Undo != "" && p.Tiles == 0 && p.Hidden == 0 && len(p.Events) == 0 {
 			fmt.Fprintln(w, "No tile would change. If another rollback has reverted the same placements, undo that one too: see placed ctl jobs.")
 			return
 		}
@@ -60,6 +63,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 			verb = "return to, or leave,"
 		}
 		fmt.Fprintf(w, "%s would %s the public past.\n", terminal.FormatCount(p.Hidden, "placement"), verb)
+		printEventEffects(w, p.Events)
 		printPicture(w, c.PNG, p.Picture, p.Shrink)
 		fmt.Fprintln(w, "Nothing was changed: add --yes to run the rollback.")
 	})

@@ -1,0 +1,145 @@
+package site
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store"
+)
+
+// recordEvery is how often a node looks for finished events without a stored record.
+const recordEvery = 10 * time.Second
+
+// record is the stored row of a finished event, as JSON. It never changes: Corrections has what hosts have changed since.
+//
+// The job that ends the event decides the record, because the journals before that job are final. So a reader that finds
+// no row computes the same values. That covers a crash, and events that an older release has ended (ADR 0026).
+type record struct {
+	Number  int    `json:"number"`
+	StartMs int64  `json:"start_ms"`
+	EndMs   int64  `json:"end_ms"`
+	Title   string `json:"title"`
+	Width   int    `json:"width"`
+	Height  int    `json:"height"`
+	// SettingsVersion is the last version with which the board was open. The page takes its logo and colours from it.
+	SettingsVersion uint64 `json:"settings_version"`
+
+	stored bool // the row exists
+}
+
+func recordKey(e history.Event) store.ClaimKey {
+	key := store.EventPrefix + e.EndJob
+	return store.ClaimKey{Partition: store.ClaimsOf(key), Key: key}
+}
+
+// Worker returns the work of storing the records of finished events.
+func (l *Library) Worker() worker.Worker {
+	return worker.Worker{
+		Name: "finished_events", Outage: "the record of a finished event is not stored, so each node computes it",
+		Round: l.storeRecords, Every: recordEvery,
+	}
+}
+
+func (l *Library) storeRecords(ctx context.Context) error {
+	rule, err := l.rules.Current(ctx)
+	if err != nil {
+		return err
+	}
+	for _, e := range rule.FinishedEvents() {
+		r, err := l.record(ctx, e)
+		if err == nil && !r.stored {
+			value, _ := json.Marshal(r) // strings and numbers only
+			_, err = recordKey(e).Update(ctx, l.store, nil, store.Insert(value))
+			l.records.Delete(e.EndJob)
+		}
+		if err != nil {
+			return fmt.Errorf("site: store the record of event %d: %w", e.Number, err)
+		}
+	}
+	return nil
+}
+
+// record returns an event's record from memory, from its row, or else from the journals.
+func (l *Library) record(ctx context.Context, e history.Event) (r record, _ error) {
+	if known, ok := l.records.Load(e.EndJob); ok {
+		return known.(record), nil
+	}
+	value, err := recordKey(e).Read(ctx, l.store)
+	if err == nil && (value == nil || json.Unmarshal(value, &r) != nil) {
+		r, err = computeRecord(ctx, l.store, e)
+	}
+	if err != nil {
+		return r, fmt.Errorf("site: read the record of event %d: %w", e.Number, err)
+	}
+	r.stored = value != nil
+	l.records.Store(e.EndJob, r)
+	return r, nil
+}
+
+// computeRecord describes an event as it was when the board closed. Later settings are preparations for the next event.
+func computeRecord(ctx context.Context, st history.Reader, e history.Event) (record, error) {
+	versions, err := store.ReadSettings(ctx, st, 1)
+	if err != nil {
+		return record{}, err
+	}
+	versions = upToClosing(versions, e)
+	closing := &versions[len(versions)-1]
+	size := closing.Bounds()
+	if history.LargestAfter(versions, e.StartMs) != size { // a size counts only if the painting had begun
+		firstMs, err := firstTileMs(ctx, st, e)
+		if err != nil {
+			return record{}, err
+		}
+		size = history.LargestAfter(versions, firstMs)
+	}
+	return record{
+		Number: e.Number, StartMs: e.StartMs, EndMs: e.EndMs, Title: closing.Title,
+		Width: size.Width, Height: size.Height, SettingsVersion: closing.Version,
+	}, nil
+}
+
+// upToClosing returns the versions of the settings up to the last one with which the board was open during an event.
+// If it never was, they end with the event. The result has at least the first version.
+func upToClosing(versions []board.SettingsRecord, e history.Event) []board.SettingsRecord {
+	for len(versions) > 1 && versions[len(versions)-1].AtMs > e.EndMs {
+		versions = versions[:len(versions)-1]
+	}
+	for i, v := range slices.Backward(versions) {
+		if !v.Frozen && v.State == board.StateLoaded && v.AtMs > e.StartMs {
+			return versions[:i+1]
+		}
+	}
+	return versions
+}
+
+// firstTileMs returns when a player, an import or a stamp first painted during an event, or else the event's end.
+func firstTileMs(ctx context.Context, st history.Reader, e history.Event) (int64, error) {
+	for p, err := range history.Placements(ctx, st, history.Span{FromMs: e.StartMs + 1}) {
+		if err != nil || history.InUserHistory(&p) || p.Kind == board.KindStamp {
+			return min(p.AtMs, e.EndMs), err
+		}
+	}
+	return e.EndMs, nil
+}
+
+// pageSettings returns the settings with which an event's page is drawn.
+func pageSettings(ctx context.Context, st history.Reader, r record) (board.Settings, error) {
+	versions, err := store.ReadSettings(ctx, st, r.SettingsVersion)
+	if err != nil {
+		return board.Settings{}, err
+	}
+	if len(versions) == 0 {
+		return board.Settings{}, fmt.Errorf("version %d of the settings: %w", r.SettingsVersion, store.ErrNotFound)
+	}
+	settings := versions[0].Settings
+	settings.Title, settings.Width, settings.Height = r.Title, r.Width, r.Height
+	added := history.SettingsAt(versions, r.EndMs).Palette[len(settings.Palette):] // a stamp after the closing may use them
+	settings.Palette = slices.Concat(settings.Palette, added)
+	return settings, nil
+}

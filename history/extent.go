@@ -1,0 +1,41 @@
+package history
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Extent returns a rectangle with every tile that may have a placement: the largest size that the board has had since its first one.
+// A board that shrinks only hides the tiles outside it, and they return when it grows.
+func Extent(ctx context.Context, st Reader) (board.Rect, error) {
+	records, err := store.ReadSettings(ctx, st, 1)
+	if err != nil {
+		return board.Rect{}, fmt.Errorf("history: %w", err)
+	}
+	if len(records) == 0 {
+		return board.Rect{}, fmt.Errorf("history: read the settings: no version: %w", store.ErrNotFound)
+	}
+	present := records[len(records)-1].Bounds()
+	if LargestAfter(records, 0) == present {
+		return present, nil
+	}
+	firstMs, _, used, err := Times(ctx, st)
+	if err != nil || !used {
+		return present, err
+	}
+	return LargestAfter(records, firstMs-1), nil
+}
+
+// LargestAfter returns the largest width and height among the versions of the settings that were active after a time.
+// The last version always counts. records must be in order.
+func LargestAfter(records []board.SettingsRecord, afterMs int64) (largest board.Rect) {
+	for i := range records {
+		if i == len(records)-1 || records[i+1].AtMs > afterMs {
+			largest = largest.Union(records[i].Bounds())
+		}
+	}
+	return largest
+}
