@@ -64,3 +64,37 @@ check("a copy of that page works without the node, in the visitor's language", a
   await context.close();
   rmSync(folder, { recursive: true });
 });
+
+check("the host renames, hides and cleans the finished event, although the board is smaller now", async () => {
+  const totals = () => fetch(new URL("totals.json", page.url()));
+  const manage = async (label) => {
+    await press(host, "Manage…");
+    await press(host, label);
+  };
+  await adminApi("settings", "PUT", { base: (await adminApi("settings", "GET")).version, patch: { width: 3, height: 3 } });
+  await host.bringToFront();
+  await manage("Rename…");
+  await host.locator(".desk-step").getByLabel("Title").fill("Spring");
+  await confirmStep(host);
+  await manage("Hide…");
+  await confirmStep(host);
+  await waitVisible(host, "Hidden", "#desk li");
+  await until(async () => (await totals()).status === 404, "the page to be hidden");
+
+  await manage("Remove something…");
+  for (const [name, value] of Object.entries({ X: SPOT.x, Y: SPOT.y, Width: 2, Height: 2 })) {
+    await host.locator(".desk-rect").getByLabel(name, { exact: true }).fill(String(value));
+  }
+  await checkDesk(host, "clean-event");
+  await confirmStep(host);
+  await waitVisible(host, "ann", "#desk li");
+  await press(host, "Roll back everybody here…");
+  await waitVisible(host, "Finished events that change: 1.");
+  await confirmStep(host);
+
+  await tab(host, "event");
+  await manage("Show again…");
+  await confirmStep(host);
+  await until(async () => (await (await totals()).text()).includes('"title":"Spring","width":40,"height":30,"placements":0'), "the corrected page");
+  ignoreFaults(/503/);
+});

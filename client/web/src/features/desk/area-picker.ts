@@ -1,20 +1,24 @@
 // Choosing a rectangle: one finger or the mouse draws it, its corners adjust it, and four fields serve the keyboard.
 
 import { h, t } from "../../app.js";
+import type { Size } from "../../engine/scene.ts";
 import type { Rect } from "../../protocol/api.gen.ts";
 import { clamp, type Point } from "../../protocol/grid.ts";
 import type { Desk } from "./desk.ts";
-import type { Marks } from "./overlay.ts";
+import type { Marks, Picture } from "./overlay.ts";
 import { field, hint, numberInput } from "./widgets.ts";
 
 /** A press this close to a corner grabs it. */
 const GRAB_PX = 22;
 const FIELDS = ["x", "y", "width", "height"] as const;
 
-/** Lets the moderator choose a rectangle, and passes it to use when they press the labelled button. */
-export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown, initial?: Rect): void {
-  const { width, height } = desk.settings;
-  const marks: Marks = { handles: true };
+/**
+ * Lets the moderator choose a rectangle, and passes it to use when they press the labelled button.
+ * With a picture, such as that of a finished event, they choose on it instead of the board.
+ */
+export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown, initial?: Rect, picture?: Picture): void {
+  const { width, height } = picture?.rect ?? desk.settings;
+  const marks: Marks = { handles: true, picture };
   const inputs = {
     x: numberInput("", 0, width - 1),
     y: numberInput("", 0, height - 1),
@@ -52,11 +56,16 @@ export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown
     onClose: () => listening.abort(),
   });
   set(initial);
-  followPointers(desk, () => marks.area, set, listening.signal);
+  followPointers(desk, { width, height }, () => marks.area, set, listening.signal);
+  if (!picture) return;
+  const { camera } = desk.page.stage;
+  camera.setBoard(width, height); // the picture may be larger than the board
+  listening.signal.addEventListener("abort", () => camera.setBoard(desk.settings.width, desk.settings.height));
+  requestAnimationFrame(() => desk.overlay.frame(picture.rect)); // by then a phone's sheet is low
 }
 
 /** Turns gestures on the overlay into rectangles and camera moves. The board below gets no press, so nothing is placed. */
-function followPointers(desk: Desk, get: () => Rect | undefined, set: (area: Rect | undefined) => void, signal: AbortSignal): void {
+function followPointers(desk: Desk, size: Size, get: () => Rect | undefined, set: (area: Rect | undefined) => void, signal: AbortSignal): void {
   const { stage } = desk.page;
   const { camera } = stage;
   const { canvas } = desk.overlay;
@@ -78,8 +87,8 @@ function followPointers(desk: Desk, get: () => Rect | undefined, set: (area: Rec
     pointers.set(e.pointerId, to);
     if (drag) {
       const at = camera.toBoard(to.x, to.y);
-      const [x, width] = span(drag.anchor.x, at.x + drag.offset.x, desk.settings.width);
-      const [y, height] = span(drag.anchor.y, at.y + drag.offset.y, desk.settings.height);
+      const [x, width] = span(drag.anchor.x, at.x + drag.offset.x, size.width);
+      const [y, height] = span(drag.anchor.y, at.y + drag.offset.y, size.height);
       return set({ x, y, width, height });
     }
     camera.panBy((to.x - from.x) / pointers.size, (to.y - from.y) / pointers.size);

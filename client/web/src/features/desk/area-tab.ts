@@ -10,7 +10,7 @@ import { groupList } from "./network-groups.ts";
 import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
 import { nameButton } from "./person.ts";
 import { confirmRollback, confirmRollbackAll, JOB_USERS_MAX, REMOVAL_USERS_MAX } from "./rollback.ts";
-import { periodSelect, periodText, sinceOf, wholeBoard, type Period, type Scope } from "./scope.ts";
+import { periodSelect, periodText, sinceOf, wholeBoard, withHiddenTiles, type Period, type Scope } from "./scope.ts";
 import { closeButton, field, hint, keyed, rectText, row, stack, tickItem, timeText, warning, type Child, type Part } from "./widgets.ts";
 
 /** Asks how far back to go, then previews the rollback of one user on the whole board. */
@@ -100,7 +100,7 @@ export class AreaTab implements Part {
 
   #results(): Child[] {
     if (!this.area) return [];
-    this.#scope = { rect: this.area, ...(this.#past ?? { since_ms: sinceOf(this.#desk.nowMs, this.#period) }) };
+    this.#scope = { rect: withHiddenTiles(this.#desk, this.area), ...(this.#past ?? { since_ms: sinceOf(this.#desk.nowMs, this.#period) }) };
     return this.#search.run();
   }
 

@@ -2,9 +2,10 @@
 
 import { h, t } from "../../app.js";
 import type { DeskPage } from "../../page/features.ts";
-import type { SettingsRecord } from "../../protocol/api.gen.ts";
+import type { Rect, SettingsRecord } from "../../protocol/api.gen.ts";
 import type { Change } from "./schedule.ts";
 import type { Marks, Overlay } from "./overlay.ts";
+import type { Period } from "./scope.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
 import { closeButton, hint, question, stack, type Child } from "./widgets.ts";
 
@@ -32,6 +33,8 @@ export class Desk {
   revision = 0;
   /** Called when a step has opened or closed, or the revision has changed. */
   onChange = () => {};
+  /** Lists who painted in an area during a period, in the tab "Area". */
+  showPast = (_area: Rect, _period: Period) => {};
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
 

@@ -1,19 +1,26 @@
-// The section "Next event": ends the event, and lists the pages of those that have finished.
+// The section "Next event": ends the event, and lists those that have finished. Hosts can rename, clean and hide them.
 
 import { h, Refused, t, url } from "../../app.js";
 import { isolate } from "../../page/base/bidi.ts";
 import type { FinishedEvent, Job } from "../../protocol/api.gen.ts";
+import { TITLE_CHARS_MAX } from "../setup/identity.ts";
+import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
 import { finish } from "./preview.ts";
 import { delay } from "./server.ts";
-import { hint, item, list, question, row, section, timeText, warning, type Child, type Part } from "./widgets.ts";
+import { field, hint, item, list, question, row, section, timeText, warning, type Child, type Part } from "./widgets.ts";
 
 /** How often the desk asks for an event's files while the node makes them. Each request waits some seconds. Then the host has to try again. */
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 2000;
 
-const pageOf = (event: FinishedEvent) => url(`../../${event.path}`).href;
-const viewLink = (event: FinishedEvent) => h("a", { class: "desk-button", href: pageOf(event), target: "_blank", rel: "noopener" }, t("desk.viewEvent"));
+/** A file of an event's page. Only the desk's route serves a hidden event. */
+function fileOf(event: FinishedEvent, name = ""): string {
+  return url(event.hidden ? `desk/finished-events/${event.number}/${name || "index.html"}` : `../../${event.path}${name}`).href;
+}
+
+const titleOf = (event: FinishedEvent) => (event.title ? isolate(event.title) : t("desk.eventNumber", { number: event.number }));
+const viewLink = (event: FinishedEvent) => h("a", { class: "desk-button", href: fileOf(event), target: "_blank", rel: "noopener" }, t("desk.viewEvent"));
 
 export function nextEventSection(desk: Desk): Part {
   const build = (events: FinishedEvent[]): Child[] => [
@@ -27,14 +34,46 @@ export function nextEventSection(desk: Desk): Part {
 function eventItem(desk: Desk, event: FinishedEvent): HTMLElement {
   const download = desk.button(t("desk.downloadEvent"), async () => {
     desk.showNotice("busy", t("desk.preparing"));
-    const href = `${pageOf(event)}event.zip`;
+    const href = fileOf(event, "event.zip");
     await awaitFile(href);
     const name = `event-${event.number}.zip`;
     h("a", { href, download: name }).click();
     desk.showNotice("good", t("desk.downloaded", { name }));
   });
-  const title = event.title ? isolate(event.title) : t("desk.eventNumber", { number: event.number });
-  return item(title, [t("desk.eventEnded", { time: timeText(event.end_ms) })], row(viewLink(event), download));
+  const title = titleOf(event);
+  const path = `finished-events/${event.number}`;
+  const manage = desk.menu(title, [
+    desk.button(`${t("desk.rename")}…`, () => rename(desk, event, path)),
+    desk.button(`${t("desk.cleanEvent")}…`, () => clean(desk, event, path)),
+    event.hidden
+      ? desk.confirmButton(t("desk.showEvent"), t("desk.showEventTitle", { title }), t("desk.showEventEffect"), path, { hidden: false })
+      : desk.confirmButton(t("desk.hideEvent"), t("desk.hideEventTitle", { title }), t("desk.hideEventEffect"), path, { hidden: true }),
+  ]);
+  const state = `${t("desk.eventEnded", { time: timeText(event.end_ms) })}${event.hidden ? ` · ${t("desk.eventHidden")}` : ""}`;
+  return item(title, [state], row(viewLink(event), download, manage));
+}
+
+function rename(desk: Desk, event: FinishedEvent, path: string): void {
+  const title = h("input", { value: event.title, maxlength: TITLE_CHARS_MAX, autocomplete: "off" });
+  const run = async () => {
+    await desk.server.send("POST", path, { title: title.value.trim() });
+    desk.showNotice("good", t("desk.saved"));
+  };
+  desk.openStep({ title: titleOf(event), body: [field(t("setup.title"), title)], action: { label: t("desk.save"), run } });
+}
+
+/** Lets the host choose an area of the event's picture. The tab "Area" then lists who painted there, and rolls them back. */
+async function clean(desk: Desk, event: FinishedEvent, path: string): Promise<void> {
+  const { step } = desk;
+  desk.showNotice("busy", t("desk.preparing"));
+  await awaitFile(fileOf(event, "board.png"));
+  const png = await desk.server.fetch(`${path}/board.png`, { method: "GET" }); // a cache may have the picture from before a rollback
+  const image = await createImageBitmap(await png.blob());
+  desk.notice.replaceChildren();
+  if (desk.step !== step) return; // the host has left meanwhile
+  const rect = { x: 0, y: 0, width: event.width, height: event.height };
+  const period = { since_ms: event.start_ms + 1, until_ms: event.end_ms - 1 };
+  pickArea(desk, t("desk.whoPainted"), (area) => desk.showPast(area, period), undefined, { rect, image });
 }
 
 /** Waits until the node has made a file of an event's page. */
@@ -52,7 +91,7 @@ function confirmNextEvent(desk: Desk, ends: number): void {
     const poll = async () => (await desk.server.get<Job[]>("jobs")).find((j) => j.id === job.id);
     await finish(desk, job, (j) => j.done, poll, t("desk.clearing"));
     const event = (await desk.server.get<FinishedEvent[]>("finished-events"))[ends - 1]!;
-    void awaitFile(pageOf(event)).catch(() => {}); // the node makes the page now, so that its first visitor need not wait
+    void awaitFile(fileOf(event)).catch(() => {}); // the node makes the page now, so that its first visitor need not wait
     desk.showNotice("good", t("desk.nextStarted"), viewLink(event));
   };
   desk.openStep({

@@ -71,10 +71,11 @@ export class Panel {
     element("account", HTMLElement).before(this.#opener);
     element("tile-tools", HTMLElement).append(...this.#cardButtons);
     const { history } = desk.page;
-    this.#pastTools = history && pastTools(desk, history, () => this.setOpen(true), (area, period) => {
+    desk.showPast = (area, period) => {
       this.#area.showPast(area, period);
       this.#select(0);
-    });
+    };
+    this.#pastTools = history && pastTools(desk, history, () => this.setOpen(true), desk.showPast);
     element("history", HTMLElement).append(this.#pastTools ?? "");
     desk.page.setCompleteHistories?.(true);
     document.body.append(this.#element);

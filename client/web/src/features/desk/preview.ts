@@ -2,10 +2,11 @@
 
 import { h, Refused, setText, t } from "../../app.js";
 import { characterOf } from "../../page/board/keys.ts";
-import type { Rect } from "../../protocol/api.gen.ts";
+import type { EventEffect, Rect } from "../../protocol/api.gen.ts";
 import { followCloseUp } from "./close-up.ts";
 import type { Desk } from "./desk.ts";
 import type { Marks, Picture } from "./overlay.ts";
+import { isWholeBoard, wholeBoard } from "./scope.ts";
 import { delay, messageOf } from "./server.ts";
 import { question, stack, type Child } from "./widgets.ts";
 
@@ -20,6 +21,7 @@ interface Result {
   readonly picture: Rect;
   readonly png?: string;
   readonly shrink?: number;
+  readonly events?: readonly EventEffect[];
 }
 
 /** Sends a dry run. Its result can repeat it, for a picture of the area and scale that a query sets. */
@@ -51,7 +53,7 @@ interface Preview {
 export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const { above = [], controls = [] } = preview;
   let plan = await preview.plan();
-  if (plan.run === null && controls.length === 0) return desk.showNotice("busy", t("desk.nothing"));
+  if (plan.run === null && controls.length === 0) return desk.showNotice("busy", t("desk.nothing"), ...eventLines(plan));
   const firstImage = await decode(plan);
   const marks: Marks = {};
   const result = stack();
@@ -60,15 +62,16 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   let stopCloseUp = () => {};
   listening.signal.addEventListener("abort", () => stopCloseUp());
   const show = (image: ImageBitmap | undefined) => {
-    const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(plan.area); // otherwise the camera stays where the moderator has moved it
-    marks.area = plan.area;
-    result.replaceChildren(h("div", {}, ...plan.summary), image ? pictureSwitch.element : "");
+    const area = isWholeBoard(desk, plan.area) ? wholeBoard(desk) : plan.area;
+    const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(area); // otherwise the camera stays where the moderator has moved it
+    marks.area = area;
+    result.replaceChildren(h("div", {}, ...plan.summary, ...eventLines(plan)), image ? pictureSwitch.element : "");
     const { picture: rect, shrink, repeat } = plan;
     const picture = image && { rect, image };
     pictureSwitch.set(picture);
     stopCloseUp();
     if (picture && shrink) stopCloseUp = followCloseUp(desk, picture, shrink, (query) => repeat(query).then(pictureOf));
-    if (isNewArea) desk.overlay.frame((image && (shrink ? rect : changedRect(desk, rect, image))) ?? plan.area);
+    if (isNewArea) desk.overlay.frame((image && (shrink ? rect : changedRect(desk, rect, image))) ?? area);
     submit.disabled = plan.run === null;
   };
   let requests = 0;
@@ -105,6 +108,15 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     onClose: () => listening.abort(),
   });
   show(firstImage);
+}
+
+/** Says which finished events a plan changes, and which it leaves out. */
+function eventLines({ events = [] }: Result): Child[] {
+  const line = (key: "desk.eventsChange" | "desk.eventsLeftOut", leftOut: boolean) => {
+    const numbers = events.filter((event) => Boolean(event.left_out) === leftOut).map((event) => event.number);
+    return numbers.length > 0 ? h("p", {}, t(key, { numbers: numbers.join(", ") })) : "";
+  };
+  return [line("desk.eventsChange", false), line("desk.eventsLeftOut", true)];
 }
 
 async function decode({ png, tiles }: Result): Promise<ImageBitmap | undefined> {

@@ -34,8 +34,9 @@ const sentences = (...all: (string | false)[]) => all.filter(Boolean).join(" ");
 const outsideText = (desk: Desk, { rect }: Scope) => !isWholeBoard(desk, rect) && t("desk.outsideStays");
 
 /** Says what a rollback would do to the live board and to the public past. */
-function effectText({ tiles, hidden = 0 }: RollbackPlan | RemovalPlan): string {
-  return tiles + hidden === 0 ? t("desk.nothing") : sentences(changesText(tiles), hidden > 0 && t("desk.hides", { n: hidden }));
+function effectText(plan: RollbackPlan | RemovalPlan): string {
+  const { tiles, hidden = 0 } = plan;
+  return isEmpty(plan) ? t("desk.nothing") : sentences(changesText(tiles), hidden > 0 && t("desk.hides", { n: hidden }));
 }
 
 /** Says what a rollback has done. */
@@ -106,7 +107,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
 type Request = Scope & { readonly users: readonly string[] };
 type Sanctions = Pick<RemovalRequest, "ban_until_ms" | "reason" | "close_network">;
 
-const isEmpty = ({ tiles, hidden }: RollbackPlan | RemovalPlan) => tiles === 0 && !hidden;
+const isEmpty = ({ tiles, hidden, events = [] }: RollbackPlan | RemovalPlan) => tiles === 0 && !hidden && events.every((event) => event.left_out);
 
 async function planJob(desk: Desk, request: Request): Promise<Plan> {
   const plan = await dryRun<RollbackPlan>(desk, "rollback", request);

@@ -2,6 +2,7 @@
 
 import { spoken, t } from "../../app.js";
 import type { Rect } from "../../protocol/api.gen.ts";
+import { SIDE_MAX } from "../../protocol/grid.ts";
 import type { Desk } from "./desk.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { duration, rectText, select, timeText } from "./widgets.ts";
@@ -31,7 +32,17 @@ export function periodSelect(lengthMs = DEFAULT_PERIOD_MS): HTMLSelectElement {
 export const sinceOf = (nowMs: number, period: HTMLSelectElement) => Math.max(BEGINNING_MS, nowMs - Number(period.value));
 
 export const wholeBoard = ({ settings }: Desk): Rect => ({ x: 0, y: 0, width: settings.width, height: settings.height });
-export const isWholeBoard = ({ settings }: Desk, rect: Rect | undefined) => !rect || (rect.width === settings.width && rect.height === settings.height);
+
+/** Whether an area covers the board. It may be larger, because a board that has shrunk keeps its hidden tiles. */
+export function isWholeBoard({ settings }: Desk, rect: Rect | undefined): boolean {
+  return !rect || (rect.x === 0 && rect.y === 0 && rect.width >= settings.width && rect.height >= settings.height);
+}
+
+/** The area for a request. Whoever chooses exactly the board means its hidden tiles too. */
+export function withHiddenTiles({ settings }: Desk, rect: Rect): Rect {
+  const isBoard = rect.x === 0 && rect.y === 0 && rect.width === settings.width && rect.height === settings.height;
+  return isBoard ? { ...rect, width: SIDE_MAX, height: SIDE_MAX } : rect;
+}
 
 export function periodText({ since_ms, until_ms }: Period): string {
   if (!until_ms) return since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: timeText(since_ms) });

@@ -9,7 +9,7 @@ import { linkAddress } from "./link-address.ts";
 import { fileButton, upload } from "./upload.ts";
 
 // The server's limits (board/attachment.go).
-const TITLE_CHARS_MAX = 60;
+export const TITLE_CHARS_MAX = 60;
 const RULES_CHARS_MAX = 4000;
 const LINKS_MAX = 5;
 const LABEL_CHARS_MAX = 40;
