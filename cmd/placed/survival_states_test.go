@@ -76,7 +76,8 @@ var storedStates = []storedState{
 			events := listOf[board.FinishedEvent](b, "event list")
 			return len(events) > 0 && [...]bool{events[0].Title == "Spring", events[0].Hidden}[a]
 		},
-	}, {
+	},
+	{
 		row: "epoch, and IDs of the event stream", stores: "ClassEvents", once: true,
 		create: func(b *usedBoard, a age) { b.noted["epoch"] = b.status().Epoch },
 		exists: func(b *usedBoard, a age) bool { return b.status().Epoch == b.noted["epoch"] },
