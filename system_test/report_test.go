@@ -120,7 +120,9 @@ func verdict(tr *trial, rec *recorder, short bool) string {
 }
 
 // anchor is the fragment of a heading. It has no dots.
-func anchor(name string) string { return strings.NewReplacer(" ", "-", ".", "").Replace(strings.ToLower(name)) }
+func anchor(name string) string {
+	return strings.NewReplacer(" ", "-", ".", "").Replace(strings.ToLower(name))
+}
 
 func (r *campaignReport) write() {
 	if r.path == "" {
