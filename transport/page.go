@@ -43,8 +43,8 @@ const (
 	pageHashDigits = 16
 )
 
-// gateTag tells the page to ask for a sign-in instead of loading the board.
-const gateTag = `<meta name="placed-private" content="1">` + "\n"
+// gateTag makes the page begin by polling. Unlike a websocket, that tells it at once that it has to ask for a sign-in.
+const gateTag = pollTag
 
 // plainIndex is what a node without a page shows.
 const plainIndex = "placed: a collaborative pixel board. This program was built without its page.\n\n" +

@@ -21,7 +21,7 @@ export function contextOf(canvas: AnyCanvas, options?: CanvasRenderingContext2DS
   const cached = contexts.get(canvas);
   if (cached !== undefined) return cached;
   const ctx = (canvas as HTMLCanvasElement).getContext("2d", options);
-  if (ctx === null) throw new Error("this browser has no 2D canvas");
+  if (ctx === null) throw new Error("no canvas");
   contexts.set(canvas, ctx);
   return ctx;
 }

@@ -1,5 +1,5 @@
 // The HTTP requests of a page that polls (docs/protocol.md, section 12). Each rejects with Refused if the server refuses it.
-// The code is "busy" for the statuses 429 and 503, and "private" if the node asks for a sign-in.
+// The code is "busy" for the statuses 429 and 503. The message is "status" and the status.
 
 import type { Config, Me, MyGroups, Placed, Problem } from "../protocol/api.gen.ts";
 import { unpackImage } from "../protocol/bytes.ts";
@@ -55,9 +55,8 @@ const bytes = async (r: Response) => new Uint8Array(await r.arrayBuffer());
 function checked(r: Response): Response {
   if (r.ok) return r;
   // A cache answers 503 too, if the node is down. Only the node's answer is JSON.
-  const fromNode = r.headers.get("Content-Type")?.includes("json");
-  const code = r.status === 429 || (r.status === 503 && fromNode) ? "busy" : r.status === 401 && fromNode ? "private" : "";
-  throw new Refused(`status ${r.status}`, code, Number(r.headers.get("Retry-After")) * 1000 || 0);
+  const busy = r.status === 429 || (r.status === 503 && r.headers.get("Content-Type")?.includes("json"));
+  throw new Refused(`status ${r.status}`, busy ? "busy" : "", Number(r.headers.get("Retry-After")) * 1000 || 0);
 }
 
 const get = async (path: string) => checked(await send(path, REVALIDATE));

@@ -25,7 +25,10 @@ export interface PageParts {
 /** What the page uses of each feature's index.ts. test/feature-exports.ts checks that the features provide it. */
 export interface Features {
   about: { prepareAbout(settings: Settings): Promise<(beforeTile: boolean) => Promise<boolean>> };
-  account: { open(page: AccountPage, hash: string): Promise<void> };
+  account: {
+    open(page: AccountPage, hash: string): Promise<void>;
+    gate(session: { hold(): void }, account: { open(): void }): Promise<void>;
+  };
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };
   desk: { addDesk(page: DeskPage): DeskHandle };
   ending: { Ending: new (page: PageParts, people: number) => EndingHandle };

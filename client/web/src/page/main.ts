@@ -33,7 +33,6 @@ import { ViewAddress } from "./board/view-address.ts";
 import { EventInfo } from "./event-info.ts";
 import { loadFeature, type PageParts } from "./features.ts";
 import { FirstView } from "./first-view.ts";
-import { Gate } from "./gate.ts";
 import { MenuActions } from "./menu-actions.ts";
 import { Moderation } from "./moderation.ts";
 import { NextStep } from "./next-step.ts";
@@ -60,7 +59,6 @@ class Page {
       if (change === "named") this.#session.expectRename();
       if (change === "erased") this.#forgetUser();
       this.#moderation.show(""); // the role may change while the name stays
-      this.#gate.hide();
       this.#session.connect();
     },
     opening: () => this.#session.checkUser(),
@@ -78,7 +76,6 @@ class Page {
   readonly #armedTile: ArmedTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
-  readonly #gate: Gate;
   #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
   #connected = false; // connected, with the board loaded
   #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
@@ -155,7 +152,6 @@ class Page {
       this.#setSnapshotShown(stored !== null);
       this.#showState(this.#session.state);
     });
-    this.#gate = new Gate(this.#session, () => this.#account.open());
     watch(new Presence(browserClock, () => Date.now(), this.#session));
     for (const name of ["online", "offline", "visibilitychange"]) {
       window.addEventListener(name, () => this.#showState(this.#session.state), true);
@@ -180,7 +176,6 @@ class Page {
   #onEvent(event: Exclude<EngineEvent, { kind: "answer" }>): void {
     switch (event.kind) {
       case "state":
-        if (this.#session.state.kind === "waiting" && this.#session.state.signedOut) void this.#gate.check();
         return this.#showState(this.#session.state);
       case "settings":
         return this.#onSettings(event.settings);
@@ -225,6 +220,7 @@ class Page {
   }
 
   #showState(s: SessionState): void {
+    if ("signedOut" in s) loadFeature("account").then((feature) => feature.gate(this.#session, this.#account)).catch(() => {});
     if (s.kind === "live" || s.kind === "catchingUp") this.#liveUntil = null;
     else if (this.#session.hasBoard) this.#liveUntil ??= new Date();
     this.#offline.update();

@@ -64,7 +64,7 @@ export class PollConnection implements Connection {
   #fail(err: unknown): void {
     if (!this.#open) return;
     this.close();
-    const signedOut = (err as Refused).code === "private";
+    const signedOut = (err as Refused).message === "status 401";
     this.#events.closed(signedOut ? CLOSE_SIGNED_OUT : busyMs(err) === null ? 0 : CLOSE_TRY_LATER);
   }
 

@@ -6,9 +6,12 @@ import type { SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
 import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
+import { hideGate } from "./gate.ts";
 import { isExternal, ownAccountButtons } from "./own-account.ts";
 import { fetchState, HostNeedsName, post, roomCode, setRoomCode, type State } from "./server.ts";
 import texts from "./texts.json";
+
+export { checkGate as gate } from "./gate.ts";
 
 addTexts(texts);
 
@@ -18,7 +21,11 @@ const FAILURES = ["denied", "expired", "away", "busy", "revoked", "outsider", "n
 /** Opens the dialog, or acts on the fragment of a sign-in link. */
 export async function open(page: AccountPage, hash: string): Promise<void> {
   const state = await fetchState();
-  const steps = new Steps(page, state);
+  const changed = (change?: Change) => {
+    hideGate();
+    page.changed(change);
+  };
+  const steps = new Steps({ ...page, changed }, state);
   const link = new URLSearchParams(hash.slice(1));
   const [invite, room, name, failure] = ["invite", "room", "name", "sign-in"].map((key) => link.get(key) ?? undefined);
   try {

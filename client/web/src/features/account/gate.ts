@@ -1,0 +1,37 @@
+// The gate of a private board. It hides the page from somebody who is not signed in, and offers the sign-in.
+
+import { element, t, url } from "../../app.js";
+import { deleteBoard } from "../../page/base/stored.ts";
+
+let checks = 0; // answers to earlier checks are ignored
+let checking = false;
+
+/** Shows the gate if the board refuses this visitor. It then holds the session, and its button opens the dialog. */
+export async function checkGate(session: { hold(): void }, account: { open(): void }): Promise<void> {
+  if (checking) return; // the page calls this whenever it shows its state
+  const check = ++checks;
+  checking = true;
+  const config = await fetch(url("config"), { cache: "no-cache" }).finally(() => (checking = false));
+  const refused = config.status === 401 && config.headers.get("Content-Type")?.includes("json"); // a proxy's 401 is no JSON
+  if (check !== checks || !refused) return;
+  session.hold();
+  void deleteBoard(); // others may use this browser
+  for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[open]:not(#account-dialog)")) dialog.close();
+  element("gate-title", HTMLElement).textContent = t("gate.title");
+  element("gate-text", HTMLElement).textContent = t("gate.text");
+  setShown(true);
+  const button = element("gate-sign-in", HTMLButtonElement);
+  button.onclick = () => account.open();
+  button.focus();
+}
+
+/** Somebody has signed in or out. The caller connects the session, which finds out whether they may see the board. */
+export function hideGate(): void {
+  checks++;
+  setShown(false);
+}
+
+function setShown(shown: boolean): void {
+  element("gate", HTMLElement).hidden = !shown;
+  document.body.classList.toggle("gated", shown);
+}
