@@ -32,6 +32,7 @@ func (s *Service) Erase(ctx context.Context, c board.PersonChange) (board.NameEn
 	if err := s.changePerson(ctx, feature.Erasures, &c, (*Registry).erase); err != nil {
 		return board.NameEntry{}, err
 	}
+	_ = s.blank(ctx, c.User)               // now, so that the next backup lacks the name. After an error, the worker does it
 	entry, _ := s.EntryOf(ctx, c.User, "") // the journal has all that matters
 	return entry, nil
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"strings"
 
 	engine "github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -17,6 +19,7 @@ const checkpointSuffix = ".checkpoint"
 
 // CopyForBackup implements store.BackupSource. It includes every commit acknowledged before the call. Commits continue
 // meanwhile; tables that the engine replaces keep their space until release. Only one checkpoint can exist at a time.
+// The copy has no value that a row of claims had before the call and has no more, such as the name of an erased player.
 func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() error, err error) {
 	if err := s.begin(ctx); err != nil {
 		return "", nil, err
@@ -38,7 +41,7 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 		err = s.config.FS.MkdirAll(private, 0o700)
 	}
 	if err == nil {
-		err = s.makeCheckpoint(dir)
+		err = s.makeCheckpoint(ctx, dir)
 	}
 	if err != nil {
 		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, release()))
@@ -47,20 +50,54 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 }
 
 // makeCheckpoint fills dir with a whole store; the engine's panics become errors.
-func (s *Store) makeCheckpoint(dir string) (err error) {
+func (s *Store) makeCheckpoint(ctx context.Context, dir string) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("engine: %v", r)
 		}
 	}()
-	if err := s.db.Checkpoint(dir, engine.WithFlushedWAL()); err != nil {
+	if err := s.dropReplacedClaims(ctx); err != nil {
+		return err
+	}
+	if err := s.db.Checkpoint(dir); err != nil {
 		return err
 	}
 	if s.hasFailed() {
 		return errFailed
 	}
 	f := s.config.FS
+	if err := removeLogs(f, dir); err != nil {
+		return err
+	}
 	return vfs.Copy(f, f.PathJoin(s.config.Dir, formatFile), f.PathJoin(dir, formatFile))
+}
+
+// dropReplacedClaims writes all commits so far to tables, and compacts those that have rows of claims.
+func (s *Store) dropReplacedClaims(ctx context.Context) error {
+	flushed, err := s.db.AsyncFlush()
+	if err != nil {
+		return err
+	}
+	select {
+	case <-flushed:
+	case <-s.exited:
+		return errFailed
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	return s.db.Compact(ctx, rowKey(store.Claims(0), ""), rowsEnd(store.Claims(math.MaxUint8)), false)
+}
+
+// removeLogs removes the write-ahead logs from a copy. The engine reuses their files, so their ends may have old values.
+// The tables alone hold whole commits without a gap, because the engine flushes its memtables in order.
+func removeLogs(f vfs.FS, dir string) error {
+	files, err := f.List(dir)
+	for _, name := range files {
+		if strings.HasSuffix(name, ".log") {
+			err = errors.Join(err, f.Remove(f.PathJoin(dir, name)))
+		}
+	}
+	return err
 }
 
 // Lock locks a directory until the result is closed, or returns store.ErrLocked.
