@@ -3,7 +3,9 @@ package people
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -137,6 +140,30 @@ func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
 	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User}); !errors.Is(err, board.ErrRefused) {
 		t.Errorf("a new link for an erased player: %v", err)
 	}
+}
+
+// A troll must not get their network off the moderators' list by erasing their names.
+func TestErasureRemovesTheNetworkAfterADay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		st := mem.New()
+		records := networks.Open(t.Context(), networks.Config{Store: st, Log: slog.New(slog.DiscardHandler)})
+		records.Record("troll", netip.MustParsePrefix("192.0.2.0/24"), 0)
+		synctest.Wait()
+		records.Close()
+		s := open(t, st)
+		erase(t, s, "troll", nil)
+		s.Close()
+		<-time.After(24*time.Hour - time.Minute)
+		s = open(t, st)
+		for _, kept := range []bool{true, false} {
+			<-time.After(45 * time.Second)
+			troll := board.Painter{ID: "troll"}
+			must(t, records.AddNetworks(t.Context(), []*board.Painter{&troll}))
+			if (troll.Network != "") != kept || s.RecentlyErased("troll") != kept {
+				t.Errorf("the network is %q; want it kept: %v", troll.Network, kept)
+			}
+		}
+	})
 }
 
 func TestTheOnlyHostCannotBeErased(t *testing.T) {

@@ -25,6 +25,9 @@ const (
 	labelChars = 6
 	// erasureRetryEvery is how often a node tries again to blank a user's rows.
 	erasureRetryEvery = time.Second
+	// erasureGraceMs is how long the network of an erased user stays, and how long an ID that was their name still works
+	// in a rollback or a removal. Otherwise trolls could escape by erasing themselves.
+	erasureGraceMs = 24 * 60 * 60 * 1000
 )
 
 // Erase erases a user, and returns their entry with the name that shows from now on. Their tiles and bans stay. Erasing again changes nothing.
@@ -59,7 +62,13 @@ func (s *Service) Erased() []board.UserID {
 	return read(s, func(reg *Registry) []board.UserID { return reg.names.erased })
 }
 
-// finishErasures blanks the rows of the users who were erased since its last round.
+// RecentlyErased reports whether a user was erased less than a day ago.
+func (s *Service) RecentlyErased(user board.UserID) bool {
+	erasedMs := read(s, func(reg *Registry) int64 { return reg.names.erasedMs[user] })
+	return erasedMs != 0 && time.Now().UnixMilli() < erasedMs+erasureGraceMs
+}
+
+// finishErasures blanks the rows of the users who were erased since its last round. A day later, it removes their networks.
 func (s *Service) finishErasures(ctx context.Context) error {
 	for _, user := range s.Erased()[s.blanked:] {
 		if err := s.blank(ctx, user); err != nil {
@@ -67,17 +76,25 @@ func (s *Service) finishErasures(ctx context.Context) error {
 		}
 		s.blanked++
 	}
+	for _, user := range s.Erased()[s.networksErased:] {
+		if s.RecentlyErased(user) {
+			break
+		}
+		ctx, cancel := context.WithTimeout(ctx, journal.CommitTimeout)
+		err := networks.Erase(ctx, s.cfg.Store, user)
+		if cancel(); err != nil {
+			return err
+		}
+		s.networksErased++
+	}
 	return nil
 }
 
-// blank removes a user's network, name and proofs from the rows. It changes the name's rows first, because only the user's row leads to them.
+// blank removes a user's name and proofs from the rows. It changes the name's rows first, because only the user's row leads to them.
 // They stay, so that no guest takes the name, but no longer say whose it was.
 func (s *Service) blank(ctx context.Context, user board.UserID) error {
 	ctx, cancel := context.WithTimeout(ctx, journal.CommitTimeout)
 	defer cancel()
-	if err := networks.Erase(ctx, s.cfg.Store, user); err != nil {
-		return err
-	}
 	p, err := s.loadPerson(ctx, user)
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return err

@@ -57,7 +57,8 @@ type Service struct {
 	rows        *rows
 	claims      *gate
 	erasures    chan struct{} // capacity 1: the registry has new erasures
-	blanked     int           // how many erasures are finished. Only their worker uses it
+	// How many erased users have lost their name, and how many their network. Only the worker for erasures uses these.
+	blanked, networksErased int
 
 	mu        sync.RWMutex // guards the fields below. The journal's goroutine reads registry without it
 	registry  *Registry

@@ -130,8 +130,8 @@ func TestEveryKindOfPlayerJoinsTheirGroup(t *testing.T) {
 	}
 
 	wantStatus(t, "erasure", h.admin("POST", "/admin/v1/people/erase", `{"user":"Ann"}`), 200)
-	if got := h.awaitRecords(10).Groups[0].Names; got != 4 {
-		t.Errorf("the group has %d names after an erasure, want 4", got)
+	if got := h.painters("").Groups[0].Names; got != 5 {
+		t.Errorf("the group has %d names on the day of an erasure, want 5", got)
 	}
 	for i, p := range h.painters("&network=" + list.Groups[1].Network).People {
 		if got := len(h.painters("").Groups); got != 2 {
