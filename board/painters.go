@@ -29,7 +29,7 @@ type Painter struct {
 	LastMs        int64  `json:"last_ms"`
 	BannedUntilMs int64  `json:"banned_until_ms"` // 0: not banned, or not looked up
 
-	ID         UserID `json:"id,omitempty"`         // routes accept it instead of a name
+	ID         UserID `json:"id,omitempty"`         // routes accept it instead of a name. It equals User if the real ID is an erased name
 	Network    string `json:"network,omitempty"`    // the ID of the network from which they joined; "" if it is not known
 	ArrivedMs  int64  `json:"arrived_ms,omitempty"` // when they joined; set with Network
 	Role       Role   `json:"role,omitempty"`

@@ -134,6 +134,10 @@ func (s *Service) describePainters(ctx context.Context, page []*board.Painter) (
 	for i, p := range page {
 		people[i] = *p
 		people[i].Role = s.cfg.People.RoleOf(p.ID)
+		if s.cfg.People.IsErasedName(p.ID, board.Name(p.ID)) {
+			label, _ := s.cfg.People.NameOf(ctx, p.ID) // it is in memory
+			people[i].ID = label.Short()
+		}
 	}
 	return people, nil
 }

@@ -62,6 +62,22 @@ func (s *Service) Erased() []board.UserID {
 	return read(s, func(reg *Registry) []board.UserID { return reg.names.erased })
 }
 
+// IsErasedName reports whether a text is no longer a name of a user, because they were erased.
+// The staff must not find the user by it. An ID counts as such a name, unless it was generated.
+func (s *Service) IsErasedName(user board.UserID, text board.Name) bool {
+	return read(s, func(reg *Registry) bool {
+		return reg.names.isErased(user) && text != reg.names.current[user] && !names.IsGenerated(text.Short())
+	})
+}
+
+// withoutErasedName replaces the name of a reported group if its author was erased, as package groups does.
+func (reg *Registry) withoutErasedName(report board.Report) board.Report {
+	if report.Group != "" && reg.names.isErased(report.User) {
+		report.GroupName = board.Name("group " + report.Group)
+	}
+	return report
+}
+
 // RecentlyErased reports whether a user was erased less than a day ago.
 func (s *Service) RecentlyErased(user board.UserID) bool {
 	erasedMs := read(s, func(reg *Registry) int64 { return reg.names.erasedMs[user] })

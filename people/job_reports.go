@@ -43,7 +43,7 @@ func (s *Service) ReopenReports(ctx context.Context, undone func(job string) boo
 func (s *Service) ReportsHandledByStaff() []board.Report {
 	return read(s, func(reg *Registry) (list []board.Report) {
 		for _, done := range reg.reports.handled {
-			list = append(list, done.Report)
+			list = append(list, reg.withoutErasedName(done.Report))
 		}
 		return slices.DeleteFunc(list, func(report board.Report) bool { return report.Job != "" })
 	})

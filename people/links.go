@@ -166,7 +166,7 @@ func (s *Service) findEntry(ctx context.Context, text string) (*board.NameEntry,
 	if err != nil {
 		return nil, err
 	}
-	if owner, _ := s.entryOf(p); owner.ID != "" {
+	if owner, _ := s.entryOf(p); owner.ID != "" && !s.IsErasedName(p.user, name) {
 		return &owner, nil
 	}
 	like, err := s.Like(ctx, name)

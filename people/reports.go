@@ -214,7 +214,7 @@ func (s *Service) SettleReport(ctx context.Context, id string, state board.Repor
 	if err != nil {
 		return board.Report{}, err
 	}
-	return *e.Report, nil
+	return read(s, func(reg *Registry) board.Report { return reg.withoutErasedName(*e.Report) }), nil
 }
 
 // Reports returns the open reports and then the latest handled ones, each newest first.
@@ -224,14 +224,14 @@ func (s *Service) Reports() []board.Report {
 	defer s.mu.RUnlock()
 	r, list := &s.registry.reports, []board.Report{}
 	for _, open := range slices.Backward(r.waiting()) {
-		list = append(list, open.merged())
+		list = append(list, s.registry.withoutErasedName(open.merged()))
 	}
 	slices.SortStableFunc(list, func(a, b board.Report) int { return cmp.Compare(b.AtMs, a.AtMs) }) // a first part may be hidden
 	listedMax := len(list) + reportsHandledMax
 	for i := len(r.handled) - 1; i >= 0 && len(list) < listedMax; i-- {
 		done := &r.handled[i]
 		if o := r.visible(done.parts); o != nil && !done.reopened {
-			report := o.merged()
+			report := s.registry.withoutErasedName(o.merged())
 			report.State, report.By, report.HandledMs, report.Job = done.State, done.By, done.HandledMs, done.Job
 			list = append(list, report)
 		}

@@ -131,6 +131,7 @@ func (s *Service) scan(ctx context.Context, at cursor, visit func(board.NameEntr
 }
 
 // Like returns the entries of the users who have or had this name, or one that looks like it. It needs no scan.
+// It finds nobody by an erased name.
 func (s *Service) Like(ctx context.Context, name board.Name) (found []board.NameEntry, _ error) {
 	exact, err := s.find(ctx, name)
 	if err != nil {
@@ -155,7 +156,7 @@ func (s *Service) Like(ctx context.Context, name board.Name) (found []board.Name
 		if isStoreError(err) {
 			return nil, err
 		}
-		if entry.ID != "" && !slices.Contains(users[:i], user) {
+		if entry.ID != "" && !slices.Contains(users[:i], user) && !s.IsErasedName(user, name) {
 			found = append(found, entry)
 		}
 	}

@@ -83,7 +83,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) error {
 	}
 	var users []board.UserID
 	for _, name := range body.names() {
-		user, err := a.resolveKnownUser(r.Context(), name)
+		user, err := a.resolvePainter(r.Context(), name, a.resolveKnownUser)
 		if err != nil {
 			return err
 		}

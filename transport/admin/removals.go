@@ -103,7 +103,7 @@ func (a *API) resolveExactly(ctx context.Context, texts []string) ([]board.UserI
 	lookups.SetLimit(lookupsAtOnce)
 	for i := 0; i < len(texts) && noFailure.Err() == nil; i++ {
 		lookups.Go(func() error {
-			users[i], errs[i] = a.exactUser(ctx, texts[i])
+			users[i], errs[i] = a.resolvePainter(ctx, texts[i], a.exactUser)
 			return errs[i]
 		})
 	}

@@ -50,10 +50,21 @@ func (a *API) resolveKnownUser(ctx context.Context, text string) (board.UserID, 
 	return a.resolveUser(ctx, text, false)
 }
 
-// userCalled returns the user for exactly this name, and whether the board knows them.
+// resolvePainter is for rollbacks and removals, whose users come from a list of painters. It calls resolve, unless the text is
+// the ID of somebody who was erased a short while ago. Otherwise one troll's erasure would make the whole request fail.
+func (a *API) resolvePainter(ctx context.Context, text string, resolve func(context.Context, string) (board.UserID, error)) (board.UserID, error) {
+	if id := board.UserID(text); a.deps.Registry.RecentlyErased(id) {
+		return id, nil
+	}
+	return resolve(ctx, text)
+}
+
+// userCalled returns the user for exactly this name, and whether the board knows them. An erased name leads to nobody.
 func (a *API) userCalled(ctx context.Context, name board.Name) (user board.UserID, known bool, err error) {
 	owner, err := a.deps.Registry.Owner(ctx, name)
 	switch {
+	case a.deps.Registry.IsErasedName(owner.User, name):
+		return "", false, nil
 	case owner.ID != "" || owner.User != "" && owner.FullName() != name || a.deps.Registry.HasReported(owner.User):
 		return owner.User, true, nil
 	case owner.User != "":
@@ -75,7 +86,9 @@ func (a *API) guessUser(ctx context.Context, name board.Name) (board.UserID, err
 		if short && strings.HasPrefix(string(user), prefix) && !slices.Contains(candidates, board.Name(user)) {
 			candidates = append(candidates, board.Name(user))
 		}
-		similar.add(board.Name(user))
+		if !a.deps.Registry.IsErasedName(user, board.Name(user)) {
+			similar.add(board.Name(user))
+		}
 		return len(candidates) >= suggestionsMax
 	}, 1); err != nil {
 		return "", err
