@@ -76,6 +76,12 @@ check("a player reports a tile, and a moderator finds it", async () => {
   await press(page, "Name…", entry(page, "<i>rude</i>"));
   await waitVisible(page, `Rename ${trolls[0]}?`);
   await press(page, "Cancel", page.locator("#desk"));
+  await waitVisible(page, `Reported by ${trolls[1]}`);
+  await press(page, "Reporters…", entry(page, "<i>rude</i>"));
+  await checkDesk(page, "reporters");
+  await press(page, "Preview");
+  await waitVisible(page, `Ban ${trolls[1]}`);
+  await press(page, "Cancel", page.locator("#desk"));
   await page.waitForFunction(() => document.querySelector(".desk-spot img").naturalWidth > 0);
   await timed("settle a report", () => press(page, "Settled"), () => waitVisible(page, "No open reports"));
 });

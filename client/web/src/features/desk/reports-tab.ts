@@ -9,13 +9,18 @@ import type { Desk } from "./desk.ts";
 import { nameButton } from "./person.ts";
 import { authorText, openGroup, removeGroupButton } from "./player-groups.ts";
 import { confirmRollback } from "./rollback.ts";
-import { hint, item, keyed, list, quoted, row, stack, type Part } from "./widgets.ts";
+import { DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
+import { field, hint, item, keyed, list, nameList, quoted, row, stack, tickItem, type Part } from "./widgets.ts";
 
 /** A report's picture is this many tiles wide and high. */
 const PICTURE_TILES = 25;
 /** A busy server refuses pictures. One is requested this many times, and then left out. */
 const PICTURE_ATTEMPTS_MAX = 4;
 const PICTURE_RETRY_MS = 1000;
+/** A report in the list names this many reporters. */
+const REPORTERS_SHOWN = 3;
+/** A removal of reporters starts out with a period that begins at least this long before the report. */
+const PERIOD_MARGIN_MS = 10 * 60_000;
 
 export function reportsTab(desk: Desk): Part {
   const build = (reports: Report[]) => {
@@ -51,9 +56,35 @@ function picture(desk: Desk, r: Report): HTMLElement {
   return frame;
 }
 
-/** The lines of a report that say how often it was made, when, and in what words. */
+const reportersOf = (r: Report) => r.reporters ?? [r.reporter];
+
+/** The lines of a report that say how often it was made, when, by whom, and in what words. */
 function reportLines(desk: Desk, r: Report): string[] {
-  return [`${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`, quoted(r.text), ...laterLines(r)];
+  const users = nameList(reportersOf(r).slice(0, REPORTERS_SHOWN)) + (r.count > REPORTERS_SHOWN ? " …" : "");
+  const sent = `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`;
+  return [sent, t("desk.reportedBy", { users }), quoted(r.text), ...laterLines(r)];
+}
+
+/** Asks which reporters to remove, and previews that. The period must include their reports, or these would stay. */
+function chooseReporters(desk: Desk, r: Report): void {
+  const reporters = reportersOf(r);
+  const chosen = new Set(reporters.length === 1 ? reporters : []);
+  const tick = (user: string) => tickItem(userWords(user), [], chosen.has(user), (on) => {
+    if (on) chosen.add(user);
+    else chosen.delete(user);
+    submit.disabled = chosen.size === 0;
+  });
+  const period = periodSelect(Math.max(DEFAULT_PERIOD_MS, desk.nowMs - r.at_ms + PERIOD_MARGIN_MS));
+  const run = () => {
+    const scope = { rect: undefined, since_ms: sinceOf(desk.nowMs, period) };
+    return confirmRollback(desk, [...chosen].map((user) => ({ user })), scope, { ban: true });
+  };
+  const submit = desk.openStep({
+    title: t("desk.reporters"),
+    body: [hint(t("desk.reportersEffect")), list(reporters.map(tick)), field(t("desk.period"), period)],
+    action: { label: t("desk.preview"), run },
+  });
+  submit.disabled = chosen.size === 0;
 }
 
 function settleButtons(desk: Desk, r: Report): HTMLElement {
@@ -65,7 +96,11 @@ function settleButtons(desk: Desk, r: Report): HTMLElement {
       desk.changed();
     }
   };
-  return row(desk.button(t("desk.settle"), () => settle("settled")), desk.button(t("desk.nothingWrong"), () => settle("dismissed")));
+  return row(
+    desk.button(t("desk.settle"), () => settle("settled")),
+    desk.button(t("desk.nothingWrong"), () => settle("dismissed")),
+    desk.button(`${t("desk.reporters")}…`, () => chooseReporters(desk, r)),
+  );
 }
 
 function tileReportItem(desk: Desk, r: Report): HTMLElement {
