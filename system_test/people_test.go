@@ -80,7 +80,7 @@ func TestCrashBetweenAllStepsOfANameChange(t *testing.T) {
 			n.awaitCrash(step.after)
 		}
 	}
-	for range 4 { // a starting node blanks the two skeletons, the player's row and their network by itself
+	for range 3 { // a starting node blanks the two skeletons and the player's row by itself. Their network stays for a day
 		n.launch()
 		n.awaitCrash("blanking")
 	}
