@@ -1353,7 +1353,7 @@ paths:
       tags: [operators]
       operationId: adminPostNewLink
       summary: Replace a player's link
-      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked.
+      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked or has expired.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -2387,7 +2387,7 @@ paths:
       tags: [desk]
       operationId: deskPostNewLink
       summary: Replace a player's link (host)
-      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked.
+      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked or has expired.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -3269,7 +3269,7 @@ components:
       required: [user]
       additionalProperties: false
       properties:
-        user: {type: string, description: A current or former name.}
+        user: {type: string, description: A current or former name. An erased name leads to nobody.}
         name: {type: string, description: "The new name, for a rename."}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
@@ -3757,7 +3757,7 @@ components:
         first_ms: {type: integer}
         last_ms: {type: integer}
         banned_until_ms: {type: integer, description: 0 if not banned. Only the first 50 people of a page are looked up.}
-        id: {type: string, description: "The user's ID. Routes accept it in the place of a name."}
+        id: {type: string, description: "The user's ID, or the same as user if the ID is an erased name. Routes accept it in the place of a name."}
         network: {type: string, description: The ID of the network from which the user joined. Absent if it is not known.}
         arrived_ms: {type: integer, description: When the user joined from that network.}
         role: {type: string, enum: [moderator, host]}
