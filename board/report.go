@@ -36,6 +36,8 @@ type Report struct {
 	// or empty if that is unknown.
 	Group     GroupID `json:"group,omitempty"`
 	GroupName Name    `json:"group_name,omitempty"`
+	// GroupNamedBy is the player who chose GroupName, if that is known. The name ends with their erasure.
+	GroupNamedBy UserID `json:"group_named_by,omitempty"`
 	// Template is the ID of the group's template, if the report is about one.
 	Template      string `json:"template,omitempty"`
 	TemplateTitle string `json:"template_title,omitempty"`

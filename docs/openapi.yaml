@@ -3857,6 +3857,7 @@ components:
         job: {type: string, description: The ID of the rollback that has settled it by hiding its placement.}
         group: {type: string, description: "The ID of the reported group. Then x and y are 0, and user is the author of what was reported, or empty if that is unknown."}
         group_name: {type: string, description: Its name at that time.}
+        group_named_by: {type: string, description: 'Who chose that name. After their erasure, the name is "group" and the ID.'}
         template: {type: string, description: The ID of the reported template.}
         template_title: {type: string, description: Its title at that time.}
     GroupID: {type: string, pattern: "^[a-z2-7]{8}$"}

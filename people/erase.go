@@ -1,6 +1,7 @@
 package people
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -72,7 +73,7 @@ func (s *Service) IsErasedName(user board.UserID, text board.Name) bool {
 
 // withoutErasedName replaces the name of a reported group if its author was erased, as package groups does.
 func (reg *Registry) withoutErasedName(report board.Report) board.Report {
-	if report.Group != "" && reg.names.isErased(report.User) {
+	if report.Group != "" && reg.names.isErased(cmp.Or(report.GroupNamedBy, report.User)) { // 0.3.0 stored only the founder
 		report.GroupName = board.Name("group " + report.Group)
 	}
 	return report

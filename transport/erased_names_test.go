@@ -132,6 +132,8 @@ func plantMarker(h *harness, user, ann, hal string) {
 		{ann, "POST /api/v1/groups/{group}/reports", `{"reason":"text"}`},
 		{user, "POST ~/reports/{report}", `{"state":"dismissed"}`},
 		{ann, "POST /api/v1/groups/{group}/reports", `{"reason":"text"}`},
+		{ann, "PUT /api/v1/groups/{group}/templates/hers", whiteDot},
+		{hal, "POST /api/v1/groups/{group}/reports", `{"reason":"picture","template":"hers"}`},
 		{ann, "POST /api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`},
 		{hal, "POST /api/v1/reports", `{"x":1,"y":3,"reason":"bot"}`},
 		{user, "POST /api/v1/reports", `{"x":1,"y":3,"reason":"bot"}`},

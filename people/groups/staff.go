@@ -135,7 +135,7 @@ const reasonPicture = "picture"
 
 // blame returns false if the group lacks the report's template.
 func (g *group) blame(r *board.Report) bool {
-	r.GroupName = g.Name
+	r.GroupName, r.GroupNamedBy = g.Name, g.view.name.player()
 	switch i, templates := g.templateIndex(r.Template), g.view.templates; {
 	case i >= 0:
 		t := templates[i]

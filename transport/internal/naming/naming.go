@@ -86,6 +86,7 @@ func (n Namer) Report(r *board.Report) {
 	n.User(&r.User)
 	n.User(&r.Reporter)
 	n.List(&r.Reporters)
+	n.User(&r.GroupNamedBy)
 	n.By(&r.By)
 }
 
