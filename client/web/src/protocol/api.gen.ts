@@ -44,7 +44,7 @@ export type PeoplePage = {
     readonly next?: string;
 };
 export type PersonChange = {
-    /** @description A current or former name. */
+    /** @description A current or former name. An erased name leads to nobody. */
     readonly user: string;
     /** @description The new name, for a rename. */
     readonly name?: string;
@@ -540,7 +540,7 @@ export type Painter = {
     readonly last_ms: number;
     /** @description 0 if not banned. Only the first 50 people of a page are looked up. */
     readonly banned_until_ms: number;
-    /** @description The user's ID. Routes accept it in the place of a name. */
+    /** @description The user's ID, or the same as user if the ID is an erased name. Routes accept it in the place of a name. */
     readonly id?: string;
     /** @description The ID of the network from which the user joined. Absent if it is not known. */
     readonly network?: string;
@@ -663,6 +663,8 @@ export type Report = {
     readonly group?: string;
     /** @description Its name at that time. */
     readonly group_name?: string;
+    /** @description Who chose that name. After their erasure, the name is "group" and the ID. */
+    readonly group_named_by?: string;
     /** @description The ID of the reported template. */
     readonly template?: string;
     /** @description Its title at that time. */
