@@ -37,6 +37,8 @@ func TestModel(t *testing.T) {
 			play := func(steps []model.Step) (err error) {
 				synctest.Test(t, func(t *testing.T) {
 					time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // virtual time begins in 2000
+					// The actor library's log has a timer that outlives a node by a second, and the bubble must outlive that.
+					t.Cleanup(func() { time.Sleep(time.Minute) })
 					err = model.Play(t.Context(), newModelNode(t), steps, 2*time.Millisecond)
 				})
 				// Two collections empty all sync.Pools. A channel in one of them would panic outside the bubble that made it.
