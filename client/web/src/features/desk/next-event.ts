@@ -59,7 +59,7 @@ function rename(desk: Desk, event: FinishedEvent, path: string): void {
     await desk.server.send("POST", path, { title: title.value.trim() });
     desk.showNotice("good", t("desk.saved"));
   };
-  desk.openStep({ title: titleOf(event), body: [field(t("setup.title"), title)], action: { label: t("desk.save"), run } });
+  desk.openStep({ title: titleOf(event), body: [field(t("desk.eventTitle"), title)], action: { label: t("desk.save"), run } });
 }
 
 /** Lets the host choose an area of the event's picture. The tab "Area" then lists who painted there, and rolls them back. */
