@@ -102,7 +102,8 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	if err == nil {
 		err = n.start(m.t.Context(), n.listen, n.startWorkers, m.serve)
 	}
-	admin := &client.Admin{URL: "http://admin", Token: n.config.AdminToken, By: "operator", HTTPClient: &http.Client{Transport: m.transport}}
+	admin := &client.Admin{URL: "http://admin", Token: n.config.AdminToken, By: "operator"}
+	admin.HTTPClient = &http.Client{Transport: m.transport}
 	if err != nil || !m.withEdge {
 		return "http://public", admin, err
 	}

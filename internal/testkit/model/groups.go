@@ -263,7 +263,8 @@ func (g *game) reportGroup() {
 	}
 	g.tell("%s reports %s", p.name, group.name)
 	path := fmt.Sprintf("%s/api/v1/groups/%s/reports", g.url, group.id)
-	if _, done := send(g, !g.banned(p), func() ([]byte, error) { return g.call(p.token, "POST", path, map[string]any{"reason": "text"}) }); done {
+	post := func() ([]byte, error) { return g.call(p.token, "POST", path, map[string]any{"reason": "text"}) }
+	if _, done := send(g, !g.banned(p), post); done {
 		g.reports = append(g.reports, report{reporter: p, at: g.now, group: group.id})
 		g.eventually(func() {
 			listed := last(filter(must(g.admin.Reports(g.ctx)), func(r board.Report) bool { return r.Group == group.id }))

@@ -172,8 +172,9 @@ func (g *game) addItems(l *lines, label string, items ...board.HistoryItem) {
 func (g *game) addWrites(l *lines, label string, writes ...write) {
 	var items []board.HistoryItem
 	for _, w := range byPlayers(writes) {
-		user := board.UserID(w.player.name)
-		items = append(items, board.HistoryItem{X: w.tile.X, Y: w.tile.Y, Colour: w.colour, User: user, AtMs: w.at, Kind: board.KindUser.String()})
+		items = append(items, board.HistoryItem{
+			X: w.tile.X, Y: w.tile.Y, Colour: w.colour, User: board.UserID(w.player.name), AtMs: w.at, Kind: board.KindUser.String(),
+		})
 	}
 	g.addItems(l, label, items...)
 }

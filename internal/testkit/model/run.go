@@ -35,7 +35,8 @@ type Node interface {
 	Crashed() bool
 }
 
-// Step is an action with the random numbers for its choices. An action chooses among what exists, so every list of steps can be played.
+// Step is an action with the random numbers for its choices.
+// An action chooses among what exists, so every list of steps can be played.
 type Step struct {
 	action action
 	dice   []int
