@@ -163,20 +163,30 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, format p
 	if err != nil {
 		return err
 	}
+	if err := s.checkPublicAt(r, int64(at)); err != nil { // before the cache, which keeps a settled board for ever
+		return err
+	}
 	key, err := s.pastKey(r, format.name, at, view)
 	if err != nil {
 		return err
 	}
 	etag := fmt.Sprintf("%s-%s-%d-%d", r.PathValue("epoch"), format.name, at, key.rule) // it need not differ between views, as their URLs do
 	return s.serveSlow(w, r, &s.past, key, etag, format.mediaType, func(ctx context.Context) (slowResponse, error) {
-		switch hidden, err := s.deps.Archive.HiddenAt(ctx, int64(at)); {
-		case err != nil:
-			return slowResponse{}, err
-		case hidden:
-			return slowResponse{}, problem.New(problem.NotFound, "the event of that time is not public")
-		}
 		return s.encodePast(ctx, s.deps.Past.BoardAt, int64(at), view, format)
 	})
+}
+
+// checkPublicAt returns 404 if a time belongs to a hidden event.
+func (s *Server) checkPublicAt(r *http.Request, atMs int64) error {
+	ctx, cancel := s.readContext(r)
+	defer cancel()
+	switch hidden, err := s.deps.Archive.HiddenAt(ctx, atMs); {
+	case err != nil:
+		return problem.Store(err)
+	case hidden:
+		return problem.New(problem.NotFound, "the event of that time is not public")
+	}
+	return nil
 }
 
 // pastKey returns the cache key of a response that depends on rollbacks. The key changes with each new job.
