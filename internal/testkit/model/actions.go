@@ -55,9 +55,6 @@ var actions = []action{
 	{"crash", 3, (*game).crash},
 }
 
-// leftOut names the actions and readers whose faults are not fixed yet.
-var leftOut = []string{"resize", "next event"}
-
 // colours is how many colours of the palette are used. Few, so that they repeat.
 const colours = 4
 

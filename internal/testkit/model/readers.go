@@ -74,7 +74,7 @@ func (g *game) look() {
 	second := time.Now().Truncate(time.Second).Add(time.Second) // the past has only whole seconds
 	time.Sleep(time.Until(second))
 	g.seconds = append(g.seconds, second.UnixMilli())
-	for _, r := range filter(readers, func(r reader) bool { return !slices.Contains(leftOut, r.name) }) {
+	for _, r := range readers {
 		g.compare(r)
 	}
 }

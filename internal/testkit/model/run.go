@@ -58,7 +58,7 @@ func Steps(seed int, without ...string) []Step {
 		return steps
 	}).Example(seed)
 	return filter(steps, func(s Step) bool {
-		return !slices.Contains(without, s.action.name) && !slices.Contains(leftOut, s.action.name)
+		return !slices.Contains(without, s.action.name)
 	})
 }
 
