@@ -20,6 +20,12 @@ async function open(options, address = "/") {
   const page = await (await browser.newContext(options)).newPage();
   await page.goto(PLACED_URL + address, WAIT);
   await page.waitForSelector('#status[data-state="live"]', WAIT);
+  return page;
+}
+
+/** Opens the page as a player, without the hints. */
+async function openToPlay(options, address) {
+  const page = await open(options, address);
   await page.waitForSelector('#timer[data-state="ready"]', WAIT);
   await page.click("#hints .close");
   return page;
@@ -32,7 +38,7 @@ async function waitIdle(page) {
 }
 
 test("the board on a desktop", async () => {
-  const page = await open(DESKTOP, "/#159,105,3");
+  const page = await openToPlay(DESKTOP, "/#159,105,3");
   await page.mouse.move(843, 361);
   await waitIdle(page);
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "board.png") });
@@ -40,7 +46,7 @@ test("the board on a desktop", async () => {
 
 test("close up on a phone, with the details of a tile", async () => {
   await placeAs("ada", 118, 143, 0);
-  const page = await open(PHONE, "/#118,146,20");
+  const page = await openToPlay(PHONE, "/#118,146,20");
   await page.touchscreen.tap(200, 325);
   await page.waitForFunction(() => /placed by ada/.test(document.getElementById("tile").textContent), null, WAIT);
   await waitIdle(page);
