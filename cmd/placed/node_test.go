@@ -85,11 +85,12 @@ func TestClosedNodeLeavesNoGoroutine(t *testing.T) {
 }
 
 // goroutinesOf returns the stacks of the goroutines with a label.
+// It leaves out the one that package os/signal starts once for the whole process.
 func goroutinesOf(label string) (stacks string) {
 	var profile strings.Builder
 	pprof.Lookup("goroutine").WriteTo(&profile, 1)
 	for stack := range strings.SplitSeq(profile.String(), "\n\n") {
-		if strings.Contains(stack, label+`"}`) {
+		if strings.Contains(stack, label+`"}`) && !strings.Contains(stack, "os/signal.loop") {
 			stacks += stack + "\n\n"
 		}
 	}
