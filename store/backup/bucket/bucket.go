@@ -1,0 +1,65 @@
+// Package bucket stores named objects in a folder or on an S3-compatible service, and can encrypt them with a passphrase.
+// It knows nothing about boards. Begin with Open.
+package bucket
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strings"
+)
+
+// Object describes a stored object.
+type Object struct {
+	Name string
+	Size int64 // in bytes, before encryption
+}
+
+// Bucket is a set of objects. A name is a relative path with slashes, and must not be the folder of another name.
+// The top-level names ".partial" and "encryption" are reserved. All methods are safe for concurrent use.
+type Bucket interface {
+	// Put stores the first size bytes of r, and replaces an object of the same name. The object appears whole, or not at all.
+	Put(ctx context.Context, name string, r io.Reader, size int64) error
+	// Get opens an object. The error is fs.ErrNotExist if there is none.
+	Get(ctx context.Context, name string) (io.ReadCloser, error)
+	// List returns all objects whose names begin with prefix, sorted by name.
+	List(ctx context.Context, prefix string) ([]Object, error)
+	// Delete removes an object. A missing object is no error.
+	Delete(ctx context.Context, name string) error
+	// String returns the location, which has no secrets.
+	String() string
+}
+
+// Open opens a folder. It sends no request and creates nothing.
+func Open(location, passphrase string) (Bucket, error) {
+	if location == "" || strings.Contains(location, "://") || passphrase != "" {
+		return nil, errors.New("the location of a backup must be a folder, without a passphrase")
+	}
+	root, err := filepath.Abs(location)
+	return &folder{root: root}, err
+}
+
+// sizedReader reads exactly left bytes. It fails if the source has fewer, or once ctx is done.
+type sizedReader struct {
+	ctx    context.Context
+	source io.Reader
+	left   int64
+}
+
+// Read implements io.Reader.
+func (r *sizedReader) Read(p []byte) (int, error) {
+	if r.left <= 0 {
+		return 0, io.EOF
+	}
+	if err := r.ctx.Err(); err != nil {
+		return 0, err
+	}
+	n, err := r.source.Read(p[:min(int64(len(p)), r.left)])
+	r.left -= int64(n)
+	if err == io.EOF && r.left > 0 {
+		err = fmt.Errorf("the data ends %d bytes early: %w", r.left, io.ErrUnexpectedEOF)
+	}
+	return n, err
+}
