@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -32,14 +33,34 @@ type Bucket interface {
 	String() string
 }
 
-// Open opens a folder. It sends no request and creates nothing.
+// Open opens a folder or s3://BUCKET/PREFIX. It sends no request and creates nothing.
+// For S3 it reads the usual AWS variables. AWS_ENDPOINT_URL has no default, so keys go only to the service that it names.
+//
+// With a passphrase, objects are encrypted. If the passphrase does not fit the location, every call fails with
+// ErrWrongPassphrase, ErrNeedsPassphrase or ErrNotEncrypted.
 func Open(location, passphrase string) (Bucket, error) {
-	if location == "" || strings.Contains(location, "://") || passphrase != "" {
-		return nil, errors.New("the location of a backup must be a folder, without a passphrase")
+	var plain Bucket
+	var err error
+	switch {
+	case strings.HasPrefix(location, "s3://"):
+		plain, err = openS3(location, stallTimeout)
+	case location == "" || looksRemote.MatchString(location):
+		// The location is not quoted, because a URL may contain a password.
+		err = errors.New("the location of a backup must be a folder or s3://BUCKET/PREFIX. " +
+			"The address of an S3 service belongs in AWS_ENDPOINT_URL")
+	default:
+		location, err = filepath.Abs(location)
+		plain = &folder{root: location}
 	}
-	root, err := filepath.Abs(location)
-	return &folder{root: root}, err
+	if err != nil {
+		return nil, err
+	}
+	return &encrypted{Bucket: plain, passphrase: passphrase, workFactor: workFactor}, nil
 }
+
+// looksRemote matches URLs, mistyped ones such as s3:/name, and user@host:path. As folders, they would keep the backup on this machine.
+// It does not match a drive letter.
+var looksRemote = regexp.MustCompile(`^([\w+.@-]{2,}:|s3//)`)
 
 // sizedReader reads exactly left bytes. It fails if the source has fewer, or once ctx is done.
 type sizedReader struct {

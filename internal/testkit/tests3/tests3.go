@@ -1,0 +1,129 @@
+// Package tests3 runs SeaweedFS, a real S3 server, on loopback. `.ci/deps s3` installs it.
+package tests3
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+)
+
+// Location is the bucket that Start creates.
+const Location = "s3://" + bucket
+
+const (
+	bucket       = "backups"
+	keyID        = "test-key"
+	secret       = "test-secret"
+	startTimeout = 3 * time.Minute
+	pollEvery    = 100 * time.Millisecond
+)
+
+// Server is a running SeaweedFS.
+type Server struct {
+	Addr string // host:port
+
+	cmd   *exec.Cmd
+	dir   string
+	ports []int
+}
+
+// Env returns the variables with which a client uses the S3 server at a URL. They override those of the developer.
+func Env(url string) map[string]string {
+	return map[string]string{
+		"AWS_ENDPOINT_URL": url, "AWS_ENDPOINT_URL_S3": "", "AWS_REGION": "us-east-1",
+		"AWS_ACCESS_KEY_ID": keyID, "AWS_SECRET_ACCESS_KEY": secret, "AWS_SESSION_TOKEN": "",
+	}
+}
+
+// Start starts a server in a temporary folder, and waits until it can store an object.
+func Start(ctx context.Context) (*Server, error) {
+	program, err := find()
+	if err != nil {
+		return nil, err
+	}
+	args := []string{
+		"server", "-s3", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.peers=none",
+		"-s3.port.iceberg=0", "-dir=.", "-volume.max=100", "-volume.minFreeSpace=100MiB",
+	}
+	s := &Server{}
+	var listeners []net.Listener // held together, so that the ports differ
+	for _, flag := range strings.Fields("master.port master.port.grpc volume.port volume.port.grpc filer.port filer.port.grpc s3.port.grpc s3.port") {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, err
+		}
+		port := l.Addr().(*net.TCPAddr).Port
+		listeners, s.ports, s.Addr = append(listeners, l), append(s.ports, port), l.Addr().String() // S3's port is the last
+		args = append(args, fmt.Sprintf("-%s=%d", flag, port))
+	}
+	for _, l := range listeners {
+		l.Close()
+	}
+	if s.dir, err = os.MkdirTemp("", "seaweedfs-"); err != nil {
+		return nil, err
+	}
+	var log bytes.Buffer
+	s.cmd = exec.Command(program, append([]string{"-logtostderr"}, args...)...)
+	s.cmd.Dir, s.cmd.Stderr = s.dir, &log
+	s.cmd.Env = []string{"HOME=" + s.dir, "AWS_ACCESS_KEY_ID=" + keyID, "AWS_SECRET_ACCESS_KEY=" + secret, "AWS_EC2_METADATA_DISABLED=true"}
+	if err := s.cmd.Start(); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(s.dir))
+	}
+	if err := s.createBucket(ctx); err != nil {
+		err = errors.Join(err, s.Close()) // the log is complete only after this
+		return nil, fmt.Errorf("start SeaweedFS: %w\n%s", err, &log)
+	}
+	return s, nil
+}
+
+// find looks for SeaweedFS in the .cache of the working directory and of those above it.
+func find() (string, error) {
+	dir, err := os.Getwd()
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if path, err := exec.LookPath(filepath.Join(dir, ".cache", "seaweedfs", "bin", "weed")); err == nil {
+			return path, nil
+		}
+	}
+	return "", errors.New("SeaweedFS is missing: run .ci/deps s3")
+}
+
+func (s *Server) createBucket(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	client, err := minio.New(s.Addr, &minio.Options{Creds: credentials.NewStaticV4(keyID, secret, ""), Region: "us-east-1", MaxRetries: 1})
+	if err != nil {
+		return err
+	}
+	for ; ; time.Sleep(pollEvery) {
+		made := client.MakeBucket(ctx, bucket, minio.MakeBucketOptions{}) // fails if it exists
+		_, err := client.PutObject(ctx, bucket, "ready", strings.NewReader("?"), 1, minio.PutObjectOptions{})
+		if err == nil {
+			return client.RemoveObject(ctx, bucket, "ready", minio.RemoveObjectOptions{})
+		} else if ctx.Err() != nil {
+			return errors.Join(made, err)
+		}
+	}
+}
+
+// Close ends the server and removes its data.
+func (s *Server) Close() error {
+	err := s.cmd.Process.Kill()
+	_ = s.cmd.Wait() // reports the kill
+	for _, port := range s.ports {
+		sockets, _ := filepath.Glob(fmt.Sprintf("/tmp/seaweedfs-*-%d.sock", port)) // no flag moves all of them
+		for _, path := range sockets {
+			err = errors.Join(err, os.Remove(path))
+		}
+	}
+	return errors.Join(err, os.RemoveAll(s.dir))
+}

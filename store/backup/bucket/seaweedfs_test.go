@@ -1,0 +1,46 @@
+//go:build integration && campaign
+
+package bucket
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/placed-board/placed/internal/testkit/tests3"
+)
+
+func TestSeaweedFSConforms(t *testing.T) {
+	server, err := tests3.Start(t.Context())
+	must(t, err)
+	t.Cleanup(func() { must(t, server.Close()) })
+	useService(t, "http://"+server.Addr)
+	t.Setenv("AWS_REGION", "")
+
+	// An answer lists at most 1,000 objects. These also lie beside the prefix of the next buckets.
+	neighbour := open(t, tests3.Location+"/board-2", "")
+	var objects []Object
+	var uploads errgroup.Group
+	uploads.SetLimit(8)
+	for i := range 1001 {
+		object := Object{fmt.Sprintf("%04d", i), 1}
+		objects = append(objects, object)
+		uploads.Go(func() error { return put(t, neighbour, object.Name, "x") })
+	}
+	must(t, uploads.Wait())
+	conform(t, open(t, tests3.Location+"/board", ""))
+	conform(t, open(t, tests3.Location+"/board", "passphrase"))
+	wantList(t, neighbour, "", objects...)
+
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := neighbour.List(canceled, ""); !errors.Is(err, context.Canceled) {
+		t.Errorf("canceled List: %v", err)
+	}
+	wantError(t, put(t, open(t, "s3://missing", ""), "object", "x"), "bucket does not exist")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
+	wantError(t, put(t, open(t, tests3.Location, ""), "object", "x"), "access keys are wrong")
+}
