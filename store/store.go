@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"iter"
 
 	"github.com/placed-board/placed/board"
@@ -241,8 +242,16 @@ type Store interface {
 
 // BackupSource is a Store that can make a consistent copy of itself, for backups.
 type BackupSource interface {
-	// CopyForBackup copies the whole store into a directory. release removes the copy. Only one can exist at a time.
-	CopyForBackup(ctx context.Context) (dir string, release func() error, err error)
+	// FilesForBackup returns the files of a copy of the whole store. Read one at a time, and then call release.
+	// Only one copy can exist at a time.
+	FilesForBackup(ctx context.Context) (files []BackupFile, release func() error, err error)
+}
+
+// BackupFile is a file of an embedded store.
+type BackupFile struct {
+	Name string
+	Size int64 // bytes
+	Open func() (io.ReadCloser, error)
 }
 
 // JournalEntry is one commit of a journal.

@@ -20,8 +20,6 @@ import (
 	"hash"
 	"io"
 	"math"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/placed-board/placed/store"
@@ -85,7 +83,7 @@ type Source struct {
 }
 
 // Write writes the current board into an archive while placements continue. It writes nothing if another backup is
-// running (store.ErrBusy), or if the data directory is short of space (store.ErrFull).
+// running (store.ErrBusy), or if the data directory has no space for a temporary copy (store.ErrFull).
 func (s Source) Write(ctx context.Context, w io.Writer) (err error) {
 	meta, err := s.Store.Meta(ctx)
 	if err != nil {
@@ -95,30 +93,20 @@ func (s Source) Write(ctx context.Context, w io.Writer) (err error) {
 		Format: Format, Version: s.Version, Store: "pebble", StoreFormat: meta.Format,
 		Epoch: fmt.Sprintf("%016x", meta.Epoch), AtMs: time.Now().UnixMilli(),
 	}
-	dir, release, err := s.copyForBackup(ctx, meta)
+	files, release, err := s.filesForBackup(ctx, meta)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
 	defer func() { err = errors.Join(err, release()) }()
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return fmt.Errorf("backup: %w", err)
-	}
-	for _, e := range entries {
-		info, err := e.Info()
-		if err != nil {
-			return fmt.Errorf("backup: %w", err)
-		}
-		if info.Mode().IsRegular() && e.Name() != lockName {
-			m.Files = append(m.Files, File{e.Name(), info.Size()})
-		}
+	for _, f := range files {
+		m.Files = append(m.Files, File{f.Name, f.Size})
 	}
 	a := &writer{tar: tar.NewWriter(w), at: m.At()}
 	if err := a.manifest(&m); err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
-	for _, f := range m.Files {
-		if err := a.file(ctx, filepath.Join(dir, f.Name), f); err != nil {
+	for _, f := range files {
+		if err := a.file(ctx, f); err != nil {
 			return fmt.Errorf("backup: %s: %w", f.Name, err)
 		}
 	}
@@ -158,16 +146,16 @@ func (a *writer) manifest(m *Manifest) error {
 	return a.add(File{manifestName, int64(len(b))}, bytes.NewReader(b))
 }
 
-func (a *writer) file(ctx context.Context, path string, f File) error {
+func (a *writer) file(ctx context.Context, f store.BackupFile) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	in, err := os.Open(path)
+	in, err := f.Open()
 	if err != nil {
 		return err
 	}
 	defer in.Close()
-	return a.add(f, in)
+	return a.add(File{f.Name, f.Size}, in)
 }
 
 func (a *writer) close() error {

@@ -45,21 +45,21 @@ func (d DataDir) reserveCopy() (dir string, release func() error, err error) {
 	return dir, release, nil
 }
 
-// copyForBackup returns a directory with the board as an embedded store. release removes it.
-func (s Source) copyForBackup(ctx context.Context, meta store.Meta) (dir string, release func() error, err error) {
+// filesForBackup returns the board as the files of an embedded store. release removes them.
+func (s Source) filesForBackup(ctx context.Context, meta store.Meta) (files []store.BackupFile, release func() error, err error) {
 	if embedded, ok := s.Store.(store.BackupSource); ok {
-		return embedded.CopyForBackup(ctx)
+		return embedded.FilesForBackup(ctx)
 	}
 	dir, removeDir, err := s.DataDir.reserveCopy()
 	if err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	config := pebble.DefaultConfig(dir)
 	config.MemTableBytes, config.Logger = copyMemTableBytes, slog.New(slog.DiscardHandler)
 	config.Exit = func(int) {} // a failed disk ends the backup, but not the node
 	to, err := pebble.Open(config)
 	if err != nil {
-		return "", nil, errors.Join(err, removeDir())
+		return nil, nil, errors.Join(err, removeDir())
 	}
 	removeCopy := func() error { return errors.Join(to.Close(), removeDir()) }
 	meta.DataCentre = ""
@@ -68,12 +68,12 @@ func (s Source) copyForBackup(ctx context.Context, meta store.Meta) (dir string,
 	}
 	var removeCheckpoint func() error
 	if err == nil {
-		dir, removeCheckpoint, err = to.CopyForBackup(ctx) // has only the files that the store needs
+		files, removeCheckpoint, err = to.FilesForBackup(ctx)
 	}
 	if err != nil {
-		return "", nil, errors.Join(err, removeCopy())
+		return nil, nil, errors.Join(err, removeCopy())
 	}
-	return dir, func() error { return errors.Join(removeCheckpoint(), removeCopy()) }, nil
+	return files, func() error { return errors.Join(removeCheckpoint(), removeCopy()) }, nil
 }
 
 // Target is an empty store, other than the embedded one, that a backup can be restored into.

@@ -144,14 +144,11 @@ func (s *Schedule) backUp(ctx context.Context, began time.Time) (path string, er
 
 func (s *Schedule) epoch() string { return fmt.Sprintf("%016x", s.config.Epoch) }
 
-// checkReserve returns store.ErrFull if the backups' disk or the board's has less than reserveBytes free.
-// A backup needs space on both, because it begins with a temporary copy.
+// checkReserve returns store.ErrFull if the backups' disk has less than reserveBytes free.
 func (s *Schedule) checkReserve() error {
-	for _, dir := range []string{s.config.Dir, s.config.Source.DataDir.Dir} {
-		if free, err := pebble.Free(dir); err == nil && free < reserveBytes {
-			return fmt.Errorf("%w: the disk of %s has %d MiB free, and a backup leaves %d MiB for the board. Free some space, or choose another --backup-dir",
-				store.ErrFull, dir, free>>20, reserveBytes>>20)
-		}
+	if free, err := pebble.Free(s.config.Dir); err == nil && free < reserveBytes {
+		return fmt.Errorf("%w: the disk of %s has %d MiB free, and a backup leaves %d MiB for the board. Free some space, or choose another --backup-dir",
+			store.ErrFull, s.config.Dir, free>>20, reserveBytes>>20)
 	}
 	return nil
 }

@@ -49,6 +49,13 @@ func TestScheduleOnAFullDisk(t *testing.T) {
 		t.Errorf("got health %+v, want a board that takes placements", health)
 	}
 
+	testfile.Write(t, filler, make([]byte, 2*boardBytes))
+	elsewhere := config
+	elsewhere.Dir = t.TempDir()
+	if err := mustSchedule(t, elsewhere).BackUpWhenDue(t.Context()); err != nil {
+		t.Errorf("a backup to another disk: %v", err)
+	}
+
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}

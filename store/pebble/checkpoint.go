@@ -17,7 +17,7 @@ import (
 // hard-linked instead of copied.
 const checkpointSuffix = ".checkpoint"
 
-// CopyForBackup implements store.BackupSource. It includes every commit acknowledged before the call. Commits continue
+// CopyForBackup copies the store into a directory. It includes every commit acknowledged before the call. Commits continue
 // meanwhile; tables that the engine replaces keep their space until release. Only one checkpoint can exist at a time.
 // The copy has no value that a row of claims had before the call and has no more, such as the name of an erased player.
 func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() error, err error) {

@@ -156,7 +156,7 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 	slow, closer := vfs.WithDiskHealthChecks(c.FS, slowOperation, nil, func(i vfs.DiskSlowInfo) { listener.DiskSlow(i) })
 	s.diskMonitor, s.guard = closer, newGuard(c, slow, s.fail)
 	o := &engine.Options{
-		FS: s.guard, Lock: s.lock, FormatMajorVersion: version,
+		FS: s.guard, Lock: s.lock, FormatMajorVersion: version, ReadOnly: c.ReadOnly,
 		Logger: logger{s}, EventListener: listener,
 		// The engine subtracts its memtables from the cache. It usually has two, and without room for them every read would miss.
 		CacheSize: c.CacheBytes + 2*c.MemTableBytes, MemTableSize: uint64(c.MemTableBytes), MemTableStopWritesThreshold: memTables,
@@ -166,11 +166,15 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 		// A burst of writes can outrun compactions. Accept slower reads before stalling commits.
 		L0StopWritesThreshold: 24,
 	}
-	// Bloom filters speed up lookups of users that have no row yet, and skip tables of other partitions for point reads.
+	useBloomFilters(o)
+	return o
+}
+
+// useBloomFilters speeds up lookups of users that have no row yet. Point reads also skip the tables of other partitions.
+func useBloomFilters(o *engine.Options) {
 	for i := range o.Levels {
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBits)
 	}
-	return o
 }
 
 // fail exits the process, because the state of the disk is unknown. Other calls block meanwhile, so that no caller
@@ -351,7 +355,7 @@ func (s *Store) Close() error {
 	}
 	// Flushed data makes the next start quicker; the log has it all anyway. With little space, the engine could fail to
 	// create a new log and panic.
-	if !s.guard.lowSpace() {
+	if !s.guard.lowSpace() && !s.config.ReadOnly {
 		if err = s.db.Flush(); err != nil {
 			err = fmt.Errorf("flush: %w", err)
 		}

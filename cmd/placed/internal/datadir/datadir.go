@@ -74,7 +74,11 @@ func (l dirLock) Close() error {
 
 // Open opens the board of a data directory, after finishing an interrupted restore or reset. It sizes the caches to memory.
 // The store may open spareFiles more files than it does by default.
-func Open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger) (_ *Store, err error) {
+func Open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger) (*Store, error) {
+	return open(dir, memory, spareFiles, log, false)
+}
+
+func open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger, readOnly bool) (_ *Store, err error) {
 	dataDir := backup.DataDir{Dir: dir}
 	lock, err := Lock(dataDir, log)
 	if err != nil {
@@ -96,6 +100,7 @@ func Open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger) (
 	config := pebble.DefaultConfig(dataDir.Board())
 	config.Logger, config.CacheBytes, config.MemTableBytes = log, memory.StoreCacheBytes(), memory.MemTableBytes()
 	config.OpenFiles += spareFiles
+	config.ReadOnly = readOnly
 	st, err := pebble.Open(config)
 	if err != nil {
 		return nil, err
@@ -107,6 +112,13 @@ func Open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger) (
 // OpenQuietly is Open for commands other than serve. It logs only warnings and errors, to stderr.
 func OpenQuietly(dataDir string, stderr io.Writer) (*Store, error) {
 	return Open(dataDir, memlimit.FromCgroup(os.DirFS("/")), 0, QuietLog(stderr))
+}
+
+// OpenForBackup is like OpenQuietly, but opens the board read-only if its disk is nearly full.
+func OpenForBackup(dataDir string, stderr io.Writer) (*Store, error) {
+	free, err := pebble.Free(dataDir)
+	nearlyFull := err == nil && free < uint64(pebble.DefaultConfig(dataDir).MinFreeBytes)
+	return open(dataDir, memlimit.FromCgroup(os.DirFS("/")), 0, QuietLog(stderr), nearlyFull)
 }
 
 // QuietLog returns a logger for warnings and errors.

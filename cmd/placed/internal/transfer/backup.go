@@ -56,7 +56,7 @@ func (c *BackupCommand) Run(ctx context.Context, s *terminal.Streams, version Ve
 		return saveFrom(st)
 	}
 	if _, err := os.Stat(dir.Board()); c.Admin == "" && err == nil {
-		st, err := datadir.OpenQuietly(c.DataDir, s.Err)
+		st, err := datadir.OpenForBackup(c.DataDir, s.Err)
 		if err == nil {
 			return saveFrom(st)
 		}
