@@ -41,7 +41,7 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 		err = s.config.FS.MkdirAll(private, 0o700)
 	}
 	if err == nil {
-		err = s.makeCheckpoint(ctx, dir)
+		err = s.makeCheckpoint(ctx, dir, func() error { return nil })
 	}
 	if err != nil {
 		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, release()))
@@ -49,14 +49,17 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 	return dir, release, nil
 }
 
-// makeCheckpoint fills dir with a whole store; the engine's panics become errors.
-func (s *Store) makeCheckpoint(ctx context.Context, dir string) (err error) {
+// makeCheckpoint fills dir with a whole store; the engine's panics become errors. It calls prepare just before it copies.
+func (s *Store) makeCheckpoint(ctx context.Context, dir string, prepare func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("engine: %v", r)
 		}
 	}()
 	if err := s.dropReplacedClaims(ctx); err != nil {
+		return err
+	}
+	if err := prepare(); err != nil {
 		return err
 	}
 	if err := s.db.Checkpoint(dir); err != nil {
@@ -74,18 +77,26 @@ func (s *Store) makeCheckpoint(ctx context.Context, dir string) (err error) {
 
 // dropReplacedClaims writes all commits so far to tables, and compacts those that have rows of claims.
 func (s *Store) dropReplacedClaims(ctx context.Context) error {
+	if err := s.flush(ctx); err != nil {
+		return err
+	}
+	return s.db.Compact(ctx, rowKey(store.Claims(0), ""), rowsEnd(store.Claims(math.MaxUint8)), false)
+}
+
+// flush writes all commits so far to tables.
+func (s *Store) flush(ctx context.Context) error {
 	flushed, err := s.db.AsyncFlush()
 	if err != nil {
 		return err
 	}
 	select {
 	case <-flushed:
+		return nil
 	case <-s.exited:
 		return errFailed
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	return s.db.Compact(ctx, rowKey(store.Claims(0), ""), rowsEnd(store.Claims(math.MaxUint8)), false)
 }
 
 // removeLogs removes the write-ahead logs from a copy. The engine reuses their files, so their ends may have old values.

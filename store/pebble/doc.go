@@ -14,13 +14,15 @@
 // FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own format}.
 // A new store first writes FORMAT.first, and renames it to FORMAT after its first successful start. Open checks this file before it opens the engine.
 // Open upgrades an old engine format, after it has written the new one to FORMAT. LOCK is locked by the process that uses the directory. All
-// other files are the engine's. The sibling directory DIR.checkpoint holds the temporary copy for a backup.
+// other files are the engine's. The sibling directory DIR.checkpoint holds the temporary copy for a backup,
+// and DIR.checkpoint-feed that for the continuous backup.
 //
 // # Keys
 //
 // Numbers in keys are big endian, so that keys sort by number. An index is a store.Partition.Index.
 //
 //	'm'                                   the board: store.Meta as JSON
+//	'l'                                   the board's lineage: a list of Ancestor as JSON
 //	'h' class(1) index(2)                 a partition's head, see appendHead
 //	'r' index(2) key                      a row of a shard or of claims, as it was given
 //	'j' class(1) index(2) version(8)      a journal's entry, as it was given

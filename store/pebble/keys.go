@@ -12,6 +12,7 @@ import (
 // The first byte of a key.
 const (
 	keyMeta     = 'm'
+	keyLineage  = 'l'
 	keyHead     = 'h'
 	keyRow      = 'r'
 	keyJournal  = 'j'

@@ -8,6 +8,7 @@ import (
 	"iter"
 
 	engine "github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/batchrepr"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -119,7 +120,13 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 // apply writes the batch, and with engine.Sync returns after its sync. An error wraps store.ErrUnknown. The engine
 // reports a failed sync only through its logger or by panicking. Both lead to s.fail, and nothing after that counts as
 // written.
-func (s *Store) apply(b *engine.Batch, options *engine.WriteOptions) (err error) {
+func (s *Store) apply(b *engine.Batch, options *engine.WriteOptions) error {
+	_, err := s.applyAt(b, options)
+	return err
+}
+
+// applyAt is like apply, and returns the batch's position. Every write passes through here, so a Feed misses none.
+func (s *Store) applyAt(b *engine.Batch, options *engine.WriteOptions) (position uint64, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			s.fail(fmt.Sprintf("panic while writing: %v", r))
@@ -128,11 +135,16 @@ func (s *Store) apply(b *engine.Batch, options *engine.WriteOptions) (err error)
 			err = fmt.Errorf("%w: %w", errFailed, store.ErrUnknown)
 		}
 	}()
+	data, keys := b.Repr(), uint64(b.Count()) // the engine writes the position into data, and takes it from a large batch
 	if err := s.db.Apply(b, options); err != nil {
-		return fmt.Errorf("%w: %w", err, store.ErrUnknown)
+		return 0, fmt.Errorf("%w: %w", err, store.ErrUnknown)
+	}
+	position = uint64(batchrepr.ReadSeqNum(data))
+	if feed := s.feed.Load(); feed != nil && !s.hasFailed() {
+		feed.add(fedBatch{from: position, to: position + keys, data: data}, options.Sync)
 	}
 	_ = b.Close() // only frees memory; the batch is already written
-	return nil
+	return position, nil
 }
 
 // Head returns the newest head of a partition, after waiting for its commit in flight.

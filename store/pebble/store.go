@@ -45,6 +45,8 @@ type Store struct {
 	writers     writers
 	syncDelay   syncDelay
 
+	feed atomic.Pointer[Feed] // nil without a continuous backup
+
 	metaMu       sync.Mutex     // held by Meta, Create, Renew and ExcludeOldReleases
 	checkpointMu sync.Mutex     // held from CopyForBackup to its release
 	partitions   sync.Map       // store.Partition -> *partition
@@ -103,6 +105,9 @@ func (s *Store) open() (err error) {
 		return err
 	}
 	if err := c.FS.RemoveAll(c.Dir + checkpointSuffix); err != nil { // left by an interrupted backup
+		return err
+	}
+	if err := c.FS.RemoveAll(c.Dir + feedSuffix); err != nil {
 		return err
 	}
 	if s.db, err = openEngine(c.Dir, s.options(version)); err == nil && s.hasFailed() {
