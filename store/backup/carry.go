@@ -50,6 +50,11 @@ func (d DataDir) carryOver(ctx context.Context, carryRest CarryRest, log *slog.L
 		return c, err
 	}
 	defer func() { err = errors.Join(err, next.Close()) }()
+	if lineage, err := old.Lineage(ctx); err != nil {
+		unreadable(err)
+	} else if err := next.Inherit(ctx, lineage); err != nil {
+		return c, err
+	}
 	for shard := range board.UserShards {
 		bans, err := store.ScanBans(ctx, old, store.Shard(shard))
 		if err != nil {

@@ -148,12 +148,25 @@ type Audit struct{ By, Why string }
 // lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
 // leaves the current board untouched.
 func (d DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
+	return d.RestoreFrom(ctx, Archive(r), audit, log, confirm)
+}
+
+// Unpacker writes the board of a backup into an empty directory. It calls confirm first, which can abort with an error.
+type Unpacker func(dir string, confirm func(*Manifest) error) (Manifest, error)
+
+// Archive returns the Unpacker of an archive.
+func Archive(r io.Reader) Unpacker {
+	return func(dir string, confirm func(*Manifest) error) (Manifest, error) { return extract(r, dir, confirm) }
+}
+
+// RestoreFrom is like Restore, for any kind of backup.
+func (d DataDir) RestoreFrom(ctx context.Context, from Unpacker, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
 	var m Manifest
 	if err := d.checkUnused(); err != nil {
 		return m, fmt.Errorf("restore: %w", err)
 	}
 	err := d.stage(log, func(dir string) (err error) {
-		m, err = d.unpack(ctx, r, dir, audit, log, confirm)
+		m, err = d.unpack(ctx, from, dir, audit, log, confirm)
 		return err
 	})
 	if err != nil {
@@ -162,9 +175,9 @@ func (d DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slo
 	return m, nil
 }
 
-// unpack checks an archive, and writes its board to dir under a new epoch. confirm is as for Restore.
-func (d DataDir) unpack(ctx context.Context, r io.Reader, dir string, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
-	m, err := extract(r, dir, func(m *Manifest) error {
+// unpack checks a backup, and writes its board to dir under a new epoch. confirm is as for Restore.
+func (d DataDir) unpack(ctx context.Context, from Unpacker, dir string, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
+	m, err := from(dir, func(m *Manifest) error {
 		if confirm != nil {
 			if err := confirm(m); err != nil {
 				return err

@@ -87,7 +87,12 @@ type Target interface {
 
 // RestoreInto checks an archive, and then copies its board into a target, under a new epoch. If it is interrupted, call it again with the
 // same archive. The error wraps store.ErrExists if the target has a board. The data directory only holds a temporary copy.
-func (d DataDir) RestoreInto(ctx context.Context, to Target, r io.Reader, audit Audit, log *slog.Logger, progress Progress) (m Manifest, err error) {
+func (d DataDir) RestoreInto(ctx context.Context, to Target, r io.Reader, audit Audit, log *slog.Logger, progress Progress) (Manifest, error) {
+	return d.RestoreIntoFrom(ctx, to, Archive(r), audit, log, progress)
+}
+
+// RestoreIntoFrom is like RestoreInto, for any kind of backup.
+func (d DataDir) RestoreIntoFrom(ctx context.Context, to Target, from Unpacker, audit Audit, log *slog.Logger, progress Progress) (m Manifest, err error) {
 	if _, err := to.Meta(ctx); err == nil { // BeginRestore checks that too, but only after the archive was unpacked
 		return m, fmt.Errorf("restore: %w", store.ErrExists)
 	}
@@ -96,7 +101,7 @@ func (d DataDir) RestoreInto(ctx context.Context, to Target, r io.Reader, audit 
 		return m, fmt.Errorf("restore: %w", err)
 	}
 	defer func() { err = errors.Join(err, release()) }()
-	if m, err = d.unpack(ctx, r, dir, audit, log, nil); err == nil {
+	if m, err = d.unpack(ctx, from, dir, audit, log, nil); err == nil {
 		err = loadInto(ctx, to, dir, &m, log, progress)
 	}
 	if err != nil {
