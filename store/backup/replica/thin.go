@@ -1,0 +1,134 @@
+package replica
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// The rule for old copies: all copies of the last day stay. Before that, one a day stays until a week after it was replaced.
+// The newest copy always stays.
+//
+// So an erased name is gone after ten days, if the node runs. A base without it is sent within a day. The last base of
+// that day replaces the earlier ones. These expire a week later, and the clean-up runs at least daily.
+const (
+	day      = 24 * time.Hour
+	keepDays = 7
+	// readerGrace is how long any base stays after it was replaced, because a restore may be reading it.
+	readerGrace = time.Hour
+)
+
+// cleanUp deletes the board's objects that the rule does not keep. It deletes logs, then bases, then their files.
+// So wherever it is interrupted, the remaining copies are whole.
+func (s *Sender) cleanUp(ctx context.Context) (err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("delete old copies: %w", err)
+		}
+	}()
+	c, err := readCatalog(ctx, s.config.Bucket)
+	if err != nil {
+		return err
+	}
+	now, own := s.config.Now(), c.run(s.stream.run)
+	runs := append(c.ancestors(s.lineage), own)
+	if err := s.checkNewestBase(ctx, c, own); err != nil {
+		return err
+	}
+	for _, o := range expired(runs, now) {
+		if err := c.delete(ctx, o); err != nil {
+			return err
+		}
+	}
+	used, known := c.usedFiles(ctx)
+	for _, r := range runs {
+		for _, o := range r.files {
+			// A young file may belong to a base that is still to come.
+			abandoned := now.Sub(o.at) > day || !o.at.After(r.last) && (r != own || !o.at.After(s.stream.baseAt))
+			if known && !used[o.name] && abandoned {
+				if err := c.delete(ctx, o); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	// An idle board needs no more requests once only its newest base is left.
+	s.cleanDue = time.Time{}
+	for _, o := range c.objects {
+		newest := o.run == own.id && o.kind == kindBase && o.at.Equal(s.stream.baseAt)
+		if !newest && !used[o.name] && slices.Contains(runs, c.runs[o.run]) {
+			s.cleanDue = now.Add(day)
+		}
+	}
+	return nil
+}
+
+// checkNewestBase fails if the bucket has lost a part of the run's newest base. The next round then sends another.
+func (s *Sender) checkNewestBase(ctx context.Context, c *catalog, own *run) error {
+	if s.stream.baseAt.IsZero() {
+		return nil
+	}
+	err := fmt.Errorf("the newest copy has disappeared from %s", c.bucket)
+	if len(own.bases) > 0 {
+		_, err = c.plan(ctx, own.bases[len(own.bases)-1])
+	}
+	if err != nil {
+		s.stream.baseAt = time.Time{}
+	}
+	return err
+}
+
+func (c *catalog) delete(ctx context.Context, o object) error {
+	delete(c.objects, o.name)
+	return c.bucket.Delete(ctx, o.name)
+}
+
+// usedFiles returns the files that any base needs, also one of another server. known is false if a base is unreadable.
+func (c *catalog) usedFiles(ctx context.Context) (used map[string]bool, known bool) {
+	used = map[string]bool{}
+	for _, o := range c.objects {
+		if o.kind != kindBase {
+			continue
+		}
+		m, err := c.manifest(ctx, o)
+		if err != nil {
+			return used, false
+		}
+		for _, f := range m.Files {
+			used[f.Object] = true
+		}
+	}
+	return used, true
+}
+
+// expired returns the logs and then the bases that the rule does not keep. runs are in the order of the lineage.
+func expired(runs []*run, now time.Time) []object {
+	var logs, bases []object
+	var next *object // the base that has replaced the one at hand
+	for _, r := range slices.Backward(runs) {
+		// The anchor is the base on which the run's copies of the last day build. The last run with a base always has one.
+		anchor := -1
+		for i, base := range r.bases {
+			if (next == nil || now.Sub(r.last) <= day) && (i == 0 || now.Sub(base.at) > day) {
+				anchor = i
+			}
+		}
+		for _, log := range slices.Backward(r.logs) { // newest first, which leaves no gap
+			if anchor >= 0 && log.to <= r.bases[anchor].from || anchor < 0 && now.Sub(log.at) > day {
+				logs = append(logs, log)
+			}
+		}
+		for i, base := range slices.Backward(r.bases) {
+			if next != nil && i != anchor {
+				age := now.Sub(next.at)
+				lastOfDay := !base.at.Truncate(day).Equal(next.at.Truncate(day)) || epochOf(base.run) != epochOf(next.run)
+				if age > keepDays*day || age > readerGrace && !lastOfDay {
+					bases = append(bases, base)
+				}
+			}
+			next = &base
+		}
+	}
+	return append(logs, bases...)
+}
