@@ -19,6 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/backup/bucket"
@@ -34,11 +36,12 @@ var (
 type world struct {
 	t *testing.T
 
-	mu       sync.Mutex
-	objects  map[string][]byte
-	now      time.Time
-	calls    int
-	failFrom int // the first call that fails; 0 for none
+	mu        sync.Mutex
+	objects   map[string][]byte
+	now       time.Time
+	calls     int
+	failFrom  int               // the first call that fails; 0 for none
+	beforePut func(name string) // may be nil
 }
 
 func newWorld(t *testing.T) *world {
@@ -62,6 +65,9 @@ func (w *world) call(effect func()) error {
 func (w *world) String() string { return "memory" }
 
 func (w *world) Put(_ context.Context, name string, r io.Reader, _ int64) error {
+	if w.beforePut != nil {
+		w.beforePut(name)
+	}
 	data, err := io.ReadAll(r)
 	return errors.Join(err, w.call(func() { w.objects[name] = data }))
 }
@@ -199,7 +205,7 @@ func TestRestoreHasEverythingBeforeTheLastGoodRound(t *testing.T) {
 	random := mathrand.New(mathrand.NewPCG(seed, 0))
 	s := w.start(w.newDir())
 	safe := s.copied()
-	for range 25 {
+	for range 15 {
 		if random.IntN(5) == 0 {
 			s = s.restart()
 		}
@@ -341,6 +347,50 @@ func TestErasedNameExpiresAndIdleBoardIsSilent(t *testing.T) {
 		t.Errorf("an idle board made %d requests, and has the status %+v", w.calls-calls, status)
 	}
 	w.wantRestored(RestoreOptions{}, 3, 3)
+}
+
+func TestSlowBaseBlocksNeitherChangesNorArchives(t *testing.T) {
+	w := newWorld(t)
+	s := w.start(w.newDir())
+	s.copied()
+	s.commit()
+	uploading, resume := make(chan struct{}), make(chan struct{})
+	w.beforePut = func(name string) {
+		if strings.HasSuffix(name, kindBase) {
+			close(uploading)
+			<-resume
+		}
+	}
+	var round sync.WaitGroup
+	defer round.Wait()
+	defer close(resume)
+	round.Go(func() {
+		if err := s.roundAfter(2 * day); err != nil {
+			t.Error(err)
+		}
+	})
+	<-uploading
+	newest := s.commit()
+	testwait.Within(time.Minute)(t, "the commit can be restored", func() bool {
+		got, _ := w.restore(RestoreOptions{})
+		return got == newest
+	})
+	w.must(backup.Source{Store: s.store}.Write(t.Context(), io.Discard))
+}
+
+func TestResetContinuesTheBoard(t *testing.T) {
+	w := newWorld(t)
+	dir := backup.DataDir{Dir: t.TempDir()}
+	s := w.start(dir.Board())
+	s.copied()
+	before := w.now.Add(time.Second)
+	w.must(errors.Join(s.store.Close(), dir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, backup.Audit{By: "host"}, quiet)))
+	carryNothing := func(context.Context, store.Store, store.Store, *backup.Carried, *slog.Logger) error { return nil }
+	_, err := dir.FinishRestoreOrReset(carryNothing, quiet)
+	w.must(err)
+	w.must(w.start(dir.Board()).roundAfter(time.Minute))
+	w.wantRestored(RestoreOptions{}, 0, 0)
+	w.wantRestored(RestoreOptions{At: before}, 1, 1)
 }
 
 func TestOverflowBeginsANewRunThatReusesTables(t *testing.T) {

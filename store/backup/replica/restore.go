@@ -25,6 +25,7 @@ import (
 )
 
 const (
+	attemptsMax  = 3         // for each object; after that, it counts as damaged
 	downloadsMax = 8         // requests at once
 	logsDir      = "changes" // inside the restored directory; has the logs until they are replayed
 	exactTime    = "2006-01-02T15:04:05.000Z"
@@ -196,7 +197,12 @@ func (c *catalog) download(ctx context.Context, p plan, o RestoreOptions, total 
 	group.SetLimit(downloadsMax)
 	for i, f := range p.downloads() {
 		group.Go(func() error {
-			err := c.downloadFile(ctx, f, o.Dir, i < len(p.Files))
+			var err error
+			for range attemptsMax {
+				if err = c.downloadFile(ctx, f, o.Dir, i < len(p.Files)); err == nil {
+					break
+				}
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			if done += f.Size; err == nil && o.Progress != nil {
@@ -218,7 +224,7 @@ func (c *catalog) downloadFile(ctx context.Context, f file, dir string, durable 
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	out, err := os.OpenFile(filepath.Join(dir, f.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	out, err := os.OpenFile(filepath.Join(dir, f.Name), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}

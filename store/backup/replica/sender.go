@@ -215,7 +215,8 @@ func (s *Sender) sendChanges(ctx context.Context) error {
 	}
 	if !st.baseAt.IsZero() {
 		s.update(func() {
-			if s.feed, s.currentAt = st.feed, began; sent {
+			s.feed, s.currentAt = st.feed, began
+			if sent {
 				s.status.Newest = began
 			}
 		})

@@ -17,6 +17,8 @@ const (
 	keepDays = 7
 	// readerGrace is how long any base stays after it was replaced, because a restore may be reading it.
 	readerGrace = time.Hour
+	// cleanRetry is the wait after a clean-up has met an unreadable base.
+	cleanRetry = time.Hour
 )
 
 // cleanUp deletes the board's objects that the rule does not keep. It deletes logs, then bases, then their files.
@@ -41,12 +43,17 @@ func (s *Sender) cleanUp(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	used, known := c.usedFiles(ctx)
+	used, err := c.usedFiles(ctx, runs)
+	if err != nil { // not an error of the round: the damage may last until that base expires
+		s.config.Log.Warn("the backup keeps its old files, because a base that may need them is unreadable", "error", err)
+		s.cleanDue = now.Add(cleanRetry)
+		return nil
+	}
 	for _, r := range runs {
 		for _, o := range r.files {
 			// A young file may belong to a base that is still to come.
 			abandoned := now.Sub(o.at) > day || !o.at.After(r.last) && (r != own || !o.at.After(s.stream.baseAt))
-			if known && !used[o.name] && abandoned {
+			if !used[o.name] && abandoned {
 				if err := c.delete(ctx, o); err != nil {
 					return err
 				}
@@ -84,22 +91,22 @@ func (c *catalog) delete(ctx context.Context, o object) error {
 	return c.bucket.Delete(ctx, o.name)
 }
 
-// usedFiles returns the files that any base needs, also one of another server. known is false if a base is unreadable.
-func (c *catalog) usedFiles(ctx context.Context) (used map[string]bool, known bool) {
-	used = map[string]bool{}
+// usedFiles returns the files that any base in the runs' epochs needs, also one of another server.
+func (c *catalog) usedFiles(ctx context.Context, runs []*run) (map[string]bool, error) {
+	used := map[string]bool{}
 	for _, o := range c.objects {
-		if o.kind != kindBase {
+		if o.kind != kindBase || !slices.ContainsFunc(runs, func(r *run) bool { return epochOf(r.id) == epochOf(o.run) }) {
 			continue
 		}
 		m, err := c.manifest(ctx, o)
 		if err != nil {
-			return used, false
+			return nil, err
 		}
 		for _, f := range m.Files {
 			used[f.Object] = true
 		}
 	}
-	return used, true
+	return used, nil
 }
 
 // expired returns the logs and then the bases that the rule does not keep. runs are in the order of the lineage.
