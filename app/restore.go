@@ -26,6 +26,9 @@ const (
 // CarryOver implements backup.CarryRest. It copies the claims, and the staff's decisions about groups. Then it runs the new
 // board without a server, until the removals and rollbacks have changed its tiles.
 func CarryOver(ctx context.Context, from, to store.Store, c *backup.Carried, log *slog.Logger) error {
+	if err := carryKeyHash(ctx, from, to); err != nil {
+		return err
+	}
 	claims, err := people.CarryClaims(ctx, from, to, log)
 	if err != nil {
 		return err

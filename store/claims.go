@@ -16,6 +16,7 @@ const (
 	BlobPrefix    = "blob/"    // a part of a blob
 	EventPrefix   = "event/"   // the record of a finished event
 	HookPrefix    = "hook/"    // which node sends a webhook's message
+	KeyPrefix     = "key/"     // a hash of the session key
 	LinkPrefix    = "link/"    // whose personal link this is
 	NamePrefix    = "name/"    // who has reserved a name
 	NetworkPrefix = "network/" // the closed networks, and the network of each player

@@ -50,6 +50,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		n.standBy,
 		n.openStore,
 		n.startActors,
+		n.checkSessionKey,
 		n.resolveAuth,
 		n.openServices,
 		n.saveTurnsOnNewBoard,
@@ -90,6 +91,8 @@ type node struct {
 
 	initial      board.Settings // for a new board
 	config       transport.Config
+	keyMadeMs    int64 // when this run has made the session key, or 0
+	keyWarnings  []string
 	stopStandby  func()
 	store        store.Store
 	owner        store.Owner // identifies this node in its commits
@@ -144,7 +147,11 @@ func (n *node) readFlags(context.Context) (err error) {
 	if err := n.checkFlags(); err != nil {
 		return err
 	}
+	hadKey := datadir.HasSessionKeyFile(n.DataDir)
 	n.config, err = n.transportConfig(n.log)
+	if !hadKey && datadir.HasSessionKeyFile(n.DataDir) {
+		n.keyMadeMs = time.Now().UnixMilli()
+	}
 	return err
 }
 
@@ -257,7 +264,7 @@ func (n *node) serverDeps() transport.Deps {
 		Maintenance: n, Exporter: transfer.NewExporter(n.store, services.Past, services.People, n.MemoryLimit), ParsePalette: parse.Palette,
 		LegacyAPI: legacyAPI(n.config, system, n.metrics), Log: n.log, Metrics: n.metrics,
 		Drain:    func() { n.stop(nil) },
-		Warnings: func() []string { return slices.Concat(n.certificates.warnings(), n.webhooks.Warnings()) },
+		Warnings: func() []string { return slices.Concat(n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings()) },
 
 		OtherWarnings: services.Warnings.OfOthers,
 	}

@@ -62,6 +62,8 @@ type serveCommand struct {
 	SecureCookies  bool     `help:"Mark cookies Secure. Set this behind a TLS proxy."`
 	PublicMetrics  bool     `help:"Serve /metrics on the public listener too."`
 
+	ForgetSessionKey string `placeholder:"ID" help:"Make this node's session key the board's, which ends the warning about it. The warning gives the ID."`
+
 	logFlags `embed:""`
 
 	memorySource string                  // where MemoryLimit comes from, for messages

@@ -290,6 +290,10 @@ var storedStates = []storedState{
 		},
 		exists: func(b *usedBoard, a age) bool { return a == older || b.settings("get").Private },
 	},
+	{
+		row: "the hash of the session key", stores: "KeyPrefix", once: true,
+		exists: func(b *usedBoard, _ age) bool { return !strings.Contains(b.mustCtl("status").stdout, "session key") },
+	},
 	fileState("session key and other secrets", "session-key admin-token metrics-token join-key"),
 	fileState("scheduled backups, replaced boards and certificates", "backups board.replaced acme"),
 }

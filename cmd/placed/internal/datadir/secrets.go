@@ -49,6 +49,12 @@ func SessionKey(dir string) ([]byte, error) {
 	return key, nil
 }
 
+// HasSessionKeyFile reports whether the data directory has a session key.
+func HasSessionKeyFile(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, SessionKeyFile))
+	return err == nil
+}
+
 // JoinKey returns the bytes of an owner's join secret, from the data directory. The file is made when it is missing.
 func JoinKey(dir string) ([]byte, error) {
 	text, err := auth.LoadSecret(filepath.Join(dir, JoinKeyFile))

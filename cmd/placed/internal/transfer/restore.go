@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -92,7 +91,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	}
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(m.AtMs), c.serveFlags())
-	return nil
+	return c.reportSessionKey(ctx, s, st)
 }
 
 // keyspace is Cassandra as a backup.Target.
@@ -136,14 +135,11 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		return err
 	}
 	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, terminal.FormatTime(m.AtMs))
-	if _, err := os.Stat(filepath.Join(c.DataDir, datadir.SessionKeyFile)); err != nil {
-		fmt.Fprintf(s.Out, "To keep people signed in, first copy the board's file %s into it, or set PLACED_SESSION_KEY.\n", datadir.SessionKeyFile)
-	}
 	printCarried(s.Out, &result.Carried)
 	if result.Replaced != "" {
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
-	return nil
+	return c.reportEmbeddedSessionKey(ctx, s)
 }
 
 // printCarried says what a restore has taken from the replaced board.

@@ -1,0 +1,37 @@
+package app
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// Boards and backups of 0.3.0 have no hash of their key. A key that is younger than their players is still noticed.
+func TestLostKeyOfAnOldBoard(t *testing.T) {
+	made := SessionKey{Bytes: []byte("a key that the new server has made"), MadeMs: 2}
+	wantWarning := func(st store.Store, key SessionKey, want bool) {
+		t.Helper()
+		if warning, err := CheckSessionKey(t.Context(), st, key, ""); err != nil || (warning != "") != want {
+			t.Errorf("%s: got %q, %v; want a warning: %v", key.Bytes, warning, err, want)
+		}
+	}
+	newBoard := func(createdMs int64) store.Store {
+		st := mem.New()
+		st.Data().Create(store.Meta{Format: store.FormatVersion, CreatedAtMs: createdMs})
+		return st
+	}
+	withNames, empty, restored := newBoard(1), newBoard(3), newBoard(1)
+	wantWarning(empty, made, false)
+	name := store.ClaimKey{Partition: store.Claims(9), Key: store.UserPrefix + "Ada"}
+	_, err := name.Update(t.Context(), withNames, nil, store.Insert([]byte("Ada")))
+	if err = errors.Join(err, carryKeyHash(t.Context(), empty, restored)); err != nil {
+		t.Fatal(err)
+	}
+	wantWarning(withNames, made, true)
+	made.MadeMs = 0 // at later starts
+	wantWarning(withNames, made, true)
+	wantWarning(restored, made, true)
+	wantWarning(restored, SessionKey{Bytes: []byte("the key from the old server")}, false)
+}
