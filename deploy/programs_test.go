@@ -113,7 +113,7 @@ func TestDurable(t *testing.T) {
 func TestUnit(t *testing.T) {
 	unit := readFile(t, "systemd/placed.service")
 	for _, want := range []string{
-		"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nDynamicUser=yes\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n",
+		"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nUser=_placed\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n",
 		"\nRestart=on-failure\n",                                                                         // a drained node must stay stopped
 		"\nCapabilityBoundingSet=CAP_NET_BIND_SERVICE\n", "\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n", // for port 443
 	} {

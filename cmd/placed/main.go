@@ -27,6 +27,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -119,8 +120,9 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 			code = int(exit)
 		}
 	}()
+	serviceErr := cmdline.UseService(args)
 	unknown, err := cmdline.NormaliseEnvironment(parser.Model)
-	if err == nil {
+	if err = errors.Join(serviceErr, err); err == nil {
 		err = cmdline.UseCredentials(parser.Model)
 	}
 	if err != nil {

@@ -46,7 +46,7 @@ var errRestart = errors.New("the node restarts")
 func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 	n := c.newNode(ctx, c.logger(s))
 	err := n.start(ctx,
-		n.readFlags,
+		n.configure,
 		n.standBy,
 		n.openStore,
 		n.startActors,
@@ -63,6 +63,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		c.announce(s, n.server, n.system, n.config.Auth)
 		n.member.Announce(s.Out)
 		c.announceJoin(s, n.member, n.server.Addr())
+		n.reportStarted()
 		if c.onListening != nil {
 			c.onListening(n.server)
 		}

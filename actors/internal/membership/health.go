@@ -63,7 +63,15 @@ func (h *Health) Check() {
 	h.SetRefusal(code) // under the lock, so that readiness and refusals change together
 	h.mu.Unlock()
 	if (before.Err == nil) != (now.Err == nil) || before.LowSpace != now.LowSpace {
-		h.node.Log.Warn("store health changed", "free_bytes", now.FreeBytes, "low_space", now.LowSpace, "error", now.Err)
+		log := h.node.Log.With("free_bytes", now.FreeBytes, "low_space", now.LowSpace)
+		switch {
+		case now.Err != nil:
+			log.Warn("store health changed", "error", now.Err)
+		case now.LowSpace:
+			log.Warn("store health changed: the disk is nearly full. Placements are refused and jobs wait until you free some space")
+		default:
+			log.Warn("store health changed: the store works again")
+		}
 	}
 }
 

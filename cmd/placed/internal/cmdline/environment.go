@@ -70,6 +70,9 @@ func NormaliseEnvironment(model *kong.Application) (unknown []string, err error)
 	return unknown, err
 }
 
+// noCredential is what the unit puts into a credential whose file is missing.
+const noCredential = "none"
+
 // UseCredentials makes systemd's credentials the defaults of the flags that name a file: the credential placed.tls-key is the file of
 // --tls-key. It sets the flags' variables, unless they are set already.
 func UseCredentials(model *kong.Application) error {
@@ -83,7 +86,7 @@ func UseCredentials(model *kong.Application) error {
 			return next(nil)
 		}
 		path := filepath.Join(dir, "placed."+flag.Name)
-		if _, err := os.Stat(path); err != nil {
+		if content, _ := os.ReadFile(path); !exists(path) || string(content) == noCredential {
 			return next(nil)
 		}
 		return next(os.Setenv(flag.Envs[0], path))

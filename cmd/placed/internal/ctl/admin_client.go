@@ -83,7 +83,7 @@ func NewAdmin(address, dataDir, by string, trust AdminTrust) (*client.Admin, err
 		path := filepath.Join(dataDir, datadir.AdminTokenFile)
 		content, err := textfile.ReadSecret(path)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("no admin token: %s does not exist. Start placed first, set --data-dir to its data directory, or set PLACED_ADMIN_TOKEN", path)
+			return nil, fmt.Errorf("no admin token: %s does not exist. Start placed first, set --data-dir to its data directory, or set PLACED_ADMIN_TOKEN. For the systemd service, run this as root", path)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read the admin token: %w", err)

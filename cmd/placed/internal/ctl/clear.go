@@ -37,6 +37,7 @@ func (c *clearCommand) Run(ctx context.Context, root *Command, s *terminal.Strea
 			return err
 		}
 	}
+	warnIfJobsWait(ctx, root, s)
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Job, error) {
 		job, err := a.Clear(ctx, rect, c.Why)
 		if err == nil && c.Wait {

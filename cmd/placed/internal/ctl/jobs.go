@@ -40,10 +40,22 @@ func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job,
 	return job, nil
 }
 
+// warnIfJobsWait says why jobs make no progress if the store is full or failing.
+func warnIfJobsWait(ctx context.Context, root *Command, s *terminal.Streams) {
+	// The command's own request reports a node that does not answer.
+	status, _ := send(ctx, root, func(ctx context.Context, a *client.Admin) (board.Status, error) { return a.Status(ctx) })
+	for _, reason := range status.Readiness.Reasons {
+		if cause, ok := strings.CutPrefix(reason, "store: "); ok {
+			fmt.Fprintf(s.Err, "WARNING: clears, stamps and rollbacks wait until the store works again (%s).\n", cause)
+		}
+	}
+}
+
 type jobsCommand struct{}
 
 // Run lists the jobs.
 func (jobsCommand) Run(ctx context.Context, root *Command, s *terminal.Streams) error {
+	warnIfJobsWait(ctx, root, s)
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.Job, error) { return a.Jobs(ctx) }, printJobs)
 }
 

@@ -1,0 +1,43 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"syscall"
+
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+)
+
+// notifyVariable names the socket on which systemd waits to hear that a service of Type=notify has started.
+const notifyVariable = "NOTIFY_SOCKET"
+
+// reportStarted lets systemctl start succeed. Without systemd, it does nothing.
+func (n *node) reportStarted() {
+	path := os.Getenv(notifyVariable)
+	if path == "" {
+		return
+	}
+	socket, err := net.Dial("unixgram", path)
+	if err == nil {
+		_, err = socket.Write([]byte("READY=1"))
+		err = errors.Join(err, socket.Close())
+	}
+	if err != nil {
+		n.log.Warn("cannot tell systemd that the node has started", "error", err)
+	}
+}
+
+// configure is readFlags with what systemd needs. A mistake gets the exit code 2, after which the unit does not restart.
+// An edge counts as started once its flags are right, because it waits for its owner without a limit.
+func (n *node) configure(ctx context.Context) error {
+	err := n.readFlags(ctx)
+	if err != nil && os.Getenv(notifyVariable) != "" && !errors.Is(err, syscall.ENOSPC) {
+		return terminal.UsageError(err)
+	}
+	if err == nil && n.EdgeOf != "" {
+		n.reportStarted()
+	}
+	return err
+}
