@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 )
 
@@ -20,6 +21,7 @@ const (
 )
 
 // Warnings lets every node show the warnings of all nodes, because hosts and operators usually look at only one.
+// For the same reason, it tells the edges how current their owner's backup is.
 type Warnings struct {
 	address string // of this node
 	share   call[warningsReport, []warningsReport]
@@ -31,8 +33,9 @@ type Warnings struct {
 
 // warningsReport holds the warnings of one node.
 type warningsReport struct {
-	Address  string   `json:"address"`
-	Warnings []string `json:"warnings"`
+	Address  string              `json:"address"`
+	Warnings []string            `json:"warnings"`
+	Backup   *board.BackupStatus `json:"backup,omitempty"`
 	received time.Time
 }
 
@@ -46,14 +49,14 @@ func newWarnings(cfg *Config) *Warnings {
 	return w
 }
 
-// collect runs on the jobs node. It keeps a report, and returns the recent ones that have warnings, sorted by address.
+// collect runs on the jobs node. It keeps a report, and returns the recent ones that say something, sorted by address.
 func (w *Warnings) collect(_ context.Context, report warningsReport) (all []warningsReport, _ error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	report.received = time.Now()
 	w.reports[report.Address] = report
 	for _, address := range slices.Sorted(maps.Keys(w.reports)) {
-		if r := w.reports[address]; len(r.Warnings) > 0 && time.Since(r.received) < warningsKeptFor {
+		if r := w.reports[address]; (len(r.Warnings) > 0 || r.Backup != nil) && time.Since(r.received) < warningsKeptFor {
 			all = append(all, r)
 		} else {
 			delete(w.reports, address)
@@ -62,11 +65,11 @@ func (w *Warnings) collect(_ context.Context, report warningsReport) (all []warn
 	return all, nil
 }
 
-// Worker returns the work of exchanging warnings with the other nodes. own returns those of this node.
-func (w *Warnings) Worker(own func() []string) worker.Worker {
+// Worker returns the work of exchanging warnings with the other nodes. own and backup describe this node.
+func (w *Warnings) Worker(own func() []string, backup func() *board.BackupStatus) worker.Worker {
 	return worker.Worker{Name: "shared-warnings", Every: shareWarningsEvery, Round: func(ctx context.Context) error {
 		// The jobs node may be down, or run an older release. The status reports both, and then has only this node's warnings.
-		all, _ := w.share(ctx, warningsReport{Address: w.address, Warnings: own()})
+		all, _ := w.share(ctx, warningsReport{Address: w.address, Warnings: own(), Backup: backup()})
 		w.all.Store(&all)
 		return nil
 	}}
@@ -84,4 +87,14 @@ func (w *Warnings) OfOthers(own []string) (others []string) {
 		}
 	}
 	return others
+}
+
+// Backup returns the state of the continuous backup that some node has reported, or nil.
+func (w *Warnings) Backup() *board.BackupStatus {
+	for _, report := range *w.all.Load() {
+		if report.Backup != nil {
+			return report.Backup
+		}
+	}
+	return nil
 }

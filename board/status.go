@@ -26,6 +26,17 @@ type Status struct {
 	Users           int              `json:"users"`           // running actors
 	Counters        map[string]int64 `json:"counters"`
 	Warnings        []string         `json:"warnings"` // what an operator should look at, a sentence each
+
+	Backup *BackupStatus `json:"backup,omitempty"` // nil for a board without a continuous backup
+}
+
+// BackupStatus says how current the continuous backup of a board is.
+type BackupStatus struct {
+	Copied   bool   `json:"copied"`          // the node has completed a copy since it started
+	AgeMs    int64  `json:"age_ms"`          // of the newest copy. It grows on an idle board, which does no harm
+	BehindMs int64  `json:"behind_ms"`       // age of the oldest change that no copy has; 0 if there is none
+	Failing  bool   `json:"failing"`         // the copy is much further behind than its interval
+	Error    string `json:"error,omitempty"` // of the last attempt
 }
 
 // Violation is one broken invariant found by "placed ctl verify".

@@ -74,7 +74,7 @@ var printedURL = regexp.MustCompile(`operators\s+(http://\S+)`)
 // nodeMetrics returns the names of all metrics on a real node's /metrics, and of a member of a cluster.
 func nodeMetrics(t *testing.T) map[string]bool {
 	t.Helper()
-	command := exec.Command(placedBinary(t), "serve", "--store", "mem", "--backup-every", "1h",
+	command := exec.Command(placedBinary(t), "serve", "--backup-to", t.TempDir(), "--backup-every", "1h",
 		"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", t.TempDir())
 	command.Env = append(os.Environ(), "PLACED_ADMIN_TOKEN="+token)
 	output, err := command.StdoutPipe()
@@ -103,7 +103,7 @@ func nodeMetrics(t *testing.T) map[string]bool {
 	return names
 }
 
-// addClusterMetrics adds the metrics of a cluster member, which a node on the memory store does not export.
+// addClusterMetrics adds the metrics of a cluster member, which a single node does not export.
 func addClusterMetrics(t *testing.T, names map[string]bool) {
 	t.Helper()
 	registry := prometheus.NewRegistry()

@@ -4054,6 +4054,7 @@ components:
         ready: {type: boolean}
         reasons: {type: array, items: {type: string}}
         warnings: {type: array, items: {type: string}}
+        backup: {$ref: "#/components/schemas/BackupStatus"}
     LogEntry:
       type: object
       required: [at_ms, by, what, target, why]
@@ -4162,6 +4163,18 @@ components:
         users: {$ref: "#/components/schemas/Count"}
         counters: {type: [object, "null"], additionalProperties: {type: integer}}
         warnings: {type: array, description: "What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors.", items: {type: string}}
+        backup: {$ref: "#/components/schemas/BackupStatus"}
+    BackupStatus:
+      type: object
+      description: How current the continuous backup is. Absent for a board without one.
+      required: [copied, age_ms, behind_ms, failing]
+      additionalProperties: false
+      properties:
+        copied: {type: boolean, description: The node has completed a copy since it started.}
+        age_ms: {type: integer, format: int64, description: "Age of the newest copy. It grows on an idle board, which does no harm."}
+        behind_ms: {type: integer, format: int64, description: Age of the oldest change that no copy has; 0 if there is none.}
+        failing: {type: boolean, description: The copy is more than a minute further behind than its interval.}
+        error: {type: string, description: Why the last attempt failed.}
     VerifyLine:
       type: object
       additionalProperties: false

@@ -27,7 +27,7 @@ func TestEventBehindCDN(t *testing.T) {
 	authority := testacme.Start(t, testport.System, plain, time.Hour)
 	authority.DNS.PointTo(cdnAddress) // so the authority's challenge passes the CDN
 	n := newNode(t, "--cooldown=0s", "--width=100", "--height=100", "--unlimited=127.0.0.1", "--domain", cdnName, "--http-listen", plain,
-		"--acme-directory", authority.Directory, "--acme-ca", authority.RootFile, "--domain-resolver", authority.DNS.Address)
+		"--backup-to=none", "--acme-directory", authority.Directory, "--acme-ca", authority.RootFile, "--domain-resolver", authority.DNS.Address)
 	c := startCDN(t, "https://"+hostOf(n.url), &tls.Config{ServerName: cdnName, RootCAs: authority.Issuer()})
 	c.forwardPlain(plain)
 	n.launch()

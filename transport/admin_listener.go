@@ -109,6 +109,9 @@ func (s *Server) status(ctx context.Context) board.Status {
 	if s.deps.OtherWarnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.OtherWarnings(status.Warnings)...)
 	}
+	if s.deps.Backup != nil {
+		status.Backup = s.deps.Backup()
+	}
 	return status
 }
 

@@ -82,6 +82,8 @@ type Deps struct {
 	Warnings func() []string
 	// OtherWarnings returns the warnings of the other nodes, apart from those in own; nil for none.
 	OtherWarnings func(own []string) []string
+	// Backup returns the state of the board's continuous backup, or nil if it has none. It is optional.
+	Backup func() *board.BackupStatus
 	// ParsePalette reads the colours in a file that a host has sent; nil refuses such files.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
 	// LegacyAPI builds the 2017 API; nil for none.

@@ -59,6 +59,9 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 	}
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	fmt.Fprintf(s.Out, "  memory     %s\n", c.describeMemoryLimit())
+	if c.BackupTo != "" && c.BackupTo != noBackup {
+		fmt.Fprintf(s.Out, "  backup     %s, every %v\n", c.BackupTo, c.BackupToEvery)
+	}
 	if settings.Private {
 		fmt.Fprintln(s.Out, "  private    only people who are signed in see the board")
 	}
@@ -146,6 +149,9 @@ func (c *serveCommand) forgottenFlags() (warnings []string) {
 	}
 	if c.Domain == "" && c.AcmeDirectory+c.AcmeCA+c.DomainResolver != "" {
 		warnings = append(warnings, "this node orders no certificate. To get one, add --domain.")
+	}
+	if c.BackupTo == "" && c.BackupPassphraseFile != "" {
+		warnings = append(warnings, "--backup-passphrase-file encrypts only a continuous backup. To have one, add --backup-to.")
 	}
 	gossipHost, _, _ := net.SplitHostPort(c.GossipListen)
 	switch {

@@ -28,6 +28,13 @@ func TestBackupFlagsAreChecked(t *testing.T) {
 		"--backup-every 1h --backup-keep 0":       "at least 1",
 		"--backup-every 10ms":                     "at least 1s",
 		"--backup-dir x":                          "--backup-every",
+
+		"--backup-to x --edge-of 127.0.0.1:1":            "on its owner",
+		"--backup-to x --store cassandra":                "embedded store",
+		"--backup-to x --backup-to-every 10ms":           "1s to 1h",
+		"--backup-to s3:/bucket":                         "s3://BUCKET/PREFIX",
+		"--backup-to main.go":                            "is a file",
+		"--backup-to x --backup-passphrase-file main.go": "one line",
 	} {
 		wantExit(t, runPlaced(canceled(t), append(strings.Fields(flags), "--data-dir", t.TempDir())...), 2, words)
 	}

@@ -127,7 +127,8 @@ func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, onListenin
 	if err != nil {
 		return terminal.UsageError(err)
 	}
-	command.Selected().Target.Addr().Interface().(*serveCommand).onListening = onListening
+	node := command.Selected().Target.Addr().Interface().(*serveCommand)
+	node.temporary, node.onListening = true, onListening
 	return command.Run()
 }
 

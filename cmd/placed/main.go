@@ -6,8 +6,9 @@
 //	placed import         create a board from placement histories in CSV files
 //	placed export         write a board's history, pictures of it, or a film
 //	placed backup         write the board to one archive
-//	placed restore        replace the board by an archive
+//	placed restore        replace the board by an archive or a continuous backup
 //	placed version        print the program's version
+//	placed test-backup    restore a backup into a temporary folder, and check it
 //	placed test-webhooks  send a test message to each webhook
 //	placed completion     print a shell's completion script
 //
@@ -54,8 +55,9 @@ type commands struct {
 	Restore transfer.RestoreCommand `cmd:"" help:"Restore a backup on a stopped node."`
 	Version versionCommand          `cmd:"" help:"Print the version."`
 
-	TestWebhooks testWebhooksCommand       `cmd:"" help:"Send a test message to each webhook."`
-	Completion   cmdline.CompletionCommand `cmd:"" help:"Print the completion script for bash, zsh or fish."`
+	TestBackup   transfer.TestBackupCommand `cmd:"" help:"Check that a backup can be restored, without touching the live board."`
+	TestWebhooks testWebhooksCommand        `cmd:"" help:"Send a test message to each webhook."`
+	Completion   cmdline.CompletionCommand  `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }

@@ -49,6 +49,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		n.configure,
 		n.standBy,
 		n.openStore,
+		n.planLastCopy,
 		n.startActors,
 		n.checkSessionKey,
 		n.resolveAuth,
@@ -57,6 +58,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		n.applyPrivate,
 		n.scheduleBackups,
 		n.listen,
+		n.startContinuousBackup,
 		n.startWorkers,
 	)
 	if err == nil {
@@ -103,6 +105,7 @@ type node struct {
 	server       *transport.Server
 	webhooks     *webhook.Notifier
 	certificates certificateFiles
+	backup       continuousBackup
 	stopTimeout  time.Duration // for the actors
 }
 
@@ -146,6 +149,9 @@ func (n *node) readFlags(context.Context) (err error) {
 		return err
 	}
 	if err := n.checkFlags(); err != nil {
+		return err
+	}
+	if n.backup.bucket, err = n.openBackupBucket(); err != nil {
 		return err
 	}
 	hadKey := datadir.HasSessionKeyFile(n.DataDir)
@@ -264,10 +270,12 @@ func (n *node) serverDeps() transport.Deps {
 
 		Maintenance: n, Exporter: transfer.NewExporter(n.store, services.Past, services.People, n.MemoryLimit), ParsePalette: parse.Palette,
 		LegacyAPI: legacyAPI(n.config, system, n.metrics), Log: n.log, Metrics: n.metrics,
-		Drain:    func() { n.stop(nil) },
-		Warnings: func() []string { return slices.Concat(n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings()) },
+		Drain: func() { n.stop(nil) },
+		Warnings: func() []string {
+			return slices.Concat(n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings(), n.backupWarnings())
+		},
 
-		OtherWarnings: services.Warnings.OfOthers,
+		OtherWarnings: services.Warnings.OfOthers, Backup: n.backupStatus,
 	}
 }
 
@@ -284,7 +292,7 @@ func (n *node) startWorkers(ctx context.Context) error {
 		return err
 	}
 	if n.member != nil { // last, because it reads the warnings of the others
-		workers.Start(n.services.Warnings.Worker(n.server.Warnings))
+		workers.Start(n.services.Warnings.Worker(n.server.Warnings, n.ownBackupStatus))
 	}
 	return nil
 }

@@ -31,6 +31,7 @@ type serveCommand struct {
 	cassandraflags.Flags `embed:"" group:"The board in Cassandra, with --store cassandra:"`
 	clusterFlags         `embed:"" group:"Edges, and several nodes on Cassandra:"`
 	accessFlags          `embed:"" group:"Signing in, TLS and proxies:"`
+	continuousFlags      `embed:"" group:"Continuous backup:"`
 	backupFlags          `embed:"" group:"Scheduled backups:"`
 	webhookFlags         `embed:""`
 
@@ -67,6 +68,7 @@ type serveCommand struct {
 	logFlags `embed:""`
 
 	memorySource string                  // where MemoryLimit comes from, for messages
+	temporary    bool                    // the board is the demo's
 	onListening  func(*transport.Server) // if not nil, called each time that the listeners are open
 }
 

@@ -54,7 +54,7 @@ func (n *node) startWebhooks(ctx context.Context) error {
 		Claim: func(ctx context.Context, key, claimant string) (bool, error) {
 			return claimMessage(ctx, n.store, key, claimant)
 		},
-		RestoredMs: transfer.RestoredMs(history), Transport: http.DefaultTransport, Log: n.log,
+		Backup: n.ownBackupStatus, RestoredMs: transfer.RestoredMs(history), Transport: http.DefaultTransport, Log: n.log,
 	})
 	if err == nil {
 		n.services.Workers.Start(sender)

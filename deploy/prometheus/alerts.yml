@@ -111,6 +111,11 @@ groups:
         for: 30m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} has missed a scheduled backup"}
+      - alert: PlacedBackupBehind
+        expr: placed_backup_behind_seconds > placed_backup_behind_limit_seconds
+        for: 5m
+        labels: {severity: page}
+        annotations: {summary: "the continuous backup of {{ $labels.instance }} lacks its newest changes"}
       - alert: PlacedFileDescriptors
         expr: process_open_fds{job="placed"} > 0.8 * process_max_fds{job="placed"}
         for: 2m

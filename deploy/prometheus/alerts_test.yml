@@ -115,6 +115,19 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations: {summary: a has missed a scheduled backup}
 
+  - name: a continuous backup that stops after ten minutes
+    interval: 1m
+    input_series:
+      - {series: 'placed_backup_behind_seconds{instance="a"}', values: "10x9 10+60x20"}
+      - {series: 'placed_backup_behind_limit_seconds{instance="a"}', values: "70x30"}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: PlacedBackupBehind, exp_alerts: []}
+      - eval_time: 20m
+        alertname: PlacedBackupBehind
+        exp_alerts:
+          - exp_labels: {severity: page, instance: a}
+            exp_annotations: {summary: the continuous backup of a lacks its newest changes}
+
   - name: an actor that panics once
     interval: 15s
     input_series:

@@ -24,7 +24,8 @@ type Overview struct {
 	Reasons     []string             `json:"reasons"` // why the node is not ready
 	Warnings    []string             `json:"warnings"`
 
-	Addresses []GuestAddress `json:"addresses,omitempty"` // for hosts: the choices for URL
+	Backup    *board.BackupStatus `json:"backup,omitempty"`
+	Addresses []GuestAddress      `json:"addresses,omitempty"` // for hosts: the choices for URL
 }
 
 // GuestAddress is the page's address in one of the machine's networks.
@@ -40,7 +41,7 @@ func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
 	status := a.deps.Status(ctx)
 	o := Overview{
 		Role: a.deps.Registry.RoleOf(route.CallerOf(r).User), URL: a.deps.GuestURL(r), People: status.Online, Settings: a.deps.Board.Settings(),
-		Ready: status.Readiness.Ready, Reasons: status.Readiness.Reasons, Warnings: status.Warnings,
+		Ready: status.Readiness.Ready, Reasons: status.Readiness.Reasons, Warnings: status.Warnings, Backup: status.Backup,
 	}
 	if o.Role == board.RoleHost {
 		o.Addresses = a.deps.GuestAddresses(r)

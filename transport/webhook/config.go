@@ -41,9 +41,10 @@ const (
 	kindClosings = "closings"
 	kindPauses   = "pauses" // and their ends
 	kindNodes    = "nodes"
+	kindBackups  = "backups"
 )
 
-var allKinds = []string{kindReports, kindOpenings, kindClosings, kindPauses, kindNodes}
+var allKinds = []string{kindReports, kindOpenings, kindClosings, kindPauses, kindNodes, kindBackups}
 
 // Config describes one receiver. The webhooks file is a JSON list of these.
 type Config struct {

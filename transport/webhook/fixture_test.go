@@ -49,6 +49,7 @@ type world struct {
 	reason    string // why the members that are not ready are not
 	claims    map[string]string
 	storeDown bool
+	backup    *board.BackupStatus
 	answer    http.HandlerFunc // nil accepts each request
 	requests  []request
 }
@@ -133,6 +134,7 @@ func (w *world) start(address string, source Source) node {
 	sender, err := n.Worker(Deps{
 		PageURL: "https://board.example", Node: address, Dir: w.dir, Transport: w, Log: slog.New(slog.NewTextHandler(&w.log, nil)), Claim: w.claim,
 		RestoredMs: w.restoredMs,
+		Backup:     func() *board.BackupStatus { return locked(w, func() *board.BackupStatus { return w.backup }) },
 		Settings: func() board.SettingsRecord {
 			return locked(w, func() board.SettingsRecord { return w.settings[len(w.settings)-1] })
 		},

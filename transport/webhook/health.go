@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -24,15 +25,33 @@ const (
 	missingKept = 24 * time.Hour
 
 	reasonMissing = "it has left the cluster without shutting down: check its process and its network"
+	reasonSlow    = "sending the changes takes too long"
 )
 
 // health is what a watcher remembers about the nodes.
 type health struct {
-	alarmAt time.Time // when to send the alarm about this node, unless it becomes ready first
-	alarmed bool      // the receiver has heard that this node is not ready
-	// alarmFile exists while alarmed is true. So a restart neither repeats the alarm nor loses the recovery.
-	alarmFile string
-	peers     map[string]*peer // by address
+	notReady, backupFailing alarm            // about this node
+	peers                   map[string]*peer // by address
+}
+
+// alarm is a problem that the receiver hears of once, and again when it ends.
+type alarm struct {
+	dueAt time.Time // it is not sent before this
+	sent  bool
+	file  string // exists while sent is true. So a restart neither repeats the alarm nor loses the recovery
+}
+
+func openAlarm(file string, dueAt time.Time) alarm {
+	_, err := os.Stat(file)
+	return alarm{dueAt: dueAt, sent: err == nil, file: file}
+}
+
+func (a *alarm) setSent(sent bool) {
+	if a.sent = sent; sent {
+		os.WriteFile(a.file, nil, 0o600) // fails on a full disk. Then only this process remembers
+	} else {
+		os.Remove(a.file) // may not exist
+	}
 }
 
 type peer struct {
@@ -44,8 +63,10 @@ type peer struct {
 func newHealth(deps *Deps, r *Receiver) health {
 	sum := sha256.Sum256([]byte(r.id + deps.Node)) // nodes may share a directory
 	file := filepath.Join(deps.Dir, fmt.Sprintf("webhook-alarm-%x", sum[:8]))
-	_, err := os.Stat(file)
-	return health{alarmAt: time.Now().Add(startGrace), alarmed: err == nil, alarmFile: file, peers: map[string]*peer{}}
+	return health{
+		notReady: openAlarm(file, time.Now().Add(startGrace)), backupFailing: openAlarm(file+"-backup", time.Now()),
+		peers: map[string]*peer{},
+	}
 }
 
 // memberAt returns the member with this address, or the zero value.
@@ -60,12 +81,11 @@ func memberAt(cluster board.ClusterReport, address string) board.NodeReport {
 func (w *watcher) watchSelf(ctx context.Context, cluster board.ClusterReport) {
 	switch {
 	case memberAt(cluster, cluster.Node).Ready:
-		if w.alarmed {
+		if w.notReady.sent {
 			w.send(ctx, w.site().ready(w.deps.Node))
-			w.alarmed = false
-			os.Remove(w.alarmFile) // may not exist
+			w.notReady.setSent(false)
 		}
-	case w.alarmed || time.Now().Before(w.alarmAt):
+	case w.notReady.sent || time.Now().Before(w.notReady.dueAt):
 		return
 	default:
 		readiness := w.deps.Status(ctx).Readiness
@@ -73,11 +93,23 @@ func (w *watcher) watchSelf(ctx context.Context, cluster board.ClusterReport) {
 			break
 		}
 		// If the network is down too, the alarm is sent again after the next grace period.
-		if w.alarmed = w.send(ctx, w.site().notReady(w.deps.Node, readiness.Reasons)); w.alarmed {
-			os.WriteFile(w.alarmFile, nil, 0o600) // fails on a full disk. Then only this process remembers
-		}
+		w.notReady.setSent(w.send(ctx, w.site().notReady(w.deps.Node, readiness.Reasons)))
 	}
-	w.alarmAt = time.Now().Add(notReadyGrace)
+	w.notReady.dueAt = time.Now().Add(notReadyGrace)
+}
+
+// watchBackup announces that this node's continuous backup fails, or is current again.
+func (w *watcher) watchBackup(ctx context.Context) {
+	backup, alarm := w.deps.Backup(), &w.backupFailing
+	switch {
+	case backup == nil:
+	case backup.Failing && !alarm.sent && !time.Now().Before(alarm.dueAt):
+		alarm.setSent(w.send(ctx, w.site().backupFailing(w.deps.Node, cmp.Or(backup.Error, reasonSlow))))
+		alarm.dueAt = time.Now().Add(notReadyGrace) // for an alarm that did not arrive
+	case !backup.Failing && alarm.sent && backup.Copied: // a node that has just restarted does not know yet
+		w.send(ctx, w.site().backupRecovered(w.deps.Node))
+		alarm.setSent(false)
+	}
 }
 
 // watchPeers announces the other nodes that went missing, and their return.

@@ -138,3 +138,16 @@ func (s site) ready(node string) *message {
 	m.Data.Node = node
 	return m
 }
+
+func (s site) backupFailing(node, reason string) *message {
+	m := s.message("backup.failing", time.Now(), "the backup of node %s is failing. Its newest changes are not safe.", node)
+	m.Data.Node, m.Data.Reasons = node, []string{reason}
+	m.lines = append(m.lines, line{"Why: %s", []any{reason}})
+	return m
+}
+
+func (s site) backupRecovered(node string) *message {
+	m := s.message("backup.recovered", time.Now(), "the backup of node %s is current again.", node)
+	m.Data.Node = node
+	return m
+}

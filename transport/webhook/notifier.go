@@ -1,5 +1,5 @@
-// Package webhook tells Discord, Slack or any URL about reports, openings, closings, and nodes that are not ready. Begin reading at
-// watcher.poll.
+// Package webhook tells Discord, Slack or any URL about reports, openings, closings, nodes that are not ready, and failing
+// backups. Begin reading at watcher.poll.
 //
 // Nothing calls this package when something happens, and it has no queue. Each receiver has a goroutine, its watcher, which polls the node
 // for news. So a slow receiver delays only its own messages, and what piles up meanwhile is combined.
@@ -41,6 +41,7 @@ type Deps struct {
 	NamesOf      func(context.Context, []board.UserID) (map[board.UserID]board.Name, error) // IDs stand in for names that it cannot read
 	Cluster      func(context.Context) board.ClusterReport
 	Status       func(context.Context) board.Status
+	Backup       func() *board.BackupStatus // nil unless this node sends a continuous backup
 	// Claim reports whether claimant is the first, on any node, to claim a key. A claim never expires. After an error, it is safe to retry.
 	Claim func(ctx context.Context, key, claimant string) (bool, error)
 

@@ -188,6 +188,27 @@ func TestNotReady(t *testing.T) {
 	})
 }
 
+// A failing backup is announced once, and so is its recovery. A restart in between adds no message.
+func TestBackupAlarm(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		set := func(b board.BackupStatus) { w.change(func() { w.backup = &b }, long) }
+		a := w.start("a", toJSON)
+		set(board.BackupStatus{Copied: true, Error: "one attempt failed"})
+		w.want()
+		set(board.BackupStatus{Copied: true, Failing: true, Error: "down"})
+		w.want(`"node":"a","reasons":["down"]`)
+		a.stop()
+		set(board.BackupStatus{})
+		w.start("a", toJSON)
+		w.pass(time.Minute)
+		set(board.BackupStatus{Failing: true})
+		w.want()
+		set(board.BackupStatus{Copied: true})
+		set(board.BackupStatus{Copied: true, Failing: true})
+		w.want("backup.recovered", "backup.failing")
+	})
+}
+
 func TestOthersAnnounceADeadNode(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		w.start("a", toDiscord)

@@ -77,6 +77,9 @@ func (w *watcher) run(ctx context.Context, stop <-chan struct{}) {
 }
 
 func (w *watcher) poll(ctx context.Context) error {
+	if w.receiver.wants(kindBackups) {
+		w.watchBackup(ctx) // needs no store
+	}
 	if w.receiver.wants(kindNodes) {
 		cluster := w.deps.Cluster(ctx)
 		w.watchSelf(ctx, cluster) // first, because it needs no store

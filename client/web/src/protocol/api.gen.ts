@@ -809,6 +809,7 @@ export type DeskOverview = {
     readonly ready: boolean;
     readonly reasons: readonly string[];
     readonly warnings: readonly string[];
+    readonly backup?: BackupStatus;
 };
 export type LogEntry = {
     readonly at_ms: number;
@@ -935,6 +936,19 @@ export type Status = {
     } | null;
     /** @description What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors. */
     readonly warnings: readonly string[];
+    readonly backup?: BackupStatus;
+};
+export type BackupStatus = {
+    /** @description The node has completed a copy since it started. */
+    readonly copied: boolean;
+    /** @description Age of the newest copy. It grows on an idle board, which does no harm. */
+    readonly age_ms: number;
+    /** @description Age of the oldest change that no copy has; 0 if there is none. */
+    readonly behind_ms: number;
+    /** @description The copy is more than a minute further behind than its interval. */
+    readonly failing: boolean;
+    /** @description Why the last attempt failed. */
+    readonly error?: string;
 };
 export type VerifyLine = {
     /** @description Blocks replayed. */

@@ -13,7 +13,7 @@ import (
 var unitFiles = []string{"/usr/lib/systemd/system/placed.service", "/etc/systemd/system/placed.service"}
 
 // serviceCommands work on an existing board, so they look for the service's.
-var serviceCommands = []string{"ctl", "backup", "restore", "export"}
+var serviceCommands = []string{"ctl", "backup", "restore", "test-backup", "export"}
 
 // sharedSetting matches the lines of /etc/placed.env that these commands need too.
 var sharedSetting = regexp.MustCompile(`(?m)^[ \t]*(AWS_\w+|PLACED_(?:ADMIN_TOKEN|SESSION_KEY|STORE|CASSANDRA_\w+|BACKUP_TO|BACKUP_PASSPHRASE\w*))=(.*)$`)

@@ -98,7 +98,12 @@ func call[T any](ctx context.Context, root *Command, s *terminal.Streams,
 
 // print writes a response in the format of --output.
 func (c *Command) print(s *terminal.Streams, response any, text func(*tabwriter.Writer)) error {
-	if c.Output == "json" {
+	return Print(s, c.Output, response, text)
+}
+
+// Print writes a response as JSON if format is "json", and otherwise as a table.
+func Print(s *terminal.Streams, format string, response any, text func(*tabwriter.Writer)) error {
+	if format == "json" {
 		e := json.NewEncoder(s.Out)
 		e.SetIndent("", "  ")
 		return e.Encode(response)

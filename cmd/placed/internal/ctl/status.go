@@ -32,10 +32,25 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 			fmt.Fprintf(w, "state\t%s\nversion\t%s\nstore\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nwatchers\t%d\nsettings\tversion %d, %s\n",
 				ready, st.Version, st.Store, st.Epoch, st.Sessions, st.Online, st.Watchers, st.SettingsVersion, settingsState)
 			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
+			if st.Backup != nil {
+				fmt.Fprintf(w, "backup\t%s\n", describeBackup(st.Backup))
+			}
 			for _, warning := range st.Warnings {
 				fmt.Fprintf(w, "warning\t%s\n", warning)
 			}
 		})
+}
+
+// describeBackup says what losing the server would cost now.
+func describeBackup(b *board.BackupStatus) string {
+	seconds := func(ms int64) time.Duration { return time.Duration((ms+999)/1000) * time.Second }
+	switch {
+	case !b.Copied:
+		return "the first copy since the start is not complete"
+	case b.BehindMs == 0:
+		return fmt.Sprintf("the newest copy is %v old, and has every change", seconds(b.AgeMs))
+	}
+	return fmt.Sprintf("the newest copy is %v old, and lacks the changes of the last %v", seconds(b.AgeMs), seconds(b.BehindMs))
 }
 
 type verifyCommand struct{}
@@ -56,17 +71,22 @@ func (verifyCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 	if err != nil {
 		return err
 	}
-	err = root.print(s, report, func(w *tabwriter.Writer) {
-		fmt.Fprintf(w, "blocks\t%d\ncommits\t%d\nplacements\t%d\nusers\t%d\nviolations\t%d\n", report.Blocks, report.Commits, report.Placements, report.Users, report.Count)
-		for _, v := range report.Violations {
-			fmt.Fprintf(w, "%s\t%s\n", v.Invariant, v.What)
-		}
-		for _, what := range report.Skipped {
-			fmt.Fprintf(w, "skipped\t%s\n", what)
-		}
-	})
-	if err == nil && report.Count > 0 {
+	if err := root.print(s, report, func(w *tabwriter.Writer) { PrintVerifyReport(w, report) }); err != nil {
+		return err
+	}
+	if report.Count > 0 {
 		return fmt.Errorf("the stored board has %d inconsistencies: keep a backup and the log, and report this as a bug", report.Count)
 	}
-	return err
+	return nil
+}
+
+// PrintVerifyReport writes a report as rows of a table.
+func PrintVerifyReport(w *tabwriter.Writer, r board.VerifyReport) {
+	fmt.Fprintf(w, "blocks\t%d\ncommits\t%d\nplacements\t%d\nusers\t%d\nviolations\t%d\n", r.Blocks, r.Commits, r.Placements, r.Users, r.Count)
+	for _, v := range r.Violations {
+		fmt.Fprintf(w, "%s\t%s\n", v.Invariant, v.What)
+	}
+	for _, what := range r.Skipped {
+		fmt.Fprintf(w, "skipped\t%s\n", what)
+	}
 }

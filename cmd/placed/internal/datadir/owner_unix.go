@@ -47,3 +47,9 @@ func returnToOwner(dir string) error {
 		return err
 	})
 }
+
+// SameDisk reports whether two existing paths are on the same file system.
+func SameDisk(a, b string) bool {
+	var statA, statB syscall.Stat_t
+	return syscall.Stat(a, &statA) == nil && syscall.Stat(b, &statB) == nil && statA.Dev == statB.Dev
+}

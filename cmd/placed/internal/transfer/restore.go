@@ -22,12 +22,13 @@ import (
 
 // RestoreCommand is placed restore.
 type RestoreCommand struct {
-	File    string `arg:"" help:"Archive written by placed backup; - for standard input."`
+	sourceFlags `embed:""`
+
 	DataDir string `default:"./placed-data" type:"path" help:"Data directory of the stopped node; created if missing. For Cassandra, it holds a temporary copy."`
+	List    bool   `env:"-" help:"Only list the copies in a continuous backup."`
 	Yes     bool   `env:"-" help:"Replace an existing board without asking."`
 	By      string `env:"-" help:"Name to record in the audit log (default: your user name)."`
 	Why     string `env:"-" help:"Note for the settings history."`
-	Quiet   bool   `help:"Do not show progress."`
 
 	storeFlags `embed:""`
 }
@@ -45,8 +46,11 @@ func RestoredMs(history []board.SettingsRecord) int64 {
 	return 0
 }
 
-// Run restores an archive.
+// Run restores a backup.
 func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
+	if c.List {
+		return c.listCopies(ctx, s)
+	}
 	by, err := board.ParseUserID(ctl.Operator(c.By))
 	if err != nil {
 		return terminal.Usagef("--by: %w", err)
@@ -58,31 +62,26 @@ func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	if len(audit.Why) > board.WhyBytesMax {
 		return terminal.Usagef("--why: at most %d bytes", board.WhyBytesMax-len(restoredWhy+": "))
 	}
-	in := io.Reader(os.Stdin)
-	if c.File != "-" {
-		f, err := os.Open(c.File)
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		in = f
+	from, err := c.open(ctx, s)
+	if err != nil {
+		return err
 	}
+	defer from.close()
 	if c.inCassandra() {
-		return c.fillKeyspace(ctx, s, in, audit)
+		return c.fillKeyspace(ctx, s, from, audit)
 	}
-	return c.replaceBoard(ctx, s, in, audit)
+	return c.replaceBoard(ctx, s, from, audit)
 }
 
 // fillKeyspace restores into a keyspace that has no board.
-func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, in io.Reader, audit backup.Audit) error {
+func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, from *source, audit backup.Audit) error {
 	st, err := c.openCassandra(ctx, s.Err)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	bar := &progressBar{out: s.Err, quiet: c.Quiet}
-	m, err := backup.DataDir{Dir: c.DataDir}.RestoreInto(ctx, keyspace{st}, in, audit, datadir.QuietLog(s.Err), bar.showCopy)
-	bar.clear()
+	m, err := backup.DataDir{Dir: c.DataDir}.RestoreIntoFrom(ctx, keyspace{st}, from.unpack, audit, datadir.QuietLog(s.Err), from.bar.showCopy)
+	from.bar.clear()
 	if errors.Is(err, store.ErrExists) {
 		return c.boardExistsError()
 	}
@@ -91,7 +90,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	}
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(m.AtMs), c.serveFlags())
-	return c.reportSessionKey(ctx, s, st)
+	return c.restoreKeys(ctx, s, st, from.keys, "")
 }
 
 // keyspace is Cassandra as a backup.Target.
@@ -107,7 +106,7 @@ func (k keyspace) FinishRestore(ctx context.Context, id uint64, m store.Meta) er
 }
 
 // replaceBoard restores into the data directory. The old board is kept beside the new one.
-func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, in io.Reader, audit backup.Audit) error {
+func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, from *source, audit backup.Audit) error {
 	dir := backup.DataDir{Dir: c.DataDir}
 	log := datadir.QuietLog(s.Err)
 	lock, err := datadir.Lock(dir, log)
@@ -126,7 +125,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		return terminal.Confirm(ctx, s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%s).",
 			c.DataDir, m.Epoch, terminal.FormatTime(m.AtMs), terminal.FormatBytes(m.Bytes())))
 	}
-	m, err := dir.Restore(ctx, in, audit, log, confirmReplace)
+	m, err := dir.RestoreFrom(ctx, from.unpack, audit, log, confirmReplace)
 	if err != nil {
 		return err
 	}
@@ -139,7 +138,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 	if result.Replaced != "" {
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
-	return c.reportEmbeddedSessionKey(ctx, s)
+	return c.restoreEmbeddedKeys(ctx, s, from.keys, result.Replaced)
 }
 
 // printCarried says what a restore has taken from the replaced board.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -14,15 +15,31 @@ import (
 	"github.com/placed-board/placed/store/pebble"
 )
 
-// reportSessionKey says if a node with this data directory would lack the restored board's session key.
-func (c *RestoreCommand) reportSessionKey(ctx context.Context, s *terminal.Streams, st store.Store) error {
+// sessionKeyOf returns the session key that a node would use with a data directory. It is nil if it is missing or cannot be read.
+func sessionKeyOf(dir string) (key []byte) {
+	if datadir.HasSessionKeyFile(dir) || os.Getenv("PLACED_SESSION_KEY") != "" {
+		key, _ = datadir.SessionKey(dir)
+	}
+	return key
+}
+
+// restoreKeys puts a backup's keys into the data directory, and says if a node would still lack the restored board's session key.
+// replaced is the folder of the replaced board, or "".
+func (c *RestoreCommand) restoreKeys(ctx context.Context, s *terminal.Streams, st store.Store, keys map[string][]byte, replaced string) error {
 	hash, err := app.ReadKeyHash(ctx, st)
 	if err != nil {
 		return fmt.Errorf("the board is restored, but its session key cannot be checked: %w", err)
 	}
-	var key []byte
-	if datadir.HasSessionKeyFile(c.DataDir) || os.Getenv("PLACED_SESSION_KEY") != "" {
-		key, _ = datadir.SessionKey(c.DataDir) // a key that cannot be read counts as missing
+	// The board's own keys stay, because they may be newer than the backup. Those of an empty board that started too early do not.
+	key := sessionKeyOf(c.DataDir)
+	overwrite := !c.inCassandra() && (key == nil || hash == nil || hash.Rejects(key))
+	written, err := datadir.WriteKeys(c.DataDir, keys, overwrite, replaced)
+	if err != nil {
+		return fmt.Errorf("the board is restored, but its keys are not: %w. Run the same command again", err)
+	}
+	if len(written) > 0 {
+		fmt.Fprintf(s.Out, "The backup's keys are now in %s: %s.\n", c.DataDir, strings.Join(written, ", "))
+		key = sessionKeyOf(c.DataDir)
 	}
 	switch {
 	case key == nil:
@@ -37,13 +54,13 @@ func (c *RestoreCommand) reportSessionKey(ctx context.Context, s *terminal.Strea
 	return nil
 }
 
-// reportEmbeddedSessionKey is reportSessionKey for the board in the data directory, which the caller has locked.
-func (c *RestoreCommand) reportEmbeddedSessionKey(ctx context.Context, s *terminal.Streams) error {
+// restoreEmbeddedKeys is restoreKeys for the board in the data directory, which the caller has locked.
+func (c *RestoreCommand) restoreEmbeddedKeys(ctx context.Context, s *terminal.Streams, keys map[string][]byte, replaced string) error {
 	config := pebble.DefaultConfig(backup.DataDir{Dir: c.DataDir}.Board())
 	config.Logger, config.ReadOnly = datadir.QuietLog(s.Err), true
 	st, err := pebble.Open(config)
 	if err != nil {
 		return err
 	}
-	return errors.Join(c.reportSessionKey(ctx, s, st), st.Close())
+	return errors.Join(c.restoreKeys(ctx, s, st, keys, replaced), st.Close())
 }

@@ -1,7 +1,7 @@
 // The tab "Event": schedule, announcement, protected areas, cooldown, size, colours, title, downloads and health. Moderators get only the areas.
 
-import { h, Refused, setText, t } from "../../app.js";
-import type { Rect } from "../../protocol/api.gen.ts";
+import { h, leftWords, Refused, setText, t } from "../../app.js";
+import type { BackupStatus, Rect } from "../../protocol/api.gen.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import { coloursSection } from "../setup/colours.ts";
 import { identitySection } from "../setup/identity.ts";
@@ -179,8 +179,16 @@ function downloads(desk: Desk): Child[] {
 }
 
 function health(desk: Desk): string[] {
-  const { ready, reasons, warnings, people, jobs_running } = desk.server.summary;
+  const { ready, reasons, warnings, backup, people, jobs_running } = desk.server.summary;
   if (!desk.server.reachable) return [t("desk.unreachable")];
   const headline = !ready ? t("desk.unhealthy") : warnings?.length ? "" : t("desk.healthy");
-  return [headline, ...reasons, ...(warnings ?? []), t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
+  const counts = [t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
+  return [headline, ...reasons, ...(warnings ?? []), ...(backup ? [backupText(backup)] : []), ...counts];
+}
+
+/** Describes the continuous backup. The copy of an idle board grows old, but is still complete. */
+function backupText(backup: BackupStatus): string {
+  if (!backup.copied) return t("desk.copyFirst");
+  const age = leftWords(Math.max(backup.age_ms, 1));
+  return backup.behind_ms > 0 ? t("desk.copyAge", { age }) : t("desk.copyCurrent", { age });
 }

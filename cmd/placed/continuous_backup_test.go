@@ -1,0 +1,107 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+// awaitBackup waits until the status of the backup fulfils a condition.
+func (s *testNode) awaitBackup(what string, ok func(*board.BackupStatus) bool) {
+	s.t.Helper()
+	eventually(s.t, what, func() bool {
+		var status board.Status
+		s.ctlJSON(&status, "status")
+		return status.Backup != nil && ok(status.Backup)
+	})
+}
+
+func isCurrent(b *board.BackupStatus) bool { return b.Copied && b.BehindMs == 0 }
+
+// The server is lost, and its successor starts empty by mistake. One command brings back the tiles and the sign-ins.
+func TestLoseTheServer(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "copy")
+	flags := []string{"--width=20", "--height=20", "--cooldown=0s", "--backup-to", folder, "--backup-to-every=1h"}
+	lost := serve(t, flags...)
+	eventually(t, "the end of the first round", func() bool { return strings.Contains(lost.mustCtl("status").stdout, sameDiskWarning) })
+	ann := lost.login("Ann")
+	place(t, ann, client.PostRequest{X: 0, Y: 0, Colour: 5})
+	wantContains(t, lost.mustCtl("status").stdout, "lacks the changes of the last")
+	lost.stop() // only this sends the tile
+
+	var report struct {
+		OK         bool
+		Epoch      string
+		SessionKey string `json:"session_key"`
+		Verify     board.VerifyReport
+	}
+	r := runPlaced(t.Context(), "test-backup", folder, "-o", "json")
+	if err := json.Unmarshal([]byte(r.stdout), &report); err != nil || !report.OK || report.SessionKey != "right" || report.Verify.Placements != 1 {
+		t.Fatalf("got %+v, want a good backup with one placement and its key", r)
+	}
+
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	serve(t, flags...).stop()
+	failsWith(t, runPlaced(t.Context(), "restore", folder, "--at", "2 days ago"))
+	wantContains(t, runPlaced(t.Context(), "restore", folder, "--list").stdout, report.Epoch)
+	mustRun(t, "restore", folder, "--yes")
+	wantStoredColours(t, 5, 0)
+	s := serve(t, flags...)
+	for _, key := range []string{"session-key", "admin-token", "metrics-token"} {
+		if readText(t, filepath.Join(s.dir, key)) != readText(t, filepath.Join(lost.dir, key)) {
+			t.Errorf("the restore has not brought back %s", key)
+		}
+	}
+	ann.URL = s.board
+	place(t, ann, client.PostRequest{X: 1, Y: 0, Colour: 6})
+	s.verify()
+
+	s.mustCtl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "last.tar"))
+	s.paint("bob", 2, 7)
+	s.stop()
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	mustRun(t, "restore", folder)
+	wantStoredColours(t, 0, 0, 7)
+}
+
+// A place that is down does not stop the start. The status says so until the copy is current.
+func TestBackupOutageIsShown(t *testing.T) {
+	blocker := tempFile(t, "disk", "a file in the place of a folder")
+	s := serve(t, "--width=20", "--height=20", "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
+	s.awaitBackup("a failure", func(b *board.BackupStatus) bool { return b.Error != "" && !b.Copied })
+	if err := os.Remove(blocker); err != nil {
+		t.Fatal(err)
+	}
+	s.awaitBackup("a current copy", isCurrent)
+}
+
+func TestOnlyAPublicBoardMissesItsBackup(t *testing.T) {
+	for flags, want := range map[string]bool{
+		"":                                       false,
+		"--public-url https://board.example":     true,
+		"--trusted-proxies ::1 --backup-to none": false,
+	} {
+		s := serve(t, append(strings.Fields(flags), "--width=20", "--height=20")...)
+		if got := s.mustCtl("status").stdout; strings.Contains(got, noBackupWarning) != want {
+			t.Errorf("%q: got %s, want a warning: %t", flags, got, want)
+		}
+	}
+}
+
+func TestArchiveCanBeTested(t *testing.T) {
+	_, archive := serveWithTrolls(t)
+	got := strings.Join(strings.Fields(runPlaced(t.Context(), "test-backup", archive).stdout), " ")
+	wantContains(t, got, "placements 3", "violations 0", "session key absent")
+	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
+	if r := runPlaced(t.Context(), "test-backup", archive); r.code != 1 || !strings.Contains(r.stderr, "is not the board's") {
+		t.Errorf("got %+v, want a failure that names the session key", r)
+	}
+	whole := readText(t, archive)
+	failsWith(t, runPlaced(t.Context(), "test-backup", tempFile(t, "cut.tar", whole[:len(whole)/2])), "damaged")
+	wantExit(t, runPlaced(t.Context(), "restore", archive, "--at", "1h"), 2, "continuous backup")
+}

@@ -1,0 +1,55 @@
+package transfer
+
+import (
+	"context"
+	"os"
+	"strings"
+
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// sourceFlags choose the backup that a command reads.
+type sourceFlags struct {
+	File  string `arg:"" help:"Folder or s3://BUCKET/PREFIX of a continuous backup; or an archive written by placed backup, - for standard input."`
+	At    string `env:"-" placeholder:"TIME" help:"Use the newest copy up to this time, such as 22:00, \"2026-12-24 20:00\" or \"2h ago\"."`
+	Board string `env:"-" placeholder:"ID" help:"Use this board, if the continuous backup has several. placed restore --list shows them."`
+	Quiet bool   `help:"Do not show progress."`
+
+	BucketFlags `embed:""`
+}
+
+// source is a backup that is ready to be read.
+type source struct {
+	unpack backup.Unpacker
+	keys   map[string][]byte // set by unpack; an archive has none
+	bar    *progressBar
+	close  func() error
+}
+
+// isContinuous reports whether the flags name a continuous backup. Otherwise they name an archive.
+func (f *sourceFlags) isContinuous() bool {
+	if info, err := os.Stat(f.File); err == nil {
+		return info.IsDir()
+	}
+	return strings.Index(f.File, ":") > 1 // a URL, but not a drive letter
+}
+
+func (f *sourceFlags) open(ctx context.Context, s *terminal.Streams) (*source, error) {
+	from := &source{bar: &progressBar{out: s.Err, quiet: f.Quiet}, close: func() error { return nil }}
+	switch {
+	case f.isContinuous():
+		return from, f.openCopy(ctx, s, from)
+	case f.At != "" || f.Board != "":
+		return nil, terminal.Usagef("--at and --board choose a copy in a continuous backup, and %s is no such folder or bucket", f.File)
+	case f.File == "-":
+		from.unpack = backup.Archive(os.Stdin)
+		return from, nil
+	}
+	file, err := os.Open(f.File)
+	if err != nil {
+		return nil, err
+	}
+	from.unpack, from.close = backup.Archive(file), file.Close
+	return from, nil
+}

@@ -1,0 +1,119 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"text/tabwriter"
+
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// TestBackupCommand is placed test-backup.
+type TestBackupCommand struct {
+	sourceFlags `embed:""`
+
+	TempDir string `type:"path" placeholder:"DIR" help:"Directory with space for a temporary copy of the board (default: the system's)."`
+	Output  string `short:"o" default:"text" enum:"text,json" help:"Output format: ${enum}."`
+}
+
+// backupReport is the outcome of placed test-backup.
+type backupReport struct {
+	OK         bool               `json:"ok"`
+	Epoch      string             `json:"epoch"` // hexadecimal
+	AtMs       int64              `json:"at_ms"`
+	Bytes      int64              `json:"bytes"`
+	SessionKey string             `json:"session_key"` // see checkSessionKey
+	Verify     board.VerifyReport `json:"verify"`
+}
+
+// Run restores a backup into a temporary folder, and checks its board. It changes neither the backup nor the live board.
+func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err error) {
+	from, err := c.open(ctx, s)
+	if err != nil {
+		return err
+	}
+	defer from.close()
+	temp, err := os.MkdirTemp(c.TempDir, "placed-test-backup-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	report, err := c.test(ctx, s, from, backup.DataDir{Dir: temp})
+	if errors.Is(err, store.ErrFull) {
+		return fmt.Errorf("%w. Choose another disk with --temp-dir", err)
+	}
+	if err != nil {
+		return err
+	}
+	err = ctl.Print(s, c.Output, report, func(w *tabwriter.Writer) {
+		fmt.Fprintf(w, "board\t%s\nas of\t%s\n", report.Epoch, terminal.FormatTime(report.AtMs))
+		fmt.Fprintf(w, "size\t%s\nsession key\t%s\n", terminal.FormatBytes(report.Bytes), report.SessionKey)
+		ctl.PrintVerifyReport(w, report.Verify)
+	})
+	switch {
+	case err != nil:
+		return err
+	case report.Verify.Count > 0:
+		return fmt.Errorf("the backup's board has %d inconsistencies: keep it, and report this as a bug", report.Verify.Count)
+	case !report.OK:
+		return errors.New("the session key of the backup, or of PLACED_SESSION_KEY, is not the board's: " +
+			"a restore would lock players out. Run placed ctl status on the board for the remedy")
+	case report.SessionKey == "absent":
+		fmt.Fprintln(s.Err, "This backup has no session key, so keep that too. To test it, set PLACED_SESSION_KEY.")
+	}
+	return nil
+}
+
+// test restores a backup into an empty data directory, and verifies it there.
+func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from *source, dir backup.DataDir) (r backupReport, err error) {
+	log := datadir.QuietLog(s.Err)
+	m, err := dir.RestoreFrom(ctx, from.unpack, backup.Audit{By: "test", Why: restoredWhy}, log, nil)
+	if err == nil {
+		_, err = dir.FinishRestoreOrReset(app.CarryOver, log)
+	}
+	if err != nil {
+		return r, err
+	}
+	st, err := datadir.OpenQuietly(dir.Dir, s.Err)
+	if err != nil {
+		return r, err
+	}
+	defer func() { err = errors.Join(err, st.Close()) }()
+	r = backupReport{Epoch: m.Epoch, AtMs: m.AtMs, Bytes: m.Bytes()}
+	if _, err := datadir.WriteKeys(dir.Dir, from.keys, true, ""); err != nil {
+		return r, err
+	}
+	if r.SessionKey, err = checkSessionKey(ctx, st, sessionKeyOf(dir.Dir)); err != nil {
+		return r, err
+	}
+	defer from.bar.clear()
+	r.Verify, err = verify.Board(ctx, st, verify.Options{
+		Settings: func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) },
+		Progress: func(done, total int) { from.bar.showCopy("verify", int64(done), int64(total)) },
+	})
+	r.OK = r.Verify.Count == 0 && r.SessionKey != "wrong"
+	return r, err
+}
+
+// checkSessionKey returns "right", "wrong", "absent", or "unchecked" for a board that is too old to know its key.
+func checkSessionKey(ctx context.Context, st store.Store, key []byte) (string, error) {
+	hash, err := app.ReadKeyHash(ctx, st)
+	switch {
+	case key == nil:
+		return "absent", err
+	case hash == nil:
+		return "unchecked", err
+	case hash.Rejects(key):
+		return "wrong", err
+	}
+	return "right", err
+}
