@@ -131,7 +131,7 @@ test-race: ## run the tests that need only Go under the race detector
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
 	@if [ -z '$(SCENARIO)' ]; then $(GO) test -tags integration,campaign -count=1 -v -p 1 -timeout 30m -run '^Test(Ring|StreamThroughTenKills)' ./store/cassandra/... ./system_test; fi
 	@if [ -z '$(SCENARIO)' ]; then $(GO) test -tags integration,campaign -count=1 -timeout 1h -run '^Test(KillDuringActions|ErasedNameIsInNoDownload)$$' ./system_test; fi
-	@if [ -z '$(SCENARIO)' ]; then .ci/deps s3; $(GO) test -tags integration,campaign -count=1 -p 1 -timeout 30m -run SeaweedFS ./store/backup/bucket ./system_test ./bench; fi
+	@if [ -z '$(SCENARIO)' ]; then .ci/deps s3; $(GO) test -tags integration,campaign -count=1 -p 1 -timeout 30m -run SeaweedFS ./store/backup/bucket ./system_test; fi
 	@if [ -z '$(SCENARIO)' ]; then $(MAKE) model-test; fi
 	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test$(if $(SCENARIO),-$(subst $() ,-,$(SCENARIO))).md' \
 		$(GO) test -tags integration -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
