@@ -40,6 +40,7 @@ type commands struct {
 	BigBoard    bigBoardCommand    `cmd:"" help:"Measure resident memory of a large board that is hardly used."`
 	Bytes       bytesCommand       `cmd:"" help:"Measure bytes on the wire per placement and session."`
 	Restart     restartCommand     `cmd:"" help:"Measure startup time with long journals, after a clean stop and after kill -9."`
+	Loss        lossCommand        `cmd:"" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
 	Cluster     clusterCommand     `cmd:"" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
 	Scaling     scalingCommand     `cmd:"" help:"Count the requests to Cassandra for a placement, with one node and with six, and time past boards and names. Needs a running Cassandra."`
 	SlowReaders slowReadersCommand `cmd:"" help:"Measure how much stalled readers delay the others."`

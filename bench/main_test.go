@@ -75,6 +75,7 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"crowd", "--sessions", "0"},
 		{"crowd", "--edges=-1"},
 		{"crowd", "--sessions", "2000000000", "--edges", "0"},
+		{"loss", "--kills", "0"},
 		{"rehearsal", "--side", "150"},
 		{"rehearsal", "--rate", "1640"},
 		{"rehearsal", "--parts", "all"},
@@ -128,7 +129,7 @@ func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "crowd", "edge", "cost", "watchers", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "scaling", "slow-readers", "events", "groups", "settings", "people", "rehearsal", "move", "cassandra", "fanout"} {
+	for _, command := range []string{"storm", "crowd", "edge", "cost", "watchers", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "scaling", "slow-readers", "events", "groups", "settings", "people", "rehearsal", "loss", "move", "cassandra", "fanout"} {
 		if !strings.Contains(stdout, "\n  "+command+" ") {
 			t.Errorf("help does not name %s", command)
 		}

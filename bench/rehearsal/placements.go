@@ -67,6 +67,7 @@ func (r *run) request(n int) wire.Place {
 func (r *run) placeAll(ctx context.Context) error {
 	placing := make(chan struct{}, placingMax)
 	return r.atRate(ctx, r.Rate, connectAhead, func(n int, due time.Time) {
+		n += r.earlier
 		r.placements[n].lag = time.Since(due) + connectAhead
 		select {
 		case placing <- struct{}{}:

@@ -2,6 +2,8 @@
 //
 // It paints a board (board.go), and then lets players place (placements.go) while an audience watches (audience.go) and a moderator
 // works (moderator.go). It kills the node once. At the end, it checks every answer against the journals (journals.go).
+//
+// Loss (loss.go) uses the same board and placements to measure the continuous backup.
 package rehearsal
 
 import (
@@ -92,6 +94,7 @@ type run struct {
 	start   time.Time
 
 	placements []placement // of the players, then of the newcomers; the index is the nonce minus 1
+	earlier    int         // how many of them were made before start; only Loss plays more than once
 	requests   requestLog
 	health     health
 

@@ -179,6 +179,17 @@ func (n *Node) Start(ctx context.Context) error {
 	return nil
 }
 
+// AddFlags gives the node further flags, from its next start on.
+func (n *Node) AddFlags(flags ...string) { n.options.Flags = slices.Concat(n.options.Flags, flags) }
+
+// Restore restores a backup into the folder of the stopped node.
+func (n *Node) Restore(ctx context.Context, from string) error {
+	if out, err := exec.CommandContext(ctx, n.binary, "restore", from, "--data-dir", n.DataDir).CombinedOutput(); err != nil {
+		return fmt.Errorf("restore %s: %w\n%s", from, err, out)
+	}
+	return nil
+}
+
 // StartAll starts all nodes of the board again, at the same time.
 func (n *Node) StartAll(ctx context.Context) error {
 	return n.forEach(func(node *Node) error { return node.Start(ctx) })
