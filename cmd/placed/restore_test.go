@@ -91,7 +91,7 @@ func TestInterruptedRestoreKeepsModeration(t *testing.T) {
 	s, archive := serveWithTrolls(t)
 	s.moderate()
 	dir, log, died := backup.DataDir{Dir: s.dir}, slog.New(slog.DiscardHandler), errors.New("died")
-	if _, err := dir.Restore(t.Context(), strings.NewReader(readText(t, archive)), backup.Audit{By: "op"}, log, nil); err != nil {
+	if _, err := dir.Restore(t.Context(), backup.Archive(strings.NewReader(readText(t, archive))), backup.Audit{By: "op"}, log, nil); err != nil {
 		t.Fatal(err)
 	}
 	for _, applies := range []bool{false, true} {

@@ -117,7 +117,7 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer lock.Close()
-	if _, err := other.Restore(t.Context(), bytes.NewReader(archive.Bytes()), Audit{"op", "restored"}, discardLog, nil); err != nil {
+	if _, err := other.Restore(t.Context(), Archive(bytes.NewReader(archive.Bytes())), Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
 	if exists(other.Board()) {
@@ -203,7 +203,7 @@ func TestInterruptedRestores(t *testing.T) {
 		"between the two renames": {func(d DataDir) error { return os.Rename(d.Board(), d.Board()+".replaced-1") }, 3, true},
 	} {
 		_, dataDir := smallArchive(t)
-		if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "test"}, discardLog, nil); err != nil {
+		if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{"op", "test"}, discardLog, nil); err != nil {
 			t.Fatal(err)
 		}
 		if err := c.interrupt(dataDir); err != nil {
@@ -265,7 +265,7 @@ func TestBackupErrors(t *testing.T) {
 func TestBoardInUseIsNotReplaced(t *testing.T) {
 	archive, dataDir := smallArchive(t)
 	st := mustOpen(t, dataDir.Board())
-	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{}, discardLog, nil); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{}, discardLog, nil); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("restoring an open board: got %v, want ErrLocked", err)
 	}
 	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {

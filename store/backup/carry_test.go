@@ -89,7 +89,7 @@ func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *sl
 	current(st)
 	mustClose(t, st)
 	damage(dataDir)
-	if _, err := dataDir.Restore(t.Context(), &archive, Audit{"op", "restored"}, discardLog, nil); err != nil {
+	if _, err := dataDir.Restore(t.Context(), Archive(&archive), Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
 	result, err := dataDir.FinishRestoreOrReset(nothingElse, log)

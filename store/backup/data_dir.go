@@ -144,13 +144,6 @@ func (d DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
 // Audit says who replaces a board and why; it becomes a version of the settings.
 type Audit struct{ By, Why string }
 
-// Restore checks an archive and stages its board under a new epoch; FinishRestoreOrReset then swaps it in. The caller must hold the
-// lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
-// leaves the current board untouched.
-func (d DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
-	return d.RestoreFrom(ctx, Archive(r), audit, log, confirm)
-}
-
 // Unpacker writes the board of a backup into an empty directory. It calls confirm first, which can abort with an error.
 type Unpacker func(dir string, confirm func(*Manifest) error) (Manifest, error)
 
@@ -159,8 +152,10 @@ func Archive(r io.Reader) Unpacker {
 	return func(dir string, confirm func(*Manifest) error) (Manifest, error) { return extract(r, dir, confirm) }
 }
 
-// RestoreFrom is like Restore, for any kind of backup.
-func (d DataDir) RestoreFrom(ctx context.Context, from Unpacker, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
+// Restore checks an archive and stages its board under a new epoch; FinishRestoreOrReset then swaps it in. The caller must hold the
+// lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
+// leaves the current board untouched.
+func (d DataDir) Restore(ctx context.Context, from Unpacker, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
 	var m Manifest
 	if err := d.checkUnused(); err != nil {
 		return m, fmt.Errorf("restore: %w", err)

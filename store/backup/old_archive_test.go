@@ -34,7 +34,7 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 		t.Fatalf("the archive has the format %q, want one older than %q", old, currentFormat)
 	}
 	dataDir := DataDir{t.TempDir()}
-	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "restored"}, discardLog, nil); err != nil {
+	if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil {

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -85,14 +84,9 @@ type Target interface {
 	FinishRestore(ctx context.Context, id uint64, m store.Meta) error
 }
 
-// RestoreInto checks an archive, and then copies its board into a target, under a new epoch. If it is interrupted, call it again with the
-// same archive. The error wraps store.ErrExists if the target has a board. The data directory only holds a temporary copy.
-func (d DataDir) RestoreInto(ctx context.Context, to Target, r io.Reader, audit Audit, log *slog.Logger, progress Progress) (Manifest, error) {
-	return d.RestoreIntoFrom(ctx, to, Archive(r), audit, log, progress)
-}
-
-// RestoreIntoFrom is like RestoreInto, for any kind of backup.
-func (d DataDir) RestoreIntoFrom(ctx context.Context, to Target, from Unpacker, audit Audit, log *slog.Logger, progress Progress) (m Manifest, err error) {
+// RestoreInto checks a backup, and then copies its board into a target, under a new epoch. If it is interrupted, call it again with the
+// same backup. The error wraps store.ErrExists if the target has a board. The data directory only holds a temporary copy.
+func (d DataDir) RestoreInto(ctx context.Context, to Target, from Unpacker, audit Audit, log *slog.Logger, progress Progress) (m Manifest, err error) {
 	if _, err := to.Meta(ctx); err == nil { // BeginRestore checks that too, but only after the archive was unpacked
 		return m, fmt.Errorf("restore: %w", store.ErrExists)
 	}

@@ -191,7 +191,11 @@ func (w *world) wantRestored(o RestoreOptions, least, most uint64) {
 // takeOver restores the copy as placed restore does, and starts a server on it.
 func (w *world) takeOver() *server {
 	dir := backup.DataDir{Dir: w.t.TempDir()}
-	_, err := dir.RestoreFrom(w.t.Context(), Unpacker(w.t.Context(), w, RestoreOptions{}, &Restored{}), backup.Audit{}, quiet, nil)
+	unpack := func(dir string, _ func(*backup.Manifest) error) (backup.Manifest, error) {
+		restored, err := Restore(w.t.Context(), w, RestoreOptions{Dir: dir})
+		return restored.Manifest, err
+	}
+	_, err := dir.Restore(w.t.Context(), unpack, backup.Audit{}, quiet, nil)
 	w.must(err)
 	_, err = dir.FinishRestoreOrReset(nil, quiet)
 	w.must(err)

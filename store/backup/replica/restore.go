@@ -75,15 +75,6 @@ type Restored struct {
 	Avoided  []error           // unreadable objects that the copy could do without
 }
 
-// Unpacker lets backup.DataDir restore a copy, with a new epoch and newer moderation. It sets result.
-func Unpacker(ctx context.Context, b bucket.Bucket, o RestoreOptions, result *Restored) backup.Unpacker {
-	return func(dir string, confirm func(*backup.Manifest) error) (_ backup.Manifest, err error) {
-		o.Dir, o.Confirm = dir, confirm
-		*result, err = Restore(ctx, b, o)
-		return result.Manifest, err
-	}
-}
-
 // Restore fills a directory with the store of a copy, still under its old epoch. It never settles for an older copy.
 // If an object is missing or damaged, the error names it, and the newest time that does not need it.
 func Restore(ctx context.Context, b bucket.Bucket, o RestoreOptions) (Restored, error) {

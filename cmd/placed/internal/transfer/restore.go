@@ -80,7 +80,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 		return err
 	}
 	defer st.Close()
-	m, err := backup.DataDir{Dir: c.DataDir}.RestoreIntoFrom(ctx, keyspace{st}, from.unpack, audit, datadir.QuietLog(s.Err), from.bar.showCopy)
+	m, err := backup.DataDir{Dir: c.DataDir}.RestoreInto(ctx, keyspace{st}, from.unpack, audit, datadir.QuietLog(s.Err), from.bar.showCopy)
 	from.bar.clear()
 	if errors.Is(err, store.ErrExists) {
 		return c.boardExistsError()
@@ -125,7 +125,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		return terminal.Confirm(ctx, s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%s).",
 			c.DataDir, m.Epoch, terminal.FormatTime(m.AtMs), terminal.FormatBytes(m.Bytes())))
 	}
-	m, err := dir.RestoreFrom(ctx, from.unpack, audit, log, confirmReplace)
+	m, err := dir.Restore(ctx, from.unpack, audit, log, confirmReplace)
 	if err != nil {
 		return err
 	}

@@ -27,17 +27,17 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 		return terminal.Usagef("--at: %w", err)
 	}
 	from.unpack = func(dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
-		var restored replica.Restored
-		m, err := replica.Unpacker(ctx, b, options, &restored)(dir, confirm)
+		options.Dir, options.Confirm = dir, confirm
+		restored, err := replica.Restore(ctx, b, options)
 		from.bar.clear()
 		from.keys = restored.Keys
 		for _, damage := range restored.Avoided {
 			fmt.Fprintf(s.Err, "WARNING: the copy is complete, but older files had to replace a damaged one: %v\n", damage)
 		}
 		if errors.Is(err, replica.ErrSeveralBoards) {
-			err = fmt.Errorf("%w. Add --board with its ID", err)
+			err = fmt.Errorf("%w\nAdd --board with its ID", err)
 		}
-		return m, err
+		return restored.Manifest, err
 	}
 	return nil
 }

@@ -76,7 +76,7 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 // test restores a backup into an empty data directory, and verifies it there.
 func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from *source, dir backup.DataDir) (r backupReport, err error) {
 	log := datadir.QuietLog(s.Err)
-	m, err := dir.RestoreFrom(ctx, from.unpack, backup.Audit{By: "test", Why: restoredWhy}, log, nil)
+	m, err := dir.Restore(ctx, from.unpack, backup.Audit{By: "test", Why: restoredWhy}, log, nil)
 	if err == nil {
 		_, err = dir.FinishRestoreOrReset(app.CarryOver, log)
 	}
