@@ -38,6 +38,7 @@ func (c *eventNext) Run(ctx context.Context, root *Command, s *terminal.Streams)
 			return err
 		}
 	}
+	warnIfJobsWait(ctx, root, s)
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Job, error) {
 		job, err := a.NextEvent(ctx, number, c.Why)
 		if err == nil && c.Wait {

@@ -34,6 +34,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 		return terminal.UsageError(err)
 	}
 	if c.Yes {
+		warnIfJobsWait(ctx, root, s)
 		return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Job, error) {
 			job, err := a.Rollback(ctx, request)
 			if err == nil && c.Wait {

@@ -36,6 +36,7 @@ func (c *stampCommand) Run(ctx context.Context, root *Command, s *terminal.Strea
 		return err
 	}
 	if c.Yes {
+		warnIfJobsWait(ctx, root, s)
 		return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Job, error) {
 			job, err := a.Stamp(ctx, request)
 			if err == nil && c.Wait {
