@@ -90,7 +90,7 @@ func (n *node) planLastCopy(context.Context) error {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
-		if err := n.backup.sender.Round(ctx); err != nil {
+		if err := n.backup.sender.LastRound(ctx); err != nil {
 			n.log.Warn("the backup lacks the last changes: keep the data directory", "error", err)
 		}
 	})

@@ -152,7 +152,7 @@ func Archive(r io.Reader) Unpacker {
 	return func(dir string, confirm func(*Manifest) error) (Manifest, error) { return extract(r, dir, confirm) }
 }
 
-// Restore checks an archive and stages its board under a new epoch; FinishRestoreOrReset then swaps it in. The caller must hold the
+// Restore checks a backup and stages its board under a new epoch; FinishRestoreOrReset then swaps it in. The caller must hold the
 // lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
 // leaves the current board untouched.
 func (d DataDir) Restore(ctx context.Context, from Unpacker, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {

@@ -36,12 +36,12 @@ var (
 type world struct {
 	t *testing.T
 
-	mu        sync.Mutex
-	objects   map[string][]byte
-	now       time.Time
-	calls     int
-	failFrom  int               // the first call that fails; 0 for none
-	beforePut func(name string) // may be nil
+	mu             sync.Mutex
+	objects        map[string][]byte
+	now            time.Time
+	calls          int
+	failFrom       int               // the first call that fails; 0 for none
+	beforeSlowCall func(name string) // before the upload of a base and the deletion of a log; may be nil
 }
 
 func newWorld(t *testing.T) *world {
@@ -65,8 +65,8 @@ func (w *world) call(effect func()) error {
 func (w *world) String() string { return "memory" }
 
 func (w *world) Put(_ context.Context, name string, r io.Reader, _ int64) error {
-	if w.beforePut != nil {
-		w.beforePut(name)
+	if w.beforeSlowCall != nil && strings.HasSuffix(name, kindBase) {
+		w.beforeSlowCall(name)
 	}
 	data, err := io.ReadAll(r)
 	return errors.Join(err, w.call(func() { w.objects[name] = data }))
@@ -91,6 +91,9 @@ func (w *world) List(context.Context, string) (list []bucket.Object, _ error) {
 }
 
 func (w *world) Delete(_ context.Context, name string) error {
+	if w.beforeSlowCall != nil && strings.HasSuffix(name, kindLog) {
+		w.beforeSlowCall(name)
+	}
 	return w.call(func() { delete(w.objects, name) })
 }
 
@@ -353,33 +356,56 @@ func TestErasedNameExpiresAndIdleBoardIsSilent(t *testing.T) {
 	w.wantRestored(RestoreOptions{}, 3, 3)
 }
 
-func TestSlowBaseBlocksNeitherChangesNorArchives(t *testing.T) {
+// A base can take minutes, and so can deleting the thousands of logs of a day.
+func TestSlowWorkBlocksNeitherChangesNorArchives(t *testing.T) {
 	w := newWorld(t)
 	s := w.start(w.newDir())
 	s.copied()
-	s.commit()
-	uploading, resume := make(chan struct{}), make(chan struct{})
-	w.beforePut = func(name string) {
-		if strings.HasSuffix(name, kindBase) {
-			close(uploading)
-			<-resume
-		}
+	s.copied()
+	waiting, resume := make(chan string), make(chan struct{})
+	w.beforeSlowCall = func(name string) {
+		waiting <- name
+		<-resume
 	}
-	var round sync.WaitGroup
-	defer round.Wait()
-	defer close(resume)
-	round.Go(func() {
-		if err := s.roundAfter(2 * day); err != nil {
+	go func() {
+		defer close(waiting)
+		if err := errors.Join(s.roundAfter(2*day), s.roundAfter(2*day)); err != nil {
 			t.Error(err)
 		}
-	})
-	<-uploading
-	newest := s.commit()
-	testwait.Within(time.Minute)(t, "the commit can be restored", func() bool {
-		got, _ := w.restore(RestoreOptions{})
-		return got == newest
-	})
-	w.must(backup.Source{Store: s.store}.Write(t.Context(), io.Discard))
+	}()
+	var held []string
+	for name := range waiting {
+		held = append(held, filepath.Ext(name))
+		newest := s.commit()
+		testwait.Within(time.Minute)(t, "the commit can be restored", func() bool {
+			got, _ := w.restore(RestoreOptions{})
+			return got == newest
+		})
+		w.must(backup.Source{Store: s.store}.Write(t.Context(), io.Discard))
+		resume <- struct{}{}
+	}
+	if !slices.Contains(held, ".base") || !slices.Contains(held, ".log") {
+		t.Errorf("held up %v, want a base and the deletion of a log", held)
+	}
+}
+
+func TestDamagedTableIsReportedAndSentAgain(t *testing.T) {
+	w := newWorld(t)
+	s := w.start(w.newDir())
+	s.copied()
+	for name, content := range w.objects {
+		if strings.Contains(name, ".sst") {
+			content[3]++
+		}
+	}
+	s.commit()
+	if err := s.roundAfter(day); !errors.Is(err, errBaseLost) {
+		t.Errorf("got %v, want a report of the damage", err)
+	}
+	w.must(s.roundAfter(time.Minute))
+	s = s.restart()
+	s.copied()
+	w.wantRestored(RestoreOptions{}, 3, 3)
 }
 
 func TestResetContinuesTheBoard(t *testing.T) {

@@ -66,6 +66,9 @@ type Sender struct {
 	refusal  error             // why this server must not send
 	cleanDue time.Time         // zero if there is nothing left to delete
 	baseWait time.Time         // no base is tried before this time
+	readAt   time.Time         // when the stored tables were last read back
+	damaged  map[string]bool   // the objects that could not be read back, and that no base may use again
+	stopping bool
 
 	mu        sync.Mutex // guards what follows
 	status    Status
@@ -76,12 +79,13 @@ type Sender struct {
 
 // stream is the state of the current run.
 type stream struct {
-	run       string
-	feed      *pebble.Feed
-	unsent    []unsentLog
-	baseAt    time.Time // of the newest base; zero if there is none
-	baseBytes int64
-	logBytes  int64 // since that base began
+	run         string
+	feed        *pebble.Feed
+	unsent      []unsentLog
+	unsentBytes int
+	baseAt      time.Time // of the newest base; zero if there is none
+	baseBytes   int64
+	logBytes    int64 // since that base began
 }
 
 type unsentLog struct {
@@ -98,7 +102,7 @@ func NewSender(config Config) (*Sender, error) {
 		config.Now = time.Now
 	}
 	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
-	s := &Sender{config: config, encoder: encoder, currentAt: config.Now()}
+	s := &Sender{config: config, encoder: encoder, damaged: map[string]bool{}, currentAt: config.Now()}
 	s.sentBytes = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
 	})
@@ -135,7 +139,7 @@ func (s *Sender) stamp() time.Time {
 }
 
 // Round sends what is new, and deletes old copies when that is due. If it returns nil, the bucket has every commit that
-// was acknowledged before the call. A round that sends a base may take long, and sends changes at the interval meanwhile.
+// was acknowledged before the call. A base or a clean-up may take long, so the round sends changes at the interval meanwhile.
 func (s *Sender) Round(ctx context.Context) error {
 	err := s.send(ctx)
 	if errors.Is(err, pebble.ErrOverflow) {
@@ -143,11 +147,27 @@ func (s *Sender) Round(ctx context.Context) error {
 		err = s.send(ctx)
 	}
 	// A full bucket refuses new objects, so the clean-up must not depend on them.
-	if s.stream != nil && s.refusal == nil && !s.cleanDue.IsZero() && !s.config.Now().Before(s.cleanDue) {
-		err = cmp.Or(err, s.cleanUp(ctx))
+	if s.stream != nil && s.refusal == nil && !s.stopping && !s.cleanDue.IsZero() && !s.config.Now().Before(s.cleanDue) {
+		var cleanErr error
+		if err == nil {
+			cleanErr = s.whileSending(ctx, s.cleanUp)
+		} else {
+			cleanErr = s.cleanUp(ctx)
+		}
+		if errors.Is(cleanErr, errBaseLost) {
+			s.stream.baseAt = time.Time{}
+			s.update(func() { s.feed = nil })
+		}
+		err = cmp.Or(err, cleanErr)
 	}
 	s.update(func() { s.status.Err = err })
 	return err
+}
+
+// LastRound is Round for a node that stops. It sends only what the newest changes need.
+func (s *Sender) LastRound(ctx context.Context) error {
+	s.stopping = true
+	return s.Round(ctx)
 }
 
 func (s *Sender) send(ctx context.Context) error {
@@ -172,6 +192,9 @@ func (s *Sender) takeChanges(ctx context.Context) error {
 	if st == nil {
 		return nil
 	}
+	if st.unsentBytes > bufferBytes {
+		return pebble.ErrOverflow
+	}
 	at := s.stamp()
 	if st.feed.Pending() {
 		s.update(func() { s.feed = nil })
@@ -187,15 +210,8 @@ func (s *Sender) takeChanges(ctx context.Context) error {
 	name := nameObject(st.run, at, fmt.Sprintf(rangeFormat, changes.From, changes.To), kind)
 	data := bytes.Clone(s.encoder.EncodeAll(changes.Data, nil)) // without spare capacity
 	st.unsent = append(st.unsent, unsentLog{name, data})
-	st.logBytes += int64(len(data))
+	st.logBytes, st.unsentBytes = st.logBytes+int64(len(data)), st.unsentBytes+len(data)
 	s.update(func() { s.feed = nil })
-	waiting := 0
-	for _, log := range st.unsent {
-		waiting += len(log.data)
-	}
-	if waiting > bufferBytes {
-		return pebble.ErrOverflow
-	}
 	return nil
 }
 
@@ -211,7 +227,7 @@ func (s *Sender) sendChanges(ctx context.Context) error {
 		if err := s.put(ctx, log.name, bytes.NewReader(log.data), int64(len(log.data))); err != nil {
 			return err
 		}
-		st.unsent[0], st.unsent = unsentLog{}, st.unsent[1:]
+		st.unsent[0], st.unsent, st.unsentBytes = unsentLog{}, st.unsent[1:], st.unsentBytes-len(log.data)
 	}
 	if !st.baseAt.IsZero() {
 		s.update(func() {
@@ -234,47 +250,46 @@ func (s *Sender) put(ctx context.Context, name string, content io.Reader, size i
 
 func (s *Sender) needsBase() bool {
 	st := s.stream
-	return st.baseAt.IsZero() || st.logBytes > max(logBytesMin, st.baseBytes/logShare) ||
-		st.logBytes > 0 && s.config.Now().Sub(st.baseAt) >= day
+	due := st.logBytes > max(logBytesMin, st.baseBytes/logShare) || st.logBytes > 0 && s.config.Now().Sub(st.baseAt) >= day
+	return st.baseAt.IsZero() || due && !s.stopping
+}
+
+// whileSending runs slow work on another goroutine, and sends changes at the interval until it returns.
+// The work must not change the stream.
+func (s *Sender) whileSending(ctx context.Context, work func(context.Context) error) error {
+	done := make(chan error, 1)
+	go func() { done <- work(ctx) }()
+	for ticks := time.Tick(s.config.Every); ; {
+		select {
+		case err := <-done:
+			return err
+		case <-ticks:
+			err := s.sendChanges(ctx)
+			s.update(func() { s.status.Err = err })
+		}
+	}
 }
 
 // sendBaseAndChanges sends a base, and keeps sending changes meanwhile.
 func (s *Sender) sendBaseAndChanges(ctx context.Context) error {
-	st := s.stream
-	covered := st.logBytes
+	st, covered := s.stream, s.stream.logBytes
 	var at time.Time
 	var size int64
-	done := make(chan error, 1)
-	go func() {
-		var err error
+	err := s.whileSending(ctx, func(ctx context.Context) (err error) {
 		at, size, err = s.sendBase(ctx, st)
-		done <- err
-	}()
-	ticker := time.NewTicker(s.config.Every)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			err := s.sendChanges(ctx)
-			s.update(func() { s.status.Err = err })
-			if errors.Is(err, pebble.ErrOverflow) {
-				<-done // the next run can use the files
-				return err
-			}
-		case err := <-done:
-			if err != nil {
-				return err
-			}
-			st.baseAt, st.baseBytes, st.logBytes = at, size, st.logBytes-covered
-			s.cleanDue = s.config.Now()
-			s.update(func() {
-				if at.After(s.status.Newest) {
-					s.status.Newest = at
-				}
-			})
-			return s.sendChanges(ctx)
-		}
+		return err
+	})
+	if err != nil {
+		return err
 	}
+	st.baseAt, st.baseBytes, st.logBytes = at, size, st.logBytes-covered
+	s.cleanDue = s.config.Now()
+	s.update(func() {
+		if at.After(s.status.Newest) {
+			s.status.Newest = at
+		}
+	})
+	return s.sendChanges(ctx)
 }
 
 // sendBase sends the files of a checkpoint that the bucket lacks, and then their manifest. It returns their time and size.
@@ -297,7 +312,7 @@ func (s *Sender) sendBase(ctx context.Context, st *stream) (at time.Time, size i
 	stored := map[string]string{}
 	for _, r := range append(c.ancestors(s.lineage), c.run(st.run)) {
 		for _, o := range r.files {
-			if epochOf(r.id) == epochOf(st.run) {
+			if epochOf(r.id) == epochOf(st.run) && !s.damaged[o.name] {
 				stored[o.label] = o.name
 			}
 		}

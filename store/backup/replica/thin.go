@@ -2,7 +2,9 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 )
@@ -21,11 +23,14 @@ const (
 	cleanRetry = time.Hour
 )
 
+// errBaseLost makes the next round send a new base.
+var errBaseLost = errors.New("the newest copy is damaged, so the node sends another")
+
 // cleanUp deletes the board's objects that the rule does not keep. It deletes logs, then bases, then their files.
 // So wherever it is interrupted, the remaining copies are whole.
 func (s *Sender) cleanUp(ctx context.Context) (err error) {
 	defer func() {
-		if err != nil {
+		if err != nil && !errors.Is(err, errBaseLost) {
 			err = fmt.Errorf("delete old copies: %w", err)
 		}
 	}()
@@ -35,8 +40,10 @@ func (s *Sender) cleanUp(ctx context.Context) (err error) {
 	}
 	now, own := s.config.Now(), c.run(s.stream.run)
 	runs := append(c.ancestors(s.lineage), own)
-	if err := s.checkNewestBase(ctx, c, own); err != nil {
-		return err
+	if err := s.checkNewestBase(ctx, c, own); ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
+		return fmt.Errorf("%s: %w: %w", c.bucket, errBaseLost, err)
 	}
 	for _, o := range expired(runs, now) {
 		if err := c.delete(ctx, o); err != nil {
@@ -71,17 +78,27 @@ func (s *Sender) cleanUp(ctx context.Context) (err error) {
 	return nil
 }
 
-// checkNewestBase fails if the bucket has lost a part of the run's newest base. The next round then sends another.
+// checkNewestBase fails if the bucket has lost or damaged a part of the run's newest base.
+// A table may serve bases for months. So after each start, and then once a day, it reads back those of earlier bases.
 func (s *Sender) checkNewestBase(ctx context.Context, c *catalog, own *run) error {
 	if s.stream.baseAt.IsZero() {
 		return nil
 	}
-	err := fmt.Errorf("the newest copy has disappeared from %s", c.bucket)
-	if len(own.bases) > 0 {
-		_, err = c.plan(ctx, own.bases[len(own.bases)-1])
+	if len(own.bases) == 0 {
+		return errors.New("its files have disappeared")
 	}
-	if err != nil {
-		s.stream.baseAt = time.Time{}
+	base := own.bases[len(own.bases)-1]
+	p, err := c.plan(ctx, base)
+	if err != nil || s.config.Now().Sub(s.readAt) < day {
+		return err
+	}
+	s.readAt = s.config.Now()
+	for _, f := range p.Files {
+		if o := c.objects[f.Object]; f.Size > 0 && o.at.Before(base.at) {
+			if failure := get(ctx, c.bucket, o, io.Discard); failure != nil && ctx.Err() == nil {
+				s.damaged[o.name], err = true, failure
+			}
+		}
 	}
 	return err
 }
