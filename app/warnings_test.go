@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/placed-board/placed/board"
 )
 
 // TestSharedWarnings: a warning of another node shows once, and ends when that node withdraws it or falls silent.
@@ -16,7 +18,8 @@ func TestSharedWarnings(t *testing.T) {
 		}
 		check := func(want ...string) {
 			t.Helper()
-			_ = w.Worker(func() []string { return []string{"disk", "ended"} }).Round(t.Context())
+			own, backup := func() []string { return []string{"disk", "ended"} }, func() *board.BackupStatus { return nil }
+			_ = w.Worker(own, backup).Round(t.Context())
 			if got := w.OfOthers([]string{"disk"}); !slices.Equal(got, want) {
 				t.Errorf("got %q, want %q", got, want)
 			}
