@@ -134,7 +134,7 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 	command, err := parser.Parse(args)
 	if err != nil {
 		fmt.Fprintf(s.Err, "placed: %s\n", cmdline.Explain(err))
-		return 2
+		return usageExitCode(args)
 	}
 	if node, ok := command.Selected().Target.Addr().Interface().(*serveCommand); ok {
 		node.applyLogFormat(s)
@@ -143,7 +143,7 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 	if err := command.Run(); err != nil {
 		fmt.Fprintf(s.Err, "placed: %s\n", terminal.ErrorText(err))
 		if terminal.IsUsageError(err) {
-			return 2
+			return usageExitCode(args)
 		}
 		return 1
 	}

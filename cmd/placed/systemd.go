@@ -13,6 +13,18 @@ import (
 // notifyVariable names the socket on which systemd waits to hear that a service of Type=notify has started.
 const notifyVariable = "NOTIFY_SOCKET"
 
+// exitWrongSetting is the exit code after which the unit does not restart (EX_CONFIG in sysexits.h).
+// It cannot be 2, because Go also exits with that after a panic or when it runs out of memory.
+const exitWrongSetting = 78
+
+// usageExitCode returns the exit code for a mistake in a command line or its variables.
+func usageExitCode(args []string) int {
+	if os.Getenv(notifyVariable) != "" && len(args) > 0 && args[0] == "serve" {
+		return exitWrongSetting
+	}
+	return 2
+}
+
 // reportStarted lets systemctl start succeed. Without systemd, it does nothing.
 func (n *node) reportStarted() {
 	path := os.Getenv(notifyVariable)
@@ -29,7 +41,7 @@ func (n *node) reportStarted() {
 	}
 }
 
-// configure is readFlags with what systemd needs. A mistake gets the exit code 2, after which the unit does not restart.
+// configure is readFlags with what systemd needs. Every mistake counts as wrong usage, so that the unit does not restart.
 // An edge counts as started once its flags are right, because it waits for its owner without a limit.
 func (n *node) configure(ctx context.Context) error {
 	err := n.readFlags(ctx)

@@ -16,7 +16,7 @@ var unitFiles = []string{"/usr/lib/systemd/system/placed.service", "/etc/systemd
 var serviceCommands = []string{"ctl", "backup", "restore", "test-backup", "export"}
 
 // sharedSetting matches the lines of /etc/placed.env that these commands need too.
-var sharedSetting = regexp.MustCompile(`(?m)^[ \t]*(AWS_\w+|PLACED_(?:ADMIN_TOKEN|SESSION_KEY|STORE|CASSANDRA_\w+|BACKUP_TO|BACKUP_PASSPHRASE\w*))=(.*)$`)
+var sharedSetting = regexp.MustCompile(`(?m)^[ \t]*(AWS_\w+|PLACED_(?:ADMIN_TOKEN|SESSION_KEY|STORE|CASSANDRA_\w+|BACKUP_PASSPHRASE\w*))=(.*)$`)
 
 // UseService points root's commands at the board of the systemd service, unless they have another data directory.
 // It sets the variables for the service's data directory, credentials and secrets, but keeps those that are set.
