@@ -42,7 +42,11 @@ func TestModel(t *testing.T) {
 					time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // virtual time begins in 2000
 					// The actor library's log has a timer that outlives a node by a second, and the bubble must outlive that.
 					t.Cleanup(func() { time.Sleep(time.Minute) })
-					err = model.Play(t.Context(), newModelNode(t), steps, 2*time.Millisecond)
+					node := newModelNode(t)
+					if seed%2 == 0 && slices.ContainsFunc(steps, model.Step.Moves) { // the other seeds move with an archive
+						node.backupTo = t.TempDir()
+					}
+					err = model.Play(t.Context(), node, steps, 2*time.Millisecond)
 				})
 				// Two collections empty all sync.Pools. A channel in one of them would panic outside the bubble that made it.
 				runtime.GC()
@@ -67,6 +71,7 @@ type modelNode struct {
 	withEdge   bool            // players use an edge of the node
 	emptyStore func() []string // returns the flags of a new store; nil for the embedded one
 	storeFlags []string
+	backupTo   string // the folder of the continuous backup; empty for none
 
 	node      *node // nil while it is stopped
 	edge      *testNode
@@ -86,7 +91,7 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	}
 	parser, release := borrowParser(m.t.Context(), terminal.NewStreams(io.Discard, io.Discard))
 	defer release()
-	args := slices.Concat(freePorts, m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s"})
+	args := slices.Concat(freePorts, m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s", "--backup-to=" + m.backupTo})
 	args = append(args, "--width", strconv.Itoa(model.FirstSize.Width), "--height", strconv.Itoa(model.FirstSize.Height))
 	if m.withEdge {
 		args = append(args, "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
@@ -98,14 +103,14 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	flags := parsed.Selected().Target.Interface().(serveCommand)
 	n := flags.newNode(m.t.Context(), m.logger())
 	m.node, m.fuse, m.transport = n, &fusedStore{}, &http.Transport{}
-	if err := n.start(m.t.Context(), n.readFlags, n.openStore); err != nil {
+	if err := n.start(m.t.Context(), n.readFlags, n.openStore, n.planLastCopy); err != nil {
 		return "", nil, err
 	}
 	m.fuse.Store, n.store = n.store, m.fuse
 	err = n.start(m.t.Context(), n.startActors, n.resolveAuth, n.openServices)
 	n.store = m.fuse.Store // a backup and a reset need the store itself
 	if err == nil {
-		err = n.start(m.t.Context(), n.listen, n.startWorkers, m.serve)
+		err = n.start(m.t.Context(), n.listen, n.startContinuousBackup, n.startWorkers, m.serve)
 	}
 	admin := &client.Admin{URL: "http://admin", Token: n.config.AdminToken, By: "operator"}
 	admin.HTTPClient = &http.Client{Transport: m.transport}
@@ -200,16 +205,19 @@ func (m *modelNode) stop() error {
 	return n.close()
 }
 
+func (m *modelNode) HasContinuousBackup() bool { return m.backupTo != "" }
+
 func (m *modelNode) Restore(archive []byte, overBoard bool) error {
-	err := m.stop()
+	file, err := tempFile(m.t, "backup.tar", string(archive)), m.stop()
 	switch {
 	case overBoard:
+	case archive == nil:
+		file, err = m.backupTo, errors.Join(err, os.RemoveAll(m.dir))
 	case m.emptyStore != nil:
 		m.storeFlags = m.emptyStore()
 	default:
 		err = errors.Join(err, os.RemoveAll(backup.DataDir{Dir: m.dir}.Board()))
 	}
-	file := tempFile(m.t, "backup.tar", string(archive))
 	if r := runPlaced(m.t.Context(), append([]string{"restore", file, "--data-dir", m.dir, "--yes"}, m.storeFlags...)...); r.code != 0 {
 		return fmt.Errorf("placed restore: %s", r.stderr)
 	}

@@ -59,10 +59,14 @@ func (h *history) fits(s *selection, created int64) bool {
 	return s.player != nil || created == h.created && s.since >= h.eventStart(s.until)
 }
 
-// move takes the board to an empty store, which changes nothing.
+// move takes the board to an empty store, which changes nothing. Neither does losing a server that has a continuous backup.
 func (g *game) move() {
 	g.tell("move to an empty store")
-	check(g.node.Restore(g.download(), false))
+	archive := g.download() // also starts a node that has crashed
+	if g.node.HasContinuousBackup() {
+		archive = nil
+	}
+	check(g.node.Restore(archive, false))
 	g.startNewEpoch()
 }
 

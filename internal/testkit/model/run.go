@@ -28,7 +28,10 @@ type Node interface {
 	// Start stops the node if it runs, starts it, and returns where players and operators reach it.
 	Start() (publicURL string, admin *client.Admin, _ error)
 	// Restore stops the node, and restores a backup over its board, or else into an empty store.
+	// Without an archive, it deletes all of the node's files, and restores the continuous backup.
 	Restore(archive []byte, overBoard bool) error
+	// HasContinuousBackup reports whether Restore can do without an archive.
+	HasContinuousBackup() bool
 	// CrashAfter lets the store take this many more writes. It loses all later ones, until the next Start.
 	CrashAfter(writes int)
 	// Crashed reports whether the store has lost a write.
@@ -41,6 +44,9 @@ type Step struct {
 	action action
 	dice   []int
 }
+
+// Moves reports whether the step takes the board to an empty store.
+func (s Step) Moves() bool { return s.action.name == "move" }
 
 // Steps returns the steps of a seed, without the actions that have one of these names.
 func Steps(seed int, without ...string) []Step {
