@@ -197,3 +197,27 @@ func TestImportIntoCassandra(t *testing.T) {
 		t.Errorf("got %+v, want 4 placements and no violation", report)
 	}
 }
+
+// TestContinuousBackupIntoCassandra also checks that a node on Cassandra notices another session key.
+func TestContinuousBackupIntoCassandra(t *testing.T) {
+	folder, keyspace := t.TempDir(), newKeyspace(t)
+	s := serve(t, "--width=20", "--height=20", "--cooldown=0s", "--backup-to", folder)
+	ann := s.login("Ann")
+	place(t, ann, client.PostRequest{X: 0, Y: 0, Colour: 5})
+	s.stop()
+
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	mustRun(t, append([]string{"restore", folder, "--create-schema"}, keyspace...)...)
+	wantExit(t, runPlaced(t.Context(), append([]string{"serve", "--backup-to", folder}, keyspace...)...), 2, "use --backup-every")
+	s = serve(t, keyspace...)
+	ann.URL = s.board
+	place(t, ann, client.PostRequest{X: 1, Y: 0, Colour: 6})
+	wantContains(t, s.publicBody("/api/v1/tiles/0/0"), "Ann")
+	if status := s.mustCtl("status").stdout; strings.Contains(status, "session key") {
+		t.Errorf("got %s, want no warning about the restored key", status)
+	}
+	s.stop()
+
+	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
+	wantContains(t, serve(t, keyspace...).mustCtl("status").stdout, "the session key is not this board's")
+}

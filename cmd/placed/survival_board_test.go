@@ -31,7 +31,7 @@ func newUsedBoard(t *testing.T) *usedBoard {
 	}
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	t.Setenv("PLACED_WEBHOOKS", b.hooks.list("gone"))
-	b.start("--width=50", "--height=50", "--cooldown=0s")
+	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir())
 	return b
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 )
 
 // The rows of the board on which the states paint. The age is the column.
@@ -293,6 +294,18 @@ var storedStates = []storedState{
 	{
 		row: "the hash of the session key", stores: "KeyPrefix", once: true,
 		exists: func(b *usedBoard, _ age) bool { return !strings.Contains(b.mustCtl("status").stdout, "session key") },
+	},
+	{
+		row: "the lineage: which copies of the continuous backup are this board's", once: true, stopped: true,
+		exists: func(b *usedBoard, _ age) bool {
+			st, err := datadir.OpenQuietly(b.dir, b.t.Output())
+			if err != nil {
+				b.t.Fatal(err)
+			}
+			defer st.Close()
+			lineage, err := st.Lineage(b.t.Context())
+			return err == nil && len(lineage) == 1
+		},
 	},
 	fileState("session key and other secrets", "session-key admin-token metrics-token join-key"),
 	fileState("scheduled backups, replaced boards and certificates", "backups board.replaced acme"),

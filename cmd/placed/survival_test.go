@@ -35,6 +35,7 @@ type storedState struct {
 	row     string
 	stores  string                         // the kinds of stored state that it stands for; see storedKinds
 	once    bool                           // it has no newer instance
+	stopped bool                           // exists reads the files of the stopped node
 	prepare func(b *usedBoard, a age)      // optional; runs before the backup, for both ages
 	create  func(b *usedBoard, a age)      // optional
 	exists  func(b *usedBoard, a age) bool // a newer value that replaces an older one counts for both
@@ -88,9 +89,11 @@ func TestWhatSurvives(t *testing.T) {
 			b := *used
 			b.testNode = &testNode{t: t}
 			operation.run(&b)
-			b.await(func(row string) string { return table[row][column] })
+			cell := func(row string) string { return table[row][column] }
+			b.await(false, cell)
 			b.verify()
 			b.stop()
+			b.await(true, cell)
 			if !b.pauseWasSentOnce(newer) { // a node that stops sends what is left
 				t.Error("a webhook's message was repeated")
 			}
@@ -132,7 +135,7 @@ func (b *usedBoard) fill() {
 				state.create(b, a)
 			}
 		}
-		b.await(func(string) string { return [...]string{"backup", "kept"}[a] })
+		b.await(false, func(string) string { return [...]string{"backup", "kept"}[a] })
 		if a == older {
 			mustRun(b.t, "backup", b.archive, "--admin", b.admin)
 			b.do("room off") // the newer players have to get in
@@ -140,8 +143,8 @@ func (b *usedBoard) fill() {
 	}
 }
 
-// await waits until each state is as its cell says.
-func (b *usedBoard) await(cell func(row string) string) {
+// await waits until each state is as its cell says. It checks either the states that need a stopped node, or the others.
+func (b *usedBoard) await(stopped bool, cell func(row string) string) {
 	b.t.Helper()
 	var wrong []string
 	defer func() {
@@ -154,7 +157,7 @@ func (b *usedBoard) await(cell func(row string) string) {
 		clear(b.outputs)
 		for _, state := range storedStates {
 			for a, want := range cellMeanings[cell(state.row)] {
-				if (age(a) == older || !state.once) && state.exists(b, age(a)) != want {
+				if state.stopped == stopped && (age(a) == older || !state.once) && state.exists(b, age(a)) != want {
 					wrong = append(wrong, fmt.Sprintf("%s: want %q, but %v exists: %t", state.row, cell(state.row), age(a), !want))
 				}
 			}
