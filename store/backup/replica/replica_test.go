@@ -392,6 +392,8 @@ func TestSlowWorkBlocksNeitherChangesNorArchives(t *testing.T) {
 func TestDamagedTableIsReportedAndSentAgain(t *testing.T) {
 	w := newWorld(t)
 	s := w.start(w.newDir())
+	_, err := s.store.Commit(t.Context(), &store.Commit{Partition: store.Claims(7), Rows: []store.Row{{Key: "user/a", Value: []byte{1}}}})
+	w.must(err) // a base compacts the tables with claims, so the next one can use this table again
 	s.copied()
 	for name, content := range w.objects {
 		if strings.Contains(name, ".sst") {
