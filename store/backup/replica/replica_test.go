@@ -401,7 +401,7 @@ func TestDamagedTableIsReportedAndSentAgain(t *testing.T) {
 		}
 	}
 	s.commit()
-	if err := s.roundAfter(day); !errors.Is(err, errBaseLost) {
+	if err := s.roundAfter(2 * day); !errors.Is(err, errBaseLost) {
 		t.Errorf("got %v, want a report of the damage", err)
 	}
 	w.must(s.roundAfter(time.Minute))
