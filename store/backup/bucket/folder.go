@@ -68,13 +68,21 @@ func (f *folder) createPartial() (*os.File, error) {
 	if err := makeDir(dir); err != nil {
 		return nil, err
 	}
+	file, err := os.CreateTemp(dir, "")
+	if err != nil {
+		return nil, err
+	}
+	fresh, err := file.Stat() // its time is that of the disk, whose clock may differ on a file server
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
 	entries, _ := os.ReadDir(dir) // leftovers only waste space, so they must not stop a backup
 	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > abandonedAfter {
+		if info, err := entry.Info(); err == nil && fresh.ModTime().Sub(info.ModTime()) > abandonedAfter {
 			_ = os.Remove(filepath.Join(dir, entry.Name()))
 		}
 	}
-	return os.CreateTemp(dir, "")
+	return file, nil
 }
 
 // publish gives a complete file its name.
