@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/tests3"
 )
 
 // awaitBackup waits until the status of the backup fulfils a condition.
@@ -78,6 +80,18 @@ func TestBackupOutageIsShown(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.awaitBackup("a current copy", isCurrent)
+}
+
+func TestRestoreFromABucketThatIsDown(t *testing.T) {
+	down := httptest.NewServer(nil)
+	down.Close()
+	for name, value := range tests3.Env(down.URL) {
+		t.Setenv(name, value)
+	}
+	r := runPlaced(t.Context(), "restore", tests3.Location, "--data-dir", t.TempDir())
+	if r.code != 1 || !strings.Contains(r.stderr, "Check AWS_ENDPOINT_URL") || strings.Contains(r.stderr, "--admin") {
+		t.Errorf("got %+v, want advice about the bucket, and none about a node", r)
+	}
 }
 
 func TestOnlyAPublicBoardMissesItsBackup(t *testing.T) {

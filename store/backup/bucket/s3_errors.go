@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
@@ -23,16 +24,19 @@ func (s *s3) explain(err error) error {
 		message := strings.Join(strings.Fields(answer.Message), " ")
 		return fmt.Errorf("%s: %s (%s: %.200s)", s, explainAnswer(answer), answer.Code, message)
 	}
+	request, isRequest := errors.AsType[*url.Error](err)
+	if isRequest {
+		err = request.Err // the commands would explain a url.Error as a failed request to a node
+	}
 	host := s.client.EndpointURL().Host
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return fmt.Errorf("%s: the certificate of %s is not trusted. Check AWS_ENDPOINT_URL and this machine's clock, "+
 			"or name a private authority in SSL_CERT_FILE (%w)", s, host, err)
 	}
-	failure, ok := errors.AsType[net.Error](err)
-	switch {
-	case !ok:
+	switch failure, ok := errors.AsType[net.Error](err); {
+	case !ok && !isRequest:
 		return fmt.Errorf("%s: %w", s, err)
-	case failure.Timeout():
+	case ok && failure.Timeout():
 		return fmt.Errorf("%s: %s does not answer in time. Check the network and the service's status (%w)", s, host, err)
 	}
 	return fmt.Errorf("%s: the connection to %s failed. Check AWS_ENDPOINT_URL, the network and the service's status (%w)", s, host, err)

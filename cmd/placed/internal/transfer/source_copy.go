@@ -35,7 +35,7 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 			fmt.Fprintf(s.Err, "WARNING: the copy is complete, but older files had to replace a damaged one: %v\n", damage)
 		}
 		if errors.Is(err, replica.ErrSeveralBoards) {
-			err = fmt.Errorf("%w\nAdd --board with its ID", err)
+			err = fmt.Errorf("%w. Add --board with its ID", err)
 		}
 		return restored.Manifest, err
 	}
