@@ -29,7 +29,9 @@ const (
 const (
 	// largeFactor is how many times more players and placements the large board has.
 	largeFactor = 10
-	// backupEvery is the default interval of the backup. Kills are spread over the second and third interval of a run.
+	// baselineShare makes the run without a backup shorter than the one with it. It only gives a p99, and no traffic.
+	baselineShare = 10
+	// backupEvery is the default interval of the backup. Kills are spread over one interval, and come late enough to miss lostAgeMax.
 	backupEvery = 10 * time.Second
 	// firstCopyTimeout ends the wait for the first copy of a board.
 	firstCopyTimeout = 10 * time.Minute
@@ -76,7 +78,7 @@ func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err
 			return err
 		}
 	}
-	if err := large.lose(ctx); err != nil {
+	if err := errors.Join(large.lose(ctx), large.node.Stop()); err != nil { // or its next copy would compete with the small board
 		return err
 	}
 	for range kills {
@@ -92,15 +94,16 @@ func (b *backedUp) backupURL() string { return tests3.Location + "/" + b.name }
 
 // placeFor lets the next players place, and returns their placements.
 func (b *backedUp) placeFor(ctx context.Context, d time.Duration) ([]placement, error) {
+	defer func(configured time.Duration) { b.Duration = configured }(b.Duration)
 	b.Duration, b.earlier, b.start = d, len(b.placements), time.Now().Add(connectAhead)
 	b.placements = append(b.placements, make([]placement, b.count(b.Rate))...)
 	err := b.placeAll(ctx)
 	return b.placements[b.earlier:], err
 }
 
-// answerP99 plays for the configured time. It fails unless the node carries the load.
-func (b *backedUp) answerP99(ctx context.Context) (time.Duration, error) {
-	placements, err := b.placeFor(ctx, b.Duration)
+// answerP99 plays for some time. It fails unless the node carries the load.
+func (b *backedUp) answerP99(ctx context.Context, d time.Duration) (time.Duration, error) {
+	placements, err := b.placeFor(ctx, d)
 	answers, accepted := measure.NewRecorder(), 0
 	for _, p := range placements {
 		if answers.Record(0, p.waited); p.sequence != 0 {
@@ -114,8 +117,9 @@ func (b *backedUp) answerP99(ctx context.Context) (time.Duration, error) {
 }
 
 func (b *backedUp) playWithout(ctx context.Context) (err error) {
-	b.Logf("%s board: playing for %v without a backup", b.name, b.Duration)
-	b.without, err = b.answerP99(ctx)
+	d := max(b.Duration/baselineShare, time.Second)
+	b.Logf("%s board: playing for %v without a backup", b.name, d)
+	b.without, err = b.answerP99(ctx, d)
 	return err
 }
 
@@ -133,8 +137,9 @@ func (b *backedUp) turnOn(ctx context.Context) error {
 func (b *backedUp) playWith(ctx context.Context) (err error) {
 	b.Logf("%s board: playing for %v with a backup", b.name, b.Duration)
 	b.meter.take(b.name)
-	b.with, err = b.answerP99(ctx)
+	b.with, err = b.answerP99(ctx, b.Duration)
 	b.sent = b.meter.take(b.name)
+	b.Logf("%s board: p99 %v without and %v with; %d requests, %d bytes", b.name, b.without, b.with, b.sent.requests, b.sent.bytes)
 	return err
 }
 
@@ -163,7 +168,7 @@ func (b *backedUp) lose(ctx context.Context) error {
 	playing, stopPlaying := context.WithCancel(ctx)
 	killer.Go(func() error {
 		defer stopPlaying()
-		err := sleep(playing, connectAhead+backupEvery+rand.N(2*backupEvery))
+		err := sleep(playing, connectAhead+lostAgeMax+rand.N(backupEvery))
 		killedAt = time.Now()
 		return errors.Join(err, b.node.Kill())
 	})
@@ -190,7 +195,8 @@ func (b *backedUp) lose(ctx context.Context) error {
 		b.verified++
 	}
 	b.lostAge, b.restoreRatios = max(b.lostAge, lostAge), append(b.restoreRatios, restore.Seconds()/download.Seconds())
-	b.Logf("%s board: lost %.1f s, restored in %.1f s, downloaded in %.1f s", b.name, lostAge.Seconds(), restore.Seconds(), download.Seconds())
+	b.Logf("%s board: lost %.1f s, restored in %.2f s, downloaded in %.2f s; %d of %d verified",
+		b.name, lostAge.Seconds(), restore.Seconds(), download.Seconds(), b.verified, len(b.restoreRatios))
 	return err
 }
 
