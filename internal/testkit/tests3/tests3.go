@@ -57,7 +57,8 @@ func Start(ctx context.Context) (*Server, error) {
 	}
 	s := &Server{}
 	var listeners []net.Listener // held together, so that the ports differ
-	for _, flag := range strings.Fields("master.port master.port.grpc volume.port volume.port.grpc filer.port filer.port.grpc s3.port.grpc s3.port") {
+	const portFlags = "master.port master.port.grpc volume.port volume.port.grpc filer.port filer.port.grpc s3.port.grpc s3.port"
+	for flag := range strings.FieldsSeq(portFlags) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return nil, err
