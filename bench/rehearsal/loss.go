@@ -51,7 +51,7 @@ type backedUp struct {
 }
 
 // Loss measures the continuous backup. The board of c and a larger one play side by side, without the backup and then with it.
-// Then the large board loses its server once, and the small one kills times.
+// Then the large board loses its server once, and the small one kills times. With a duration of 0, only these last losses happen.
 func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err error) {
 	m, err := startMeter(ctx)
 	if err != nil {
@@ -60,7 +60,11 @@ func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err
 	defer func() { err = errors.Join(err, m.close()) }()
 	small, large := &backedUp{run: &run{Config: c}, name: "small", meter: m}, &backedUp{run: &run{Config: c}, name: "large", meter: m}
 	large.Players, large.Placements = largeFactor*c.Players, largeFactor*c.Placements
-	for _, b := range []*backedUp{small, large} {
+	boards := []*backedUp{small, large}
+	if c.Duration == 0 {
+		boards = boards[:1]
+	}
+	for _, b := range boards {
 		if c.BoardDir != "" {
 			b.BoardDir = filepath.Join(c.BoardDir, b.name)
 		}
@@ -70,6 +74,22 @@ func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err
 		}
 		defer func() { err = errors.Join(err, closeBoard()) }()
 	}
+	if c.Duration == 0 {
+		err = small.turnOn(ctx)
+	} else {
+		err = compare(ctx, small, large, report)
+	}
+	for i := 0; i < kills && err == nil; i++ {
+		err = small.lose(ctx)
+	}
+	if err == nil {
+		addLosses(report, boards)
+	}
+	return err
+}
+
+// compare lets both boards play, and the large one lose its server. It stops that one, whose next copy would slow the other down.
+func compare(ctx context.Context, small, large *backedUp, report *measure.Report) error {
 	for _, step := range []func(*backedUp, context.Context) error{(*backedUp).playWithout, (*backedUp).turnOn, (*backedUp).playWith} {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error { return step(small, ctx) })
@@ -78,16 +98,8 @@ func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err
 			return err
 		}
 	}
-	if err := errors.Join(large.lose(ctx), large.node.Stop()); err != nil { // or its next copy would compete with the small board
-		return err
-	}
-	for range kills {
-		if err := small.lose(ctx); err != nil {
-			return err
-		}
-	}
-	addLossFigures(report, small, large)
-	return nil
+	addCosts(report, small, large)
+	return errors.Join(large.lose(ctx), large.node.Stop())
 }
 
 func (b *backedUp) backupURL() string { return tests3.Location + "/" + b.name }
@@ -226,23 +238,28 @@ func (b *backedUp) oldestLost(ctx context.Context, killedAt time.Time) (time.Dur
 	return 0, err
 }
 
-func addLossFigures(report *measure.Report, small, large *backedUp) {
+func addCosts(report *measure.Report, small, large *backedUp) {
 	table := report.AddTable("continuous backup", []string{
 		"earlier placements", "p99 ms without", "p99 ms with", "requests", "MB sent", "requests a day", "GB a day",
 	})
-	losses := len(small.restoreRatios) + len(large.restoreRatios)
-	report.AddChecks(
-		measure.Within(fmt.Sprintf("age of the oldest lost placement, worst of %d", losses), max(small.lostAge, large.lostAge), lostAgeMax),
-		measure.Zero(fmt.Sprintf("restored boards that fail verify, of %d", losses), losses-small.verified-large.verified, ""),
-		measure.AtMost("bytes sent, large board / small board", float64(large.sent.bytes)/float64(small.sent.bytes), trafficRatioMax, "%.2f"),
-	)
 	for _, b := range []*backedUp{small, large} {
 		perDay, bytes := 24/b.sent.during.Hours(), float64(b.sent.bytes)
 		table.Add(b.Placements, measure.Millis(b.without), measure.Millis(b.with), b.sent.requests, fmt.Sprintf("%.1f", bytes/1e6),
 			int(float64(b.sent.requests)*perDay), fmt.Sprintf("%.1f", bytes*perDay/1e9))
+		slowdown := b.with.Seconds() / b.without.Seconds()
+		report.AddChecks(measure.AtMost("acknowledgement p99, with / without, "+b.name+" board", slowdown, answerRatioMax, "%.2f"))
+	}
+	growth := float64(large.sent.bytes) / float64(small.sent.bytes)
+	report.AddChecks(measure.AtMost("bytes sent, large board / small board", growth, trafficRatioMax, "%.2f"))
+}
+
+func addLosses(report *measure.Report, boards []*backedUp) {
+	for _, b := range boards {
+		losses, of := len(b.restoreRatios), ", "+b.name+" board"
 		report.AddChecks(
-			measure.AtMost("acknowledgement p99, with / without, "+b.name+" board", b.with.Seconds()/b.without.Seconds(), answerRatioMax, "%.2f"),
-			measure.AtMost("time to restore / to download, median, "+b.name+" board", measure.Median(b.restoreRatios), restoreRatioMax, "%.2f"),
+			measure.Within(fmt.Sprintf("age of the oldest lost placement, worst of %d%s", losses, of), b.lostAge, lostAgeMax),
+			measure.Zero(fmt.Sprintf("restored boards that fail verify, of %d%s", losses, of), losses-b.verified, ""),
+			measure.AtMost("time to restore / to download, median"+of, measure.Median(b.restoreRatios), restoreRatioMax, "%.2f"),
 		)
 	}
 }
