@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -51,7 +50,7 @@ func TestIdleAdminConnection(t *testing.T) {
 }
 
 // remoteListener makes connections appear to come from other machines.
-type remoteListener struct{ *pipeListener }
+type remoteListener struct{ net.Listener }
 
 func (remoteListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4zero, Port: 8081} }
 
@@ -73,12 +72,11 @@ func TestUnencryptedTokenWarning(t *testing.T) {
 					cfg.CertFile, cfg.KeyFile = p.CertFile, p.KeyFile
 				}
 			}, nil)
-			ln := &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})}
+			ln := testport.NewPipeListener()
 			served := make(chan error, 1)
 			go func() { served <- s.Server.admin.Serve(s.adminTLS(remoteListener{ln})) }()
 			for range 2 {
-				client, server := net.Pipe()
-				ln.conns <- &addressedConn{server, netip.MustParseAddr("192.0.2.1")}
+				client := ln.Dial("192.0.2.1")
 				if c.tls {
 					client = tls.Client(client, &tls.Config{InsecureSkipVerify: true})
 				}

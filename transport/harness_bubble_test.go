@@ -6,61 +6,23 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/netip"
-	"sync"
 	"testing"
 	"testing/synctest"
+
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // bubbleServer is a server in a bubble of virtual time, over pipes.
 type bubbleServer struct {
 	*harness
-	ln *pipeListener
+	ln *testport.PipeListener
 }
-
-type pipeListener struct {
-	conns chan net.Conn
-	once  sync.Once
-	done  chan struct{}
-}
-
-func (l *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case nc := <-l.conns:
-		return nc, nil
-	case <-l.done:
-		return nil, net.ErrClosed
-	}
-}
-
-func (l *pipeListener) Close() error {
-	l.once.Do(func() { close(l.done) })
-	return nil
-}
-
-func (l *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
-
-// addressedConn is a pipe whose other end has an address.
-type addressedConn struct {
-	net.Conn
-	addr netip.Addr
-}
-
-func (c *addressedConn) RemoteAddr() net.Addr {
-	return net.TCPAddrFromAddrPort(netip.AddrPortFrom(c.addr, 4711))
-}
-
-// CloseWrite does nothing: a pipe has no halves.
-func (c *addressedConn) CloseWrite() error { return nil }
 
 // bubble runs a test against a server in virtual time (testing/synctest). Addresses are only labels on pipes.
 func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubbleServer)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		b := &bubbleServer{
-			harness: newHarness(t, change, nil),
-			ln:      &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})},
-		}
+		b := &bubbleServer{harness: newHarness(t, change, nil), ln: testport.NewPipeListener()}
 		served := make(chan error, 1)
 		go func() { served <- b.Serve(b.ln) }()
 		run(t, b)
@@ -80,7 +42,7 @@ func bubbleHTTP(t *testing.T, change func(*Config), run func(t *testing.T, h *ha
 	t.Helper()
 	bubble(t, change, func(t *testing.T, b *bubbleServer) {
 		const publicAddr, adminAddr = "127.0.0.1:1", "127.0.0.1:2"
-		operators := &bubbleServer{ln: &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})}}
+		operators := &bubbleServer{ln: testport.NewPipeListener()}
 		go b.Server.admin.Serve(operators.ln) // ends when bubble closes the server
 		dial := func(_ context.Context, _, addr string) (net.Conn, error) {
 			if addr == adminAddr {
@@ -101,9 +63,8 @@ func bubbleHTTP(t *testing.T, change func(*Config), run func(t *testing.T, h *ha
 
 func (b *bubbleServer) connect(t *testing.T, addr string) net.Conn {
 	t.Helper()
-	client, server := net.Pipe()
+	client := b.ln.Dial(addr)
 	t.Cleanup(func() { client.Close() })
-	b.ln.conns <- &addressedConn{server, netip.MustParseAddr(addr)}
 	return client
 }
 

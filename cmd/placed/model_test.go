@@ -23,6 +23,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/model"
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -129,65 +130,23 @@ func (m *modelNode) logger() *slog.Logger {
 	return slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 }
 
-// serve replaces node.serve. Virtual time would stand still while a goroutine waits for a real socket.
+// serve replaces node.serve. Its connections come from a loopback address, which has no rate limits.
 func (m *modelNode) serve(context.Context) error {
 	n := m.node
-	public, admin := newPipeListener(), newPipeListener()
+	public, admin := testport.NewPipeListener(), testport.NewPipeListener()
 	go n.server.Serve(public)
 	go n.server.ServeAdmin(admin)
 	m.transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		switch address {
 		case "public:80":
-			return public.dial()
+			return public.Dial("127.0.0.1"), nil
 		case "admin:80":
-			return admin.dial()
+			return admin.Dial("127.0.0.1"), nil
 		}
 		return new(net.Dialer).DialContext(ctx, network, address) // an edge
 	}
 	return nil
 }
-
-// pipeListener is a listener in memory. Its connections come from a loopback address, which has no rate limits.
-type pipeListener struct {
-	conns  chan net.Conn
-	closed context.Context
-	close  context.CancelFunc
-}
-
-func newPipeListener() *pipeListener {
-	closed, cancel := context.WithCancel(context.Background())
-	return &pipeListener{make(chan net.Conn), closed, cancel}
-}
-
-func (l *pipeListener) dial() (net.Conn, error) {
-	near, far := net.Pipe()
-	select {
-	case l.conns <- loopbackConn{far}:
-		return near, nil
-	case <-l.closed.Done():
-		return nil, net.ErrClosed
-	}
-}
-
-func (l *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case conn := <-l.conns:
-		return conn, nil
-	case <-l.closed.Done():
-		return nil, net.ErrClosed
-	}
-}
-
-func (l *pipeListener) Close() error {
-	l.close()
-	return nil
-}
-
-func (l *pipeListener) Addr() net.Addr { return loopbackConn{}.RemoteAddr() }
-
-type loopbackConn struct{ net.Conn }
-
-func (loopbackConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
 
 func (m *modelNode) stop() error {
 	n := m.node
