@@ -214,7 +214,7 @@ func TestFilmOfPastBoards(t *testing.T) {
 		}
 		return all
 	}
-	got := frames(film.PastDots(t.Context(), history.NewPast(st, nil, "", 0), lastMs))
+	got := frames(film.PastDots(t.Context(), history.NewPast(st, nil, "", 0), lastMs, lastMs))
 	if !slices.Equal(got, frames(Dots(t.Context(), st, film.Rect, lastMs+1, true))) || slices.Max(got) == 0 {
 		t.Error("the frames differ from those of the replay, or are empty")
 	}

@@ -98,14 +98,15 @@ func (f *Film) pixels() board.Rect {
 }
 
 // PastDots yields the public changes from each of the film's frames to the next, up to and including lastMs.
+// The frame of lastMs shows the board as it was at endMs, which must not be earlier.
 // It draws one past board for each frame, so unlike Dots it does not read the whole history.
-func (f *Film) PastDots(ctx context.Context, past *history.Past, lastMs int64) iter.Seq2[Dot, error] {
+func (f *Film) PastDots(ctx context.Context, past *history.Past, lastMs, endMs int64) iter.Seq2[Dot, error] {
 	return func(yield func(Dot, error) bool) {
 		var times []int64
 		for atMs := f.FromMs; atMs < lastMs; atMs += f.StepMs {
 			times = append(times, atMs)
 		}
-		times = append(times, lastMs)
+		times = append(times, endMs)
 		shown, frame := history.NewPicture(f.Rect), 0
 		for picture, err := range past.Pictures(ctx, f.Rect, times) {
 			if err != nil {
@@ -118,7 +119,7 @@ func (f *Film) PastDots(ctx context.Context, past *history.Past, lastMs int64) i
 				}
 				shown.Colours[i] = colour
 				at := board.Point{X: f.Rect.X + i%f.Rect.Width, Y: f.Rect.Y + i/f.Rect.Width}
-				if !yield(Dot{times[frame], at, colour}, nil) {
+				if !yield(Dot{min(times[frame], lastMs), at, colour}, nil) {
 					return
 				}
 			}

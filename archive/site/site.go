@@ -102,7 +102,8 @@ func write(ctx context.Context, w io.Writer, st history.Reader, past *history.Pa
 	}
 	if err == nil && hasFilm {
 		err = add("film.gif", func(w io.Writer) error {
-			return film.WriteGIF(w, film.PastDots(ctx, past, sums.LastMs), settings.Palette, archive.ShortFilmDelay)
+			dots := film.PastDots(ctx, past, sums.LastMs, event.EndMs-1) // a stamp or a clear may follow the last placement
+			return film.WriteGIF(w, dots, settings.Palette, archive.ShortFilmDelay)
 		})
 	}
 	if err = errors.Join(err, folder.Close()); err != nil {

@@ -87,5 +87,5 @@ func (e exporter) film(ctx context.Context, w io.Writer, span history.Span, pale
 		return fmt.Errorf("%w: there is nothing to film. Try again when somebody has placed a tile", board.ErrRefused)
 	}
 	film := archive.ShortFilm(span.Rect, firstMs, lastMs, scale)
-	return film.WriteGIF(w, film.PastDots(ctx, e.past, lastMs), palette, archive.ShortFilmDelay)
+	return film.WriteGIF(w, film.PastDots(ctx, e.past, lastMs, lastMs), palette, archive.ShortFilmDelay)
 }
