@@ -24,6 +24,7 @@ var actions = []action{
 	{"look", 8, (*game).look},
 	{"join", 1, (*game).join},
 	{"place", 30, (*game).place},
+	{"repeat a colour", 2, (*game).repeatColour},
 	{"report", 6, (*game).reportTile},
 
 	{"resize", 4, (*game).resize},
@@ -34,7 +35,9 @@ var actions = []action{
 	{"stamp", 2, (*game).stamp},
 	{"clear", 1, (*game).clear},
 
-	{"roll back", 5, (*game).rollBack},
+	{"roll back", 3, (*game).rollBackPlayer},
+	{"roll back an area", 2, (*game).rollBackArea},
+	{"roll back one placement", 1, (*game).rollBackPlacement},
 	{"undo", 4, (*game).undo},
 	{"ban or unban", 3, (*game).banOrUnban},
 	{"remove", 4, (*game).remove},
@@ -45,7 +48,13 @@ var actions = []action{
 
 	{"found a group", 4, (*game).foundGroup},
 	{"follow a group", 4, (*game).followGroup},
-	{"edit a group", 10, (*game).editGroup},
+	{"rename a group", 2, byEditor(renames)},
+	{"add an editor", 3, byEditor(appoints)},
+	{"resign", 2, byEditor(resigns)},
+	{"take over", 2, byEditor(takesOver)},
+	{"put a template", 2, byEditor(draws)},
+	{"delete a template", 1, byEditor(deletes)},
+	{"dissolve a group", 1, byEditor(dissolves)},
 	{"report a group", 3, (*game).reportGroup},
 	{"moderate a group", 3, (*game).moderateGroup},
 
@@ -58,6 +67,11 @@ var actions = []action{
 
 // colours is how many colours of the palette are used. Few, so that they repeat.
 const colours = 4
+
+// colour returns a random colour. In a scene, it is never blank, and differs from the previous action's.
+func (g *game) colour() board.Colour {
+	return board.Colour((1 + g.number(g.now)%(colours-1) + g.roll(colours)) % colours)
+}
 
 // somebody returns a player who can still sign in.
 func (g *game) somebody() *player {
@@ -82,15 +96,20 @@ func (g *game) join() {
 func (g *game) place() {
 	p := pick(g, filter(g.players, func(p *player) bool { return p.existsAt(forever) && !g.banned(p) }))
 	if p == nil || g.roll(6) == 5 { // this one may be refused
-		g.placeAs(g.somebody(), pick(g, tiles))
+		g.placeAs(g.somebody(), pick(g, tiles), g.colour())
 		return
 	}
 	g.open()
-	g.placeAs(p, pick(g, g.visibleTiles()))
+	g.placeAs(p, pick(g, g.visibleTiles()), g.colour())
 }
 
-func (g *game) placeAs(p *player, tile board.Point) {
-	w := write{at: g.now, tile: tile, colour: board.Colour((g.roll(colours) + 1) % colours), player: p}
+func (g *game) repeatColour() {
+	tile := pick(g, g.visibleTiles())
+	g.placeAs(g.somebody(), tile, g.shown(tile, forever).colour)
+}
+
+func (g *game) placeAs(p *player, tile board.Point, colour board.Colour) {
+	w := write{at: g.now, tile: tile, colour: colour, player: p}
 	g.tell("%s places colour %d on %v", p.name, w.colour, tile)
 	allowed := g.current().size.Contains(tile) && !g.current().closed && !g.banned(p)
 	request := client.PostRequest{X: tile.X, Y: tile.Y, Colour: int(w.colour)}
@@ -203,7 +222,7 @@ func (g *game) paint(rect board.Rect, w write, start func(why string) (board.Job
 }
 
 func (g *game) stamp() {
-	rect, colour := g.area(), board.Colour(g.roll(colours))
+	rect, colour := g.area(), g.colour()
 	g.tell("stamp colour %d on %v", colour, rect)
 	rgb := board.DefaultSettings().Palette[colour].RGB
 	picture := image.NewNRGBA(image.Rect(0, 0, rect.Width, rect.Height))
@@ -231,40 +250,54 @@ func (g *game) since() int64 {
 	return pick(g, g.times)
 }
 
-func (g *game) rollBack() {
-	s := selection{player: g.painter(), rect: everywhere, since: g.since(), until: g.now}
-	if s.player == nil {
-		return
+// until returns the end of a period: now, or the moment before an earlier action.
+func (g *game) until(since int64) int64 {
+	if end := pick(g, g.times) - 1; end >= since && g.roll(2) == 1 {
+		return end
 	}
-	request := client.RollbackRequest{User: board.UserID(s.player.name), SinceMs: s.since}
-	switch g.roll(3) {
-	case 1:
-		s.player, request.User = nil, ""
-		fallthrough
-	case 2:
-		s.rect = g.area()
-		request.Rect = &s.rect
-	}
-	if end := pick(g, g.times) - 1; end >= s.since && g.roll(2) == 1 {
-		s.until, request.UntilMs = end, end
-	}
-	g.tell("roll back %q in %v, from action %d to %d", request.User, s.rect, g.number(s.since), g.number(s.until))
-	if s.player == nil { // it stays within the event in which its period ends
-		s.since = max(s.since, g.eventStart(s.until))
-	}
-	g.revert(request, decision{hides: &s})
+	return g.now
 }
 
-// revert starts a rollback or an undo. Before that, its dry run must predict how many tiles change.
-func (g *game) revert(request client.RollbackRequest, d decision) {
-	before := g.pictureAt(forever)
+func (g *game) rollBackPlayer() {
+	if p, since := g.painter(), g.since(); p != nil {
+		g.rollBack(selection{p, pick(g, []board.Rect{g.area(), everywhere}), since, g.until(since)})
+	}
+}
+
+func (g *game) rollBackArea() {
+	since := g.since()
+	g.rollBack(selection{nil, g.area(), since, g.until(since)})
+}
+
+// rollBackPlacement selects the shortest period that has a placement.
+func (g *game) rollBackPlacement() {
+	if w := pick(g, filter(byPlayers(g.writes), g.public)); w.player != nil {
+		g.rollBack(selection{w.player, everywhere, w.at, g.times[g.number(w.at)] - 1})
+	}
+}
+
+func (g *game) rollBack(asked selection) {
+	request, hides := client.RollbackRequest{SinceMs: asked.since}, asked
+	if asked.player != nil {
+		request.User = board.UserID(asked.player.name)
+	} else { // it stays within the event in which its period ends
+		hides.since = max(asked.since, g.eventStart(asked.until))
+	}
+	if asked.rect != everywhere {
+		request.Rect = &asked.rect
+	}
+	if asked.until != g.now {
+		request.UntilMs = asked.until
+	}
+	g.tell("roll back %q in %v, from action %d to %d", request.User, asked.rect, g.number(asked.since), g.number(asked.until))
+	g.revert(request, asked, decision{hides: &hides})
+}
+
+// revert previews and starts a rollback or an undo.
+func (g *game) revert(request client.RollbackRequest, asked selection, d decision) {
 	d.at, d.id = g.now, "not started"
-	g.decisions = append(g.decisions, d)
-	after := g.pictureAt(forever)
-	changed := filter(tiles, func(tile board.Point) bool { return before(tile) != after(tile) })
-	g.eventually(func() {
-		check(equal("the dry run's number of tiles", must(g.admin.PlanRollback(g.ctx, request)).Tiles, len(changed)))
-	})
+	decide := func() { g.decisions = append(g.decisions, d) }
+	g.preview(asked, decide, func() board.RollbackPlan { return must(g.admin.PlanRollback(g.ctx, request)).RollbackPlan })
 	g.decisions[len(g.decisions)-1].id = g.startJob(func(why string) (board.Job, error) {
 		request.Why = why
 		return g.admin.Rollback(g.ctx, request)
@@ -277,7 +310,7 @@ func (g *game) undo() {
 		return
 	}
 	g.tell("undo action %d", g.number(d.at))
-	g.revert(client.RollbackRequest{Undo: d.id}, decision{undoes: d.id})
+	g.revert(client.RollbackRequest{Undo: d.id}, selection{}, decision{undoes: d.id})
 }
 
 func (g *game) banOrUnban() {
@@ -298,7 +331,7 @@ func (g *game) banOrUnban() {
 
 func (g *game) remove() {
 	r := &removal{selection: selection{player: g.painter(), rect: everywhere, since: g.since(), until: g.now}}
-	bans := g.roll(2) == 1
+	bans := g.roll(2) == 0
 	if r.player == nil {
 		return
 	}
@@ -308,9 +341,10 @@ func (g *game) remove() {
 		g.bans = append(g.bans, ban{player: r.player, removal: r})
 	}
 	g.tell("remove %s from action %d on (ban: %t)", r.player.name, g.number(r.since), bans)
+	decide := func() { g.removals = append(g.removals, r) }
+	g.previewRemoval(decide, func() (board.RemovalPlan, error) { return g.admin.PlanRemoval(g.ctx, request) })
 	answer, _ := send(g, true, func() (board.Removal, error) { return g.admin.Remove(g.ctx, request) })
 	r.id = answer.ID
-	g.removals = append(g.removals, r)
 }
 
 func (g *game) undoRemoval() {
@@ -319,10 +353,12 @@ func (g *game) undoRemoval() {
 		return
 	}
 	g.tell("undo the removal of %s", r.player.name)
+	g.previewRemoval(func() {
+		for _, part := range g.removals {
+			part.undone = part.undone || part.id == r.id
+		}
+	}, func() (board.RemovalPlan, error) { return g.admin.PlanUndoRemoval(g.ctx, r.id) })
 	send(g, true, func() (board.Removal, error) { return g.admin.UndoRemoval(g.ctx, r.id, "") })
-	for _, part := range g.removals {
-		part.undone = part.undone || part.id == r.id
-	}
 }
 
 func (g *game) rename() {

@@ -148,7 +148,7 @@ func (g *game) foundGroup() {
 	}
 	for len(byPlayer(g.writes, p)) < 5 {
 		g.open()
-		g.placeAs(p, pick(g, g.visibleTiles()))
+		g.placeAs(p, pick(g, g.visibleTiles()), g.colour())
 		g.nextMoment()
 	}
 	name := fmt.Sprint("Owls", g.number(g.now))
@@ -180,15 +180,15 @@ func (g *game) follow(p *player, id board.GroupID) {
 	g.changeGroup(groupChange{group: id, by: p, verb: follows}, true, "PUT", "/me/group", map[string]any{"group": id})
 }
 
-// editGroup lets an editor make one change.
-func (g *game) editGroup() {
+// byEditor returns the action in which an editor makes one kind of change.
+func byEditor(v verb) func(*game) { return func(g *game) { g.editGroup(v) } }
+
+func (g *game) editGroup(v verb) {
 	group := pick(g, g.groups(isShown))
-	c := groupChange{group: group.id, by: pick(g, group.editors)}
-	verbs := []verb{dissolves, deletes, takesOver, resigns, resigns, renames, renames, draws, draws, appoints, appoints, appoints}
-	if group.founder == nil {
-		verbs = append(verbs, takesOver, takesOver)
+	c := groupChange{group: group.id, by: pick(g, group.editors), verb: v}
+	if v == resigns && group.founder != nil && g.roll(2) == 0 {
+		c.by = group.founder
 	}
-	c.verb = pick(g, verbs)
 	similar := filter(g.groupChanges, func(old groupChange) bool { return old.by == c.by && old.group == c.group && old.verb == c.verb })
 	if !group.shown || len(similar) >= 2 { // a group remembers only a few revisions by each author
 		return
@@ -276,8 +276,8 @@ func (g *game) readGroups(got, want *lines) {
 			}
 		}
 		for _, t := range shown.Templates {
-			got.add("%s has the template %s, %q", shown.Name, t.ID, t.Title)
-			g.get(fmt.Sprintf("/api/v1/groups/%s/pictures/%s", id, t.Picture))
+			file := g.get(fmt.Sprintf("/api/v1/groups/%s/pictures/%s", id, t.Picture))
+			got.add("%s has the template %s, %q: %v", shown.Name, t.ID, t.Title, must(board.DecodePicture(file, t.Width, t.Height)).Tiles)
 		}
 	}
 	for _, group := range g.groups(isShown) {
@@ -286,7 +286,7 @@ func (g *game) readGroups(got, want *lines) {
 			want.add("%s has the editor %s (founder: %t)", group.name, editor.name, editor == group.founder)
 		}
 		for id, c := range group.templates {
-			want.add("%s has the template %s, %q", group.name, id, c.text)
+			want.add("%s has the template %s, %q: %v", group.name, id, c.text, uniquePicture(g.number(c.at)).Tiles)
 		}
 	}
 }

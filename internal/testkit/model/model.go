@@ -3,7 +3,7 @@
 // It sends random actions to a whole node, and applies the same actions to a naive model: a few lists of what has happened.
 // Each reader of the node must then show what the model computes from these lists. The package knows the node only through HTTP.
 //
-// Begin with the type model. Then read the tables in actions.go and readers.go.
+// Begin with the type model. Then read the tables in actions.go, scenes.go and readers.go.
 // run.go plays them, and cmd/placed/model_test.go starts the node.
 package model
 
@@ -19,7 +19,7 @@ import (
 var (
 	tiles = []board.Point{{X: 0}, {X: 50}, {X: 100}, {X: 101}, {X: 0, Y: 1}, {X: 100, Y: 1}}
 	sizes = []board.Rect{
-		{Width: 101, Height: 2}, {Width: 102, Height: 2}, {Width: 51, Height: 2}, {Width: 102, Height: 1}, {Width: 51, Height: 1},
+		{Width: 101, Height: 2}, {Width: 51, Height: 2}, {Width: 102, Height: 1}, {Width: 102, Height: 2}, {Width: 51, Height: 1},
 	}
 	// FirstSize is the size with which the node must create its board.
 	FirstSize  = sizes[0]

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"image"
+	"image/gif"
 	"image/png"
 	"net/http"
 	"slices"
@@ -331,6 +332,9 @@ func (g *game) readFinishedEvents(got, want *lines) {
 		got.addPicture(label, board.Rect{Width: totals.Width, Height: totals.Height}, func(tile board.Point) board.Colour {
 			return board.Colour(picture.ColorIndexAt(tile.X*scale, tile.Y*scale))
 		})
+		if totals.Placements > 0 { // otherwise it has no film
+			g.checkFilm(e, picture)
+		}
 	}
 	for i, e := range g.finished {
 		label, placements := fmt.Sprint("event ", i+1), byPlayers(g.eventWrites(e.end-1))
@@ -339,6 +343,19 @@ func (g *game) readFinishedEvents(got, want *lines) {
 		if want.add("%s is listed as %q", label, title); !e.hidden {
 			want.add("%s, %q, has %d placements by %d painters", label, title, len(placements), len(painters))
 			want.addPicture(label, size, g.pictureAt(e.end-1))
+		}
+	}
+}
+
+// checkFilm checks that an event's film has the colours of its picture, and none that only hidden writes have.
+func (g *game) checkFilm(e board.FinishedEvent, picture *image.Paletted) {
+	frames := must(gif.DecodeAll(bytes.NewReader(g.get("/" + e.Path + "film.gif")))).Image
+	public := g.eventWrites(g.finished[e.Number-1].end - 1)
+	for colour := board.Colour(1); colour < colours; colour++ {
+		has := func(frame *image.Paletted) bool { return bytes.IndexByte(frame.Pix, byte(colour)) >= 0 }
+		if has(picture) || !slices.ContainsFunc(public, func(w write) bool { return w.colour == colour }) {
+			what := fmt.Sprintf("colour %d in the film of event %d", colour, e.Number)
+			check(equal(what, slices.ContainsFunc(frames, has), has(picture)))
 		}
 	}
 }

@@ -48,7 +48,7 @@ type Step struct {
 // Moves reports whether the step takes the board to an empty store.
 func (s Step) Moves() bool { return s.action.name == "move" }
 
-// Steps returns the steps of a seed, without the actions that have one of these names.
+// Steps returns the steps of a seed from 1 up, without the actions that have one of these names.
 func Steps(seed int, without ...string) []Step {
 	var weighted []action
 	for _, a := range actions {
@@ -63,9 +63,7 @@ func Steps(seed int, without ...string) []Step {
 		}
 		return steps
 	}).Example(seed)
-	return filter(steps, func(s Step) bool {
-		return !slices.Contains(without, s.action.name)
-	})
+	return filter(withScene(steps, seed), func(s Step) bool { return !slices.Contains(without, s.action.name) })
 }
 
 // Shorten leaves out each step that a failure does not need. It returns the error of the shortest list.

@@ -1,0 +1,52 @@
+package model
+
+import (
+	"slices"
+	"strings"
+)
+
+// scenes are lists of actions that must meet in this order to break a promise. Chance alone seldom brings them together.
+// Each seed plays one scene. go test plays 20 seeds, so it would miss a longer list's last scenes.
+var scenes = []string{
+	// A restore keeps newer moderation, and what players have reported.
+	"place, back up, remove, restore, look, back up, undo a removal, restore",
+	"place, back up, ban or unban, rename, restore, look, erase, restore",
+	"place, back up, join, report, restore, look, roll back an area, restore, look, undo",
+	"place, join, place, back up, remove, reset, place, roll back an area, restore",
+	"found a group, put a template, back up, moderate a group, restore, look, moderate a group, next event, move",
+
+	// Jobs cover the tiles that a smaller size hides.
+	"place, resize, remove, resize",
+	"place, resize, next event, resize",
+	"place, next event, resize, roll back, look, undo",
+
+	// After the closing, only moderation changes an event.
+	"place, set the title, close or open, set the title, resize, next event, look, correct an event",
+	"found a group, join, place, close or open, follow a group, rename a group",
+	"stamp, place, join, place, next event, undo, place, remove, look, undo a removal",
+	"place, stamp, next event, place, roll back an area",
+
+	// Reports name the author, and a removal hides all that its player has made.
+	"place, join, report, place, remove, look, undo a removal",
+	"place, join, place, roll back, report, look, roll back an area, report",
+	"place, place, roll back one placement, report, roll back one placement, look, undo, look, undo",
+	"found a group, join, add an editor, resign, report a group, look, moderate a group",
+	"found a group, join, add an editor, place, ban or unban, resign, take over, follow a group",
+	"found a group, join, add an editor, place, resign, take over, rename a group, put a template, remove, look, undo a removal",
+
+	// Rollbacks reach stamps and clears. A job writes nothing on a tile that has the right colour already.
+	"place, stamp, roll back an area, look, undo, undo, look, place, remove, clear, undo a removal, look, undo",
+	"repeat a colour, clear, look, place, join, repeat a colour, look, roll back",
+}
+
+// withScene inserts the scene of a seed. The first seeds begin with theirs, and later ones play it deeper in the game.
+//
+// The dice of a scene show 0, so each action picks the newest player, group or job, and the farthest tile.
+func withScene(steps []Step, seed int) []Step {
+	var scene []Step
+	for name := range strings.SplitSeq("join, "+scenes[(seed-1)%len(scenes)]+", look", ", ") {
+		i := slices.IndexFunc(actions, func(a action) bool { return a.name == name })
+		scene = append(scene, Step{actions[i], []int{0}})
+	}
+	return slices.Insert(steps, (seed-1)/len(scenes)%len(steps), scene...)
+}
