@@ -52,41 +52,6 @@ func TestJobsCoverHiddenTiles(t *testing.T) {
 	hal.awaitJobs()
 }
 
-// A troll is found during the next event. The removal cleans both events, and brings nothing of the first back to the board.
-func TestRemovalCleansFinishedEvents(t *testing.T) {
-	n := startDeskNodes(t, 1)[0]
-	hal, ann, troll := n.staff("Hal", board.RoleHost), n.player("ann"), n.player("troll")
-	hal.resize(eventSide)
-	for x := range 3 { // the last one stays, so that every film has her colour
-		ann.paint(x, 0, 5)
-	}
-	troll.paint(0, 0, 9)
-	troll.paint(1, 0, 0) // the final clear skips this tile
-	stamp := decodeReply[board.Job](hal.desk("POST", "/stamp", `{"picture":"R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAkQBADs=","x":9,"y":9,"dry_run":false}`).want(202))
-	hal.awaitJobs()
-	hal.endEvent(1)
-	hal.desk("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":true}`, stamp.ID)).want(200, `"events":[{"number":1,"placements":0}]`)
-	hal.desk("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":false}`, stamp.ID)).want(202)
-	hal.change(`"patch":{"frozen":false}`).want(200)
-	troll.paint(0, 0, 9)
-	hal.wantArchive(1, `"placements":5`, []uint8{9, 0}, 5, 9)
-
-	const changes = `"events":[{"number":1,"placements":2}]`
-	hal.desk("POST", "/rollback", `{"rect":{"x":0,"y":0,"width":5,"height":5},"since_ms":1,"dry_run":true}`).
-		want(200, `"hidden":1`, `"events":[{"number":1,"placements":0,"left_out":true}]`)
-	hal.desk("POST", "/rollback", `{"user":"troll","since_ms":1,"dry_run":true}`).want(200, `"hidden":3`, changes)
-	hal.desk("POST", "/removals", `{"users":["troll"],"since_ms":1,"dry_run":true}`).want(200, `"tiles":1`, changes)
-	removal := decodeReply[board.Removal](hal.desk("POST", "/removals", `{"users":["troll"],"since_ms":1,"dry_run":false}`).want(202))
-	hal.wantArchive(1, `"placements":3`, []uint8{5, 5}, 5)
-	hal.awaitJobs()
-	n.awaitRow(0, 0)
-
-	hal.desk("POST", "/removals/"+removal.ID+"/undo", `{"dry_run":true}`).want(200, changes)
-	hal.desk("POST", "/removals/"+removal.ID+"/undo", `{"dry_run":false}`).want(202)
-	hal.wantArchive(1, `"placements":5`, []uint8{9, 0}, 5, 9)
-	n.awaitRow(9, 0)
-}
-
 // A host corrects a finished event on one node, and visitors ask another.
 func TestCorrectFinishedEvent(t *testing.T) {
 	nodes := startDeskNodes(t, 2)

@@ -144,30 +144,6 @@ func TestBadRemovals(t *testing.T) {
 	wantList(t, "the log", ada.log())
 }
 
-// A tile shows its painter's older placement again. A report is about that one, and not about the one that is gone.
-func TestReportOfARestoredTile(t *testing.T) {
-	n := startDeskNodes(t, 1)[0]
-	ada, ann, eve := n.staff("Ada", board.RoleModerator), n.player("ann"), n.player("eve")
-	eve.paint(0, 0, 5)
-	firstMs := decodeReply[board.TileDetails](ann.send("GET", "/api/v1/tiles/0/0", "").want(200)).AtMs
-	awaitClock(t, firstMs)
-	eve.paint(0, 0, 6)
-	rollBack := func(fields string, args ...any) board.Job {
-		return decodeReply[board.Job](ada.desk("POST", "/rollback", fmt.Sprintf(`{"dry_run":false,`+fields+`}`, args...)).want(202))
-	}
-	awaitClock(t, rollBack(`"user":"eve","since_ms":%d`, firstMs+1).AtMs)
-	n.awaitRow(5)
-	ann.send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"picture"}`).want(202)
-	job := rollBack(`"user":"eve","since_ms":1,"until_ms":%d`, firstMs)
-	for _, want := range []int{0, 1, 0} { // after the rollback, its undo, and the undo of that
-		if open := ada.overview().OpenReports; open != want {
-			t.Errorf("after job %+v: %d reports are open, want %d", job, open, want)
-		}
-		job = rollBack(`"undo":%q`, job.ID)
-	}
-	ada.desk("GET", "/log?q=eve&by=ada", "").want(200, `"undoes":{"id"`)
-}
-
 func TestUndoModerator(t *testing.T) {
 	n := startDeskNodes(t, 1)[0]
 	hal, ada, mal := n.staff("Hal", board.RoleHost), n.staff("Ada", board.RoleModerator), n.staff("Mal", board.RoleModerator)

@@ -100,7 +100,7 @@ func TestDeskEvening(t *testing.T) {
 	timed("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":false}`, job.ID)).want(202)
 	nodes[0].awaitRow(10, 11, 12, 6)
 	timed("POST", "/reports/"+report.ID, `{"state":"settled"}`).want(200)
-	timed("GET", "/log", "").want(200)
+	timed("GET", "/log?q=tick&by=ada", "").want(200, `"undoes":{"id"`)
 	hal = hal.at(nodes[1])
 	hal.desk("DELETE", "/bans/tick?by=Ada", "").want(200)
 	hal.change(`"patch":{"protected":[{"x":0,"y":0,"width":4,"height":1}]}`).want(200)
@@ -251,29 +251,15 @@ func TestDeskBadReports(t *testing.T) {
 		`{"x":0,"y":0,"reason":"bot","user":"bob"}`:       400,
 		`{"x":0,"y":0,"reason":"bot","text":"\u001b[2J"}`: 400,
 		`{"x":-1,"y":0,"reason":"bot"}`:                   board.CodeBounds.Refusal().Status,
-		`{"x":1,"y":0,"reason":"bot"}`:                    409,
 		strings.Repeat(" ", 5000):                         413,
 	} {
 		ann.send("POST", "/api/v1/reports", body).want(status)
 	}
+	ann.send("POST", "/api/v1/reports", `{"x":1,"y":0,"reason":"bot"}`).want(409, "no player painted")
 	n.signedOut().send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"bot"}`).want(401)
 	n.operator.send("POST", "/admin/v1/bans", `{"user":"troll"}`).want(200)
 	troll.send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"bot"}`).want(403, `"banned"`)
 	n.operator.send("GET", "/admin/v1/reports", "").want(200, "[]")
-}
-
-func TestDeskReportOfARestoredTile(t *testing.T) {
-	n := startDeskNodes(t, 1)[0]
-	ada, ann, troll := n.staff("Ada", board.RoleModerator), n.player("ann"), n.player("troll")
-	n.player("bob").paint(0, 0, 5)
-	troll.paint(0, 0, 9)
-	troll.paint(1, 0, 9)
-	n.awaitRow(9, 9)
-	ada.desk("POST", "/rollback", rollBackTroll).want(202)
-	n.awaitRow(5, 0)
-	ann.send("POST", "/api/v1/reports", `{"x":1,"y":0,"reason":"picture"}`).want(409, "no player painted")
-	ann.send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"picture"}`).want(202)
-	ada.desk("GET", "/reports", "").want(200, `"user":"bob"`)
 }
 
 // Each flooder gets exactly the hourly quota, across both nodes, and the host can still remove a role meanwhile.

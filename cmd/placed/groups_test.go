@@ -3,7 +3,6 @@ package main
 import (
 	"maps"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -163,30 +162,13 @@ func (f *follower) tilesSeen() int64 {
 	return int64(sequence)
 }
 
-// TestGroupsOutlastEventsAndRestores also checks that a reset removes them.
-func TestGroupsOutlastEventsAndRestores(t *testing.T) {
+// TestModel and TestWhatSurvives check what the next event, a reset and a restore do to groups.
+func TestCtlRemovesAndRestoresAGroup(t *testing.T) {
 	s := serve(t, "--width", "50", "--height", "50")
 	_, g := s.foundGroup()
-	wantGroup := func(s *testNode) {
-		t.Helper()
-		wantContains(t, s.mustCtl("groups", "list", "--search", "strip").stdout, string(g.ID), "Stripes", "Founder")
-		if tiles, err := (&client.API{URL: s.board}).GroupTiles(t.Context(), &g, new(board.DefaultSettings())); len(tiles) != 400 {
-			t.Errorf("the template has %d tiles: %v", len(tiles), err)
-		}
-	}
-	s.mustCtl("event", "next", "--yes", "--wait")
-	wantGroup(s)
-	archive := filepath.Join(t.TempDir(), "backup.tar")
-	s.mustCtl("board", "reset", "--yes", "--backup", archive)
-	wantContains(t, s.mustCtl("groups", "list").stdout, "No group")
-	s.stop()
-	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	mustRun(t, "restore", archive)
-	s = serve(t)
-	wantGroup(s)
 	wantExit(t, s.ctl("groups", "remove", "Stripes", "--yes"), 2, "no group has the ID")
 	wantContains(t, s.mustCtl("groups", "remove", string(g.ID), "--yes").stdout, `"Stripes" is removed`)
 	wantContains(t, s.mustCtl("groups", "list").stdout, "No group")
 	wantContains(t, s.mustCtl("groups", "restore", string(g.ID)).stdout, "Stripes", "PICTURE BY")
-	wantGroup(s)
+	wantContains(t, s.mustCtl("groups", "list", "--search", "strip").stdout, string(g.ID), "Stripes", "Founder")
 }

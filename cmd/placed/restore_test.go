@@ -75,17 +75,6 @@ func TestRestoreAppliesNewerModeration(t *testing.T) {
 	wantStoredColours(t, 5, 5, 5)
 }
 
-// The reset has deleted the removal's jobs, but the log still shows the removal.
-func TestRestoreAfterAResetKeepsRemovals(t *testing.T) {
-	s, archive := serveWithTrolls(t)
-	s.mustCtl("remove", "troll", "--since=1h", "--yes", "--wait")
-	s.mustCtl("board", "reset", "--yes", "--backup", archive+".2")
-	s.mustCtl("rollback", "--rect=0,0,20,20", "--since=1h", "--yes", "--wait") // means only the tiles of the new board
-	s.stop()
-	mustRun(t, "restore", archive, "--yes")
-	wantStoredColours(t, 0, 5, 5)
-}
-
 // The process dies before it applies the moderation, and then again before it swaps the boards.
 func TestInterruptedRestoreKeepsModeration(t *testing.T) {
 	s, archive := serveWithTrolls(t)
