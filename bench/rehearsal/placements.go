@@ -2,11 +2,13 @@ package rehearsal
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/fill"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -17,6 +19,8 @@ const (
 	retryAfter = time.Second
 	// busyRetriesMax is how often a placement is sent again after the answer "busy". The page has the same limit.
 	busyRetriesMax = 3
+	// retryWaitMsMax is the longest advised wait after which a request is sent again. The page has the same limit.
+	retryWaitMsMax = 5000
 	// placingMax is how many players may be placing at once. Further ones give up, which keeps the run within its limit of open files.
 	placingMax = 12_000
 	// One player in impatientEvery tries a second tile at once. The journals must not have it.
@@ -89,10 +93,11 @@ func (r *run) placeAll(ctx context.Context) error {
 
 func (r *run) placerFor(n int) placer {
 	player := r.playerOf(n)
+	overHTTP := httpPlacer{r.players.signedIn(player)}
 	if n%2 == 0 {
-		return httpPlacer{r.players.signedIn(player)}
+		return overHTTP
 	}
-	return &socketPlacer{url: r.players.url, token: r.players.token(player), address: addressOf(player)}
+	return &socketPlacer{url: r.players.url, token: overHTTP.api.Token(), address: addressOf(player), fallback: overHTTP}
 }
 
 // place sends a placement until it gets a final answer or ctx ends, and records the result.
@@ -100,6 +105,7 @@ func (r *run) place(ctx context.Context, p placer, n int, due time.Time) {
 	request, result := r.request(n), &r.placements[n]
 	allRefused, busy := true, 0
 	for {
+		sent := time.Now()
 		outcome, err := p.place(ctx, request)
 		refused := err == nil && outcome.Verdict == board.VerdictRefused
 		result.sequence, result.waited, result.refusal = outcome.Sequence, time.Since(due), board.CodeOK
@@ -108,8 +114,9 @@ func (r *run) place(ctx context.Context, p placer, n int, due time.Time) {
 		}
 		if refused && outcome.Code == board.CodeBusy {
 			busy++
+			r.record("one try of a placement that is refused as busy", sent, nil)
 		}
-		givesUp := refused && (!outcome.Code.Transient() || busy > busyRetriesMax)
+		givesUp := refused && (!outcome.Code.Transient() || busy > busyRetriesMax || outcome.WaitMs > retryWaitMsMax)
 		if result.sequence > 0 || givesUp || sleep(ctx, retryAfter) != nil {
 			break
 		}
@@ -141,9 +148,13 @@ func (r *run) welcomeNewcomers(ctx context.Context) error {
 			}
 			return err
 		}
-		for r.timed("choosing a name", signIn) != nil {
-			if sleep(ctx, retryAfter) != nil {
-				r.placements[n].waited = patience
+		for {
+			err := r.timed("choosing a name", signIn)
+			if err == nil {
+				break
+			}
+			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.RetryAfterMs > retryWaitMsMax || sleep(ctx, retryAfter) != nil {
+				r.placements[n].waited = time.Since(due)
 				return
 			}
 		}

@@ -34,7 +34,7 @@ func (h httpPlacer) place(ctx context.Context, p wire.Place) (board.PlaceOutcome
 	answer, err := h.api.PostPlacement(ctx, fmt.Sprintf("%016x", p.Nonce), client.PostRequest{X: p.X, Y: p.Y, Colour: p.Colour})
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
 		if code, refused := problem.Refusal(); refused {
-			return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code}, nil
+			return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, WaitMs: problem.RetryAfterMs}, nil
 		}
 	}
 	if err != nil {
@@ -50,6 +50,8 @@ func (h httpPlacer) place(ctx context.Context, p wire.Place) (board.PlaceOutcome
 type socketPlacer struct {
 	url, token, address string
 	conn                *websocket.Conn // nil until connected, and after an error
+	refused             bool            // the node has refused the websocket
+	fallback            httpPlacer      // the page then polls, and places over HTTP
 }
 
 var dialer = websocket.Dialer{Subprotocols: []string{client.Subprotocol}, ReadBufferSize: 512, WriteBufferSize: 128}
@@ -59,7 +61,8 @@ func (s *socketPlacer) connect(ctx context.Context) error {
 		return nil
 	}
 	header := http.Header{"Authorization": {"Bearer " + s.token}, "X-Forwarded-For": {s.address}}
-	conn, _, err := dialer.DialContext(ctx, "ws"+strings.TrimPrefix(s.url, "http")+websocketPath, header)
+	conn, response, err := dialer.DialContext(ctx, "ws"+strings.TrimPrefix(s.url, "http")+websocketPath, header)
+	s.refused = err != nil && response != nil
 	if err != nil {
 		return err
 	}
@@ -76,6 +79,9 @@ func (s *socketPlacer) close() {
 }
 
 func (s *socketPlacer) place(ctx context.Context, p wire.Place) (board.PlaceOutcome, error) {
+	if s.refused {
+		return s.fallback.place(ctx, p)
+	}
 	err := s.connect(ctx)
 	if err == nil {
 		err = s.conn.WriteMessage(websocket.BinaryMessage, wire.AppendClient(nil, &p))

@@ -90,9 +90,12 @@ func (p *players) claimName(ctx context.Context, player int, anonymousToken stri
 		return "", err
 	}
 	defer response.Body.Close()
-	var answer struct{ Token, Title string }
+	var answer struct {
+		Token string
+		client.Problem
+	}
 	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil || answer.Token == "" {
-		return "", fmt.Errorf("choose a name: %s: %s", response.Status, answer.Title)
+		return "", fmt.Errorf("choose a name: %s: %w", response.Status, &answer.Problem)
 	}
 	return answer.Token, nil
 }
