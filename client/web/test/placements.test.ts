@@ -111,6 +111,15 @@ test("a busy refusal is retried three times, and then reported", async () => {
   assert.equal(f.count("place"), 4);
 });
 
+test("the refusal of an overloaded node is reported at once, and not retried", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.answer(f.last("place"), { verdict: "refused", code: Code.busy, waitMs: 10_000 });
+  assert.deepEqual(f.refused, [Code.busy]);
+  f.clock.advance(20_000);
+  assert.equal(f.count("place"), 1);
+});
+
 test("a held tile is sent after its time to undo, which starts again for a replacement", async () => {
   const f = await liveFixture();
   assert.deepEqual(f.placements.place(60, 60, 4, 3000), { ok: true, armed: true });

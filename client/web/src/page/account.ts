@@ -103,7 +103,7 @@ export class Account {
     const joining = new Promise<void>((resolve) => {
       setTimeout((this.joined = resolve), JOIN_MS_MAX);
       this.#queue = this.#queue.then(signInAnonymously).then(() => this.#changed(), (err) => {
-        this.#mayJoin = !(err instanceof Refused); // the next connection tries again
+        this.#mayJoin = !(err instanceof Refused) || err.code === "busy"; // the next connection tries again
         if (err instanceof Refused && err.code === "network") this.#page.toast(err.message);
         resolve();
       });

@@ -16,9 +16,12 @@ export const CODE_NAMES = Object.keys(Code);
 
 /** A placement that is early by at most this much is blamed on clock drift and retried. */
 const EARLY_MS_MAX = 1000;
+/** A node that advises a longer wait is overloaded, and retries would make that worse. */
+export const RETRY_WAIT_MS_MAX = 5000;
 
-/** Reports whether a refusal is brief enough to retry a few times before showing it to the player. Unknown codes count as busy. */
-export function isTransient(code: number, waitMs = Infinity): boolean {
+/** Reports whether a refusal is brief enough to retry a few times before showing it to the player. That includes unknown codes. */
+export function isTransient(code: number, waitMs: number): boolean {
   if (code === Code.cooldown) return waitMs <= EARLY_MS_MAX;
-  return code === Code.busy || code === Code.draining || code === Code.rate || code >= CODE_NAMES.length;
+  if (code === Code.busy) return waitMs <= RETRY_WAIT_MS_MAX;
+  return code === Code.draining || code === Code.rate || code >= CODE_NAMES.length;
 }

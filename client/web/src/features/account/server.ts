@@ -2,6 +2,7 @@
 
 import { problem, Refused, url } from "../../app.js";
 import type { Problem } from "../../protocol/api.gen.ts";
+import { RETRY_WAIT_MS_MAX } from "../../protocol/refusals.ts";
 
 /** How often a request to a busy server is retried before the player sees the error. */
 const BUSY_RETRIES = 5;
@@ -52,7 +53,7 @@ export async function post<Answer>(path: string, body: object = {}): Promise<Ans
     if (refused.code === "invite_name" && ((await r.json()) as Problem).role === "host") {
       throw new HostNeedsName(refused.message, refused.code);
     }
-    if (refused.code !== "busy" || retries === BUSY_RETRIES) throw refused;
+    if (refused.code !== "busy" || refused.retryMs > RETRY_WAIT_MS_MAX || retries === BUSY_RETRIES) throw refused;
     await new Promise((resolve) => setTimeout(resolve, refused.retryMs * (1 + Math.random())));
   }
 }
