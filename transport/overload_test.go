@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 func TestOverloadShedsPastBoardsFirstAndThenPlacements(t *testing.T) {
@@ -46,4 +47,27 @@ func TestOverloadShedsPastBoardsFirstAndThenPlacements(t *testing.T) {
 	waiting.Wait()
 	wantStatus(t, "a placement afterwards", h.do("POST", placementsPath, body, contentJSON, h.bearer("ann")), 200)
 	wantStatus(t, "a past board afterwards", h.do("GET", pastPath+"?at_ms=5000", ""), 200)
+}
+
+func TestOverloadedProcessorsRefusePlayersButNotViewersOrTheDesk(t *testing.T) {
+	h := start(t, nil)
+	processors := make(chan struct{})
+	defer close(processors)
+	h.admission = limit.NewAdmission(func() { <-processors })
+	for !h.admission.Full() {
+		go h.admission.Admit(t.Context())
+	}
+
+	var refused sync.WaitGroup
+	for _, request := range []string{"POST " + placementsPath, "POST /api/v1/anonymous", "GET /api/v1/ws", "GET /api/v1/tiles/1/2"} {
+		method, path, _ := strings.Cut(request, " ")
+		refused.Go(func() { wantProblem(t, request, h.do(method, path, "", h.bearer("ann")), 503, "busy") })
+	}
+	refused.Wait()
+	h.wantCount(4, "placed_turned_away_total", "processors")
+
+	for _, path := range []string{boardPath, configPath, chunksPrefix + "0/0", mePath, livezPath} {
+		wantStatus(t, path, h.do("GET", path, ""), 200)
+	}
+	wantStatus(t, "the desk asks who is there", h.do("GET", "/api/v1/desk/", ""), 401)
 }

@@ -21,7 +21,7 @@ func (s *Server) boardRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: boardPath, Role: route.Anyone, Handle: s.getBoard},
 		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.getBoardPNG},
-		{Method: "GET", Path: "/api/v1/overview.png", Role: route.Anyone, Handle: s.getOverview},
+		{Method: "GET", Path: overviewPath, Role: route.Anyone, Handle: s.getOverview},
 		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.getChunk},
 		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Handle: s.getTile},
 		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}/history", Role: route.Anyone, Handle: s.getTileHistory},
@@ -34,11 +34,11 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.getOwnRanks},
 		{Method: "GET", Path: "/archive/{event}/{$}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.getArchiveFile},
-		{Method: "GET", Path: "/api/v1/config", Role: route.Anyone, Handle: s.getConfig},
+		{Method: "GET", Path: configPath, Role: route.Anyone, Handle: s.getConfig},
 		{Method: "GET", Path: "/api/v1/sign-in", Role: route.Stranger, Handle: s.getSignIn},
 		{Method: "GET", Path: "/api/v1/ws", Role: route.Anyone, Handle: s.serveWS},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.getEvents},
-		{Method: "GET", Path: "/api/v1/me", Role: route.Stranger, Handle: s.getMe},
+		{Method: "GET", Path: mePath, Role: route.Stranger, Handle: s.getMe},
 		{Method: "POST", Path: placementsPath, Role: route.SignedIn, Handle: s.postPlacement}, // the user's actor enforces bans
 		{Method: "POST", Path: "/api/login/{name}", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLogin)},
 		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.getIndex},
@@ -100,6 +100,9 @@ const (
 	livezPath  = "/livez"
 	readyzPath = "/readyz"
 
+	configPath     = "/api/v1/config"
+	overviewPath   = "/api/v1/overview.png"
+	mePath         = "/api/v1/me"
 	metricsPath    = "/metrics"
 	chunksPrefix   = "/api/v1/chunks/"
 	placementsPath = "/api/v1/placements"
@@ -154,6 +157,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.metrics.requests.WithLabelValues(pattern).Inc()
+	if err := s.admit(r); err != nil {
+		s.refuse(w, r, err)
+		return
+	}
 	if private {
 		writer := &privateWriter{ResponseWriter: w}
 		defer writer.markPrivate() // for a handler that writes nothing

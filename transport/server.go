@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"runtime"
 	"sync"
 	"sync/atomic"
 
@@ -56,7 +57,8 @@ type Server struct {
 	pictures    slowCache // areas of the live board
 	rankings    slowCache
 	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
-	placing     atomic.Int64  // HTTP placements in flight; see placeCounted
+	admission   *limit.Admission
+	placing     atomic.Int64 // HTTP placements in flight; see placeCounted
 
 	attachments     *attachment.Store
 	attachmentCache slowCache
@@ -89,7 +91,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		deps.Moderation == nil || deps.Workers == nil || deps.Log == nil || deps.Metrics == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
-	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
+	s := &Server{cfg: cfg, deps: deps, log: deps.Log, admission: limit.NewAdmission(runtime.Gosched)}
 	s.past.queueMax = pastQueueMax
 	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
 	for _, cache := range []*slowCache{&s.past, &s.heat, &s.pictures} {

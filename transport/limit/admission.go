@@ -1,0 +1,75 @@
+package limit
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+const (
+	// admittedPerRound is how many requests may begin while the scheduler goes once through the goroutines that are ready to run.
+	admittedPerRound = 64
+	// admissionWaitMax is how long a request waits to be admitted. It is then refused.
+	admissionWaitMax = 500 * time.Millisecond
+
+	// An overload is a burst for its first burstMax. It ends when no request has been refused for that long.
+	burstMax = 3 * time.Second
+	// During a burst, clients should retry soon. Later, retries would only multiply the load. The page does not retry after such a long wait.
+	burstRetry    = time.Second
+	overloadRetry = 10 * time.Second
+)
+
+// Admission lets requests begin only as fast as the processors finish earlier work.
+//
+// Without it, all requests of an overloaded node compete for the processors, and each takes seconds. So do moderation and
+// background work. With it, the surplus waits in a queue, where it costs nothing.
+//
+// A request holds a slot only while it waits for a processor once. So slow clients and a slow store cannot use up the slots.
+type Admission struct {
+	slots chan struct{}
+	yield func() // returns when the goroutines that are ready to run have had their turn
+
+	mu                        sync.Mutex // guards the fields below
+	firstRefusal, lastRefusal time.Time  // of the newest overload
+}
+
+// NewAdmission returns an Admission. yield is normally runtime.Gosched.
+func NewAdmission(yield func()) *Admission {
+	return &Admission{slots: make(chan struct{}, admittedPerRound), yield: yield}
+}
+
+// Admit waits until a request may begin. If that takes too long, or ctx ends, it returns how long the client should wait before a retry.
+func (a *Admission) Admit(ctx context.Context) (retryAfter time.Duration, admitted bool) {
+	select {
+	case a.slots <- struct{}{}: // the usual case needs no timer
+	default:
+		timeout := time.NewTimer(admissionWaitMax)
+		defer timeout.Stop()
+		select {
+		case a.slots <- struct{}{}:
+		case <-timeout.C:
+			return a.refuse(time.Now()), false
+		case <-ctx.Done():
+			return burstRetry, false
+		}
+	}
+	a.yield()
+	<-a.slots
+	return 0, true
+}
+
+func (a *Admission) refuse(now time.Time) (retryAfter time.Duration) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if now.Sub(a.lastRefusal) > burstMax {
+		a.firstRefusal = now
+	}
+	a.lastRefusal = now
+	if now.Sub(a.firstRefusal) > burstMax {
+		return overloadRetry
+	}
+	return burstRetry
+}
+
+// Full reports whether a new request would have to wait in the queue.
+func (a *Admission) Full() bool { return len(a.slots) == cap(a.slots) }

@@ -1,0 +1,37 @@
+package limit
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestAdmissionRefusesQuicklyAndAdvisesLongerWaitsIfTheOverloadLasts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		processors := make(chan struct{})
+		a := NewAdmission(func() { <-processors })
+		for range admittedPerRound {
+			go a.Admit(t.Context())
+		}
+		synctest.Wait()
+		wantRefusal := func(when string, want time.Duration) {
+			t.Helper()
+			start := time.Now()
+			if got, admitted := a.Admit(t.Context()); admitted || got != want || time.Since(start) != admissionWaitMax {
+				t.Errorf("%s: admitted %v after %v, retry after %v; want a refusal that advises %v", when, admitted, time.Since(start), got, want)
+			}
+		}
+
+		for range burstMax/admissionWaitMax + 1 {
+			wantRefusal("during a burst", burstRetry)
+		}
+		wantRefusal("after the burst", overloadRetry)
+		time.Sleep(burstMax)
+		wantRefusal("in the next burst", burstRetry)
+
+		time.AfterFunc(admissionWaitMax/2, func() { close(processors) })
+		if _, admitted := a.Admit(t.Context()); !admitted {
+			t.Error("a waiting request was refused, although the processors caught up in time")
+		}
+	})
+}
