@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Snapshot } from "../src/engine/snapshot.ts";
-import { FRESH_MS, PLAY_MS, Replay, RETRY_MS, SEEK_PAUSE_MS, stopsOf, type Failure } from "../src/page/board/replay.ts";
+import { FRESH_MS, PLAY_MS, Replay, RETRY_MS, SEEK_PAUSE_MS, stopsOf, type Failure } from "../src/features/history/replay.ts";
 import type { BoardBody } from "../src/protocol/wire.ts";
 import { flushPromises, TestClock } from "./support.ts";
 

@@ -5,11 +5,11 @@ import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import type { AccountPage } from "./account.ts";
 import type { UI } from "./base/ui.ts";
-import type { History } from "./board/history.ts";
 import type { Palette } from "./board/palette.ts";
 import type { Placing } from "./board/placing.ts";
 import type { RemoteSession } from "./board/remote.ts";
 import type { Stage } from "./board/stage.ts";
+import type { HistoryLoader } from "./history-loader.ts";
 
 /** The parts of the running page that features work with. */
 export interface PageParts {
@@ -32,6 +32,7 @@ export interface Features {
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };
   desk: { addDesk(page: DeskPage): DeskHandle };
   ending: { Ending: new (page: PageParts, people: number) => EndingHandle };
+  history: { History: new (page: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) => HistoryView };
   "my-tiles": { MyTiles: new (host: MyTilesHost) => MyTilesCard };
   offers: { showOffer(offer: Offer, accept: (() => void) | null): void };
   rankings: { openRankings(page: PageParts): void };
@@ -44,7 +45,7 @@ export interface Features {
 
 /** What the desk needs of the page. A page that was opened before an upgrade may lack the optional parts. */
 export interface DeskPage extends PageParts {
-  readonly history?: History;
+  readonly history?: HistoryLoader;
   /** Switches the histories of tiles and users to the staff's, or back. */
   setCompleteHistories?(on: boolean): void;
 }
@@ -61,6 +62,18 @@ export interface EndingHandle {
   /** The settings have changed, and the board is still closed. */
   refresh(): void;
   remove(): void;
+}
+
+/** The bar that shows the board's past. */
+export interface HistoryView {
+  readonly isOpen: boolean;
+  readonly atMs: number | undefined;
+  open(fromMs?: number): Promise<void>;
+  close(): void;
+  reload(): void;
+  moved(): void;
+  relabel(): void;
+  stageSettings(s: Settings): Settings;
 }
 
 /** What the card with the player's own tiles needs of the page. */

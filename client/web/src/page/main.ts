@@ -20,7 +20,6 @@ import { UI } from "./base/ui.ts";
 import { isConnected, momentWords, refusalWords, stateWords } from "./base/words.ts";
 import { Countdowns } from "./board/countdowns.ts";
 import { Follower } from "./board/follower.ts";
-import { History } from "./board/history.ts";
 import type { Key } from "./board/keys.ts";
 import { OfflineBoard } from "./board/offline-board.ts";
 import { Palette } from "./board/palette.ts";
@@ -33,6 +32,7 @@ import { ViewAddress } from "./board/view-address.ts";
 import { EventInfo } from "./event-info.ts";
 import { loadFeature, type PageParts } from "./features.ts";
 import { FirstView } from "./first-view.ts";
+import { HistoryLoader } from "./history-loader.ts";
 import { MenuActions } from "./menu-actions.ts";
 import { Moderation } from "./moderation.ts";
 import { NextStep } from "./next-step.ts";
@@ -51,7 +51,7 @@ class Page {
   readonly #follower: Follower;
   readonly #address: ViewAddress;
   readonly #templates: TemplateLoader;
-  readonly #history: History;
+  readonly #history: HistoryLoader;
   readonly #userHistory: UserHistory;
   readonly #moderation: Moderation;
   readonly #account = new Account({
@@ -100,13 +100,13 @@ class Page {
       zoom: (step) => this.#zoom(step),
     });
     this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#showRefusal(code));
-    this.#history = new History(this.#session, this.#stage, this.#ui, (on) => {
-      this.#setSnapshotShown(on);
-      this.#showState(this.#session.state);
-    });
     this.#userHistory = new UserHistory(this.#stage, this.#palette, (tile) => this.#actions.goTo(tile));
     this.#placing.onWhose = (user) => this.#userHistory.open(user);
     const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing, loadFeature };
+    this.#history = new HistoryLoader(parts, (on) => {
+      this.#setSnapshotShown(on);
+      this.#showState(this.#session.state);
+    });
     this.#nextStep = new NextStep(parts, prefs, () => this.#account.open());
     this.#placing.onSelect = () => this.#nextStep.show();
     this.#firstView = new FirstView(parts);
@@ -119,7 +119,7 @@ class Page {
     this.#templates = new TemplateLoader(parts);
     this.#actions = new MenuActions(parts, prefs, this.#follower, {
       relabel: () => this.relabel(),
-      history: () => void this.#history.open(),
+      history: () => this.#history.open(),
       templates: () => this.#templates.open(),
     });
     this.#moderation = new Moderation({ ...parts, history: this.#history, setCompleteHistories });
@@ -162,12 +162,12 @@ class Page {
     const host = {
       ...parts,
       goTo: (tile: Point) => this.#actions.goTo(tile),
-      replay: (fromMs: number) => void this.#history.open(fromMs),
+      replay: (fromMs: number) => this.#history.open(fromMs),
       templateProgress: () => this.#templates.progress(),
     };
     return new Visits(host, () => {
       this.#userHistory.close();
-      this.#history.close();
+      this.#history.view?.close();
     });
   }
 
@@ -334,7 +334,7 @@ class Page {
     translate(document);
     this.#palette.relabel();
     this.#actions.menu.relabel();
-    this.#history.relabel();
+    this.#history.view?.relabel();
     this.#firstView.frame();
     this.#visits.card?.render();
     this.#showState(this.#session.state);
@@ -349,7 +349,7 @@ class Page {
     this.#ui.setCoords(this.#placing.cursor ?? hover ?? this.#placing.selected ?? (this.#stage.closeEnough ? middle : null), zoom);
     this.#templates.update();
     this.#address.moved();
-    this.#history.moved();
+    this.#history.view?.moved();
     this.#nextStep.moved();
   }
 
@@ -361,7 +361,7 @@ class Page {
   /** Cancels or closes one thing, the most urgent first. */
   #escape(): void {
     const busy = this.#session.armed !== null || this.#placing.selected !== null;
-    if (!busy && this.#history.isOpen) this.#history.close();
+    if (!busy && this.#history.isOpen) this.#history.view?.close();
     else if (busy || !(this.#userHistory.close() || this.#visits.card?.close())) this.#placing.escape();
   }
 

@@ -6,9 +6,9 @@ import { Snapshot, type BoardView } from "../../engine/snapshot.ts";
 import { word } from "../../page/base/colours.ts";
 import { viewOfArea } from "../../page/board/past-view.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
-import { stopsOf } from "../../page/board/replay.ts";
 import { chunkOf, rectHas } from "../../protocol/grid.ts";
 import { sentWhole } from "../../protocol/settings.ts";
+import { stopsOf } from "../history/replay.ts";
 import { Gif } from "./gif.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
 

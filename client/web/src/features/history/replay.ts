@@ -2,7 +2,7 @@
 
 import type { Clock } from "../../engine/clock.ts";
 import type { BoardBody } from "../../protocol/wire.ts";
-import type { PastSpan } from "../base/api.ts";
+import type { PastSpan } from "../../page/base/api.ts";
 
 /** Why a request for a past board failed. */
 export type Failure =

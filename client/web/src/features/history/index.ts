@@ -1,18 +1,20 @@
 // The history bar: a time slider, play and pause, and a button back to the live board.
 
+import { addTexts, element, fetchPastBoard, fetchPastSpan, Refused, setText, spoken, t } from "../../app.js";
 import { browserClock } from "../../engine/clock.ts";
-import { Refused } from "../../engine/http.ts";
 import { Snapshot, type SnapshotBody } from "../../engine/snapshot.ts";
+import type { PastView } from "../../page/base/api.ts";
+import type { UI } from "../../page/base/ui.ts";
+import { viewOnScreen } from "../../page/board/past-view.ts";
+import type { RemoteSession } from "../../page/board/remote.ts";
+import type { Stage } from "../../page/board/stage.ts";
+import type { PageParts } from "../../page/features.ts";
 import { ZERO_WORD } from "../../protocol/hash.ts";
 import { sentWhole, type Settings } from "../../protocol/settings.ts";
-import { fetchPastBoard, fetchPastSpan, type PastView } from "../base/api.ts";
-import { element, setText } from "../base/dom.ts";
-import { spoken, t } from "../base/i18n.ts";
-import type { UI } from "../base/ui.ts";
-import { viewOnScreen } from "./past-view.ts";
-import type { RemoteSession } from "./remote.ts";
 import { Replay, SEEK_PAUSE_MS, SPEEDS, type Failure } from "./replay.ts";
-import type { Stage } from "./stage.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
 
 /** The wait after a busy response without retry_after_ms. A quarter of it is the shortest wait. */
 const BUSY_MS = 2000;
@@ -46,18 +48,17 @@ export class History {
   readonly #replay: Replay;
   #epoch = ZERO_WORD; // of the board that is being replayed
   #isOpen = false;
-  #complete = false; // the boards have what was rolled back
   #view: PastView | undefined; // of the boards that the replay fetches; undefined for the whole board
   #cancelViewChange: () => void = () => {};
 
-  /** onToggle is called when the history view opens or closes. */
-  constructor(session: RemoteSession, stage: Stage, ui: UI, onToggle: (on: boolean) => void) {
+  /** onToggle is called when the history view opens or closes. complete says whether boards include what was rolled back. */
+  constructor({ session, stage, ui }: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) {
     this.#session = session;
     this.#stage = stage;
     this.#ui = ui;
     this.#onToggle = onToggle;
     this.#replay = new Replay(
-      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs, this.#complete, this.#view), classify: classifyFailure },
+      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs, complete(), this.#view), classify: classifyFailure },
       { changed: () => this.#show(), show: (body) => this.#draw(body) },
     );
     this.#slider.addEventListener("input", () => this.#replay.seek(Number(this.#slider.value)));
@@ -80,12 +81,6 @@ export class History {
   /** The time at which the slider stands, in Unix milliseconds; undefined while the view is closed. */
   get atMs(): number | undefined {
     return this.#replay.stops[this.#replay.at];
-  }
-
-  /** Shows the past with what was rolled back, which only the staff may see, or without it. */
-  setComplete(complete: boolean): void {
-    this.#complete = complete;
-    this.reload();
   }
 
   /** Shows the effect of a rollback or an undo without delay. */
