@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	stepsPerSeed = 50
+	// stepsPerSeed is how many random steps a seed has. Its scene adds about ten.
+	stepsPerSeed = 40
 	// waitLimit is how long the node may take to agree with the model. Then the seed fails.
 	waitLimit = 30 * time.Second
 )
