@@ -18,7 +18,7 @@ var scenes = []string{
 	// Jobs cover the tiles that a smaller size hides.
 	"place, resize, remove, resize",
 	"place, resize, next event, resize",
-	"place, next event, resize, roll back, look, undo",
+	"place, next event, resize, roll back one placement, look, undo, look, roll back",
 
 	// After the closing, only moderation changes an event.
 	"place, set the title, close or open, set the title, resize, next event, look, correct an event",
