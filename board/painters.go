@@ -18,6 +18,8 @@ type Painters struct {
 	Examined int `json:"examined"`
 	// Groups are the largest groups, largest first. Only the first page of a list without a search has them.
 	Groups []PainterGroup `json:"groups,omitzero"`
+	// Narrowed confirms that the node has applied the query's colour and joining times. Older nodes ignore them.
+	Narrowed bool `json:"narrowed,omitempty"`
 }
 
 // Painter summarises one person's placements in the rectangle. Times are Unix milliseconds.
@@ -66,4 +68,19 @@ type PaintersQuery struct {
 	Network string // the ID of a group
 	Offset  int    // people to skip
 	Limit   int    // 0 means PaintersMax
+
+	Colour *Colour // only placements of this colour count; nil for all
+	// JoinedSinceMs and JoinedUntilMs select people by Painter.ArrivedMs; 0 sets no limit.
+	// Somebody whose arrival is not known counts as old.
+	JoinedSinceMs, JoinedUntilMs int64
+}
+
+// Narrows reports whether the query has a colour or a joining time.
+func (q *PaintersQuery) Narrows() bool {
+	return q.Colour != nil || q.JoinedSinceMs != 0 || q.JoinedUntilMs != 0
+}
+
+// ChecksPeople reports whether the query selects people by their name, their network or their joining time.
+func (q *PaintersQuery) ChecksPeople() bool {
+	return q.Search != "" || q.Network != "" || q.JoinedSinceMs != 0 || q.JoinedUntilMs != 0
 }

@@ -1915,12 +1915,42 @@ paths:
         - {name: until, in: query, description: Leave out the placements after this time., schema: {type: integer, format: int64}}
         - {name: q, in: query, description: Only people whose name contains this text., schema: {type: string}}
         - {name: network, in: query, description: Only the people of this group., schema: {type: string}}
+        - {name: colour, in: query, description: Count only the placements of this colour., schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: joined_since, in: query, description: Only people who joined at this time or later., schema: {type: integer, format: int64}}
+        - {name: joined_until, in: query, description: "Only people who joined up to this time, or at an unknown time.", schema: {type: integer, format: int64}}
         - {name: offset, in: query, description: How many people to skip., schema: {type: integer, minimum: 0, default: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 5000, default: 500}}
       responses:
         "200":
           description: A page of people, those with the most visible tiles first. The order changes while people paint there.
           content: {application/json: {schema: {$ref: "#/components/schemas/Painters"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/raid:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetRaid
+      summary: Who may belong to the painter of one placement
+      security: [{admin: []}]
+      parameters:
+        - {name: report, in: query, description: The ID of a report about a tile., schema: {type: string}}
+        - {name: placement, in: query, description: "Instead of a report: X,Y,TIME, with the exact time in Unix milliseconds.", schema: {type: string}}
+      responses:
+        "200":
+          description: Suggestions for a removal. Nothing has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Raid"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/activity:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetActivity
+      summary: What players have done in the last minutes
+      security: [{admin: []}]
+      responses:
+        "200":
+          description: The activity on the whole board.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Activity"}}}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/reports:
     servers: [{url: "http://localhost:8081"}]
@@ -2856,12 +2886,40 @@ paths:
         - {name: until, in: query, description: Leave out the placements after this time., schema: {type: integer, format: int64}}
         - {name: q, in: query, description: Only people whose name contains this text., schema: {type: string}}
         - {name: network, in: query, description: Only the people of this group., schema: {type: string}}
+        - {name: colour, in: query, description: Count only the placements of this colour., schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: joined_since, in: query, description: Only people who joined at this time or later., schema: {type: integer, format: int64}}
+        - {name: joined_until, in: query, description: "Only people who joined up to this time, or at an unknown time.", schema: {type: integer, format: int64}}
         - {name: offset, in: query, description: How many people to skip., schema: {type: integer, minimum: 0, default: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 5000, default: 500}}
       responses:
         "200":
           description: A page of people, those with the most visible tiles first. The order changes while people paint there.
           content: {application/json: {schema: {$ref: "#/components/schemas/Painters"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/raid:
+    get:
+      tags: [desk]
+      operationId: deskGetRaid
+      summary: Who may belong to the painter of one placement (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: report, in: query, description: The ID of a report about a tile., schema: {type: string}}
+        - {name: placement, in: query, description: "Instead of a report: X,Y,TIME, with the exact time in Unix milliseconds.", schema: {type: string}}
+      responses:
+        "200":
+          description: Suggestions for a removal. Nothing has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Raid"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/activity:
+    get:
+      tags: [desk]
+      operationId: deskGetActivity
+      summary: What players have done in the last minutes (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The activity on the whole board.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Activity"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/reports:
     get:
@@ -3777,7 +3835,49 @@ components:
         total: {type: integer, description: People who match the query.}
         painters: {type: integer, description: "People who painted, whatever their name or network."}
         examined: {type: integer, description: "People whose names and networks the node has read for q, network and groups. A very long list is examined only in part."}
-        groups: {type: array, items: {$ref: "#/components/schemas/PainterGroup"}, description: "The largest groups, largest first. Only on the first page of a list without q and network."}
+        groups: {type: array, items: {$ref: "#/components/schemas/PainterGroup"}, description: "The largest groups, largest first. Only on the first page of a list without q, network and joining times."}
+        narrowed: {type: boolean, description: "The node has applied colour, joined_since or joined_until. Releases up to 0.3.0 ignore them."}
+    Raid:
+      type: object
+      required: [user, colour, crowds, incomplete]
+      additionalProperties: false
+      properties:
+        user: {type: string, description: Who made the placement.}
+        colour: {type: integer}
+        crowds: {type: array, items: {$ref: "#/components/schemas/Crowd"}, description: The most likely one first. They may overlap.}
+        incomplete: {type: boolean, description: The node could not check the networks of all painters in time.}
+    Crowd:
+      type: object
+      required: [kind, rect, since_ms, people, more, painters]
+      additionalProperties: false
+      properties:
+        kind: {type: string, enum: [colour, spot, network], description: "What the people share: the colour at that spot, the spot in any colour, or the network."}
+        rect: {$ref: "#/components/schemas/Rect"}
+        since_ms: {type: integer, format: int64, description: Roll them back from this time.}
+        people: {type: array, items: {$ref: "#/components/schemas/Painter"}, description: At most 5000.}
+        more: {type: boolean, description: The crowd has more people than are listed.}
+        painters: {type: integer, description: "For a network, how many people have painted on the board since then. Otherwise 0."}
+        group: {$ref: "#/components/schemas/PainterGroup"}
+    Activity:
+      type: object
+      required: [tiles_per_minute, new_names, incomplete, bursts]
+      additionalProperties: false
+      properties:
+        tiles_per_minute: {type: array, items: {type: integer}, description: "Players' placements in each of the last 30 minutes, oldest first."}
+        new_names: {type: integer, description: People who have joined and painted in the last 10 minutes.}
+        incomplete: {type: boolean, description: "The board is too busy to check everybody, so new_names is a lower bound."}
+        bursts: {type: array, items: {$ref: "#/components/schemas/Burst"}, description: "At most three, the newest first."}
+    Burst:
+      type: object
+      description: Many people have begun to paint at one spot.
+      required: [rect, since_ms, names, new_names, placement]
+      additionalProperties: false
+      properties:
+        rect: {$ref: "#/components/schemas/Rect"}
+        since_ms: {type: integer, format: int64}
+        names: {type: integer}
+        new_names: {type: integer}
+        placement: {type: string, description: "A typical placement, as the route /raid takes it."}
     PainterGroup:
       type: object
       description: Painters who joined from one network.

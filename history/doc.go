@@ -5,6 +5,8 @@
 //	Past               past boards and heat maps, kept fast by checkpoints
 //	BoardAt, BoardNow  one picture, for programs that ask only once
 //	Painters           who has painted in an area
+//	Changes            what players have painted in an area, and over what
+//	Recent             the placements of the last minutes, on the whole board
 //	Follower, Stream   all placements in one order: the writer of the event journal, and its public reader
 //	Ranker             rankings of players and groups
 //	Rollback           which tiles a rollback has to write

@@ -11,19 +11,23 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Painters returns who has painted in a rectangle from sinceMs to untilMs, or until now if that is 0. The result lists every painter,
-// without bans, networks or roles. jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
+// Painters returns who has painted in a query's rectangle, period and colour. It ignores the query's other fields.
+// The result lists every painter, without bans, networks or roles.
+// jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
 //
-// It reads the journals of the rectangle's blocks once, from an hour before sinceMs (see seekTime).
-func Painters(ctx context.Context, st Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64) (board.Painters, error) {
+// It reads the journals of the rectangle's blocks once, from an hour before the period (see seekTime).
+func Painters(ctx context.Context, st Reader, jobs []store.Job, q board.PaintersQuery) (board.Painters, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("history: list painters: list blocks: %w", err)
 	}
-	t := painterTally{rule: newRule(jobs, rect), rect: rect, sinceMs: sinceMs, untilMs: cmp.Or(untilMs, math.MaxInt64), people: map[board.UserID]*board.Painter{}}
-	t.sinceMs = max(sinceMs, store.EventStartMs(jobs, t.untilMs)) // as in a rollback of everybody's placements
+	t := painterTally{
+		rule: newRule(jobs, q.Rect), rect: q.Rect, colour: q.Colour, untilMs: cmp.Or(q.UntilMs, math.MaxInt64),
+		people: map[board.UserID]*board.Painter{},
+	}
+	t.sinceMs = max(q.SinceMs, store.EventStartMs(jobs, t.untilMs)) // as in a rollback of everybody's placements
 	for _, b := range blocks {
-		if !b.Rect().Overlaps(rect) {
+		if !b.Rect().Overlaps(q.Rect) {
 			continue
 		}
 		if err := t.addBlock(ctx, st, b); err != nil {
@@ -37,6 +41,7 @@ func Painters(ctx context.Context, st Reader, jobs []store.Job, rect board.Rect,
 type painterTally struct {
 	rule    *Rule
 	rect    board.Rect
+	colour  *board.Colour // nil for all
 	sinceMs int64
 	untilMs int64
 	people  map[board.UserID]*board.Painter
@@ -47,7 +52,7 @@ func (t *painterTally) addBlock(ctx context.Context, st Reader, b board.BlockID)
 	if err != nil {
 		return err
 	}
-	shown := map[board.Point]*board.Painter{} // nil: the tile shows a clear, or a placement from outside the period
+	shown := map[board.Point]*board.Painter{} // nil: the tile shows a clear, or a placement that does not count
 	for commit, err := range store.ScanCommits(ctx, st, b, from) {
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return err
@@ -78,9 +83,9 @@ func (t *painterTally) addBlock(ctx context.Context, st Reader, b board.BlockID)
 	return nil
 }
 
-// add counts a placement and returns its painter. It returns nil for placements outside the period and for operators' writes.
+// add counts a placement and returns its painter. It returns nil for other periods and colours, and for operators' writes.
 func (t *painterTally) add(p *board.Placement) *board.Painter {
-	if p.AtMs < t.sinceMs || p.AtMs > t.untilMs || !InUserHistory(p) {
+	if p.AtMs < t.sinceMs || p.AtMs > t.untilMs || !InUserHistory(p) || t.colour != nil && p.Colour != *t.colour {
 		return nil
 	}
 	painter := t.people[p.User]

@@ -13,8 +13,8 @@ import (
 
 // Painters finds out who has painted where.
 type Painters interface {
-	// Painters returns everybody who has painted in a rectangle between two times in Unix milliseconds. An untilMs of 0 means now.
-	Painters(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) (board.Painters, error)
+	// Painters returns everybody who has painted in a query's rectangle, period and colour.
+	Painters(ctx context.Context, q board.PaintersQuery) (board.Painters, error)
 	// AddBans sets BannedUntilMs of the painters who are banned.
 	AddBans(ctx context.Context, painters []*board.Painter) error
 	// ReportedMs returns the time of the placement that a report is about, or 0 if there is none.
@@ -52,7 +52,7 @@ const (
 
 // Painters returns a page of the people who painted in a rectangle. The first page also sums them up by network.
 func (s *Service) Painters(ctx context.Context, q board.PaintersQuery) (board.Painters, error) {
-	found, err := s.cfg.Operator.Painters(ctx, q.Rect, q.SinceMs, q.UntilMs)
+	found, err := s.cfg.Operator.Painters(ctx, q)
 	if err != nil {
 		return found, err
 	}
@@ -60,7 +60,7 @@ func (s *Service) Painters(ctx context.Context, q board.PaintersQuery) (board.Pa
 	for i := range list {
 		list[i] = &found.People[i]
 	}
-	if q.Search != "" || q.Network != "" {
+	if q.ChecksPeople() {
 		list, found.Examined, err = s.examine(ctx, list, q)
 	} else if q.Offset == 0 {
 		var examined []*board.Painter
@@ -70,14 +70,14 @@ func (s *Service) Painters(ctx context.Context, q board.PaintersQuery) (board.Pa
 	if err != nil {
 		return found, err
 	}
-	found.Painters, found.Total = len(found.People), len(list)
+	found.Painters, found.Total, found.Narrowed = len(found.People), len(list), q.Narrows()
 	list = list[min(q.Offset, len(list)):]
 	found.More = len(list) > q.Limit
 	found.People, err = s.describePainters(ctx, list[:min(q.Limit, len(list))])
 	return found, err
 }
 
-// examine returns the painters who match the query's search and network, in their order, and how many it has checked. After an error, it returns a partial result.
+// examine returns the painters who match the query, in their order, and how many it has checked. After an error, it returns a partial result.
 // It may have to stop early, so it checks painters with visible tiles first, the most recent first.
 func (s *Service) examine(ctx context.Context, painters []*board.Painter, q board.PaintersQuery) (_ []*board.Painter, examined int, err error) {
 	urgent := slices.SortedFunc(slices.Values(painters), func(a, b *board.Painter) int {
@@ -106,7 +106,7 @@ func (s *Service) examine(ctx context.Context, painters []*board.Painter, q boar
 	return slices.DeleteFunc(slices.Clone(painters), func(p *board.Painter) bool { return !matches[p] }), examined, err
 }
 
-// matching returns the painters who match the query's search and network, with their networks. It overwrites the list.
+// matching returns the painters who match the query's search, network and joining times, with their networks. It overwrites the list.
 func (s *Service) matching(ctx context.Context, painters []*board.Painter, q board.PaintersQuery) ([]*board.Painter, error) {
 	if q.Search != "" {
 		users := make([]board.UserID, len(painters))
@@ -121,7 +121,10 @@ func (s *Service) matching(ctx context.Context, painters []*board.Painter, q boa
 		painters = slices.DeleteFunc(painters, func(p *board.Painter) bool { return !matches(string(nameOf[p.ID])) })
 	}
 	err := s.cfg.Networks.AddNetworks(ctx, painters)
-	return slices.DeleteFunc(painters, func(p *board.Painter) bool { return q.Network != "" && p.Network != q.Network }), err
+	return slices.DeleteFunc(painters, func(p *board.Painter) bool {
+		joinedOutside := p.ArrivedMs < q.JoinedSinceMs || q.JoinedUntilMs != 0 && p.ArrivedMs > q.JoinedUntilMs
+		return joinedOutside || q.Network != "" && p.Network != q.Network
+	}), err
 }
 
 // describePainters returns a page of painters with their bans, networks and roles.

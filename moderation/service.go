@@ -5,6 +5,7 @@
 // A method named Plan... is a dry run, and stores nothing. The error of a refusal wraps board.ErrRefused.
 //
 // Begin with Service.Ban in bans.go. Then follow a removal: removals.go stores it, and bulk.go carries it out.
+// raids.go and activity.go suggest whom to remove, with the rules in waves.go.
 package moderation
 
 import (
@@ -24,6 +25,7 @@ type Operator interface {
 	BulkJobs
 	Settings
 	Painters
+	Changes
 }
 
 // Config holds the dependencies of a Service. All are required.
@@ -45,6 +47,7 @@ type Service struct {
 	reportsDue atomic.Bool            // the next round updates the reports
 	started    atomic.Bool            // the first round has begun
 	freeze     atomic.Pointer[freeze] // the latest result of FrozenBy
+	arrivals   arrivals
 }
 
 // New returns a Service, and starts no goroutine. Removals and their undos take effect only while its Worker runs.

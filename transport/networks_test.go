@@ -234,7 +234,7 @@ func TestPaintersInAPeriod(t *testing.T) {
 	if got := h.painters("&offset=1"); len(got.People) != 1 || got.People[0].BannedUntilMs == 0 {
 		t.Errorf("got %+v, want bob with his ban", got)
 	}
-	for _, query := range []string{"until=-1", "until=x", "since=5&until=4", "offset=-1", "limit=0", "limit=5001"} {
+	for _, query := range []string{"until=-1", "until=x", "since=5&until=4", "offset=-1", "limit=0", "limit=5001", "colour=256", "joined_since=x", "joined_since=5&joined_until=4"} {
 		wantProblem(t, query, h.admin("GET", "/admin/v1/painters?rect=0,0,5,5&"+query, ""), 400, problem.BadRequest)
 	}
 }
@@ -247,7 +247,7 @@ type crowd struct {
 	failsFrom int64 // the networks of earlier painters cannot be read
 }
 
-func (c *crowd) Painters(context.Context, board.Rect, int64, int64) (list board.Painters, _ error) {
+func (c *crowd) Painters(context.Context, board.PaintersQuery) (list board.Painters, _ error) {
 	for n := range c.size {
 		id := board.UserID(fmt.Sprint("Guest", n))
 		list.People = append(list.People, board.Painter{User: id, ID: id, Tiles: 1, Placements: 1, LastMs: int64(n)})

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"net/http"
@@ -20,11 +21,28 @@ import (
 func (a *API) painterRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/painters", Role: route.Moderator, Timeout: searchTimeout, Handle: a.getPainters},
+		{Method: "GET", Path: "/raid", Role: route.Moderator, Timeout: searchTimeout, Handle: a.getRaid},
+		{Method: "GET", Path: "/activity", Role: route.Moderator, Timeout: searchTimeout, Handle: a.getActivity},
 	}
 }
 
 // searchesMax is how many searches for painters may read the journals at once. More are refused with 409.
 const searchesMax = 2
+
+// search runs a search of the journals, unless too many are running.
+func (a *API) search(ctx context.Context, run func() error) error {
+	select {
+	case a.searches <- struct{}{}:
+		defer func() { <-a.searches }()
+		return moderation.SearchError(ctx, run())
+	default:
+		busy := problem.New(problem.Running, "other moderators are searching the board. Try again in a second")
+		busy.RetryAfterMs = problem.RetryMsDefault
+		return busy
+	}
+}
+
+func namePainter(n naming.Namer, p *board.Painter) { n.User(&p.User) }
 
 // getPainters answers GET /painters with a page of the people who painted in a rectangle.
 func (a *API) getPainters(w http.ResponseWriter, r *http.Request) error {
@@ -32,20 +50,48 @@ func (a *API) getPainters(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	select {
-	case a.searches <- struct{}{}:
-		defer func() { <-a.searches }()
-	default:
-		busy := problem.New(problem.Running, "other moderators are searching the board. Try again in a second")
-		busy.RetryAfterMs = problem.RetryMsDefault
-		return busy
+	var painters board.Painters
+	if err := a.search(r.Context(), func() (err error) {
+		painters, err = a.deps.Moderation.Painters(r.Context(), q)
+		return err
+	}); err != nil {
+		return err
 	}
-	painters, err := a.deps.Moderation.Painters(r.Context(), q)
-	if err != nil {
-		return moderation.SearchError(r.Context(), err)
-	}
-	painters.People = listWithNames(r.Context(), a, func(n naming.Namer, p *board.Painter) { n.User(&p.User) }, painters.People)
+	painters.People = listWithNames(r.Context(), a, namePainter, painters.People)
 	return httpjson.Write(w, http.StatusOK, painters)
+}
+
+// getRaid answers GET /raid with the people who may belong to the painter of a reported placement, or of a burst.
+func (a *API) getRaid(w http.ResponseWriter, r *http.Request) error {
+	ctx, values := r.Context(), r.URL.Query()
+	var lead moderation.Lead
+	_, err := fmt.Sscanf(values.Get("placement"), "%d,%d,%d\n", &lead.Tile.X, &lead.Tile.Y, &lead.AtMs)
+	if lead.Report = values.Get("report"); lead.Report == "" && (err != nil || !board.Everywhere().Contains(lead.Tile)) {
+		return problem.New(problem.BadRequest, "send report=ID, or placement=X,Y,TIME with the time in Unix milliseconds")
+	}
+	var raid moderation.Raid
+	if err := a.search(ctx, func() (err error) {
+		raid, err = a.deps.Moderation.FindRaid(ctx, lead)
+		return err
+	}); err != nil {
+		return err
+	}
+	a.replaceIDs(ctx, func(n naming.Namer) {
+		n.User(&raid.User)
+		for _, crowd := range raid.Crowds {
+			naming.Each(crowd.People, func(p *board.Painter) { namePainter(n, p) })
+		}
+	})
+	return httpjson.Write(w, http.StatusOK, raid)
+}
+
+// getActivity answers GET /activity with what has happened on the board in the last minutes.
+func (a *API) getActivity(w http.ResponseWriter, r *http.Request) error {
+	activity, err := a.deps.Moderation.Activity(r.Context())
+	if err != nil {
+		return err
+	}
+	return httpjson.Write(w, http.StatusOK, activity)
 }
 
 func parsePaintersQuery(values url.Values) (board.PaintersQuery, error) {
@@ -62,12 +108,17 @@ func parsePaintersQuery(values url.Values) (board.PaintersQuery, error) {
 		SinceMs: number("since", 0, 0, math.MaxInt64), UntilMs: number("until", 0, 0, math.MaxInt64),
 		Offset: int(number("offset", 0, 0, math.MaxInt32)), Limit: int(number("limit", board.PaintersMax, 1, board.PaintersLimitMax)),
 		Rect: rect, Search: strings.TrimSpace(values.Get("q")), Network: values.Get("network"),
+		JoinedSinceMs: number("joined_since", 0, 0, math.MaxInt64), JoinedUntilMs: number("joined_until", 0, 0, math.MaxInt64),
+	}
+	if colour := number("colour", -1, 0, math.MaxUint8); colour >= 0 {
+		q.Colour = new(board.Colour(colour))
 	}
 	switch {
 	case !valid:
 		return q, problem.New(problem.BadRequest, fmt.Sprintf(
-			"send rect=X,Y,WIDTH,HEIGHT, and optionally since and until in Unix milliseconds, an offset, and a limit from 1 to %d", board.PaintersLimitMax))
-	case q.UntilMs != 0 && q.UntilMs < q.SinceMs:
+			"send rect=X,Y,WIDTH,HEIGHT, and optionally times in Unix milliseconds, a colour from 0 to 255, an offset, and a limit from 1 to %d",
+			board.PaintersLimitMax))
+	case q.UntilMs != 0 && q.UntilMs < q.SinceMs, q.JoinedUntilMs != 0 && q.JoinedUntilMs < q.JoinedSinceMs:
 		return q, problem.New(problem.BadRequest, "the period ends before it begins")
 	}
 	return q, nil

@@ -10,20 +10,33 @@ import (
 )
 
 // Painters returns history.Painters for the board's jobs. The error wraps board.ErrRefused if the rectangle is off the board.
-func (o *Operator) Painters(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) (board.Painters, error) {
-	rect, err := o.ClipToExtent(ctx, rect)
-	if err != nil {
+func (o *Operator) Painters(ctx context.Context, q board.PaintersQuery) (_ board.Painters, err error) {
+	if q.Rect, err = o.ClipToExtent(ctx, q.Rect); err != nil {
 		return board.Painters{}, err
 	}
 	jobs, err := store.ReadJobs(ctx, o.node.Store)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
-	found, err := history.Painters(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+	found, err := history.Painters(ctx, o.node.Store, jobs, q)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
 	return found, nil
+}
+
+// Changes returns history.Changes for the board's jobs.
+func (o *Operator) Changes(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error) {
+	jobs, err := store.ReadJobs(ctx, o.node.Store)
+	if err != nil {
+		return nil, fmt.Errorf("actors: %w", err)
+	}
+	return history.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+}
+
+// RecentChanges returns what history.Recent has at a time.
+func (o *Operator) RecentChanges(ctx context.Context, nowMs int64) (board.RecentChanges, error) {
+	return o.recent.Read(ctx, nowMs)
 }
 
 // AddBans sets BannedUntilMs of the painters who are banned. It reads one row for each painter.

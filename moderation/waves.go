@@ -1,0 +1,194 @@
+package moderation
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// This file finds placements that belong together, in space and in time. It does no I/O.
+// Its results are only suggestions: a moderator sees a preview, and decides.
+
+const (
+	// crowdCellTiles is the side of the cells by which crowdAround links placements.
+	crowdCellTiles = 4
+	// A pause ends a wave if it is pauseFactor times as long as the usual gap between two of its people.
+	// It is at least pauseMinMs, and at most pauseMaxMs.
+	pauseFactor = 10
+	pauseMinMs  = 10_000
+	pauseMaxMs  = 5 * 60_000
+	// gapsCompared is how many gaps on each side of a person give the usual gap.
+	gapsCompared = 5
+)
+
+// cells is a set of squares of the board. A key is the column and the row of a square.
+type cells map[board.Point]bool
+
+func cellOf(tile board.Point, side int) board.Point {
+	return board.Point{X: tile.X / side, Y: tile.Y / side}
+}
+
+// around returns a tile or a cell with its eight neighbours.
+func around(p board.Point) []board.Point {
+	all := make([]board.Point, 9)
+	for i := range all {
+		all[i] = board.Point{X: p.X + i%3 - 1, Y: p.Y + i/3 - 1}
+	}
+	return all
+}
+
+// takeTouching removes and returns a cell, and all cells that a chain of neighbours links to it.
+func (c cells) takeTouching(start board.Point) cells {
+	taken := cells{start: true}
+	delete(c, start)
+	for queue := []board.Point{start}; len(queue) > 0; queue = queue[1:] {
+		for _, next := range around(queue[0]) {
+			if c[next] {
+				delete(c, next)
+				taken[next], queue = true, append(queue, next)
+			}
+		}
+	}
+	return taken
+}
+
+// keep returns the changes for which a condition holds, in a new list.
+func keep(changes []board.TileChange, condition func(board.TileChange) bool) (kept []board.TileChange) {
+	for _, c := range changes {
+		if condition(c) {
+			kept = append(kept, c)
+		}
+	}
+	return kept
+}
+
+// linkedTo returns the changes that a chain of neighbouring cells links to a tile, and those cells.
+func linkedTo(tile board.Point, changes []board.TileChange) ([]board.TileChange, cells) {
+	painted := cells{}
+	for _, c := range changes {
+		painted[cellOf(c.Tile, crowdCellTiles)] = true
+	}
+	spot := painted.takeTouching(cellOf(tile, crowdCellTiles))
+	return keep(changes, func(c board.TileChange) bool { return spot[cellOf(c.Tile, crowdCellTiles)] }), spot
+}
+
+// firstOfEach returns each user's first change.
+func firstOfEach(changes []board.TileChange) []board.TileChange {
+	seen := map[board.UserID]bool{}
+	return keep(changes, func(c board.TileChange) bool {
+		isFirst := !seen[c.User]
+		seen[c.User] = true
+		return isFirst
+	})
+}
+
+// waveAround returns the range of the people who began to paint together with the one at an index, without a pause.
+// firsts has each person's first change, in time order. end is exclusive.
+func waveAround(firsts []board.TileChange, at int) (start, end int) {
+	gapBefore := func(i int) int64 { return firsts[i].AtMs - firsts[i-1].AtMs }
+	var gaps []int64
+	for i := max(at-gapsCompared, 0) + 1; i < min(at+gapsCompared+1, len(firsts)); i++ {
+		gaps = append(gaps, gapBefore(i))
+	}
+	pauseMs := int64(pauseMinMs)
+	if slices.Sort(gaps); len(gaps) > 0 {
+		pauseMs = min(max(pauseFactor*gaps[(len(gaps)-1)/2], pauseMinMs), pauseMaxMs)
+	}
+	start, end = at, at+1
+	for start > 0 && gapBefore(start) < pauseMs {
+		start--
+	}
+	for end < len(firsts) && gapBefore(end) < pauseMs {
+		end++
+	}
+	return start, end
+}
+
+// boundsOf returns the smallest rectangle around some changes. The list must not be empty.
+func boundsOf(changes []board.TileChange) board.Rect {
+	rectOf := func(c board.TileChange) board.Rect { return board.Rect{X: c.Tile.X, Y: c.Tile.Y, Width: 1, Height: 1} }
+	bounds := rectOf(changes[0])
+	for _, c := range changes {
+		bounds = bounds.Union(rectOf(c))
+	}
+	return bounds
+}
+
+// picture has the colours of some tiles.
+type picture map[board.Point]board.Colour
+
+// pictureAt returns the colours that tiles had just before a time. It has only the tiles that have changed since.
+func pictureAt(atMs int64, changes []board.TileChange) picture {
+	p := picture{}
+	for _, c := range slices.Backward(changes) {
+		if c.AtMs >= atMs {
+			p[c.Tile] = c.Before
+		}
+	}
+	return p
+}
+
+// hasNear reports whether a tile or one of its neighbours has a colour. People who repair a picture may be off by a tile.
+func (p picture) hasNear(tile board.Point, colour board.Colour) bool {
+	return slices.ContainsFunc(around(tile), func(near board.Point) bool {
+		found, ok := p[near]
+		return ok && found == colour
+	})
+}
+
+// crowdAround returns the placements of the people who have painted like lead: near it, and in the same wave.
+// With sameColour, they have used its colour. Otherwise they have painted over others' work, if lead has.
+// changes are all those around lead, in time order. The result has lead.
+//
+// It leaves out the people who have mostly done something else, such as the artists and those who repair their picture.
+func crowdAround(lead board.TileChange, changes []board.TileChange, sameColour bool) []board.TileChange {
+	alike := func(c board.TileChange) bool {
+		if sameColour {
+			return c.Colour == lead.Colour
+		}
+		return c.Covers || !lead.Covers
+	}
+	linked, _ := linkedTo(lead.Tile, keep(changes, alike))
+	firsts := firstOfEach(linked)
+	start, end := waveAround(firsts, slices.IndexFunc(firsts, func(c board.TileChange) bool { return c.User == lead.User }))
+	sinceMs := firsts[start].AtMs
+
+	original := pictureAt(sinceMs, changes)
+	joinsIn := func(c board.TileChange) bool {
+		repairs := original.hasNear(c.Tile, c.Colour)
+		if sameColour { // a black raid goes on beside a black stripe, and on it
+			repairs = c.Colour == original[c.Tile] && c.Colour != c.Before
+		}
+		return c == lead || c.AtMs >= sinceMs && alike(c) && !repairs
+	}
+	hits, spot := linkedTo(lead.Tile, keep(changes, joinsIn))
+
+	// Others may join as long as the wave's people keep painting. With one colour, they may join at any time.
+	inWave, untilMs := map[board.UserID]bool{}, sinceMs
+	for _, first := range firsts[start:end] {
+		inWave[first.User] = true
+	}
+	for _, c := range hits {
+		if sameColour || inWave[c.User] {
+			untilMs = c.AtMs
+		}
+	}
+
+	balance := map[board.UserID]int{} // placements that join in, less the others
+	for _, c := range changes {
+		atSpot := spot[cellOf(c.Tile, crowdCellTiles)]
+		switch {
+		case joinsIn(c) && (atSpot || sameColour):
+			balance[c.User]++
+		case c.AtMs < sinceMs && !atSpot: // raiders may have played elsewhere before
+		case c.AtMs >= sinceMs && atSpot && !sameColour && c.Colour != original[c.Tile]: // may be either
+		default:
+			balance[c.User]--
+		}
+	}
+	members := map[board.UserID]bool{}
+	for _, first := range firstOfEach(hits) {
+		members[first.User] = first.User == lead.User || first.AtMs <= untilMs && balance[first.User] > 0
+	}
+	return keep(hits, func(c board.TileChange) bool { return members[c.User] })
+}

@@ -1,0 +1,183 @@
+package moderation
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+)
+
+const black = 3
+
+var (
+	sceneBoard = board.Rect{Width: 150, Height: 150}
+	flagRect   = board.Rect{X: 40, Y: 40, Width: 24, Height: 15}
+)
+
+// scene is twenty minutes of a board: guests paint anywhere, and artists paint a flag with a black stripe in the first five.
+type scene struct {
+	changes []board.TileChange
+	random  *rand.Rand
+}
+
+func flagColour(tile board.Point) board.Colour { return board.Colour(black + (tile.Y-flagRect.Y)/5) }
+
+func tileOf(r board.Rect, i int) board.Point {
+	return board.Point{X: r.X + i%r.Width, Y: r.Y + i/r.Width%r.Height}
+}
+
+func newScene(seed uint64) *scene {
+	s := &scene{random: rand.New(rand.NewPCG(seed, 1))}
+	for i := range 1200 {
+		s.add("guest", i%150, s.tileIn(sceneBoard), board.Colour(6+i%9), i*1000)
+	}
+	for i := range flagRect.Width * flagRect.Height {
+		tile := tileOf(flagRect, i)
+		s.add("artist", i/9, tile, flagColour(tile), s.random.IntN(300_000)) // most artists use one colour
+	}
+	return s
+}
+
+func (s *scene) tileIn(r board.Rect) board.Point { return tileOf(r, s.random.IntN(r.Width*r.Height)) }
+
+func (s *scene) add(kind string, number int, tile board.Point, colour board.Colour, atMs int) {
+	user := board.UserID(fmt.Sprint(kind, " ", number))
+	s.changes = append(s.changes, board.TileChange{Tile: tile, User: user, Colour: colour, AtMs: int64(atMs)})
+}
+
+// play sorts the changes, and notes what each has covered.
+func (s *scene) play() []board.TileChange {
+	slices.SortStableFunc(s.changes, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	shown := map[board.Point]board.TileChange{}
+	for i := range s.changes {
+		c := &s.changes[i]
+		if below, painted := shown[c.Tile]; painted {
+			c.Before, c.Covers = below.Colour, below.User != c.User && below.Colour != c.Colour
+		}
+		shown[c.Tile] = *c
+	}
+	return s.changes
+}
+
+// countKinds counts the people of each kind.
+func countKinds(changes []board.TileChange) map[string]int {
+	counts := map[string]int{}
+	for _, c := range firstOfEach(changes) {
+		kind, _, _ := strings.Cut(string(c.User), " ")
+		counts[kind]++
+	}
+	return counts
+}
+
+// A moderator bans a crowd with two taps. It must have every raider, and nobody who has made or repaired the picture.
+func TestCrowdHasTheRaidersAndNobodyElse(t *testing.T) {
+	const raidMs = 900_000
+	square := board.Rect{X: 46, Y: 38, Width: 12, Height: 10} // begins above the flag, and crosses its black stripe
+	for _, raid := range []struct {
+		name       string
+		raiders    int
+		sameColour bool
+		paint      func(s *scene, raider int)
+	}{
+		{"an audience blacks out the flag", 120, true, func(s *scene, i int) {
+			s.add("raider", i, tileOf(square, i), black, raidMs+i*500)
+			if tile := tileOf(square, i); i >= 100 {
+				s.add("defender", i, tile, flagColour(tile), raidMs+i*500+3000)
+			}
+		}},
+		{"old names scribble in many colours", 60, false, func(s *scene, i int) {
+			s.add("raider", i, board.Point{X: 100 + i%20, Y: 100 + i/20}, 9, 1000*i) // their honest work
+			for turn := range 4 {
+				tile, atMs := s.tileIn(flagRect), raidMs+i*400+turn*30_000
+				s.add("raider", i, tile, board.Colour(6+s.random.IntN(9)), atMs)
+				if i%3 == 0 && turn == 3 {
+					s.add("defender", i, tile, flagColour(tile), atMs+2000)
+				}
+			}
+		}},
+		{"friends slowly write on empty tiles", 12, true, func(s *scene, i int) {
+			s.add("raider", i, board.Point{X: 80 + 2*i, Y: 20}, black, raidMs+i*20_000)
+		}},
+	} {
+		t.Run(raid.name, func(t *testing.T) {
+			for seed := range uint64(10) {
+				s := newScene(seed)
+				for i := range raid.raiders {
+					raid.paint(s, i)
+				}
+				changes := s.play()
+				raids := keep(changes, func(c board.TileChange) bool {
+					return strings.HasPrefix(string(c.User), "raider") && c.AtMs >= raidMs && (c.Covers || raid.sameColour)
+				})
+				got := countKinds(crowdAround(raids[s.random.IntN(len(raids))], changes, raid.sameColour))
+				if !raid.sameColour && got["guest"] == 1 {
+					delete(got, "guest") // one who only paints over the flag during the raid looks just like a raider
+				}
+				if want := map[string]int{"raider": raid.raiders}; !maps.Equal(got, want) {
+					t.Errorf("seed %d: the crowd has %v, want %v", seed, got, want)
+				}
+			}
+		})
+	}
+}
+
+// The overview must point at the people who have just come, and stay quiet about an ordinary evening.
+func TestBursts(t *testing.T) {
+	recent := func(s *scene) []board.TileChange {
+		return keep(s.play(), func(c board.TileChange) bool { return c.AtMs >= 600_000 })
+	}
+	s := newScene(1)
+	if got := findBursts(recent(s), sceneBoard, nil); len(got) != 0 {
+		t.Errorf("guests who paint anywhere give the bursts %+v", got)
+	}
+	classroom, isNew := board.Rect{X: 98, Y: 98, Width: 6, Height: 5}, map[board.UserID]bool{}
+	for i := range 120 {
+		s.add("raider", i, s.tileIn(flagRect), black, 900_000+i*100)
+	}
+	for i := range 30 {
+		s.add("pupil", i, tileOf(classroom, i), 5, 1_000_000+i*300)
+		isNew[s.changes[len(s.changes)-1].User] = true
+	}
+	got := findBursts(recent(s), sceneBoard, isNew)
+	if len(got) != 2 {
+		t.Fatalf("got %+v, want the class and the raid", got)
+	}
+	if want := (Burst{Rect: classroom, SinceMs: 1_000_000, Names: 30, NewNames: 30, Placement: "102,99,1003000"}); got[0] != want {
+		t.Errorf("the newest burst is %+v, want %+v", got[0], want)
+	}
+	if raid := got[1]; raid.Names < 110 || raid.Names > 125 || raid.NewNames != 0 || !raid.Rect.Overlaps(flagRect) {
+		t.Errorf("the other burst is %+v, want about 120 old names on the flag", raid)
+	}
+}
+
+// The desk stresses the first crowd, so that must not be all guests of a party, or a small part of the raid.
+func TestMostLikelyCrowdComesFirst(t *testing.T) {
+	crowd := func(kind string, size int) Crowd {
+		c := Crowd{Kind: kind}
+		for i := range size {
+			c.People = append(c.People, board.Painter{User: board.UserID(fmt.Sprint(i))})
+		}
+		return c
+	}
+	for sizes, want := range map[[3]int][]string{
+		{120, 100, 1}:   {CrowdColour},
+		{160, 160, 200}: {CrowdNetwork, CrowdColour},
+		{30, 30, 30}:    {CrowdNetwork},
+		{10, 12, 150}:   {CrowdColour, CrowdSpot, CrowdNetwork},
+		{8, 60, 0}:      {CrowdSpot, CrowdColour},
+		{1, 1, 1}:       nil,
+	} {
+		var got []string
+		for _, c := range rankCrowds(crowd(CrowdColour, sizes[0]), crowd(CrowdSpot, sizes[1]), crowd(CrowdNetwork, sizes[2])) {
+			got = append(got, c.Kind)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("crowds of %v people give %v, want %v", sizes, got, want)
+		}
+	}
+}
