@@ -79,7 +79,20 @@ func TestRemovalThroughAnEdge(t *testing.T) {
 	owner := serve(t, "--width", "100", "--height", "100", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	edge := serve(t, "--edge-of", remote)
 	var removal board.Removal
-	edge.ctlJSON(&removal, "remove", "--users-from", edge.raid(3), "--since", "1h", "--for", "1h", "--reason", "Raid", "--yes", "--wait")
+	edge.raid(3)
+	api := &client.API{URL: edge.board}
+	if _, err := api.Anonymous(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	place(t, api, client.PostRequest{Y: 1, Colour: 6}) // the filter by colour leaves this player out
+	trolls := filepath.Join(t.TempDir(), "trolls.txt")
+	eventually(t, "three new names that have painted in colour 5", func() bool {
+		var found board.Painters
+		edge.ctlJSON(&found, "painters", "0,0,9,9", "--colour", "5", "--joined-since", "10m", "--save", trolls)
+		return found.Total == 3
+	})
+	wantContains(t, edge.mustCtl("painters", "0,0,9,9", "--joined-until", "10m").stdout, "None of the 4 people")
+	edge.ctlJSON(&removal, "remove", "--users-from", trolls, "--since", "1h", "--for", "1h", "--reason", "Raid", "--yes", "--wait")
 	owner.wantRaid(3, true)
 	edge.mustCtl("remove", "--undo", removal.ID, "--yes", "--wait")
 	owner.wantRaid(3, false)

@@ -85,7 +85,7 @@ func (g *game) painter() *player {
 
 // join signs in as the page does: as a guest, who then chooses a name.
 func (g *game) join() {
-	p := &player{erased: forever, name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
+	p := &player{joined: g.now, erased: forever, name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
 	g.tell("%s joins", p.name)
 	guest, _ := send(g, true, func() (client.SignedIn, error) { return g.api(nil).Anonymous(g.ctx) })
 	named, _ := send(g, true, func() ([]byte, error) { return g.call(guest.Token, "POST", g.url+"/api/login/"+p.name, nil) })

@@ -102,6 +102,7 @@ func (s *selection) contains(w write) bool {
 type player struct {
 	name   string // the current one
 	token  string
+	joined int64 // when
 	erased int64 // when, or forever
 }
 

@@ -35,6 +35,7 @@ var readers = []reader{
 	{"groups", (*game).readGroups},
 	{"finished events", (*game).readFinishedEvents},
 	{"reports", (*game).readReports},
+	{"painters", (*game).readPainters},
 }
 
 // lines are facts in words. Their order does not matter.

@@ -99,6 +99,8 @@ type game struct {
 	backups []backup
 	seconds []int64 // at which the past is compared
 	stream  listener
+
+	lastCrash int64 // when the node last lost writes
 }
 
 // failure is the panic value that ends a game, or one attempt of a reader.
@@ -216,6 +218,7 @@ func (g *game) recoverFromCrash() bool {
 		return false
 	}
 	g.tell("the node crashes, and starts again")
+	g.lastCrash = g.now
 	g.start()
 	return true
 }

@@ -1,8 +1,10 @@
 package ctl
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"text/tabwriter"
 	"time"
 
@@ -13,13 +15,17 @@ import (
 )
 
 type paintersCommand struct {
-	Rect    string `arg:"" help:"X,Y,WIDTH,HEIGHT in tiles."`
-	Since   string `env:"-" help:"Start of the search: a duration such as 30m, or a time such as 22:00 (default: all history)."`
-	Until   string `env:"-" help:"End of the search, in the same form (default: now)."`
-	Search  string `env:"-" help:"List only the people whose name contains this text, in any case."`
-	Network string `env:"-" help:"List only the group with this network ID."`
-	Offset  int    `env:"-" help:"How many people to skip."`
-	Limit   int    `env:"-" default:"500" help:"How many people to list, at most 5000."`
+	Rect        string `arg:"" help:"X,Y,WIDTH,HEIGHT in tiles."`
+	Since       string `env:"-" help:"Start of the search: a duration such as 30m, or a time such as 22:00 (default: all history)."`
+	Until       string `env:"-" help:"End of the search, in the same form (default: now)."`
+	Search      string `env:"-" help:"List only the people whose name contains this text, in any case."`
+	Network     string `env:"-" help:"List only the group with this network ID."`
+	Colour      *uint8 `env:"-" placeholder:"NUMBER" help:"Count only placements of this colour. The palette's first colour is 0."`
+	JoinedSince string `env:"-" help:"List only the people who joined since this time, such as 10m (ago) or 22:00."`
+	JoinedUntil string `env:"-" help:"List only the people who joined up to this time."`
+	Save        string `env:"-" type:"path" placeholder:"FILE" help:"Write the IDs of the listed people to a file, for placed ctl remove --users-from."`
+	Offset      int    `env:"-" help:"How many people to skip."`
+	Limit       int    `env:"-" default:"500" help:"How many people to list, at most 5000."`
 }
 
 // Run lists who has painted in a rectangle.
@@ -29,8 +35,21 @@ func (c *paintersCommand) Run(ctx context.Context, root *Command, s *terminal.St
 		return terminal.UsageError(err)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Painters, error) {
-		return a.FindPainters(ctx, query)
+		painters, err := a.FindPainters(ctx, query)
+		if err == nil && c.Save != "" {
+			err = saveIDs(c.Save, painters.People)
+		}
+		return painters, err
 	}, c.print)
+}
+
+// saveIDs writes one line for each painter.
+func saveIDs(path string, people []board.Painter) error {
+	var lines []byte
+	for _, p := range people {
+		lines = fmt.Appendln(lines, cmp.Or(p.ID, p.User))
+	}
+	return os.WriteFile(path, lines, 0o600)
 }
 
 func (c *paintersCommand) query(now time.Time) (q board.PaintersQuery, err error) {
@@ -38,6 +57,7 @@ func (c *paintersCommand) query(now time.Time) (q board.PaintersQuery, err error
 	if q.Rect, err = parse.Rect(c.Rect); err != nil {
 		return q, err
 	}
+	q.Colour = (*board.Colour)(c.Colour)
 	if c.Since != "" {
 		since, err := parse.Since(c.Since, now)
 		if err != nil {
@@ -45,12 +65,22 @@ func (c *paintersCommand) query(now time.Time) (q board.PaintersQuery, err error
 		}
 		q.SinceMs = since.UnixMilli()
 	}
-	if c.Until != "" {
-		until, err := parse.Time(c.Until, now)
-		if err != nil {
-			return q, fmt.Errorf("--until: %w", err)
+	for _, flag := range []struct {
+		name, text string
+		ms         *int64
+	}{
+		{"--until", c.Until, &q.UntilMs},
+		{"--joined-since", c.JoinedSince, &q.JoinedSinceMs},
+		{"--joined-until", c.JoinedUntil, &q.JoinedUntilMs},
+	} {
+		if flag.text == "" {
+			continue
 		}
-		q.UntilMs = until.Before(now).UnixMilli()
+		when, err := parse.Time(flag.text, now)
+		if err != nil {
+			return q, fmt.Errorf("%s: %w", flag.name, err)
+		}
+		*flag.ms = when.Before(now).UnixMilli()
 	}
 	return q, nil
 }
@@ -63,6 +93,8 @@ func (c *paintersCommand) print(w *tabwriter.Writer, painters board.Painters) {
 		fmt.Fprintf(w, "The list has only %d people. Use a lower --offset.\n", painters.Total)
 	case painters.Painters > 0:
 		fmt.Fprintf(w, "None of the %d people who have painted there matches.\n", painters.Painters)
+	case c.Colour != nil:
+		fmt.Fprintf(w, "Nobody has painted in colour %d there in that time.\n", *c.Colour)
 	default:
 		fmt.Fprintln(w, "Nobody has painted there in that time.")
 	}
@@ -70,7 +102,7 @@ func (c *paintersCommand) print(w *tabwriter.Writer, painters board.Painters) {
 		fmt.Fprintf(w, "More people have painted there. Use --offset %d for the next page, or choose a smaller rectangle or --since.\n", c.Offset+len(painters.People))
 	}
 	printGroups(w, painters.Groups)
-	examines := c.Offset == 0 || c.Search != "" || c.Network != ""
+	examines := c.Offset == 0 || c.Search+c.Network+c.JoinedSince+c.JoinedUntil != ""
 	if examines && painters.Examined < painters.Painters {
 		fmt.Fprintf(w, "Groups and searches cover only %d of %d people. Choose a smaller rectangle, or use --since.\n", painters.Examined, painters.Painters)
 	}

@@ -1,0 +1,63 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// readPainters compares the list of painters under each of its filters.
+func (g *game) readPainters(got, want *lines) {
+	writes := filter(byPlayers(g.writes), func(w write) bool { return w.at > g.eventStart(forever) })
+	if len(writes) == 0 {
+		return
+	}
+	middle := writes[len(writes)/2]
+	for label, q := range map[string]board.PaintersQuery{
+		"all":            {},
+		"in one colour":  {Colour: &middle.colour},
+		"in the past":    {SinceMs: middle.at, UntilMs: g.endOf(last(writes).at)},
+		"of new names":   {JoinedSinceMs: middle.player.joined},
+		"of older names": {JoinedUntilMs: g.endOf(middle.player.joined), Colour: &middle.colour},
+	} {
+		q.Rect, label = everywhere, fmt.Sprint("painters ", label)
+		for _, p := range must(g.admin.FindPainters(g.ctx, q)).People {
+			if q.ChecksPeople() && !slices.ContainsFunc(g.players, func(known *player) bool {
+				return known.name == string(p.User) && g.arrivalIsKnown(known)
+			}) {
+				continue
+			}
+			got.add("%s: %s has placed %d tiles, and %d show", label, p.User, p.Placements, p.Tiles)
+		}
+		for _, p := range g.players {
+			placed := filter(byPlayer(writes, p), func(w write) bool { return selects(q, w) })
+			if len(placed) > 0 && (!q.ChecksPeople() || g.arrivalIsKnown(p)) {
+				shown := filter(placed, func(w write) bool { return g.shown(w.tile, forever) == w })
+				want.add("%s: %s has placed %d tiles, and %d show", label, p.name, len(placed), len(shown))
+			}
+		}
+	}
+}
+
+// selects reports whether a query counts a player's placement.
+func selects(q board.PaintersQuery, w write) bool {
+	within := func(at, since, until int64) bool { return since <= at && (until == 0 || at <= until) }
+	return (q.Colour == nil || *q.Colour == w.colour) &&
+		within(w.at, q.SinceMs, q.UntilMs) && within(w.player.joined, q.JoinedSinceMs, q.JoinedUntilMs)
+}
+
+// endOf returns the last millisecond of the action that began at a time.
+func (g *game) endOf(at int64) int64 {
+	if next := slices.Index(g.times, at) + 1; next < len(g.times) {
+		return g.times[next] - 1
+	}
+	return forever
+}
+
+// arrivalIsKnown reports whether the node must know when a player has joined.
+// An erasure deletes that. The node stores it in the background, so a crash may lose it until their next placement.
+func (g *game) arrivalIsKnown(p *player) bool {
+	placedSince := func(w write) bool { return w.player == p && w.at > g.lastCrash }
+	return p.existsAt(forever) && slices.ContainsFunc(g.writes, placedSince)
+}
