@@ -142,9 +142,9 @@ check("announcement, cooldown, size, downloads and health", async () => {
     assert.match(readFileSync(await download.path(), "latin1"), content);
   }
   await checkDesk(host, "downloads");
-  await section(host, "Health");
-  await waitVisible(host, "Rollbacks in progress: 0");
-  await checkDesk(host, "health");
+  await tab(host, "overview");
+  await waitVisible(host, "Tiles in the last minute");
+  await checkDesk(host, "overview");
 });
 
 check("the host decides who gets in, and hands out a moderator's link", async () => {
@@ -293,7 +293,7 @@ check("the desk fits the smallest phone in every language", async () => {
   await inEveryLanguage(page, async (language) => {
     await page.reload(); // the desk keeps the language that it started in
     await page.dispatchEvent("#desk-open", "click");
-    for (const name of ["area", "reports", "people", "event", "log"]) {
+    for (const name of ["overview", "area", "reports", "people", "event", "log"]) {
       await page.dispatchEvent(`#desk-${name}`, "click");
       await page.$eval("#desk", (desk) => (desk.style.height = "9000px")); // room for all sections at once
       await page.$$eval("#desk details", (sections) => Promise.all(sections.map((details) => new Promise((resolve) => {
@@ -379,7 +379,7 @@ check("a name without an owner is changed at its tile, and erased in the list of
     await assertFits(page, "#tile");
     await shot(page, `card-${language}`);
   });
-  await press(page, "Name…", page.locator("#tile"));
+  await press(page, "Rename…", page.locator("#tile"));
   await page.getByLabel("New name").fill("Dot");
   assert.equal(await page.getByRole("button", { name: "Erase…" }).count(), 0);
   await checkDesk(page, "rename");
@@ -390,7 +390,7 @@ check("a name without an owner is changed at its tile, and erased in the list of
   await tab(host, "area");
   await entry(host, "Dot").getByRole("checkbox").check();
   await checkDesk(host, "painter");
-  await press(host, "Name…");
+  await press(host, "Rename…");
   await press(host, "Erase…");
   await confirmStep(host);
   assert.match(await painter(), /^former player /);

@@ -1,8 +1,8 @@
-// A raid, a bad moderator, and a drawing that is only in the past: what they cost on a phone, and that nothing of them is left.
+// Two raids, a bad moderator, and a drawing that is only in the past: what they cost on a phone, and that nothing of them is left.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { checkDesk, closePages, confirmStep, drag, entry, lookAt, openWithRole, press, section, tab, touch, waitVisible } from "./desk.mjs";
+import { checkDesk, closePages, confirmStep, drag, entry, lookAt, openWithRole, press, section, tab, tilesOf, touch, waitVisible } from "./desk.mjs";
 import { adminApi, api, check, ignoreFaults, open, PHONE, placeAs, RED, suite, tokens, until, waitPixel, WHITE } from "./harness.mjs";
 import { fromMenu, setLanguage } from "./panels.mjs";
 
@@ -12,10 +12,12 @@ const device = (width, height, options) => ({ ...PHONE, viewport: { width, heigh
 const TROLL_ADDRESS = { "X-Forwarded-For": "203.0.113.7" };
 const WIDTH = 60;
 const SPOT = [30, 30];
+const FLAG = { x: 18, y: 16, width: 12, height: 10 };
+const BLACK = 3;
 
 /** Names that do not look alike. */
 const namesOf = (prefix, count) => Array.from({ length: count }, (_, i) => `${prefix} ${[1, 10, 100].map((n) => "abcdefghjk"[Math.floor(i / n) % 10]).join("")}`);
-const [guests, trolls] = [namesOf("Guest", 150), namesOf("Troll", 200)];
+const [guests, trolls, audience] = [namesOf("Guest", 150), namesOf("Troll", 200), namesOf("Viewer", 120)];
 const tileOf = (i) => [i % WIDTH, Math.floor(i / WIDTH)];
 
 async function join(name, headers) {
@@ -54,45 +56,64 @@ const rowsInSight = (page) => page.$eval("#desk > .desk-scroll", (list) => {
   return [...list.querySelectorAll("li")].map((row) => row.getBoundingClientRect()).filter((row) => row.top >= top && row.bottom <= bottom).length;
 });
 
+const report = (reporter, x, y) => api("/api/v1/reports", {
+  method: "POST",
+  headers: { Authorization: `Bearer ${tokens.get(reporter)}`, "Content-Type": "application/json" },
+  body: JSON.stringify({ x, y, reason: "picture" }),
+});
+
+/** Waits for a locator. Meanwhile the desk polls as often as if its tab kept coming back to the front. */
+const pollFor = (page, locator) => until(async () => {
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  return locator.waitFor({ timeout: 300 }).then(() => true, () => false);
+});
+
+/** Goes from the badge of a report to the preview of the first suggestion, which must have this title. */
+async function previewRaid(page, title) {
+  await pollFor(page, page.locator("#desk-open .desk-badge"));
+  await touch(page, page.locator("#desk-open"));
+  await press(page, "1 Open reports");
+  await press(page, "Find everybody who took part…");
+  const first = page.locator(".desk-step li").first();
+  assert.match(await first.innerText(), title);
+  await checkDesk(page, "raid");
+  await press(page, "Remove…", first);
+}
+
 let host, clean;
 
-check("a troll with 200 names is gone in at most 8 taps", async () => {
+check("a troll with 200 names is gone in at most 6 taps", async () => {
   await forAll(guests, async (name, i) => {
     await join(name, { "X-Forwarded-For": `198.51.${i % 6}.${i}` });
     await placeAs(name, ...tileOf(i * 3), 6 + (i % 9));
   });
+  await forAll(guests.slice(130, 142), async (artist, column) => {
+    for (let row = 0; row < FLAG.height; row++) await placeAs(artist, FLAG.x + column, FLAG.y + row, row < 2 ? BLACK : 8 + (row >> 2));
+  });
   await join("Mo", TROLL_ADDRESS); // a moderator in the troll's network
   await adminApi("moderators", "POST", { name: "Mo", role: "moderator", existing: true });
   await placeAs("Mo", 59, 39, 3);
-  await placeAs("Grim", ...SPOT, 5); // for the last test
+  await placeAs("Grim", ...SPOT, 5); // for the test of the past
   await adminApi("bans", "POST", { user: guests[0], reason: "An older ban" });
-  host = await openWithRole(device(390, 844), "Hedy", "host");
+  host = await openWithRole(device(390, 664), "Hedy", "host");
   await tab(host, "area"); // leaves the set-up guide
   await press(host, "Hide the desk");
   clean = await boardPicture();
   await forAll(trolls, async (name, i) => {
     await join(name, TROLL_ADDRESS);
-    await placeAs(name, ...tileOf(i * 2), 5);
+    await placeAs(name, ...(i < 160 ? tileOf(i * 2) : [50 + (i % 10), 14 + Math.floor(i / 10)]), 5); // 40 of them far away
   });
-  await api("/api/v1/reports", {
-    method: "POST",
-    headers: { Authorization: `Bearer ${tokens.get(guests[1])}`, "Content-Type": "application/json" },
-    body: JSON.stringify({ x: 2, y: 0, reason: "picture" }),
-  });
+  await report(guests[1], 2, 0);
   await until(async () => !clean.equals(await boardPicture()));
 
   const taps = await countTaps(host, async () => {
-    await touch(host, host.locator("#desk-open"));
-    await press(host, "Whole board");
-    await entry(host, "201 names from one network, all new in the last").waitFor();
-    await checkDesk(host, "groups");
-    await press(host, "Remove…", entry(host, "201 names"));
-    for (const text of ["Ban 200 names for 12 hr", "201 of the 352 painters", "left out: Mo.", "200 placements leave the public past"]) await waitVisible(host, text);
+    await previewRaid(host, /201 names from the network of .?Troll/);
+    for (const text of ["Ban 200 names for 12 hr", "201 of the 352 painters", "left out: Mo.", "200 placements will be hidden"]) await waitVisible(host, text);
     await checkDesk(host, "group");
     await touch(host, host.getByLabel("Close this network"));
     await confirmStep(host);
   });
-  assert.ok(taps <= 8, `${taps} taps`);
+  assert.ok(taps <= 6, `${taps} taps`);
   await waitVisible(host, "Banned 200 names. Their network is closed");
   await waitBoard(clean);
   assert.deepEqual(await bannedUsers(), [guests[0], ...trolls].sort());
@@ -120,7 +141,7 @@ check("a moderator's 120 bans and one wipe are reversed in at most 6 taps", asyn
     await tab(host, "log");
     await checkDesk(host, "log-of-moderator");
     await press(host, "Undo their actions…", entry(host, "Rolled back everybody"));
-    await waitVisible(host, "1 rollback or undo · 120 bans");
+    await waitVisible(host, "1 rollback · 120 bans");
     await checkDesk(host, "undo-moderator");
     await touch(host, host.getByLabel("Also remove their role"));
     await confirmStep(host);
@@ -144,15 +165,18 @@ check("the smallest phone searches and pages the lists, and one undo reverses th
   await listed(2);
   await waitVisible(host, "By Hedy");
   await tab(host, "log");
+  await entry(host, "Rolled back everybody").getByText("This was undone.").waitFor();
   await host.getByLabel("Find a name or a note").fill("Hedy");
   await entry(host, "Undid the actions of Mo").getByText("120 bans").waitFor();
   await press(host, "Undo", entry(host, "Banned and rolled back 200 names"));
-  await waitVisible(host, "200 placements return to the public past");
+  await waitVisible(host, "200 placements will return");
   await confirmStep(host);
   assert.deepEqual(await bannedUsers(), [guests[0]]);
   await join("Latecomer", TROLL_ADDRESS);
 
   await tab(host, "area");
+  await press(host, "Whole board");
+  await entry(host, "201 names from one network, all new in the last").waitFor();
   await host.getByLabel("Find a name").fill("Troll");
   await press(host, "Tick all matches (200)");
   await press(host, "Roll back (200)…");
@@ -188,6 +212,7 @@ check("of a school, only chosen names are banned", async () => {
     for (const painter of json.people.slice(3)) painter.arrived_ms -= 3_600_000;
     await route.fulfill({ json });
   });
+  await tab(host, "area");
   await press(host, pl["desk.wholeBoard"]);
   await press(host, `${pl["desk.remove"]}…`, entry(host, "25 nazw"));
   await waitVisible(host, "22 nazwy dołączyły ponad 30 min temu");
@@ -238,7 +263,7 @@ check("a drawing that was painted over leaves the past, and the staff still sees
   await touch(host, entry(host, "Grim").getByRole("checkbox"));
   assert.equal(await host.locator("#desk li").count(), 1, "the guest painted after the period");
   await press(host, "Roll back (1)…");
-  await waitVisible(host, "No tile of the live board will change. 1 placement leaves the public past.");
+  await waitVisible(host, "No tile of the live board will change. 1 placement will be hidden from history and films.");
   await checkDesk(host, "past-preview");
   await confirmStep(host);
   await press(host, "Hide the desk");
@@ -251,4 +276,47 @@ check("a drawing that was painted over leaves the past, and the staff still sees
   await host.locator("#board").press("i");
   await touch(host, host.locator("#past summary"));
   await waitVisible(host, /placed by Grim.*\(not public\)/, "#past");
+});
+
+check("the overview and the filters find an audience from 120 networks, and it is gone in at most 6 taps", async () => {
+  await host.setViewportSize({ width: 390, height: 664 });
+  await host.emulateMedia({ colorScheme: "light" });
+  await host.reload();
+  const [whole, bannedBefore] = [await boardPicture(), await bannedUsers()];
+  await touch(host, host.locator("#desk-open"));
+  await tab(host, "area");
+  await press(host, "Whole board");
+  await host.getByLabel("Period").selectOption({ label: "Other period…" });
+  await host.getByLabel("From", { exact: true }).evaluate((input) => {
+    input.valueAsNumber = Math.floor(Date.now() / 1000 - 1) * 1000 - new Date().getTimezoneOffset() * 60_000;
+  });
+  await confirmStep(host);
+  await host.getByLabel("Age of the name").selectOption({ label: "Newer than 10 min" });
+  await host.getByLabel("Colour", { exact: true }).selectOption({ label: "black" });
+  await waitVisible(host, "No matches.");
+
+  await placeAs(guests[148], 5, 35, 9);
+  await placeAs(guests[148], 5, 35, 0); // the filter by colour must leave this guest out
+  await forAll(tilesOf(FLAG), async (tile, i) => {
+    await join(audience[i], { "X-Forwarded-For": `100.${64 + (i % 50)}.${i}.1` });
+    await placeAs(audience[i], ...tile, BLACK);
+  });
+  await pollFor(host, host.getByRole("button", { name: "Tick all matches (120)" }));
+  await checkDesk(host, "filters");
+  await report(guests[147], FLAG.x + 5, FLAG.y + 5);
+  await tab(host, "overview");
+  await entry(host, /\d+ new names are painting here/).waitFor();
+  await checkDesk(host, "overview");
+  await press(host, "Hide the desk");
+
+  const taps = await countTaps(host, async () => {
+    await previewRaid(host, /120 names painted here in .?black/);
+    await waitVisible(host, "Ban 120 names for 12 hr");
+    await confirmStep(host);
+  });
+  assert.ok(taps <= 6, `${taps} taps`);
+  await waitBoard(whole);
+  assert.deepEqual(await bannedUsers(), [...bannedBefore, ...audience].sort());
+  await tab(host, "overview");
+  await entry(host, "120 new names").waitFor({ state: "detached" });
 });

@@ -39,7 +39,7 @@ export async function openWithRole(device, name, role) {
   return withLink(device, name, (await setRole(name, role)).link);
 }
 
-/** Opens the link of a host or a moderator. The desk then shows the set-up guide if that is due, and otherwise its first tab. */
+/** Opens the link of a host or a moderator. The desk then shows the set-up guide if that is due, and otherwise the tab "Area". */
 export async function withLink(device, name, link) {
   const page = (suite.pages[name] = await open(device, "", undefined, new URL(link).hash));
   await page.locator("#desk-welcome").waitFor();

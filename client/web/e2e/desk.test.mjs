@@ -73,7 +73,7 @@ check("a player reports a tile, and a moderator finds it", async () => {
   await press(page, "Show", entry(page, "<i>rude</i>"));
   await waitVisible(page, trolls[0], "#tile");
   await checkDesk(page, "reports");
-  await press(page, "Name…", entry(page, "<i>rude</i>"));
+  await press(page, "Rename…", entry(page, "<i>rude</i>"));
   await waitVisible(page, `Rename ${trolls[0]}?`);
   await press(page, "Cancel", page.locator("#desk"));
   await waitVisible(page, `Reported by ${trolls[1]}`);

@@ -33,7 +33,7 @@ func TestDeskHost(t *testing.T) {
 	runScript(t, owner, "desk-host.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url, "PLACED_HOST_LINK_FILE="+filepath.Join(owner.data, "host-link"))
 }
 
-// TestDeskRaid fails if cleaning up after a troll with many names, or after a bad moderator, takes many taps or leaves a trace.
+// TestDeskRaid fails if cleaning up after a troll with many names, an audience or a bad moderator takes many taps or leaves a trace.
 // The script plays a proxy, so that its players come from several networks.
 func TestDeskRaid(t *testing.T) {
 	t.Parallel()

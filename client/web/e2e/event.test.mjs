@@ -118,7 +118,7 @@ check("during the event, the guide opens only on request, and new colours change
   await host.evaluate(() => localStorage.clear()); // as on a first visit
   await Promise.all([host.waitForResponse(/\/past\/\w+$/), host.reload()]);
   await touch(host, host.locator("#desk-open"));
-  assert.equal(await host.getAttribute("#desk-area", "aria-selected"), "true");
+  assert.equal(await host.getAttribute("#desk-overview", "aria-selected"), "true");
   await tab(host, "event");
   await section(host, "Colours");
   await chooseFile("Load a palette file…", "sea.gpl", "text/plain", "GIMP Palette\r\n0 20 60 deep\r\n229 0 0 red\r\n");

@@ -95,7 +95,7 @@ check("the host's link says so and opens the guide, and a reload does too until 
   await laptop.reload();
   await waitLive(laptop);
   await laptop.click("#desk-open");
-  await laptop.locator('#desk-area[aria-selected="true"]').waitFor();
+  await laptop.locator('#desk-overview[aria-selected="true"]').waitFor();
   assert.ok(await laptop.isHidden("#desk-welcome"));
   await closePages("laptop");
 });

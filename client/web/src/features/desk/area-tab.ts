@@ -6,6 +6,7 @@ import type { Point } from "../../protocol/grid.ts";
 import { pickArea } from "./area-picker.ts";
 import { banText, confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { askPeriod, Filters } from "./filters.ts";
 import { groupList } from "./network-groups.ts";
 import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
 import { nameButton } from "./person.ts";
@@ -25,6 +26,9 @@ export function confirmUserRollback(desk: Desk, user: string): void {
 
 type AreaScope = Scope & { readonly rect: Rect };
 
+/** The list reloads by itself after this long, or after ten times as long as its last request took. */
+const RELOAD_MS = 4000;
+
 const keyOf = (p: Painter) => p.id ?? p.user;
 
 export class AreaTab implements Part {
@@ -33,7 +37,12 @@ export class AreaTab implements Part {
   readonly #desk: Desk;
   readonly #period = periodSelect();
   readonly #pastOption = h("option", { value: "past" }, t("desk.pastPeriod"));
-  #past: Period | undefined; // the period that was marked in the history view
+  #past: Period | undefined; // a period that was typed, or marked in the history view
+  #listedPeriod = ""; // the value of #period for the list
+  readonly #filters: Filters;
+  #narrowing: Record<string, string> = {}; // of the list
+  #shown = ""; // the answer for the list's first page
+  #reloadAt = Infinity; // by performance.now
   #scope!: AreaScope; // of the list; an action uses the same times
   readonly #ticked = new Map<string, Painter>(); // survives searches and reloads, so that a ban can be followed by a rollback
   readonly #search: Search;
@@ -43,9 +52,18 @@ export class AreaTab implements Part {
   constructor(desk: Desk) {
     this.#desk = desk;
     this.#period.setAttribute("aria-label", t("desk.period"));
-    this.#period.addEventListener("change", () => this.#choose(this.area));
+    this.#period.append(new Option(`${t("desk.otherPeriod")}…`, "other"));
+    this.#period.addEventListener("change", () => {
+      if (this.#period.value !== "other") return this.#choose(this.area);
+      this.#period.value = this.#listedPeriod; // until the step is confirmed
+      askPeriod(desk, this.#scope, (period) => this.showArea(this.area!, period));
+    });
+    this.#filters = new Filters(desk, () => {
+      this.#ticked.clear(); // or an action would include people whom the list no longer shows
+      desk.changed();
+    });
     this.#search = new Search(t("desk.findPainter"), (text) => this.#painters(text));
-    this.#actions = keyed(h("div", { class: "desk-sticky" }), () => [this.area, [...this.#ticked.keys()]], () => this.#buttons());
+    this.#actions = keyed(h("div", { class: "desk-sticky" }), () => [this.area, this.#narrowing, [...this.#ticked.keys()]], () => this.#buttons());
     this.#parts = [
       keyed(stack(), () => [this.area], () => this.#heading()),
       keyed(h("p", { class: "desk-hint" }), () => [this.#past], () => [this.#past ? periodText(this.#past) : ""]),
@@ -57,6 +75,21 @@ export class AreaTab implements Part {
 
   update(): void {
     for (const part of this.#parts) part.update();
+    this.#reloadIfIdle();
+  }
+
+  /** Shows new painters, unless the moderator is working with the list. Rows must not move under a finger. */
+  #reloadIfIdle(): void {
+    const { input, results } = this.#search;
+    const old = results.firstChild;
+    const isIdle = () => this.#ticked.size === 0 && this.element.parentElement?.scrollTop === 0 &&
+      !results.contains(document.activeElement) && !results.querySelector("[aria-disabled]") && results.firstChild === old;
+    if (!this.area || this.#scope.until_ms || performance.now() < this.#reloadAt || !isIdle()) return;
+    const before = this.#shown;
+    const fresh = this.#painters(input.value.trim(), () => {
+      if (this.#shown !== before && isIdle()) results.replaceChildren(fresh);
+      else if (results.firstChild === old) this.#shown = before;
+    });
   }
 
   /** Lists everybody who has ever painted a tile. */
@@ -65,11 +98,11 @@ export class AreaTab implements Part {
     this.#choose({ x, y, width: 1, height: 1 });
   }
 
-  /** Lists who painted in an area during a period of the past. */
-  showPast(area: Rect, period: Period): void {
+  /** Lists who painted in an area during a period, or else lately. */
+  showArea(area: Rect, period?: Period): void {
     this.#past = period;
-    this.#period.append(this.#pastOption);
-    this.#pastOption.selected = true;
+    if (period) this.#period.append(this.#pastOption);
+    this.#period.value = period ? this.#pastOption.value : periodSelect().value;
     this.#choose(area);
   }
 
@@ -80,6 +113,7 @@ export class AreaTab implements Part {
       this.#pastOption.remove();
       this.#pastOption.selected = false;
     }
+    if (area !== this.area) this.#filters.reset();
     this.area = area;
     this.#ticked.clear();
     this.#search.input.value = "";
@@ -101,15 +135,19 @@ export class AreaTab implements Part {
   #results(): Child[] {
     if (!this.area) return [];
     this.#scope = { rect: withHiddenTiles(this.#desk, this.area), ...(this.#past ?? { since_ms: sinceOf(this.#desk.nowMs, this.#period) }) };
-    return this.#search.run();
+    [this.#listedPeriod, this.#narrowing] = [this.#period.value, this.#filters.query()];
+    return [this.#filters.element, ...this.#search.run()];
   }
 
-  /** The list of painters whose names contain a text. Its first page begins with the groups. */
-  #painters(q: string): HTMLElement {
-    const [desk, scope] = [this.#desk, this.#scope];
+  /** The list of painters whose names contain a text. Its first page begins with the groups. onLoad is called when that has arrived. */
+  #painters(q: string, onLoad = () => {}): HTMLElement {
+    const [desk, scope, narrowing] = [this.#desk, this.#scope, this.#narrowing];
+    const narrowed = q !== "" || Object.keys(narrowing).length > 0;
+    const askedAt = performance.now();
+    this.#reloadAt = askedAt + 10 * RELOAD_MS; // in case the request fails
     const path = (query: Record<string, string | number>) => {
       const { x, y, width, height } = scope.rect;
-      const all = Object.entries({ rect: [x, y, width, height].join(), since: scope.since_ms, until: scope.until_ms, q, ...query });
+      const all = Object.entries({ rect: [x, y, width, height].join(), since: scope.since_ms, until: scope.until_ms, q, ...narrowing, ...query });
       return `painters?${new URLSearchParams(all.filter(([, value]) => value).map(([name, value]) => [name, String(value)]))}`;
     };
     const fetchAll = async (network = "") => (await desk.server.get<Painters>(path({ network, limit: REMOVAL_USERS_MAX }))).people;
@@ -119,12 +157,17 @@ export class AreaTab implements Part {
     };
     return pages<Painters>(desk, (offset) => path({ offset, limit: PAGE_ROWS }), (answer, offset): Page => {
       const { people, more, groups = [], total = 0, painters = 0, examined = painters } = answer;
+      if (!offset) {
+        this.#shown = JSON.stringify(answer);
+        this.#reloadAt = performance.now() + Math.max(RELOAD_MS, 10 * (performance.now() - askedAt));
+        onLoad();
+      }
       const above = [
         ...groupList(desk, groups.map((group) => ({ group, scope, painters, fetchMembers: () => fetchAll(group.network) }))),
-        examined < painters && (q || groups.length > 0) ? hint(t("desk.examined", { n: examined, all: painters })) : "",
-        q && total > 1 ? desk.button(t("desk.tickAll", { n: Math.min(total, REMOVAL_USERS_MAX) }), tickAll) : "",
+        examined < painters && (narrowed || groups.length > 0) ? hint(t("desk.examined", { n: examined, all: painters })) : "",
+        total > 1 && (narrowed || this.#past) ? desk.button(t("desk.tickAll", { n: Math.min(total, REMOVAL_USERS_MAX) }), tickAll) : "",
       ];
-      const none = q || offset ? t("desk.noMatch") : t("desk.nobody");
+      const none = narrowed || offset ? t("desk.noMatch") : t("desk.nobody");
       return { above: offset ? [] : above, rows: people.map((p) => this.#painterItem(p)), next: nextOffset(offset, more), none };
     });
   }
@@ -149,7 +192,10 @@ export class AreaTab implements Part {
     if (!this.area) return [];
     const desk = this.#desk;
     const ticked = [...this.#ticked.values()];
-    if (ticked.length === 0) return [row(desk.button(`${t("desk.rollbackAll")}…`, () => confirmRollbackAll(desk, this.#scope)))];
+    if (ticked.length === 0) {
+      if (Object.keys(this.#narrowing).length > 0) return []; // "everybody" would include those whom the filters hide
+      return [row(desk.button(`${t("desk.rollbackAll")}…`, () => confirmRollbackAll(desk, this.#scope)))];
+    }
     const untick = () => {
       this.#ticked.clear();
       desk.changed();

@@ -9,6 +9,9 @@ import type { Period } from "./scope.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
 import { closeButton, hint, question, stack, type Child } from "./widgets.ts";
 
+/** How long the notice of a success stays. */
+const SUCCESS_MS = 60_000;
+
 type Variant = "" | "main" | "danger" | "small";
 
 /** A question or a result that takes the place of the tabs. */
@@ -33,8 +36,8 @@ export class Desk {
   revision = 0;
   /** Called when a step has opened or closed, or the revision has changed. */
   onChange = () => {};
-  /** Lists who painted in an area during a period, in the tab "Area". */
-  showPast = (_area: Rect, _period: Period) => {};
+  /** Lists who painted in an area during a period, or else lately, in the tab "Area". */
+  showPainters = (_area: Rect, _period?: Period) => {};
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
 
@@ -61,10 +64,17 @@ export class Desk {
     return Math.round(this.page.session.cooldown.serverMs ?? Date.now());
   }
 
-  /** Shows an outcome until the next action starts. */
+  /** Shows an outcome until the next action starts. A success also expires, because the log keeps it with its Undo. */
   showNotice(tone: "good" | "bad" | "busy", text: string, ...controls: Child[]): void {
     this.notice.dataset["tone"] = tone;
-    this.notice.replaceChildren(h("p", {}, text), ...controls, closeButton(t("desk.dismiss"), () => this.notice.replaceChildren()));
+    const words = h("p", {}, text);
+    this.notice.replaceChildren(words, ...controls, closeButton(t("desk.dismiss"), () => this.notice.replaceChildren()));
+    const expire = () => {
+      if (words.parentNode === null) return;
+      if (this.notice.contains(document.activeElement)) setTimeout(expire, SUCCESS_MS);
+      else this.notice.replaceChildren();
+    };
+    if (tone === "good") setTimeout(expire, SUCCESS_MS);
   }
 
   /** Makes the lists reload. */

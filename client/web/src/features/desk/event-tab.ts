@@ -1,7 +1,7 @@
-// The tab "Event": schedule, announcement, protected areas, cooldown, size, colours, title, downloads and health. Moderators get only the areas.
+// The tab "Event": schedule, announcement, protected areas, cooldown, size, colours, title and downloads. Moderators get only the areas.
 
-import { h, leftWords, Refused, setText, t } from "../../app.js";
-import type { BackupStatus, Rect } from "../../protocol/api.gen.ts";
+import { h, Refused, setText, t } from "../../app.js";
+import type { Rect } from "../../protocol/api.gen.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import { coloursSection } from "../setup/colours.ts";
 import { identitySection } from "../setup/identity.ts";
@@ -30,8 +30,6 @@ const FILM_PX = 1000;
 
 export function eventTab(desk: Desk): Part {
   const s = () => desk.settings;
-  const healthy = () => desk.server.reachable && desk.server.summary.ready && !desk.server.summary.warnings?.length;
-  const healthLines = () => health(desk).map((line) => h("p", {}, line));
   const areas = section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected);
   if (!desk.isHost) return group(areas);
   return group(
@@ -48,7 +46,6 @@ export function eventTab(desk: Desk): Part {
     rankingsSection(desk),
     section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height]),
     nextEventSection(desk),
-    section(t("desk.health"), () => (healthy() ? t("desk.fine") : t("desk.attention")), healthLines, () => health(desk)),
   );
 }
 
@@ -176,19 +173,4 @@ function downloads(desk: Desk): Child[] {
     row(button(t("desk.table"), "GET", "export?format=csv"), button(t("desk.backup"), "POST", "backup")),
     hint(t("desk.filmNote")),
   ];
-}
-
-function health(desk: Desk): string[] {
-  const { ready, reasons, warnings, backup, people, jobs_running } = desk.server.summary;
-  if (!desk.server.reachable) return [t("desk.unreachable")];
-  const headline = !ready ? t("desk.unhealthy") : warnings?.length ? "" : t("desk.healthy");
-  const counts = [t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
-  return [headline, ...reasons, ...(warnings ?? []), ...(backup ? [backupText(backup)] : []), ...counts];
-}
-
-/** Describes the continuous backup. The copy of an idle board grows old, but is still complete. */
-function backupText(backup: BackupStatus): string {
-  if (!backup.copied) return t("desk.copyFirst");
-  const age = leftWords(Math.max(backup.age_ms, 1));
-  return backup.behind_ms > 0 ? t("desk.copyAge", { age }) : t("desk.copyCurrent", { age });
 }

@@ -54,17 +54,20 @@ function control(desk: Desk, e: LogEntry): Child {
 }
 
 /** Says what an entry affected. */
-function effects(desk: Desk, { what, job, ban, removal, reversed, report }: LogEntry): string[] {
+function effects(desk: Desk, { what, job, undo, ban, removal, reversed, report }: LogEntry): string[] {
   /** The names that the title has only counted. */
   const counted = (users: readonly string[], count = users.length) => {
     return names(users, count) === nameList(users) ? "" : `${users.map((user) => isolate(userWords(user))).join(", ")}${count > users.length ? ", …" : ""}`;
   };
-  if (job) return [counted(job.users ?? []), `${t("desk.tiles", { n: job.placed })} · ${scopeText(desk, job)}`];
+  // A rollback of tiles that were painted over changes only the past.
+  const tiles = (n: number) => (n > 0 ? `${t("desk.tiles", { n })} · ` : "");
+  if (job) return [counted(job.users ?? []), tiles(job.placed) + scopeText(desk, job), undo || job.ends_event ? "" : t("desk.wasUndone")];
   if (ban) return [ban.until_ms ? banText(ban.until_ms) : "", quoted(ban.reason)];
   if (reversed) return [reversedText(reversed), periodText(reversed)];
   if (report) return [`${report.group ? quoted(report.group_name) : `(${report.x}, ${report.y})`} · ${reasonText(report.reason)}`];
   if (!removal) return [];
-  const where = [counted(removal.sample, removal.names), `${t("desk.tiles", { n: removal.placed })} · ${scopeText(desk, removal)}`];
+  const placed = what === "removal" && removal.undone_by ? 0 : removal.placed; // after an undo, it counts the tiles of that
+  const where = [counted(removal.sample, removal.names), tiles(placed) + scopeText(desk, removal)];
   if (what !== "removal") return where;
   if (removal.undone_by) return [...where, t("desk.undoneBy", { user: userWords(removal.undone_by) })];
   const closed = removal.closed_until_ms ? t("desk.closedUntil", { time: timeText(removal.closed_until_ms) }) : "";

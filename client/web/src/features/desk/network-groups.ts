@@ -18,12 +18,20 @@ const LARGE_SHARE = 1 / 3;
 /** Further groups wait behind a button, so that they do not bury the painters. */
 const GROUPS_SHOWN = 2;
 
-/** A group in a list of painters. */
-interface Found {
-  readonly group: PainterGroup;
+/** People whom a moderator may remove together. */
+interface Suspects {
+  /** Their network, if that is what they share. */
+  readonly group: PainterGroup | undefined;
   readonly scope: Scope;
-  /** How many people the list has. */
+  /** How many people have painted within the scope. Only a network is compared with that. */
   readonly painters: number;
+  /** Warnings for the preview. */
+  readonly notes?: readonly string[];
+}
+
+/** A group in a list of painters. */
+interface Found extends Suspects {
+  readonly group: PainterGroup;
   fetchMembers(): Promise<readonly Painter[]>;
 }
 
@@ -58,36 +66,40 @@ function groupItem(desk: Desk, found: Found): HTMLElement {
 }
 
 /** Warns of a network that is really a proxy, and names the remedy. Returns "" for any other network. */
-function proxyText({ proxy }: PainterGroup): string {
+export function proxyText({ proxy }: PainterGroup): string {
   if (!proxy) return "";
   return proxy === "unknown" ? t("desk.viaProxy") : t("desk.viaCdn", { name: proxy });
 }
 
 /** Previews the ban and rollback of the chosen members. */
-function confirmGroup(desk: Desk, found: Found, members: readonly Painter[], chosen: readonly Painter[]): Promise<void> {
-  const { group, scope, painters } = found;
+export function confirmGroup(desk: Desk, found: Suspects, members: readonly Painter[], chosen: readonly Painter[]): Promise<void> {
+  const { group, scope, painters, notes = [] } = found;
   const arrivedMs = (p: Painter) => p.arrived_ms ?? 0;
   const old = chosen.filter((p) => desk.nowMs - arrivedMs(p) > NEW_MS).length;
   const doubts = [
-    chosen.length >= painters * LARGE_SHARE ? t("desk.largeShare", { n: chosen.length, all: painters }) : "",
+    group && chosen.length >= painters * LARGE_SHARE ? t("desk.largeShare", { n: chosen.length, all: painters }) : "",
     old > 0 ? t("desk.notNew", { n: old, time: duration(NEW_MS) }) : "",
   ].filter(Boolean);
-  const newest = chosen.filter((p) => arrivedMs(p) >= group.last_arrived_ms - NEWEST_MS);
+  if (group && doubts.length > 0) doubts.push(t("desk.school"));
+  const lastArrivedMs = group?.last_arrived_ms ?? Math.max(...members.map(arrivedMs));
+  const newest = chosen.filter((p) => arrivedMs(p) >= lastArrivedMs - NEWEST_MS);
   const takeNewest = () => confirmGroup(desk, found, members, newest);
   const above = [
-    group.proxy ? warning(proxyText(group)) : "",
-    doubts.length > 0 ? warning([...doubts, t("desk.school")].join(" ")) : "",
+    group?.proxy ? warning(proxyText(group)) : "",
+    warning([...notes, ...doubts].filter(Boolean).join(" ")),
     row(
       desk.button(`${t("desk.chooseNames")}…`, () => chooseMembers(desk, found, members, chosen)),
       newest.length > 0 && newest.length < chosen.length ? desk.button(t("desk.newest", { n: newest.length }), takeNewest) : "",
     ),
   ];
   // A raid seldom keeps to the area in which it was noticed. A part of the past does.
-  return confirmRollback(desk, chosen, scope, { ban: true, network: group.network, everywhere: !scope.until_ms, above });
+  return confirmRollback(desk, chosen, scope, { ban: true, ...(group && { network: group.network }), everywhere: !scope.until_ms, above });
 }
 
+const joinedText = (p: Painter) => (p.arrived_ms ? t("desk.joined", { time: timeText(p.arrived_ms) }) : "");
+
 /** Lists the members, newest first, and lets the moderator untick some. */
-function chooseMembers(desk: Desk, found: Found, members: readonly Painter[], chosen: readonly Painter[]): void {
+function chooseMembers(desk: Desk, found: Suspects, members: readonly Painter[], chosen: readonly Painter[]): void {
   const ticked = new Set(chosen);
   const sorted = [...members].sort((a, b) => (b.arrived_ms ?? 0) - (a.arrived_ms ?? 0));
   const count = h("p", { role: "status" });
@@ -100,7 +112,7 @@ function chooseMembers(desk: Desk, found: Found, members: readonly Painter[], ch
       ticked[on ? "add" : "delete"](p);
       showCount();
     };
-    const lines = [t("desk.joined", { time: timeText(p.arrived_ms ?? 0) }), t("desk.visible", { tiles: p.tiles, all: p.placements })];
+    const lines = [joinedText(p), t("desk.visible", { tiles: p.tiles, all: p.placements })];
     return tickItem(userWords(p.user), [hint([p.role ? t(`desk.role.${p.role}`) : "", ...lines].filter(Boolean).join(" · "))], ticked.has(p), tick);
   };
   const page = (rest: readonly Painter[]): HTMLElement => {
@@ -116,7 +128,7 @@ function chooseMembers(desk: Desk, found: Found, members: readonly Painter[], ch
     return matches.length > 0 ? page(matches) : hint(t("desk.noMatch"));
   });
   const submit = desk.openStep({
-    title: t("desk.members"),
+    title: t("desk.chooseNames"),
     body: [count, ...search.run()],
     action: { label: t("desk.preview"), run: () => confirmGroup(desk, found, members, members.filter((p) => ticked.has(p))) },
   });

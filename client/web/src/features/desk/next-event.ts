@@ -73,7 +73,7 @@ async function clean(desk: Desk, event: FinishedEvent, path: string): Promise<vo
   if (desk.step !== step) return; // the host has left meanwhile
   const rect = { x: 0, y: 0, width: event.width, height: event.height };
   const period = { since_ms: event.start_ms + 1, until_ms: event.end_ms - 1 };
-  pickArea(desk, t("desk.whoPainted"), (area) => desk.showPast(area, period), undefined, { rect, image });
+  pickArea(desk, t("desk.whoPainted"), (area) => desk.showPainters(area, period), undefined, { rect, image });
 }
 
 /** Waits until the node has made a file of an event's page. */

@@ -8,6 +8,7 @@ import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { eventTab } from "./event-tab.ts";
 import { logTab } from "./log-tab.ts";
+import { overviewTab } from "./overview-tab.ts";
 import { pastTools } from "./past.ts";
 import { peopleTab } from "./people-tab.ts";
 import { openName } from "./person.ts";
@@ -15,6 +16,8 @@ import { reportsTab } from "./reports-tab.ts";
 import { strip } from "./strip.ts";
 import { welcomeNote } from "./welcome.ts";
 import { closeButton, hint, type Part } from "./widgets.ts";
+
+const TABS = ["overview", "area", "reports", "people", "event", "log"] as const;
 
 interface Tab {
   readonly button: HTMLElement;
@@ -43,9 +46,16 @@ export class Panel {
     this.#strip = strip(desk);
     this.#area = new AreaTab(desk);
     this.#guide = desk.isHost ? new SetupGuide(desk, eventTab(desk), () => this.#endWelcome()) : undefined;
-    const parts = { area: this.#area, reports: reportsTab(desk), people: peopleTab(desk), event: this.#guide ?? eventTab(desk), log: logTab(desk) };
-    this.#tabs = Object.entries(parts).map(([name, part], i) => ({
-      part,
+    const parts = {
+      overview: overviewTab(desk, () => this.#select(TABS.indexOf("reports"))),
+      area: this.#area,
+      reports: reportsTab(desk),
+      people: peopleTab(desk),
+      event: this.#guide ?? eventTab(desk),
+      log: logTab(desk),
+    };
+    this.#tabs = TABS.map((name, i) => ({
+      part: parts[name],
       button: h("button", { type: "button", role: "tab", id: `desk-${name}`, click: () => this.#select(i) },
         t(`desk.tab.${name}`), name === "reports" ? this.#badges[0] : ""),
     }));
@@ -60,35 +70,38 @@ export class Panel {
       desk.stepHolder,
     );
     if (!isSecureContext) parts.people.element.append(hint(t("desk.insecure")));
-    const toggle = () => this.setOpen(!this.isOpen);
+    const toggle = () => {
+      if (!this.isOpen && desk.server.summary.open_reports > 0) this.#select(0); // the badge must not lead to an old tab
+      this.setOpen(!this.isOpen);
+    };
     this.#opener = h("button", { type: "button", id: "desk-open", class: "pill", "aria-expanded": "false", click: toggle }, t("desk.title"), this.#badges[1]);
     this.#cardButtons = [
       this.#cardButton(t("desk.rollback"), (user) => confirmUserRollback(desk, user)),
       this.#cardButton(t("desk.ban"), (user) => confirmBan(desk, [user])),
-      this.#cardButton(t("desk.name"), (user, name) => openName(desk, user, name)),
+      this.#cardButton(t("desk.rename"), (user, name) => openName(desk, user, name)),
       Object.assign(desk.button(t("desk.whoPainted"), () => this.#showPainters()), { id: "tile-painters" }),
     ];
     element("account", HTMLElement).before(this.#opener);
     element("tile-tools", HTMLElement).append(...this.#cardButtons);
     const { history } = desk.page;
-    desk.showPast = (area, period) => {
-      this.#area.showPast(area, period);
-      this.#select(0);
+    desk.showPainters = (area, period) => {
+      this.#area.showArea(area, period);
+      this.#select(TABS.indexOf("area"));
     };
-    this.#pastTools = history && pastTools(desk, history, () => this.setOpen(true), desk.showPast);
+    this.#pastTools = history && pastTools(desk, history, () => this.setOpen(true), desk.showPainters);
     element("history", HTMLElement).append(this.#pastTools ?? "");
     desk.page.setCompleteHistories?.(true);
     document.body.append(this.#element);
     this.#noticeSize.observe(desk.notice);
     desk.onChange = () => this.update();
-    void this.#begin(Object.keys(parts));
+    void this.#begin();
   }
 
-  /** Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide or the reports. */
-  async #begin(tabNames: readonly string[]): Promise<void> {
+  /** Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide if that is due. */
+  async #begin(): Promise<void> {
     const arriving = isArriving();
-    this.#show(arriving ? tabNames.indexOf("reports") : 0);
-    await this.#guide?.openIfDue(() => this.#show(tabNames.indexOf("event")), arriving);
+    this.#show(0);
+    await this.#guide?.openIfDue(() => this.#show(TABS.indexOf("event")), arriving);
     if (!arriving || !isArriving() || !this.#element.isConnected) return;
     this.#welcome = welcomeNote(this.#desk);
     this.#content.prepend(this.#welcome);
@@ -191,7 +204,7 @@ export class Panel {
     placing.select(null);
     this.setOpen(false); // a closed desk loads nothing, so the list is requested once
     this.#area.showTile(tile);
-    this.#select(0);
+    this.#select(TABS.indexOf("area"));
     this.setOpen(true);
   }
 

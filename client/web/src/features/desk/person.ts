@@ -49,4 +49,4 @@ export function openName(desk: Desk, user: string, name = user): void {
   else desk.openStep({ title: userWords(user), body: [h("p", {}, t("desk.nameless")), erase] });
 }
 
-export const nameButton = (desk: Desk, user: string) => desk.button(`${t("desk.name")}…`, () => openName(desk, user));
+export const nameButton = (desk: Desk, user: string) => desk.button(`${t("desk.rename")}…`, () => openName(desk, user));

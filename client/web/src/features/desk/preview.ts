@@ -13,6 +13,8 @@ import { question, stack, type Child } from "./widgets.ts";
 const POLL_MS = 400;
 /** After this many polls, the desk stops waiting for an action and refers to the log. */
 const POLLS_MAX = 750;
+/** A node may go on serving the old past for this long after a job has begun. */
+const PAST_LAG_MS = 300;
 
 /** What the server answers to any dry run. */
 interface Result {
@@ -138,6 +140,7 @@ export async function finish<T>(desk: Desk, state: T, hasEnded: (state: T) => bo
     state = next;
   }
   desk.page.history?.reload();
+  setTimeout(() => desk.page.history?.reload(), PAST_LAG_MS);
   void desk.server.refresh(); // reports may have closed or opened
   return state;
 }

@@ -8,6 +8,7 @@ import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { nameButton } from "./person.ts";
 import { authorText, openGroup, removeGroupButton } from "./player-groups.ts";
+import { openRaid } from "./raid.ts";
 import { confirmRollback } from "./rollback.ts";
 import { DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
 import { field, hint, item, keyed, list, nameList, quoted, row, stack, tickItem, type Part } from "./widgets.ts";
@@ -115,7 +116,8 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
   const element = item(
     reasonText(r.reason),
     [t("desk.paintedBy", { at: `(${x}, ${y})`, user: userWords(r.user) }), ...reportLines(desk, r)],
-    row(desk.button(t("desk.show"), show, "main"), rollback, ban, nameButton(desk, r.user)),
+    row(desk.button(`${t("desk.findRaid")}…`, () => openRaid(desk, { report: r.id }, { x, y, width: 1, height: 1 }), "main")),
+    row(desk.button(t("desk.show"), show), rollback, ban, nameButton(desk, r.user)),
     settleButtons(desk, r),
   );
   element.prepend(picture(desk, r));

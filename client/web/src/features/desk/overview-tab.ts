@@ -1,0 +1,103 @@
+// The tab "Overview": how busy the board is, and what needs attention. It only points things out, and changes nothing.
+
+import { agoWords, h, leftWords, numberText, t } from "../../app.js";
+import type { Activity, BackupStatus, Burst } from "../../protocol/api.gen.ts";
+import type { Desk } from "./desk.ts";
+import { openRaid } from "./raid.ts";
+import { messageOf } from "./server.ts";
+import { hint, item, keyed, list, rectText, stack, warning, type Child, type Part } from "./widgets.ts";
+
+/** The tab asks for the activity at most this often. */
+const ASK_EVERY_MS = 2000;
+/** A burst is one of new names if they are this share of it. */
+const NEW_SHARE = 0.8;
+
+export function overviewTab(desk: Desk, showReports: () => void): Part {
+  let activity: Activity | undefined;
+  let failure = "";
+  let [askedAt, askedRevision] = [-Infinity, -1];
+  const summary = () => desk.server.summary;
+  const burstTexts = () => activity?.bursts.map((burst) => [burst, agoWords(desk.nowMs - burst.since_ms)]);
+  const parts = [
+    keyed(h("div", { class: "desk-figures" }), () => [summary().people, summary().open_reports, newNames(activity)], () => [
+      h("p", {}, ...figure(numberText(summary().people), t("desk.online"))),
+      h("p", {}, ...figure(newNames(activity), t("desk.newNames"))),
+      h("button", { type: "button", class: summary().open_reports > 0 ? "due" : "", click: showReports },
+        ...figure(numberText(summary().open_reports), t("desk.openReports"))),
+    ]),
+    keyed(stack(), burstTexts, () => [list((activity?.bursts ?? []).map((burst) => burstItem(desk, burst)))]),
+    keyed(stack(), () => problems(desk), () => problems(desk).map(warning)),
+    keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),
+    keyed(h("div"), () => health(desk), () => health(desk).map((line) => hint(line))),
+  ];
+  const show = () => parts.forEach((part) => part.update());
+  const ask = async () => {
+    [askedAt, askedRevision] = [Infinity, desk.revision]; // one request at a time
+    try {
+      [activity, failure] = [await desk.server.get<Activity>("activity"), ""];
+    } catch (err) {
+      [activity, failure] = [undefined, messageOf(err)];
+    }
+    askedAt = performance.now();
+    show();
+  };
+  const update = () => {
+    const isDue = askedRevision !== desk.revision || performance.now() - askedAt >= ASK_EVERY_MS;
+    if (isDue && askedAt !== Infinity) void ask();
+    show();
+  };
+  return { element: stack(...parts.map((part) => part.element)), update };
+}
+
+const figure = (value: string, label: string) => [h("strong", {}, value), " ", h("span", {}, label)];
+
+function newNames(activity: Activity | undefined): string {
+  return activity ? numberText(activity.new_names) + (activity.incomplete ? "+" : "") : "–";
+}
+
+function burstItem(desk: Desk, burst: Burst): HTMLElement {
+  const areNew = burst.new_names >= burst.names * NEW_SHARE;
+  const title = areNew ? t("desk.burstNew", { n: burst.new_names }) : t("desk.burst", { n: burst.names });
+  const where = `${rectText(burst.rect)} · ${agoWords(desk.nowMs - burst.since_ms)}`;
+  const look = desk.button(`${t("desk.look")}…`, () => openRaid(desk, { placement: burst.placement }, burst.rect));
+  return Object.assign(item(title, [where], look), { className: "desk-group" });
+}
+
+/** One bar for each minute. */
+function graph(activity: Activity | undefined): Child {
+  if (!activity) return hint(t("desk.loading"));
+  const counts = activity.tiles_per_minute;
+  const most = Math.max(...counts);
+  const bars = counts.map((count) => {
+    const bar = h("i");
+    bar.style.height = `${(100 * count) / Math.max(most, 1)}%`;
+    return bar;
+  });
+  return h("div", {},
+    h("strong", {}, t("desk.perMinute", { n: counts.at(-1) ?? 0 })),
+    h("div", { class: "desk-graph", "aria-hidden": "true" }, ...bars),
+    hint(t("desk.graphNote", { minutes: counts.length, most: numberText(most) })),
+  );
+}
+
+/** The node's warnings, and why it is not ready. The strip says if it does not answer. */
+function problems({ server }: Desk): string[] {
+  return server.reachable ? [...server.summary.reasons, ...(server.summary.warnings ?? [])] : [];
+}
+
+function health(desk: Desk): string[] {
+  const { ready, backup, jobs_running } = desk.server.summary;
+  if (!desk.server.reachable) return [];
+  return [
+    ready && problems(desk).length === 0 ? t("desk.healthy") : "",
+    backup ? backupText(backup) : "",
+    jobs_running > 0 ? t("desk.jobs", { n: jobs_running }) : "",
+  ];
+}
+
+/** Describes the continuous backup. The copy of an idle board grows old, but is still complete. */
+function backupText(backup: BackupStatus): string {
+  if (!backup.copied) return t("desk.copyFirst");
+  const age = leftWords(Math.max(backup.age_ms, 1));
+  return backup.behind_ms > 0 ? t("desk.copyAge", { age }) : t("desk.copyCurrent", { age });
+}
