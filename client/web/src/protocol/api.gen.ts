@@ -526,8 +526,54 @@ export type Painters = {
     readonly painters?: number;
     /** @description People whose names and networks the node has read for q, network and groups. A very long list is examined only in part. */
     readonly examined?: number;
-    /** @description The largest groups, largest first. Only on the first page of a list without q and network. */
+    /** @description The largest groups, largest first. Only on the first page of a list without q, network and joining times. */
     readonly groups?: readonly PainterGroup[];
+    /** @description The node has applied colour, joined_since or joined_until. Releases up to 0.3.0 ignore them. */
+    readonly narrowed?: boolean;
+};
+export type Raid = {
+    /** @description Who made the placement. */
+    readonly user: string;
+    readonly colour: number;
+    /** @description The most likely one first. They may overlap. */
+    readonly crowds: readonly Crowd[];
+    /** @description The node could not check the networks of all painters in time. */
+    readonly incomplete: boolean;
+};
+export type Crowd = {
+    /**
+     * @description What the people share: the colour at that spot, the spot in any colour, or the network.
+     * @enum {string}
+     */
+    readonly kind: "colour" | "spot" | "network";
+    readonly rect: Rect;
+    /** @description Roll them back from this time. */
+    readonly since_ms: number;
+    /** @description At most 5000. */
+    readonly people: readonly Painter[];
+    /** @description The crowd has more people than are listed. */
+    readonly more: boolean;
+    /** @description For a network, how many people have painted on the board since then. Otherwise 0. */
+    readonly painters: number;
+    readonly group?: PainterGroup;
+};
+export type Activity = {
+    /** @description Players' placements in each of the last 30 minutes, oldest first. */
+    readonly tiles_per_minute: readonly number[];
+    /** @description People who have joined and painted in the last 10 minutes. */
+    readonly new_names: number;
+    /** @description The board is too busy to check everybody, so new_names is a lower bound. */
+    readonly incomplete: boolean;
+    /** @description At most three, the newest first. */
+    readonly bursts: readonly Burst[];
+};
+export type Burst = {
+    readonly rect: Rect;
+    readonly since_ms: number;
+    readonly names: number;
+    readonly new_names: number;
+    /** @description A typical placement, as the route /raid takes it. */
+    readonly placement: string;
 };
 export type PainterGroup = {
     /** @description An opaque ID. */
