@@ -87,6 +87,8 @@ type Settings struct {
 	KeepNames bool `json:"keep_names,omitempty"`
 	// NewcomerWaitMs is how long a new identity waits before its first tile, 0 to 24 h. Invited guests do not wait.
 	NewcomerWaitMs int64 `json:"newcomer_wait_ms,omitempty"`
+	// Captcha makes newcomers solve a captcha before they get an identity. Invited guests need none.
+	Captcha bool `json:"captcha,omitempty"`
 	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress int `json:"connections_per_address,omitempty"` // open connections
 	RequestsPerSecond     int `json:"requests_per_second,omitempty"`     // HTTP requests

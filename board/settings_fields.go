@@ -58,6 +58,7 @@ var SettingFields = []SettingField{
 	{Name: "private", Label: "private", Kind: SettingSwitch, Private: true, KeepIfOmitted: true},
 	{Name: "keep_names", Label: "keep names", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "newcomer_wait_ms", Label: "newcomers wait", Kind: SettingMilliseconds, Max: CooldownMsMax, Role: RoleHost, Private: true, KeepIfOmitted: true},
+	{Name: "captcha", Label: "captcha", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "rankings_off", Label: "rankings off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "polling", Label: "polling", Kind: SettingSwitch, KeepIfOmitted: true},
 	{Name: "connections_per_address", Label: "connections per address", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},

@@ -33,6 +33,7 @@ type SettingsPatch struct {
 	Private        *bool  `json:"private,omitempty"`
 	KeepNames      *bool  `json:"keep_names,omitempty"`
 	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
+	Captcha        *bool  `json:"captcha,omitempty"`
 
 	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress *int `json:"connections_per_address,omitempty"`

@@ -228,7 +228,7 @@ func TestUnitLoadsCredentials(t *testing.T) {
 			t.Errorf("%s: placed serve has no such flag", line[0])
 		}
 	}
-	for _, flag := range []string{"tls-key", "accounts-file", "webhooks-file", "jwt-key-file", "jwks-file", "join-secret-file", "gossip-keys", "cluster-key", "cassandra-password-file", "cassandra-key"} {
+	for _, flag := range []string{"tls-key", "accounts-file", "captcha-secret-file", "webhooks-file", "jwt-key-file", "jwks-file", "join-secret-file", "gossip-keys", "cluster-key", "cassandra-password-file", "cassandra-key"} {
 		if !slices.Contains(loaded, flag) {
 			t.Errorf("the unit loads no credential for --%s", flag)
 		}

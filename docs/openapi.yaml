@@ -521,7 +521,7 @@ paths:
       operationId: postAnonymous
       summary: Get an anonymous identity
       description: A signed-in caller keeps their identity. Each network has a quota of new identities (429 sign_ins). A closed network gets none (403 network).
-      parameters: [{$ref: "#/components/parameters/Room"}]
+      parameters: [{$ref: "#/components/parameters/Room"}, {$ref: "#/components/parameters/Captcha"}]
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
         default: {$ref: "#/components/responses/Problem"}
@@ -539,6 +539,7 @@ paths:
         A newcomer from a closed network gets 403 network.
       parameters:
         - {$ref: "#/components/parameters/Room"}
+        - {$ref: "#/components/parameters/Captcha"}
         - {name: name, in: path, required: true, description: "1 to 48 characters, normalised to NFC. It must not look like a generated name such as anon-4fpc.", schema: {type: string, minLength: 1}}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -689,7 +690,7 @@ paths:
       operationId: postAccountName
       summary: Choose the name of a new account
       description: "A name in use gets 409 name_taken, a wrong room code 403 room, and a closed network 403 network. Ten minutes after the callback, requests get 401 token."
-      parameters: [{$ref: "#/components/parameters/Room"}]
+      parameters: [{$ref: "#/components/parameters/Room"}, {$ref: "#/components/parameters/Captcha"}]
       requestBody:
         required: true
         content:
@@ -3138,6 +3139,13 @@ components:
     AttachmentKind: {name: kind, in: path, required: true, schema: {type: string, enum: [rules, links, logo]}}
     Claims: {name: claims, in: query, description: "false leaves out the names that players have claimed.", schema: {type: boolean}}
     Group: {name: group, in: path, required: true, schema: {$ref: "#/components/schemas/GroupID"}}
+    Captcha:
+      name: Placed-Captcha
+      in: header
+      description: >-
+        The token of a solved Turnstile widget. A newcomer needs it while the captcha is on.
+        A missing, false, expired or used token gets 403 captcha. If the node cannot check it, the answer is 503 captcha_unavailable.
+      schema: {type: string, maxLength: 2048}
     Room: {name: Placed-Room, in: header, description: Required if the board has a room code. A missing or wrong code gets 403 room., schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: Cached ETags. A match gets 304 without a body., schema: {type: string}}
     ViewRect:
@@ -3391,6 +3399,7 @@ components:
     SettingRulesID: {type: string, description: "The ID of the rules, an attachment. It changes with them. Empty or absent: none."}
     SettingLinksID: {type: string, description: The same for the links.}
     SettingLogoID: {type: string, description: The same for the logo.}
+    SettingCaptcha: {type: boolean, description: "Newcomers must solve a captcha. A node without keys for it refuses to turn it on, with 409 refused."}
     SettingRankingsOff: {type: boolean, description: The host has turned rankings off.}
     SettingPolling: {type: boolean, description: Pages poll the live feed instead of opening a websocket.}
     SettingGroupsOff: {type: boolean, description: Players can neither see nor change groups. The groups are kept.}
@@ -3461,6 +3470,7 @@ components:
         private: {type: boolean, description: Only people who are signed in see the board.}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
+        captcha: {$ref: "#/components/schemas/SettingCaptcha"}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
         at_ms: {type: integer, format: int64, description: Unix milliseconds.}
@@ -3494,6 +3504,7 @@ components:
         private: {type: boolean, description: Only people who are signed in see the board.}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
+        captcha: {$ref: "#/components/schemas/SettingCaptcha"}
     AddressLimit:
       type: integer
       minimum: 0
@@ -3539,8 +3550,17 @@ components:
         auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: The sign-in mode.}
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
+        captcha: {$ref: "#/components/schemas/CaptchaWidget"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
         sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
+    CaptchaWidget:
+      type: object
+      description: The Turnstile widget that new players must solve. It is missing while the captcha is off.
+      required: [site_key, script_url]
+      additionalProperties: false
+      properties:
+        site_key: {type: string}
+        script_url: {type: string}
     Watchers: {type: integer, minimum: 0, description: "Estimated pages that poll the live feed, over all nodes."}
     Config:
       type: object
@@ -3554,6 +3574,7 @@ components:
         auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: The sign-in mode.}
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
+        captcha: {$ref: "#/components/schemas/CaptchaWidget"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
         sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
         whole: {type: boolean, description: The board is small enough to be sent whole.}
@@ -4337,6 +4358,8 @@ components:
         - board_large
         - bounds
         - busy
+        - captcha
+        - captcha_unavailable
         - clock
         - colour
         - conflict

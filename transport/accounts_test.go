@@ -28,11 +28,14 @@ func startAccounts(t *testing.T) *accountUser {
 	return startAccountsAt(t, provider, provider.Accounts())
 }
 
-func startAccountsAt(t *testing.T, provider *testprovider.Provider, accounts []byte) *accountUser {
+func startAccountsAt(t *testing.T, provider *testprovider.Provider, accounts []byte, changes ...func(*Config)) *accountUser {
 	u, core := &accountUser{t: t, provider: provider}, mem.NewData()
 	for i := range u.nodes {
 		u.nodes[i] = startNamed(t, core, auth.Accounts, func(cfg *Config) {
 			cfg.Accounts.Text, cfg.PublicURL = string(accounts), "https://board.example.org"
+			for _, change := range changes {
+				change(cfg)
+			}
 		})
 	}
 	return u.another()
@@ -45,9 +48,9 @@ func (u *accountUser) another() *accountUser {
 	return &other
 }
 
-func (u *accountUser) do(method, path, body string) response {
+func (u *accountUser) do(method, path, body string, header ...string) response {
 	u.t.Helper()
-	site, header := &url.URL{Scheme: "https", Host: "board.example.org"}, []string{contentJSON}
+	site, header := &url.URL{Scheme: "https", Host: "board.example.org"}, append(header, contentJSON)
 	for _, c := range u.jar.Cookies(site) {
 		header = append(header, "Cookie: "+c.String())
 	}
@@ -72,8 +75,8 @@ func (u *accountUser) follow(path, location, user string) {
 	}
 }
 
-func (u *accountUser) choose(name string) response {
-	return u.do("POST", "/api/v1/accounts/name", `{"name":"`+name+`"}`)
+func (u *accountUser) choose(name string, header ...string) response {
+	return u.do("POST", "/api/v1/accounts/name", `{"name":"`+name+`"}`, header...)
 }
 
 func TestAccountKeepsItsName(t *testing.T) {

@@ -118,8 +118,10 @@ func (s *Server) status(ctx context.Context) board.Status {
 // Warnings returns what an operator should look at on this node, a sentence each.
 func (s *Server) Warnings() []string {
 	warnings := slices.Concat(s.clients.Warnings(), s.certificateWarnings(), s.deps.Groups.Warnings(), s.deps.Workers.Warnings())
-	if warning := s.PrivacyWarning(); warning != "" {
-		warnings = append(warnings, warning)
+	for _, warning := range []string{s.PrivacyWarning(), s.auth.CaptchaWarning()} {
+		if warning != "" {
+			warnings = append(warnings, warning)
+		}
 	}
 	if s.deps.Warnings != nil {
 		warnings = append(warnings, s.deps.Warnings()...)

@@ -94,6 +94,7 @@ func authConfig(cfg *Config) auth.Config {
 		BasePath:      cfg.BasePath,
 		EmbedOrigins:  cfg.EmbedOrigins,
 		QueryTimeout:  cfg.QueryTimeout,
+		Captcha:       cfg.Captcha,
 	}
 }
 

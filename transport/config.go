@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
 )
@@ -42,6 +43,8 @@ type Config struct {
 	JWT jwt.Config
 	// Accounts lists the providers, with auth.Accounts.
 	Accounts oauth.Source
+	// Captcha holds the keys for the setting "captcha"; none by default.
+	Captcha captcha.Config
 	// JWTCookie is a cookie of the identity provider that holds its token, with auth.JWT; "" for none.
 	JWTCookie string
 	// SignInURL is where people sign in with auth.JWT and auth.Proxy, for the page to send them there; "" for nowhere.
@@ -183,6 +186,7 @@ func (c *Config) Validate() error {
 		fail("the session key is shorter than %d bytes", SessionKeyBytes)
 	}
 	c.validateAuth(fail)
+	errs = append(errs, c.Captcha.Validate())
 	if (c.CertFile == "") != (c.KeyFile == "") {
 		fail("TLS needs both a certificate and a key: --tls-cert and --tls-key")
 	}

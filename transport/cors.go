@@ -20,7 +20,7 @@ const headerAllowedOrigins = "Placed-Allowed-Origins"
 const (
 	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + live.HeaderEpoch + ", " + headerSequence + ", " + headerWidth + ", " + live.HeaderSecond + ", " + headerShrink
 	corsReadHeaders  = "Cache-Control, If-None-Match, Last-Event-ID"
-	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room"
+	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room, Placed-Captcha"
 	// corsMaxAgeSeconds is how long a browser may skip the preflight. Chromium allows no more.
 	corsMaxAgeSeconds = "7200"
 )

@@ -125,12 +125,16 @@ const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 
 var policyHost = regexp.MustCompile(`^[A-Za-z0-9.-]+(:[0-9]+)?$`)
 
 // policyFor returns the Content-Security-Policy of the page for the host that r asks for. It names the websocket's origin, which Safari 15
-// does not count as 'self'.
+// does not count as 'self'. While the captcha is on, it also allows the provider's script and frame.
 func (s *Server) policyFor(r *http.Request) string {
-	if !policyHost.MatchString(r.Host) {
-		return s.policy
+	policy := s.policy
+	if origin := s.cfg.Captcha.Origin; s.auth.Captcha() != nil {
+		policy = strings.Replace(policy, "script-src 'self'", "frame-src "+origin+"; script-src 'self' "+origin, 1)
 	}
-	return strings.Replace(s.policy, "connect-src 'self'", "connect-src 'self' ws://"+r.Host+" wss://"+r.Host, 1)
+	if !policyHost.MatchString(r.Host) {
+		return policy
+	}
+	return strings.Replace(policy, "connect-src 'self'", "connect-src 'self' ws://"+r.Host+" wss://"+r.Host, 1)
 }
 
 // Cache-Control of responses that may change, and of those that never do.
@@ -197,7 +201,11 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, f *file, cach
 	h.Set("Cache-Control", cache)
 	h.Set("Content-Security-Policy", s.policyFor(r))
 	h.Set("Referrer-Policy", "same-origin")
-	writeNegotiated(w, r, f.mediaType, f.etag, f.body, f.gzip())
+	etag := f.etag
+	if s.auth.Captcha() != nil {
+		etag += "-captcha" // after a 304, a cache may keep the old policy
+	}
+	writeNegotiated(w, r, f.mediaType, etag, f.body, f.gzip())
 }
 
 // policy returns the page's Content-Security-Policy. Only embedOrigins may show the page in a frame.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -19,14 +20,15 @@ type signInOptions struct {
 	Auth      auth.Mode       `json:"auth"`                  // the sign-in mode
 	SignInURL string          `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
 	Accounts  []auth.Provider `json:"accounts,omitempty"`
-	Room      bool            `json:"room,omitempty"` // newcomers need the room code
+	Room      bool            `json:"room,omitempty"`    // newcomers need the room code
+	Captcha   *captcha.Widget `json:"captcha,omitempty"` // newcomers must solve it
 	KeepNames bool            `json:"keep_names,omitempty"`
 }
 
 func (s *Server) signInOptions() signInOptions {
 	return signInOptions{
 		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Accounts: s.auth.Providers(),
-		Room: s.auth.RoomCode() != "", KeepNames: s.deps.Board.Settings().KeepNames,
+		Room: s.auth.RoomCode() != "", Captcha: s.auth.Captcha(), KeepNames: s.deps.Board.Settings().KeepNames,
 	}
 }
 

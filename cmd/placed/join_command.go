@@ -30,11 +30,11 @@ var (
 		"accounts-file", "jwks-file", "auth-header", "auth-recheck", "sign-in-url", "webhooks-file", "tls-cert", "tls-key",
 		"unlimited", "connections-per-address", "requests-per-second", "sign-ins-per-hour", "messages-per-second",
 	}
-	boardFlagPrefixes = []string{"jwt-", "cassandra-"}
+	boardFlagPrefixes = []string{"jwt-", "captcha-", "cassandra-"}
 )
 
 // boardVariables hold other secrets that all nodes need. The join command only names them.
-var boardVariables = []string{"PLACED_ACCOUNTS", "PLACED_JWT_SECRET", "PLACED_WEBHOOKS", cassandraflags.PasswordVariable}
+var boardVariables = []string{"PLACED_ACCOUNTS", "PLACED_JWT_SECRET", "PLACED_WEBHOOKS", captchaSecretVariable, cassandraflags.PasswordVariable}
 
 // sharedSetup is what a new node needs from this one, besides the join secret.
 type sharedSetup struct {

@@ -40,6 +40,8 @@ type accessFlags struct {
 	PublicURL    string        `name:"public-url" help:"The page's URL, such as https://board.example.org. Used in links and for account providers."`
 	SignInURL    string        `name:"sign-in-url" help:"With --auth=jwt or proxy: the URL to which the page sends people to sign in."`
 
+	captchaFlags
+
 	TLSCert        string         `type:"path" help:"PEM certificate chain for both listeners; reloaded when it changes. The operators' listener also accepts plain HTTP."`
 	TLSKey         string         `type:"path" help:"Private key for --tls-cert, PEM."`
 	TrustedProxies []trustedProxy `placeholder:"ADDRESS,..." help:"Addresses of caches and proxies whose X-Forwarded-For header is trusted. cloudflare and fastly stand for the addresses of these CDNs."`
@@ -49,7 +51,10 @@ type accessFlags struct {
 
 // apply copies the flags to config and checks their files, before anything is written.
 // Without --auth, resolveAuth sets the sign-in mode later.
-func (f *accessFlags) apply(config *transport.Config) error {
+func (f *accessFlags) apply(config *transport.Config) (err error) {
+	if config.Captcha, err = f.captchaConfig(); err != nil {
+		return err
+	}
 	config.AuthHeader, config.JWTCookie = f.AuthHeader, f.JWTCookie
 	config.AuthRecheck, config.SignInURL, config.PublicURL = f.AuthRecheck, f.SignInURL, f.PublicURL
 	config.CertFile, config.KeyFile = f.TLSCert, f.TLSKey

@@ -29,6 +29,8 @@ var (
 	GroupUndos = add(2, "undos of the staff's decisions about groups")
 	// PrivateBoards waits because an older node would show the board to everybody.
 	PrivateBoards = add(2, "private boards")
+	// Captchas waits because an older node would admit newcomers without one.
+	Captchas = add(2, "captchas")
 
 	EventCorrections = add(2, "corrections of finished events")
 	// RollbacksAcrossEvents never raises the board's level. An older node reads such a job correctly, but would not start one.

@@ -101,6 +101,9 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err == nil && isPrivateNowOrLater(&next) {
 		err = a.deps.Registry.UseFeature(r.Context(), feature.PrivateBoards)
 	}
+	if err == nil && captchaUses(&next) > captchaUses(&current.Settings) {
+		err = a.checkCaptchaPossible(r)
+	}
 	if err != nil {
 		return err
 	}
@@ -119,6 +122,27 @@ func savesTurnsNowOrLater(s *board.Settings) bool {
 // isPrivateNowOrLater reports whether the settings or a planned change make the board private.
 func isPrivateNowOrLater(s *board.Settings) bool {
 	return s.Private || slices.ContainsFunc(s.Plan, func(c board.PlannedChange) bool { return c.Patch.Private != nil && *c.Patch.Private })
+}
+
+// captchaUses counts how often the settings and their planned changes turn the captcha on.
+func captchaUses(s *board.Settings) (n int) {
+	if s.Captcha {
+		n++
+	}
+	for _, change := range s.Plan {
+		if change.Patch.Captcha != nil && *change.Patch.Captcha {
+			n++
+		}
+	}
+	return n
+}
+
+// checkCaptchaPossible refuses a captcha that would keep all newcomers out, or that older nodes would ignore.
+func (a *API) checkCaptchaPossible(r *http.Request) error {
+	if !a.deps.Auth.HasCaptchaKeys() {
+		return problem.New(problem.Refused, "the captcha needs keys: the operator starts placed with --captcha-site-key and --captcha-secret-file")
+	}
+	return a.deps.Registry.UseFeature(r.Context(), feature.Captchas)
 }
 
 // conflict returns the problem for a change whose base is outdated.

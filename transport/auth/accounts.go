@@ -32,6 +32,7 @@ const stepTTL = 10 * time.Minute
 const (
 	stepAttempt = "attempt" // a random secret, from which state, PKCE verifier and nonce are derived
 	stepAccount = "account" // the verified account that has no name yet
+	stepCaptcha = "captcha" // that account, once it has passed the captcha. So a refused name costs no second one
 )
 
 // Why a sign-in failed, as fragments of the page's address. The page puts them into words.
@@ -209,13 +210,18 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 	if known || a.deps.Registry.NamesAreIDs() { // a known user is from another sign-in mode, and keeps their cooldown and ban
 		user = name.Short()
 	}
-	who, err := a.admit(r, user)
-	if err == nil {
-		who.Name = name
-		who, err = a.claim(r, who, board.Claim{Account: account})
+	if a.stepCookie(r, stepCaptcha) == account {
+		r = withCaptchaVerdict(r, func() error { return nil })
 	}
-	if err == nil {
+	who, err := a.admit(r, user)
+	if err != nil {
+		return Identity{}, err
+	}
+	who.Name = name
+	if who, err = a.claim(r, who, board.Claim{Account: account}); err == nil {
 		a.setStepCookie(w, r, stepAccount, "")
+	} else if a.captchaOn() {
+		a.setStepCookie(w, r, stepCaptcha, account)
 	}
 	return who, err
 }

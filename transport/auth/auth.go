@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
 	"github.com/placed-board/placed/transport/limit"
@@ -46,6 +47,7 @@ type Config struct {
 	BasePath      string
 	EmbedOrigins  []string
 	QueryTimeout  time.Duration
+	Captcha       captcha.Config
 }
 
 // Users looks up the users of the board.
@@ -93,13 +95,14 @@ type Authenticator struct {
 	metrics  metrics
 	signer   *Signer
 	replaced *replacedSet
+	captcha  *captchaState
 }
 
 // New returns an Authenticator and registers its metrics.
 func New(cfg Config, deps Deps) *Authenticator {
 	return &Authenticator{
 		cfg: cfg, deps: deps, metrics: newMetrics(deps.Metrics),
-		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(),
+		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(), captcha: newCaptchaState(cfg.Captcha),
 	}
 }
 

@@ -18,6 +18,7 @@ func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, text, pass
 	if err != nil {
 		return SignedIn{}, err
 	}
+	r = a.checkCaptchaOnce(r)
 	who, err := a.takeName(r, name, password)
 	if err != nil {
 		return SignedIn{}, a.hideTakenName(r, err)
@@ -190,7 +191,7 @@ func (a *Authenticator) checkNotImported(r *http.Request, user board.UserID) err
 // again, and their newcomers' wait does not start over. Everybody else is a newcomer.
 func (a *Authenticator) become(r *http.Request, current Identity, user board.UserID, freeFirstName bool) (Identity, error) {
 	stays := freeFirstName || current.User == user
-	if freeFirstName && (a.RoomCode() != "" || a.deps.Board.Settings().NewcomerWaitMs > 0 || a.checkNetwork(r) != nil) {
+	if freeFirstName && (a.RoomCode() != "" || a.captchaOn() || a.deps.Board.Settings().NewcomerWaitMs > 0 || a.checkNetwork(r) != nil) {
 		ctx, cancel := a.readContext(r)
 		defer cancel()
 		status, err := a.deps.Status.UserStatus(ctx, current.User)

@@ -14,7 +14,7 @@ import (
 // codeSeparators removes what people may type between the characters of a room code.
 var codeSeparators = strings.NewReplacer("-", "", " ", "")
 
-// Hosts have three ways to make a new identity useless to a banned player: the room code, the newcomers' wait, and closing a network.
+// Hosts have four ways to keep a banned player from starting again: the room code, the captcha, the newcomers' wait, and closing a network.
 // No address is exempt from them, because everybody behind a local proxy appears to connect from this machine.
 
 const (
@@ -38,7 +38,7 @@ func (a *Authenticator) RoomCode() string {
 	return roomLetters.EncodeToString(a.signer.derive("room", seed)[:roomCodeBytes])
 }
 
-// admit checks the network and the room code of somebody who asks for a new identity, and starts their wait.
+// admit checks the network, the room code and the captcha of somebody who asks for a new identity, and starts their wait.
 func (a *Authenticator) admit(r *http.Request, user board.UserID) (Identity, error) {
 	if err := a.checkNetwork(r); err != nil {
 		return Identity{}, err
@@ -46,6 +46,9 @@ func (a *Authenticator) admit(r *http.Request, user board.UserID) (Identity, err
 	given := strings.ToUpper(codeSeparators.Replace(r.Header.Get(roomHeader)))
 	if code := a.RoomCode(); code != "" && !hmac.Equal([]byte(given), []byte(code)) {
 		return Identity{}, problem.New(problem.Room, "")
+	}
+	if err := a.checkCaptcha(r); err != nil { // last, because it uses up the token
+		return Identity{}, err
 	}
 	return Identity{User: user, Name: board.Name(user), sinceMs: time.Now().UnixMilli(), waitMs: a.deps.Board.Settings().NewcomerWaitMs}, nil
 }

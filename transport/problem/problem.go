@@ -91,6 +91,9 @@ const (
 	Role             = "role"
 	Forbidden        = "forbidden"
 	Internal         = "internal"
+
+	Captcha            = "captcha"
+	CaptchaUnavailable = "captcha_unavailable"
 )
 
 // ownProblems holds the HTTP status and the title of each code.
@@ -139,6 +142,9 @@ var ownProblems = map[string]struct {
 	Role:             {http.StatusForbidden, "You do not have the role that this tool needs."},
 	Forbidden:        {http.StatusForbidden, "You may not do that. Nothing has changed."},
 	Internal:         {http.StatusInternalServerError, "Something went wrong on our side."},
+
+	Captcha:            {http.StatusForbidden, "New players must solve a captcha on the board's page. Programs need an invite from the host."},
+	CaptchaUnavailable: {http.StatusServiceUnavailable, "The captcha cannot be checked at the moment. Try again soon, or ask the host for an invite."},
 }
 
 // RetryMsDefault is the retry hint of busy answers without a better one.

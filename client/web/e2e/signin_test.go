@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/internal/testkit/testcaptcha"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testprovider"
 )
@@ -27,4 +28,13 @@ func TestAccountsInChromium(t *testing.T) {
 	s.url = strings.Replace(s.url, "127.0.0.1", "localhost", 1) // another site than the provider, so that SameSite applies
 	s.restart(t, "--auth", "accounts", "--accounts-file", testfile.Temp(t, "accounts.json", provider.Accounts()), "--public-url", s.url)
 	runScript(t, s, "accounts.test.mjs", t.ArtifactDir(), "PLACED_PROVIDER_URL="+provider.URL)
+}
+
+// TestCaptchaInChromium runs captcha.test.mjs against a stand-in for the captcha's provider.
+func TestCaptchaInChromium(t *testing.T) {
+	t.Parallel()
+	provider := testcaptcha.Start(t)
+	s := startServer(t, cooldown, "--captcha-origin", provider.URL, "--captcha-site-key", testcaptcha.SiteKey,
+		"--captcha-secret-file", testfile.Temp(t, "secret", testcaptcha.Secret))
+	runScript(t, s, "captcha.test.mjs", t.ArtifactDir(), "PLACED_CAPTCHA_URL="+provider.URL)
 }

@@ -17,7 +17,7 @@ import (
 // secretNames are the variables that hold secrets. They have no flags.
 var secretNames = []string{
 	"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", "PLACED_JOIN_SECRET",
-	"PLACED_CASSANDRA_PASSWORD", "PLACED_ACCOUNTS", "PLACED_JWT_SECRET", "PLACED_WEBHOOKS",
+	"PLACED_CASSANDRA_PASSWORD", "PLACED_ACCOUNTS", "PLACED_JWT_SECRET", "PLACED_WEBHOOKS", "PLACED_CAPTCHA_SECRET",
 }
 
 // externalSecrets come from other systems, so spaces and quotes may be a part of them.

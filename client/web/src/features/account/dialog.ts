@@ -21,6 +21,15 @@ export function close(): void {
   dialog.close();
 }
 
+export const isOpen = () => dialog.open;
+
+/** Adds an element to the dialog, and waits for work. It fails without a message if the player closes the dialog first. */
+export function showAndWait<T>(element: HTMLElement, work: Promise<T>): Promise<T> {
+  error.before(element);
+  const closed = new Promise<never>((_, reject) => dialog.addEventListener("close", () => reject(new Refused("", "")), { once: true }));
+  return Promise.race([work, closed]);
+}
+
 interface Step {
   readonly title?: string;
   readonly text: string;
@@ -83,11 +92,20 @@ export function confirm(label: string, texts: string[], back: () => void, action
 /** Reports whether a request has failed in the server's store, so that it may have taken effect. */
 export const unsaved = (err: Refused) => err.code === "store" || err.code === "outcome_unknown";
 
+/** The refusals for which the dialog has its own words, by code. */
+const REFUSAL_TEXTS: Readonly<Record<string, string>> = {
+  name_taken: "account.taken",
+  room: "account.wrongRoom",
+  captcha: "account.captchaFailed",
+  captcha_unavailable: "account.captchaAway",
+};
+
 export function errorWords(err: unknown): string {
   if (!(err instanceof Refused)) return t("error.unreachable");
   if (unsaved(err)) return t("account.unsaved");
   if (err.similar) return t("account.similar");
-  return err.code === "name_taken" ? t("account.taken") : err.code === "room" ? t("account.wrongRoom") : err.message;
+  const key = REFUSAL_TEXTS[err.code];
+  return key === undefined ? err.message : t(key);
 }
 
 export function button(id: string, text: string, action: () => Promise<void>): HTMLButtonElement {

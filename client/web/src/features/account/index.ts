@@ -4,11 +4,12 @@ import { addTexts, h, Refused, t, url, userWords } from "../../app.js";
 import type { AccountPage, Change } from "../../page/account.ts";
 import type { SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
+import { noteLink, postAsNewcomer } from "./captcha.ts";
 import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
 import { hideGate } from "./gate.ts";
 import { isExternal, ownAccountButtons } from "./own-account.ts";
-import { fetchState, HostNeedsName, post, roomCode, setRoomCode, type State } from "./server.ts";
+import { fetchState, HostNeedsName, roomCode, setRoomCode, type State } from "./server.ts";
 import texts from "./texts.json";
 
 export { checkGate as gate } from "./gate.ts";
@@ -21,6 +22,7 @@ const FAILURES = ["denied", "expired", "away", "busy", "revoked", "outsider", "n
 /** Opens the dialog, or acts on the fragment of a sign-in link. */
 export async function open(page: AccountPage, hash: string): Promise<void> {
   const state = await fetchState();
+  noteLink(hash);
   const changed = (change?: Change) => {
     hideGate();
     page.changed(change);
@@ -89,13 +91,13 @@ class Steps {
 
   /** current is a name that the player uses without owning it yet. */
   #chooseName(current = ""): void {
-    const { user, anonymous, room = false, keep_names } = this.#state;
-    const outside = room && user === "";
+    const { user, anonymous, room = false, captcha, keep_names } = this.#state;
+    const outside = (room || captcha !== undefined) && user === "";
     const name = nameField(current, t(outside ? "account.nameOptional" : "account.name"));
-    const text = t(outside ? "account.byRoom" : keep_names ? "account.chooseOwn" : "account.choose");
+    const text = t(outside ? (room ? "account.byRoom" : "account.byCaptcha") : keep_names ? "account.chooseOwn" : "account.choose");
     show({
       text: anonymous && keep_names ? `${text} ${t("account.keepTiles")}` : text,
-      parts: outside ? [roomField(true), name.row] : [name.row, roomField(false), this.#ownAccount()],
+      parts: outside ? [roomField(room), name.row] : [name.row, roomField(false), this.#ownAccount()],
       actions: [current !== "" && this.#signOut()],
       submit: () => (outside ? this.#enterAs(name.value()) : this.#takeName(name.value())),
     });
@@ -104,7 +106,7 @@ class Steps {
   /** Enters the room anonymously, and then takes the name. If that answer is lost, the anonymous cookie proves whose name it is. */
   async #enterAs(name: string): Promise<void> {
     if (name === "") return this.#send("anonymous");
-    if (!this.#entered) await post("anonymous"); // asking again would replace that proof
+    if (!this.#entered) await postAsNewcomer("anonymous"); // asking again would replace that proof
     this.#entered = true;
     try {
       await this.#takeName(name);
@@ -146,7 +148,7 @@ class Steps {
   async enterRoom(code: string): Promise<void> {
     setRoomCode(code);
     if (this.#state.user !== "") return;
-    if (this.#state.auth === "open") await this.#send("anonymous");
+    if (this.#state.auth === "open" && this.#state.captcha === undefined) await this.#send("anonymous");
     else this.start();
   }
 
@@ -208,7 +210,7 @@ class Steps {
   /** Sends a request that changes who is signed in. */
   async #send<Answer = void>(path: string, body: object = {}, change?: Change): Promise<Answer> {
     try {
-      const answer = await post<Answer>(path, body);
+      const answer = await postAsNewcomer<Answer>(path, body);
       close();
       this.#page.changed(change);
       return answer;

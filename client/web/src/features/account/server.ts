@@ -14,6 +14,7 @@ export interface State {
   readonly accounts?: readonly { readonly id: string; readonly title: string }[];
   readonly sign_in_url?: string;
   readonly room?: boolean;
+  readonly captcha?: object;
   readonly keep_names?: boolean;
   readonly user: string; // "" for nobody
   readonly display_name?: string; // the whole name, if user is only its beginning
@@ -44,8 +45,10 @@ export function setRoomCode(code: string): void {
   }
 }
 
-export async function post<Answer>(path: string, body: object = {}): Promise<Answer> {
-  const init = { method: "POST", headers: { "Content-Type": "application/json", "Placed-Room": roomCode() }, body: JSON.stringify(body) };
+/** captcha is the token of a solved captcha. */
+export async function post<Answer>(path: string, body: object = {}, captcha = ""): Promise<Answer> {
+  const headers = { "Content-Type": "application/json", "Placed-Room": roomCode(), "Placed-Captcha": captcha };
+  const init = { method: "POST", headers, body: JSON.stringify(body) };
   for (let retries = 0; ; retries++) {
     const r = await fetch(url(path), init);
     if (r.ok) return (r.status === 204 ? undefined : await r.json()) as Answer;

@@ -5,6 +5,7 @@ import { isolate } from "../../page/base/bidi.ts";
 import type { LogEntry, PlannedChange, SettingsRecord } from "../../protocol/api.gen.ts";
 import { loggedValue } from "../setup/identity.ts";
 import { banText, liftButton } from "./bans.ts";
+import { captchaText } from "./captcha.ts";
 import type { Desk } from "./desk.ts";
 import { pages, Search, type Page } from "./lists.ts";
 import { isMe } from "./person.ts";
@@ -135,6 +136,8 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
       return labelled(t("desk.savedTurns"), s[key] || 1);
     case "newcomer_wait_ms":
       return labelled(t("desk.newcomers"), duration(s[key] ?? 0));
+    case "captcha":
+      return labelled(t("desk.captcha"), captchaText(s[key]));
     case "groups_off":
       return s[key] ? t("desk.did.groupsOff") : t("desk.did.groupsOn");
     case "pinned_group":

@@ -3,6 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { bansSection } from "./bans.ts";
+import { captchaSection } from "./captcha.ts";
 import type { Desk } from "./desk.ts";
 import { guestLinkView, inviteName, linkButton, networkChoice, printCards, revokeButton, showPersonalLink } from "./links.ts";
 import { isMe, nameInput } from "./person.ts";
@@ -39,6 +40,7 @@ export function peopleTab(desk: Desk): Part {
     ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites?claims=false", invites)),
     ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
     ...only(["open", "accounts"], section(t("desk.newcomers"), () => duration(desk.settings.newcomer_wait_ms ?? 0), () => newcomers(desk))),
+    ...only(["open", "accounts"], captchaSection(desk)),
     ...only(["open"], section(t("desk.names"), () => (desk.settings.keep_names ? t("desk.namesKept") : t("desk.namesShared")), () => nameRule(desk))),
     bans,
   );

@@ -1,6 +1,7 @@
 // The page's requests over HTTP.
 
 import { Refused, REVALIDATE, url } from "../../engine/http.ts";
+import type { Config as ConfigAnswer } from "../../protocol/api.gen.ts";
 import type { ChunkRect } from "../../protocol/grid.ts";
 import { wordText, type Word } from "../../protocol/hash.ts";
 import { decodeBoard, type BoardBody } from "../../protocol/wire.ts";
@@ -102,15 +103,15 @@ export async function fetchPicture(path: string): Promise<ImageBitmap> {
 /** Public server information that is not part of the board's settings. */
 export interface Config {
   readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
-  readonly room: boolean; // newcomers need a room code
+  readonly room: boolean; // newcomers need a room code or a captcha, which the dialog asks for
   readonly keepsNames: boolean; // a name has one owner, who keeps the tiles that they placed anonymously
   readonly online: number;
 }
 
 export async function fetchConfig(): Promise<Config> {
   const r = await request("config", REVALIDATE);
-  const c = (await r.json()) as Record<string, unknown>;
-  return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, keepsNames: c["keep_names"] === true, online: Number(c["online"] ?? 0) };
+  const c = (await r.json()) as ConfigAnswer;
+  return { auth: c.auth, room: !!(c.room || c.captcha), keepsNames: !!c.keep_names, online: c.online };
 }
 
 /** Fetches the reason for the signed-in user's ban, or "" if the moderators gave none. */

@@ -1,0 +1,66 @@
+// The captcha for newcomers, against a stand-in for its provider. While it is off, the harness fails any request to that stand-in.
+
+import assert from "node:assert/strict";
+import { checkDialog, signedInAs, SMALL_PHONE, submit, waitDialogText } from "./account.mjs";
+import { checkDesk, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
+import { check, DESKTOP, ignoreFaults, open, PHONE, shot, suite, waitLive } from "./harness.mjs";
+
+const PROVIDER = process.env.PLACED_CAPTCHA_URL;
+const solve = (page) => page.frameLocator("#captcha iframe").getByRole("button").click();
+let early;
+
+check("a host turns the captcha on", async () => {
+  early = suite.pages.early = await open(DESKTOP, "");
+  await signedInAs(early, "anon-");
+  const host = await openWithRole(PHONE, "Hanna", "host");
+  await tab(host, "people");
+  await section(host, "Captcha");
+  await host.getByLabel("Check newcomers").check();
+  await press(host, "Save");
+  await waitVisible(host, "Saved.");
+  await checkDesk(host, "captcha-desk");
+  await host.context().close();
+  delete suite.pages.Hanna;
+});
+
+check("a player who has joined takes a name without it", async () => {
+  await early.click("#account");
+  await submit(early, "#name", "Ann");
+  await signedInAs(early, "Ann");
+});
+
+check("a page from before the captcha reloads to show it", async () => {
+  await early.click("#account");
+  await early.click("#sign-out");
+  await early.waitForSelector('#account[data-user=""]');
+  await early.click("#account");
+  await Promise.all([early.waitForEvent("load"), early.click("#sign-in-submit")]);
+  await waitLive(early);
+  await early.click("#sign-in-submit");
+  await solve(early);
+  await signedInAs(early, "anon-");
+  ignoreFaults(new RegExp(`status of 403|${PROVIDER}`));
+});
+
+check("a newcomer hears of an outage, and then solves one captcha, even if their first name is taken", async () => {
+  const phone = (suite.pages.phone = await open(SMALL_PHONE, ""));
+  await phone.route(`${PROVIDER}/**`, (route) => route.abort(), { times: 1 });
+  await phone.click("#account");
+  await submit(phone, "#name", "Ann");
+  await waitDialogText(phone, "not available right now");
+  await checkDialog(phone, "captcha-away");
+
+  await phone.click("#sign-in-submit");
+  await phone.waitForSelector("#captcha iframe");
+  await phone.keyboard.press("Escape"); // must not leave the dialog waiting for this widget
+  await phone.click("#account");
+  await submit(phone, "#name", "Ann");
+  const { x, width } = await phone.locator("#captcha iframe").boundingBox();
+  assert.ok(x >= 0 && x + width <= SMALL_PHONE.viewport.width, "the widget fits the screen");
+  await shot(phone, "captcha");
+  await solve(phone);
+  await waitDialogText(phone, "Somebody has that name");
+  await submit(phone, "#name", "Bob");
+  await signedInAs(phone, "Bob");
+  ignoreFaults(new RegExp(`status of 40[39]|ERR_FAILED|requested ${PROVIDER}`));
+});

@@ -1,0 +1,201 @@
+package transport
+
+import (
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/internal/testkit/testcaptcha"
+	"github.com/placed-board/placed/internal/testkit/testprovider"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/auth/captcha"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// captchaKeys gives a node the keys of a stand-in, and limits its clients.
+func captchaKeys(provider *testcaptcha.Server, secret string) func(*Config) {
+	return func(cfg *Config) {
+		cfg.Captcha, cfg.Unlimited = captcha.Config{SiteKey: testcaptcha.SiteKey, Secret: secret, Origin: provider.URL}, nil
+	}
+}
+
+// startCaptcha starts a node whose captcha is still off.
+func startCaptcha(t *testing.T) (*harness, *testcaptcha.Server) {
+	provider := testcaptcha.Start(t)
+	return startNamed(t, mem.NewData(), auth.Open, captchaKeys(provider, testcaptcha.Secret)), provider
+}
+
+func solved(provider *testcaptcha.Server) string { return "Placed-Captcha: " + provider.Token() }
+
+func (h *harness) newGuest(header ...string) response {
+	return h.do("POST", "/api/v1/anonymous", "", header...)
+}
+
+func TestCaptchaGuardsEveryNewIdentity(t *testing.T) {
+	h, provider := startCaptcha(t)
+	ann := h.authHeader(h.login("Ann"))
+	banned := bearerHeader(h.auth.Signer().Seal(auth.Identity{User: "troll", Anonymous: true, Expires: time.Now().Add(time.Hour)}))
+	h.patchSettings(`"captcha":true`)
+	for what, join := range map[string]func(token string) response{
+		"anonymous":        func(token string) response { return h.newGuest(token) },
+		"a name":           func(token string) response { return h.login("Bob", token) },
+		"a program":        func(token string) response { return h.do("POST", "/api/login/bot", "", token) },
+		"a second name":    func(token string) response { return h.login("Cyd", ann, token) },
+		"a banned visitor": func(token string) response { return h.login("Dee", banned, token) },
+	} {
+		for _, token := range []string{"", "invented", strings.Repeat("x", 2049)} {
+			wantProblem(t, what, join("Placed-Captcha: "+token), 403, problem.Captcha)
+		}
+		token := solved(provider)
+		wantStatus(t, what, join(token), 200)
+		wantContain(t, wantProblem(t, "a token used twice", h.newGuest(token), 403, problem.Captcha).Detail, "used before")
+	}
+	for _, path := range []string{"/", "/place"} {
+		if res := h.do("GET", path, "", "Accept: text/html"); res.StatusCode != 200 || len(res.Cookies()) > 0 {
+			t.Errorf("%s: got %d with the cookies %v, want the page without an identity", path, res.StatusCode, res.Cookies())
+		}
+	}
+	for _, path := range []string{"/api/login", "/api/login/old", "/post/login"} {
+		if res := h.do("POST", path, "user=old&passwd=x", contentForm); len(res.Cookies()) > 0 || !strings.Contains(string(res.body), "captcha") {
+			t.Errorf("%s: got %s, want a refusal that names the captcha", path, res.body)
+		}
+	}
+}
+
+func TestCaptchaAsksNobodyElse(t *testing.T) {
+	h, provider := startCaptcha(t)
+	early := h.authHeader(h.newGuest())
+	h.do("POST", "/api/login", "user=old&passwd=x", contentForm)
+	h.patchSettings(`"captcha":true`)
+	newcomer := h.authHeader(h.newGuest(solved(provider)))
+	if res := h.do("POST", "/api/login", "user=old&passwd=x", contentForm); len(res.Cookies()) == 0 {
+		t.Errorf("a program cannot come back with its password: %s", res.body)
+	}
+	for what, who := range map[string]string{
+		"an earlier visitor":     h.authHeader(h.newGuest(early)),
+		"a newcomer with a name": h.authHeader(h.login("Bob", newcomer)),
+		"an invited bot":         bearerHeader(h.useLink(h.invite(`{"names":["Bot"]}`))),
+	} {
+		wantStatus(t, what, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, who, contentJSON, "Idempotency-Key: a"), 200)
+	}
+	if calls := provider.Calls.Load(); calls != 1 {
+		t.Errorf("the provider got %d calls, want one for the newcomer", calls)
+	}
+}
+
+func TestNewAccountSolvesOneCaptcha(t *testing.T) {
+	accounts, provider := testprovider.Start(t), testcaptcha.Start(t)
+	ann := startAccountsAt(t, accounts, accounts.Accounts(), captchaKeys(provider, testcaptcha.Secret))
+	ann.follow(ann.agree("oidc", "1"), "/#name=Ann+Lee", "")
+	wantStatus(t, "before the captcha", ann.choose("Ann"), 200)
+	for _, node := range ann.nodes {
+		node.patchSettings(`"captcha":true`)
+	}
+	eve := ann.another()
+	eve.follow(eve.agree("oidc", "2"), "/#name=Ann+Lee", "")
+	wantProblem(t, "no token", eve.choose("Eve"), 403, problem.Captcha)
+	wantProblem(t, "Ann's name", eve.choose("Ann", solved(provider)), 409, problem.NameTaken)
+	wantStatus(t, "another name", eve.choose("Eve"), 200)
+	eve.follow(eve.agree("oidc", "3"), "/#name=Ann+Lee", "Eve")
+	wantProblem(t, "another account in the same browser", eve.choose("Mal"), 403, problem.Captcha)
+	phone := ann.another()
+	phone.follow(phone.agree("oidc", "1"), "/#", "Ann")
+}
+
+func TestCaptchaWaitsForOlderNodes(t *testing.T) {
+	gate := &feature.Gate{}
+	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 1}})
+	h := startReal(t, captchaKeys(testcaptcha.Start(t), testcaptcha.Secret), func(c *app.Config) { c.Gate = gate })
+	res := h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"captcha":true}}`)
+	wantContain(t, wantProblem(t, "the captcha", res, 409, problem.Refused).Detail, "Upgrade or stop "+olderAddress)
+}
+
+// A private board checks a stranger again before it says that a name is taken. That must not use their token twice.
+func TestCaptchaIsCheckedOncePerRequest(t *testing.T) {
+	h, provider := startCaptcha(t)
+	h.authHeader(h.login("Ann"))
+	h.patchSettings(`"captcha":true,"private":true`)
+	wantProblem(t, "a stranger", h.login("ann"), 403, problem.Captcha)
+	wantProblem(t, "a person", h.login("ann", solved(provider)), 409, problem.NameTaken)
+}
+
+// The provider answers only when it has all calls, so they are really made at once. A copy of a token must not reach it meanwhile.
+func TestCaptchaAdmitsAClassAtOnce(t *testing.T) {
+	const pupils = 40
+	h, provider := startCaptcha(t)
+	h.patchSettings(`"captcha":true`)
+	answer := make(chan struct{})
+	provider.Before.Store(new(func(http.ResponseWriter) bool { <-answer; return true }))
+	var class sync.WaitGroup
+	defer class.Wait()
+	defer close(answer)
+	var last string
+	for range pupils {
+		token := solved(provider)
+		class.Go(func() { wantStatus(t, "a pupil", h.newGuest(token), 200) })
+		last = token
+	}
+	eventually(t, "the provider has all calls", func() bool { return provider.Calls.Load() == pupils })
+	wantProblem(t, "a copy", h.newGuest(last), 403, problem.Captcha)
+}
+
+func TestCaptchaLimitsFalseTokens(t *testing.T) {
+	provider := testcaptcha.Start(t)
+	h := startNamed(t, mem.NewData(), auth.Open, func(cfg *Config) {
+		captchaKeys(provider, testcaptcha.Secret)(cfg)
+		cfg.RequestsPerSecond = countMax
+	})
+	h.patchSettings(`"captcha":true`)
+	for range 2000 {
+		if res := h.newGuest("Placed-Captcha: " + strings.Repeat("x", 2049)); res.StatusCode != 403 {
+			wantContain(t, wantProblem(t, "too many", res, 429, "rate").Detail, "captchas")
+			return
+		}
+	}
+	t.Error("a network can send any number of false tokens")
+}
+
+func TestCaptchaOutageRefusesOnlyNewcomers(t *testing.T) {
+	h, provider := startCaptcha(t)
+	ann := h.authHeader(h.login("Ann"))
+	h.patchSettings(`"captcha":true`)
+	for warning, answer := range map[string]func(http.ResponseWriter){
+		"502 without a verdict": func(w http.ResponseWriter) { http.Error(w, "<h1>Bad gateway</h1>", http.StatusBadGateway) },
+		"internal-error":        func(w http.ResponseWriter) { w.Write([]byte(`{"success":false,"error-codes":["internal-error"]}`)) },
+		"200 with the errors":   func(w http.ResponseWriter) { w.Write([]byte(`{}`)) },
+		"siteverify":            func(http.ResponseWriter) { panic(http.ErrAbortHandler) },
+	} {
+		provider.Before.Store(new(func(w http.ResponseWriter) bool { answer(w); return false }))
+		wantProblem(t, warning, h.newGuest(solved(provider)), 503, problem.CaptchaUnavailable)
+		wantContain(t, strings.Join(h.Warnings(), "\n"), warning)
+	}
+	wantStatus(t, "a player", h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, ann, contentJSON, "Idempotency-Key: a"), 200)
+	provider.Before.Store(nil)
+	wantStatus(t, "after the outage", h.newGuest(solved(provider)), 200)
+	if warning := h.auth.CaptchaWarning(); warning != "" {
+		t.Errorf("the warning stays: %s", warning)
+	}
+
+	mistyped := startNamed(t, mem.NewData(), auth.Open, captchaKeys(provider, "mistyped"))
+	mistyped.patchSettings(`"captcha":true`)
+	wantProblem(t, "a wrong secret", mistyped.anonymous(solved(provider)), 503, problem.CaptchaUnavailable)
+	wantContain(t, mistyped.auth.CaptchaWarning(), "does not accept the secret key")
+}
+
+func TestPageNamesTheProviderOnlyWhileTheCaptchaIsOn(t *testing.T) {
+	h, provider := startCaptcha(t)
+	off := h.do("GET", "/", "")
+	if all := off.Header.Get("Content-Security-Policy") + string(h.do("GET", "/api/v1/config", "").body); strings.Contains(all, provider.URL) {
+		t.Errorf("the captcha is off, but the page may use it: %s", all)
+	}
+	h.patchSettings(`"captcha":true`)
+	on := h.do("GET", "/", "", "If-None-Match: "+off.Header.Get("ETag"))
+	wantStatus(t, "the page that was cached with the old policy", on, 200)
+	wantContain(t, on.Header.Get("Content-Security-Policy"), "frame-src "+provider.URL+"; script-src 'self' "+provider.URL)
+	wantContain(t, string(h.do("GET", "/api/v1/sign-in", "").body), `"site_key":"site-key"`)
+}
