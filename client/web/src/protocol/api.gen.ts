@@ -91,6 +91,7 @@ export type SettingTitle = string;
 export type SettingRulesID = string;
 export type SettingLinksID = string;
 export type SettingLogoID = string;
+export type SettingCaptcha = boolean;
 export type SettingRankingsOff = boolean;
 export type SettingPolling = boolean;
 export type SettingGroupsOff = boolean;
@@ -159,6 +160,7 @@ export type SettingsRecord = {
     readonly keep_names?: boolean;
     /** @description How long a new identity waits before its first tile. */
     readonly newcomer_wait_ms?: number;
+    readonly captcha?: SettingCaptcha;
     readonly by: string;
     readonly why: Why;
     /** @description Unix milliseconds. */
@@ -193,6 +195,7 @@ export type SettingsPatch = {
     readonly keep_names?: boolean;
     /** @description How long a new identity waits before its first tile. */
     readonly newcomer_wait_ms?: number;
+    readonly captcha?: SettingCaptcha;
 };
 export type AddressLimit = number;
 export type PlannedChange = {
@@ -236,10 +239,15 @@ export type SignInOptions = {
     }[];
     /** @description New players need the room code. */
     readonly room?: boolean;
+    readonly captcha?: CaptchaWidget;
     /** @description A chosen name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description Where people sign in with jwt and proxy. */
     readonly sign_in_url?: string;
+};
+export type CaptchaWidget = {
+    readonly site_key: string;
+    readonly script_url: string;
 };
 export type Watchers = number;
 export type Config = {
@@ -260,6 +268,7 @@ export type Config = {
     }[];
     /** @description New players need the room code. */
     readonly room?: boolean;
+    readonly captcha?: CaptchaWidget;
     /** @description A chosen name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description Where people sign in with jwt and proxy. */
@@ -1046,4 +1055,4 @@ export type Problem = {
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };
-export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "busy" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
+export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "busy" | "captcha" | "captcha_unavailable" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
