@@ -99,6 +99,27 @@ test("followers hear that their group was removed, but not after leaving it on a
   }
 });
 
+test("a message from before the player's choice does not undo it, but a later change does", async () => {
+  for (const [following, want] of [["owls", [1]], ["", []]] as const) {
+    const { node, clock, tracker, announce, versions } = tracked();
+    await tracker.follow("owls");
+    node.following = following;
+    await announce("", 0);
+    assert.deepEqual(versions(), [1]);
+    clock.advance(RETRY_MS);
+    await flushPromises();
+    assert.deepEqual(versions(), want);
+  }
+});
+
+test("a late answer does not undo the player's choice", async () => {
+  const { tracker } = tracked();
+  tracker.poll(false);
+  await tracker.follow("owls");
+  await flushPromises();
+  assert.equal(tracker.idOf("followed"), "owls");
+});
+
 test("a group in two roles appears once, and stays until it has none", async () => {
   const { tracker, announce, versions } = tracked();
   await announce("owls", 1, "owls");

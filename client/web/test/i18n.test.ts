@@ -8,7 +8,7 @@ import en from "../lang/en.json";
 import es from "../lang/es.json";
 import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
-import { colourName, LANGUAGE_NAMES, LANGUAGES, matchLanguage, setLanguage, t, type Language, type Table } from "../src/page/base/i18n.ts";
+import { colourName, LANGUAGE_NAMES, LANGUAGES, loadLanguage, matchLanguage, setLanguage, t, type Language, type Table } from "../src/page/base/i18n.ts";
 
 const tables: Readonly<Record<Language, Table>> = { en, pl, es, de, fr };
 const FORMS = ["zero", "one", "two", "few", "many", "other"];
@@ -63,4 +63,12 @@ test("the browser's first supported language is chosen", () => {
   assert.equal(matchLanguage(["it", "FR-ca"]), "fr");
   assert.equal(matchLanguage(["xx"]), "en");
   assert.equal(matchLanguage([]), "en");
+});
+
+test("a language that loads slowly does not replace a later choice", async (context) => {
+  context.mock.method(globalThis, "fetch", async () => Response.json(de));
+  await Promise.all([loadLanguage("de"), loadLanguage("en")]);
+  assert.equal(t("menu.open"), en["menu.open"]);
+  await loadLanguage("de");
+  assert.equal(t("menu.open"), de["menu.open"]);
 });

@@ -1,5 +1,6 @@
 // Creates the parts of the page, and routes the session's events and the player's input to them.
 
+import { AnswerOrder } from "../engine/answer-order.ts";
 import { browserClock } from "../engine/clock.ts";
 import type { SessionState } from "../engine/session-deps.ts";
 import { startEngine } from "../engine/start-engine.ts";
@@ -76,6 +77,7 @@ class Page {
   readonly #armedTile: ArmedTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
+  readonly #configRequests = new AnswerOrder();
   #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
   #connected = false; // connected, with the board loaded
   #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
@@ -247,8 +249,10 @@ class Page {
     const request = ++this.#onlineRequest;
     this.#ui.setOnline(0);
     if (!connected) return;
+    const isNewest = this.#configRequests.ask();
     fetchConfig().then(
       (c) => {
+        if (!isNewest()) return;
         this.#account.setConfig(c);
         if (request === this.#onlineRequest && !this.#session.polling) this.#ui.setOnline(c.online);
         this.#showUser();

@@ -8,6 +8,7 @@ import type { Me } from "../../protocol/api.gen.ts";
 import { parseWord, ZERO_WORD } from "../../protocol/hash.ts";
 import { Code } from "../../protocol/refusals.ts";
 import type * as wire from "../../protocol/wire.ts";
+import { AnswerOrder } from "../answer-order.ts";
 import type { FeedConfig } from "../feed-api.ts";
 import type { Refused } from "../http.ts";
 import { CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type PollDeps } from "../session-deps.ts";
@@ -36,6 +37,8 @@ export class PollConnection implements Connection {
   readonly #deps: PollDeps;
   readonly #events: ConnectionEvents;
   readonly #timers: Timers;
+  readonly #checks = new AnswerOrder();
+  readonly #groupChecks = new AnswerOrder();
   #open = true;
   #config!: FeedConfig;
   #loadingConfig = false;
@@ -157,8 +160,9 @@ export class PollConnection implements Connection {
   }
 
   async #check(): Promise<void> {
+    const isNewest = this.#checks.ask();
     const me = await this.#deps.feed.me().catch(() => null);
-    if (me === null) this.#checkLater();
+    if (me === null || !isNewest()) this.#checkLater();
     else if (me.user !== this.#me!.user || me.role !== this.#me!.role) this.#emit({ type: "move", withinMs: 0 });
     else this.#setStatus(me);
   }
@@ -177,7 +181,9 @@ export class PollConnection implements Connection {
 
   async #announceGroups(): Promise<void> {
     const { groups_off, pinned_group = "" } = this.#config.settings;
+    const isNewest = this.#groupChecks.ask();
     const followed = groups_off || this.#me!.user === "" ? "" : await this.#deps.feed.following().catch(() => null);
-    if (followed !== null) this.#emit({ type: "groups", followed, followedVersion: 0, pinned: groups_off ? "" : pinned_group, pinnedVersion: 0 });
+    if (followed === null || !isNewest()) return;
+    this.#emit({ type: "groups", followed, followedVersion: 0, pinned: groups_off ? "" : pinned_group, pinnedVersion: 0 });
   }
 }

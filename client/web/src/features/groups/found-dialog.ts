@@ -20,7 +20,7 @@ export async function openFoundDialog(groups: Groups): Promise<void> {
   };
   const found = async (name: string) => {
     const group = await send<Group>("POST", "groups", { name });
-    await groups.tracker.set("followed", group.id, group.version);
+    await groups.tracker.follow(group.id, group.version);
     dialog.close();
     document.querySelector<HTMLElement>("#group-add")?.focus();
   };

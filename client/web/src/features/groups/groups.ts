@@ -51,6 +51,7 @@ export class Groups {
   readonly #offer = { name: h("strong"), note: h("span") };
   #hidden = loadObject(HIDDEN_KEY, { id: "" }).id;
   #onArrival: (() => void) | null = null; // runs when the linked group has arrived
+  #choosing: Promise<unknown> = Promise.resolve(); // one choice of a group is sent at a time, so the last one counts
   #epoch: string;
 
   constructor(page: PageParts, list: TemplateList, host: GroupsHost) {
@@ -147,12 +148,13 @@ export class Groups {
       return false;
     }
     try {
-      await send("PUT", "me/group", { group: id });
+      const choose = () => send("PUT", "me/group", { group: id });
+      await (this.#choosing = this.#choosing.then(choose, choose));
     } catch (err) {
       this.#host.report(explain(err));
       return false;
     }
-    await this.tracker.set("followed", id);
+    await this.tracker.follow(id);
     this.#page.ui.toast(id === "" ? t("group.left") : t("group.joined"));
     return true;
   }
@@ -196,8 +198,9 @@ export class Groups {
   /** Reserves one of some tiles. Returns its index, or -1 if others have reserved them all. Without an answer, it returns the first. */
   async reserve(id: string, tiles: readonly Point[]): Promise<number> {
     const body = { tiles: tiles.map(({ x, y }) => ({ x, y })) };
+    const isNewest = this.tracker.askActivity(id);
     const answer = await send<Reservation>("POST", `groups/${id}/reservations`, body, RESERVE_MS_MAX).catch(() => null);
-    if (answer !== null) this.tracker.setActivity(id, { followers: 0, ...this.tracker.activityOf(id), helping: answer.helping });
+    if (answer !== null && isNewest()) this.tracker.setActivity(id, { followers: 0, ...this.tracker.activityOf(id), helping: answer.helping });
     return this.#blocked.choose(tiles, answer?.index ?? 0, performance.now());
   }
 

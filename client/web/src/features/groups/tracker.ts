@@ -2,6 +2,7 @@
 // The node announces new versions of the first and the last over the websocket, or of all in the live feed. Polling covers the rest.
 // It uses no DOM.
 
+import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { Clock } from "../../engine/clock.ts";
 import type { Group, GroupActivity } from "../../protocol/api.gen.ts";
 import type { Groups as Announcement, GroupVersion } from "../../protocol/wire.ts";
@@ -40,6 +41,9 @@ export class GroupTracker {
   readonly #activity = new Map<string, GroupActivity>();
   readonly #announced = new Map<string, number>(); // the newest version that the live feed has named
   readonly #retries = new Map<string, () => void>(); // cancels the next attempt to fetch a group
+  readonly #counts = new Map<string, AnswerOrder>(); // the requests for each group's activity
+  readonly #followed = new AnswerOrder(); // the requests for the followed group
+  #unconfirmed = false; // the player has chosen a group, and the node has not announced that one yet
   #pin: GroupVersion = { id: "", version: 0 }; // the host's choice, which outlasts a removal of the group
 
   constructor(source: GroupSource, clock: Clock) {
@@ -67,11 +71,35 @@ export class GroupTracker {
 
   /** Handles the node's message. */
   announce({ followed, followedVersion, pinned, pinnedVersion }: Announcement): void {
-    const former = this.recordOf("followed");
     this.#pin = { id: pinned, version: pinnedVersion };
-    void this.set("followed", followed, followedVersion);
+    if (this.#unconfirmed && followed !== this.#ids.followed) this.#checkFollowed(followed);
+    else this.#adopt(followed, followedVersion);
     void this.set("pinned", pinned, pinnedVersion);
-    // The message does not say whether the player has left on another device, or the group was removed.
+  }
+
+  /** Call this when the node has stored the player's choice of a group, or of none for "". The promise is that of `set`. */
+  follow(id: string, version = 0): Promise<void> {
+    this.#followed.outdate();
+    this.#unconfirmed ||= id !== this.#ids.followed;
+    return this.set("followed", id, version);
+  }
+
+  /** Asks the node again, because its message may be older than the player's choice. The wait lets all nodes learn of that choice. */
+  #checkFollowed(announced: string): void {
+    const isNewest = this.#followed.ask();
+    this.#clock.after(RETRY_MS, async () => {
+      const id = await this.#source.following().catch(() => announced);
+      if (isNewest()) this.#adopt(id);
+    });
+  }
+
+  /** Takes the node's word for the followed group. */
+  #adopt(followed: string, version = 0): void {
+    const former = this.recordOf("followed");
+    this.#followed.outdate();
+    this.#unconfirmed = false;
+    void this.set("followed", followed, version);
+    // The node does not say whether the player has left on another device, or the group was removed.
     if (former !== undefined && followed === "") {
       this.#source.group(former.id, former.version + 1).catch((err) => isGone(err) && this.onGone(former.name));
     }
@@ -121,13 +149,21 @@ export class GroupTracker {
     for (const id of new Set(connected && !polling ? [linked] : [linked, followed, pinned])) void this.fetch(id, 0);
     for (const id of new Set([linked, followed])) void this.countPeople(id);
     if (connected) return;
-    const adopt = (id: string) => void (id !== followed && this.#ids.followed === followed && this.set("followed", id));
-    this.#source.following().then(adopt, () => {});
+    const isNewest = this.#followed.ask();
+    this.#source.following().then((id) => isNewest() && id !== this.#ids.followed && this.#adopt(id), () => {});
   }
 
   async countPeople(id: string): Promise<void> {
-    const activity = id === "" ? null : await this.#source.activity(id).catch(() => null);
-    if (activity !== null) this.setActivity(id, activity);
+    if (id === "") return;
+    const isNewest = this.askActivity(id);
+    const activity = await this.#source.activity(id).catch(() => null);
+    if (activity !== null && isNewest()) this.setActivity(id, activity);
+  }
+
+  /** Call this before a request whose answer says how many people help a group. See AnswerOrder.ask. */
+  askActivity(id: string): () => boolean {
+    if (!this.#counts.has(id)) this.#counts.set(id, new AnswerOrder());
+    return this.#counts.get(id)!.ask();
   }
 
   setActivity(id: string, activity: GroupActivity): void {
@@ -147,12 +183,13 @@ export class GroupTracker {
 
   #forget(id: string): void {
     this.#retries.get(id)?.();
-    for (const map of [this.#known, this.#activity, this.#announced, this.#retries]) map.delete(id);
+    for (const map of [this.#known, this.#activity, this.#counts, this.#announced, this.#retries]) map.delete(id);
   }
 
   /** Fetches at least this version of a group, and repeats that until it arrives. The promise settles after the first attempt. */
   async fetch(id: string, version: number, retryMs = RETRY_MS): Promise<void> {
     if (!this.#wants(id)) return;
+    const had = this.#known.get(id)?.record.version;
     let found = false; // a picture that is not found was only replaced
     try {
       const record = await this.#source.group(id, version);
@@ -161,7 +198,8 @@ export class GroupTracker {
       if (record.version >= version) return; // otherwise the node or a cache is behind
     } catch (err) {
       if (!this.#wants(id)) return;
-      if (!found && isGone(err)) {
+      const overtaken = this.#known.get(id)?.record.version !== had; // the group may be back, so ask again
+      if (!found && !overtaken && isGone(err)) {
         const name = this.#known.get(id)?.record.name ?? "";
         const asked = id === this.#ids.linked || id === this.#ids.followed;
         this.drop(id);

@@ -1,6 +1,7 @@
 // One card with two views. "Welcome back" sums up what became of the player's tiles. "My tiles" lists and maps them.
 
 import { addTexts, agoWords, element, h, Refused, t } from "../../app.js";
+import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { MyTilesHost, TemplateProgress } from "../../page/features.ts";
 import type { Scores } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
@@ -18,6 +19,7 @@ const FILL = 0.7;
 export class MyTiles {
   readonly #host: MyTilesHost;
   readonly #card = h("section", { class: "card", id: "mine", "aria-labelledby": "mine-title", tabindex: -1, hidden: true });
+  readonly #countRequests = new AnswerOrder();
   #view: "welcome" | "list" = "list";
   #loader: Loader | null = null; // null while the card is closed
   #tiles: readonly OwnTile[] = [];
@@ -117,8 +119,9 @@ export class MyTiles {
   async #findUncounted(): Promise<void> {
     if (this.#scores === null || this.#with("standing").length <= this.#scores.standing.tiles) return;
     const loader = this.#loader;
+    const isNewest = this.#countRequests.ask();
     const own = await fetchOwnRanks(true).catch(() => null);
-    if (loader !== this.#loader || own === null) return;
+    if (loader !== this.#loader || own === null || !isNewest()) return;
     this.#tiles = markUncounted(this.#tiles, own);
     this.render();
   }

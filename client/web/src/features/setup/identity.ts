@@ -1,6 +1,7 @@
 // The form with the event's title, logo, rules and links.
 
 import { h, Refused, t, url } from "../../app.js";
+import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { EventLink, SettingsPatch } from "../../protocol/api.gen.ts";
 import { fetchRulesAndLinks, type RulesAndLinks } from "../about/attachments.ts";
 import type { Desk } from "../desk/desk.ts";
@@ -61,6 +62,7 @@ function identityForm(desk: Desk, saved: RulesAndLinks): HTMLElement {
 /** Sends a chosen picture at once, so that the host learns early if it is refused. id gets the result. */
 function logoField(desk: Desk, id: HTMLInputElement): HTMLElement {
   const picture = h("img", { class: "logo", alt: t("setup.logo_id") });
+  const choices = new AnswerOrder(); // a slow upload must not undo a later choice
   const show = (value: string, address: string) => {
     id.value = value;
     picture.hidden = remove.hidden = value === "";
@@ -68,13 +70,16 @@ function logoField(desk: Desk, id: HTMLInputElement): HTMLElement {
     if (value !== "") picture.src = address;
   };
   const remove = desk.button(t("setup.removeLogo"), () => {
+    choices.outdate();
     show("", "");
     choose.querySelector("button")!.focus();
   });
   const choose = fileButton(desk, t("setup.chooseLogo"), "image/png,image/jpeg,image/gif,image/webp", Infinity, async (file) => {
     if (file.type === "image/svg+xml") throw new Refused(t("setup.noSvg"), "");
+    const isNewest = choices.ask();
     const logo = file.size > LOGO_SENT_BYTES_MAX ? await scaledDown(file) : file;
-    show(await attach(desk, "logo", logo), URL.createObjectURL(logo));
+    const attached = await attach(desk, "logo", logo);
+    if (isNewest()) show(attached, URL.createObjectURL(logo));
   });
   show(id.value, url(`attachments/logo/${id.value}`).href);
   return h("div", { class: "setup-logo" }, picture, row(choose, remove), id);

@@ -2,6 +2,7 @@
 // forms use key.one, key.few, key.many and key.other.
 
 import english from "../../../lang/en.json";
+import { AnswerOrder } from "../../engine/answer-order.ts";
 import { isolate } from "./bidi.ts";
 
 export type Table = Readonly<Record<string, string>>;
@@ -14,6 +15,7 @@ let language: Language = "en";
 let table: Table = english;
 let plurals = new Intl.PluralRules("en");
 const featureTexts: Readonly<Record<Language, Table>>[] = [];
+const languageRequests = new AnswerOrder();
 
 /** Adds the texts of a feature, in all languages. */
 export function addTexts(tables: Readonly<Record<Language, Table>>): void {
@@ -48,9 +50,11 @@ export const LANGUAGE_NAMES: Readonly<Record<Language, string>> = { en: "English
 
 /** Loads a language and switches to it. On failure, the current language stays. */
 export async function loadLanguage(code: Language): Promise<void> {
-  if (code === "en") return setLanguage("en", english);
-  const r = await fetch(new URL(`lang/${code}.json`, import.meta.url));
-  if (r.ok) setLanguage(code, (await r.json()) as Table);
+  const isNewest = languageRequests.ask();
+  const r = code === "en" ? null : await fetch(new URL(`lang/${code}.json`, import.meta.url));
+  if (r?.ok === false) return;
+  const texts = r === null ? english : ((await r.json()) as Table);
+  if (isNewest()) setLanguage(code, texts);
 }
 
 /** Translates a key, falling back to English. The value n selects the plural form. */

@@ -1,5 +1,6 @@
 // The card of the selected tile: its colour, who placed it, its earlier placements, and the button that places on it.
 
+import { AnswerOrder } from "../../engine/answer-order.ts";
 import { chunkOf, tileIndex, type Point } from "../../protocol/grid.ts";
 import type { Tiles } from "../../protocol/wire.ts";
 import { fetchTile, fetchTileHistory } from "../base/api.ts";
@@ -44,6 +45,7 @@ export class TileCard {
   readonly #pastList = element("past-list", HTMLOListElement);
   readonly #palette: Palette;
   readonly #events: TileCardEvents;
+  readonly #pastRequests = new AnswerOrder();
   #tile: Point | null = null;
   #request = 0; // answers to earlier requests are ignored
   #reloadTimer = 0;
@@ -127,8 +129,9 @@ export class TileCard {
     const tile = this.#tile;
     if (tile === null || !this.#past.open) return;
     this.#pastList.replaceChildren();
+    const isNewest = this.#pastRequests.ask();
     const past = await fetchTileHistory(tile.x, tile.y, PAST_MAX).catch(() => null);
-    if (this.#tile !== tile) return;
+    if (this.#tile !== tile || !isNewest()) return;
     const items = (past ?? []).map((d) => {
       const words = t("tile.past", { colour: this.#palette.name(d.colour), what: tileWords(d, Date.now()) });
       return h("li", { title: timeWords(d.atMs) }, this.#palette.chip(d.colour), h("span", {}, hiddenWords(words, d.hidden)));
