@@ -88,6 +88,15 @@ check("closing the page sends nothing, and the next visit offers the tile again"
   await page.click("#tile-close");
 });
 
+check("a link to a spot wins over the tile that was not sent", async () => {
+  await choose(105);
+  await page.goto(new URL("?at=20,30,24", page.url()).href, WAIT);
+  await waitText(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
+  await page.waitForURL(/#/, WAIT);
+  assert.match(page.url(), /#20,30,24$/);
+  await page.click('label[title="red"]');
+});
+
 check("a double click from afar only zooms in", async () => {
   await goTo(page, 106, 100, 4);
   await page.mouse.click(640, 320);

@@ -48,15 +48,15 @@ export class ArmedTile {
     pointAt(this.#callout, this.#page.stage, this.#page.stage.renderer.scene.queue.at(-1) ?? null);
   }
 
-  /** Selects the tile that was still waiting when the page closed. Returns false if there is none. */
-  offerUnsent(): boolean {
+  /** Tells the player of the tile that was still waiting when the page closed. Unless keepView, it selects that tile and returns true. */
+  offerUnsent(keepView: boolean): boolean {
     const { session, palette, placing, ui } = this.#page;
     const { user, x, y, colour } = loadObject(KEY, { user: "", x: 0, y: 0, colour: 0 });
     const s = session.settings;
     if (s === null || user === "" || user !== session.user) return false;
     saveObject(KEY, {});
     ui.toast(t("place.unsent", { x: String(x), y: String(y) }));
-    if (x >= s.width || y >= s.height) return false;
+    if (keepView || x >= s.width || y >= s.height) return false;
     if (palette.colour !== colour) palette.pick(colour);
     placing.offer({ x, y });
     return true;

@@ -29,7 +29,6 @@ export class FirstView {
   readonly #page: PageParts;
   readonly #beginBubble = element("begin", HTMLElement);
   readonly #newTileBubble = element("new-tile", HTMLElement);
-  readonly #viewChosen = /template=|group=|view=stream/.test(location.href); // a feature moves the view once it has loaded
   #startTile: Point | null = null; // the marked tile of an empty board
   #firstTiles: readonly Mark[] | null = []; // null once the board has had too many
   #loaded = false; // the page has had the whole board
@@ -40,13 +39,13 @@ export class FirstView {
   }
 
   /** Call this when the board is live. Only the first call counts. */
-  start(): void {
+  start(keepView: boolean): void {
     if (this.#started) return;
     this.#started = true;
     this.#markWhenLoaded();
     const { stage } = this.#page;
     const { epoch, x, y } = loadObject(KEY, { epoch: "none", x: 0, y: 0 });
-    if (epoch !== this.#epoch || this.#viewChosen || !stage.camera.fitted || stage.closeEnough) return;
+    if (epoch !== this.#epoch || keepView || !stage.camera.fitted || stage.closeEnough) return;
     stage.camera.flyTo({ x: x + 0.5, y: y + 0.5, zoom: ZOOM_RETURN }, performance.now(), stage.flightMs > 0 ? FLIGHT_MS : 0);
     stage.moved();
   }

@@ -19,6 +19,7 @@ import { loadPrefs, type Prefs } from "./base/prefs.ts";
 import { Presence, watch } from "./base/presence.ts";
 import { UI } from "./base/ui.ts";
 import { isConnected, momentWords, refusalWords, stateWords } from "./base/words.ts";
+import { isStream } from "./board/address.ts";
 import { Countdowns } from "./board/countdowns.ts";
 import { Follower } from "./board/follower.ts";
 import type { Key } from "./board/keys.ts";
@@ -29,7 +30,7 @@ import { RemoteSession } from "./board/remote.ts";
 import { Renderer } from "./board/renderer.ts";
 import { Stage } from "./board/stage.ts";
 import { UserHistory } from "./board/user-history.ts";
-import { ViewAddress } from "./board/view-address.ts";
+import { cameByLink, ViewAddress } from "./board/view-address.ts";
 import { EventInfo } from "./event-info.ts";
 import { loadFeature, type PageParts } from "./features.ts";
 import { FirstView } from "./first-view.ts";
@@ -78,6 +79,7 @@ class Page {
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
   readonly #configRequests = new AnswerOrder();
+  #viewChosen = cameByLink() || isStream(location.href); // until the first board: the address decides what the page shows
   #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
   #connected = false; // connected, with the board loaded
   #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
@@ -118,6 +120,7 @@ class Page {
     this.#armedTile = new ArmedTile(parts);
     this.#follower = new Follower(this.#session, this.#stage, this.#ui);
     this.#address = new ViewAddress(this.#stage);
+    window.addEventListener("hashchange", () => this.#follower.stop()); // or it would leave the spot of the link
     this.#templates = new TemplateLoader(parts);
     this.#actions = new MenuActions(parts, prefs, this.#follower, {
       relabel: () => this.relabel(),
@@ -239,7 +242,9 @@ class Page {
 
   /** The page has connected and has the board. */
   #onConnected(): void {
-    if (!this.#armedTile.offerUnsent()) this.#firstView.start();
+    const offered = this.#armedTile.offerUnsent(this.#viewChosen);
+    this.#firstView.start(this.#viewChosen || offered);
+    this.#viewChosen = false;
   }
 
   /** Once connected, fetches the sign-in method and the number of people. That follows the board, so the browser reuses its connection. */

@@ -6,6 +6,12 @@ import type { Stage } from "./stage.ts";
 /** The address is updated once the view has been still for one whole interval of this length. */
 const ADDRESS_PAUSE_MS = 250;
 
+/** Reports whether the visitor has followed a link to a spot, a template or a group. After a reload, the address has only their own view. */
+export function cameByLink(): boolean {
+  const [visit] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+  return /template=|group=/.test(location.href) || (visit?.type !== "reload" && viewOfLink(location.href) !== null);
+}
+
 export class ViewAddress {
   /** Whether start has been called. */
   started = false;
