@@ -49,6 +49,10 @@ check("the second of two edits is not lost, and both reach the follower", async 
   const { id: template, version, x, y } = await templateOf();
   await editor.click("#template-list");
   await checkPanel(editor, "#template");
+  const wider = Buffer.from((await pixelArt(editor, "r".repeat(24))).split(",")[1], "base64");
+  await editor.setInputFiles("#group-replace", { name: "Wider.png", mimeType: "image/png", buffer: wider });
+  assert.equal(await editor.inputValue("#import-width"), "8", "a replacement keeps the template's width");
+  await editor.keyboard.press("Escape");
   await editor.click("#template-move");
   await editor.keyboard.press("ArrowDown");
   await send(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title: "Ribbon", x, y });

@@ -21,7 +21,7 @@ export interface EditingHost {
   /** Lets the player move an entry. `done` learns whether they have kept the position. */
   move(entry: Entry, done: (kept: boolean) => void): void;
   /** Opens the import dialog. Resolves to null if the player closes it, or the file is no picture. */
-  importFile(file: File, preset: { name?: string; tilesMax: number }): Promise<Imported | null>;
+  importFile(file: File, preset: { name?: string; width?: number; tilesMax: number }): Promise<Imported | null>;
   /** Adds a picture to the player's own list, in the middle of the view. */
   addPicture(picture: Imported): Promise<Entry | undefined>;
   toast(text: string): void;
@@ -96,7 +96,7 @@ export class Editing {
   }
 
   async #replace(entry: SharedEntry, file: File): Promise<void> {
-    const picture = await this.#host.importFile(file, { name: entry.name, tilesMax: GROUP_TILES_MAX });
+    const picture = await this.#host.importFile(file, { name: entry.name, width: entry.shared.record.width, tilesMax: GROUP_TILES_MAX });
     if (picture !== null) await this.#save(entry, { pixels: picture.pixels, ...(picture.name !== entry.name && { title: picture.name }) });
   }
 

@@ -196,12 +196,12 @@ export class Templates {
   }
 
   /** Opens the import dialog. Resolves to null if the player closes it, or the file is no picture. */
-  async #importFile(file: File, { missing = null as Entry | null, name = "", tilesMax = TILES_MAX }): Promise<Imported | null> {
+  async #importFile(file: File, { missing = null as Entry | null, name = "", width = 0, tilesMax = TILES_MAX }): Promise<Imported | null> {
     const url = URL.createObjectURL(file);
     this.#dialog.showError("");
     try {
       const image = await loadImage(url);
-      const width = missing === null ? 0 : missing.width || image.width;
+      if (missing !== null) width = missing.width || image.width;
       return await importImage(image, this.list.settings, { name: name || file.name.replace(/\.\w+$/, ""), width, tilesMax });
     } catch (err) {
       this.#report((err as Error).message);
