@@ -5,19 +5,19 @@
 const TEXTS = {
   en: {},
   de: {
-    over: "Diese Veranstaltung ist vorbei. Das haben alle zusammen gemalt.", picture: "Das fertige Brett", placements: "Gesetzte Felder", painters: "Mitgemalt haben",
+    over: "Diese Veranstaltung ist vorbei. Das haben alle zusammen gemalt.", picture: "Das fertige Brett", placements: "Gesetzte Felder", painters: "Personen",
     size: "Größe", first: "Erstes Feld", last: "Letztes Feld", play: "Film abspielen", film: "Das Brett im Zeitraffer",
   },
   es: {
-    over: "Este evento ha terminado. Esto es lo que se pintó entre todos.", picture: "El tablero terminado", placements: "Casillas colocadas", painters: "Participantes",
+    over: "Este evento ha terminado. Esto es lo que se pintó entre todos.", picture: "El tablero terminado", placements: "Casillas colocadas", painters: "Personas",
     size: "Tamaño", first: "Primera casilla", last: "Última casilla", play: "Ver la película", film: "El tablero a cámara rápida",
   },
   fr: {
-    over: "Cet événement est terminé. Voici ce qui a été peint ensemble.", picture: "Le tableau terminé", placements: "Cases placées", painters: "Participants",
+    over: "Cet événement est terminé. Voici ce qui a été peint ensemble.", picture: "Le tableau terminé", placements: "Cases placées", painters: "Personnes",
     size: "Taille", first: "Première case", last: "Dernière case", play: "Voir le film", film: "Le tableau en accéléré",
   },
   pl: {
-    over: "To wydarzenie się zakończyło. Oto wspólnie namalowany obraz.", picture: "Ukończona plansza", placements: "Postawione pola", painters: "Uczestnicy",
+    over: "To wydarzenie się zakończyło. Oto wspólnie namalowany obraz.", picture: "Ukończona plansza", placements: "Postawione pola", painters: "Gracze",
     size: "Rozmiar", first: "Pierwsze pole", last: "Ostatnie pole", play: "Odtwórz film", film: "Plansza w przyspieszonym tempie",
   },
 };

@@ -59,7 +59,7 @@ check("a copy of that page works without the node, in the visitor's language", a
   const context = await page.context().browser().newContext({ locale: "pl-PL" });
   const copy = await context.newPage();
   await copy.goto(pathToFileURL(join(folder, "index.html")).href);
-  assert.match(await copy.locator("dl").innerText(), /Postawione pola\s+1\s+Uczestnicy\s+1/);
+  assert.match(await copy.locator("dl").innerText(), /Postawione pola\s+1\s+Gracze\s+1/);
   assert.ok(await copy.getByAltText("Ukończona plansza").evaluate((image) => image.naturalWidth > 0));
   await context.close();
   rmSync(folder, { recursive: true });

@@ -63,6 +63,8 @@ test("the timer shows why the user cannot place yet", () => {
   const state = (s: Partial<PlayerState>) => timerWords({ ...ready, ...s }, 1000).state;
   assert.equal(state({}), "ready");
   assert.equal(state({ leftMs: 1 }), "waiting");
+  const queued = (hasTurn: boolean) => timerWords({ ...ready, armed: true, leftMs: 1000, queued: 6, hasTurn }, 1000).text;
+  assert.deepEqual([queued(true), queued(false).replace(/:.*/, "")], ["Placing 6 tiles…", "6 queued"]);
   assert.equal(state({ frozen: true }), "frozen");
   assert.equal(state({ frozen: true, leftMs: 1 }), "frozen", "a closed board shows no countdown");
   assert.equal(state({ signedIn: false }), "signedOut");

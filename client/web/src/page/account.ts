@@ -117,7 +117,7 @@ export class Account {
     if (user !== this.#user) void this.#setUser(user);
     this.#button.dataset["user"] = user;
     this.#button.classList.toggle("guest", this.guest); // a guest can place without the button, so it does not stand out
-    setText(this.#button, user === "" ? t("account.signIn") : userWords(this.#name));
+    setText(this.#button, user === "" ? t(this.guest ? "account.chooseTitle" : "account.signIn") : userWords(this.#name));
     this.#button.title = user === "" ? "" : isNamed(user) ? t("account.change") : t("account.chooseTitle");
   }
 

@@ -37,11 +37,12 @@ interface Step {
   readonly actions?: Part[];
   /** Adds a button that runs it. */
   readonly submit?: false | (() => Promise<void>);
+  readonly submitLabel?: string;
   /** Makes the first button go back instead of closing the dialog. */
   readonly back?: () => void;
 }
 
-export function show({ title = t("account.signIn"), text, parts, actions = [], submit = false, back }: Step): void {
+export function show({ title = t("account.signIn"), text, parts, actions = [], submit = false, submitLabel = t("account.signIn"), back }: Step): void {
   const present = (list: Part[]) => list.filter((part) => part !== false);
   const form = h("form", {},
     h("h2", { id: "account-title" }, title),
@@ -51,7 +52,7 @@ export function show({ title = t("account.signIn"), text, parts, actions = [], s
     h("div", { class: "actions" }, ...present([
       h("button", { type: "button", id: "account-cancel", click: back ?? close }, t(back ? "account.back" : "account.close")),
       ...actions,
-      submit && h("button", { id: "sign-in-submit", class: "primary" }, t("account.signIn")),
+      submit && h("button", { id: "sign-in-submit", class: "primary" }, submitLabel),
     ])));
   form.addEventListener("submit", (e) => {
     e.preventDefault();

@@ -85,6 +85,7 @@ class Steps {
       text: link !== "" ? t(auth === "accounts" ? "account.linkOfAccount" : "account.link") : "",
       parts: [link !== "" && linkPanel(link), unclaimed && name.row, unclaimed && roomField(room), this.#ownAccount()],
       actions: [isExternal(this.#state) ? this.#elsewhere() : this.#signOut()],
+      submitLabel: t("account.useName"),
       submit: unclaimed && (() => this.#takeName(name.value())),
     });
   }
@@ -96,6 +97,7 @@ class Steps {
     const name = nameField(current, t(outside ? "account.nameOptional" : "account.name"));
     const text = t(outside ? (room ? "account.byRoom" : "account.byCaptcha") : keep_names ? "account.chooseOwn" : "account.choose");
     show({
+      ...(!outside && { title: t("account.chooseTitle"), submitLabel: t("account.useName") }),
       text: anonymous && keep_names ? `${text} ${t("account.keepTiles")}` : text,
       parts: outside ? [roomField(room), name.row] : [name.row, roomField(false), this.#ownAccount()],
       actions: [current !== "" && this.#signOut()],

@@ -49,6 +49,7 @@ export interface PlayerState {
   readonly armed: boolean; // a placement waits for the cooldown's end
   readonly leftMs: number;
   readonly queued?: number; // how many placements wait
+  readonly hasTurn?: boolean; // leftMs is only the time to undo
   readonly nextTurnMs?: number; // until the player has saved another turn; 0: never
 }
 
@@ -112,7 +113,8 @@ export function timerWords(s: PlayerState, wallMs: number): TimerWords {
     return { state: "frozen", text, clock };
   }
   const n = s.queued ?? 0;
-  if (s.leftMs > 0) return { state: "waiting", text: t(n > 1 ? "timer.queued" : s.armed ? "timer.armed" : "timer.waiting", { clock, n }), clock };
+  const queued = s.hasTurn ? "timer.placing" : "timer.queued";
+  if (s.leftMs > 0) return { state: "waiting", text: t(n > 1 ? queued : s.armed ? "timer.armed" : "timer.waiting", { clock, n }), clock };
   if (s.armed) return { state: "sending", text: t("timer.sent"), clock };
   return { state: "ready", text: s.nextTurnMs ? t("timer.nextTurn", { clock: clockText(s.nextTurnMs) }) : t("timer.ready"), clock };
 }

@@ -88,6 +88,7 @@ export class Countdowns {
       armed: armed !== null,
       leftMs: Math.max(leftMs, undoLeftMs),
       queued: queue.length,
+      hasTurn: leftMs === 0,
       nextTurnMs: turns?.next_ms ?? 0,
     };
     const timer = timerWords(player, this.#nowMs);
@@ -101,7 +102,7 @@ export class Countdowns {
       if (this.#collecting && turns?.count === settings?.savedTurns) this.#events.ready(t("bell.full"));
     }
     this.#collecting = turns !== null && turns.next_ms > 0;
-    this.#showCount(leftMs === 0 && mayPlace(player, this.#nowMs) ? (turns?.count ?? 0) : 0, settings?.savedTurns ?? 1);
+    this.#showCount(leftMs === 0 && armed === null && mayPlace(player, this.#nowMs) ? (turns?.count ?? 0) : 0, settings?.savedTurns ?? 1);
     this.#leftMs = armed === null ? leftMs : 0; // a waiting tile uses up the turn: there is nothing to announce
   }
 
