@@ -1,7 +1,7 @@
 // Tiles that wait before they are sent: the time to undo, and the queue for the cooldown. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
+import { adminApi, api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
 import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;
@@ -177,4 +177,18 @@ check("with saved turns, the timer counts them, and as many tiles can wait", asy
   await settings({ cooldown_ms: 0 });
   await waitText(page, "#spoken", "Placed red at 103, 120");
   assert.equal(await placed(), 6);
+});
+
+check("the banner of a planned closing can be dismissed, until the plan changes", async () => {
+  const closeIn = (minutes) => adminApi("settings", "GET").then(({ version }) =>
+    adminApi("settings", "PUT", { base: version, plan_add: [{ at_ms: Date.now() + minutes * 60_000, patch: { frozen: true } }] }));
+  await closeIn(60);
+  await waitText(page, "#frozen", "The board closes");
+  await onEveryScreen(page, "closing");
+  await page.click("#frozen-close");
+  await settings({ announcement: "Hello" });
+  await waitText(page, "#announcement", "Hello");
+  assert.ok(await page.isHidden("#frozen"));
+  await closeIn(4);
+  await page.waitForSelector("#frozen", WAIT);
 });

@@ -26,6 +26,7 @@ export class UI {
   readonly #frozen = element("frozen", HTMLElement);
   readonly #frozenText = element("frozen-text", HTMLElement);
   readonly #frozenLeft = element("frozen-left", HTMLElement);
+  readonly #frozenClose = element("frozen-close", HTMLElement);
   readonly #announcement = element("announcement", HTMLElement);
   readonly #announcementText = element("announcement-text", HTMLElement);
   readonly #coords = element("coords", HTMLElement);
@@ -36,6 +37,8 @@ export class UI {
   readonly #toasts = element("toasts", HTMLElement);
   readonly #spoken = element("spoken", HTMLElement);
   #closedAnnouncement = "";
+  #reminder = ""; // see setBanners
+  #closedReminder: string | null = null;
   #position: { at: Point | null; zoom: number } | null = null; // not shown yet
   #coordsTimer = 0;
 
@@ -47,6 +50,10 @@ export class UI {
     element("announcement-close", HTMLButtonElement).addEventListener("click", () => {
       this.#closedAnnouncement = this.#announcementText.textContent ?? "";
       this.#announcement.hidden = true;
+    });
+    this.#frozenClose.addEventListener("click", () => {
+      this.#closedReminder = this.#reminder;
+      this.#frozen.hidden = true;
     });
   }
 
@@ -63,11 +70,16 @@ export class UI {
     setText(this.#onlineText, onlineWords(people));
   }
 
-  /** left is a countdown beside the frozen banner. Screen readers do not announce its updates. */
-  setBanners(announcement: string, frozen: string, left: string): void {
+  /**
+   * left is a countdown beside the frozen banner. Screen readers do not announce its updates.
+   * With a reminder, the player can close that banner. It comes back when the reminder changes.
+   */
+  setBanners(announcement: string, frozen: string, left: string, reminder = ""): void {
     this.#announcement.hidden = announcement === "" || announcement === this.#closedAnnouncement;
     setText(this.#announcementText, announcement);
-    this.#frozen.hidden = frozen === "";
+    this.#frozen.hidden = frozen === "" || reminder === this.#closedReminder;
+    this.#reminder = reminder;
+    this.#frozenClose.hidden = reminder === "";
     setText(this.#frozenText, frozen);
     setText(this.#frozenLeft, left);
   }

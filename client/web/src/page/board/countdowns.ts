@@ -13,6 +13,8 @@ const TICK_MS = 250;
 const SLOW_TICK_MS = 5000;
 /** A countdown shorter than this is about to show seconds. */
 const SECONDS_MS_MAX = 70_000;
+/** A dismissed banner of the closing comes back this long before it. */
+const LAST_CALL_MS = 5 * 60_000;
 
 export interface CountdownEvents {
   /** Time has passed. The page has to call show. */
@@ -63,7 +65,8 @@ export class Countdowns {
     const { settings } = this.#session;
     if (settings === null) return;
     const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(), this.#nowMs);
-    this.#ui.setBanners(settings.announcement, text, left);
+    const closing = left !== "" && !settings.frozen; // the other banners say why nobody can place
+    this.#ui.setBanners(settings.announcement, text, left, closing ? `${settings.closesMs} ${this.#plannedInMs() < LAST_CALL_MS}` : "");
   }
 
   /** The time until the board opens or closes, by the node's clock; 0 if nothing is planned. */
