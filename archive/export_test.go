@@ -203,7 +203,7 @@ func TestFilmOfPastBoards(t *testing.T) {
 	st := mem.New()
 	mustImport(t, st, testfile.Temp(t, "a.csv", randomHistory(3000, 9)))
 	const firstMs, lastMs = 1490991480000, 1490991480000 + 21_000
-	film := Film{Rect: board.Rect{X: 85, Y: 40, Width: 30, Height: 70}, FromMs: firstMs, ToMs: lastMs + 9000, StepMs: 2500}
+	film := Film{Rect: board.Rect{X: 85, Y: 40, Width: 30, Height: 70}, TimesMs: append(every(t, firstMs, lastMs, 2500), lastMs+1500)}
 	frames := func(dots iter.Seq2[Dot, error]) (all []board.Colour) {
 		err := film.Frames(dots, func(_ int64, p *history.Picture, _ Changed) error {
 			all = append(all, p.Colours...)
@@ -214,8 +214,8 @@ func TestFilmOfPastBoards(t *testing.T) {
 		}
 		return all
 	}
-	got := frames(film.PastDots(t.Context(), history.NewPast(st, nil, "", 0), lastMs, lastMs))
-	if !slices.Equal(got, frames(Dots(t.Context(), st, film.Rect, lastMs+1, true))) || slices.Max(got) == 0 {
+	got := frames(film.PastDots(t.Context(), history.NewPast(st, nil, "", 0)))
+	if !slices.Equal(got, frames(Dots(t.Context(), st, film.Rect, 0, true))) || slices.Max(got) == 0 {
 		t.Error("the frames differ from those of the replay, or are empty")
 	}
 }
@@ -226,9 +226,9 @@ func TestFilm(t *testing.T) {
 	path := testfile.Temp(t, "a.csv", randomHistory(3000, 9)) // times ascend in its journals
 	mustImport(t, st, path)
 	rect := board.Rect{X: 85, Y: 50, Width: 30, Height: 60}
-	film := Film{Rect: rect, FromMs: 1490991480000 - 5000, ToMs: 1490991480000 + 120_000, StepMs: 2500}
+	film := Film{Rect: rect, TimesMs: every(t, 1490991480000-5000, 1490991480000+120_000, 2500)}
 	var out bytes.Buffer
-	if err := film.WriteGIF(&out, Dots(t.Context(), st, rect, film.ToMs+1, false), board.DefaultPalette(), 10); err != nil {
+	if err := film.WriteGIF(&out, Dots(t.Context(), st, rect, 0, false), board.DefaultPalette(), 10); err != nil {
 		t.Fatal(err)
 	}
 	g, err := gif.DecodeAll(&out)
@@ -243,21 +243,21 @@ func TestFilm(t *testing.T) {
 				canvas.Set(x, y, img.At(x, y))
 			}
 		}
-		want, err := history.BoardAt(t.Context(), st, rect, film.FromMs+int64(tenths)*film.StepMs)
+		want, err := history.BoardAt(t.Context(), st, rect, film.TimesMs[tenths])
 		if err != nil {
 			t.Fatal(err)
 		}
 		checkPicture(t, canvas, want)
 		tenths += g.Delay[i] / 10
 	}
-	if want := int(film.frames()); tenths != want || len(g.Image) >= want {
+	if want := len(film.TimesMs); tenths != want || len(g.Image) >= want {
 		t.Errorf("%d pictures for %d times, want %d", len(g.Image), tenths, want)
 	}
-	huge := Film{Rect: board.Rect{Width: 10_000, Height: 10_000}, ToMs: 1490991480000 + 120_000, FromMs: 1490991480000, StepMs: 1000}
+	huge := Film{Rect: board.Rect{Width: 10_000, Height: 10_000}, TimesMs: every(t, 1490991480000, 1490991480000+120_000, 1000)}
 	far := func(yield func(Dot, error) bool) {
 		for i := range int64(100) {
 			for _, at := range []board.Point{{}, {X: 9999, Y: 9999}} {
-				if !yield(Dot{huge.FromMs + i*1000, at, board.Colour(1 + i%2)}, nil) {
+				if !yield(Dot{huge.TimesMs[i], at, board.Colour(1 + i%2)}, nil) {
 					return
 				}
 			}
@@ -308,7 +308,7 @@ func collect(t *testing.T, st history.Reader, s history.Span) []board.Placement 
 // TestShortFilmOfALargeBoard: a board that would get only a few frames is scaled down instead.
 func TestShortFilmOfALargeBoard(t *testing.T) {
 	for _, c := range []struct{ width, height, shrink int }{{3000, 2000, 1}, {3999, 3001, 4}, {10_000, 10_000, 10}} {
-		film := ShortFilm(board.Rect{Width: c.width, Height: c.height}, 1000, 9000, 1)
+		film := shortFilm(t, mem.New(), board.Rect{Width: c.width, Height: c.height}, 1000, 9000)
 		last := board.Point{X: (c.width - 1) / c.shrink, Y: (c.height - 1) / c.shrink}
 		dots := func(yield func(Dot, error) bool) {
 			_ = yield(Dot{2000, board.Point{X: last.X * c.shrink, Y: last.Y * c.shrink}, 5}, nil) && yield(Dot{3000, board.Point{X: 1}, 6}, nil)
@@ -324,8 +324,50 @@ func TestShortFilmOfALargeBoard(t *testing.T) {
 // A film that began earlier would show the end of the event before.
 func TestShortFilmBeginsAtTheFirstPlacement(t *testing.T) {
 	for _, lastMs := range []int64{1000, 1098, 1099, 9000} {
-		if film := ShortFilm(board.Rect{Width: 9, Height: 9}, 1000, lastMs, 1); film.FromMs != 1000 || film.ToMs <= lastMs {
-			t.Errorf("the film from 1000 to %d shows %d to %d", lastMs, film.FromMs, film.ToMs)
+		if film := shortFilm(t, mem.New(), board.Rect{Width: 9, Height: 9}, 1000, lastMs); film.TimesMs[0] != 1000 || slices.Max(film.TimesMs) != lastMs {
+			t.Errorf("the film from 1000 to %d shows the times %v", lastMs, film.TimesMs)
 		}
 	}
+}
+
+// A logo that came an hour before the event must not take the film's time, whether a node or placed export makes it.
+func TestFilmsSkipIdleTime(t *testing.T) {
+	const logoMs, eventMs, placements = 1000, 3_600_000, 2000
+	w, rect := storetest.NewWriter(t, mem.New()), board.Rect{Width: 9, Height: 9}
+	for range 500 {
+		w.Add(board.Placement{User: "host", Kind: board.KindStamp, AtMs: logoMs}, board.Point{})
+	}
+	for i := range int64(placements) {
+		w.Add(board.Placement{User: "ann", AtMs: eventMs + i}, board.Point{X: 1})
+	}
+	const lastMs = eventMs + placements - 1
+	pace, err := PaceOf(Dots(t.Context(), w.Store, rect, 0, false), logoMs, 100)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, times := range [][]int64{pace.Frames(logoMs, lastMs, 100), shortFilm(t, w.Store, rect, logoMs, lastMs).TimesMs} {
+		for i := 1; i < 100; i++ {
+			if want := eventMs + int64(i)*placements/99; times[i] < want-10 || times[i] > want+10 {
+				t.Fatalf("frame %d shows the time %d, want about %d", i, times[i], want)
+			}
+		}
+	}
+}
+
+func every(t *testing.T, fromMs, toMs, stepMs int64) []int64 {
+	t.Helper()
+	times, err := TimesEvery(fromMs, toMs, stepMs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return times
+}
+
+func shortFilm(t *testing.T, st history.Store, r board.Rect, firstMs, lastMs int64) Film {
+	t.Helper()
+	film, err := ShortFilm(t.Context(), history.NewPast(st, nil, "", 0), r, firstMs, lastMs, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return film
 }

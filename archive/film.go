@@ -10,6 +10,7 @@ import (
 	"io"
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -42,13 +43,50 @@ func Dots(ctx context.Context, j history.Reader, r board.Rect, toMs int64, publi
 	}
 }
 
-// Film describes a time-lapse: one frame at FromMs, then one every StepMs up to ToMs.
+// Film describes a time-lapse.
 type Film struct {
-	Rect         board.Rect
-	FromMs, ToMs int64
-	StepMs       int64
-	Scale        int // for a GIF: the side of a tile in pixels; 0 means 1
-	Shrink       int // the side of a pixel in tiles; 0 means 1. A pixel shows its first tile
+	Rect    board.Rect
+	TimesMs []int64 // of each frame, in order. A time that repeats stays on screen for longer
+	Scale   int     // for a GIF: the side of a tile in pixels; 0 means 1
+	Shrink  int     // the side of a pixel in tiles; 0 means 1. A pixel shows its first tile
+}
+
+// TimesEvery returns the times of a film that follows the clock: fromMs, then one every stepMs until one has reached toMs.
+func TimesEvery(fromMs, toMs, stepMs int64) ([]int64, error) {
+	frames := (toMs-fromMs+stepMs-1)/stepMs + 1
+	if frames > FramesMax {
+		return nil, fmt.Errorf("%d frames are more than %d", frames, FramesMax)
+	}
+	times := make([]int64, frames)
+	for i := range times {
+		times[i] = fromMs + int64(i)*stepMs
+	}
+	return times, nil
+}
+
+// PaceOf samples the dots from fromMs on, for a film with this many frames. Dots of the same time count once, so a stamp takes few frames.
+func PaceOf(dots iter.Seq2[Dot, error], fromMs int64, frames int) (history.Pace, error) {
+	var pace history.Pace
+	stride, count, lastMs := 1, 0, int64(0)
+	for d, err := range dots {
+		if err != nil {
+			return nil, err
+		}
+		if d.AtMs < fromMs || d.AtMs <= lastMs {
+			continue
+		}
+		if lastMs = d.AtMs; count%stride == 0 {
+			pace = append(pace, d.AtMs)
+		}
+		count++
+		if len(pace) == 8*frames { // keep every second time, and from now on take half as many
+			for i := range len(pace) / 2 {
+				pace[i] = pace[2*i]
+			}
+			pace, stride = pace[:len(pace)/2], 2*stride
+		}
+	}
+	return pace, nil
 }
 
 // Bounds of a film that a serving node makes. placed export makes longer ones in a process of its own.
@@ -63,17 +101,17 @@ const (
 	shortFilmFramesMin = 10
 )
 
-// ShortFilm plans a film of about ten seconds, from the board at firstMs to the board at lastMs.
+// ShortFilm plans a film of about ten seconds, from the board at firstMs to the board at lastMs. Each frame adds about as many placements.
 // A scale above 1 must leave room for two frames.
-func ShortFilm(r board.Rect, firstMs, lastMs int64, scale int) Film {
+func ShortFilm(ctx context.Context, past *history.Past, r board.Rect, firstMs, lastMs int64, scale int) (Film, error) {
 	tiles := r.Width * r.Height
 	frames, shrink := min(shortFilmFrames, shortFilmPixelsMax/(tiles*scale*scale)), 1
 	if frames < shortFilmFramesMin && scale == 1 {
 		frames, shrink = shortFilmFrames, int(math.Ceil(math.Sqrt(float64(tiles)/(shortFilmPixelsMax/shortFilmFrames))))
 	}
-	steps := int64(frames - 1)
-	stepMs := (lastMs-firstMs)/steps + 1
-	return Film{Rect: r, FromMs: firstMs, ToMs: firstMs + (steps+shortFilmHold)*stepMs, StepMs: stepMs, Scale: scale, Shrink: shrink}
+	pace, err := past.Pace(ctx, history.Span{FromMs: firstMs, ToMs: lastMs + 1, Rect: r}, frames)
+	times := append(pace.Frames(firstMs, lastMs, frames), slices.Repeat([]int64{lastMs}, shortFilmHold)...)
+	return Film{Rect: r, TimesMs: times, Scale: scale, Shrink: shrink}, err
 }
 
 // Validate reports the first invalid field.
@@ -81,15 +119,11 @@ func (f *Film) Validate() error {
 	switch {
 	case !f.Rect.Valid():
 		return errors.New("the rectangle has no tiles")
-	case f.StepMs < 1 || f.ToMs < f.FromMs:
-		return errors.New("the end is before the start, or the step is shorter than a millisecond")
-	case f.frames() > FramesMax:
-		return fmt.Errorf("%d frames are more than %d", f.frames(), FramesMax)
+	case len(f.TimesMs) == 0 || !slices.IsSorted(f.TimesMs):
+		return errors.New("there are no frames, or their times are out of order")
 	}
 	return nil
 }
-
-func (f *Film) frames() int64 { return (f.ToMs-f.FromMs)/f.StepMs + 1 }
 
 // pixels returns the rectangle of the film's pictures. It begins at the film's first tile.
 func (f *Film) pixels() board.Rect {
@@ -97,16 +131,11 @@ func (f *Film) pixels() board.Rect {
 	return board.Rect{X: f.Rect.X, Y: f.Rect.Y, Width: (f.Rect.Width + n - 1) / n, Height: (f.Rect.Height + n - 1) / n}
 }
 
-// PastDots yields the public changes from each of the film's frames to the next, up to and including lastMs.
-// The frame of lastMs shows the board as it was at endMs, which must not be earlier.
+// PastDots yields the public changes from each of the film's frames to the next.
 // It draws one past board for each frame, so unlike Dots it does not read the whole history.
-func (f *Film) PastDots(ctx context.Context, past *history.Past, lastMs, endMs int64) iter.Seq2[Dot, error] {
+func (f *Film) PastDots(ctx context.Context, past *history.Past) iter.Seq2[Dot, error] {
 	return func(yield func(Dot, error) bool) {
-		var times []int64
-		for atMs := f.FromMs; atMs < lastMs; atMs += f.StepMs {
-			times = append(times, atMs)
-		}
-		times = append(times, endMs)
+		times := slices.Compact(slices.Clone(f.TimesMs))
 		shown, frame := history.NewPicture(f.Rect), 0
 		for picture, err := range past.Pictures(ctx, f.Rect, times) {
 			if err != nil {
@@ -119,7 +148,7 @@ func (f *Film) PastDots(ctx context.Context, past *history.Past, lastMs, endMs i
 				}
 				shown.Colours[i] = colour
 				at := board.Point{X: f.Rect.X + i%f.Rect.Width, Y: f.Rect.Y + i/f.Rect.Width}
-				if !yield(Dot{min(times[frame], lastMs), at, colour}, nil) {
+				if !yield(Dot{times[frame], at, colour}, nil) {
 					return
 				}
 			}
@@ -138,19 +167,18 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *histo
 		return fmt.Errorf("archive: film: %w", err)
 	}
 	p, n := history.NewPicture(f.pixels()), max(f.Shrink, 1)
-	nextMs, changed := f.FromMs, image.Rect(0, 0, p.Rect.Width, p.Rect.Height)
+	due, changed := f.TimesMs, image.Rect(0, 0, p.Rect.Width, p.Rect.Height)
 	for d, err := range dots {
 		if err != nil {
 			return err
 		}
-		for d.AtMs > nextMs && nextMs <= f.ToMs {
-			if err := show(nextMs, p, changed); err != nil {
+		for ; len(due) > 0 && d.AtMs > due[0]; due = due[1:] {
+			if err := show(due[0], p, changed); err != nil {
 				return err
 			}
-			nextMs += f.StepMs
 			changed = image.Rectangle{}
 		}
-		if nextMs > f.ToMs {
+		if len(due) == 0 {
 			return nil
 		}
 		x, y := (d.At.X-f.Rect.X)/n, (d.At.Y-f.Rect.Y)/n
@@ -160,8 +188,8 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *histo
 			changed = changed.Union(image.Rect(x, y, x+1, y+1))
 		}
 	}
-	for ; nextMs <= f.ToMs; nextMs += f.StepMs {
-		if err := show(nextMs, p, changed); err != nil {
+	for _, atMs := range due {
+		if err := show(atMs, p, changed); err != nil {
 			return err
 		}
 		changed = image.Rectangle{}

@@ -325,6 +325,24 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/PastSpan"}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/past/{epoch}/film:
+    get:
+      tags: [board]
+      operationId: getFilmTimes
+      summary: The times of the past boards for a film
+      description: >-
+        Up to 17 whole seconds, with about as many public placements from each to the next. A film shows their boards, and ends with
+        the present one. Counts as twenty requests.
+      parameters:
+        - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
+      responses:
+        "200":
+          description: The times. There are none if nobody has placed anything.
+          headers:
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FilmTimes"}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/past/{epoch}/board:
     get:
       tags: [board]
@@ -3282,6 +3300,12 @@ components:
               user: {$ref: "#/components/schemas/UserName"}
               until_ms: {type: integer, format: int64, description: "Unix milliseconds; 0: lifted."}
   schemas:
+    FilmTimes:
+      type: object
+      required: [times_ms]
+      additionalProperties: false
+      properties:
+        times_ms: {type: array, description: Unix milliseconds in ascending order., items: {type: integer, format: int64}}
     PastSpan:
       type: object
       required: [first_ms, last_ms]

@@ -72,7 +72,12 @@ func seekTime(ctx context.Context, st Reader, b board.BlockID, sinceMs int64) (u
 	if err != nil {
 		return 0, err
 	}
-	low, high := uint64(1), head.Version+1
+	return searchTime(ctx, st, b, 1, head.Version+1, atMs)
+}
+
+// searchTime returns the first commit from low up to, but not including, high that has a placement of atMs or later. Without one,
+// it returns high. It assumes that the commits are in time order.
+func searchTime(ctx context.Context, st Reader, b board.BlockID, low, high uint64, atMs int64) (uint64, error) {
 	for low < high {
 		middle := low + (high-low)/2
 		commit, err := readCommit(ctx, st, board.CommitRef{Block: b, Version: middle})

@@ -250,6 +250,10 @@ func (f *fakeSystem) UnfilteredBoardAt(ctx context.Context, atMs int64, area boa
 	return f.BoardAt(ctx, atMs, area, visit)
 }
 
+func (f *fakeSystem) FilmTimes(context.Context, int64, int64, int) ([]int64, error) {
+	return []int64{4100, 4900, 5500}, f.readErr
+}
+
 func (f *fakeSystem) RuleVersion(context.Context) (int, error) { return 0, nil }
 
 func (f *fakeSystem) Heat(_ context.Context, fromMs, toMs int64, _ board.Rect, _ int) (*board.Heat, error) {

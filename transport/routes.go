@@ -29,6 +29,7 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: "/api/v1/past/{epoch}", Role: route.Anyone, Handle: s.getPast},
 		{Method: "GET", Path: "/api/v1/past/{epoch}/board", Role: route.Anyone, Handle: s.getPastBoard},
 		{Method: "GET", Path: "/api/v1/past/{epoch}/board.png", Role: route.Anyone, Handle: s.getPastBoardPNG},
+		{Method: "GET", Path: "/api/v1/past/{epoch}/film", Role: route.Anyone, Handle: s.getFilmTimes},
 		{Method: "GET", Path: "/api/v1/heat.png", Role: route.Anyone, Handle: s.getHeat},
 		{Method: "GET", Path: "/api/v1/rankings", Role: route.Anyone, Handle: s.getRankings},
 		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.getOwnRanks},

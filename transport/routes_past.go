@@ -39,6 +39,8 @@ type Past interface {
 	SettingsAt(ctx context.Context, atMs int64) (board.Settings, error)
 	// BoardAt visits the painted chunks of the public board at a time, in an area and maybe around it. settled reports that they are final.
 	BoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, err error)
+	// FilmTimes returns up to limit ascending times that divide a period into parts with about as many public placements.
+	FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error)
 	// Heat counts users' public placements between two times, in squares of shrink by shrink tiles of an area.
 	Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error)
 	// RuleVersion returns a number that changes whenever a job may have changed what is public. It is quick.

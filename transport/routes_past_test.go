@@ -185,3 +185,11 @@ func TestPastIsBounded(t *testing.T) {
 		t.Errorf("%d answers are kept, %d were made", n, h.fake.pastReads)
 	}
 }
+
+// The page fetches a past board for each of these times, which works only for whole seconds.
+func TestFilmTimes(t *testing.T) {
+	h := start(t, nil)
+	if res := h.do("GET", "/api/v1/past/0123456789abcdef/film", ""); string(res.body) != `{"times_ms":[3000,5000]}` {
+		t.Errorf("got status %d with %s", res.StatusCode, res.body)
+	}
+}

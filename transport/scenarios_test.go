@@ -61,6 +61,7 @@ var scenarios = []scenario{
 	{anyone, "GET /api/v1/tiles/1/2/history?limit=2", "", 200},
 	{anyone, "GET /api/v1/users/bob/history", "", 200},
 	{anyone, "GET /api/v1/past/{epoch}", "", 200},
+	{anyone, "GET /api/v1/past/{epoch}/film", "", 200},
 	{anyone, "GET /api/v1/past/{epoch}/board?at_ms=5000", "", 200},
 	{anyone, "GET /api/v1/past/{epoch}/board.png?at_ms=5000", "", 200},
 	{anyone, "GET /api/v1/heat.png?minutes=5", "", 200},

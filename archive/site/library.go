@@ -24,6 +24,8 @@ const (
 	buildTimeout = time.Hour
 	// retryAfter is how long requests get the error of a failed build, so that visitors cannot keep a node busy with retries.
 	retryAfter = 10 * time.Second
+	// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
+	pageFormat = 1
 )
 
 // Corrections knows how hosts have changed finished events (package people).
@@ -160,7 +162,7 @@ func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os
 		return nil, err
 	}
 	title := sha256.Sum256([]byte(r.Title))
-	path := l.path(number, fmt.Sprintf("%d-%x", events[i].Version, title[:8]))
+	path := l.path(number, fmt.Sprintf("%d-%d-%x", pageFormat, events[i].Version, title[:8]))
 	for {
 		if file, err := os.Open(path); err == nil {
 			return file, nil

@@ -69,7 +69,6 @@ func write(ctx context.Context, w io.Writer, st history.Reader, past *history.Pa
 	}
 	logo, hasLogo := bytes.CutPrefix(logo, board.AttachmentLogo.Header())
 	side := max(settings.Width, settings.Height)
-	film := archive.ShortFilm(picture.Rect, sums.FirstMs, sums.LastMs, max(filmPixels/side, 1))
 	hasFilm := sums.LastMs > 0
 
 	folder := zip.NewWriter(w)
@@ -102,8 +101,12 @@ func write(ctx context.Context, w io.Writer, st history.Reader, past *history.Pa
 	}
 	if err == nil && hasFilm {
 		err = add("film.gif", func(w io.Writer) error {
-			dots := film.PastDots(ctx, past, sums.LastMs, event.EndMs-1) // a stamp or a clear may follow the last placement
-			return film.WriteGIF(w, dots, settings.Palette, archive.ShortFilmDelay)
+			endMs := event.EndMs - 1 // a stamp or a clear may follow the last placement
+			film, err := archive.ShortFilm(ctx, past, picture.Rect, sums.FirstMs, endMs, max(filmPixels/side, 1))
+			if err != nil {
+				return err
+			}
+			return film.WriteGIF(w, film.PastDots(ctx, past), settings.Palette, archive.ShortFilmDelay)
 		})
 	}
 	if err = errors.Join(err, folder.Close()); err != nil {

@@ -1,5 +1,9 @@
 // Generated from docs/openapi.yaml by `make generate`. Do not edit.
 
+export type FilmTimes = {
+    /** @description Unix milliseconds in ascending order. */
+    readonly times_ms: readonly number[];
+};
 export type PastSpan = {
     /** @description Time of the first placement in Unix milliseconds. */
     readonly first_ms: number;
@@ -830,7 +834,7 @@ export type MyGroups = {
     /** @description The ID of a group; empty for none. */
     readonly following: string;
     readonly editing: readonly GroupSummary[];
-    /** @description How many more tiles the caller must place to found a group. */
+    /** @description How many more tiles the caller must place to found a group. It is 0 while the board waits for its opening. */
     readonly tiles_needed: number;
 };
 export type GroupSummary = {

@@ -36,7 +36,7 @@ type ExportCommand struct {
 	Names  bool     `help:"Write user names instead of keyed hashes."`
 	Key    string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key for hashing user names, at least 16 bytes. The same key gives the same pseudonyms (default: a random key)."`
 	Films  struct { // for the formats gif and frames
-		Frames int           `default:"100" help:"Number of frames."`
+		Frames int           `default:"100" help:"Number of frames. Each adds about as many placements."`
 		Every  time.Duration `help:"Board time between frames; overrides --frames."`
 		Fps    int           `default:"10" help:"Frames per second in playback."`
 	} `embed:"" group:"Films (gif and frames):"`

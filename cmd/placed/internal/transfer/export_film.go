@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"image/png"
 	"io"
+	"iter"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,13 +28,14 @@ func (c *ExportCommand) film(ctx context.Context, s *terminal.Streams, src expor
 		}
 		span.FromMs, span.ToMs = cmp.Or(span.FromMs, firstMs), cmp.Or(span.ToMs, lastMs+1)
 	}
-	film := c.planFilm(span)
-	if err := film.Validate(); err != nil {
-		return terminal.UsageError(err)
-	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop() // stops reading the remaining placements
-	dots := src.dots(ctx, film.Rect, span.ToMs, config.Public)
+	dots := src.dots(ctx, span.Rect, span.ToMs, config.Public)
+	times, err := c.frameTimes(span.FromMs, span.ToMs-1, dots)
+	if err != nil {
+		return err
+	}
+	film := archive.Film{Rect: span.Rect, TimesMs: times}
 	if format == formatGIF {
 		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
 		if err == nil && c.Out != "-" {
@@ -45,7 +47,7 @@ func (c *ExportCommand) film(ctx context.Context, s *terminal.Streams, src expor
 		return fmt.Errorf("export: %w", err)
 	}
 	n := 0
-	err := film.Frames(dots, func(_ int64, p *history.Picture, _ archive.Changed) error {
+	err = film.Frames(dots, func(_ int64, p *history.Picture, _ archive.Changed) error {
 		n++
 		return writePicture(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)), p, config.Palette)
 	})
@@ -55,21 +57,20 @@ func (c *ExportCommand) film(ctx context.Context, s *terminal.Streams, src expor
 	return err
 }
 
-// planFilm spaces the frames over a span. It rounds up, so that the last frame shows the span's last placement.
-func (c *ExportCommand) planFilm(span history.Span) archive.Film {
-	film := archive.Film{Rect: span.Rect, FromMs: span.FromMs, ToMs: span.ToMs - 1, StepMs: c.Films.Every.Milliseconds()}
-	lengthMs := film.ToMs - film.FromMs
-	if lengthMs < 0 {
-		return film // Validate refuses it
+// frameTimes spaces the frames by the clock for --every. Otherwise it reads the dots, and spaces the frames by them.
+func (c *ExportCommand) frameTimes(firstMs, lastMs int64, dots iter.Seq2[archive.Dot, error]) ([]int64, error) {
+	if lastMs < firstMs {
+		return nil, terminal.Usagef("the end is before the start")
 	}
-	steps := int64(c.Films.Frames - 1)
-	if film.StepMs == 0 {
-		film.StepMs = max((lengthMs+steps-1)/steps, 1)
-	} else {
-		steps = (lengthMs + film.StepMs - 1) / film.StepMs
+	if stepMs := c.Films.Every.Milliseconds(); stepMs > 0 {
+		times, err := archive.TimesEvery(firstMs, lastMs, stepMs)
+		if err != nil {
+			return nil, terminal.UsageError(err)
+		}
+		return times, nil
 	}
-	film.ToMs = film.FromMs + steps*film.StepMs
-	return film
+	pace, err := archive.PaceOf(dots, firstMs, c.Films.Frames)
+	return pace.Frames(firstMs, lastMs, c.Films.Frames), err
 }
 
 // filmCommand returns the ffmpeg command that turns the frames in a folder into a video.

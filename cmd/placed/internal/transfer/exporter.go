@@ -86,6 +86,9 @@ func (e exporter) film(ctx context.Context, w io.Writer, span history.Span, pale
 	if !ok || lastMs < firstMs {
 		return fmt.Errorf("%w: there is nothing to film. Try again when somebody has placed a tile", board.ErrRefused)
 	}
-	film := archive.ShortFilm(span.Rect, firstMs, lastMs, scale)
-	return film.WriteGIF(w, film.PastDots(ctx, e.past, lastMs, lastMs), palette, archive.ShortFilmDelay)
+	film, err := archive.ShortFilm(ctx, e.past, span.Rect, firstMs, lastMs, scale)
+	if err != nil {
+		return err
+	}
+	return film.WriteGIF(w, film.PastDots(ctx, e.past), palette, archive.ShortFilmDelay)
 }

@@ -1,14 +1,16 @@
 // Makes the files that players share: a picture of a spot, and a film of how it was painted.
 
-import { fetchPastBoard, fetchPastSpan, h, Refused, t } from "../../app.js";
+import { fetchPastBoard, fetchPastSpan, h, Refused, t, url } from "../../app.js";
 import type { Scene, Size } from "../../engine/scene.ts";
 import { Snapshot, type BoardView } from "../../engine/snapshot.ts";
 import { word } from "../../page/base/colours.ts";
 import { viewOfArea } from "../../page/board/past-view.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
+import type { FilmTimes } from "../../protocol/api.gen.ts";
 import { chunkOf, rectHas } from "../../protocol/grid.ts";
+import { wordText } from "../../protocol/hash.ts";
 import { sentWhole } from "../../protocol/settings.ts";
-import { stopsOf } from "../history/replay.ts";
+import { fetchOK } from "../rankings/server.ts";
 import { Gif } from "./gif.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
 
@@ -20,8 +22,6 @@ const FRAMES = 50;
 const FRAME_MS = 160;
 const POSTER_MS = 400;
 const ENDING_MS = 1600;
-/** Past boards that one film downloads. All players ask for the same ones, so the node's cache serves them. */
-const SNAPSHOTS_MAX = 16;
 /** A busy node is asked this many times for one answer. Then the work fails with the node's message. */
 const ATTEMPTS_MAX = 10;
 
@@ -90,10 +90,9 @@ export async function pngOf(canvas: HTMLCanvasElement): Promise<Blob> {
 export async function makeFilm(
   session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void,
 ): Promise<Blob> {
-  const span = await retrying(() => fetchPastSpan(session.epoch!), signal);
-  const stops = span.firstMs === 0 ? [] : stopsOf(span);
-  let times = stops.slice(0, -1);
-  while (times.length > SNAPSHOTS_MAX) times = times.filter((_, i) => i % 2 === 0);
+  // All players get the same times, so the node's cache serves their boards.
+  const plan = await retrying(() => fetchOK(url(`past/${wordText(session.epoch!)}/film`)), signal);
+  const times = ((await plan.json()) as FilmTimes).times_ms;
   const size = sizeWithin(spot, FILM_PX);
   const grid = cutSize(spot, size);
   const view = sentWhole(session.settings!) ? undefined : viewOfArea(spot, session.settings!, size.width / spot.width);
@@ -104,8 +103,12 @@ export async function makeFilm(
   };
   const snapshots: Uint8Array[] = [];
   for (const atMs of times) progress(snapshots.push(await cutAt(atMs)) / times.length / 2);
-  // The live board replaces the last stop, if the page has that spot. The stop may be up to a second in the future.
-  const now = hasSpot(session.board, spot) || stops.length === 0 ? cut(session.board, spot, grid) : await pause(1000).then(() => cutAt(stops.at(-1)!));
+  const cutLast = async () => {
+    const { lastMs } = await retrying(() => fetchPastSpan(session.epoch!), signal);
+    await pause(1000); // the next whole second may still be in the future
+    return cutAt(Math.ceil(lastMs / 1000) * 1000);
+  };
+  const now = hasSpot(session.board, spot) || times.length === 0 ? cut(session.board, spot, grid) : await cutLast();
   const gif = new Gif(size, palette);
   gif.add(resize(now, grid, size), POSTER_MS);
   let frames = 0;

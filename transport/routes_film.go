@@ -1,0 +1,57 @@
+package transport
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+)
+
+// filmTimesMax is how many past boards the page's film needs at most, besides the first and the last.
+// All pages ask for the same ones, so they must fit into pastEntriesMax.
+const filmTimesMax = 16
+
+// getFilmTimes answers GET /api/v1/past/{epoch}/film with the times of the boards from which a page makes a film.
+func (s *Server) getFilmTimes(w http.ResponseWriter, r *http.Request) error {
+	if err := s.checkEpoch(r); err != nil {
+		return err
+	}
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	return s.serveSlow(w, r, &s.past, slowKey{what: "film"}, "", "application/json", func(ctx context.Context) (slowResponse, error) {
+		times, err := s.filmTimes(ctx)
+		if err != nil {
+			return slowResponse{}, err
+		}
+		body, err := json.Marshal(map[string][]int64{"times_ms": times})
+		return slowResponse{body: body}, err
+	})
+}
+
+// filmTimes returns times for which past boards exist. The first is before the event's first placement, and all are before its last.
+func (s *Server) filmTimes(ctx context.Context) ([]int64, error) {
+	if err := s.checkSpareCapacity(); err != nil {
+		return nil, err
+	}
+	firstMs, lastMs, used, err := s.deps.Past.Span(ctx)
+	if err != nil || !used {
+		return []int64{}, err
+	}
+	paced, err := s.deps.Past.FilmTimes(ctx, firstMs, lastMs, filmTimesMax)
+	if err != nil {
+		return nil, err
+	}
+	roundUp := func(atMs int64) int64 { return (atMs + pastStepMs - 1) / pastStepMs * pastStepMs }
+	times := []int64{roundUp(firstMs) - pastStepMs}
+	hidden, err := s.deps.Archive.HiddenAt(ctx, times[0])
+	if hidden { // that second still belongs to the event before
+		times[0] += pastStepMs
+	}
+	for _, atMs := range paced {
+		times = append(times, roundUp(atMs))
+	}
+	endMs := min(lastMs, time.Now().UnixMilli())
+	return slices.DeleteFunc(slices.Compact(times), func(atMs int64) bool { return atMs >= endMs }), err
+}
