@@ -4160,7 +4160,7 @@ components:
       properties:
         following: {type: string, description: "The ID of a group; empty for none."}
         editing: {type: array, items: {$ref: "#/components/schemas/GroupSummary"}}
-        tiles_needed: {type: integer, description: How many more tiles the caller must place to found a group.}
+        tiles_needed: {type: integer, description: How many more tiles the caller must place to found a group. It is 0 while the board waits for its opening.}
     GroupSummary:
       type: object
       required: [id, name, editors, templates, followers, founded_ms]

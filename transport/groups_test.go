@@ -97,6 +97,28 @@ func TestWhoMayFoundAGroup(t *testing.T) {
 	wantProblem(t, "a banned editor", h.do("PUT", path+"/templates/b", whiteDot, ann, contentJSON), 403, "banned")
 }
 
+// Groups prepare their templates before the event, when nobody can place the tiles that founding takes.
+func TestFoundingBeforeTheOpening(t *testing.T) {
+	t.Parallel()
+	h := startReal(t, limited, nil)
+	h.patchSettings(`"keep_names":true,"frozen":true`)
+	h.settings()
+	bob := h.join("Bob")
+	wantProblem(t, "after the closing", h.found(bob, "Red"), 403, problem.Forbidden)
+	h.patchSettings(`"paused":true`)
+	h.settings()
+	wantProblem(t, "during a pause", h.found(bob, "Red"), 403, problem.Forbidden)
+
+	plan := fmt.Sprintf(`{"base":%d,"patch":{"paused":false},"plan_add":[{"at_ms":%d,"patch":{"frozen":false}}]}`,
+		h.settings().Version, time.Now().Add(time.Hour).UnixMilli())
+	wantStatus(t, "planning the opening", h.admin("PUT", "/admin/v1/settings", plan), 200)
+	h.settings()
+	for i := range 30 {
+		wantStatus(t, "before the opening", h.found(h.join(fmt.Sprint("Ann ", i)), fmt.Sprint("Group ", i)), 200)
+	}
+	wantProblem(t, "too many from one network", h.found(bob, "Red"), 429, "rate")
+}
+
 func TestEditsOfAGroup(t *testing.T) {
 	t.Parallel()
 	h := startRealNamed(t, "")

@@ -22,15 +22,25 @@ type CurrentEvent interface {
 var errInResult = refused("the event has closed, and this group is part of its result. " +
 	"Try again when the board reopens or the next event starts, or ask a moderator")
 
+// EventHasClosed reports whether the event is over. A board that is frozen because it has not opened yet has not closed.
+func (s *Service) EventHasClosed(ctx context.Context) (bool, error) {
+	closing, err := s.closing(ctx)
+	return closing != nil, err
+}
+
+func (s *Service) closing(ctx context.Context) (*board.SettingsRecord, error) {
+	if s.cfg.Event == nil {
+		return nil, nil
+	}
+	return s.cfg.Event.Closing(ctx)
+}
+
 // submitUnlessInResult submits a player's change that would rename or dissolve a group. It refuses one that is part of a result.
 // Accepting it, and keeping the old group in the result, would leave a name there that moderators cannot reach.
 func (s *Service) submitUnlessInResult(ctx context.Context, decide func(*state) (*event, error)) error {
-	var closing *board.SettingsRecord
-	if s.cfg.Event != nil {
-		var err error
-		if closing, err = s.cfg.Event.Closing(ctx); err != nil {
-			return err
-		}
+	closing, err := s.closing(ctx)
+	if err != nil {
+		return err
 	}
 	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) {
 		e, err := decide(st)

@@ -24,9 +24,18 @@ const (
 )
 
 // tilesNeeded returns how many more tiles somebody must place to found a group.
+// While players wait for the opening, they cannot place and need none. A pause does not count, because moderators pause during raids.
 func (a *API) tilesNeeded(ctx context.Context, who auth.Identity) (int, error) {
 	if who.Role != board.RoleNone {
 		return 0, nil
+	}
+	if settings := a.deps.Settings(); settings.Frozen && !settings.Paused {
+		switch over, err := a.deps.Groups.EventHasClosed(ctx); {
+		case err != nil:
+			return 0, problem.Store(err)
+		case !over:
+			return 0, nil
+		}
 	}
 	status, err := a.deps.UserStatus(ctx, who.User)
 	if err != nil {
