@@ -1114,6 +1114,23 @@ paths:
           content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}}
         "304": {$ref: "#/components/responses/NotModified"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/groups/{group}/previews/{picture}:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    get:
+      tags: [groups]
+      operationId: getGroupPreview
+      summary: The picture in the preview of a group's link
+      description: A template in 1200x630 pixels. Only pictures that the group's templates have now; any other ID gets 404. Counts as twenty requests.
+      parameters:
+        - {name: picture, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The picture.
+          headers:
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
+          content:
+            image/png: {schema: {$ref: "#/components/schemas/Bytes"}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/groups/{group}/activity:
     parameters: [{$ref: "#/components/parameters/Group"}]
     get:

@@ -46,14 +46,17 @@ func (c *cache) checkPrivateIndex() {
 	}
 }
 
-// testIndex turns polling on. Visitors then share the index, unless they use another host or follow a link to another spot.
+// testIndex turns polling on. Visitors then share the index, unless they use another host or follow a link to another spot or group.
 func (c *cache) testIndex() {
 	c.checkPrivateIndex()
 	c.node.ctl(nil, "settings", "set", "--polling")
 	other := *c
 	other.url = strings.Replace(c.url, "127.0.0.1", "localhost", 1)
 	for _, via := range []*cache{c, &other} {
-		for path, link := range map[string]string{"/": "/", "/?at=5,6": "/?at=5,6", "/?from=x&at=7,8": "/?at=7,8"} {
+		for path, link := range map[string]string{
+			"/": "/", "/?at=5,6": "/?at=5,6", "/?from=x&at=7,8": "/?at=7,8",
+			"/?group=aaaaaaaa&from=x": "/?group=aaaaaaaa", "/?group=bbbbbbbb&at=5,6": "/?at=5,6&amp;group=bbbbbbbb",
+		} {
 			a := via.cached(path)
 			if !bytes.Contains(a.body, []byte(`"og:url" content="`+via.url+link+`"`)) || a.header.Get("Set-Cookie") != "" {
 				c.t.Errorf("%s%s: want no cookie and a preview of %s, got %v\n%.3000s", via.url, path, link, a.header, a.body)

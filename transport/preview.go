@@ -2,6 +2,7 @@ package transport
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"html"
@@ -9,7 +10,8 @@ import (
 	"net/http"
 	"regexp"
 	"strconv"
-	"sync/atomic"
+
+	lru "github.com/hashicorp/golang-lru"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/internal/picture"
@@ -31,21 +33,22 @@ const (
 // previewQueueMax is how many previews may wait while one is drawn, because messengers do not retry. Further ones get "busy".
 const previewQueueMax = 32
 
+// taggedIndexesMax is how many links' indexes a node keeps, at about 15 KB each. The least recently used is evicted.
+const taggedIndexesMax = 128
+
 // previews caches what messengers fetch to show a link.
 type previews struct {
-	pictures slowCache // draws one at a time, and keeps each for a few seconds
-	index    atomic.Pointer[taggedIndex]
+	pictures slowCache  // draws one at a time, and keeps each for a few seconds
+	indexes  *lru.Cache // a *file for each indexKey
 }
 
-// taggedIndex is the index with the Open Graph tags of one link, under one version of the settings.
-type taggedIndex struct {
+// indexKey identifies the index with the Open Graph tags of one link, under one version of the settings.
+type indexKey struct {
 	tags    string
 	version uint64
-	file    *file
 }
 
 // indexFor returns the index with Open Graph tags for the link that r follows, and with pollTag if pages poll.
-// Most visitors follow the same link, so it keeps the last one.
 func (s *Server) indexFor(r *http.Request, poll bool) *file {
 	head, rest, ok := bytes.Cut(s.page.index.body, []byte("</head>"))
 	if !ok {
@@ -56,26 +59,33 @@ func (s *Server) indexFor(r *http.Request, poll bool) *file {
 	if poll {
 		tags += pollTag
 	}
-	index := s.previews.index.Load()
-	if index == nil || index.tags != tags || index.version != settings.Version {
-		head = withEvent(head, settings.Title, settings.LogoID)
-		index = &taggedIndex{tags, settings.Version, newFile(indexName, fmt.Appendf(nil, "%s%s</head>%s", head, tags, rest))}
-		s.previews.index.Store(index)
+	key := indexKey{tags, settings.Version}
+	if index, ok := s.previews.indexes.Get(key); ok {
+		return index.(*file)
 	}
-	return index.file
+	head = withEvent(head, settings.Title, settings.LogoID)
+	index := newFile(indexName, fmt.Appendf(nil, "%s%s</head>%s", head, tags, rest))
+	s.previews.indexes.Add(key, index)
+	return index
 }
 
-// previewTags describes the spot in r's query, or else the whole board.
+// previewTags describes the group or the spot in r's query, or else the whole board.
 func (s *Server) previewTags(r *http.Request, settings *board.Settings) string {
 	title, link, image := titleOf(settings), "/", "/api/v1/overview.png"
 	if scale := wholeBoard(settings, overviewPixelsMax).Shrink; settings.Width/scale < previewWidthMin || settings.Height/scale < previewHeightMin {
 		image = "/api/v1/preview.png"
 	}
-	spot := r.URL.Query().Get("at")
+	spot, group := r.URL.Query().Get("at"), board.GroupID(r.URL.Query().Get("group"))
+	separator := "?"
 	if spotPattern.MatchString(spot) {
-		link += "?at=" + spot
+		link, separator = link+"?at="+spot, "&"
 	}
-	if at, zoom, ok := parseSpot(spot); ok && settings.Bounds().Contains(at) {
+	if group.Valid() { // also if this node does not know it yet
+		link += separator + "group=" + string(group)
+	}
+	if name, template := s.groupPreview(group, settings); name != "" {
+		title, image = fmt.Sprintf("%s on %s", name, title), cmp.Or(template, image)
+	} else if at, zoom, ok := parseSpot(spot); ok && settings.Bounds().Contains(at) {
 		title = fmt.Sprintf("(%d, %d) on %s", at.X, at.Y, title)
 		image = fmt.Sprintf("/api/v1/previews/%d/%d/%d", at.X, at.Y, zoom)
 	}

@@ -61,6 +61,65 @@ func TestPreviewsNameTheirLink(t *testing.T) {
 	}
 }
 
+// A group's link shows its name and its template, but only while visitors may see them.
+func TestLinksPreviewTheirGroup(t *testing.T) {
+	t.Parallel()
+	h := startReal(t, withHead, nil)
+	g, path := h.foundWithDot(h.veteran("Ann"), "Fox Den")
+	link, image := "/?group="+string(g.ID), path+"/previews/"+g.Templates[0].Picture
+	wantShown := func(when string, status int) {
+		t.Helper()
+		h.settings()
+		body := string(h.do("GET", link, "").body)
+		for _, part := range []string{`content="Fox Den on placed"`, image} {
+			if strings.Contains(body, part) != (status == 200) {
+				t.Errorf("%s: wrong about %s in\n%s", when, part, body)
+			}
+		}
+		wantStatus(t, when, h.do("GET", image, ""), status)
+	}
+	wantShown("at first", 200)
+	if body := string(h.do("GET", link+"&at=1,2", "").body); !strings.Contains(body, `/?at=1,2&amp;group=`+string(g.ID)+`">`) {
+		t.Errorf("og:url drops a part of the link in\n%s", body)
+	}
+	h.patchSettings(`"groups_off":true`)
+	wantShown("with groups off", 403)
+	h.patchSettings(`"groups_off":false,"private":true`)
+	wantShown("on a private board", 401)
+	h.patchSettings(`"private":false`)
+	wantShown("public again", 200)
+	wantStatus(t, "a removal", h.admin("DELETE", "/admin/v1/groups/"+string(g.ID), ""), 204)
+	wantShown("after a removal", 404)
+}
+
+func TestTemplatesFitIntoPreviews(t *testing.T) {
+	for size, want := range map[image.Point]image.Rectangle{
+		{4, 3}:    image.Rect(180, 0, 1020, 630),
+		{3000, 1}: image.Rect(100, 314, 1100, 315),
+		{2, 1000}: image.Rect(599, 65, 600, 565),
+	} {
+		body, _ := drawTemplate(&board.Picture{Width: size.X, Height: size.Y, Tiles: bytes.Repeat([]byte{5}, size.X*size.Y), Palette: make([]uint32, 6)})
+		if got := areaOfColour5(t, body); got != want {
+			t.Errorf("a template of %v is drawn at %v, want %v", size, got, want)
+		}
+	}
+}
+
+// areaOfColour5 returns the rectangle around the pixels of a PNG that have that colour.
+func areaOfColour5(t *testing.T, body []byte) (area image.Rectangle) {
+	t.Helper()
+	img, err := png.Decode(bytes.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, colour := range img.(*image.Paletted).Pix {
+		if x, y := i%img.Bounds().Dx(), i/img.Bounds().Dx(); colour == 5 {
+			area = area.Union(image.Rect(x, y, x+1, y+1))
+		}
+	}
+	return area
+}
+
 // Sites show a picture below 600x315 pixels as a thumbnail, or not at all.
 func TestPreviewsOfSmallBoardsAreEnlarged(t *testing.T) {
 	for _, c := range []struct{ board, whole, spot image.Point }{
@@ -101,17 +160,7 @@ func TestPreviewShowsTheTiles(t *testing.T) {
 		"51/20/30": image.Rect(600, 300, 630, 330), // centred
 		"0/0/10":   image.Rect(510, 200, 520, 210), // shifted onto the board
 	} {
-		img, err := png.Decode(bytes.NewReader(h.do("GET", "/api/v1/previews/"+spot, "").body))
-		if err != nil {
-			t.Fatalf("%s: %v", spot, err)
-		}
-		var got image.Rectangle
-		for i, colour := range img.(*image.Paletted).Pix {
-			if x, y := i%img.Bounds().Dx(), i/img.Bounds().Dx(); colour == 5 {
-				got = got.Union(image.Rect(x, y, x+1, y+1))
-			}
-		}
-		if got != want {
+		if got := areaOfColour5(t, h.do("GET", "/api/v1/previews/"+spot, "").body); got != want {
 			t.Errorf("%s: the tile is at %v, want %v", spot, got, want)
 		}
 	}

@@ -91,6 +91,7 @@ var scenarios = []scenario{
 	{anyone, "GET /api/v1/groups/{group}?version=1", "", 200},
 	{anyone, "GET /api/v1/groups/{group}/activity", "", 200},
 	{anyone, "GET /api/v1/groups/{group}/pictures/x", "", 404},
+	{anyone, "GET /api/v1/groups/{group}/previews/x", "", 404},
 	{named, "PUT /api/v1/groups/{group}/name", `{"name":"Blue"}`, 200},
 	{named, "POST /api/v1/groups/{group}/founder", "", 200},
 	{named, "POST /api/v1/groups/{group}/editors", `{"name":"bob"}`, 409}, // he does not follow it

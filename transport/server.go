@@ -14,6 +14,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	lru "github.com/hashicorp/golang-lru"
+
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/internal/worker"
@@ -93,6 +95,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, admission: limit.NewAdmission(runtime.Gosched)}
 	s.past.queueMax = pastQueueMax
+	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
 	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
 	for _, cache := range []*slowCache{&s.past, &s.heat, &s.pictures} {
 		cache.bytesMax = int(cfg.Memory.ResponseCacheBytes())

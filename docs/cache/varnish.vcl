@@ -45,7 +45,7 @@ sub vcl_recv {
 	}
 	# Answers that are the same for everybody. Cookies and ranges do not bypass the cache.
 	# Cookies and tokens pass, because a private board needs them. It marks its answers private, so Varnish stores none of them.
-	if (req.url ~ "^/api/v1/(board|(board|overview|heat|preview)\.png|config|rankings|manifest\.webmanifest|(chunks|tiles|previews)/[0-9/]+(history)?|(live|past|attachments)/[0-9a-z/.]+|groups/[a-z2-7]+(/activity|/pictures/[0-9a-f]+)?)(\?|$)") {
+	if (req.url ~ "^/api/v1/(board|(board|overview|heat|preview)\.png|config|rankings|manifest\.webmanifest|(chunks|tiles|previews)/[0-9/]+(history)?|(live|past|attachments)/[0-9a-z/.]+|groups/[a-z2-7]+(/activity|/(pictures|previews)/[0-9a-f]+)?)(\?|$)") {
 		# The query counts only where it chooses the answer: a group's version, a part of a picture, a time, a page of a history.
 		if (req.url !~ "^/api/v1/(groups/[a-z2-7]+\?version=[0-9]+$|board\.png\?(.*&)?(rect|shrink)=|past/|heat\.png|tiles/[0-9/]+history)") {
 			set req.url = regsub(req.url, "\?.*$", "");
@@ -73,10 +73,10 @@ sub vcl_recv {
 		return (hash);
 	}
 	# The page, its files, and the pages of finished events. Varnish keeps what the node marks public, which the index is only while pages
-	# poll. A link to a spot has a preview of its own, and no other query counts.
+	# poll. A link to a spot or to a group has a preview of its own, and no other query counts.
 	if (req.url ~ "^/(worker\.js|assets/[\w./-]+|archive/[0-9]+/(?!event\.zip)[\w.-]*)?(\?|$)") {
-		if (req.url ~ "^/\?(.*&)?at=") {
-			set req.url = regsub(req.url, "^/\?(.*?&)??(at=[^&]*).*$", "/?\2");
+		if (req.url ~ "^/\?(.*&)?(at|group)=") {
+			set req.url = "/?" + regsuball(regsub(req.url, "^/\?", "&"), "&(?!at=|group=)[^&]*", "");
 		} else {
 			set req.url = regsub(req.url, "\?.*$", "");
 		}

@@ -65,6 +65,20 @@ func (s *Service) Group(ctx context.Context, id board.GroupID, version uint64) (
 	return found, err
 }
 
+// Known returns a group as this node has it now, or the zero Group. Unlike Group, it never waits.
+// Nobody may change the group's slices.
+func (s *Service) Known(id board.GroupID) board.Group {
+	if !s.journal.IsLoaded() {
+		return board.Group{} // the state may still have a group that was removed
+	}
+	s.lockForReading()
+	defer s.mu.RUnlock()
+	if g := s.state.groups[id]; g != nil {
+		return g.Group
+	}
+	return board.Group{}
+}
+
 // Summary is Group for a summary.
 func (s *Service) Summary(ctx context.Context, id board.GroupID) (found board.GroupSummary, _ error) {
 	err := s.visit(ctx, id, 0, func(g *group) bool {
