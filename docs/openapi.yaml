@@ -416,6 +416,18 @@ paths:
           content:
             image/png: {schema: {$ref: "#/components/schemas/Bytes"}}
         default: {$ref: "#/components/responses/Problem"}
+  /archive/:
+    get:
+      tags: [board]
+      operationId: getArchiveList
+      summary: A page with links to the finished events that are not hidden
+      responses:
+        "200":
+          description: The page.
+          headers:
+            Placed-Events: {required: true, description: How many events it lists., schema: {type: integer}}
+          content: {text/html: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
   /archive/{event}/:
     get:
       tags: [board]

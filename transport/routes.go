@@ -33,6 +33,7 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: "/api/v1/heat.png", Role: route.Anyone, Handle: s.getHeat},
 		{Method: "GET", Path: "/api/v1/rankings", Role: route.Anyone, Handle: s.getRankings},
 		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.getOwnRanks},
+		{Method: "GET", Path: "/archive/{$}", Role: route.Anyone, Handle: s.getEventList},
 		{Method: "GET", Path: "/archive/{event}/{$}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: configPath, Role: route.Anyone, Handle: s.getConfig},

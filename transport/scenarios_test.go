@@ -67,6 +67,7 @@ var scenarios = []scenario{
 	{anyone, "GET /api/v1/heat.png?minutes=5", "", 200},
 	{anyone, "GET /api/v1/rankings", "", 200},
 	{signedIn, "GET /api/v1/rankings/me?tiles=1", "", 200},
+	{anyone, "GET /archive/", "", 200},
 	{anyone, "GET /archive/1/", "", 404}, // no event has finished
 	{anyone, "GET /archive/1/board.png", "", 404},
 	{anyone, "GET /api/v1/ws", "", 426},                                // this is no websocket request

@@ -82,6 +82,7 @@ func TestCorrectFinishedEvent(t *testing.T) {
 	for _, path := range []string{"/archive/1/board.png", "/archive/1/event.zip", pastBoard, fmt.Sprintf("%s/board.png?at_ms=%d", past, paintedMs)} {
 		guest.send("GET", path, "").want(404)
 	}
+	guest.send("GET", "/archive/", "").want(200, "no earlier events")
 	guest.send("GET", past, "").want(200, `"last_ms":0}`) // without previous_event, pages show no ending
 	eventually(t, "the staff's copy", func() bool {
 		r := hal.desk("GET", "/finished-events/1/board.png", "")
@@ -90,6 +91,7 @@ func TestCorrectFinishedEvent(t *testing.T) {
 
 	hal.desk("POST", "/finished-events/1", `{"hidden":false}`).want(200, `"title":"Spring"`)
 	guest.archived(1, "").want(200, "Spring")
+	guest.send("GET", "/archive/", "").want(200, `href="1/"`, "Spring")
 	hal.send("GET", pastBoard, "").want(200)
 	if log := hal.log(); !slices.Equal(log[len(log)-3:], []string{"Hal rename_event ", "Hal hide_event ", "Hal show_event "}) {
 		t.Errorf("the log is %q", log)

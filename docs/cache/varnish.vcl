@@ -74,7 +74,7 @@ sub vcl_recv {
 	}
 	# The page, its files, and the pages of finished events. Varnish keeps what the node marks public, which the index is only while pages
 	# poll. A link to a spot or to a group has a preview of its own, and no other query counts.
-	if (req.url ~ "^/(worker\.js|assets/[\w./-]+|archive/[0-9]+/(?!event\.zip)[\w.-]*)?(\?|$)") {
+	if (req.url ~ "^/(worker\.js|assets/[\w./-]+|archive/([0-9]+/(?!event\.zip)[\w.-]*)?)?(\?|$)") {
 		if (req.url ~ "^/\?(.*&)?(at|group)=") {
 			set req.url = "/?" + regsuball(regsub(req.url, "^/\?", "&"), "&(?!at=|group=)[^&]*", "");
 		} else {

@@ -34,11 +34,18 @@ check("the host starts the next event", async () => {
   ignoreFaults(/503/); // the node was still making the files
 });
 
-check("a latecomer gets the ending of the finished event", async () => {
+check("a latecomer gets the ending of the finished event, and the menu leads to the list of events", async () => {
   const guest = await open(PHONE, "");
   await guest.waitForFunction(() => document.getElementById("ending-image")?.naturalWidth > 0);
   assert.ok((await guest.textContent("#ending-thanks")).startsWith(TITLE));
   assert.match(await guest.getAttribute("#ending-page", "href"), /\/archive\/1\/$/);
+  await guest.keyboard.press("Escape");
+  await guest.tap("#menu-open");
+  const [list] = await Promise.all([guest.context().waitForEvent("page"), guest.tap("#archive-open")]);
+  assert.equal(await list.getByRole("link", { name: TITLE }).getAttribute("href"), "1/");
+  await list.getByText(/^[A-Z][a-z]+ \d+, \d{4}$/).waitFor(); // the script has written the date
+  await shot(list, "earlier-events");
+  await assertAccessible(list, "earlier events");
   await guest.context().close();
 });
 

@@ -1,5 +1,6 @@
 // The menu dialog. It edits the preferences (prefs.ts) and reports the actions that the user picks.
 
+import { url } from "../engine/http.ts";
 import type { Point } from "../protocol/grid.ts";
 import { closeOnBackdrop } from "./base/backdrop.ts";
 import { COLOUR_MODES, type ColourMode } from "./base/colours.ts";
@@ -27,6 +28,8 @@ const SWITCHES = {
   grid: "show-grid", heat: "show-heat", minimap: "show-minimap", symbols: "show-symbols", sound: "tell-sound", notify: "tell-notify",
 } as const;
 
+const archiveURL = () => url("../../archive/");
+
 export class Menu {
   readonly #dialog = element("menu", HTMLDialogElement);
   readonly #modes = element("colour-mode", HTMLSelectElement);
@@ -35,6 +38,7 @@ export class Menu {
   readonly #follow = element("show-follow", HTMLInputElement);
   readonly #text = element("goto-text", HTMLInputElement);
   readonly #error = element("goto-error", HTMLElement);
+  readonly #archive = element("archive-open", HTMLElement);
   readonly #prefs: Prefs;
   readonly #events: MenuEvents;
 
@@ -59,6 +63,7 @@ export class Menu {
     addAction("save-png", () => events.save());
     addAction("template-open", () => events.template());
     addAction("history-open", () => events.history());
+    addAction("archive-open", () => window.open(archiveURL())); // leaving the page would drop the queued tiles
     this.#follow.addEventListener("change", () => {
       events.follow(this.#follow.checked);
       if (this.#follow.checked) this.#dialog.close();
@@ -90,6 +95,13 @@ export class Menu {
     this.#error.textContent = "";
     this.show();
     if (!this.#dialog.open) this.#dialog.showModal();
+    if (size !== null && this.#archive.hidden) void this.#offerArchive().catch(() => {});
+  }
+
+  /** Shows the button for earlier events, if there are any. */
+  async #offerArchive(): Promise<void> {
+    const list = await fetch(archiveURL(), { method: "HEAD" });
+    if (Number(list.headers.get("Placed-Events")) > 0) this.#archive.hidden = false;
   }
 
   /** Updates the controls from the preferences. */

@@ -1,0 +1,14 @@
+// Translates /archive/, the list of finished events. That page is not the board's, so this script must not import ../../app.js.
+
+import { loadPrefs } from "../../page/base/prefs.ts";
+import texts from "./texts.json";
+
+const tables: Readonly<Record<string, Readonly<Record<string, string>>>> = texts;
+const wanted = [loadPrefs().language, ...navigator.languages].map((tag) => tag.slice(0, 2).toLowerCase());
+const language = wanted.find((code) => code in tables) ?? "en";
+
+document.documentElement.lang = language;
+for (const element of document.querySelectorAll<HTMLElement>("[data-t]")) element.textContent = tables[language]![element.dataset["t"]!]!;
+for (const time of document.querySelectorAll("time")) {
+  time.textContent = new Date(Number(time.dataset["ms"])).toLocaleDateString(language, { dateStyle: "long" });
+}

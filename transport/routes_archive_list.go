@@ -1,0 +1,68 @@
+package transport
+
+import (
+	"bytes"
+	"html/template"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// eventsHeader says how many events the list has. The page's menu leads to the list only if there are some.
+const eventsHeader = "Placed-Events"
+
+// eventList is the page /archive/. The feature "archive" of the board's page styles and translates it.
+var eventList = template.Must(template.New("").Funcs(template.FuncMap{
+	"date": func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.DateOnly) },
+}).Parse(`<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title data-t="archive.title">Earlier events</title>
+<link rel="icon" href="../assets/icon.svg">
+<link rel="stylesheet" href="../assets/features/archive/style.css">
+<script type="module" src="../assets/features/archive/index.js"></script>
+</head>
+<body>
+<main>
+<h1 data-t="archive.title">Earlier events</h1>
+{{- range .}}
+<a class="event" href="{{.Number}}/">
+<strong>{{with .Title}}<bdi>{{.}}</bdi>{{else}}<span data-t="archive.event">Event</span> {{.Number}}{{end}}</strong>
+<span><time data-ms="{{.EndMs}}">{{date .EndMs}}</time> · {{.Width}} × {{.Height}}</span>
+</a>
+{{- else}}
+<p data-t="archive.none">There are no earlier events to show.</p>
+{{- end}}
+<a href="../" data-t="archive.back">Back to the board</a>
+</main>
+</body>
+</html>
+`))
+
+// getEventList answers GET /archive/ with links to the finished events that are not hidden, newest first.
+func (s *Server) getEventList(w http.ResponseWriter, r *http.Request) error {
+	ctx, cancel := s.readContext(r)
+	defer cancel()
+	events, err := s.deps.Archive.FinishedEvents(ctx)
+	if err != nil {
+		return problem.Store(err)
+	}
+	events = slices.DeleteFunc(events, func(e board.FinishedEvent) bool { return e.Hidden })
+	slices.Reverse(events)
+	var body bytes.Buffer
+	if err := eventList.Execute(&body, events); err != nil {
+		return problem.Bug(err)
+	}
+	w.Header().Set(eventsHeader, strconv.Itoa(len(events)))
+	w.Header().Set("Cache-Control", cacheSlow)
+	w.Header().Set("Content-Security-Policy", s.policy)
+	writeNegotiated(w, r, mediaTypes[".html"], "", body.Bytes(), nil)
+	return nil
+}
