@@ -124,6 +124,8 @@ check("a report names a template's author, and a moderator's decisions reach the
   await press(ada, "Delete template…");
   await confirmStep(ada);
   assert.equal(await templateOf(), undefined);
+  await fromMenu(ada, "#template-open");
+  assert.ok(await ada.isHidden("#desk"), "the desk would hide the buttons that position a template");
 });
 
 check("an editor takes over after the founder has left", async () => {

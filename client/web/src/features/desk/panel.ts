@@ -34,6 +34,7 @@ export class Panel {
   readonly #noticeSize = new ResizeObserver(() => document.documentElement.style.setProperty("--desk-notice", `${this.#desk.notice.offsetHeight}px`));
   readonly #badges = [h("span", { class: "desk-badge" }), h("span", { class: "desk-badge" })] as const;
   readonly #content = h("div", { class: "desk-scroll", role: "tabpanel", tabindex: 0, input: () => this.#dismissSuccess() });
+  readonly #makeRoom = () => this.setOpen(false); // the open desk hides the controls of templates
   readonly #strip: Part;
   readonly #area: AreaTab;
   readonly #guide: SetupGuide | undefined;
@@ -83,6 +84,7 @@ export class Panel {
     ];
     element("account", HTMLElement).before(this.#opener);
     element("tile-tools", HTMLElement).append(...this.#cardButtons);
+    element("template-open", HTMLElement).addEventListener("click", this.#makeRoom);
     const { history } = desk.page;
     desk.showPainters = (area, period) => {
       this.#area.showArea(area, period);
@@ -137,6 +139,7 @@ export class Panel {
   remove(): void {
     if (this.isOpen) this.#display(false); // the welcome stays due, because a new panel may follow
     this.#desk.onChange = () => {};
+    element("template-open", HTMLElement).removeEventListener("click", this.#makeRoom);
     this.#noticeSize.disconnect();
     document.documentElement.style.removeProperty("--desk-notice");
     this.#desk.page.setCompleteHistories?.(false);
