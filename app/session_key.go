@@ -3,22 +3,23 @@ package app
 import (
 	"context"
 	"crypto/hmac"
-	"crypto/pbkdf2"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"math"
 	"strings"
 
+	"golang.org/x/crypto/argon2"
+
 	"github.com/placed-board/placed/store"
 )
 
 // A board stores a hash of its session key, so that a node notices when it has another key. Backups contain the hash.
 
-var keyHashRow = store.ClaimKey{Partition: store.Claims(0), Key: store.KeyPrefix + "session"}
+var keyHashRow = store.ClaimKey{Partition: store.Claims(0), Key: store.KeyPrefix + "hash"}
 
-// slowRounds makes guessing a key that an operator has chosen as costly as guessing a stored password.
-const slowRounds = 600_000
+// An operator may have chosen a weak key, so it is hashed like a password: with OWASP's settings for Argon2id.
+const argonPasses, argonKiB = 5, 7 << 10
 
 // SessionKey is the key with which a node signs sessions.
 type SessionKey struct {
@@ -41,12 +42,11 @@ func newKeyHash(key SessionKey) *KeyHash {
 }
 
 func (h *KeyHash) sum(key []byte) []byte {
-	rounds := slowRounds
-	if h.MadeMs != 0 {
-		rounds = 1 // nobody can guess 32 random bytes
+	if h.MadeMs != 0 { // nobody can guess 32 random bytes
+		sum := sha256.Sum256(append([]byte(h.ID), key...))
+		return sum[:]
 	}
-	sum, _ := pbkdf2.Key(sha256.New, string(key), []byte(h.ID), rounds, sha256.Size) // it refuses only shorter keys and salts
-	return sum
+	return argon2.IDKey(key, []byte(h.ID), argonPasses, argonKiB, 1, sha256.Size)
 }
 
 // Rejects reports whether the key is certainly not the board's.
