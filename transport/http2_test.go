@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -152,6 +153,36 @@ func TestHTTP2DownloadMayPause(t *testing.T) {
 			}
 			if body, err := io.ReadAll(res.Body); err != nil || string(body) != exporter.text {
 				t.Errorf("got %q, %v, want %q", body, err, exporter.text)
+			}
+		}
+	})
+}
+
+// fileArchive serves one file as the ZIP file of every event.
+type fileArchive struct {
+	Archive
+	path string
+}
+
+func (a fileArchive) OpenEvent(context.Context, int, bool) (*os.File, error) { return os.Open(a.path) }
+
+// An event's film takes minutes on a slow line. Only a client that stops reading is cut off.
+func TestArchiveDownloadMayBeSlow(t *testing.T) {
+	const parts, partBytes = 8, 128 << 10
+	path := t.TempDir() + "/event.zip"
+	if err := os.WriteFile(path, make([]byte, parts*partBytes), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	bubbleHTTP(t, func(*Config) {}, func(t *testing.T, h *harness) {
+		h.Server.deps.Archive, h.client.Timeout = fileArchive{h.deps.Archive, path}, 0
+		for pause, wantWhole := range map[time.Duration]bool{responseTimeout / 2: true, 2 * responseTimeout: false} {
+			res, err := h.client.Get(h.url + "/archive/1/event.zip")
+			for i := 0; i < parts && err == nil; i++ {
+				time.Sleep(pause)
+				_, err = io.CopyN(io.Discard, res.Body, partBytes)
+			}
+			if (err == nil) != wantWhole {
+				t.Errorf("with pauses of %v: got %v, want the whole file: %t", pause, err, wantWhole)
 			}
 		}
 	})

@@ -60,7 +60,7 @@ func (s *Server) staffRoutes() []route.Route {
 		{Method: "GET", Path: "/users/{user}/history", Role: route.Moderator, Handle: s.getUserHistory},
 		{Method: "GET", Path: "/past/board", Role: route.Moderator, Timeout: staffPastTimeout, Handle: s.getUnfilteredBoard},
 		{Method: "GET", Path: "/past/board.png", Role: route.Moderator, Timeout: staffPastTimeout, Handle: s.getUnfilteredBoardPNG},
-		{Method: "GET", Path: "/finished-events/{event}/{file}", Role: route.Moderator, Timeout: staffArchiveTimeout, Handle: s.getStaffArchiveFile},
+		{Method: "GET", Path: "/finished-events/{event}/{file}", Role: route.Moderator, Handle: s.getStaffArchiveFile},
 		{Method: "GET", Path: "/attachments/{kind}/{id}", Role: route.Operator, Handle: s.getAttachment},
 	}
 }

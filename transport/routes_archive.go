@@ -28,12 +28,8 @@ type Archive interface {
 	HiddenAt(ctx context.Context, atMs int64) (bool, error)
 }
 
-const (
-	// archiveZIP is the name under which an event's whole folder is served.
-	archiveZIP = "event.zip"
-	// staffArchiveTimeout bounds the staff's download of a file. A slower one is cut off.
-	staffArchiveTimeout = time.Hour
-)
+// archiveZIP is the name under which an event's whole folder is served.
+const archiveZIP = "event.zip"
 
 // getArchiveFile answers GET /archive/{event}/{file} with a file of a finished event's page.
 func (s *Server) getArchiveFile(w http.ResponseWriter, r *http.Request) error {
@@ -73,8 +69,18 @@ func (s *Server) serveArchiveFile(w http.ResponseWriter, r *http.Request, forSta
 	h.Set("Content-Security-Policy", s.policy)
 	h.Set("ETag", strconv.Quote(filepath.Base(file.Name())))
 	h.Set("Content-Type", mediaTypes[path.Ext(name)])
-	http.ServeContent(w, r, name, time.Time{}, content)
+	http.ServeContent(longResponse{w}, r, name, time.Time{}, content)
 	return nil
+}
+
+// longResponse gives each write its own deadline. So a download lasts as long as the client keeps reading.
+type longResponse struct{ http.ResponseWriter }
+
+// Write implements io.Writer.
+func (w longResponse) Write(p []byte) (int, error) {
+	// If this fails, the deadline of the whole response applies.
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(responseTimeout))
+	return w.ResponseWriter.Write(p)
 }
 
 // openEvent opens the ZIP file of the path's event. While the file is being built, it tells browsers to retry.
