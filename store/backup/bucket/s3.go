@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +19,6 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
-	"gopkg.in/ini.v1"
 )
 
 const (
@@ -59,12 +57,12 @@ func openS3(location string, stall time.Duration) (*s3, error) {
 		return nil, fmt.Errorf("%s needs the address of its service. Set AWS_ENDPOINT_URL to it, "+
 			"without the bucket's name, such as https://s3.eu-central-1.amazonaws.com", location)
 	}
-	keys, err := accessKeys()
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", location, err)
+	id, secret := os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY")
+	if id == "" || secret == "" {
+		return nil, fmt.Errorf("%s: the access keys are missing. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", location)
 	}
 	client, err := minio.New(endpoint.Host, &minio.Options{
-		Creds:      keys,
+		Creds:      credentials.NewStaticV4(id, secret, os.Getenv("AWS_SESSION_TOKEN")),
 		Secure:     endpoint.Scheme == "https",
 		Region:     cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")), // if empty, the client asks the service
 		Transport:  newTransport(stall),
@@ -74,29 +72,6 @@ func openS3(location string, stall time.Duration) (*s3, error) {
 		return nil, fmt.Errorf("AWS_ENDPOINT_URL: %w", err)
 	}
 	return &s3{minio.Core{Client: client}, name, prefix}, nil
-}
-
-// accessKeys reads the keys from the environment, or else from the shared credentials file.
-// Unlike the client's own providers, it runs no program and asks no service.
-func accessKeys() (*credentials.Credentials, error) {
-	id, secret, token := os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN")
-	path := os.Getenv("AWS_SHARED_CREDENTIALS_FILE")
-	if home, err := os.UserHomeDir(); path == "" && err == nil {
-		path = filepath.Join(home, ".aws", "credentials")
-	}
-	if id == "" && secret == "" && path != "" {
-		file, err := ini.LoadSources(ini.LoadOptions{Loose: true, SkipUnrecognizableLines: true}, path) // Loose: it may be missing
-		if err != nil {
-			return nil, fmt.Errorf("cannot read the access keys in %s: %w", path, err)
-		}
-		profile := file.Section(cmp.Or(os.Getenv("AWS_PROFILE"), "default"))
-		id, secret = profile.Key("aws_access_key_id").String(), profile.Key("aws_secret_access_key").String()
-		token = profile.Key("aws_session_token").String()
-	}
-	if id == "" || secret == "" {
-		return nil, errors.New("the access keys are missing. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
-	}
-	return credentials.NewStaticV4(id, secret, token), nil
 }
 
 // String implements Bucket.

@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -96,28 +94,22 @@ func TestStalledOrStoppedService(t *testing.T) {
 }
 
 // Requests cost money, and the parts of an unfinished multipart upload cost it for ever.
-func TestUploadIsOneRequestWithTheKeysOfTheFile(t *testing.T) {
+func TestUploadIsOneRequest(t *testing.T) {
 	requests := make(chan *http.Request, 10)
 	standIn(t, stallTimeout, func(_ http.ResponseWriter, r *http.Request) {
 		io.Copy(io.Discard, r.Body)
 		requests <- r
 	})
-	path := filepath.Join(t.TempDir(), "credentials")
-	must(t, os.WriteFile(path, []byte("[board]\naws_access_key_id = from-file\naws_secret_access_key = secret\n"), 0o600))
-	for name, value := range map[string]string{
-		"AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": "", "AWS_SHARED_CREDENTIALS_FILE": path, "AWS_PROFILE": "board", "AWS_REGION": "auto",
-	} {
-		t.Setenv(name, value)
-	}
+	t.Setenv("AWS_REGION", "auto")
 	b, err := openS3("s3://backups/board/", stallTimeout)
 	must(t, err)
 	must(t, put(t, b, "large", strings.Repeat("x", 17<<20)))
 	r := <-requests
 	signature := r.Header.Get("Authorization")
-	if len(requests) > 0 || r.RequestURI != "/backups/board/large" || !strings.Contains(signature, "=from-file/") || !strings.Contains(signature, "/auto/") {
+	if len(requests) > 0 || r.RequestURI != "/backups/board/large" || !strings.Contains(signature, "=test-key/") || !strings.Contains(signature, "/auto/") {
 		t.Errorf("got %s %s with %s, and %d more requests", r.Method, r.RequestURI, signature, len(requests))
 	}
-	t.Setenv("AWS_PROFILE", "missing")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "")
 	_, err = Open("s3://backups", "")
 	wantError(t, err, "access keys are missing")
 }
