@@ -153,8 +153,14 @@ func (c *catalog) ancestors(lineage []pebble.Ancestor) (runs []*run) {
 }
 
 // copies returns the last object of each copy of a board, oldest first. Some may be damaged.
-func (c *catalog) copies(board *run) (copies []object) {
-	for _, r := range append(c.ancestors(board.lineage), board) {
+// Those of the board's own run come last, even if the clock of an earlier server was ahead.
+func (c *catalog) copies(board *run) []object {
+	return append(copiesOf(c.ancestors(board.lineage)...), copiesOf(board)...)
+}
+
+// copiesOf returns the last object of each copy in the runs, sorted by time.
+func copiesOf(runs ...*run) (copies []object) {
+	for _, r := range runs {
 		copies = append(copies, r.bases...)
 		for _, log := range r.logs {
 			// No copy ends with a log that ends before its base is complete.

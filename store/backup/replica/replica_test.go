@@ -288,6 +288,7 @@ func TestEmptyServerAndOldServerLeaveTheCopyAlone(t *testing.T) {
 	if err := empty.roundAfter(30 * day); !errors.Is(err, ErrEmptyBoard) {
 		t.Errorf("the empty server got %v", err)
 	}
+	w.now = w.now.Add(-31 * day) // the next server's clock is behind
 	next := w.takeOver()
 	next.copied()
 	next.copied()

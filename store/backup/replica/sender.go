@@ -49,10 +49,9 @@ type Config struct {
 
 // Status says how current the copy is.
 type Status struct {
-	Newest      time.Time     // of the newest copy that this sender has completed; zero if there is none
-	Behind      time.Duration // at least the age of the oldest change that no copy has; 0 if there is none
-	Err         error         // of the last attempt
-	Sent, Total int64         // bytes of the base that is being sent, or of the last one
+	Newest time.Time     // of the newest copy that this sender has completed; zero if there is none
+	Behind time.Duration // at least the age of the oldest change that no copy has; 0 if there is none
+	Err    error         // of the last attempt
 }
 
 // Sender keeps the copy of one store current. Only Status is safe for concurrent use.
@@ -95,9 +94,6 @@ type unsentLog struct {
 
 // NewSender returns a sender. It sends no request.
 func NewSender(config Config) (*Sender, error) {
-	if config.Store == nil || config.Bucket == nil || config.Log == nil || config.Every <= 0 {
-		return nil, errors.New("a continuous backup needs a store, a bucket, a log and an interval")
-	}
 	if config.Now == nil {
 		config.Now = time.Now
 	}
@@ -349,12 +345,6 @@ func (s *Sender) sendBase(ctx context.Context, st *stream) (at time.Time, size i
 }
 
 func (s *Sender) sendFiles(ctx context.Context, dir string, files []file) error {
-	s.update(func() {
-		s.status.Sent, s.status.Total = 0, 0
-		for _, f := range files {
-			s.status.Total += f.Size
-		}
-	})
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(uploadsMax)
 	for _, f := range files {
@@ -364,10 +354,7 @@ func (s *Sender) sendFiles(ctx context.Context, dir string, files []file) error 
 				return err
 			}
 			defer in.Close()
-			if err = s.put(ctx, f.Object, in, f.Size); err == nil {
-				s.update(func() { s.status.Sent += f.Size })
-			}
-			return err
+			return s.put(ctx, f.Object, in, f.Size)
 		})
 	}
 	return group.Wait()
