@@ -1,7 +1,10 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
+	"io"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -82,12 +85,33 @@ func TestBackupOutageIsShown(t *testing.T) {
 	s.awaitBackup("a current copy", isCurrent)
 }
 
-func TestRestoreFromABucketThatIsDown(t *testing.T) {
-	down := httptest.NewServer(nil)
-	down.Close()
-	for name, value := range tests3.Env(down.URL) {
+// People place while the bucket holds a request. Afterwards it goes down, and a restore gives the right advice.
+func TestPlacementsDoNotWaitForTheBucket(t *testing.T) {
+	held, release := make(chan context.Context, 100), make(chan struct{})
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		if r.Method == http.MethodPut {
+			held <- r.Context()
+			<-release
+		}
+		io.WriteString(w, "<ListBucketResult/>")
+	}))
+	for name, value := range tests3.Env(service.URL) {
 		t.Setenv(name, value)
 	}
+	s := serve(t, "--width=20", "--height=20", "--cooldown=0s", "--backup-to", tests3.Location)
+	eventually(t, "an upload", func() bool { return len(held) > 0 })
+	ann := s.login("Ann")
+	for x := range 20 {
+		place(t, ann, client.PostRequest{X: x, Colour: 5})
+	}
+	if upload := <-held; upload.Err() != nil {
+		t.Error("the placements ended only after the upload had timed out")
+	}
+	close(release)
+	s.stop()
+	service.Close()
+
 	r := runPlaced(t.Context(), "restore", tests3.Location, "--data-dir", t.TempDir())
 	if r.code != 1 || !strings.Contains(r.stderr, "Check AWS_ENDPOINT_URL") || strings.Contains(r.stderr, "--admin") {
 		t.Errorf("got %+v, want advice about the bucket, and none about a node", r)
