@@ -17,7 +17,7 @@ type lossCommand struct {
 	Placements int64         `help:"Earlier placements of the small board. The large one has ten times as many." default:"1600000"`
 	Side       int           `help:"Width and height of both boards, in tiles." default:"2000"`
 	Rate       float64       `help:"Placements per second on each board." default:"333"`
-	Duration   time.Duration `help:"How long people place with the backup. Before that, they place for a tenth of this time without it. 0s leaves only the losses of the small board." default:"10m"`
+	Duration   time.Duration `help:"How long people place with the backup. 0s leaves only the losses of the small board." default:"10m"`
 	Boards     string        `help:"Keep the painted boards in this folder. Later runs start from copies of them." placeholder:"DIR"`
 	Kills      int           `help:"How often the small board loses its server. The large one loses it once." default:"20"`
 }

@@ -29,8 +29,8 @@ const (
 const (
 	// largeFactor is how many times more players and placements the large board has.
 	largeFactor = 10
-	// baselineShare makes the run without a backup shorter than the one with it. It only gives a p99, and no traffic.
-	baselineShare = 10
+	// baselineMax bounds the run without a backup, which only gives a p99. It also bounds the warm-up after each start.
+	baselineMax = time.Minute
 	// backupEvery is the default interval of the backup. Kills are spread over one interval, and come late enough to miss lostAgeMax.
 	backupEvery = 10 * time.Second
 	// firstCopyTimeout ends the wait for the first copy of a board.
@@ -90,7 +90,9 @@ func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err
 
 // compare lets both boards play, and the large one lose its server. It stops that one, whose next copy would slow the other down.
 func compare(ctx context.Context, small, large *backedUp, report *measure.Report) error {
-	for _, step := range []func(*backedUp, context.Context) error{(*backedUp).playWithout, (*backedUp).turnOn, (*backedUp).playWith} {
+	for _, step := range []func(*backedUp, context.Context) error{
+		(*backedUp).warmUp, (*backedUp).playWithout, (*backedUp).turnOn, (*backedUp).warmUp, (*backedUp).playWith,
+	} {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error { return step(small, ctx) })
 		both.Go(func() error { return step(large, ctx) })
@@ -128,8 +130,13 @@ func (b *backedUp) answerP99(ctx context.Context, d time.Duration) (time.Duratio
 	return answers.Summary().P99, err
 }
 
+func (b *backedUp) warmUp(ctx context.Context) error {
+	_, err := b.placeFor(ctx, min(b.Duration, baselineMax))
+	return err
+}
+
 func (b *backedUp) playWithout(ctx context.Context) (err error) {
-	d := max(b.Duration/baselineShare, time.Second)
+	d := min(b.Duration, baselineMax)
 	b.Logf("%s board: playing for %v without a backup", b.name, d)
 	b.without, err = b.answerP99(ctx, d)
 	return err
@@ -192,6 +199,7 @@ func (b *backedUp) lose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	b.Logf("%s board: restored in %.2f s, downloaded in %.2f s", b.name, restore.Seconds(), download.Seconds())
 	lostAge, err := b.oldestLost(ctx, killedAt)
 	if err != nil {
 		return err
@@ -207,8 +215,7 @@ func (b *backedUp) lose(ctx context.Context) error {
 		b.verified++
 	}
 	b.lostAge, b.restoreRatios = max(b.lostAge, lostAge), append(b.restoreRatios, restore.Seconds()/download.Seconds())
-	b.Logf("%s board: lost %.1f s, restored in %.2f s, downloaded in %.2f s; %d of %d verified",
-		b.name, lostAge.Seconds(), restore.Seconds(), download.Seconds(), b.verified, len(b.restoreRatios))
+	b.Logf("%s board: lost %.1f s; %d of %d verified", b.name, lostAge.Seconds(), b.verified, len(b.restoreRatios))
 	return err
 }
 
@@ -243,7 +250,7 @@ func addCosts(report *measure.Report, small, large *backedUp) {
 		"earlier placements", "p99 ms without", "p99 ms with", "requests", "MB sent", "requests a day", "GB a day",
 	})
 	for _, b := range []*backedUp{small, large} {
-		perDay, bytes := 24/b.sent.during.Hours(), float64(b.sent.bytes)
+		perDay, bytes := 24/b.Duration.Hours(), float64(b.sent.bytes)
 		table.Add(b.Placements, measure.Millis(b.without), measure.Millis(b.with), b.sent.requests, fmt.Sprintf("%.1f", bytes/1e6),
 			int(float64(b.sent.requests)*perDay), fmt.Sprintf("%.1f", bytes*perDay/1e9))
 		slowdown := b.with.Seconds() / b.without.Seconds()

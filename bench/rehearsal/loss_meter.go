@@ -25,14 +25,12 @@ type meter struct {
 	server *tests3.Server
 	proxy  *httptest.Server
 
-	mu      sync.Mutex // guards the maps, whose keys are the boards' prefixes
-	traffic map[string]traffic
-	since   map[string]time.Time
+	mu      sync.Mutex         // guards traffic
+	traffic map[string]traffic // by the board's prefix
 }
 
 // traffic is what one board has asked of the bucket.
 type traffic struct {
-	during   time.Duration
 	requests int
 	bytes    int64    // uploaded
 	fetched  []string // names of objects, with the prefix
@@ -44,7 +42,7 @@ func startMeter(ctx context.Context) (*meter, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &meter{server: server, traffic: map[string]traffic{}, since: map[string]time.Time{}}
+	m := &meter{server: server, traffic: map[string]traffic{}}
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: server.Addr})
 	forward.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	m.proxy = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -77,8 +75,7 @@ func (m *meter) take(prefix string) traffic {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := m.traffic[prefix]
-	t.during = time.Since(m.since[prefix])
-	m.traffic[prefix], m.since[prefix] = traffic{}, time.Now()
+	delete(m.traffic, prefix)
 	return t
 }
 
