@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"time"
 
 	"github.com/placed-board/placed/board"
 )
@@ -242,16 +243,17 @@ type Store interface {
 
 // BackupSource is a Store that can make a consistent copy of itself, for backups.
 type BackupSource interface {
-	// FilesForBackup returns the files of a copy of the whole store. Read one at a time, and then call release.
+	// FilesForBackup returns the files of a copy of the whole store. Call release after reading them.
 	// Only one copy can exist at a time.
 	FilesForBackup(ctx context.Context) (files []BackupFile, release func() error, err error)
 }
 
 // BackupFile is a file of an embedded store.
 type BackupFile struct {
-	Name string
-	Size int64 // bytes
-	Open func() (io.ReadCloser, error)
+	Name    string
+	Size    int64     // bytes
+	Written time.Time // a file with the same name, size and time in another copy has the same content
+	Open    func() (io.ReadCloser, error)
 }
 
 // JournalEntry is one commit of a journal.

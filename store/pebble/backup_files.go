@@ -8,6 +8,8 @@ import (
 	"io"
 	"math"
 	"strings"
+	"sync"
+	"time"
 
 	engine "github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/objstorage"
@@ -27,11 +29,16 @@ func (s *Store) FilesForBackup(ctx context.Context) (files []store.BackupFile, r
 	if !s.hasSpaceForCheckpoint() {
 		return s.filesFromMemory(ctx)
 	}
-	dir, release, err := s.CopyForBackup(ctx)
+	return s.filesIn(s.CopyForBackup(ctx))
+}
+
+// filesIn lists the files of a checkpoint, unless making it has failed.
+func (s *Store) filesIn(dir string, release func() error, err error) ([]store.BackupFile, func() error, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if files, err = listFiles(s.config.FS, dir); err != nil {
+	files, err := listFiles(s.config.FS, dir)
+	if err != nil {
 		return nil, nil, errors.Join(err, release())
 	}
 	return files, release, nil
@@ -64,7 +71,7 @@ func listFiles(f vfs.FS, dir string) (files []store.BackupFile, _ error) {
 			return nil, err
 		}
 		open := func() (io.ReadCloser, error) { return f.Open(path) }
-		files = append(files, store.BackupFile{Name: name, Size: info.Size(), Open: open})
+		files = append(files, store.BackupFile{Name: name, Size: info.Size(), Written: info.ModTime(), Open: open})
 	}
 	return files, nil
 }
@@ -149,6 +156,7 @@ type tableBuilder struct {
 
 // plan builds each table to learn its name and size. It keeps only the first key, from which Open builds it again.
 func (b tableBuilder) plan(ctx context.Context, register func([]byte) (string, error)) (files []store.BackupFile, _ error) {
+	var building sync.Mutex // guards the iterator
 	for b.rows.First(); b.rows.Valid() && ctx.Err() == nil; {
 		first := bytes.Clone(b.rows.Key())
 		table, err := b.build(first)
@@ -160,7 +168,9 @@ func (b tableBuilder) plan(ctx context.Context, register func([]byte) (string, e
 			return nil, err
 		}
 		size := len(table)
-		files = append(files, store.BackupFile{Name: name, Size: int64(size), Open: func() (io.ReadCloser, error) {
+		files = append(files, store.BackupFile{Name: name, Size: int64(size), Written: time.Now(), Open: func() (io.ReadCloser, error) {
+			building.Lock()
+			defer building.Unlock()
 			again, err := b.build(first)
 			if err == nil && len(again) != size {
 				err = fmt.Errorf("the table has %d bytes instead of %d", len(again), size)

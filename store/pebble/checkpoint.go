@@ -31,25 +31,29 @@ func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() e
 	if !s.checkpointMu.TryLock() {
 		return "", nil, fmt.Errorf("store/pebble: %w: another backup is running", store.ErrBusy)
 	}
-	private := s.config.Dir + checkpointSuffix // the engine would create a world-readable directory
-	dir = s.config.FS.PathJoin(private, "board")
-	release = func() error {
-		defer s.checkpointMu.Unlock()
-		return s.config.FS.RemoveAll(private)
-	}
-	if err = s.config.FS.RemoveAll(private); err == nil {
-		err = s.config.FS.MkdirAll(private, 0o700)
-	}
-	if err == nil {
-		err = s.makeCheckpoint(ctx, dir, func() error { return nil })
-	}
+	dir, remove, err := s.checkpoint(ctx, checkpointSuffix, func() error { return nil })
 	if err != nil {
-		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, release()))
+		s.checkpointMu.Unlock()
+		return "", nil, err
 	}
-	return dir, release, nil
+	return dir, func() error { defer s.checkpointMu.Unlock(); return remove() }, nil
 }
 
-// makeCheckpoint fills dir with a whole store; the engine's panics become errors. It calls prepare just before it copies.
+// checkpoint copies the store into the sibling directory with this suffix. It calls prepare just before it copies.
+func (s *Store) checkpoint(ctx context.Context, suffix string, prepare func() error) (dir string, remove func() error, err error) {
+	private := s.config.Dir + suffix // the engine would create a world-readable directory
+	dir = s.config.FS.PathJoin(private, "board")
+	remove = func() error { return s.config.FS.RemoveAll(private) }
+	if err = errors.Join(remove(), s.config.FS.MkdirAll(private, 0o700)); err == nil {
+		err = s.makeCheckpoint(ctx, dir, prepare)
+	}
+	if err != nil {
+		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, remove()))
+	}
+	return dir, remove, nil
+}
+
+// makeCheckpoint fills dir with a whole store; the engine's panics become errors.
 func (s *Store) makeCheckpoint(ctx context.Context, dir string, prepare func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {

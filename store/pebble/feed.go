@@ -67,6 +67,9 @@ func (s *Store) Position(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	defer s.calls.Done()
+	if err := s.guard.shortageError(); err != nil {
+		return 0, fmt.Errorf("store/pebble: %w", err)
+	}
 	var position uint64
 	done := make(chan error, 1)
 	s.calls.Go(func() { // a full disk must not block the caller
@@ -210,15 +213,15 @@ func (s *Store) Replay(ctx context.Context, data []byte) error {
 	return s.apply(b, engine.NoSync)
 }
 
-// Checkpoint is a copy of a store in a directory. It shows one moment between two positions.
+// Checkpoint is a copy of a store. It shows one moment between two positions.
 // Changes that begin at or before From and end at or after To bring it to exactly their end.
 type Checkpoint struct {
-	Dir      string
+	Files    []store.BackupFile
 	From, To uint64
 	Release  func() error // removes the copy
 }
 
-// Checkpoint is like Store.CopyForBackup, but has a directory of its own, so the two never block each other.
+// Checkpoint is like Store.FilesForBackup, but blocks that only while the disk is nearly full.
 // Only one can exist at a time. It calls begun at the moment that the copy shows.
 func (f *Feed) Checkpoint(ctx context.Context, begun func()) (c Checkpoint, err error) {
 	s := f.store
@@ -226,27 +229,22 @@ func (f *Feed) Checkpoint(ctx context.Context, begun func()) (c Checkpoint, err 
 		return c, err
 	}
 	defer s.calls.Done()
-	if err := s.guard.spaceError(); err != nil {
-		return c, fmt.Errorf("store/pebble: %w", err)
-	}
-	private := s.config.Dir + feedSuffix
-	c.Dir = s.config.FS.PathJoin(private, "board")
-	c.Release = func() error { return s.config.FS.RemoveAll(private) }
-	if err := errors.Join(c.Release(), s.config.FS.MkdirAll(private, 0o700)); err != nil {
-		return c, err
-	}
-	err = s.makeCheckpoint(ctx, c.Dir, func() (err error) {
+	mark := func() (err error) {
 		begun()
-		if c.From, err = s.Position(ctx); err != nil {
-			return err
-		}
-		return s.flush(ctx)
-	})
-	if err == nil {
-		c.To, err = s.Position(ctx)
+		c.From, err = s.Position(ctx)
+		return err
+	}
+	if !s.guard.lowSpace() {
+		prepare := func() error { return cmp.Or(mark(), s.flush(ctx)) }
+		c.Files, c.Release, err = s.filesIn(s.checkpoint(ctx, feedSuffix, prepare))
+	} else if err = mark(); err == nil {
+		c.Files, c.Release, err = s.filesFromMemory(ctx)
 	}
 	if err != nil {
-		return c, fmt.Errorf("store/pebble: checkpoint: %w", errors.Join(err, c.Release()))
+		return c, err
+	}
+	if c.To, err = s.Position(ctx); err != nil {
+		return c, errors.Join(err, c.Release())
 	}
 	return c, nil
 }

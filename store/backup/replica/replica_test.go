@@ -34,7 +34,8 @@ var (
 
 // world is a bucket in memory, and the clock of the servers that use it.
 type world struct {
-	t *testing.T
+	t       *testing.T
+	minFree int64 // bytes that the servers want free on their disk
 
 	mu             sync.Mutex
 	objects        map[string][]byte
@@ -106,7 +107,7 @@ func (w *world) must(err error) {
 
 func (w *world) open(dir string) *pebble.Store {
 	config := pebble.DefaultConfig(dir)
-	config.Logger, config.MemTableBytes, config.MinFreeBytes = quiet, 256<<10, 0
+	config.Logger, config.MemTableBytes, config.MinFreeBytes = quiet, 256<<10, w.minFree
 	st, err := pebble.Open(config)
 	w.must(err)
 	w.t.Cleanup(func() { st.Close() })
@@ -409,6 +410,16 @@ func TestDamagedTableIsReportedAndSentAgain(t *testing.T) {
 	s = s.restart()
 	s.copied()
 	w.wantRestored(RestoreOptions{}, 3, 3)
+}
+
+func TestNearlyFullDiskIsCopied(t *testing.T) {
+	w := newWorld(t)
+	w.minFree = 1 << 62
+	s := w.start(w.newDir())
+	s.copied()
+	s.copied()
+	w.minFree = 0
+	w.wantRestored(RestoreOptions{}, 2, 2)
 }
 
 func TestResetContinuesTheBoard(t *testing.T) {

@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -18,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/pebble"
 )
@@ -305,35 +304,21 @@ func (s *Sender) sendBase(ctx context.Context, st *stream) (at time.Time, size i
 			s.baseWait = s.config.Now().Add(pause)
 		}
 	}()
-	stored := map[string]string{}
-	for _, r := range append(c.ancestors(s.lineage), c.run(st.run)) {
-		for _, o := range r.files {
-			if epochOf(r.id) == epochOf(st.run) && !s.damaged[o.name] {
-				stored[o.label] = o.name
-			}
-		}
-	}
-	entries, err := os.ReadDir(checkpoint.Dir)
-	if err != nil {
-		return at, 0, err
-	}
 	m := manifest{Format: format, Lineage: s.lineage, Keys: s.config.Keys}
-	var missing []file
-	for _, entry := range entries {
-		info, err := entry.Info()
-		if err != nil {
-			return at, 0, err
-		}
-		f := file{Name: info.Name(), Size: info.Size()}
+	stored := s.storedFiles(c, st.run)
+	uploads, uploading := errgroup.WithContext(ctx)
+	uploads.SetLimit(uploadsMax)
+	for _, f := range checkpoint.Files {
 		// A table never changes, and a hard link keeps its time. So this identifies it without reading it.
-		label := fmt.Sprintf("%s-%d-%x", f.Name, f.Size, info.ModTime().UnixNano())
-		if f.Object = stored[label]; f.Object == "" && f.Size > 0 {
-			f.Object = nameObject(st.run, at, label, kindFile)
-			missing = append(missing, f)
+		label := fmt.Sprintf("%s-%d-%x", f.Name, f.Size, f.Written.UnixNano())
+		name := stored[label]
+		if name == "" && f.Size > 0 {
+			name = nameObject(st.run, at, label, kindFile)
+			uploads.Go(func() error { return s.sendFile(uploading, name, f) })
 		}
-		m.Files, size = append(m.Files, f), size+f.Size
+		m.Files, size = append(m.Files, file{f.Name, f.Size, name}), size+f.Size
 	}
-	if err := s.sendFiles(ctx, checkpoint.Dir, missing); err != nil {
+	if err := uploads.Wait(); err != nil {
 		return at, 0, err
 	}
 	content, err := json.Marshal(m)
@@ -344,18 +329,27 @@ func (s *Sender) sendBase(ctx context.Context, st *stream) (at time.Time, size i
 	return at, size, s.put(ctx, name, bytes.NewReader(content), int64(len(content)))
 }
 
-func (s *Sender) sendFiles(ctx context.Context, dir string, files []file) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(uploadsMax)
-	for _, f := range files {
-		group.Go(func() error {
-			in, err := os.Open(filepath.Join(dir, f.Name))
-			if err != nil {
-				return err
+// storedFiles returns the names of the objects that a new base of a run may use again, by their label.
+func (s *Sender) storedFiles(c *catalog, run string) map[string]string {
+	stored := map[string]string{}
+	for _, r := range append(c.ancestors(s.lineage), c.run(run)) {
+		for _, o := range r.files {
+			if epochOf(r.id) == epochOf(run) && !s.damaged[o.name] {
+				stored[o.label] = o.name
 			}
-			defer in.Close()
-			return s.put(ctx, f.Object, in, f.Size)
-		})
+		}
 	}
-	return group.Wait()
+	return stored
+}
+
+func (s *Sender) sendFile(ctx context.Context, name string, f store.BackupFile) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	in, err := f.Open()
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	return s.put(ctx, name, in, f.Size)
 }
