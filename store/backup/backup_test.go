@@ -230,7 +230,7 @@ func TestInterruptedRestores(t *testing.T) {
 func TestBackupErrors(t *testing.T) {
 	var out bytes.Buffer
 	p := newBoard(t, filepath.Join(t.TempDir(), "board"))
-	_, release, err := p.CopyForBackup(t.Context())
+	_, release, err := p.FilesForBackup(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

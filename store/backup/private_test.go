@@ -64,7 +64,7 @@ func TestOthersCannotReadTemporaryBoards(t *testing.T) {
 	chmod(t, dataDir.Dir, 0o755)
 	st := newBoard(t, dataDir.Board())
 	defer mustClose(t, st)
-	_, release, err := st.CopyForBackup(t.Context())
+	_, release, err := st.FilesForBackup(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,32 +19,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// FilesForBackup implements store.BackupSource. It gives the guarantees of CopyForBackup, but also works on a full disk.
-// There it writes nothing, and builds each file in memory when it is opened. That is slower: it reads the board twice.
-func (s *Store) FilesForBackup(ctx context.Context) (files []store.BackupFile, release func() error, err error) {
-	if err := s.begin(ctx); err != nil {
-		return nil, nil, err
-	}
-	defer s.calls.Done()
-	if !s.hasSpaceForCheckpoint() {
-		return s.filesFromMemory(ctx)
-	}
-	return s.filesIn(s.CopyForBackup(ctx))
-}
-
-// filesIn lists the files of a checkpoint, unless making it has failed.
-func (s *Store) filesIn(dir string, release func() error, err error) ([]store.BackupFile, func() error, error) {
-	if err != nil {
-		return nil, nil, err
-	}
-	files, err := listFiles(s.config.FS, dir)
-	if err != nil {
-		return nil, nil, errors.Join(err, release())
-	}
-	return files, release, nil
-}
-
-// hasSpaceForCheckpoint reports whether CopyForBackup would leave Config.MinFreeBytes free.
+// hasSpaceForCheckpoint reports whether a checkpoint would leave Config.MinFreeBytes free.
 // It writes the memtables, copies the logs, and rewrites the tables that have claims.
 func (s *Store) hasSpaceForCheckpoint() bool {
 	if s.config.ReadOnly || s.guard.blocked() {
@@ -76,20 +51,16 @@ func listFiles(f vfs.FS, dir string) (files []store.BackupFile, _ error) {
 	return files, nil
 }
 
-// filesFromMemory is FilesForBackup for a full disk. Close waits for release.
+// filesFromMemory copies the store without writing to the disk. It builds each file in memory when that is opened,
+// and so reads the board twice. Close waits for the returned function.
 func (s *Store) filesFromMemory(ctx context.Context) ([]store.BackupFile, func() error, error) {
-	if !s.checkpointMu.TryLock() {
-		return nil, nil, fmt.Errorf("store/pebble: %w: another backup is running", store.ErrBusy)
-	}
 	rows, err := s.db.NewIter(nil)
 	if err != nil {
-		s.checkpointMu.Unlock()
 		return nil, nil, readError(err)
 	}
 	s.calls.Add(1)
 	release := func() error {
 		defer s.calls.Done()
-		defer s.checkpointMu.Unlock()
 		return rows.Close()
 	}
 	files, err := s.planFiles(ctx, rows)

@@ -17,40 +17,49 @@ import (
 // hard-linked instead of copied.
 const checkpointSuffix = ".checkpoint"
 
-// CopyForBackup copies the store into a directory. It includes every commit acknowledged before the call. Commits continue
-// meanwhile; tables that the engine replaces keep their space until release. Only one checkpoint can exist at a time.
+// FilesForBackup implements store.BackupSource. The copy includes every commit acknowledged before the call. Commits continue
+// meanwhile; tables that the engine replaces keep their space until release. It also works on a full disk, but more slowly.
 // The copy has no value that a row of claims had before the call and has no more, such as the name of an erased player.
-func (s *Store) CopyForBackup(ctx context.Context) (dir string, release func() error, err error) {
+func (s *Store) FilesForBackup(ctx context.Context) (files []store.BackupFile, release func() error, err error) {
 	if err := s.begin(ctx); err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	defer s.calls.Done()
-	if err := s.guard.spaceError(); err != nil {
-		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", err)
-	}
 	if !s.checkpointMu.TryLock() {
-		return "", nil, fmt.Errorf("store/pebble: %w: another backup is running", store.ErrBusy)
+		return nil, nil, fmt.Errorf("store/pebble: %w: another backup is running", store.ErrBusy)
 	}
-	dir, remove, err := s.checkpoint(ctx, checkpointSuffix, func() error { return nil })
+	var remove func() error
+	if s.hasSpaceForCheckpoint() {
+		files, remove, err = s.filesFromCheckpoint(ctx, checkpointSuffix, func() error { return nil })
+	} else {
+		files, remove, err = s.filesFromMemory(ctx)
+	}
 	if err != nil {
 		s.checkpointMu.Unlock()
-		return "", nil, err
+		return nil, nil, err
 	}
-	return dir, func() error { defer s.checkpointMu.Unlock(); return remove() }, nil
+	return files, func() error {
+		defer s.checkpointMu.Unlock()
+		return remove()
+	}, nil
 }
 
-// checkpoint copies the store into the sibling directory with this suffix. It calls prepare just before it copies.
-func (s *Store) checkpoint(ctx context.Context, suffix string, prepare func() error) (dir string, remove func() error, err error) {
-	private := s.config.Dir + suffix // the engine would create a world-readable directory
-	dir = s.config.FS.PathJoin(private, "board")
-	remove = func() error { return s.config.FS.RemoveAll(private) }
-	if err = errors.Join(remove(), s.config.FS.MkdirAll(private, 0o700)); err == nil {
+// filesFromCheckpoint copies the store into the sibling directory with this suffix. It calls prepare just before it copies.
+func (s *Store) filesFromCheckpoint(ctx context.Context, suffix string, prepare func() error) ([]store.BackupFile, func() error, error) {
+	f, private := s.config.FS, s.config.Dir+suffix // the engine would create a world-readable directory
+	dir, remove := f.PathJoin(private, "board"), func() error { return f.RemoveAll(private) }
+	var files []store.BackupFile
+	err := errors.Join(remove(), f.MkdirAll(private, 0o700))
+	if err == nil {
 		err = s.makeCheckpoint(ctx, dir, prepare)
 	}
-	if err != nil {
-		return "", nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, remove()))
+	if err == nil {
+		files, err = listFiles(f, dir)
 	}
-	return dir, remove, nil
+	if err != nil {
+		return nil, nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, remove()))
+	}
+	return files, remove, nil
 }
 
 // makeCheckpoint fills dir with a whole store; the engine's panics become errors.

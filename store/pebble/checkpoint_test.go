@@ -22,12 +22,12 @@ func TestBackupHasNoReplacedClaim(t *testing.T) {
 		mustCommit(t, s, &store.Commit{Partition: store.Claims(7), Rows: []store.Row{{Key: key, Value: value}}, Expected: old})
 	}
 	backup := func() (all []byte) {
-		dir, release, err := s.CopyForBackup(t.Context())
+		_, release, err := s.FilesForBackup(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer release()
-		files, _ := filepath.Glob(filepath.Join(dir, "*"))
+		files, _ := filepath.Glob(filepath.Join(s.config.Dir+checkpointSuffix, "board", "*"))
 		for _, file := range files {
 			content, _ := os.ReadFile(file)
 			all = append(all, content...)

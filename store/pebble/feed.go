@@ -221,7 +221,7 @@ type Checkpoint struct {
 	Release  func() error // removes the copy
 }
 
-// Checkpoint is like Store.FilesForBackup, but blocks that only while the disk is nearly full.
+// Checkpoint is like Store.FilesForBackup, but the two never block each other.
 // Only one can exist at a time. It calls begun at the moment that the copy shows.
 func (f *Feed) Checkpoint(ctx context.Context, begun func()) (c Checkpoint, err error) {
 	s := f.store
@@ -236,7 +236,7 @@ func (f *Feed) Checkpoint(ctx context.Context, begun func()) (c Checkpoint, err 
 	}
 	if !s.guard.lowSpace() {
 		prepare := func() error { return cmp.Or(mark(), s.flush(ctx)) }
-		c.Files, c.Release, err = s.filesIn(s.checkpoint(ctx, feedSuffix, prepare))
+		c.Files, c.Release, err = s.filesFromCheckpoint(ctx, feedSuffix, prepare)
 	} else if err = mark(); err == nil {
 		c.Files, c.Release, err = s.filesFromMemory(ctx)
 	}

@@ -77,7 +77,7 @@ func TestFailedBackupStopsNoCommits(t *testing.T) {
 		mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0))
 		ended := make(chan error, 1)
 		go func() {
-			_, _, err := s.CopyForBackup(t.Context())
+			_, _, err := s.FilesForBackup(t.Context())
 			ended <- err
 		}()
 		await(t, "the backup to end or to wait", func() bool { return len(ended) > 0 || s.guard.blocked() })

@@ -48,7 +48,7 @@ type Store struct {
 	feed atomic.Pointer[Feed] // nil without a continuous backup
 
 	metaMu       sync.Mutex     // held by Meta, Create, Renew and ExcludeOldReleases
-	checkpointMu sync.Mutex     // held from CopyForBackup to its release
+	checkpointMu sync.Mutex     // held from FilesForBackup to its release
 	partitions   sync.Map       // store.Partition -> *partition
 	snapshots    [64]sync.Mutex // striped by block ID
 }

@@ -310,10 +310,10 @@ func TestClonesOfOneDiskKeepEachOthersCopies(t *testing.T) {
 	w := newWorld(t)
 	a := w.start(w.newDir())
 	a.copied()
-	checkpoint, release, err := a.store.CopyForBackup(t.Context())
+	_, release, err := a.store.FilesForBackup(t.Context())
 	w.must(err)
 	clone := w.newDir()
-	w.must(errors.Join(os.CopyFS(clone, os.DirFS(checkpoint)), release()))
+	w.must(errors.Join(os.CopyFS(clone, os.DirFS(a.dir+".checkpoint/board")), release()))
 	b := w.start(clone)
 	b.copied()
 	for range 3 {
