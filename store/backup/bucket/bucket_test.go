@@ -154,8 +154,11 @@ func TestKeysSurviveARaceAndADeletion(t *testing.T) {
 	wantList(t, first, "") // both find no key
 	wantList(t, second, "")
 	must(t, errors.Join(put(t, first, "first", "one"), put(t, second, "second", "two")))
-	wantContent(t, first, "second", "two")
-	wantContent(t, second, "first", "one")
+	for _, b := range []Bucket{first, second} {
+		wantList(t, b, "", Object{"first", 3}, Object{"second", 3})
+		wantContent(t, b, "first", "one")
+		wantContent(t, b, "second", "two")
+	}
 
 	must(t, os.RemoveAll(dir))
 	wantList(t, first, "")

@@ -75,17 +75,9 @@ func (e *encrypted) Put(ctx context.Context, name string, r io.Reader, size int6
 	return e.Bucket.Put(ctx, name, sealed, headerBytes+size+chunks*tagBytes)
 }
 
-// Get implements Bucket. Reading fails where an encrypted object is damaged.
+// Get implements Bucket. Reading fails where an encrypted object is damaged. It knows the keys of the last List.
 func (e *encrypted) Get(ctx context.Context, name string) (io.ReadCloser, error) {
-	body, err := e.get(ctx, name, false)
-	if _, otherKey := errors.AsType[*age.NoIdentityMatchError](err); otherKey {
-		return e.get(ctx, name, true)
-	}
-	return body, err
-}
-
-func (e *encrypted) get(ctx context.Context, name string, checkAgain bool) (io.ReadCloser, error) {
-	keys, err := e.check(ctx, checkAgain)
+	keys, err := e.check(ctx, false)
 	if err != nil {
 		return nil, err
 	}
@@ -97,12 +89,7 @@ func (e *encrypted) get(ctx context.Context, name string, checkAgain bool) (io.R
 	for _, key := range keys {
 		identities = append(identities, key)
 	}
-	var plain io.Reader
-	if len(keys) == 0 { // another server has filled the location since the check
-		err = &age.NoIdentityMatchError{}
-	} else {
-		plain, err = age.Decrypt(body, identities...)
-	}
+	plain, err := age.Decrypt(body, identities...)
 	if err != nil {
 		body.Close()
 		return nil, fmt.Errorf("cannot decrypt %s in %s: %w", name, e, err)
