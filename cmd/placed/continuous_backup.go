@@ -108,7 +108,7 @@ func (n *node) startContinuousBackup(context.Context) error {
 	}
 	n.backup.sender, err = replica.NewSender(replica.Config{
 		Store: n.store.(*datadir.Store).Store, Bucket: n.backup.bucket, Epoch: n.system.Reader.Epoch(),
-		Every: n.BackupToEvery, Keys: keys, Log: n.log, Metrics: n.metrics,
+		Every: n.BackupToEvery, Keys: keys, Log: n.log, Now: time.Now,
 	})
 	if err != nil {
 		return err
@@ -195,5 +195,8 @@ func (n *node) exportBackupStatus() {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_limit_seconds", Help: "How far the continuous backup may be behind: its interval and a minute.",
 		}, (n.BackupToEvery+backupGrace).Seconds),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
+		}, func() float64 { return float64(n.backup.sender.Status().Sent) }),
 	)
 }

@@ -16,18 +16,6 @@ import (
 	"github.com/placed-board/placed/internal/testkit/tests3"
 )
 
-// awaitBackup waits until the status of the backup fulfils a condition.
-func (s *testNode) awaitBackup(what string, ok func(*board.BackupStatus) bool) {
-	s.t.Helper()
-	eventually(s.t, what, func() bool {
-		var status board.Status
-		s.ctlJSON(&status, "status")
-		return status.Backup != nil && ok(status.Backup)
-	})
-}
-
-func isCurrent(b *board.BackupStatus) bool { return b.Copied && b.BehindMs == 0 }
-
 // The server is lost, and its successor starts empty by mistake. One command brings back the tiles and the sign-ins.
 func TestLoseTheServer(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "copy")
@@ -78,11 +66,16 @@ func TestLoseTheServer(t *testing.T) {
 func TestBackupOutageIsShown(t *testing.T) {
 	blocker := tempFile(t, "disk", "a file in the place of a folder")
 	s := serve(t, "--width=20", "--height=20", "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
-	s.awaitBackup("a failure", func(b *board.BackupStatus) bool { return b.Error != "" && !b.Copied })
+	backup := func() *board.BackupStatus {
+		var status board.Status
+		s.ctlJSON(&status, "status")
+		return status.Backup
+	}
+	eventually(t, "a failure", func() bool { return backup().Error != "" && !backup().Copied })
 	if err := os.Remove(blocker); err != nil {
 		t.Fatal(err)
 	}
-	s.awaitBackup("a current copy", isCurrent)
+	eventually(t, "a current copy", func() bool { return backup().Copied && backup().BehindMs == 0 })
 }
 
 // People place while the bucket holds a request. Afterwards it goes down, and a restore gives the right advice.

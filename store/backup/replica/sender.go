@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
-	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/store"
@@ -36,14 +35,13 @@ const (
 
 // Config says what a Sender copies, and where.
 type Config struct {
-	Store   *pebble.Store
-	Bucket  bucket.Bucket
-	Epoch   uint64            // of the board
-	Every   time.Duration     // the interval of rounds
-	Keys    map[string][]byte // secrets that a restore returns, by file name
-	Log     *slog.Logger
-	Metrics prometheus.Registerer // may be nil
-	Now     func() time.Time      // nil for time.Now
+	Store  *pebble.Store
+	Bucket bucket.Bucket
+	Epoch  uint64            // of the board
+	Every  time.Duration     // the interval of rounds
+	Keys   map[string][]byte // secrets that a restore returns, by file name
+	Log    *slog.Logger
+	Now    func() time.Time
 }
 
 // Status says how current the copy is.
@@ -51,13 +49,13 @@ type Status struct {
 	Newest time.Time     // of the newest copy that this sender has completed; zero if there is none
 	Behind time.Duration // at least the age of the oldest change that no copy has; 0 if there is none
 	Err    error         // of the last attempt
+	Sent   int64         // bytes
 }
 
 // Sender keeps the copy of one store current. Only Status is safe for concurrent use.
 type Sender struct {
-	config    Config
-	encoder   *zstd.Encoder
-	sentBytes prometheus.Counter
+	config  Config
+	encoder *zstd.Encoder
 
 	stream   *stream           // nil before a run begins
 	lineage  []pebble.Ancestor // without the current run
@@ -93,18 +91,8 @@ type unsentLog struct {
 
 // NewSender returns a sender. It sends no request.
 func NewSender(config Config) (*Sender, error) {
-	if config.Now == nil {
-		config.Now = time.Now
-	}
 	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
-	s := &Sender{config: config, encoder: encoder, damaged: map[string]bool{}, currentAt: config.Now()}
-	s.sentBytes = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
-	})
-	if err == nil && config.Metrics != nil {
-		err = config.Metrics.Register(s.sentBytes)
-	}
-	return s, err
+	return &Sender{config: config, encoder: encoder, damaged: map[string]bool{}, currentAt: config.Now()}, err
 }
 
 // Status says how current the copy is.
@@ -238,7 +226,7 @@ func (s *Sender) sendChanges(ctx context.Context) error {
 func (s *Sender) put(ctx context.Context, name string, content io.Reader, size int64) error {
 	err := put(ctx, s.config.Bucket, name, content, size)
 	if err == nil {
-		s.sentBytes.Add(float64(size + sumBytes))
+		s.update(func() { s.status.Sent += size + sumBytes })
 	}
 	return err
 }
