@@ -203,7 +203,9 @@ func openBoard(dir string, log *slog.Logger) (*pebble.Store, error) {
 
 // renewEpoch gives the board in dir a new epoch, so that clients discard their copies, and records the reason in the settings' history.
 func renewEpoch(ctx context.Context, dir string, audit Audit, log *slog.Logger) (err error) {
-	st, err := openBoard(dir, log)
+	config := pebble.DefaultConfig(dir)
+	config.Logger, config.NoUpkeep = log, true
+	st, err := pebble.Open(config)
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ type Config struct {
 	OpenFiles     int          // how many tables the engine keeps open; a read of another one has to open it first
 	MinFreeBytes  int64        // below this much free space, Health reports LowSpace and the engine stops compacting
 	ReadOnly      bool         // writes fail. The store then also opens on a full disk
+	NoUpkeep      bool         // the engine neither compacts nor samples its tables, which Close would wait for. For brief use
 	Logger        *slog.Logger // gets the engine's events at level debug, and its warnings and errors
 	Exit          func(int)    // called with 1 when the store cannot continue; os.Exit outside of tests
 }

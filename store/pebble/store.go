@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -170,6 +171,9 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 		CompactionConcurrencyRange: func() (int, int) { return 1, compactionsMax },
 		// A burst of writes can outrun compactions. Accept slower reads before stalling commits.
 		L0StopWritesThreshold: 24,
+	}
+	if c.NoUpkeep {
+		o.DisableAutomaticCompactions, o.DisableTableStats, o.L0StopWritesThreshold = true, true, math.MaxInt32
 	}
 	useBloomFilters(o)
 	return o

@@ -29,6 +29,8 @@ const (
 	downloadsMax = 8         // requests at once
 	logsDir      = "changes" // inside the restored directory; has the logs until they are replayed
 	exactTime    = "2006-01-02T15:04:05.000Z"
+	// A replay of fewer bytes leaves its compactions to the node. After a longer one, they would stall the node's first commits.
+	briefReplayBytes = 128 << 20
 )
 
 // ErrNoCopy means that a location has no copy of the wanted board and time.
@@ -69,7 +71,6 @@ type RestoreOptions struct {
 
 // Restored describes a restored copy.
 type Restored struct {
-	Copy
 	Keys     map[string][]byte // by file name
 	Manifest backup.Manifest   // its files are the downloaded ones
 	Avoided  []error           // unreadable objects that the copy could do without
@@ -91,7 +92,7 @@ func Restore(ctx context.Context, b bucket.Bucket, o RestoreOptions) (Restored, 
 		return Restored{}, fmt.Errorf("%s has %w from that time or earlier", b, ErrNoCopy)
 	}
 	last := copies[len(copies)-1]
-	result := Restored{Copy: Copy{path.Base(board.id), epochOf(last.run), last.at}}
+	var result Restored
 	for {
 		p, err := c.plan(ctx, last)
 		if err != nil {
@@ -113,7 +114,7 @@ func Restore(ctx context.Context, b bucket.Bucket, o RestoreOptions) (Restored, 
 			return result, err
 		}
 		result.Avoided = slices.Collect(maps.Values(c.unreadable))
-		return result, replay(ctx, o.Dir, len(p.logs), c.lineageAfter(board))
+		return result, replay(ctx, o.Dir, p.logs, c.lineageAfter(board))
 	}
 }
 
@@ -229,9 +230,13 @@ func (c *catalog) downloadFile(ctx context.Context, f file, dir string, durable 
 }
 
 // replay applies the downloaded logs to the store, and records what it descends from.
-func replay(ctx context.Context, dir string, logs int, lineage []pebble.Ancestor) (err error) {
+func replay(ctx context.Context, dir string, logs []object, lineage []pebble.Ancestor) (err error) {
+	var logBytes int64
+	for _, log := range logs {
+		logBytes += log.size
+	}
 	config := pebble.DefaultConfig(dir)
-	config.MinFreeBytes = 0
+	config.MinFreeBytes, config.NoUpkeep = 0, logBytes < briefReplayBytes
 	st, err := pebble.Open(config)
 	if err != nil {
 		return err
