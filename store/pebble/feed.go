@@ -44,7 +44,7 @@ type fedBatch struct {
 	data     []byte
 }
 
-// Changes are all writes between two positions.
+// Changes are all writes between two positions, except snapshots.
 type Changes struct {
 	From, To uint64
 	Data     []byte // for Store.Replay: the directory's format number (1), then a batch. nil if nothing has changed
@@ -94,6 +94,10 @@ func (f *Feed) add(b fedBatch, synced bool) {
 	defer f.mu.Unlock()
 	if synced {
 		f.synced = max(f.synced, b.to)
+	}
+	records := batchrepr.Read(b.data)
+	if _, key, _, _, _ := records.Next(); len(key) > 0 && key[0] == keySnapshot {
+		b.data = nil // snapshots are most of a node's writes, and the journals can replace them
 	}
 	if b.to > b.from && f.bytes <= f.bytesMax {
 		b.data = bytes.Clone(b.data)
@@ -214,7 +218,7 @@ func (s *Store) Replay(ctx context.Context, data []byte) error {
 }
 
 // Checkpoint is a copy of a store. It shows one moment between two positions.
-// Changes that begin at or before From and end at or after To bring it to exactly their end.
+// Changes that begin at or before From and end at or after To bring it to exactly their end, apart from snapshots.
 type Checkpoint struct {
 	Files    []store.BackupFile
 	From, To uint64

@@ -1,6 +1,7 @@
 package pebble
 
 import (
+	"errors"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -24,6 +25,9 @@ func TestFeedReplaysConcurrentCommits(t *testing.T) {
 	if err := from.ExcludeOldReleases(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	if err := from.PutSnapshot(t.Context(), 0, store.Snapshot{Version: 1, Data: []byte{1}}); err != nil {
+		t.Fatal(err)
+	}
 	var writers sync.WaitGroup
 	var reader sync.Mutex
 	for shard := range shards {
@@ -43,6 +47,9 @@ func TestFeedReplaysConcurrentCommits(t *testing.T) {
 		})
 	}
 	writers.Wait()
+	if _, err := to.Snapshot(t.Context(), 0, 1); !errors.Is(err, store.ErrNotFound) {
+		t.Errorf("got %v, want no snapshot: they would multiply the backup's traffic", err)
+	}
 	if found, err := readFormat(vfs.Default, to.config.Dir); err != nil || found.Format != store.FormatUpgraded {
 		t.Errorf("got format %+v (%v), want one that keeps old releases out", found, err)
 	}
