@@ -10,7 +10,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -105,18 +104,7 @@ func exists(path string) bool {
 }
 
 // sync makes the names in the data directory durable.
-func (d DataDir) sync() error { return syncDir(d.Dir) }
-
-func syncDir(path string) error {
-	if runtime.GOOS == "windows" {
-		return nil // directories cannot be synced there
-	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
-}
+func (d DataDir) sync() error { return pebble.SyncDir(d.Dir) }
 
 // stage calls fill to build a store in board.restoring, then renames it to board.restored for FinishRestoreOrReset. It leaves the current
 // board untouched.

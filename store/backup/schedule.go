@@ -133,7 +133,7 @@ func (s *Schedule) backUp(ctx context.Context, began time.Time) (path string, er
 	if err != nil {
 		return path, errors.Join(err, os.Remove(file.Name()))
 	}
-	if err := syncDir(dir); err != nil {
+	if err := pebble.SyncDir(dir); err != nil {
 		return path, err
 	}
 	if err := s.tidy(s.config.Keep); err != nil {

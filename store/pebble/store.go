@@ -105,10 +105,8 @@ func (s *Store) open() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := c.FS.RemoveAll(c.Dir + checkpointSuffix); err != nil { // left by an interrupted backup
-		return err
-	}
-	if err := c.FS.RemoveAll(c.Dir + feedSuffix); err != nil {
+	// An interrupted backup leaves these behind.
+	if err := errors.Join(c.FS.RemoveAll(c.Dir+checkpointSuffix), c.FS.RemoveAll(c.Dir+feedSuffix)); err != nil {
 		return err
 	}
 	if s.db, err = openEngine(c.Dir, s.options(version)); err == nil && s.hasFailed() {
