@@ -15,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -23,8 +24,7 @@ import (
 type fakeNode struct {
 	t      *testing.T
 	server *http.Server
-	conns  chan net.Conn // dialled, not accepted yet
-	closed chan struct{}
+	ln     *testport.PipeListener
 
 	mu            sync.Mutex // guards what follows
 	b             *modelBoard
@@ -68,7 +68,7 @@ func withNode(t *testing.T, test func(t *testing.T, n *fakeNode)) {
 		served := make(chan struct{})
 		go func() {
 			defer close(served)
-			_ = n.server.Serve(n)
+			_ = n.server.Serve(n.ln)
 		}()
 		test(t, n)
 		n.disconnectAll()
@@ -80,7 +80,7 @@ func withNode(t *testing.T, test func(t *testing.T, n *fakeNode)) {
 
 func newFakeNode(t *testing.T) *fakeNode {
 	return &fakeNode{
-		t: t, conns: make(chan net.Conn, 64), closed: make(chan struct{}), b: newModelBoard(7, 1, 500, 500),
+		t: t, ln: testport.NewPipeListener(), b: newModelBoard(7, 1, 500, 500),
 		sessions: map[*fakeSession]bool{}, users: map[board.UserID]*fakeUser{},
 	}
 }
@@ -95,19 +95,6 @@ func (n *fakeNode) handler() *http.ServeMux {
 	return mux
 }
 
-// Accept, Close and Addr make the node a net.Listener.
-func (n *fakeNode) Accept() (net.Conn, error) {
-	select {
-	case c := <-n.conns:
-		return c, nil
-	case <-n.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-func (n *fakeNode) Close() error   { close(n.closed); return nil }
-func (n *fakeNode) Addr() net.Addr { return &net.UnixAddr{Name: "node"} }
-
 func (n *fakeNode) dial(context.Context, string, string) (net.Conn, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -115,9 +102,7 @@ func (n *fakeNode) dial(context.Context, string, string) (net.Conn, error) {
 	if n.down {
 		return nil, errors.New("refused: the node is down")
 	}
-	here, there := net.Pipe()
-	n.conns <- there
-	return here, nil
+	return n.ln.Dial("127.0.0.1"), nil
 }
 
 // session dials with the options and closes the session at the end of the test.
