@@ -35,6 +35,9 @@ func TestRollbackPlans(t *testing.T) {
 	write := func(x int, kind board.Kind, job uint64, colour board.Colour, hour int64) {
 		f.Add(board.Placement{User: "ops", Colour: colour, AtMs: hour * hourMs, Kind: kind, Nonce: job, Ticket: board.Ticket{Shard: board.OpsShard}}, board.Point{X: x})
 	}
+	// Cleared when it was blank already. It comes first, so that the journal has it before the time of that clear.
+	put(5, "ann", 2, 1)
+	put(5, "eve", 0, 2)
 	put(1, "ann", 2, 1)
 	put(1, "eve", 6, 20)
 	put(2, "eve", 6, 2)
@@ -48,9 +51,6 @@ func TestRollbackPlans(t *testing.T) {
 	put(4, "eve", 6, 20)
 	write(4, board.KindRollback, 99, 3, 21)
 	put(4, "mallory", 5, 22)
-	// Cleared when it was blank already.
-	put(5, "ann", 2, 1)
-	put(5, "eve", 0, 2)
 	put(250, "eve", 6, 19)
 	// On the board, but dan's row does not know it yet.
 	put(6, "dan", 4, 23)
