@@ -66,7 +66,7 @@ func (r *Recent) Read(ctx context.Context, nowMs int64) (board.RecentChanges, er
 // catchUp counts the placements of the new rows, and keeps those from sinceMs on. After an error, the next call continues.
 func (r *Recent) catchUp(ctx context.Context, sinceMs int64) error {
 	head, err := r.store.Head(ctx, store.Events())
-	if err != nil {
+	if err != nil || head.Version < r.next {
 		return err
 	}
 	r.next = max(r.next, head.Version-min(head.Version, recentRowsMax))
