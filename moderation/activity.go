@@ -18,6 +18,9 @@ const (
 	burstCellTiles = 16
 	crowdedFactor  = 3
 	crowdedMargin  = 4
+	// A burst's placement has burstNeighbours others near it, within burstWindowMs.
+	burstNeighbours = 5
+	burstWindowMs   = 20_000
 	// burstPeopleMin is how many people make a burst.
 	burstPeopleMin = 10
 	// burstsMax is how many bursts an Activity lists. It leaves out older ones.
@@ -116,7 +119,7 @@ func findBursts(changes []board.TileChange, bounds board.Rect, isNew map[board.U
 	}
 	bursts := []Burst{}
 	for _, atSpot := range bySpot {
-		firsts := firstOfEach(atSpot)
+		firsts := firstOfEach(dense(atSpot, burstNeighbours, burstWindowMs))
 		for least := max(burstPeopleMin, len(firsts)/4); len(firsts) >= least; { // passers-by must not hide a larger wave
 			start, _ := waveAround(firsts, len(firsts)-1)
 			if len(firsts)-start >= least {

@@ -19,6 +19,11 @@ const (
 	pauseMaxMs  = 5 * 60_000
 	// gapsCompared is how many gaps on each side of a person give the usual gap.
 	gapsCompared = 5
+	// A crowd's placement has crowdNeighbours others near it in space and time. It may have to wait for them
+	// crowdSlack times as long as the lead has, but at least crowdWindowMinMs.
+	crowdNeighbours  = 3
+	crowdSlack       = 4
+	crowdWindowMinMs = 5000
 )
 
 // cells is a set of squares of the board. A key is the column and the row of a square.
@@ -70,6 +75,43 @@ func linkedTo(tile board.Point, changes []board.TileChange) ([]board.TileChange,
 	}
 	spot := painted.takeTouching(cellOf(tile, crowdCellTiles))
 	return keep(changes, func(c board.TileChange) bool { return spot[cellOf(c.Tile, crowdCellTiles)] }), spot
+}
+
+// dense returns the changes that have some others in the neighbouring cells, at most windowMs before or after them.
+// It leaves out the scattered tiles of a busy board, which would link everything. changes are in time order.
+func dense(changes []board.TileChange, others int, windowMs int64) []board.TileChange {
+	times := map[board.Point][]int64{} // by cell
+	for _, c := range changes {
+		cell := cellOf(c.Tile, crowdCellTiles)
+		times[cell] = append(times[cell], c.AtMs)
+	}
+	return keep(changes, func(c board.TileChange) bool {
+		count := 0
+		for _, cell := range around(cellOf(c.Tile, crowdCellTiles)) {
+			from, _ := slices.BinarySearch(times[cell], c.AtMs-windowMs)
+			to, _ := slices.BinarySearch(times[cell], c.AtMs+windowMs+1)
+			count += to - from
+		}
+		return count > others // c has counted itself
+	})
+}
+
+// denseAround returns lead, and the changes that are roughly as dense as it. So a slow raid is found like a fast one.
+func denseAround(lead board.TileChange, changes []board.TileChange) []board.TileChange {
+	near := around(cellOf(lead.Tile, crowdCellTiles))
+	var distancesMs []int64
+	for _, c := range changes {
+		if c != lead && slices.Contains(near, cellOf(c.Tile, crowdCellTiles)) {
+			distancesMs = append(distancesMs, max(c.AtMs-lead.AtMs, lead.AtMs-c.AtMs))
+		}
+	}
+	slices.Sort(distancesMs)
+	distancesMs = slices.DeleteFunc(distancesMs, func(ms int64) bool { return ms > pauseMaxMs })
+	others := min(crowdNeighbours, len(distancesMs))
+	if others == 0 {
+		return []board.TileChange{lead}
+	}
+	return dense(changes, others, min(max(crowdSlack*distancesMs[others-1], crowdWindowMinMs), pauseMaxMs))
 }
 
 // firstOfEach returns each user's first change.
@@ -136,6 +178,17 @@ func (p picture) hasNear(tile board.Point, colour board.Colour) bool {
 	})
 }
 
+// withoutStrays returns lead, and the changes that touch another tile among them, as those of a drawing do.
+func withoutStrays(lead board.TileChange, changes []board.TileChange) []board.TileChange {
+	painted := cells{}
+	for _, c := range changes {
+		painted[c.Tile] = true
+	}
+	return keep(changes, func(c board.TileChange) bool {
+		return c == lead || slices.ContainsFunc(around(c.Tile), func(p board.Point) bool { return p != c.Tile && painted[p] })
+	})
+}
+
 // crowdAround returns the placements of the people who have painted like lead: near it, and in the same wave.
 // With sameColour, they have used its colour. Otherwise they have painted over others' work, if lead has.
 // changes are all those around lead, in time order. The result has lead.
@@ -148,7 +201,7 @@ func crowdAround(lead board.TileChange, changes []board.TileChange, sameColour b
 		}
 		return c.Covers || !lead.Covers
 	}
-	linked, _ := linkedTo(lead.Tile, keep(changes, alike))
+	linked, _ := linkedTo(lead.Tile, denseAround(lead, keep(changes, alike)))
 	firsts := firstOfEach(linked)
 	start, end := waveAround(firsts, slices.IndexFunc(firsts, func(c board.TileChange) bool { return c.User == lead.User }))
 	sinceMs := firsts[start].AtMs
@@ -161,7 +214,7 @@ func crowdAround(lead board.TileChange, changes []board.TileChange, sameColour b
 		}
 		return c == lead || c.AtMs >= sinceMs && alike(c) && !repairs
 	}
-	hits, spot := linkedTo(lead.Tile, keep(changes, joinsIn))
+	hits, spot := linkedTo(lead.Tile, keep(linked, joinsIn))
 
 	// Others may join as long as the wave's people keep painting. With one colour, they may join at any time.
 	inWave, untilMs := map[board.UserID]bool{}, sinceMs
@@ -172,6 +225,10 @@ func crowdAround(lead board.TileChange, changes []board.TileChange, sameColour b
 		if sameColour || inWave[c.User] {
 			untilMs = c.AtMs
 		}
+	}
+	hits = keep(changes, func(c board.TileChange) bool { return spot[cellOf(c.Tile, crowdCellTiles)] && joinsIn(c) })
+	if !sameColour && !lead.Covers {
+		hits = withoutStrays(lead, hits)
 	}
 
 	balance := map[board.UserID]int{} // placements that join in, less the others

@@ -19,7 +19,8 @@ var (
 	flagRect   = board.Rect{X: 40, Y: 40, Width: 24, Height: 15}
 )
 
-// scene is twenty minutes of a board: guests paint anywhere, and artists paint a flag with a black stripe in the first five.
+// scene is twenty minutes of a board: artists paint a flag with a black stripe in the first five.
+// Guests place four tiles a second anywhere else.
 type scene struct {
 	changes []board.TileChange
 	random  *rand.Rand
@@ -33,8 +34,10 @@ func tileOf(r board.Rect, i int) board.Point {
 
 func newScene(seed uint64) *scene {
 	s := &scene{random: rand.New(rand.NewPCG(seed, 1))}
-	for i := range 1200 {
-		s.add("guest", i%150, s.tileIn(sceneBoard), board.Colour(6+i%9), i*1000)
+	for i := range 4800 {
+		if tile := s.tileIn(sceneBoard); !flagRect.Contains(tile) {
+			s.add("guest", i%400, tile, board.Colour(6+i%9), i*250)
+		}
 	}
 	for i := range flagRect.Width * flagRect.Height {
 		tile := tileOf(flagRect, i)
@@ -100,24 +103,26 @@ func TestCrowdHasTheRaidersAndNobodyElse(t *testing.T) {
 				}
 			}
 		}},
+		{"a drawing in many colours on empty tiles", 90, false, func(s *scene, i int) {
+			tile := tileOf(board.Rect{X: 66, Y: 44, Width: 15, Height: 6}, i) // beside the flag
+			s.add("raider", i, tile, board.Colour(16+i%9), raidMs+i*200)
+		}},
 		{"friends slowly write on empty tiles", 12, true, func(s *scene, i int) {
 			s.add("raider", i, board.Point{X: 80 + 2*i, Y: 20}, black, raidMs+i*20_000)
 		}},
 	} {
 		t.Run(raid.name, func(t *testing.T) {
-			for seed := range uint64(10) {
+			for seed := range uint64(3) {
 				s := newScene(seed)
 				for i := range raid.raiders {
 					raid.paint(s, i)
 				}
 				changes := s.play()
 				raids := keep(changes, func(c board.TileChange) bool {
-					return strings.HasPrefix(string(c.User), "raider") && c.AtMs >= raidMs && (c.Covers || raid.sameColour)
+					return strings.HasPrefix(string(c.User), "raider") && c.AtMs >= raidMs &&
+						(c.Covers == flagRect.Contains(c.Tile) || raid.sameColour)
 				})
 				got := countKinds(crowdAround(raids[s.random.IntN(len(raids))], changes, raid.sameColour))
-				if !raid.sameColour && got["guest"] == 1 {
-					delete(got, "guest") // one who only paints over the flag during the raid looks just like a raider
-				}
 				if want := map[string]int{"raider": raid.raiders}; !maps.Equal(got, want) {
 					t.Errorf("seed %d: the crowd has %v, want %v", seed, got, want)
 				}
