@@ -1,35 +1,36 @@
 package actors
 
 import (
+	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
 )
 
-// rateSeconds is the period over which the rate of a region is averaged.
-const rateSeconds = 10
+// RateSeconds is the period over which the figures of a region are averaged.
+const RateSeconds = node.RateSeconds
 
 // blockRates count the placements of the last seconds, block by block.
 type blockRates struct {
-	seconds [rateSeconds]map[board.BlockID]int
+	seconds [RateSeconds]map[board.BlockID]int
 	now     int64 // second of the newest entry
 }
 
 // add counts placements of a block. second must come from a monotonic clock.
 func (r *blockRates) add(second int64, b board.BlockID, placements int) {
 	r.advance(second)
-	at := &r.seconds[second%rateSeconds]
+	at := &r.seconds[second%RateSeconds]
 	if *at == nil {
 		*at = map[board.BlockID]int{}
 	}
 	(*at)[b] += placements
 }
 
-// advance drops counts older than rateSeconds.
+// advance drops counts older than RateSeconds.
 func (r *blockRates) advance(second int64) {
 	for ; r.now < second; r.now++ {
-		if second-r.now > rateSeconds {
-			r.now = second - rateSeconds
+		if second-r.now > RateSeconds {
+			r.now = second - RateSeconds
 		}
-		r.seconds[(r.now+1)%rateSeconds] = nil
+		r.seconds[(r.now+1)%RateSeconds] = nil
 	}
 }
 
@@ -39,7 +40,7 @@ func (r *blockRates) perSecond(second int64) map[board.BlockID]float64 {
 	rates := map[board.BlockID]float64{}
 	for _, blocks := range r.seconds {
 		for b, n := range blocks {
-			rates[b] += float64(n) / rateSeconds
+			rates[b] += float64(n) / RateSeconds
 		}
 	}
 	return rates

@@ -23,7 +23,7 @@ func TestRegionsAndNodes(t *testing.T) {
 			if r.Col == 2 && r.Row == 1 {
 				want = 1
 			}
-			if r.Owner != "alone" || r.Placements != want || r.PerSecond != float64(want)/rateSeconds || r.Rect.X != i%3*100 || r.Rect.Y != i/3*100 {
+			if r.Owner != "alone" || r.Placements != want || r.PerSecond != float64(want)/RateSeconds || r.Rect.X != i%3*100 || r.Rect.Y != i/3*100 {
 				t.Errorf("region %d = %+v, want %d placements on this node", i, r, want)
 			}
 		}

@@ -27,7 +27,7 @@ func TestRegionRates(t *testing.T) {
 		n.wantAccepted(n.place("ann", 0, 1, 250, 150))
 		<-time.After(time.Second)
 		rates := gatherRates(t, newRegionRates(n.Regions, "alone"))
-		if len(rates) != 9 || rates["02,01"] != 1.0/rateSeconds || rates["00,00"] != 0 {
+		if len(rates) != 9 || rates["02,01"] != 1.0/RateSeconds || rates["00,00"] != 0 {
 			t.Errorf("got %v, want 9 rates, with one placement in region 02,01", rates)
 		}
 		if rates := gatherRates(t, newRegionRates(n.Regions, "another")); len(rates) != 0 {

@@ -83,6 +83,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.updateHealth(ctx, wallMs, trusted)
 		a.sweepIdle(ctx, wallMs)
 		a.readForJob(ctx.Self())
+		a.reportDelays()
 		effects := a.core.Receive(wallMs, m)
 		a.node.Metrics.Resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
 		a.execute(ctx, wallMs, effects)
@@ -109,6 +110,14 @@ func (a *shardActor) viewChanged(ctx actor.Context, wallMs int64, m user.ViewCha
 	a.execute(ctx, wallMs, a.core.ViewChanged(wallMs, m))
 	for userID := range a.parked {
 		a.forgetParked(userID, func(s user.SessionRef) bool { return !a.router.Ownership.Alive(s.Node) })
+	}
+}
+
+// reportDelays passes the core's measurements on to the node, where operators read them.
+func (a *shardActor) reportDelays() {
+	if delays := a.core.TakeDelays(); delays != nil {
+		_, monoMs := a.node.Clock.Read()
+		a.node.Delays.Add(monoMs, delays)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -56,6 +57,23 @@ func TestASlowStoreGetsLargerCommitsInsteadOfAQueue(t *testing.T) {
 		}
 		if commits := cold.commits.Load(); commits > int64(len(waits))/2 {
 			t.Errorf("%d placements took %d commits", len(waits), commits)
+		}
+	})
+}
+
+// Operators see how long a block's commit has kept a placement waiting, and only while that is recent.
+func TestNodeReportsTheDelaysOfBlocks(t *testing.T) {
+	var cold coldStore
+	withNode(t, mem.New(), func(c *Config) { cold.Store, cold.busy, c.Store = c.Store, make(chan struct{}, 1), &cold }, func(n *testNode) {
+		<-time.After(time.Second) // the shards finish their first commits
+		n.wantAccepted(n.place("ann", 0, 1, 250, 150))
+		<-time.After(time.Second)
+		if got := n.BlockDelays(); len(got) != 1 || got[board.NewBlockID(2, 1)] != (user.Delays{Confirmed: 1, WaitedMs: 10}) {
+			t.Errorf("got %v, want one placement that has waited for one commit", got)
+		}
+		<-time.After(RateSeconds * time.Second)
+		if got := n.BlockDelays(); len(got) != 0 {
+			t.Errorf("much later: got %v, want none", got)
 		}
 	})
 }

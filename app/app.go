@@ -69,6 +69,7 @@ type Services struct {
 	Rankings   *Rankings
 	Archive    *site.Library
 	Warnings   *Warnings
+	Delays     *RegionDelays
 
 	// Workers runs their background work. Close also stops the workers that callers add.
 	Workers *worker.Group
@@ -76,7 +77,7 @@ type Services struct {
 
 // Open starts all services. ctx bounds only the start.
 func Open(ctx context.Context, cfg Config) (*Services, error) {
-	s := &Services{Workers: worker.NewGroup(cfg.Log, cfg.Metrics), Warnings: newWarnings(&cfg)}
+	s := &Services{Workers: worker.NewGroup(cfg.Log, cfg.Metrics), Warnings: newWarnings(&cfg), Delays: newRegionDelays(&cfg)}
 	var err error
 	if s.People, err = people.Open(ctx, s.peopleConfig(&cfg)); err != nil {
 		return nil, err
@@ -96,6 +97,9 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 		s.Workers.Start(s.Past.Worker(cfg.Reader.RunsJobs))
 		s.Workers.Start(s.Archive.Worker())
 		s.Workers.Start(history.NewFollower(cfg.Store).Worker(cfg.Reader))
+	}
+	if cfg.Cluster != nil && !cfg.Edge { // an edge has no shards
+		s.Workers.Start(s.Delays.worker(cfg.Reader.RunsJobs))
 	}
 	s.Moderation = s.newModeration(&cfg)
 	s.Workers.Start(s.Moderation.Worker())

@@ -2200,6 +2200,17 @@ paths:
           content:
             application/json: {schema: {type: object, required: [draining], additionalProperties: false, properties: {draining: {type: boolean}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/regions/map:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetRegionMap
+      summary: A live map of the regions, for a browser
+      description: This route also takes the admin token as the password of HTTP Basic authentication, with any user name.
+      security: [{admin: []}]
+      responses:
+        "200": {description: A page that reloads itself., content: {text/html: {}}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/regions:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -4314,6 +4325,8 @@ components:
         owner: {type: string, description: "Address of a node; empty when nobody serves."}
         placements: {$ref: "#/components/schemas/Count"}
         per_second: {type: number, description: Placement rate over the last ten seconds.}
+        wait_ms: {type: number, description: "How long a recorded placement has waited for the region in those seconds, on average."}
+        refused_per_second: {type: number, description: "Placements that were refused as busy in those seconds, because too many waited."}
     Status:
       type: object
       required: [version, epoch, incarnation, store, readiness, sessions, online, settings_version, in_force, frozen_fully, shards_in_force, open_charges, regions, blocks, users, counters, warnings]

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
@@ -38,7 +39,7 @@ func (s *Server) newAdminMux() *route.Mux {
 
 // identifyOperator is the only source of the role route.Operator.
 func (s *Server) identifyOperator(_ http.ResponseWriter, r *http.Request, _ route.Role) (route.Caller, error) {
-	if token, _ := auth.CutBearer(r.Header.Get("Authorization")); !s.isAdmin(token) {
+	if !s.isAdmin(operatorToken(r)) {
 		return route.Caller{}, problem.New(problem.AdminToken, "")
 	}
 	return route.Caller{Role: route.Operator}, nil
@@ -46,6 +47,7 @@ func (s *Server) identifyOperator(_ http.ResponseWriter, r *http.Request, _ rout
 
 // adminHandler serves the operators' listener. Every request needs the admin token as a bearer token, even one without a route.
 // /metrics also takes a token of its own.
+// The map of regions also takes the admin token as a password, because a browser can ask for that.
 func (s *Server) adminHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Content-Type-Options", "nosniff")
@@ -53,6 +55,9 @@ func (s *Server) adminHandler() http.Handler {
 		w.Header().Set("Cache-Control", httpjson.CacheNone)
 		if err := s.checkAdmin(r); err != nil {
 			s.metrics.adminCalls[adminDenied].Inc()
+			if r.URL.Path == admin.RegionMapPath {
+				w.Header().Set("WWW-Authenticate", `Basic realm="Any name, and the admin token as the password"`)
+			}
 			s.problems.Write(w, r, err)
 			return
 		}
@@ -64,6 +69,16 @@ func (s *Server) adminHandler() http.Handler {
 		}
 		s.adminMux.ServeHTTP(w, r)
 	})
+}
+
+// operatorToken returns the token of a request, or "". A browser repeats a password by itself, even for a form of another site.
+// So a password counts only for the map, which changes nothing.
+func operatorToken(r *http.Request) string {
+	if _, password, ok := r.BasicAuth(); ok && r.URL.Path == admin.RegionMapPath {
+		return password
+	}
+	token, _ := auth.CutBearer(r.Header.Get("Authorization"))
+	return token
 }
 
 // isAdmin reports whether token is the admin token. While the operators' listener is off there is none.
@@ -80,8 +95,7 @@ func equalSecret(given, secret string) bool {
 // checkAdmin checks the bearer token. It logs wrong ones and answers 401. Above limit.AdminFailuresPerMinute it answers 429 without a log line. The
 // correct token always passes, so nobody can lock an operator out.
 func (s *Server) checkAdmin(r *http.Request) error {
-	token, _ := auth.CutBearer(r.Header.Get("Authorization"))
-	addr := s.clients.Of(r).Addr
+	token, addr := operatorToken(r), s.clients.Of(r).Addr
 	if s.isAdmin(token) || r.URL.Path == metricsPath && equalSecret(token, s.cfg.MetricsToken) {
 		s.warnOfPlainToken(r, addr)
 		return nil

@@ -61,6 +61,8 @@ type Deps struct {
 	Board       BoardReader
 	Admin       admin.Operations
 	ClusterInfo admin.ClusterInfo
+	// AddDelays fills in the waiting times and refusals of regions; nil leaves them out.
+	AddDelays   func(context.Context, []board.RegionReport)
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
 	History     History
 	Events      stream.Journal

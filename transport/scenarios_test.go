@@ -160,6 +160,7 @@ var scenarios = []scenario{
 	{operator, "GET /status", "", 200},
 	{operator, "GET /cluster", "", 200},
 	{operator, "GET /regions", "", 200},
+	{operator, "GET /regions/map", "", 200},
 	{operator, "POST /verify", "", 200},
 	{operator, "POST /refresh", "", 204},
 	{operator, "POST /reset", `{"epoch":"{epoch}"}`, 202},

@@ -71,6 +71,7 @@ type Shard struct {
 	jobs                jobs                 // empty except in the ops shard
 	jobRequests         []jobRequest         // requests that wait until the ops shard is loaded
 	records             []store.OutboxRecord // scratch space for encoding the outbox
+	delays              BlockDelays          // see TakeDelays
 	out                 []ShardEffect
 }
 
@@ -255,6 +256,7 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	case previous != nil && previous.state < entryApplied: // the user's previous placement is unconfirmed
 		refuse(board.CodeBusy, BusyRetryMs)
 	case !s.hasRoom(e.At.Block()):
+		s.countDelays(e.At.Block(), Delays{Refused: 1})
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
 		s.enqueue(&outboxEntry{rowBefore: e.RowBefore, ban: e.RowBefore.Ban, requestedAtMs: wallMs, OutboxRecord: store.OutboxRecord{

@@ -62,6 +62,7 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 	}
 	s.awaitingRemoval++
 	s.freeCapacity(entry)
+	s.countDelays(entry.At.Block(), Delays{Confirmed: 1, WaitedMs: max(wallMs-entry.recordedAtMs, 0)})
 	if entry.Kind == board.KindUser {
 		s.tell(entry.User, PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})
 	} else if entry.job != nil {

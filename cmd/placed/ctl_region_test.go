@@ -33,8 +33,8 @@ func TestRegionCommands(t *testing.T) {
 		t.Errorf("got %+v, want regions 2,1 and 1,0", top)
 	}
 	lines := strings.Split(wantSuccess("region", "top", "-n", "1"), "\n")
-	if len(lines) != 3 || strings.Fields(lines[1])[0] != "2,1" {
-		t.Errorf("region top: got %q, want only region 2,1", lines)
+	if len(lines) != 5 || strings.Fields(lines[1])[0] != "2,1" || !strings.Contains(lines[1], " ms ") || !strings.HasSuffix(lines[3], ".") {
+		t.Errorf("region top: got %q, want only region 2,1 with its waiting time, and advice", lines)
 	}
 	for size, want := range map[string]int{"100": 6, "200": 2} {
 		if printed := wantSuccess("region", "size", size, "--why", "a test"); !strings.Contains(printed, size) {

@@ -263,7 +263,7 @@ func (n *node) serverDeps() transport.Deps {
 	return transport.Deps{
 		Sessions: system.Sessions, Placer: system.Sessions,
 		Board: system.Reader, History: system.Reader, Events: system.Reader,
-		Admin: system.Operator, ClusterInfo: system.Operator,
+		Admin: system.Operator, ClusterInfo: system.Operator, AddDelays: services.Delays.AddTo,
 
 		Names: services.People, Networks: services.Networks, Groups: services.Groups, Moderation: services.Moderation,
 		Past: services.Past, Rankings: services.Rankings, Archive: services.Archive, Workers: services.Workers,

@@ -48,6 +48,7 @@ type Deps struct {
 	Events      Events
 	Players     Players
 	ClusterInfo ClusterInfo
+	AddDelays   func(context.Context, []board.RegionReport) // may be nil
 	Maintenance Maintenance
 	Exporter    Exporter
 	Auth        *auth.Authenticator

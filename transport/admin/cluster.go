@@ -25,6 +25,7 @@ func (a *API) clusterRoutes() []route.Route {
 		{Method: "GET", Path: "/cluster", Role: route.Operator, Handle: a.getCluster},
 		{Method: "POST", Path: "/cluster/drain", Role: route.Operator, Handle: a.postDrain},
 		{Method: "GET", Path: "/regions", Role: route.Operator, Handle: a.getRegions},
+		{Method: "GET", Path: regionMapPath, Role: route.Operator, Handle: a.getRegionMap},
 	}
 }
 
@@ -35,11 +36,20 @@ func (a *API) getCluster(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) getRegions(w http.ResponseWriter, r *http.Request) error {
-	regions := a.deps.ClusterInfo.Regions(r.Context())
+	regions := a.regions(r.Context())
 	if regions == nil {
-		return problem.Refusal(board.CodeBusy, 0) // the feed did not answer in time
+		return problem.Refusal(board.CodeBusy, 0)
 	}
 	return httpjson.Write(w, http.StatusOK, regions)
+}
+
+// regions returns the regions with all their figures, or nil if the feed does not answer in time.
+func (a *API) regions(ctx context.Context) []board.RegionReport {
+	regions := a.deps.ClusterInfo.Regions(ctx)
+	if a.deps.AddDelays != nil {
+		a.deps.AddDelays(ctx, regions)
+	}
+	return regions
 }
 
 // postDrain asks the process to hand over its share, close its sessions and exit.

@@ -56,7 +56,7 @@ func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	switch p.Status {
 	case http.StatusUnauthorized:
-		h.Set("WWW-Authenticate", "Bearer")
+		h.Add("WWW-Authenticate", "Bearer")
 	case http.StatusUpgradeRequired:
 		NameUpgrade(h, r)
 	}

@@ -39,6 +39,7 @@ type State struct {
 	Subscribers         SubscriberCounters
 	Online              Online
 	Observers           Observers
+	Delays              RecentDelays
 
 	Draining      atomic.Bool // the node is about to stop
 	StoreLogLimit LogLimiter  // for StoreFailed

@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/wire"
@@ -54,6 +55,12 @@ func (r *Reader) ShareWatchers(own func() int) { r.peers.ShareWatchers(own) }
 
 // OtherWatchers returns the sum of the other nodes' shares.
 func (r *Reader) OtherWatchers() int { return r.peers.OtherWatchers() }
+
+// BlockDelays returns how the blocks have kept up with this node's shards lately. The caller may change the result.
+func (r *Reader) BlockDelays() user.BlockDelays {
+	_, monoMs := r.node.Clock.Read()
+	return r.node.Delays.Sum(monoMs)
+}
 
 // Readiness reports whether the node can serve, and if not, why.
 func (r *Reader) Readiness() board.Readiness { return r.health.Readiness() }

@@ -11,11 +11,12 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/regionadvice"
 )
 
 type regionCommand struct {
 	List regionList `cmd:"" help:"Show every region with its owner and rate, and a map of both."`
-	Top  regionTop  `cmd:"" help:"Show the busiest regions."`
+	Top  regionTop  `cmd:"" help:"Show the busiest regions with their waiting times and refusals, and whether another size would help."`
 	Size regionSize `cmd:"" help:"Change the region size while the board runs."`
 }
 
@@ -31,9 +32,10 @@ func (regionList) Run(ctx context.Context, root *Command, s *terminal.Streams) e
 }
 
 func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
-	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\n")
+	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\twait\trefused per second\n")
 	for _, r := range regions {
-		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), cmp.Or(r.Owner, "nobody"), r.Placements, r.PerSecond)
+		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\t%.1f ms\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), cmp.Or(r.Owner, "nobody"),
+			r.Placements, r.PerSecond, r.WaitMs, r.RefusedPerSecond)
 	}
 }
 
@@ -83,13 +85,18 @@ func (c regionTop) Run(ctx context.Context, root *Command, s *terminal.Streams) 
 	if c.Count < 1 {
 		return terminal.Usagef("--count %d must be at least 1", c.Count)
 	}
+	var advice string
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) {
 		regions, err := a.Regions(ctx)
+		advice = regionadvice.For(regions)
 		slices.SortStableFunc(regions, func(a, b board.RegionReport) int {
-			return cmp.Or(cmp.Compare(b.PerSecond, a.PerSecond), cmp.Compare(b.Placements, a.Placements))
+			return cmp.Or(cmp.Compare(b.PerSecond+b.RefusedPerSecond, a.PerSecond+a.RefusedPerSecond), cmp.Compare(b.Placements, a.Placements))
 		})
 		return regions[:min(len(regions), c.Count)], err
-	}, printRegions)
+	}, func(w *tabwriter.Writer, top []board.RegionReport) {
+		printRegions(w, top)
+		fmt.Fprintf(w, "\n%s\n", advice)
+	})
 }
 
 type regionSize struct {

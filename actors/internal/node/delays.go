@@ -1,0 +1,44 @@
+package node
+
+import (
+	"sync"
+
+	"github.com/placed-board/placed/actors/user"
+)
+
+// RateSeconds is the period over which the figures of a region are averaged.
+const RateSeconds = 10
+
+// RecentDelays sums what the node's shards have measured in the last RateSeconds. Its methods take the monotonic time.
+type RecentDelays struct {
+	mu      sync.Mutex // guards seconds
+	seconds [RateSeconds]struct {
+		second int64
+		delays user.BlockDelays
+	}
+}
+
+// Add adds the delays of one shard.
+func (r *RecentDelays) Add(monoMs int64, delays user.BlockDelays) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	second := monoMs / 1000
+	slot := &r.seconds[second%RateSeconds]
+	if slot.second != second || slot.delays == nil {
+		slot.second, slot.delays = second, user.BlockDelays{}
+	}
+	slot.delays.Add(delays)
+}
+
+// Sum returns a new map with all recent delays.
+func (r *RecentDelays) Sum(monoMs int64) user.BlockDelays {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	sum := user.BlockDelays{}
+	for _, slot := range r.seconds {
+		if monoMs/1000-slot.second < RateSeconds {
+			sum.Add(slot.delays)
+		}
+	}
+	return sum
+}

@@ -1,0 +1,95 @@
+package app
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
+)
+
+const (
+	// shareDelaysEvery is how often a node sends the delays that its shards have measured to the jobs node.
+	shareDelaysEvery = 2 * time.Second
+	// delaysKeptFor is how long the jobs node keeps them. So those of a node that has stopped disappear.
+	delaysKeptFor = 3 * shareDelaysEvery
+)
+
+// RegionDelays tells operators how long placements wait for each region. Every shard sends placements to every region, so the
+// jobs node sums the measurements of all nodes.
+type RegionDelays struct {
+	address string // of this node
+	own     func() user.BlockDelays
+	share   call[delaysReport, user.BlockDelays]
+
+	mu      sync.Mutex
+	reports map[string]delaysReport // on the jobs node: those of the other nodes, by address
+}
+
+// delaysReport holds the recent delays of one node.
+type delaysReport struct {
+	Address  string           `json:"address"`
+	Delays   user.BlockDelays `json:"delays"`
+	WantsSum bool             `json:"wants_sum"`
+	received time.Time
+}
+
+func newRegionDelays(cfg *Config) *RegionDelays {
+	d := &RegionDelays{own: cfg.Reader.BlockDelays, reports: map[string]delaysReport{}}
+	if cfg.Cluster != nil {
+		d.address = cfg.Cluster.Address()
+	}
+	d.share = onJobsNode(cfg, "region-delays", d.collect)
+	return d
+}
+
+// collect runs on the jobs node. It keeps a report, and returns the sum of all nodes if that is wanted.
+func (d *RegionDelays) collect(_ context.Context, report delaysReport) (user.BlockDelays, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if report.received = time.Now(); report.Address != d.address {
+		d.reports[report.Address] = report
+	}
+	maps.DeleteFunc(d.reports, func(_ string, r delaysReport) bool { return time.Since(r.received) >= delaysKeptFor })
+	if !report.WantsSum {
+		return nil, nil
+	}
+	sum := d.own()
+	for _, r := range d.reports {
+		sum.Add(r.Delays)
+	}
+	return sum, nil
+}
+
+// worker returns the work of reporting to the jobs node.
+func (d *RegionDelays) worker(runsJobs func() bool) worker.Worker {
+	return worker.Worker{Name: "region-delays", Every: shareDelaysEvery, Round: func(ctx context.Context) error {
+		if !runsJobs() {
+			_, _ = d.share(ctx, delaysReport{Address: d.address, Delays: d.own()}) // the status reports a jobs node that is down or older
+		}
+		return nil
+	}}
+}
+
+// AddTo fills in the waiting times and refusals of the board's regions. It leaves them out if the jobs node does not answer.
+func (d *RegionDelays) AddTo(ctx context.Context, regions []board.RegionReport) {
+	byBlock, err := d.share(ctx, delaysReport{Address: d.address, Delays: d.own(), WantsSum: true})
+	if err != nil || len(regions) == 0 {
+		return
+	}
+	size, byRegion := regions[0].Rect.Width, map[board.RegionID]user.Delays{}
+	for block, delays := range byBlock {
+		byRegion[block.Region(size)] = byRegion[block.Region(size)].Plus(delays)
+	}
+	for i, region := range regions {
+		delays := byRegion[board.RegionID{Size: size, Col: region.Col, Row: region.Row}]
+		regions[i].RefusedPerSecond = float64(delays.Refused) / actors.RateSeconds
+		if delays.Confirmed > 0 {
+			regions[i].WaitMs = float64(delays.WaitedMs) / float64(delays.Confirmed)
+		}
+	}
+}
