@@ -969,6 +969,10 @@ export type RegionReport = {
     readonly placements: Count;
     /** @description Placement rate over the last ten seconds. */
     readonly per_second: number;
+    /** @description How long a recorded placement has waited for the region in those seconds, on average. */
+    readonly wait_ms?: number;
+    /** @description Placements that were refused as busy in those seconds, because too many waited. */
+    readonly refused_per_second?: number;
 };
 export type Status = {
     readonly version: string;
