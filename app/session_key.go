@@ -21,23 +21,17 @@ var keyHashRow = store.ClaimKey{Partition: store.Claims(0), Key: store.KeyPrefix
 // An operator may have chosen a weak key, so it is hashed like a password: with OWASP's settings for Argon2id.
 const argonPasses, argonKiB = 5, 7 << 10
 
-// SessionKey is the key with which a node signs sessions.
-type SessionKey struct {
-	Bytes  []byte
-	MadeMs int64 // when the node has made the key, if it did so at this start; else 0
-}
-
 // KeyHash is what a board knows about its session key.
 type KeyHash struct {
 	ID     string `json:"id"` // random; also the salt
 	Sum    []byte `json:"sum"`
-	MadeMs int64  `json:"made_ms,omitempty"` // as in SessionKey
+	MadeMs int64  `json:"made_ms,omitempty"` // when a node has made the key, if the hash is from that start; else 0
 	Wrong  bool   `json:"wrong,omitempty"`   // the board's key is unknown, but it is not this one
 }
 
-func newKeyHash(key SessionKey) *KeyHash {
-	h := &KeyHash{ID: strings.ToLower(rand.Text()[:16]), MadeMs: key.MadeMs}
-	h.Sum = h.sum(key.Bytes)
+func newKeyHash(key []byte, madeMs int64) *KeyHash {
+	h := &KeyHash{ID: strings.ToLower(rand.Text()[:16]), MadeMs: madeMs}
+	h.Sum = h.sum(key)
 	return h
 }
 
@@ -78,15 +72,15 @@ func (h *KeyHash) write(ctx context.Context, st store.Store) error {
 }
 
 // CheckSessionKey returns a warning if the key is not the board's. The key becomes the board's if the board knows none,
-// or if forget is the ID of its KeyHash.
-func CheckSessionKey(ctx context.Context, st store.Store, key SessionKey, forget string) (warning string, _ error) {
+// or if forget is the ID of its KeyHash. madeMs is 0 unless the node has made the key at this start.
+func CheckSessionKey(ctx context.Context, st store.Store, key []byte, madeMs int64, forget string) (warning string, _ error) {
 	h, err := ReadKeyHash(ctx, st)
 	switch {
 	case err != nil:
 		return "", err
 	case h == nil:
-		h = newKeyHash(key)
-		if key.MadeMs != 0 { // names from before the key show that an earlier key is lost
+		h = newKeyHash(key, madeMs)
+		if madeMs != 0 { // names from before the key show that an earlier key is lost
 			if h.Wrong, err = hasNames(ctx, st); err != nil {
 				return "", err
 			}
@@ -94,9 +88,9 @@ func CheckSessionKey(ctx context.Context, st store.Store, key SessionKey, forget
 		if err = h.write(ctx, st); !h.Wrong {
 			return "", err
 		}
-	case h.ID == forget || h.Wrong && !h.Rejects(key.Bytes):
-		return "", newKeyHash(key).write(ctx, st)
-	case !h.Rejects(key.Bytes):
+	case h.ID == forget || h.Wrong && !h.Rejects(key):
+		return "", newKeyHash(key, madeMs).write(ctx, st)
+	case !h.Rejects(key):
 		return "", nil
 	}
 	return "the session key is not this board's: " + h.Advice(), err

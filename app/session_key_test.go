@@ -10,11 +10,11 @@ import (
 
 // Boards and backups of 0.3.0 have no hash of their key. A key that is younger than their players is still noticed.
 func TestLostKeyOfAnOldBoard(t *testing.T) {
-	made := SessionKey{Bytes: []byte("a key that the new server has made"), MadeMs: 2}
-	wantWarning := func(st store.Store, key SessionKey, want bool) {
+	const made = "a key that the new server has made"
+	wantWarning := func(st store.Store, key string, madeMs int64, want bool) {
 		t.Helper()
-		if warning, err := CheckSessionKey(t.Context(), st, key, ""); err != nil || (warning != "") != want {
-			t.Errorf("%s: got %q, %v; want a warning: %v", key.Bytes, warning, err, want)
+		if warning, err := CheckSessionKey(t.Context(), st, []byte(key), madeMs, ""); err != nil || (warning != "") != want {
+			t.Errorf("%s: got %q, %v; want a warning: %v", key, warning, err, want)
 		}
 	}
 	newBoard := func(createdMs int64) store.Store {
@@ -23,15 +23,14 @@ func TestLostKeyOfAnOldBoard(t *testing.T) {
 		return st
 	}
 	withNames, empty, restored := newBoard(1), newBoard(3), newBoard(1)
-	wantWarning(empty, made, false)
+	wantWarning(empty, made, 2, false)
 	name := store.ClaimKey{Partition: store.Claims(9), Key: store.UserPrefix + "Ada"}
 	_, err := name.Update(t.Context(), withNames, nil, store.Insert([]byte("Ada")))
 	if err = errors.Join(err, carryKeyHash(t.Context(), empty, restored)); err != nil {
 		t.Fatal(err)
 	}
-	wantWarning(withNames, made, true)
-	made.MadeMs = 0 // at later starts
-	wantWarning(withNames, made, true)
-	wantWarning(restored, made, true)
-	wantWarning(restored, SessionKey{Bytes: []byte("the key from the old server")}, false)
+	wantWarning(withNames, made, 2, true)
+	wantWarning(withNames, made, 0, true) // at later starts
+	wantWarning(restored, made, 0, true)
+	wantWarning(restored, "the key from the old server", 0, false)
 }

@@ -17,8 +17,7 @@ func (n *node) checkSessionKey(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, keyCheckTimeout)
 	defer cancel()
-	key := app.SessionKey{Bytes: n.config.SessionKey, MadeMs: n.keyMadeMs}
-	warning, err := app.CheckSessionKey(ctx, n.store, key, n.ForgetSessionKey)
+	warning, err := app.CheckSessionKey(ctx, n.store, n.config.SessionKey, n.keyMadeMs, n.ForgetSessionKey)
 	if err != nil {
 		n.log.Warn("cannot check that the session key is this board's", "error", err)
 	}
