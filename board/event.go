@@ -11,7 +11,9 @@ type FinishedEvent struct {
 	EndMs   int64  `json:"end_ms"`
 	Path    string `json:"path"` // the URL path of its page, relative to the board's page
 
-	// Width and Height are the largest that the board had between the event's first tile and its closing.
+	// X, Y, Width and Height enclose all that the board showed between the event's first tile and its closing.
+	X      int  `json:"x,omitempty"`
+	Y      int  `json:"y,omitempty"`
 	Width  int  `json:"width"`
 	Height int  `json:"height"`
 	Hidden bool `json:"hidden,omitempty"` // only the staff can see the event

@@ -60,6 +60,9 @@ type Settings struct {
 	// Paused marks a freeze as a pause, which moderators may end. A board that is Frozen but not Paused is closed.
 	Paused bool `json:"paused,omitempty"`
 
+	// OpenArea is the part of the board that is shown and can be painted; zero: all of it. See Shown.
+	OpenArea Rect `json:"open_area,omitzero"`
+
 	// SavedTurns is how many unused turns a user can hold (Throttle); 0 means 1.
 	SavedTurns int `json:"saved_turns,omitempty"`
 
@@ -164,7 +167,7 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 		return CodeColour
 	case s.Frozen:
 		return CodeFrozen
-	case slices.ContainsFunc(s.Protected, func(r Rect) bool { return r.Contains(p) }):
+	case !s.Shown().Contains(p), slices.ContainsFunc(s.Protected, func(r Rect) bool { return r.Contains(p) }):
 		return CodeProtected
 	}
 	return CodeOK
@@ -172,9 +175,11 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 
 // Public returns the settings that everybody may see. It omits the sign-in mode, the private settings, and the plan, which contains
 // operators' names. Of the plan, it reveals only the time of the next planned opening or closing.
+// It lists the board outside the open area as protected, for clients that do not know open areas.
 func (s *Settings) Public() Settings {
 	public := *s
 	public.Plan, public.SignIn = nil, ""
+	public.Protected = append(slices.Clip(s.Protected), s.outsideOpenArea()...)
 	for _, f := range SettingFields {
 		if f.Private {
 			f.inSettings(&public).SetZero()

@@ -39,6 +39,7 @@ const byNodeFlag = "set by each node's flag"
 var SettingFields = []SettingField{
 	{Name: "width", Role: RoleHost},
 	{Name: "height", Role: RoleHost},
+	{Name: "open_area", Role: RoleHost, KeepIfOmitted: true},
 	{Name: "palette", Role: RoleHost},
 	{Name: "cooldown_ms", Role: RoleHost},
 	{Name: "region_size"},

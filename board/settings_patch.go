@@ -18,6 +18,9 @@ type SettingsPatch struct {
 	// Paused marks a freeze as temporary. A patch that sets Frozen and omits Paused clears Settings.Paused.
 	Paused *bool `json:"paused,omitempty"`
 
+	// OpenArea is the part of the board that is shown and can be painted. The zero Rect opens all of it.
+	OpenArea *Rect `json:"open_area,omitempty"`
+
 	SavedTurns *int `json:"saved_turns,omitempty"`
 
 	Title   *string `json:"title,omitempty"`

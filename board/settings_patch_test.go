@@ -24,6 +24,8 @@ func TestPatchHasEverySetting(t *testing.T) {
 				v.SetString("x")
 			case reflect.Slice:
 				v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+			case reflect.Struct:
+				v.Field(0).SetInt(1)
 			default:
 				v.SetInt(1)
 			}

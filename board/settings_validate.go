@@ -30,6 +30,7 @@ func (s *Settings) Validate() error {
 		errs.addf("region size %d is not possible: use a multiple of %d, up to %d", s.RegionSize, BlockSize, SideMax)
 	}
 	s.validatePalette(&errs)
+	s.validateOpenArea(&errs)
 	if len(s.Protected) > ProtectedMax {
 		errs.addf("there are %d protected areas, at most %d are allowed", len(s.Protected), ProtectedMax)
 	}

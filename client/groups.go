@@ -40,7 +40,7 @@ func (a *API) Group(ctx context.Context, g board.GroupVersion) (board.Group, err
 }
 
 // GroupTiles fetches the pictures of a group's templates, and returns the colour that each tile should have.
-// It leaves out the tiles that are no longer on the board, and those whose colour has changed in the palette.
+// It leaves out the tiles that the board does not show, and those whose colour has changed in the palette.
 func (a *API) GroupTiles(ctx context.Context, g *board.Group, settings *board.Settings) (map[board.Point]board.Colour, error) {
 	tiles := map[board.Point]board.Colour{}
 	for _, t := range g.Templates {
@@ -50,7 +50,7 @@ func (a *API) GroupTiles(ctx context.Context, g *board.Group, settings *board.Se
 		}
 		for i := range picture.Tiles {
 			at := board.Point{X: t.X + i%t.Width, Y: t.Y + i/t.Width}
-			if colour, ok := picture.Colour(i, settings.Palette); ok && settings.Bounds().Contains(at) {
+			if colour, ok := picture.Colour(i, settings.Palette); ok && settings.Shown().Contains(at) {
 				tiles[at] = colour
 			}
 		}

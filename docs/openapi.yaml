@@ -3468,6 +3468,11 @@ components:
     SettingPolling: {type: boolean, description: Pages poll the live feed instead of opening a websocket.}
     SettingGroupsOff: {type: boolean, description: Players can neither see nor change groups. The groups are kept.}
     SettingPinnedGroup: {type: string, description: "The ID of a group whose templates everybody sees. Empty or absent: none."}
+    SettingOpenArea:
+      $ref: "#/components/schemas/Rect"
+      description: >-
+        The part of the board that is shown and can be painted. Absent or all zeros: the whole board.
+        The public settings also list the rest of the board as protected.
     SettingPlan: {type: array, maxItems: 64, description: Scheduled changes. Not in the public settings., items: {$ref: "#/components/schemas/PlannedChange"}}
     SettingState: {type: string, enum: [open, loading]}
     Settings:
@@ -3495,6 +3500,7 @@ components:
         polling: {$ref: "#/components/schemas/SettingPolling"}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
+        open_area: {$ref: "#/components/schemas/SettingOpenArea"}
         plan: {$ref: "#/components/schemas/SettingPlan"}
         state: {$ref: "#/components/schemas/SettingState"}
         opens_ms: {type: integer, format: int64, description: "The planned opening of a frozen board, in Unix milliseconds. Read-only."}
@@ -3525,6 +3531,7 @@ components:
         polling: {$ref: "#/components/schemas/SettingPolling"}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
+        open_area: {$ref: "#/components/schemas/SettingOpenArea"}
         plan: {$ref: "#/components/schemas/SettingPlan"}
         state: {$ref: "#/components/schemas/SettingState"}
         sign_in: {type: string, description: "The sign-in mode, set by --auth. Not in the public settings."}
@@ -3562,6 +3569,7 @@ components:
         polling: {$ref: "#/components/schemas/SettingPolling"}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
+        open_area: {$ref: "#/components/schemas/SettingOpenArea"}
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
@@ -3889,7 +3897,9 @@ components:
         start_ms: {type: integer, format: int64, description: When the event before it ended; 0 for the first.}
         end_ms: {type: integer, format: int64}
         path: {type: string, description: "Of its page, relative to the board's."}
-        width: {type: integer, description: The largest that the board had between the event's first tile and its closing.}
+        x: {type: integer, description: The left edge of its picture. Absent unless the event had an open area.}
+        y: {type: integer}
+        width: {type: integer, description: Of all that the board showed between the event's first tile and its closing.}
         height: {type: integer}
         hidden: {type: boolean, description: Only the staff can see the event.}
     EventCorrection:

@@ -19,23 +19,23 @@ func Extent(ctx context.Context, st Reader) (board.Rect, error) {
 		return board.Rect{}, fmt.Errorf("history: read the settings: no version: %w", store.ErrNotFound)
 	}
 	present := records[len(records)-1].Bounds()
-	if LargestAfter(records, 0) == present {
+	if UnionAfter(records, 0, (*board.Settings).Bounds) == present {
 		return present, nil
 	}
 	firstMs, _, used, err := Times(ctx, st)
 	if err != nil || !used {
 		return present, err
 	}
-	return LargestAfter(records, firstMs-1), nil
+	return UnionAfter(records, firstMs-1, (*board.Settings).Bounds), nil
 }
 
-// LargestAfter returns the largest width and height among the versions of the settings that were active after a time.
+// UnionAfter returns the smallest rectangle that contains rectOf for all versions of the settings that were active after a time.
 // The last version always counts. records must be in order.
-func LargestAfter(records []board.SettingsRecord, afterMs int64) (largest board.Rect) {
+func UnionAfter(records []board.SettingsRecord, afterMs int64, rectOf func(*board.Settings) board.Rect) (union board.Rect) {
 	for i := range records {
 		if i == len(records)-1 || records[i+1].AtMs > afterMs {
-			largest = largest.Union(records[i].Bounds())
+			union = union.Union(rectOf(&records[i].Settings))
 		}
 	}
-	return largest
+	return union
 }

@@ -105,12 +105,13 @@ func (s *Service) checkMayEnd(ctx context.Context, number int) error {
 	return nil
 }
 
-// closeBoard closes the board, and removes what belongs to the ending event: its plan, announcement and protected areas.
+// closeBoard closes the board, and removes what belongs to the ending event: its plan, announcement, and protected and open areas.
 func (s *Service) closeBoard(ctx context.Context, by, why string) error {
 	current := s.cfg.Settings().Settings
 	next := current
 	next.Version, next.Frozen, next.Paused = current.Version+1, true, false
 	next.Plan, next.Protected, next.Announcement, next.AnnouncementUntilMs = nil, []board.Rect{}, "", 0
+	next.OpenArea = board.Rect{}
 	_, err := s.cfg.Operator.ChangeSettings(ctx, current.Version, next, by, why)
 	return err
 }

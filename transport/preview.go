@@ -72,7 +72,8 @@ func (s *Server) indexFor(r *http.Request, poll bool) *file {
 // previewTags describes the group or the spot in r's query, or else the whole board.
 func (s *Server) previewTags(r *http.Request, settings *board.Settings) string {
 	title, link, image := titleOf(settings), "/", "/api/v1/overview.png"
-	if scale := wholeBoard(settings, overviewPixelsMax).Shrink; settings.Width/scale < previewWidthMin || settings.Height/scale < previewHeightMin {
+	scale := wholeBoard(settings, overviewPixelsMax).Shrink
+	if settings.Width/scale < previewWidthMin || settings.Height/scale < previewHeightMin || settings.Shown() != settings.Bounds() {
 		image = "/api/v1/preview.png"
 	}
 	spot, group := r.URL.Query().Get("at"), board.GroupID(r.URL.Query().Get("group"))
@@ -85,7 +86,7 @@ func (s *Server) previewTags(r *http.Request, settings *board.Settings) string {
 	}
 	if name, template := s.groupPreview(group, settings); name != "" {
 		title, image = fmt.Sprintf("%s on %s", name, title), cmp.Or(template, image)
-	} else if at, zoom, ok := parseSpot(spot); ok && settings.Bounds().Contains(at) {
+	} else if at, zoom, ok := parseSpot(spot); ok && settings.Shown().Contains(at) {
 		title = fmt.Sprintf("(%d, %d) on %s", at.X, at.Y, title)
 		image = fmt.Sprintf("/api/v1/previews/%d/%d/%d", at.X, at.Y, zoom)
 	}
@@ -128,10 +129,11 @@ func (s *Server) getPreview(w http.ResponseWriter, r *http.Request) error {
 	return s.servePreview(w, r, at, zoom, previewHeight)
 }
 
-// getBoardPreview answers GET /api/v1/preview.png: a small board, enlarged. The picture may be square, so that a square board fits.
+// getBoardPreview answers GET /api/v1/preview.png: a small board or an open area, enlarged. The picture may be square, so that a square board fits.
 func (s *Server) getBoardPreview(w http.ResponseWriter, r *http.Request) error {
 	settings := s.deps.Board.Settings().Settings
-	return s.servePreview(w, r, board.Point{X: settings.Width / 2, Y: settings.Height / 2}, 1, previewWidth)
+	shown := settings.Shown()
+	return s.servePreview(w, r, board.Point{X: shown.X + shown.Width/2, Y: shown.Y + shown.Height/2}, 1, previewWidth)
 }
 
 func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, at board.Point, zoom, heightMax int) error {
@@ -141,14 +143,15 @@ func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, at board.P
 	})
 }
 
-// drawPreview draws the tiles around one, in a picture at most heightMax pixels high. Near an edge it shifts the area onto the board.
+// drawPreview draws the tiles around one, in a picture at most heightMax pixels high. Near an edge it shifts the area onto what the board shows.
 // On a small board, it raises the zoom until the picture has the minimum size.
 func (s *Server) drawPreview(at board.Point, zoom, heightMax int) ([]byte, error) {
 	settings := s.deps.Board.Settings().Settings
-	zoom = max(zoom, (previewWidthMin+settings.Width-1)/settings.Width, (previewHeightMin+settings.Height-1)/settings.Height)
-	area := board.Rect{Width: min(previewWidth/zoom, settings.Width), Height: min(heightMax/zoom, settings.Height)}
-	area.X = min(max(at.X-area.Width/2, 0), settings.Width-area.Width)
-	area.Y = min(max(at.Y-area.Height/2, 0), settings.Height-area.Height)
+	shown := settings.Shown()
+	zoom = max(zoom, (previewWidthMin+shown.Width-1)/shown.Width, (previewHeightMin+shown.Height-1)/shown.Height)
+	area := board.Rect{Width: min(previewWidth/zoom, shown.Width), Height: min(heightMax/zoom, shown.Height)}
+	area.X = min(max(at.X-area.Width/2, shown.X), shown.X+shown.Width-area.Width)
+	area.Y = min(max(at.Y-area.Height/2, shown.Y), shown.Y+shown.Height-area.Height)
 
 	size := board.Rect{Width: area.Width * zoom, Height: area.Height * zoom}
 	pixels := make([]board.Colour, 0, size.Width*size.Height)

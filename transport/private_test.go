@@ -151,11 +151,17 @@ func TestPrivateBoardWithOpenSignIn(t *testing.T) {
 
 // A node of 0.3.0 would show the board to everybody.
 func TestPrivateBoardsWaitForOlderNodes(t *testing.T) {
-	planned := fmt.Sprintf(`"plan_add":[{"at_ms":%d,"patch":{"private":true}}]`, time.Now().Add(time.Hour).UnixMilli())
-	for _, change := range []string{`"patch":{"private":true}`, planned} {
+	wantSettingToWait(t, `{"private":true}`, "private boards must wait")
+}
+
+// wantSettingToWait checks that a patch can be neither applied nor planned until an upgrade is over, and then raises the level.
+func wantSettingToWait(t *testing.T, patch, refusal string) {
+	t.Helper()
+	planned := fmt.Sprintf(`"plan_add":[{"at_ms":%d,"patch":%s}]`, time.Now().Add(time.Hour).UnixMilli(), patch)
+	for _, change := range []string{`"patch":` + patch, planned} {
 		h, finish := startUpgrading(t)
 		body := fmt.Sprintf(`{"base":%d,%s}`, h.settings().Version, change)
-		wantContain(t, wantProblem(t, change, h.admin("PUT", "/admin/v1/settings", body), 409, problem.Refused).Detail, "private boards must wait")
+		wantContain(t, wantProblem(t, change, h.admin("PUT", "/admin/v1/settings", body), 409, problem.Refused).Detail, refusal)
 		finish()
 		wantStatus(t, change, h.admin("PUT", "/admin/v1/settings", body), 200)
 		if level := h.upgradeReport().Level; level != 2 {

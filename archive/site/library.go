@@ -104,7 +104,7 @@ func (l *Library) FinishedEvents(ctx context.Context) ([]board.FinishedEvent, er
 		}
 		list = append(list, board.FinishedEvent{
 			Number: r.Number, Title: r.Title, StartMs: r.StartMs, EndMs: r.EndMs, Path: fmt.Sprintf("archive/%d/", r.Number),
-			Width: r.Width, Height: r.Height, Hidden: l.isHidden(e),
+			X: r.X, Y: r.Y, Width: r.Width, Height: r.Height, Hidden: l.isHidden(e),
 		})
 	}
 	return list, nil

@@ -25,6 +25,8 @@ type record struct {
 	StartMs int64  `json:"start_ms"`
 	EndMs   int64  `json:"end_ms"`
 	Title   string `json:"title"`
+	X       int    `json:"x,omitempty"`
+	Y       int    `json:"y,omitempty"`
 	Width   int    `json:"width"`
 	Height  int    `json:"height"`
 	// SettingsVersion is the last version with which the board was open. The page takes its logo and colours from it.
@@ -90,17 +92,17 @@ func computeRecord(ctx context.Context, st history.Reader, e history.Event) (rec
 	}
 	versions = upToClosing(versions, e)
 	closing := &versions[len(versions)-1]
-	size := closing.Bounds()
-	if history.LargestAfter(versions, e.StartMs) != size { // a size counts only if the painting had begun
+	shown := closing.Shown()
+	if history.UnionAfter(versions, e.StartMs, (*board.Settings).Shown) != shown { // a size counts only if the painting had begun
 		firstMs, err := firstTileMs(ctx, st, e)
 		if err != nil {
 			return record{}, err
 		}
-		size = history.LargestAfter(versions, firstMs)
+		shown = history.UnionAfter(versions, firstMs, (*board.Settings).Shown)
 	}
 	return record{
 		Number: e.Number, StartMs: e.StartMs, EndMs: e.EndMs, Title: closing.Title,
-		Width: size.Width, Height: size.Height, SettingsVersion: closing.Version,
+		X: shown.X, Y: shown.Y, Width: shown.Width, Height: shown.Height, SettingsVersion: closing.Version,
 	}, nil
 }
 
@@ -138,7 +140,8 @@ func pageSettings(ctx context.Context, st history.Reader, r record) (board.Setti
 		return board.Settings{}, fmt.Errorf("version %d of the settings: %w", r.SettingsVersion, store.ErrNotFound)
 	}
 	settings := versions[0].Settings
-	settings.Title, settings.Width, settings.Height = r.Title, r.Width, r.Height
+	settings.Title, settings.Width, settings.Height = r.Title, r.X+r.Width, r.Y+r.Height
+	settings.OpenArea = board.Rect{X: r.X, Y: r.Y, Width: r.Width, Height: r.Height}
 	added := history.SettingsAt(versions, r.EndMs).Palette[len(settings.Palette):] // a stamp after the closing may use them
 	settings.Palette = slices.Concat(settings.Palette, added)
 	return settings, nil

@@ -68,7 +68,7 @@ func write(ctx context.Context, w io.Writer, st history.Reader, past *history.Pa
 		return err
 	}
 	logo, hasLogo := bytes.CutPrefix(logo, board.AttachmentLogo.Header())
-	side := max(settings.Width, settings.Height)
+	side := max(event.Width, event.Height)
 	hasFilm := sums.LastMs > 0
 
 	folder := zip.NewWriter(w)
@@ -117,8 +117,8 @@ func write(ctx context.Context, w io.Writer, st history.Reader, past *history.Pa
 
 // replay returns an event's totals and its last picture.
 func replay(ctx context.Context, st history.Reader, event record, settings *board.Settings) (totals, *history.Picture, error) {
-	sums := totals{Title: settings.Title, Width: settings.Width, Height: settings.Height}
-	picture := history.NewPicture(settings.Bounds())
+	sums := totals{Title: settings.Title, Width: event.Width, Height: event.Height}
+	picture := history.NewPicture(settings.Shown())
 	painters, seed := map[uint64]struct{}{}, maphash.MakeSeed() // hashes take a fifth of the memory of IDs
 	for p, err := range history.PublicPlacements(ctx, st, history.Span{Rect: picture.Rect, ToMs: event.EndMs}) {
 		if err != nil {

@@ -84,14 +84,14 @@ var storedStates = []storedState{
 		exists: func(b *usedBoard, a age) bool { return b.status().Epoch == b.noted["epoch"] },
 	},
 	{
-		row: "schedule, announcement, protected areas", stores: "ClassSettings",
+		row: "schedule, announcement, protected areas, open area", stores: "ClassSettings",
 		create: func(b *usedBoard, a age) {
-			b.do("settings set --protect-add %d,40,1,1 --announcement hello", a)
+			b.do("settings set --protect-add %d,40,1,1 --announcement hello --open-area 0,0,49,49", a)
 			b.do("settings plan add --at +1h --cooldown 1s")
 		},
 		exists: func(b *usedBoard, a age) bool {
 			s := b.settings("get")
-			return len(s.Protected) > int(a) && len(s.Plan) > int(a) && s.Announcement != ""
+			return len(s.Protected) > int(a) && len(s.Plan) > int(a) && s.Announcement != "" && s.OpenArea.Valid()
 		},
 	},
 	{

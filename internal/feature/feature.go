@@ -31,6 +31,8 @@ var (
 	PrivateBoards = add(2, "private boards")
 	// Captchas waits because an older node would admit newcomers without one.
 	Captchas = add(2, "captchas")
+	// OpenAreas waits because an older node would accept placements outside the area.
+	OpenAreas = add(2, "open areas")
 
 	EventCorrections = add(2, "corrections of finished events")
 	// RollbacksAcrossEvents never raises the board's level. An older node reads such a job correctly, but would not start one.

@@ -104,6 +104,9 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err == nil && captchaUses(&next) > captchaUses(&current.Settings) {
 		err = a.checkCaptchaPossible(r)
 	}
+	if err == nil && hasOpenAreaNowOrLater(&next) {
+		err = a.deps.Registry.UseFeature(r.Context(), feature.OpenAreas)
+	}
 	if err != nil {
 		return err
 	}
@@ -143,6 +146,12 @@ func (a *API) checkCaptchaPossible(r *http.Request) error {
 		return problem.New(problem.Refused, "the captcha needs keys: the operator starts placed with --captcha-site-key and --captcha-secret-file")
 	}
 	return a.deps.Registry.UseFeature(r.Context(), feature.Captchas)
+}
+
+// hasOpenAreaNowOrLater reports whether the settings or a planned change have an open area.
+func hasOpenAreaNowOrLater(s *board.Settings) bool {
+	setsArea := func(c board.PlannedChange) bool { return c.Patch.OpenArea != nil && c.Patch.OpenArea.Valid() }
+	return s.OpenArea.Valid() || slices.ContainsFunc(s.Plan, setsArea)
 }
 
 // conflict returns the problem for a change whose base is outdated.

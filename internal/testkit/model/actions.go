@@ -28,6 +28,7 @@ var actions = []action{
 	{"report", 6, (*game).reportTile},
 
 	{"resize", 4, (*game).resize},
+	{"set the open area", 3, (*game).setOpenArea},
 	{"set the title", 2, (*game).setTitle},
 	{"close or open", 2, (*game).closeOrOpen},
 	{"next event", 3, (*game).nextEvent},
@@ -100,7 +101,7 @@ func (g *game) place() {
 		return
 	}
 	g.open()
-	g.placeAs(p, pick(g, g.visibleTiles()), g.colour())
+	g.placeAs(p, pick(g, g.openTiles()), g.colour())
 }
 
 func (g *game) repeatColour() {
@@ -111,7 +112,7 @@ func (g *game) repeatColour() {
 func (g *game) placeAs(p *player, tile board.Point, colour board.Colour) {
 	w := write{at: g.now, tile: tile, colour: colour, player: p}
 	g.tell("%s places colour %d on %v", p.name, w.colour, tile)
-	allowed := g.current().size.Contains(tile) && !g.current().closed && !g.banned(p)
+	allowed := g.current().shown().Contains(tile) && !g.current().closed && !g.banned(p)
 	request := client.PostRequest{X: tile.X, Y: tile.Y, Colour: int(w.colour)}
 	post := func() (client.PostOutcome, error) { return g.api(p).PostPlacement(g.ctx, fmt.Sprint(w.at), request) }
 	if outcome, done := send(g, allowed, post); done {
@@ -125,12 +126,16 @@ func (g *game) placeAs(p *player, tile board.Point, colour board.Colour) {
 	}
 }
 
-// change changes the settings of the node and of the model.
+// change changes the settings of the node and of the model, unless the open area would not fit on the board.
 func (g *game) change(patch client.SettingsPatch, apply func(*settings)) {
-	send(g, true, func() (board.SettingsRecord, error) {
+	next := g.current()
+	apply(&next)
+	_, done := send(g, next.size.Union(next.area) == next.size, func() (board.SettingsRecord, error) {
 		return g.admin.ChangeSettings(g.ctx, must(g.admin.Settings(g.ctx)).Version, patch, "")
 	})
-	g.addSettings(apply)
+	if done {
+		g.addSettings(apply)
+	}
 }
 
 func (g *game) addSettings(apply func(*settings)) {
@@ -144,6 +149,12 @@ func (g *game) resize() {
 	size := pick(g, filter(sizes, func(r board.Rect) bool { return r != g.current().size }))
 	g.tell("resize to %dx%d", size.Width, size.Height)
 	g.change(client.SettingsPatch{Width: &size.Width, Height: &size.Height}, func(s *settings) { s.size = size })
+}
+
+func (g *game) setOpenArea() {
+	area := pick(g, openAreas)
+	g.tell("set the open area %v", area)
+	g.change(client.SettingsPatch{OpenArea: &area}, func(s *settings) { s.area = area })
 }
 
 func (g *game) setTitle() {
@@ -182,7 +193,7 @@ func (g *game) open() {
 func (g *game) nextEvent() {
 	g.tell("start the next event")
 	g.startJob(func(why string) (board.Job, error) { return g.admin.NextEvent(g.ctx, len(g.finished)+1, why) })
-	g.addSettings(func(s *settings) { s.closed = true })
+	g.addSettings(func(s *settings) { s.closed, s.area = true, board.Rect{} })
 	g.finished = append(g.finished, &event{end: g.now})
 }
 

@@ -148,7 +148,7 @@ func (g *game) foundGroup() {
 	}
 	for len(byPlayer(g.writes, p)) < 5 {
 		g.open()
-		g.placeAs(p, pick(g, g.visibleTiles()), g.colour())
+		g.placeAs(p, pick(g, g.openTiles()), g.colour())
 		g.nextMoment()
 	}
 	name := fmt.Sprint("Owls", g.number(g.now))

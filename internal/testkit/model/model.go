@@ -21,6 +21,10 @@ var (
 	sizes = []board.Rect{
 		{Width: 101, Height: 2}, {Width: 51, Height: 2}, {Width: 102, Height: 1}, {Width: 102, Height: 2}, {Width: 51, Height: 1},
 	}
+	// openAreas has one that no size can hold. The zero Rect opens the whole board.
+	openAreas = []board.Rect{
+		{X: 100, Width: 3, Height: 1}, {Width: 51, Height: 1}, {X: 100, Y: 1, Width: 1, Height: 1}, {}, {X: 50, Width: 51, Height: 2},
+	}
 	// FirstSize is the size with which the node must create its board.
 	FirstSize  = sizes[0]
 	everywhere = board.Rect{Width: board.SideMax, Height: board.SideMax}
@@ -59,9 +63,12 @@ func (h history) clone() history {
 type settings struct {
 	at     int64
 	size   board.Rect
+	area   board.Rect // the open area, or zero
 	title  string
 	closed bool
 }
+
+func (s settings) shown() board.Rect { return cmp.Or(s.area, s.size) }
 
 // event is a finished event. Backups share it, because a restore keeps what a host has corrected.
 type event struct {
@@ -150,6 +157,8 @@ func (m *model) current() settings { return last(m.settings) }
 
 func (m *model) visibleTiles() []board.Point { return filter(tiles, m.current().size.Contains) }
 
+func (m *model) openTiles() []board.Point { return filter(tiles, m.current().shown().Contains) }
+
 // eventStart returns when the event began that was under way at a time.
 func (h *history) eventStart(at int64) int64 {
 	if previous := last(filter(h.finished, func(e *event) bool { return e.end <= at })); previous != nil {
@@ -237,11 +246,11 @@ func (m *model) record(e *event) (title string, size board.Rect) {
 	if closing == (settings{}) { // it has never opened
 		closing = m.settingsAt(e.end)
 	}
-	size = closing.size
+	size = closing.shown()
 	painted := filter(m.writes, func(w write) bool { return w.at > start && w.at <= closing.at && !w.clears })
 	for _, s := range m.settings {
 		if len(painted) > 0 && m.settingsAt(painted[0].at).at <= s.at && s.at <= closing.at {
-			size = size.Union(s.size)
+			size = size.Union(s.shown())
 		}
 	}
 	return cmp.Or(e.title, closing.title), size

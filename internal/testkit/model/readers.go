@@ -130,6 +130,12 @@ func (g *game) readBoard(got, want *lines) {
 	shown := must(g.api(nil).Config(g.ctx)).Settings
 	got.add("title %q, closed %t", shown.Title, shown.Frozen)
 	want.add("title %q, closed %t", g.current().title, g.current().closed)
+	isProtected := func(p board.Point) bool {
+		return slices.ContainsFunc(shown.Protected, func(r board.Rect) bool { return r.Contains(p) })
+	}
+	isOutside := func(p board.Point) bool { return !g.current().shown().Contains(p) }
+	got.add("open area %v, protected %v", shown.OpenArea, filter(tiles, isProtected))
+	want.add("open area %v, protected %v", g.current().area, filter(g.visibleTiles(), isOutside))
 }
 
 func (g *game) readPast(got, want *lines) {
@@ -318,7 +324,7 @@ func (g *game) readRankings(got, want *lines) {
 func (g *game) readFinishedEvents(got, want *lines) {
 	for _, e := range must(g.admin.FinishedEvents(g.ctx)) {
 		label := fmt.Sprint("event ", e.Number)
-		got.add("%s is listed as %q", label, e.Title)
+		got.add("%s is listed as %q at (%d,%d)", label, e.Title, e.X, e.Y)
 		file, err := g.call("", http.MethodGet, g.url+"/"+e.Path+"totals.json", nil)
 		if !found(err) {
 			continue
@@ -341,9 +347,12 @@ func (g *game) readFinishedEvents(got, want *lines) {
 		label, placements := fmt.Sprint("event ", i+1), byPlayers(g.eventWrites(e.end-1))
 		painters := filter(g.players, func(p *player) bool { return len(byPlayer(placements, p)) > 0 })
 		title, size := g.record(e)
-		if want.add("%s is listed as %q", label, title); !e.hidden {
+		if want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y); !e.hidden {
 			want.add("%s, %q, has %d placements by %d painters", label, title, len(placements), len(painters))
-			want.addPicture(label, size, g.pictureAt(e.end-1))
+			colourAt := g.pictureAt(e.end - 1)
+			want.addPicture(label, size, func(p board.Point) board.Colour {
+				return colourAt(board.Point{X: size.X + p.X, Y: size.Y + p.Y})
+			})
 		}
 	}
 }

@@ -24,7 +24,7 @@ var scenes = []string{
 	"place, set the title, close or open, set the title, resize, next event, look, correct an event",
 	"found a group, join, place, close or open, follow a group, rename a group",
 	"stamp, place, join, place, next event, undo, place, remove, look, undo a removal",
-	"place, stamp, next event, place, roll back an area",
+	"set the open area, place, stamp, next event, place, roll back an area",
 
 	// Reports name the author, and a removal hides all that its player has made.
 	"place, join, report, place, remove, look, undo a removal",

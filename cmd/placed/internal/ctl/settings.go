@@ -57,6 +57,9 @@ func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	if r.Paused {
 		fmt.Fprint(w, "paused\ttrue\n")
 	}
+	if r.OpenArea.Valid() {
+		fmt.Fprintf(w, "open area\t%s\n", formatOpenArea(r.OpenArea))
+	}
 	if r.Title != "" {
 		fmt.Fprintf(w, "title\t%s\n", r.Title)
 	}
@@ -107,6 +110,8 @@ func formatRects(list []board.Rect) string {
 
 // formatRect formats a rectangle as "x,y,width,height".
 func formatRect(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }
+
+func formatOpenArea(r board.Rect) string { return either(r == board.Rect{}, "all", formatRect(r)) }
 
 type settingsHistory struct{}
 

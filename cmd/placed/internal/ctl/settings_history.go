@@ -46,6 +46,9 @@ func settingsChanges(old, next *board.Settings) []string {
 	if old.Width != next.Width || old.Height != next.Height {
 		add("size %dx%d", next.Width, next.Height)
 	}
+	if old.OpenArea != next.OpenArea {
+		add("open area %s", formatOpenArea(next.OpenArea))
+	}
 	if old.CooldownMs != next.CooldownMs {
 		add("cooldown %v", milliseconds(next.CooldownMs))
 	}

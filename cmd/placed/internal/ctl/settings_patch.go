@@ -23,6 +23,7 @@ type patchFlags struct {
 	Title        *string        `env:"-" help:"The event's name, for the page, link previews and printed cards; empty to remove it."`
 	Width        *int           `env:"-" help:"Width in tiles."`
 	Height       *int           `env:"-" help:"Height in tiles."`
+	OpenArea     *string        `env:"-" placeholder:"X,Y,WIDTH,HEIGHT" help:"The part of the board that is shown and can be painted, or 'all'. After its first use, older releases cannot open the board."`
 	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
 	SavedTurns   *int           `env:"-" setting:"saved_turns" help:"How many unused turns a user can collect, 1 to 100. After a value above 1, older releases cannot open the board."`
 	RegionSize   *int           `env:"-" help:"Side length of a region in tiles, a multiple of 100."`
@@ -95,6 +96,13 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 		}
 		p.Protected = &areas
 	}
+	if c.OpenArea != nil {
+		area, err := parseOpenArea(*c.OpenArea)
+		if err != nil {
+			return p, err
+		}
+		p.OpenArea = &area
+	}
 	if c.PaletteFile != "" {
 		var err error
 		if p.Palette, err = parse.PaletteFile(c.PaletteFile); err != nil {
@@ -102,6 +110,14 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 		}
 	}
 	return p, nil
+}
+
+// parseOpenArea reads what formatOpenArea writes.
+func parseOpenArea(text string) (board.Rect, error) {
+	if text == "all" || text == "" {
+		return board.Rect{}, nil
+	}
+	return parse.Rect(text)
 }
 
 // patchPlainSettings copies the given flags that have the tag "setting".

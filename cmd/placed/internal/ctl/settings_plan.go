@@ -59,6 +59,9 @@ func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	if p.Width != nil || p.Height != nil {
 		old.Width = 0
 	}
+	if p.OpenArea != nil {
+		old.OpenArea.X = -1
+	}
 	if p.CooldownMs != nil {
 		old.CooldownMs = -1
 	}

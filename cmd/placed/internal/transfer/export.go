@@ -75,7 +75,7 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	}
 	if format != archive.FormatCSV && format != archive.FormatNDJSON { // a history may include tiles outside the current bounds
 		if (config.Span.Rect == board.Rect{}) {
-			config.Span.Rect = settings.Bounds()
+			config.Span.Rect = settings.Shown()
 		}
 		if !config.Span.Rect.Overlaps(settings.Bounds()) {
 			return terminal.Usagef("--rect %s lies outside of the board, which has %dx%d tiles", c.Rect, settings.Width, settings.Height)

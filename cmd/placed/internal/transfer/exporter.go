@@ -49,7 +49,7 @@ func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQue
 	if query.Rect != nil {
 		c.Span.Rect = *query.Rect
 	} else if c.Format == archive.FormatPNG || c.Format == formatGIF {
-		c.Span.Rect = settings.Bounds()
+		c.Span.Rect = settings.Shown()
 	}
 	if c.Scale > 1 && max(c.Span.Rect.Width, c.Span.Rect.Height) > enlargedSideMax/c.Scale {
 		return 0, fmt.Errorf("%w: an enlarged picture has at most %d pixels a side. Use a smaller scale", board.ErrRefused, enlargedSideMax)
