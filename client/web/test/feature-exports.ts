@@ -20,4 +20,5 @@ export type FeatureExports = Checked<{
   stamp: typeof import("../src/features/stamp/index.ts");
   stream: typeof import("../src/features/stream/index.ts");
   templates: typeof import("../src/features/templates/index.ts");
+  "user-history": typeof import("../src/features/user-history/index.ts");
 }>;

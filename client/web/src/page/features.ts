@@ -41,6 +41,7 @@ export interface Features {
   stamp: unknown; // only the desk uses it
   stream: { startStream(page: PageParts): void };
   templates: { Templates: new (page: PageParts, settings: Settings) => TemplateTools };
+  "user-history": { UserHistory: new (stage: Stage, palette: Palette, goTo: (tile: Point) => void) => UserHistoryCard };
 }
 
 /** What the desk needs of the page. A page that was opened before an upgrade may lack the optional parts. */
@@ -91,6 +92,13 @@ export interface MyTilesCard {
   /** Returns whether it was open. */
   close(): boolean;
   render(): void;
+}
+
+/** The card with one user's placements. */
+export interface UserHistoryCard {
+  open(user: string): void;
+  /** Returns whether it was open. */
+  close(): boolean;
 }
 
 /** What the page can offer a player in a banner. */

@@ -29,10 +29,9 @@ import { Placing } from "./board/placing.ts";
 import { RemoteSession } from "./board/remote.ts";
 import { Renderer } from "./board/renderer.ts";
 import { Stage } from "./board/stage.ts";
-import { UserHistory } from "./board/user-history.ts";
 import { cameByLink, ViewAddress } from "./board/view-address.ts";
 import { EventInfo } from "./event-info.ts";
-import { loadFeature, type PageParts } from "./features.ts";
+import { loadFeature, type PageParts, type UserHistoryCard } from "./features.ts";
 import { FirstView } from "./first-view.ts";
 import { HistoryLoader } from "./history-loader.ts";
 import { MenuActions } from "./menu-actions.ts";
@@ -54,7 +53,7 @@ class Page {
   readonly #address: ViewAddress;
   readonly #templates: TemplateLoader;
   readonly #history: HistoryLoader;
-  readonly #userHistory: UserHistory;
+  #userHistory: UserHistoryCard | undefined; // loads on first use
   readonly #moderation: Moderation;
   readonly #account = new Account({
     changed: (change) => {
@@ -104,8 +103,7 @@ class Page {
       zoom: (step) => this.#zoom(step),
     });
     this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#showRefusal(code));
-    this.#userHistory = new UserHistory(this.#stage, this.#palette, (tile) => this.#actions.goTo(tile));
-    this.#placing.onWhose = (user) => this.#userHistory.open(user);
+    this.#placing.onWhose = (user) => this.#openUserHistory(user);
     const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing, loadFeature };
     this.#history = new HistoryLoader(parts, (on) => {
       this.#setSnapshotShown(on);
@@ -171,9 +169,16 @@ class Page {
       templateProgress: () => this.#templates.progress(),
     };
     return new Visits(host, () => {
-      this.#userHistory.close();
+      this.#userHistory?.close();
       this.#history.view?.close();
     });
+  }
+
+  #openUserHistory(user: string): void {
+    loadFeature("user-history").then(({ UserHistory }) => {
+      this.#userHistory ??= new UserHistory(this.#stage, this.#palette, (tile) => this.#actions.goTo(tile));
+      this.#userHistory.open(user);
+    }, () => this.#ui.toast(t("error.unreachable")));
   }
 
   // ---- the session's events ----
@@ -308,7 +313,7 @@ class Page {
     this.#visits.forget();
     this.#armedTile.forget();
     this.#firstView.forget();
-    this.#userHistory.close();
+    this.#userHistory?.close();
     this.#placing.select(null);
   }
 
@@ -327,7 +332,7 @@ class Page {
   /** Switches between a past or saved board and the live one. */
   #setSnapshotShown(on: boolean): void {
     this.#placing.disabled = on;
-    if (on) this.#userHistory.close();
+    if (on) this.#userHistory?.close();
     this.#actions.setSnapshotShown(on);
     this.#showPending();
   }
@@ -371,7 +376,7 @@ class Page {
   #escape(): void {
     const busy = this.#session.armed !== null || this.#placing.selected !== null;
     if (!busy && this.#history.isOpen) this.#history.view?.close();
-    else if (busy || !(this.#userHistory.close() || this.#visits.card?.close())) this.#placing.escape();
+    else if (busy || !(this.#userHistory?.close() || this.#visits.card?.close())) this.#placing.escape();
   }
 
   #key(key: Key): void {

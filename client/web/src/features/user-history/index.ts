@@ -1,13 +1,15 @@
 // The card that lists one user's placements, newest first, and outlines them on the board.
 
-import { Refused } from "../../engine/http.ts";
+import {
+  addTexts, agoWords, element, fetchUserHistory, h, hiddenWords, Refused, setText, t, timeWords, userWords,
+} from "../../app.js";
+import type { UserTile } from "../../page/base/api.ts";
+import type { Palette } from "../../page/board/palette.ts";
+import type { Stage } from "../../page/board/stage.ts";
 import type { Point } from "../../protocol/grid.ts";
-import { fetchUserHistory, type UserTile } from "../base/api.ts";
-import { element, h, setText } from "../base/dom.ts";
-import { t } from "../base/i18n.ts";
-import { agoWords, hiddenWords, timeWords, userWords } from "../base/words.ts";
-import type { Palette } from "./palette.ts";
-import type { Stage } from "./stage.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
 
 /** The list stops loading pages at this many tiles. */
 const TILES_MAX = 1000;
