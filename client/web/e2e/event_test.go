@@ -12,3 +12,9 @@ func TestEventSetup(t *testing.T) {
 	t.Parallel()
 	runScript(t, startServer(t, time.Minute, "--width", "60", "--height", "40"), "event.test.mjs", t.ArtifactDir())
 }
+
+// TestGrowth fails if a host cannot let the board grow on a schedule, or if players see it too early or are not told.
+func TestGrowth(t *testing.T) {
+	t.Parallel()
+	runScript(t, startServer(t, time.Minute, "--width", "100", "--height", "80"), "growth.test.mjs", t.ArtifactDir())
+}

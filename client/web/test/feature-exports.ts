@@ -11,6 +11,7 @@ export type FeatureExports = Checked<{
   celebration: typeof import("../src/features/celebration/index.ts");
   desk: typeof import("../src/features/desk/index.ts");
   ending: typeof import("../src/features/ending/index.ts");
+  growth: typeof import("../src/features/growth/index.ts");
   history: typeof import("../src/features/history/index.ts");
   "my-tiles": typeof import("../src/features/my-tiles/index.ts");
   offers: typeof import("../src/features/offers/index.ts");

@@ -2,6 +2,7 @@
 // number of device pixels, so that all tiles look the same size.
 
 import { clamp } from "../protocol/grid.ts";
+import { contains, type Area } from "../protocol/settings.ts";
 import { Viewport, type View } from "./viewport.ts";
 
 /** The maximum zoom, px per tile. */
@@ -28,8 +29,7 @@ export class Camera {
   onUserMove: () => void = () => {};
 
   #viewport = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
-  #boardWidth = 1;
-  #boardHeight = 1;
+  #board: Area = { x: 0, y: 0, width: 1, height: 1 }; // the part that is shown
   #coveredTop = 0; // px of the viewport that lie under panels
   #coveredBottom = 0;
   #fitted = false; // nobody has moved the view since it showed the whole board
@@ -51,8 +51,9 @@ export class Camera {
 
   /** The view, rounded to the tile at its centre and clamped to the board. */
   get spot(): View {
-    const within = (v: number, side: number) => clamp(Math.floor(v), 0, side - 1);
-    return { x: within(this.view.x, this.#boardWidth), y: within(this.view.y, this.#boardHeight), zoom: this.view.zoom };
+    const { x, y, width, height } = this.#board;
+    const within = (v: number, first: number, side: number) => clamp(Math.floor(v), first, first + side - 1);
+    return { x: within(this.view.x, x, width), y: within(this.view.y, y, height), zoom: this.view.zoom };
   }
 
   /** The viewport's width, px. */
@@ -77,7 +78,7 @@ export class Camera {
   /** The zoom at which the whole board just fits. */
   get fitZoom(): number {
     const free = Math.max(this.height / 3, this.height - this.#coveredTop - this.#coveredBottom);
-    return Math.min(ZOOM_MAX, FIT_FRACTION * Math.min(this.width / this.#boardWidth, free / this.#boardHeight));
+    return Math.min(ZOOM_MAX, FIT_FRACTION * Math.min(this.width / this.#board.width, free / this.#board.height));
   }
 
   /** Whether the view shows the whole board and has not moved since fit was called. */
@@ -94,10 +95,9 @@ export class Camera {
     if (this.#fitted) this.fit();
   }
 
-  /** Sets the board's size in tiles, and clamps the view to it. */
-  setBoard(width: number, height: number): void {
-    this.#boardWidth = width;
-    this.#boardHeight = height;
+  /** Sets the size and the top left tile of what the board shows, and clamps the view to it. */
+  setBoard(width: number, height: number, x = 0, y = 0): void {
+    this.#board = { x, y, width, height };
     this.#set(this.view);
   }
 
@@ -116,8 +116,8 @@ export class Camera {
 
   #fitView(): View {
     const zoom = this.crisp(this.fitZoom, Math.floor);
-    const y = this.#boardHeight / 2 + (this.#coveredBottom - this.#coveredTop) / 2 / zoom;
-    return { x: this.#boardWidth / 2, y, zoom };
+    const { x, y, width, height } = this.#board;
+    return { x: x + width / 2, y: y + height / 2 + (this.#coveredBottom - this.#coveredTop) / 2 / zoom, zoom };
   }
 
   /** Drags the board by (dx, dy) px. */
@@ -207,9 +207,7 @@ export class Camera {
   /** The tile under a point of the viewport, or null outside the board. */
   tileAt(px: number, py: number): { x: number; y: number } | null {
     const p = this.toBoard(px, py);
-    const x = Math.floor(p.x);
-    const y = Math.floor(p.y);
-    return x < 0 || y < 0 || x >= this.#boardWidth || y >= this.#boardHeight ? null : { x, y };
+    return contains(this.#board, p) ? { x: Math.floor(p.x), y: Math.floor(p.y) } : null;
   }
 
   /** Rounds a zoom to whole device pixels per tile. A zoom below one device pixel is returned unchanged. */
@@ -239,7 +237,8 @@ export class Camera {
   }
 
   #clamped(v: View): View {
-    return { x: clamp(v.x, 0, this.#boardWidth), y: clamp(v.y, 0, this.#boardHeight), zoom: this.#clampedZoom(v.zoom) };
+    const { x, y, width, height } = this.#board;
+    return { x: clamp(v.x, x, x + width), y: clamp(v.y, y, y + height), zoom: this.#clampedZoom(v.zoom) };
   }
 
   #set(view: View): void {

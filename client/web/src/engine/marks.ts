@@ -1,6 +1,7 @@
 // Draws the marks over the tiles: the grid, symbols for colour-blind players, rings, pins, pending tiles and tiles that were just placed.
 
 import type { Point } from "../protocol/grid.ts";
+import { contains } from "../protocol/settings.ts";
 import { ZOOM_AIM } from "./camera.ts";
 import type { Context2D } from "./canvas.ts";
 import { FLASH_MS, type Flash } from "./flashes.ts";
@@ -97,10 +98,11 @@ export function drawRings(ctx: Context2D, v: Viewport, s: Size, tiles: readonly 
 }
 
 /** Draws a pin, a small square in the tile's colour, on each tile of a nearly empty board while the tiles are too small to see. */
-export function drawPins(ctx: Context2D, v: Viewport, { firstTiles, colours }: Scene): void {
+export function drawPins(ctx: Context2D, v: Viewport, { firstTiles, colours, shown }: Scene): void {
   if (firstTiles === null || v.view.zoom >= ZOOM_VISIBLE) return;
   const side = PIN_PX * v.ratio;
   for (const { x, y, colour } of firstTiles) {
+    if (!contains(shown, { x, y })) continue;
     ctx.beginPath();
     ctx.rect(v.deviceX(x + 0.5) - side / 2, v.deviceY(y + 0.5) - side / 2, side, side);
     strokeInColour(ctx, v, colours.css[colour]);

@@ -36,7 +36,7 @@ export class MinimapLayer {
     else this.#timer = setTimeout(() => requestAnimationFrame(paint), REFRESH_MS) as unknown as number; // hidden tabs get no animation frames
   }
 
-  #paint({ map, board: size, colours, overview }: Scene, board: BoardView | null): void {
+  #paint({ map, board: size, shown, colours, overview }: Scene, board: BoardView | null): void {
     if (map === null || size === null) return;
     const { width, height } = map;
     const ctx = contextOf(this.#canvas);
@@ -44,18 +44,21 @@ export class MinimapLayer {
       this.#canvas.width = width;
       this.#canvas.height = height;
     }
-    if (overview !== null) return ctx.drawImage(overview, 0, 0, width, height);
+    if (overview !== null) {
+      const n = overview.width / size.width;
+      return ctx.drawImage(overview, shown.x * n, shown.y * n, shown.width * n, shown.height * n, 0, 0, width, height);
+    }
     if (board === null) return;
     const image = new ImageData(width, height);
     const pixels = new Uint32Array(image.data.buffer);
     const words = Uint32Array.from(colours.words);
     for (let row = 0; row < height; row++) {
-      const y = Math.floor(((row + 0.5) * size.height) / height);
+      const y = shown.y + Math.floor(((row + 0.5) * shown.height) / height);
       let tiles: Uint8Array | null = null; // of the current chunk
       let right = 0; // the x at which that chunk ends
       let line = 0; // tile (x, y) is tiles[line + x]
       for (let col = 0; col < width; col++) {
-        const x = Math.floor(((col + 0.5) * size.width) / width);
+        const x = shown.x + Math.floor(((col + 0.5) * shown.width) / width);
         if (x >= right) {
           const left = x - (x % CHUNK_SIZE);
           right = left + CHUNK_SIZE;
@@ -66,7 +69,7 @@ export class MinimapLayer {
       }
     }
     ctx.putImageData(image, 0, 0);
-    const wholeBoard = { x: size.width / 2, y: size.height / 2, zoom: width / size.width };
-    drawPins(ctx, new Viewport(wholeBoard, width, height, 1), this.#scene);
+    const view = { x: shown.x + shown.width / 2, y: shown.y + shown.height / 2, zoom: width / shown.width };
+    drawPins(ctx, new Viewport(view, width, height, 1), this.#scene);
   }
 }

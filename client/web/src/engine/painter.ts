@@ -194,11 +194,45 @@ export class Painter {
   }
 
   #draw(nowMs: number): void {
-    const { board, grid, symbols, theme, viewport, colours, rings, farHeat, firstTiles } = this.#scene;
+    const { board, theme, viewport, rings } = this.#scene;
     const ctx = this.#ctx;
     ctx.fillStyle = theme.backdrop;
     ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
     if (board === null) return;
+    ctx.save();
+    this.#frameShownArea();
+    this.#drawBoard(board, nowMs);
+    ctx.restore();
+    if (!this.#ready) return;
+    this.#protected.draw(ctx, this.#scene);
+    drawPins(ctx, viewport, this.#scene);
+    drawRings(ctx, viewport, board, rings);
+    if (this.#snapshot === null) this.#drawJustPlaced();
+    drawMarks(ctx, this.#scene);
+    drawTarget(ctx, this.#scene);
+    this.onFirstDraw?.();
+    this.onFirstDraw = null;
+  }
+
+  /** Draws the border and the background of the part of the board that is shown, and clips further drawing to it. */
+  #frameShownArea(): void {
+    const { viewport, theme, shown } = this.#scene;
+    const ctx = this.#ctx;
+    const [x, y, width, height] = viewport.deviceRect(shown);
+    const edge = Math.max(1, Math.round(viewport.ratio));
+    ctx.fillStyle = theme.edge;
+    ctx.fillRect(x - edge, y - edge, width + 2 * edge, height + 2 * edge);
+    ctx.fillStyle = theme.unknown;
+    ctx.fillRect(x, y, width, height);
+    ctx.beginPath();
+    ctx.rect(x, y, width, height);
+    ctx.clip();
+  }
+
+  /** Draws the tiles, and the layers that cover the whole board. */
+  #drawBoard(board: Size, nowMs: number): void {
+    const { grid, symbols, viewport, colours, overview, farHeat, firstTiles } = this.#scene;
+    const ctx = this.#ctx;
     const n = this.#shrink;
     const { x, y, zoom } = viewport.view;
     const pagesViewport = Viewport.of({ ...viewport, view: { x: x / n, y: y / n, zoom: zoom * n } });
@@ -206,7 +240,10 @@ export class Painter {
     this.#view = chunksInView(pagesViewport, pagesSize);
     const shown = this.#snapshot ?? this.#live;
     const covered = this.#ready && sameRect(intersect(this.#view, shown.board.scope), this.#view);
-    this.#drawBackground(board, !covered && this.#snapshot === null);
+    if (overview !== null && !covered && this.#snapshot === null) {
+      ctx.imageSmoothingEnabled = true;
+      ctx.drawImage(overview, ...viewport.deviceRect({ x: 0, y: 0, ...board }));
+    }
     const reduction = reductionFor(zoom * n * viewport.ratio);
     if (!this.#ready) return shown.pages.prepare(this.#view, reduction);
     if (this.#drawPages(pagesViewport, pagesSize, shown.pages, reduction, nowMs)) this.#requestFrame();
@@ -216,14 +253,6 @@ export class Painter {
     if (symbols && n === 1) drawSymbols(ctx, viewport, board, shown.board, colours.light);
     // Without a grid, a nearly empty board would be a blank square.
     if (grid && (zoom >= ZOOM_AIM || firstTiles !== null)) drawGrid(ctx, viewport, board);
-    this.#protected.draw(ctx, this.#scene);
-    drawPins(ctx, viewport, this.#scene);
-    drawRings(ctx, viewport, board, rings);
-    if (this.#snapshot === null) this.#drawJustPlaced();
-    drawMarks(ctx, this.#scene);
-    drawTarget(ctx, this.#scene);
-    this.onFirstDraw?.();
-    this.onFirstDraw = null;
   }
 
   /** Draws the flashes and the ripple, and schedules their next frame. */
@@ -237,21 +266,6 @@ export class Painter {
     this.#cancelFade();
     if (rippling && !this.#scene.reducedMotion) this.#requestFrame();
     else if (rippling || flashes.length > 0) this.#cancelFade = browserClock.after(FLASH_STEP_MS, () => this.#requestFrame());
-  }
-
-  /** Draws the board's border and background, and maybe the overview. */
-  #drawBackground({ width, height }: Size, withOverview: boolean): void {
-    const { viewport, theme, overview } = this.#scene;
-    const ctx = this.#ctx;
-    const [x0, y0, x1, y1] = [viewport.deviceX(0), viewport.deviceY(0), viewport.deviceX(width), viewport.deviceY(height)];
-    const edge = Math.max(1, Math.round(viewport.ratio));
-    ctx.fillStyle = theme.edge;
-    ctx.fillRect(x0 - edge, y0 - edge, x1 - x0 + 2 * edge, y1 - y0 + 2 * edge);
-    ctx.fillStyle = theme.unknown;
-    ctx.fillRect(x0, y0, x1 - x0, y1 - y0);
-    if (overview === null || !withOverview) return;
-    ctx.imageSmoothingEnabled = true;
-    ctx.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
   }
 
   /** Draws the visible pages. Returns true if painting is unfinished and needs another frame. */

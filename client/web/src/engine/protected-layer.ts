@@ -1,5 +1,6 @@
 // Marks the protected areas. They always have a border. Stripes appear only while a colour is selected, so spectators see the picture undisturbed.
 
+import { overlap } from "../protocol/settings.ts";
 import { contextOf, createCanvas, type Context2D } from "./canvas.ts";
 import type { Scene } from "./scene.ts";
 
@@ -12,17 +13,15 @@ const LIGHT = "#fff";
 export class ProtectedLayer {
   #stripes: CanvasPattern | null = null;
 
-  draw(ctx: Context2D, { protectedAreas, painting, viewport, board, device }: Scene): void {
-    if (board === null || protectedAreas.length === 0) return;
+  draw(ctx: Context2D, { protectedAreas, painting, viewport, shown, device }: Scene): void {
+    if (protectedAreas.length === 0) return;
     ctx.save();
     ctx.beginPath();
-    for (const { x, y, width, height } of protectedAreas) {
-      const left = viewport.deviceX(x);
-      const top = viewport.deviceY(y);
-      const right = viewport.deviceX(Math.min(board.width, x + width));
-      const bottom = viewport.deviceY(Math.min(board.height, y + height));
-      const visible = Math.max(0, left) < Math.min(device.width, right) && Math.max(0, top) < Math.min(device.height, bottom);
-      if (visible) ctx.rect(left, top, right - left, bottom - top);
+    for (const area of protectedAreas) {
+      const part = overlap(area, shown);
+      if (part === null) continue;
+      const [x, y, width, height] = viewport.deviceRect(part);
+      if (overlap({ x, y, width, height }, { x: 0, y: 0, ...device })) ctx.rect(x, y, width, height);
     }
     if (painting) {
       ctx.fillStyle = this.#stripes ??= stripes(ctx, Math.round(STRIPE_PX * viewport.ratio));

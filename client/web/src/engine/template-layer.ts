@@ -108,7 +108,7 @@ function wrongTiles({ templates, colours }: Scene, { corners }: Overlay, board: 
 
 /** Draws a picture that has one pixel per tile, with its top left corner on tile (x, y). */
 function drawOnBoard(ctx: Context2D, v: Viewport, picture: AnyCanvas, x: number, y: number): void {
-  ctx.drawImage(picture, v.deviceX(x), v.deviceY(y), v.deviceX(x + picture.width) - v.deviceX(x), v.deviceY(y + picture.height) - v.deviceY(y));
+  ctx.drawImage(picture, ...v.deviceRect({ x, y, width: picture.width, height: picture.height }));
 }
 
 /** Erases all but the middle of each tile, with a single fill. */

@@ -1,6 +1,8 @@
 // Converts between board and screen coordinates. Board positions are in tiles and may be fractional. Screen distances are in CSS
 // pixels (px).
 
+import type { Area } from "../protocol/settings.ts";
+
 export interface View {
   readonly x: number; // board coordinates of the middle of the viewport
   readonly y: number;
@@ -38,5 +40,11 @@ export class Viewport {
 
   deviceY(y: number): number {
     return Math.round((y - this.view.y) * this.view.zoom * this.ratio + (this.height * this.ratio) / 2);
+  }
+
+  /** Where an area lies in the viewport: its left, top, width and height in device pixels. */
+  deviceRect({ x, y, width, height }: Area): [number, number, number, number] {
+    const [left, top] = [this.deviceX(x), this.deviceY(y)];
+    return [left, top, this.deviceX(x + width) - left, this.deviceY(y + height) - top];
   }
 }

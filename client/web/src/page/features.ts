@@ -32,6 +32,7 @@ export interface Features {
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };
   desk: { addDesk(page: DeskPage): DeskHandle };
   ending: { Ending: new (page: PageParts, people: number) => EndingHandle };
+  growth: { showGrowth(page: PageParts, before: Settings, now: Settings): void };
   history: { History: new (page: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) => HistoryView };
   "my-tiles": { MyTiles: new (host: MyTilesHost) => MyTilesCard };
   offers: { showOffer(offer: Offer, accept: (() => void) | null): void };

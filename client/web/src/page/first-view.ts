@@ -7,7 +7,7 @@ import { ZOOM_VISIBLE } from "../engine/marks.ts";
 import type { Mark } from "../engine/scene.ts";
 import { rectChunks, type Point } from "../protocol/grid.ts";
 import { wordText } from "../protocol/hash.ts";
-import { sentWhole } from "../protocol/settings.ts";
+import { contains, middleOf, sentWhole, shownArea } from "../protocol/settings.ts";
 import { element, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadObject, saveObject } from "./base/prefs.ts";
@@ -72,7 +72,8 @@ export class FirstView {
     const { stage, placing } = this.#page;
     const free = placing.selected === null;
     pointAt(this.#beginBubble, stage, free ? this.#startTile : null);
-    const tiles = stage.renderer.scene.firstTiles ?? [];
+    const { firstTiles, shown } = stage.renderer.scene;
+    const tiles = firstTiles?.filter((tile) => contains(shown, tile)) ?? [];
     const hardToFind = tiles.length <= BUBBLE_TILES_MAX && stage.camera.view.zoom < ZOOM_VISIBLE;
     const newest = free && hardToFind ? tiles.at(-1) : undefined;
     if (newest) setText(this.#newTileBubble.firstElementChild!, t("hint.newTile", { x: String(newest.x), y: String(newest.y) }));
@@ -100,7 +101,7 @@ export class FirstView {
     const chunks = [...rectChunks(session.board.scope)];
     if (chunks.length === 0 || !chunks.every((c) => session.knows(c))) return void setTimeout(() => this.#markWhenLoaded(), LOADED_POLL_MS);
     this.#loaded = true;
-    this.#startTile = nearestFreeTile(settings, { x: settings.width >> 1, y: settings.height >> 1 });
+    this.#startTile = nearestFreeTile(settings, middleOf(shownArea(settings)));
     this.#showFirstTiles();
   }
 }

@@ -7,7 +7,7 @@ import { startEngine } from "../engine/start-engine.ts";
 import type { EngineEvent } from "../engine/worker-messages.ts";
 import type { Point } from "../protocol/grid.ts";
 import { Code, type Refusal } from "../protocol/refusals.ts";
-import type { Settings } from "../protocol/settings.ts";
+import { shownArea, type Settings } from "../protocol/settings.ts";
 import { Account } from "./account.ts";
 import { ArmedTile } from "./armed-tile.ts";
 import { fetchConfig, setCompleteHistories } from "./base/api.ts";
@@ -286,7 +286,7 @@ class Page {
     this.#actions.setSettings(s);
     this.#eventInfo.setSettings(s);
     if (!this.#address.started) this.#address.start();
-    this.#placing.setBoardSize(s.width, s.height);
+    this.#placing.setShownArea(shownArea(s));
     this.#stage.moved();
     this.#stage.flush(); // the painter prepares its canvases while the page lays out its panels
   }

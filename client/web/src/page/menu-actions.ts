@@ -5,7 +5,7 @@ import { browserClock } from "../engine/clock.ts";
 import { HEAT_CELL } from "../engine/heat.ts";
 import { url } from "../engine/http.ts";
 import type { Point } from "../protocol/grid.ts";
-import { sentWhole, type Settings } from "../protocol/settings.ts";
+import { sentWhole, shownArea, type Settings } from "../protocol/settings.ts";
 import { fetchPicture } from "./base/api.ts";
 import { copyLink } from "./base/copy.ts";
 import { t } from "./base/i18n.ts";
@@ -133,7 +133,10 @@ export class MenuActions {
   }
 
   random(): void {
-    if (this.#settings !== null) this.goTo(randomTile(this.#settings.width, this.#settings.height, Math.random));
+    if (this.#settings === null) return;
+    const shown = shownArea(this.#settings);
+    const { x, y } = randomTile(shown.width, shown.height, Math.random);
+    this.goTo({ x: shown.x + x, y: shown.y + y });
   }
 
   async copyLink(): Promise<void> {

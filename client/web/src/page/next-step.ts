@@ -2,7 +2,7 @@
 // Until the first tile, three hints explain the steps.
 
 import type { Point } from "../protocol/grid.ts";
-import { isProtected, type Settings } from "../protocol/settings.ts";
+import { isProtected, middleOf, shownArea, type Settings } from "../protocol/settings.ts";
 import { element, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { savePrefs, type Prefs } from "./base/prefs.ts";
@@ -92,7 +92,7 @@ export class NextStep {
   /** The tile in the middle of the view, or of the board while all of it is shown. */
   #middle(): Point {
     const { stage: { camera }, session: { settings } } = this.#page;
-    return camera.fitted && settings !== null ? { x: settings.width >> 1, y: settings.height >> 1 } : camera.spot;
+    return camera.fitted && settings !== null ? middleOf(shownArea(settings)) : camera.spot;
   }
 
   /** Selects a tile near the middle that lacks the selected colour. */

@@ -1,9 +1,10 @@
-// Loads the rankings when the player asks for them, and the ending when the board has closed.
+// Loads the rankings when the player asks for them, the news when the board has grown, and the ending when it has closed.
 
 import { hasEnded, type Settings } from "../protocol/settings.ts";
 import { element } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadFeature, type EndingHandle, type PageParts } from "./features.ts";
+import { noticeGrowth } from "./growth.ts";
 
 /** All open pages see the board close at the same moment. They spread out, so that this many load the ending in a millisecond. */
 const PAGES_PER_MS = 10;
@@ -16,6 +17,7 @@ export class Results {
 
   readonly #page: PageParts;
   readonly #button = element("rankings-open", HTMLButtonElement);
+  #settings: Settings | null = null;
   #ended = false;
   #ending: EndingHandle | null = null;
   #timer = 0;
@@ -30,6 +32,8 @@ export class Results {
 
   /** Takes the node's settings. Those of a saved board do not tell a pause from an ending. */
   setSettings(s: Settings): void {
+    noticeGrowth(this.#page, this.#settings, s, (Math.random() * this.people) / PAGES_PER_MS);
+    this.#settings = s;
     this.#button.hidden = s.rankingsOff;
     if (hasEnded(s) === this.#ended) return this.#ending?.refresh();
     this.#ended = !this.#ended;

@@ -100,6 +100,7 @@ export type SettingRankingsOff = boolean;
 export type SettingPolling = boolean;
 export type SettingGroupsOff = boolean;
 export type SettingPinnedGroup = string;
+export type SettingOpenArea = Rect;
 export type SettingPlan = readonly PlannedChange[];
 export type SettingState = "open" | "loading";
 export type Settings = {
@@ -123,6 +124,7 @@ export type Settings = {
     readonly polling?: SettingPolling;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
+    readonly open_area?: SettingOpenArea;
     readonly plan?: SettingPlan;
     readonly state: SettingState;
     /** @description The planned opening of a frozen board, in Unix milliseconds. Read-only. */
@@ -151,6 +153,7 @@ export type SettingsRecord = {
     readonly polling?: SettingPolling;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
+    readonly open_area?: SettingOpenArea;
     readonly plan?: SettingPlan;
     readonly state: SettingState;
     /** @description The sign-in mode, set by --auth. Not in the public settings. */
@@ -190,6 +193,7 @@ export type SettingsPatch = {
     readonly polling?: SettingPolling;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
+    readonly open_area?: SettingOpenArea;
     readonly connections_per_address?: AddressLimit;
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
@@ -509,7 +513,10 @@ export type FinishedEvent = {
     readonly end_ms: number;
     /** @description Of its page, relative to the board's. */
     readonly path: string;
-    /** @description The largest that the board had between the event's first tile and its closing. */
+    /** @description The left edge of its picture. Absent unless the event had an open area. */
+    readonly x?: number;
+    readonly y?: number;
+    /** @description Of all that the board showed between the event's first tile and its closing. */
     readonly width: number;
     readonly height: number;
     /** @description Only the staff can see the event. */

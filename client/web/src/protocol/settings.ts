@@ -19,6 +19,7 @@ export interface Settings {
   readonly version: number;
   readonly width: number; // tiles
   readonly height: number; // tiles
+  readonly openArea: Area | null; // null: the whole board; see shownArea
   readonly palette: readonly PaletteEntry[];
   readonly cooldownMs: number;
   readonly savedTurns: number; // how many turns a user can hold, at least 1
@@ -52,7 +53,7 @@ function paletteEntry(v: unknown): PaletteEntry {
 }
 
 function area(v: unknown): Area {
-  const field = (name: string) => integer((v as Record<string, unknown>)[name], 0, SIDE_MAX, "protected area");
+  const field = (name: string) => integer((v as Record<string, unknown>)[name], 0, SIDE_MAX, "area");
   return { x: field("x"), y: field("y"), width: field("width"), height: field("height") };
 }
 
@@ -66,6 +67,7 @@ export function parseSettings(json: unknown): Settings {
     version: integer(s["version"], 0, Number.MAX_SAFE_INTEGER, "version"),
     width: integer(s["width"], 1, SIDE_MAX, "width"),
     height: integer(s["height"], 1, SIDE_MAX, "height"),
+    openArea: s["open_area"] ? area(s["open_area"]) : null,
     palette: palette.map(paletteEntry),
     cooldownMs: integer(s["cooldown_ms"], 0, Number.MAX_SAFE_INTEGER, "cooldown"),
     savedTurns: integer(s["saved_turns"] || 1, 1, Number.MAX_SAFE_INTEGER, "saved turns"),
@@ -86,8 +88,30 @@ export function parseSettings(json: unknown): Settings {
   };
 }
 
-export function isProtected(s: Settings, { x, y }: Point): boolean {
-  return s.protected.some((a) => x >= a.x && y >= a.y && x < a.x + a.width && y < a.y + a.height);
+export function contains(a: Area, { x, y }: Point): boolean {
+  return x >= a.x && y >= a.y && x < a.x + a.width && y < a.y + a.height;
+}
+
+/** Returns the tiles that are in both areas, or null if there are none. */
+export function overlap(a: Area, b: Area): Area | null {
+  const [x, y] = [Math.max(a.x, b.x), Math.max(a.y, b.y)];
+  const [width, height] = [Math.min(a.x + a.width, b.x + b.width) - x, Math.min(a.y + a.height, b.y + b.height) - y];
+  return width > 0 && height > 0 ? { x, y, width, height } : null;
+}
+
+export function middleOf(a: Area): Point {
+  return { x: a.x + (a.width >> 1), y: a.y + (a.height >> 1) };
+}
+
+/** Returns the part of the board that players see. A past board may be smaller than today's open area. */
+export function shownArea({ width, height, openArea }: Settings): Area {
+  const board = { x: 0, y: 0, width, height };
+  return (openArea && overlap(openArea, board)) ?? board;
+}
+
+/** The node lists the board outside the open area as protected too. */
+export function isProtected(s: Settings, tile: Point): boolean {
+  return s.protected.some((a) => contains(a, tile));
 }
 
 /** Whether the board is closed for good, as far as the settings tell. */

@@ -17,7 +17,8 @@ const FIELDS = ["x", "y", "width", "height"] as const;
  * With a picture, such as that of a finished event, they choose on it instead of the board.
  */
 export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown, initial?: Rect, picture?: Picture): void {
-  const { width, height } = picture?.rect ?? desk.settings;
+  const bounds = picture?.rect ?? { x: 0, y: 0, ...desk.settings };
+  const [width, height] = [bounds.x + bounds.width, bounds.y + bounds.height];
   const marks: Marks = { handles: true, picture };
   const inputs = {
     x: numberInput("", 0, width - 1),
@@ -57,11 +58,21 @@ export function pickArea(desk: Desk, label: string, use: (area: Rect) => unknown
   });
   set(initial);
   followPointers(desk, { width, height }, () => marks.area, set, listening.signal);
+  showWholeBoard(desk, listening.signal);
   if (!picture) return;
-  const { camera } = desk.page.stage;
-  camera.setBoard(width, height); // the picture may be larger than the board
-  listening.signal.addEventListener("abort", () => camera.setBoard(desk.settings.width, desk.settings.height));
+  desk.page.stage.camera.setBoard(width, height); // the picture may be larger than the board
   requestAnimationFrame(() => desk.overlay.frame(picture.rect)); // by then a phone's sheet is low
+}
+
+/** Shows the board outside the open area too, until the signal aborts. The view stays where it is. */
+export function showWholeBoard({ page: { stage }, settings }: Desk, signal: AbortSignal): void {
+  const show = (all: boolean) => {
+    stage.showsAll = all;
+    stage.setSettings(stage.renderer.settings!);
+  };
+  if (settings.open_area) stage.camera.panBy(0, 0); // a fitted view would jump to the whole board
+  show(true);
+  signal.addEventListener("abort", () => show(false));
 }
 
 /** Turns gestures on the overlay into rectangles and camera moves. The board below gets no press, so nothing is placed. */

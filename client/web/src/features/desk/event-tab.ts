@@ -1,21 +1,26 @@
 // The tab "Event": schedule, announcement, protected areas, cooldown, size, colours, title and downloads. Moderators get only the areas.
 
 import { h, Refused, setText, t } from "../../app.js";
-import type { Rect } from "../../protocol/api.gen.ts";
+import type { Size } from "../../engine/scene.ts";
+import type { PlannedChange, Rect } from "../../protocol/api.gen.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
-import { coloursSection } from "../setup/colours.ts";
+import { coloursSection, swatches } from "../setup/colours.ts";
 import { identitySection } from "../setup/identity.ts";
+import { missing } from "../setup/palettes.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
+import { isGrowth, stateAt, unplanGrowth } from "./growth-plan.ts";
+import { growthButtons, openAreaSection } from "./growth.ts";
 import { plannedText } from "./log-tab.ts";
 import { nextEventSection } from "./next-event.ts";
 import { rankingsSection } from "./rankings.ts";
 import { MINUTE_MS, nextClosing, nextOpening, planTimes, unplan } from "./schedule.ts";
 import { stampSection } from "./stamp.ts";
 import { hostButtons } from "./strip.ts";
+import { futureMs, timeInput, zoneHint } from "./times.ts";
 import {
-  duration, durationSelect, field, group, hint, item, list, numberInput, rectText, row, section, select, timeText, type Child,
-  type Part,
+  duration, durationSelect, field, group, hint, item, list, numberInput, openAreaText, rectText, row, section, select, timeText,
+  type Child, type Part,
 } from "./widgets.ts";
 
 // The server refuses a longer announcement.
@@ -34,38 +39,47 @@ export function eventTab(desk: Desk): Part {
   if (!desk.isHost) return group(areas);
   return group(
     hostButtons(desk),
-    section(t("desk.schedule"), () => plannedToggles(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
+    section(t("desk.schedule"), () => planned(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
     section(t("desk.announcement"), () => s().announcement || t("desk.none"), () => announcement(desk), () => [s().announcement, s().announcement_until_ms]),
     stampSection(desk),
     areas,
     section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
     section(t("desk.savedTurns"), () => String(s().saved_turns || 1), () => savedTurns(desk)),
     section(t("desk.size"), () => `${s().width} × ${s().height}`, () => size(desk)),
+    openAreaSection(desk),
     coloursSection(desk),
     identitySection(desk),
     rankingsSection(desk),
-    section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height]),
+    section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height, s().open_area]),
     nextEventSection(desk),
   );
 }
 
-const plannedToggles = (desk: Desk) => (desk.settings.plan ?? []).filter((p) => p.patch.frozen !== undefined);
+const planned = (desk: Desk) => (desk.settings.plan ?? []).filter((p) => p.patch.frozen !== undefined || isGrowth(p));
 
 export function schedule(desk: Desk): Child[] {
-  const items = plannedToggles(desk).map((p) => {
-    const remove = () => desk.confirm(t("desk.remove"), t("desk.unplanTitle", { what: plannedText(p) }), t("desk.unplanEffect", { what: plannedText(p) }), unplan([p]));
-    return item(plannedText(p), [], desk.button(t("desk.remove"), remove));
-  });
-  return [list(items), timesForm(desk)];
+  return [list(planned(desk).map((p) => plannedItem(desk, p))), timesForm(desk), growthButtons(desk)];
+}
+
+function plannedItem(desk: Desk, p: PlannedChange): HTMLElement {
+  const what = plannedText(p);
+  const remove = () => {
+    const change = p.patch.frozen === undefined ? unplanGrowth(desk.settings, p) : unplan([p]);
+    desk.confirm(t("desk.remove"), t("desk.unplanTitle", { what }), t("desk.unplanEffect", { what }), change);
+  };
+  const { open_area: area, palette } = p.patch;
+  const colours = missing(stateAt(desk.settings, p.at_ms - 1).palette, palette ?? []);
+  const lines = [...(area ? [openAreaText(area)] : []), ...(colours.length > 0 ? [swatches(colours)] : [])];
+  return item(what, lines, desk.button(t("desk.remove"), remove));
 }
 
 /** The form that plans the opening and the closing, in the browser's time zone. It applies the times that the host has changed. */
 function timesForm(desk: Desk): HTMLElement {
   const [opens, closes] = [timeInput(nextOpening(desk.settings)?.at_ms), timeInput(nextClosing(desk.settings)?.at_ms)];
-  const changedMs = (time: HTMLInputElement) => (time.value && time.value !== time.defaultValue ? new Date(time.value).getTime() : undefined);
+  const isChanged = (time: HTMLInputElement) => time.value !== "" && time.value !== time.defaultValue;
+  const changedMs = (time: HTMLInputElement) => (isChanged(time) ? futureMs(desk, time) : undefined);
   const effect = (key: string, atMs: number | undefined) => {
     if (atMs === undefined) return "";
-    if (!(atMs > desk.nowMs)) throw new Refused(t("desk.past"), "");
     return t(key, { time: timeText(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) });
   };
   const plan = () => {
@@ -77,15 +91,9 @@ function timesForm(desk: Desk): HTMLElement {
     desk.confirm(t("desk.plan"), t("desk.planTitle"), `${effects.join(" ")} ${t("desk.countdown")}`, change);
   };
   const unsaved = hint(); // the times stay after Cancel, and must not look saved
-  const input = () => setText(unsaved, changedMs(opens) || changedMs(closes) ? t("desk.unsaved") : "");
+  const input = () => setText(unsaved, isChanged(opens) || isChanged(closes) ? t("desk.unsaved") : "");
   const fields = [field(t("desk.opening"), opens), field(t("desk.closing"), closes)];
-  const zone = hint(t("desk.zone", { zone: Intl.DateTimeFormat().resolvedOptions().timeZone }));
-  return h("form", { class: "desk-stack", input }, ...fields, zone, unsaved, desk.submit(t("desk.plan"), plan));
-}
-
-function timeInput(savedMs: number | undefined): HTMLInputElement {
-  const value = savedMs ? new Date(savedMs - new Date(savedMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16) : "";
-  return h("input", { type: "datetime-local", value });
+  return h("form", { class: "desk-stack", input }, ...fields, zoneHint(), unsaved, desk.submit(t("desk.plan"), plan));
 }
 
 function announcement(desk: Desk): Child[] {
@@ -145,6 +153,7 @@ export function size(desk: Desk): Child[] {
   const [width, height] = [numberInput(old.width, 1, SIDE_MAX), numberInput(old.height, 1, SIDE_MAX)];
   const preview = () => {
     const patch = { width: width.valueAsNumber, height: height.valueAsNumber };
+    checkOpenAreaFits(desk, patch);
     const effect = t("desk.resizeEffect", { from: `${old.width} × ${old.height}`, to: `${patch.width} × ${patch.height}` });
     const shrinks = patch.width < old.width || patch.height < old.height;
     const area = { x: 0, y: 0, ...patch };
@@ -154,8 +163,18 @@ export function size(desk: Desk): Child[] {
   return [h("form", { class: "desk-inline" }, field(t("desk.width"), width), field(t("desk.height"), height), desk.submit(t("desk.preview"), preview))];
 }
 
+/** Throws if a board of this size could not hold the open area, now or as planned. */
+export function checkOpenAreaFits({ settings }: Desk, { width, height }: Size): void {
+  const later = (settings.plan ?? []).filter((p) => !p.patch.width && !p.patch.height).map((p) => p.patch.open_area);
+  const area = [settings.open_area, ...later].find((r) => r && (r.x + r.width > width || r.y + r.height > height));
+  if (area) throw new Refused(t("desk.areaOutside", { area: rectText(area) }), "");
+}
+
 function downloads(desk: Desk): Child[] {
-  const scale = (px: number) => Math.max(1, Math.floor(px / Math.max(desk.settings.width, desk.settings.height)));
+  const scale = (px: number) => {
+    const { width, height } = desk.settings.open_area ?? desk.settings;
+    return Math.max(1, Math.floor(px / Math.max(width, height)));
+  };
   // The file is saved only when all of it has arrived, so a broken backup never looks like a good one.
   const button = (label: string, method: string, path: string) => desk.button(label, async () => {
     desk.showNotice("busy", t("desk.preparing"));

@@ -15,7 +15,7 @@ import { jobTitle, removalTitle, undoButton, undoRemovalButton } from "./rollbac
 import { periodText, scopeText } from "./scope.ts";
 import { confirmUndoModerator, reversedText } from "./undo-moderator.ts";
 import { rankingsText } from "./rankings.ts";
-import { byText, duration, item, keyed, nameList, names, quoted, stack, timeText, type Child, type Part } from "./widgets.ts";
+import { byText, duration, item, keyed, nameList, names, openAreaText, quoted, stack, timeText, type Child, type Part } from "./widgets.ts";
 
 /** A page of this length may be followed by an older one. */
 const PAGE_ENTRIES = 100;
@@ -105,7 +105,11 @@ function changesText(e: LogEntry): string {
   return Object.keys(changes).map((key) => settingText(key, changes, paused as boolean | undefined)).filter(Boolean).join(" · ");
 }
 
-export const plannedText = (p: PlannedChange) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${timeText(p.at_ms)}`;
+export function plannedText({ patch, at_ms }: PlannedChange): string {
+  const growth = [patch.open_area && t("desk.growth"), patch.palette && t("desk.newColours")].filter(Boolean).join(", ");
+  const what = patch.frozen === undefined ? growth : patch.frozen ? t("desk.closing") : t("desk.opening");
+  return `${what} ${timeText(at_ms)}`.trim();
+}
 
 /** Describes the new value of one setting. Those that only operators can change appear under their JSON names. */
 function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | undefined): string {
@@ -115,7 +119,9 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
       if (s.frozen) return paused ? t("desk.did.pause") : t("desk.did.close");
       return paused === undefined ? t("desk.did.open") : t("desk.did.resume"); // undefined: paused has not changed
     case "plan":
-      return labelled(t("desk.schedule"), s.plan?.map((p) => (p.patch.frozen === undefined ? timeText(p.at_ms) : plannedText(p))).join(", "));
+      return labelled(t("desk.schedule"), s.plan?.map(plannedText).join(", "));
+    case "open_area":
+      return labelled(t("desk.openArea"), openAreaText(s.open_area));
     case "protected":
       return labelled(t("desk.protected"), s.protected?.length);
     case "announcement":

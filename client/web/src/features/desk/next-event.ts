@@ -71,7 +71,7 @@ async function clean(desk: Desk, event: FinishedEvent, path: string): Promise<vo
   const image = await createImageBitmap(await png.blob());
   desk.notice.replaceChildren();
   if (desk.step !== step) return; // the host has left meanwhile
-  const rect = { x: 0, y: 0, width: event.width, height: event.height };
+  const rect = { x: event.x ?? 0, y: event.y ?? 0, width: event.width, height: event.height };
   const period = { since_ms: event.start_ms + 1, until_ms: event.end_ms - 1 };
   pickArea(desk, t("desk.whoPainted"), (area) => desk.showPainters(area, period), undefined, { rect, image });
 }

@@ -5,6 +5,7 @@ import type { Scene } from "../../engine/scene.ts";
 import { css } from "../../page/base/colours.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
+import { shownArea } from "../../protocol/settings.ts";
 import { Loader } from "../my-tiles/loader.ts";
 import { extentOf } from "../my-tiles/map.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
@@ -87,8 +88,9 @@ async function workFromHistory(session: RemoteSession, signal: AbortSignal): Pro
 function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: Scene, tiles: readonly Point[]): void {
   const settings = session.settings!;
   const palette = settings.palette.map((e) => e.rgb);
-  const extent = extentOf(tiles.length > 0 ? tiles : [{ x: 0, y: 0 }, { x: settings.width, y: settings.height }]);
-  const spot = spotAround({ ...extent, side: extent.side + 2 * SURROUNDINGS }, MAP, settings);
+  const shown = shownArea(settings);
+  const extent = extentOf(tiles.length > 0 ? tiles : [shown, { x: shown.x + shown.width, y: shown.y + shown.height }]);
+  const spot = spotAround({ ...extent, side: extent.side + 2 * SURROUNDINGS }, MAP, shown);
   const scale = Math.min(MAP.width / spot.width, MAP.height / spot.height);
   const size = { width: Math.ceil(spot.width * scale), height: Math.ceil(spot.height * scale) };
   const [left, top] = [MAP.x + ((MAP.width - size.width) >> 1), MAP.y + ((MAP.height - size.height) >> 1)];

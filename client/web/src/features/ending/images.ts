@@ -2,7 +2,7 @@
 
 import { Refused, t, url } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
-import { sentWhole } from "../../protocol/settings.ts";
+import { sentWhole, shownArea } from "../../protocol/settings.ts";
 import { loadLogo } from "../about/attachments.ts";
 import { fetchOK } from "../rankings/server.ts";
 import { boardAddress, makeFilm, makePicture, pause, retrying } from "../share/media.ts";
@@ -21,7 +21,7 @@ export function makersOf(page: PageParts, archived: number, pace: Pace, describe
   if (archived > 0) return archivedMakers(archived);
   const { session } = page;
   const { scene } = page.stage.renderer;
-  const spot = () => ({ x: 0, y: 0, width: session.settings!.width, height: session.settings!.height });
+  const spot = () => shownArea(session.settings!);
   const palette = () => session.settings!.palette.map((e) => e.rgb);
   const picture: Maker = async () => {
     const { title, logoId } = session.settings!;
@@ -32,7 +32,8 @@ export function makersOf(page: PageParts, archived: number, pace: Pace, describe
     signal.throwIfAborted();
     return make(signal, progress);
   };
-  const makers = new Map<Kind, Maker>([["picture", sentWhole(session.settings!) ? picture : fetched(url("overview.png"))]]);
+  const drawsItself = sentWhole(session.settings!) || session.settings!.openArea;
+  const makers = new Map<Kind, Maker>([["picture", drawsItself ? picture : fetched(url("overview.png"))]]);
   makers.set("film", paced((signal, progress) => makeFilm(session, spot(), palette(), signal, progress)));
   if (session.user !== "") makers.set("card", paced((signal) => makeCard(session, scene, signal, describeCard)));
   return makers;

@@ -5,8 +5,9 @@ import { css } from "../../page/base/colours.ts";
 import type { PaletteEntry } from "../../protocol/api.gen.ts";
 import { boardChunks, rectChunks } from "../../protocol/grid.ts";
 import type { Desk } from "../desk/desk.ts";
+import { changeNow } from "../desk/growth-plan.ts";
 import { check, field, hint, section, select, stack, type Child, type Part } from "../desk/widgets.ts";
-import { closed, extended, PRESETS, replaced, usable } from "./palettes.ts";
+import { closed, extended, PRESETS, replaced, usable, type Palette } from "./palettes.ts";
 import { fileButton, upload } from "./upload.ts";
 
 // The server's limits.
@@ -26,28 +27,40 @@ export async function isPainted({ page: { session }, settings }: Desk): Promise<
   return placedBefore || [...rectChunks(boardChunks(settings.width, settings.height))].some((chunk) => session.board.tilesOf(chunk)?.some((colour) => colour !== 0));
 }
 
-function paletteForm(desk: Desk): HTMLElement {
-  const seen = desk.settings;
-  const choices: Record<string, readonly PaletteEntry[]> = { current: seen.palette, ...PRESETS };
+/** A list of palettes, and a button that adds one from a file. onChoose gets the first palette at once, and then each chosen one. */
+export function paletteChoice(desk: Desk, choices: Record<string, Palette>, onChoose: (palette: Palette) => void): Child[] {
   const choice = select(Object.entries(choices).map(([key, palette]) => [key, `${t(`setup.palette.${key}`)} (${usable(palette).length})`]));
-  const keep = h("input", { type: "checkbox" });
-  const preview = stack();
-  const chosen = () => (keep.checked ? extended(seen.palette, choices[choice.value]!) : choices[choice.value]!);
-  const change = () => preview.replaceChildren(swatches(usable(chosen())));
+  const choose = () => onChoose(choices[choice.value]!);
   const load = fileButton(desk, t("setup.loadPalette"), "", FILE_MEGABYTES_MAX, async (file) => {
     const palette = (choices["file"] = await upload<PaletteEntry[]>(desk, "palette/parse", file));
     choice.querySelector('[value="file"]')?.remove();
     choice.append(h("option", { value: "file" }, `${file.name} (${usable(palette).length})`));
     choice.value = "file";
-    change();
+    choose();
+  });
+  choice.addEventListener("change", choose);
+  choose();
+  return [field(t("setup.paletteLabel"), choice), load];
+}
+
+function paletteForm(desk: Desk): HTMLElement {
+  const seen = desk.settings;
+  let selected: Palette = seen.palette;
+  const chosen = () => (keep.checked ? extended(seen.palette, selected) : selected);
+  const show = () => preview.replaceChildren(swatches(usable(chosen())));
+  const keep = h("input", { type: "checkbox", change: show });
+  const preview = stack();
+  const [list, load] = paletteChoice(desk, { current: seen.palette, ...PRESETS }, (palette) => {
+    selected = palette;
+    show();
   });
   const save = async () => {
     const palette = (await isPainted(desk)) ? extended(closed(seen.palette), chosen()) : replaced(seen.palette, chosen());
-    await desk.save({ patch: { palette: withinLimit(palette) } }, seen);
+    const base = { ...desk.settings, palette: seen.palette };
+    await desk.save(changeNow(base, { palette: withinLimit(palette) }), base);
   };
-  change();
-  return h("form", { class: "desk-stack", change },
-    field(t("setup.paletteLabel"), choice), preview, load, check(keep, t("setup.keepColours")), hint(t("setup.paletteHint")), desk.submit(t("setup.save"), save),
+  return h("form", { class: "desk-stack" },
+    list!, preview, load!, check(keep, t("setup.keepColours")), hint(t("setup.paletteHint")), desk.submit(t("setup.save"), save),
   );
 }
 
@@ -58,23 +71,23 @@ function colourForm(desk: Desk): HTMLElement {
   const add = () => {
     const entry = { name: name.value.trim() || colour.value.toUpperCase(), rgb: parseInt(colour.value.slice(1), 16) };
     if (usable(desk.settings.palette).some((e) => e.rgb === entry.rgb)) throw new Refused(t("setup.hasColour"), "");
-    return desk.save({ patch: { palette: withinLimit(extended(desk.settings.palette, [entry])) } });
+    return desk.save(changeNow(desk.settings, { palette: withinLimit(extended(desk.settings.palette, [entry])) }));
   };
   return h("form", { class: "desk-stack setup-colour" },
     h("div", { class: "desk-inline" }, field(t("setup.newColour"), colour), field(t("setup.colourName"), name)), desk.submit(t("setup.addColour"), add, ""),
   );
 }
 
-function withinLimit(palette: readonly PaletteEntry[]): readonly PaletteEntry[] {
+export function withinLimit(palette: readonly PaletteEntry[]): readonly PaletteEntry[] {
   if (palette.length > PALETTE_MAX) throw new Refused(t("setup.tooManyColours", { n: PALETTE_MAX }), "");
   return palette;
 }
 
-function swatches(palette: readonly PaletteEntry[]): HTMLElement {
+export function swatches(palette: readonly PaletteEntry[]): HTMLElement {
   const chips = palette.map(({ name, rgb }) => {
     const chip = h("span", { title: colourName(name) });
     chip.style.backgroundColor = css(rgb);
     return chip;
   });
-  return h("div", { class: "setup-swatches", role: "img", "aria-label": chips.map((chip) => chip.title).join(", ") }, ...chips);
+  return h("span", { class: "setup-swatches", role: "img", "aria-label": chips.map((chip) => chip.title).join(", ") }, ...chips);
 }

@@ -2,7 +2,7 @@
 
 import type { PaletteEntry } from "../../protocol/api.gen.ts";
 
-type Palette = readonly PaletteEntry[];
+export type Palette = readonly PaletteEntry[];
 
 const entries = (colours: Readonly<Record<string, number>>): Palette => Object.entries(colours).map(([name, rgb]) => ({ name, rgb }));
 
@@ -31,6 +31,9 @@ export const PRESETS: Readonly<Record<string, Palette>> = {
 
 export const usable = (palette: Palette) => palette.filter((e) => !e.closed);
 export const closed = (palette: Palette) => palette.map((e) => ({ ...e, closed: true }));
+
+/** Returns the usable colours of `wanted` that cannot be chosen in `current`. */
+export const missing = (current: Palette, wanted: Palette) => usable(wanted).filter((w) => !usable(current).some((e) => e.rgb === w.rgb));
 
 /** Overwrites the palette with the chosen colours, in their order. That recolours tiles, so it is only for an empty board. */
 export function replaced(current: Palette, chosen: Palette): Palette {

@@ -4,6 +4,7 @@ import { copyLink, h, openSheet, t } from "../../app.js";
 import { linkTo } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import { boardChunks } from "../../protocol/grid.ts";
+import { overlap, shownArea } from "../../protocol/settings.ts";
 import { loadLogo } from "../about/attachments.ts";
 import { choices } from "./choices.ts";
 import { boardAddress, makeFilm, makePicture } from "./media.ts";
@@ -18,7 +19,8 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
   if (!session.hasBoard) return ui.toast(t("refusal.early"));
   const size = renderer.settings!;
   const followed = (renderer.board.shrink ?? 1) === 1 ? spotInView(camera.sight, size, renderer.board.scope) : null;
-  const spot = filmOf ?? followed ?? spotInView(camera.sight, size, boardChunks(size.width, size.height));
+  const wanted = filmOf ?? followed ?? spotInView(camera.sight, size, boardChunks(size.width, size.height));
+  const spot = wanted && overlap(wanted, shownArea(size));
   const { x, y } = filmOf ? { x: filmOf.x + (filmOf.width >> 1), y: filmOf.y + (filmOf.height >> 1) } : camera.spot;
   const link = linkTo({ ...camera.spot, x, y }, location.href);
   const preview = new Preview("share", link);

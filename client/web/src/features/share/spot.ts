@@ -63,12 +63,12 @@ export function* timeLapse(snapshots: readonly Uint8Array[], count: number): Gen
 }
 
 /** Returns a spot that holds a square, given by its centre and side. It has the shape's proportions, as far as the board is large enough. */
-export function spotAround(square: Point & { side: number }, shape: Size, board: Size): Spot {
-  const span = (middle: number, stretch: number, limit: number) => {
+export function spotAround(square: Point & { side: number }, shape: Size, board: Size & Partial<Point>): Spot {
+  const span = (middle: number, stretch: number, limit: number, first = 0) => {
     const length = Math.min(limit, Math.ceil(square.side * Math.max(1, stretch)));
-    return [clamp(Math.round(middle - length / 2), 0, limit - length), length] as const;
+    return [clamp(Math.round(middle - length / 2), first, first + limit - length), length] as const;
   };
-  const [x, width] = span(square.x, shape.width / shape.height, board.width);
-  const [y, height] = span(square.y, shape.height / shape.width, board.height);
+  const [x, width] = span(square.x, shape.width / shape.height, board.width, board.x);
+  const [y, height] = span(square.y, shape.height / shape.width, board.height, board.y);
   return { x, y, width, height };
 }

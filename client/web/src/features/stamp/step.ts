@@ -6,6 +6,7 @@ import { keyOf } from "../../page/board/keys.ts";
 import type { Job, Rect } from "../../protocol/api.gen.ts";
 import { clamp } from "../../protocol/grid.ts";
 import type { PaletteEntry } from "../../protocol/settings.ts";
+import { showWholeBoard } from "../desk/area-picker.ts";
 import type { Desk } from "../desk/desk.ts";
 import type { Marks } from "../desk/overlay.ts";
 import { finish } from "../desk/preview.ts";
@@ -75,6 +76,7 @@ export class StampStep {
         this.#frame.remove();
       },
     });
+    showWholeBoard(this.#desk, listening.signal);
     const { onFrame } = stage;
     stage.onFrame = () => {
       onFrame();

@@ -23,6 +23,7 @@ export function packBoard(board: BoardView, s: Settings, atMs: number): Uint8Arr
   const chunks = [...rectChunks(boardChunks(s.width, s.height))].filter((chunk) => board.tilesOf(chunk) !== null);
   const settings = {
     version: s.version, width: s.width, height: s.height, palette: s.palette, cooldown_ms: s.cooldownMs, frozen: s.frozen,
+    open_area: s.openArea,
     protected: s.protected, announcement: s.announcement, title: s.title, logo_id: s.logoId, state: s.loading ? "loading" : "open",
   };
   const head = new TextEncoder().encode(`${JSON.stringify({ version: VERSION, atMs, settings, chunks })}\n`);

@@ -24,10 +24,9 @@ export class Minimap {
     this.#scene = scene;
     this.#camera = camera;
     const press = (e: PointerEvent) => {
-      const { board } = scene;
-      if (board === null) return;
+      const { x, y, width, height } = scene.shown;
       const box = this.#picture.getBoundingClientRect();
-      goTo(((e.clientX - box.left) / box.width) * board.width, ((e.clientY - box.top) / box.height) * board.height);
+      goTo(x + ((e.clientX - box.left) / box.width) * width, y + ((e.clientY - box.top) / box.height) * height);
     };
     this.#box.addEventListener("pointerdown", (e) => {
       this.#box.setPointerCapture(e.pointerId);
@@ -46,16 +45,16 @@ export class Minimap {
   /** Moves the frame to the current view. Hides the minimap while nearly the whole board fits on screen. */
   draw(): void {
     const scene = this.#scene;
-    const { board } = scene;
+    const { board, shown } = scene;
     const c = this.#camera;
     if (!this.#shown || board === null || c.view.zoom <= c.fitZoom * 1.3) {
       this.#box.hidden = true;
       scene.map = null;
       return;
     }
-    const ratio = SIDE_PX / Math.max(board.width, board.height);
-    const width = Math.max(SIDE_PX_MIN, Math.round(board.width * ratio));
-    const height = Math.max(SIDE_PX_MIN, Math.round(board.height * ratio));
+    const ratio = SIDE_PX / Math.max(shown.width, shown.height);
+    const width = Math.max(SIDE_PX_MIN, Math.round(shown.width * ratio));
+    const height = Math.max(SIDE_PX_MIN, Math.round(shown.height * ratio));
     if (scene.map === null || scene.map.width !== 2 * width || scene.map.height !== 2 * height) {
       scene.map = { width: 2 * width, height: 2 * height };
       this.#picture.style.width = `${width}px`;
@@ -69,10 +68,11 @@ export class Minimap {
   #moveFrame(scale: number): void {
     const { sight } = this.#camera;
     const corner = sight.toBoard(0, 0);
+    const { shown } = this.#scene;
     const before = this.#frameRect;
     const { x, y, width, height } = (this.#frameRect = {
-      x: Math.round(corner.x * scale),
-      y: Math.round(corner.y * scale),
+      x: Math.round((corner.x - shown.x) * scale),
+      y: Math.round((corner.y - shown.y) * scale),
       width: Math.max(FRAME_PX_MIN, (sight.width / sight.view.zoom) * scale),
       height: Math.max(FRAME_PX_MIN, (sight.height / sight.view.zoom) * scale),
     });

@@ -1,10 +1,10 @@
 // Decides what a tap or a key does on the board: select a tile, inspect it or place on it. Keeps the selection and the keyboard's cursor.
 
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
-import type { Mark, Size } from "../../engine/scene.ts";
+import type { Mark } from "../../engine/scene.ts";
 import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
 import type { Refusal } from "../../protocol/refusals.ts";
-import { isProtected } from "../../protocol/settings.ts";
+import { contains, isProtected, middleOf, shownArea, type Area } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
 import { t } from "../base/i18n.ts";
 import { holdMs, type Prefs } from "../base/prefs.ts";
@@ -63,7 +63,7 @@ export class Placing {
       nudge: (dx, dy) => this.#nudge(dx, dy),
       colour: (tile) => {
         const s = session.settings;
-        const within = s !== null && tile.x >= 0 && tile.y >= 0 && tile.x < s.width && tile.y < s.height;
+        const within = s !== null && contains(shownArea(s), tile);
         return within ? palette.css(session.board.colourAt(tile.x, tile.y)) : null;
       },
     });
@@ -137,9 +137,9 @@ export class Placing {
   moveCursor(dx: number, dy: number): void {
     const s = this.#session.settings;
     if (s === null) return;
-    const from = this.#cursor ?? this.#selected ?? this.#stage.middleTile() ?? { x: Math.floor(s.width / 2), y: Math.floor(s.height / 2) };
+    const from = this.#cursor ?? this.#selected ?? this.#stage.middleTile() ?? middleOf(shownArea(s));
     const first = this.#cursor === null;
-    this.#setCursor(first ? from : moveWithin(s, from, dx, dy));
+    this.#setCursor(first ? from : moveWithin(shownArea(s), from, dx, dy));
     this.#stage.show(this.#cursor!, this.#stage.closeEnough ? 0 : ZOOM_CLOSE);
     clearTimeout(this.#speakTimer);
     this.#speakTimer = window.setTimeout(() => this.#speakCursor(), SPEAK_PAUSE_MS);
@@ -265,7 +265,7 @@ export class Placing {
     const s = this.#session.settings;
     const from = this.#selected;
     if (s === null || from === null) return;
-    const tile = moveWithin(s, from, dx, dy);
+    const tile = moveWithin(shownArea(s), from, dx, dy);
     if (same(tile, from)) return;
     this.select(tile, this.#forPlacing, this.#touched);
     this.#stage.show(tile);
@@ -333,17 +333,17 @@ export class Placing {
     this.onSelect();
   }
 
-  /** Clears the selection and the cursor if they are outside a board of this size. */
-  setBoardSize(width: number, height: number): void {
-    const outside = (p: Point | null) => p !== null && (p.x >= width || p.y >= height);
+  /** Clears the selection and the cursor if they are outside the part of the board that is shown. */
+  setShownArea(shown: Area): void {
+    const outside = (p: Point | null) => p !== null && !contains(shown, p);
     if (outside(this.#selected)) this.select(null);
     if (outside(this.#cursor)) this.#setCursor(null);
   }
 }
 
-/** Moves a tile by (dx, dy), and stops at the board's edges. */
-function moveWithin(board: Size, { x, y }: Point, dx: number, dy: number): Point {
-  return { x: clamp(x + dx, 0, board.width - 1), y: clamp(y + dy, 0, board.height - 1) };
+/** Moves a tile by (dx, dy), and stops at an area's edges. */
+function moveWithin(a: Area, { x, y }: Point, dx: number, dy: number): Point {
+  return { x: clamp(x + dx, a.x, a.x + a.width - 1), y: clamp(y + dy, a.y, a.y + a.height - 1) };
 }
 
 function same(a: Point | null, b: Point | null): boolean {

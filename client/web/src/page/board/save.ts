@@ -2,16 +2,20 @@
 
 import type { BoardView } from "../../engine/snapshot.ts";
 import { CHUNK_SIZE } from "../../protocol/grid.ts";
-import type { Settings } from "../../protocol/settings.ts";
+import { shownArea, type Settings } from "../../protocol/settings.ts";
 
 /** Rows to paint before yielding to the event loop, so that a large board does not freeze the page. */
 const ROWS = 100;
 
 export async function saveBoard(board: BoardView, s: Settings, words: readonly number[], name: string): Promise<void> {
   const { scope, shrink = 1 } = board;
-  const [x0, y0] = [scope.col * CHUNK_SIZE, scope.row * CHUNK_SIZE];
-  const width = Math.min(scope.cols * CHUNK_SIZE, Math.ceil(s.width / shrink) - x0);
-  const height = Math.min(scope.rows * CHUNK_SIZE, Math.ceil(s.height / shrink) - y0);
+  const span = (first: number, length: number, chunk: number, chunks: number) => {
+    const from = Math.max(chunk * CHUNK_SIZE, Math.floor(first / shrink));
+    return [from, Math.min((chunk + chunks) * CHUNK_SIZE, Math.ceil((first + length) / shrink)) - from] as const;
+  };
+  const shown = shownArea(s);
+  const [x0, width] = span(shown.x, shown.width, scope.col, scope.cols);
+  const [y0, height] = span(shown.y, shown.height, scope.row, scope.rows);
   const canvas = Object.assign(document.createElement("canvas"), { width, height });
   const ctx = canvas.getContext("2d");
   if (ctx === null) throw new Error("no canvas");

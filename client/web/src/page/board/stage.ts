@@ -4,7 +4,7 @@
 import { Camera, ZOOM_AIM } from "../../engine/camera.ts";
 import type { View } from "../../engine/viewport.ts";
 import type { Point } from "../../protocol/grid.ts";
-import type { Settings } from "../../protocol/settings.ts";
+import { shownArea, type Settings } from "../../protocol/settings.ts";
 import { element } from "../base/dom.ts";
 import { Input, type Tap } from "./input.ts";
 import type { Key } from "./keys.ts";
@@ -30,6 +30,8 @@ export class Stage {
   readonly canvas = element("board", HTMLCanvasElement);
   /** Called once per frame, before it is drawn. */
   onFrame: () => void = () => {};
+  /** While it is set, setSettings ignores the open area. The desk uses this name, so it has to stay (app.ts). */
+  showsAll = false;
 
   readonly #events: StageEvents;
   readonly #input: Input;
@@ -120,7 +122,8 @@ export class Stage {
   setSettings(s: Settings): void {
     const first = this.renderer.settings === null;
     this.renderer.setSettings(s);
-    this.camera.setBoard(s.width, s.height);
+    const shown = (this.renderer.scene.shown = shownArea(this.showsAll ? { ...s, openArea: null } : s));
+    this.camera.setBoard(shown.width, shown.height, shown.x, shown.y);
     if (!first) this.measure(); // a layout would delay the first picture, and the resize observer measures soon
     if (first || this.camera.fitted) this.camera.fit();
     this.moved();

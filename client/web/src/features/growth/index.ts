@@ -1,0 +1,44 @@
+// The banners that tell players of a larger board and of new colours. page/growth.ts decides when.
+
+import { addTexts, h, translate } from "../../app.js";
+import type { PageParts } from "../../page/features.ts";
+import type { Settings } from "../../protocol/settings.ts";
+import { showArea } from "../templates/view.ts";
+import { newArea, newColours } from "./news.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
+
+/** A banner that the player ignores goes away after this long. */
+const SHOWN_MS = 60_000;
+/** The banner shows at most this many of the new colours. */
+const CHIPS_MAX = 8;
+
+export function showGrowth({ stage, palette }: PageParts, before: Settings, now: Settings): void {
+  const area = newArea(before, now);
+  if (area !== null) {
+    const click = () => {
+      banner.remove();
+      stage.canvas.focus();
+      showArea(stage, area);
+    };
+    const banner = showBanner("area", h("button", { type: "button", class: "primary", "data-t": "growth.go", click }));
+  }
+  const chips = newColours(before.palette, now.palette).slice(0, CHIPS_MAX).map((colour) => palette.chip(colour));
+  if (chips.length > 0) showBanner("colours", h("span", { class: "growth-chips" }, ...chips));
+}
+
+/** Shows a banner in place of the last one of its kind. */
+function showBanner(kind: "area" | "colours", content: HTMLElement): HTMLElement {
+  const close = () => banner.remove();
+  const banner: HTMLElement = h("div", { id: `growth-${kind}`, class: "banner growth", role: "status" },
+    h("span", { "data-t": `growth.${kind}` }),
+    content,
+    h("button", { type: "button", class: "close", "data-t-label": "growth.close", click: close }, "×"));
+  translate(banner);
+  document.getElementById(banner.id)?.remove();
+  document.querySelector(".banners")!.append(banner);
+  // A hidden tab gets no animation frames, so its banner waits for the player.
+  requestAnimationFrame(() => setTimeout(() => banner.matches(":focus-within") || close(), SHOWN_MS));
+  return banner;
+}
