@@ -183,7 +183,7 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await checkDesk(host, "moderators");
   await press(host, "Add");
   ada = await withLink(PHONE_ON_EDGE, "Ada", await host.getByLabel("Link", { exact: true }).inputValue());
-  await press(host, "Back");
+  await press(host, "Done");
 });
 
 check("two moderators roll back the same troll, and only one job runs", async () => {
@@ -272,7 +272,7 @@ check("the host chooses the network of all links, and the choice outlasts a relo
   await checkDesk(page, "network");
   await reloadAndOpen("Invitations");
   await press(page, "Create");
-  await waitVisible(page, "Back");
+  await waitVisible(page, "Done");
   assert.equal(await linkHost(), "10.42.0.1:8080");
   await closePages("Radia");
 });
@@ -337,7 +337,7 @@ check("the host searches the players, replaces a link, revokes it, renames and e
   await waitVisible(host, `The old link of ${THAI}`);
   await press(host, "New link");
   assert.notEqual(new URL(await host.getByLabel("Link", { exact: true }).inputValue()).hash, new URL(thai.link).hash);
-  await press(host, "Back");
+  await press(host, "Done");
   await manage(THAI, "Revoke…");
   await confirmStep(host);
   await waitVisible(host, "Access has ended");

@@ -59,7 +59,7 @@ export async function hostAs(page, name, { links }) {
   await press(page, "Add");
   if (links) {
     assert.match(await page.getByLabel("Link", { exact: true }).inputValue(), /#invite=/);
-    await press(page, "Back");
+    await press(page, "Done");
   } else {
     await waitVisible(page, "Ada can now use the desk");
   }

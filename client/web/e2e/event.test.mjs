@@ -19,6 +19,17 @@ async function chooseFile(button, name, mimeType, content) {
   await chooser.setFiles({ name, mimeType, buffer: Buffer.from(content) });
 }
 
+/** Founds a group with a red template, and a template that has two blue tiles. */
+async function foundGroup(palette) {
+  const headers = { Origin: new URL(host.url()).origin };
+  const send = async (method, path, data) => (await host.request.fetch(new URL(`/api/v1/${path}`, host.url()).href, { method, data, headers, failOnStatusCode: true })).json();
+  const { id } = await send("POST", "groups", { name: "Fox Den" });
+  for (const [title, tiles] of Object.entries({ Fox: [2, 2, 255], Sea: [6, 2, 6] })) {
+    const picture = { width: 3, height: 1, tiles: Buffer.from(tiles).toString("base64"), palette };
+    await send("PUT", `groups/${id}/templates/${title.toLowerCase()}`, { version: 0, title, x: 20, y: 20, picture });
+  }
+}
+
 async function next(step) {
   await press(host, "Next");
   await waitVisible(host, `step ${step} of 7`);
@@ -48,24 +59,29 @@ check("the host's link opens the guide, and bad input gets a clear message", asy
 
 check("Next saves each step", async () => {
   await next(2);
+  await touch(host, field("A weekend"));
+  assert.deepEqual([await field("Height").inputValue(), await field("Cooldown").inputValue()], ["200", "60000"]);
+  assert.equal(await host.getByRole("button", { name: "Save" }).count(), 0, "only Next saves");
+  await checkDesk(host, "setup-size");
   await field("Width").fill("40");
-  await press(host, "Next");
-  await confirmStep(host);
-  await waitVisible(host, "step 3 of 7");
+  await field("Height").fill("40");
+  await field("Cooldown").selectOption("0");
+  assert.equal(await field("A weekend").isChecked(), false);
+  await next(3);
   await host.setViewportSize({ width: 320, height: 568 });
   await host.emulateMedia({ colorScheme: "dark" });
   await field("Palette").selectOption("simple");
   await host.evaluate(() => window.frame_().then(window.frame_)); // the sheet adapts to the dismissed notice in the next frame
   await checkDesk(host, "setup-colours");
   await next(4);
-  await host.locator("#setup select").selectOption("0");
+  await host.locator('#setup input[type="file"]').waitFor({ state: "attached" }); // the stamp
   for (const step of [5, 6, 7]) await next(step);
   await host.locator(".desk-qr").waitFor();
   await checkLayout(host, "setup-guests");
   await press(host, "Finish");
   await waitVisible(host, "Set-up guide");
   const saved = await fetchSettings();
-  assert.deepEqual([saved.title, saved.width, saved.cooldown_ms, await usableColours()], [TITLE, 40, 0, 8]);
+  assert.deepEqual([saved.title, saved.width, saved.cooldown_ms, saved.saved_turns, await usableColours()], [TITLE, 40, 0, 10, 8]);
   await tab(host, "log");
   assert.match(await entry(host, TITLE).innerText(), /Logo: changed.*Rules: changed/);
 });
@@ -123,7 +139,12 @@ check("during the event, the guide opens only on request, and new colours change
   await section(host, "Colours");
   await chooseFile("Load a palette file…", "sea.gpl", "text/plain", "GIMP Palette\r\n0 20 60 deep\r\n229 0 0 red\r\n");
   await host.getByRole("img", { name: "deep, red" }).waitFor();
+  await foundGroup(before);
   await press(host, "Save");
+  await waitVisible(host, "would lose colours");
+  assert.deepEqual((await host.locator(".desk-step li").allInnerTexts()).map((s) => s.match(/\w+/g).join(" ")), ["Fox Den Sea Tiles affected 2"]);
+  await checkDesk(host, "spoiled-templates");
+  await confirmStep(host);
   await until(async () => (await usableColours()) === 2);
   await host.getByRole("option", { name: "Current colours (2)" }).waitFor({ state: "attached" });
   await press(host, "Add this colour");

@@ -23,6 +23,8 @@ export interface Step {
   readonly low?: boolean;
   /** The step closes when run succeeds, and stays for another try when it throws. */
   readonly action?: { readonly label: string; readonly variant?: Variant; run(): unknown };
+  /** The label of the button that closes a step without an action, if "Back" would mislead. */
+  readonly closeLabel?: string;
   onClose?(): void;
 }
 
@@ -141,7 +143,7 @@ export class Desk {
     this.#step?.onClose?.();
     this.#step = step;
     const { action } = step;
-    const cancel = this.button(action ? t("desk.cancel") : t("desk.back"), () => this.closeStep());
+    const cancel = this.button(action ? t("desk.cancel") : (step.closeLabel ?? t("desk.back")), () => this.closeStep());
     const run = async () => {
       cancel.disabled = true; // a request that was sent cannot be cancelled
       try {

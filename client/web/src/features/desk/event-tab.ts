@@ -7,8 +7,10 @@ import { SIDE_MAX } from "../../protocol/grid.ts";
 import { coloursSection, swatches } from "../setup/colours.ts";
 import { identitySection } from "../setup/identity.ts";
 import { missing } from "../setup/palettes.ts";
+import { afterClosing } from "./after-closing.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
+import { downloads } from "./downloads.ts";
 import { isGrowth, stateAt, unplanGrowth } from "./growth-plan.ts";
 import { growthButtons, openAreaSection } from "./growth.ts";
 import { plannedText } from "./log-tab.ts";
@@ -19,19 +21,15 @@ import { stampSection } from "./stamp.ts";
 import { hostButtons } from "./strip.ts";
 import { futureMs, timeInput, zoneHint } from "./times.ts";
 import {
-  duration, durationSelect, field, group, hint, item, list, numberInput, openAreaText, rectText, row, section, select, timeText,
+  duration, durationSelect, field, group, hint, item, list, numberInput, openAreaText, rectText, row, savedTurnsText, section, select, timeText,
   type Child, type Part,
 } from "./widgets.ts";
 
 // The server refuses a longer announcement.
 const ANNOUNCEMENT_BYTES_MAX = 500;
 // The server refuses more saved turns.
-const SAVED_TURNS_MAX = 100;
-/** How long a downloaded file stays in memory for the browser to save it. */
-const DOWNLOAD_KEEP_MS = 5 * MINUTE_MS;
-/** Downloads of a small board are enlarged until their longer side is close to this. */
-const PICTURE_PX = 2000;
-const FILM_PX = 1000;
+export const SAVED_TURNS_MAX = 100;
+export const COOLDOWN_SECONDS = [0, 1, 3, 5, 10, 15, 20, 30, 45, 60, 120, 180, 300, 600, 1200, 3600];
 
 export function eventTab(desk: Desk): Part {
   const s = () => desk.settings;
@@ -39,18 +37,19 @@ export function eventTab(desk: Desk): Part {
   if (!desk.isHost) return group(areas);
   return group(
     hostButtons(desk),
+    afterClosing(desk),
     section(t("desk.schedule"), () => planned(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
     section(t("desk.announcement"), () => s().announcement || t("desk.none"), () => announcement(desk), () => [s().announcement, s().announcement_until_ms]),
     stampSection(desk),
     areas,
     section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
-    section(t("desk.savedTurns"), () => String(s().saved_turns || 1), () => savedTurns(desk)),
+    section(t("desk.savedTurns"), () => savedTurnsText(s().saved_turns), () => savedTurns(desk)),
     section(t("desk.size"), () => `${s().width} × ${s().height}`, () => size(desk)),
     openAreaSection(desk),
     coloursSection(desk),
     identitySection(desk),
     rankingsSection(desk),
-    section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height, s().open_area]),
+    section(t("desk.downloads"), () => "", () => downloads(desk)),
     nextEventSection(desk),
   );
 }
@@ -136,8 +135,8 @@ function protectedAreas(desk: Desk): Child[] {
   ];
 }
 
-export function cooldown(desk: Desk): Child[] {
-  const length = durationSelect([0, 1, 3, 5, 10, 15, 20, 30, 45, 60, 120, 180, 300, 600, 1200, 3600], desk.settings.cooldown_ms);
+function cooldown(desk: Desk): Child[] {
+  const length = durationSelect(COOLDOWN_SECONDS, desk.settings.cooldown_ms);
   const save = () => desk.save({ patch: { cooldown_ms: Number(length.value) } });
   return [h("form", { class: "desk-inline" }, field(t("desk.cooldownLabel"), length), desk.submit(t("desk.save"), save))];
 }
@@ -148,7 +147,7 @@ function savedTurns(desk: Desk): Child[] {
   return [hint(t("desk.savedTurnsIntro")), h("form", { class: "desk-inline" }, field(t("desk.savedTurnsLabel"), count), desk.submit(t("desk.save"), save))];
 }
 
-export function size(desk: Desk): Child[] {
+function size(desk: Desk): Child[] {
   const old = desk.settings;
   const [width, height] = [numberInput(old.width, 1, SIDE_MAX), numberInput(old.height, 1, SIDE_MAX)];
   const preview = () => {
@@ -168,28 +167,4 @@ export function checkOpenAreaFits({ settings }: Desk, { width, height }: Size): 
   const later = (settings.plan ?? []).filter((p) => !p.patch.width && !p.patch.height).map((p) => p.patch.open_area);
   const area = [settings.open_area, ...later].find((r) => r && (r.x + r.width > width || r.y + r.height > height));
   if (area) throw new Refused(t("desk.areaOutside", { area: rectText(area) }), "");
-}
-
-function downloads(desk: Desk): Child[] {
-  const scale = (px: number) => {
-    const { width, height } = desk.settings.open_area ?? desk.settings;
-    return Math.max(1, Math.floor(px / Math.max(width, height)));
-  };
-  // The file is saved only when all of it has arrived, so a broken backup never looks like a good one.
-  const button = (label: string, method: string, path: string) => desk.button(label, async () => {
-    desk.showNotice("busy", t("desk.preparing"));
-    const r = await desk.server.fetch(path, { method });
-    const name = /filename="?([^";]+)/.exec(r.headers.get("Content-Disposition") ?? "")?.[1] ?? "placed";
-    const href = URL.createObjectURL(await r.blob());
-    h("a", { href, download: name }).click();
-    setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEEP_MS);
-    desk.showNotice("good", t("desk.downloaded", { name }));
-  });
-  const picture = button(t("desk.picture"), "GET", `export?format=png&scale=${scale(PICTURE_PX)}`);
-  const film = button(t("desk.film"), "GET", `export?format=gif&scale=${scale(FILM_PX)}`);
-  return [
-    row(picture, film),
-    row(button(t("desk.table"), "GET", "export?format=csv"), button(t("desk.backup"), "POST", "backup")),
-    hint(t("desk.filmNote")),
-  ];
 }

@@ -98,7 +98,8 @@ export function revokeButton(desk: Desk, invite: Invite): HTMLElement {
 }
 
 export function showPersonalLink(desk: Desk, invite: Invite): void {
-  desk.openStep({ title: inviteName(invite), body: [hint(t("desk.personal")), ...linkView(desk, shareable(desk, invite.link))] });
+  const body = [hint(t("desk.personal")), ...linkView(desk, shareable(desk, invite.link))];
+  desk.openStep({ title: inviteName(invite), body, closeLabel: t("desk.finished") });
 }
 
 /** Opens the browser's print dialog with one card for each invite. */

@@ -15,7 +15,7 @@ import { jobTitle, removalTitle, undoButton, undoRemovalButton } from "./rollbac
 import { periodText, scopeText } from "./scope.ts";
 import { confirmUndoModerator, reversedText } from "./undo-moderator.ts";
 import { rankingsText } from "./rankings.ts";
-import { byText, duration, item, keyed, nameList, names, openAreaText, quoted, stack, timeText, type Child, type Part } from "./widgets.ts";
+import { byText, duration, item, keyed, nameList, names, openAreaText, quoted, savedTurnsText, stack, timeText, type Child, type Part } from "./widgets.ts";
 
 /** A page of this length may be followed by an older one. */
 const PAGE_ENTRIES = 100;
@@ -139,7 +139,7 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
     case "cooldown_ms":
       return labelled(t("desk.cooldown"), duration(s[key] ?? 0));
     case "saved_turns":
-      return labelled(t("desk.savedTurns"), s[key] || 1);
+      return labelled(t("desk.savedTurns"), savedTurnsText(s[key]));
     case "newcomer_wait_ms":
       return labelled(t("desk.newcomers"), duration(s[key] ?? 0));
     case "captcha":

@@ -85,7 +85,7 @@ async function awaitFile(href: string): Promise<void> {
   throw new Refused(t("desk.eventNotReady"), "");
 }
 
-function confirmNextEvent(desk: Desk, ends: number): void {
+export function confirmNextEvent(desk: Desk, ends: number): void {
   const run = async () => {
     const job = await desk.server.send<Job>("POST", "next-event", { ends });
     const poll = async () => (await desk.server.get<Job[]>("jobs")).find((j) => j.id === job.id);

@@ -2,6 +2,7 @@
 
 import { agoWords, h, leftWords, numberText, t } from "../../app.js";
 import type { Activity, BackupStatus, Burst } from "../../protocol/api.gen.ts";
+import { afterClosing } from "./after-closing.ts";
 import type { Desk } from "./desk.ts";
 import { openRaid } from "./raid.ts";
 import { messageOf } from "./server.ts";
@@ -27,6 +28,7 @@ export function overviewTab(desk: Desk, showReports: () => void): Part {
     ]),
     keyed(stack(), burstTexts, () => [list((activity?.bursts ?? []).map((burst) => burstItem(desk, burst)))]),
     keyed(stack(), () => problems(desk), () => problems(desk).map(warning)),
+    ...(desk.isHost ? [afterClosing(desk)] : []),
     keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),
     keyed(h("div"), () => health(desk), () => health(desk).map((line) => hint(line))),
   ];

@@ -144,7 +144,7 @@ async function templateItem(desk: Desk, group: GroupDetails, template: Template,
 }
 
 /** Reads one of the players' routes. */
-async function fetchPublic(path: string): Promise<Response> {
+export async function fetchPublic(path: string): Promise<Response> {
   const r = await fetch(url(path), { cache: "no-cache" });
   if (!r.ok) throw await problem(r);
   return r;

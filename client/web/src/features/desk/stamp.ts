@@ -2,17 +2,17 @@
 
 import { t } from "../../app.js";
 import type { Desk } from "./desk.ts";
-import { hint, section, stack, type Part } from "./widgets.ts";
+import { hint, section, stack, type Child, type Part } from "./widgets.ts";
 
-export function stampSection(desk: Desk): Part {
+export const stampSection = (desk: Desk): Part => section(t("desk.stamp"), () => "", () => stampChooser(desk));
+
+export function stampChooser(desk: Desk): Child[] {
   const fill = async (holder: HTMLElement) => {
     const feature = (await desk.page.loadFeature?.("stamp").catch(() => undefined)) as typeof import("../stamp/index.ts") | undefined;
     holder.replaceChildren(...(feature?.chooser(desk) ?? [hint(t("desk.reload"))]));
     holder.scrollIntoView({ block: "nearest" });
   };
-  return section(t("desk.stamp"), () => "", () => {
-    const holder = stack(hint(t("desk.loading")));
-    void fill(holder);
-    return [holder];
-  });
+  const holder = stack(hint(t("desk.loading")));
+  void fill(holder);
+  return [holder];
 }

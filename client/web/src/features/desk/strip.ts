@@ -16,7 +16,7 @@ export function strip(desk: Desk): Part {
   const update = () => {
     element.dataset["board"] = desk.server.reachable && desk.server.summary.ready ? stateOf(desk) : "failing";
     // A pause may take effect late, or somebody else may pause or resume. Then the notice about it is wrong.
-    const outdated = desk.settings.frozen ? [t("desk.pauseFailed"), t("desk.resumeDone")] : [t("desk.pauseDone")];
+    const outdated = desk.settings.frozen ? [t("desk.pauseFailed"), t("desk.resumeDone"), t("desk.openDone")] : [t("desk.pauseDone"), t("desk.closeDone")];
     if (outdated.some((text) => desk.notice.textContent.startsWith(text))) desk.notice.replaceChildren();
     state.update();
     controls.update();
@@ -45,14 +45,16 @@ function firstButton(desk: Desk): Child {
   const state = stateOf(desk);
   if (state === "open") return desk.button(t("desk.pause"), () => pause(desk));
   if (state === "paused") return desk.button(t("desk.resume"), () => resume(desk), "main");
-  const open = () => desk.confirm(t("desk.openNow"), t("desk.openTitle"), t("desk.openEffect"), openNow(desk.settings));
+  const opened = () => desk.showNotice("good", t("desk.openDone"));
+  const open = () => desk.confirm(t("desk.openNow"), t("desk.openTitle"), t("desk.openEffect"), openNow(desk.settings), {}, opened);
   return desk.isHost ? desk.button(t("desk.openNow"), open, "main") : "";
 }
 
 function moreButtons(desk: Desk): Child[] {
   if (!desk.isHost || stateOf(desk) === "closed") return [];
   const closing = nextClosing(desk.settings);
-  const close = () => desk.confirm(t("desk.closeBoard"), t("desk.closeTitle"), t("desk.closeEffect"), closeNow(desk.settings));
+  const closed = () => desk.showNotice("good", t("desk.closeDone"));
+  const close = () => desk.confirm(t("desk.closeBoard"), t("desk.closeTitle"), t("desk.closeEffect"), closeNow(desk.settings), {}, closed);
   return [closing ? desk.button(t("desk.extend"), () => extend(desk, closing.at_ms)) : "", desk.button(t("desk.closeBoard"), close)];
 }
 

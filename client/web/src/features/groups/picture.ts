@@ -9,7 +9,7 @@ import { matchPixels } from "../templates/template.ts";
 /** Width times height of a group's template. The node refuses a larger one. */
 export const GROUP_TILES_MAX = 256 * 256;
 /** The index of a transparent tile. So a picture cannot use the 256th colour of a palette. */
-const TRANSPARENT = 255;
+export const TRANSPARENT = 255;
 
 export function encodePicture({ width, height, data }: Pixels, palette: readonly PaletteEntry[]): Picture {
   const indices = matchPixels(data, palette.slice(0, TRANSPARENT), true);

@@ -6,8 +6,9 @@ import type { PaletteEntry } from "../../protocol/api.gen.ts";
 import { boardChunks, rectChunks } from "../../protocol/grid.ts";
 import type { Desk } from "../desk/desk.ts";
 import { changeNow } from "../desk/growth-plan.ts";
-import { check, field, hint, section, select, stack, type Child, type Part } from "../desk/widgets.ts";
+import { check, field, hint, question, section, select, stack, warning, type Child, type Part } from "../desk/widgets.ts";
 import { closed, extended, PRESETS, replaced, usable, type Palette } from "./palettes.ts";
+import { spoiledTemplates } from "./spoiled-templates.ts";
 import { fileButton, upload } from "./upload.ts";
 
 // The server's limits.
@@ -57,7 +58,11 @@ function paletteForm(desk: Desk): HTMLElement {
   const save = async () => {
     const palette = (await isPainted(desk)) ? extended(closed(seen.palette), chosen()) : replaced(seen.palette, chosen());
     const base = { ...desk.settings, palette: seen.palette };
-    await desk.save(changeNow(base, { palette: withinLimit(palette) }), base);
+    const change = changeNow(base, { palette: withinLimit(palette) });
+    const run = () => desk.save(change, base);
+    const body = await spoiledTemplates(desk, palette).catch(() => [warning(t("setup.spoilsUnknown"))]);
+    if (body.length === 0) return run();
+    desk.openStep({ title: question(t("setup.changeColours")), body, action: { label: t("setup.changeColours"), variant: "danger", run } });
   };
   return h("form", { class: "desk-stack" },
     list!, preview, load!, check(keep, t("setup.keepColours")), hint(t("setup.paletteHint")), desk.submit(t("setup.save"), save),

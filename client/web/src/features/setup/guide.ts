@@ -4,9 +4,11 @@ import { addTexts, h, setText, t } from "../../app.js";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import { wordText } from "../../protocol/hash.ts";
 import type { Desk } from "../desk/desk.ts";
-import { cooldown, schedule, size } from "../desk/event-tab.ts";
+import { schedule } from "../desk/event-tab.ts";
 import { guestLinkView } from "../desk/links.ts";
 import { invites, moderators } from "../desk/people-tab.ts";
+import { sizeAndPace } from "../desk/size-and-pace.ts";
+import { stampChooser } from "../desk/stamp.ts";
 import { hint, keyed, stack, type Child, type Part } from "../desk/widgets.ts";
 import { awaitsSetup } from "./awaits-setup.ts";
 import { colours, isPainted } from "./colours.ts";
@@ -25,17 +27,23 @@ interface Stage {
   build(desk: Desk): Child[];
   /** The form is built again when this changes. */
   key(desk: Desk): unknown;
+  /** The form adds to a list, so it keeps its own button. Otherwise only Next saves. */
+  readonly adds?: boolean;
 }
 
 const STAGES: readonly Stage[] = [
   { name: "identity", title: "setup.identity", build: identity, key: identityKey },
-  { name: "size", title: "desk.size", build: size, key: ({ settings: s }) => [s.width, s.height] },
+  { name: "size", title: "setup.sizeAndPace", build: sizeAndPace, key: ({ settings: s }) => [s.width, s.height, s.cooldown_ms, s.saved_turns] },
   { name: "colours", title: "setup.palette", build: colours, key: (desk) => desk.settings.palette },
-  { name: "cooldown", title: "desk.cooldown", build: cooldown, key: (desk) => desk.settings.cooldown_ms },
+  { name: "stamp", title: "desk.stamp", build: stampChooser, key: () => null },
   { name: "times", title: "desk.schedule", build: schedule, key: (desk) => desk.settings.plan },
-  { name: "moderators", title: "desk.moderators", build: (desk) => [desk.load("moderators", moderators.bind(null, desk))], key: (desk) => desk.revision },
-  { name: "guests", title: "desk.guestLink", build: guests, key: (desk) => desk.revision },
+  { name: "moderators", title: "desk.moderators", build: moderatorList, key: (desk) => desk.revision, adds: true },
+  { name: "guests", title: "desk.guestLink", build: guests, key: (desk) => desk.revision, adds: true },
 ];
+
+function moderatorList(desk: Desk): Child[] {
+  return [desk.load("moderators", moderators.bind(null, desk))];
+}
 
 function guests(desk: Desk): Child[] {
   if (desk.settings.sign_in === "invite") return [desk.load("invites?claims=false", invites.bind(null, desk))];
@@ -122,6 +130,7 @@ export class SetupGuide implements Part {
     setText(this.#title, t(this.#stage.title));
     setText(this.#intro, t(`setup.intro.${this.#stage.name}`));
     setText(this.#next, t(this.#at === STAGES.length - 1 ? "setup.finish" : "setup.next"));
+    this.#guide.classList.toggle("setup-adds", this.#stage.adds === true);
     this.#back.hidden = this.#at === 0;
     this.#content.update();
     const saving = this.#saving;

@@ -1,6 +1,7 @@
 // Ready-made palettes, and how a chosen one joins the board's. Tiles store an index into the palette, so entries are closed, never removed.
 
 import type { PaletteEntry } from "../../protocol/api.gen.ts";
+import { TRANSPARENT } from "../groups/picture.ts";
 
 export type Palette = readonly PaletteEntry[];
 
@@ -49,4 +50,15 @@ export function extended(current: Palette, chosen: Palette): Palette {
     next[at < 0 ? next.length : at] = { name, rgb };
   }
   return next;
+}
+
+/** Returns the usable colours that `next` closes or recolours: the RGB value of each, by its index. */
+export function lostColours(current: Palette, next: Palette): Map<number, number> {
+  return new Map(current.flatMap((e, i) => (!e.closed && (next[i]?.rgb !== e.rgb || next[i].closed) ? [[i, e.rgb]] : [])));
+}
+
+/** Counts the tiles of a group's picture that have a lost colour. The picture has an index for each tile, then the colours that its editor saw. */
+export function spoiledTiles(picture: Uint8Array, tiles: number, lost: ReadonlyMap<number, number>): number {
+  const rgbAt = (at: number) => (picture[at]! << 16) | (picture[at + 1]! << 8) | picture[at + 2]!;
+  return picture.subarray(0, tiles).filter((index) => index !== TRANSPARENT && lost.get(index) === rgbAt(tiles + 3 * index)).length;
 }
