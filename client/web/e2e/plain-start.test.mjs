@@ -113,12 +113,12 @@ check("on a phone, the welcome stays for the guide's first step only", async () 
   await closePages("phone");
 });
 
-check("on a board that is set up, the links of a host and a moderator lead to the reports", async () => {
+check("on a board that is set up, the links of a host and a moderator lead to the overview", async () => {
   for (const [name, role, welcome] of [["Ida", "host", "You are the host."], ["Mo", "moderator", "You are a moderator."]]) {
     const { link } = await adminApi("moderators", "POST", { name, role });
     phone = suite.pages.phone = await open(SHORT_PHONE, "", undefined, new URL(link).hash);
     await waitVisible(phone, welcome);
-    await waitVisible(phone, "No open reports");
+    await waitVisible(phone, "People online");
     await shot(phone, `plain-welcome-${role}`);
     await closePages("phone");
   }
