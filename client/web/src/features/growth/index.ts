@@ -12,7 +12,7 @@ addTexts(texts);
 /** A banner that the player ignores goes away after this long. */
 const SHOWN_MS = 60_000;
 /** The banner shows at most this many of the new colours. */
-const CHIPS_MAX = 8;
+const CHIPS_MAX = 4;
 
 export function showGrowth({ stage, palette }: PageParts, before: Settings, now: Settings): void {
   const area = newArea(before, now);
