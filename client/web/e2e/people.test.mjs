@@ -236,7 +236,7 @@ check("an open board shows its closing time and a countdown", async () => {
   const page = await open({ ...DESKTOP, locale: "fr-FR" }, "");
   await settings({}, { plan_add: [{ at_ms: Date.now() + 7_490_000, patch: { frozen: true } }] });
   await page.waitForSelector("#frozen", { state: "visible", ...WAIT });
-  assert.match(await text(page, "#frozen"), /^Le tableau ferme à .*\d\d:\d\d\.\s*Dans 2\sh 5\smin$/);
+  assert.match(await text(page, "#frozen"), /^Le tableau ferme à .*\d\d:\d\d\.\s*Dans 2\sh 5\smin\s*×$/);
   await waitReady(page); // placing is still allowed
   await shot(page, "desktop-closes");
   const { plan } = await adminApi("settings", "GET");
