@@ -16,6 +16,8 @@ type RecentChanges struct {
 	PerMinute []int
 	// Changes are the newest public placements, roughly in time order. Before and Covers are not set.
 	Changes []TileChange
+	// RolledBack are the placements of the same period that were rolled back, in the same form.
+	RolledBack []TileChange
 	// Cut says that the board is too busy for Changes to cover their whole period.
 	Cut bool
 }

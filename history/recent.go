@@ -57,9 +57,14 @@ func (r *Recent) Read(ctx context.Context, nowMs int64) (board.RecentChanges, er
 	for second, count := range r.perSecond {
 		recent.PerMinute[recentMinutes-1-minutesAgo(second)] += count
 	}
-	recent.Changes = slices.DeleteFunc(slices.Clone(r.changes), func(c board.TileChange) bool {
-		return rule.reverted(c.User, c.Tile, c.AtMs) || rule.cleared(c.Tile, c.AtMs)
-	})
+	recent.Changes = make([]board.TileChange, 0, len(r.changes))
+	for _, c := range r.changes {
+		if rule.reverted(c.User, c.Tile, c.AtMs) {
+			recent.RolledBack = append(recent.RolledBack, c)
+		} else if !rule.cleared(c.Tile, c.AtMs) {
+			recent.Changes = append(recent.Changes, c)
+		}
+	}
 	return recent, nil
 }
 

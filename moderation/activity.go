@@ -64,7 +64,7 @@ func (s *Service) Activity(ctx context.Context) (Activity, error) {
 	settings := s.cfg.Settings()
 	return Activity{
 		TilesPerMinute: recent.PerMinute, NewNames: len(isNew), Incomplete: recent.Cut || !complete,
-		Bursts: findBursts(recent.Changes, settings.Bounds(), isNew),
+		Bursts: findBursts(recent.Changes, recent.RolledBack, settings.Bounds(), isNew),
 	}, nil
 }
 
@@ -98,7 +98,8 @@ func (s *Service) newNames(ctx context.Context, firsts []board.TileChange, nowMs
 }
 
 // findBursts returns the newest large wave of each crowded spot. changes are in time order. It never returns nil.
-func findBursts(changes []board.TileChange, bounds board.Rect, isNew map[board.UserID]bool) []Burst {
+// It leaves out the victims of the rolledBack placements, who would be the newest wave once a raid is removed.
+func findBursts(changes, rolledBack []board.TileChange, bounds board.Rect, isNew map[board.UserID]bool) []Burst {
 	home := map[board.UserID]board.Point{} // the cell in which each person has last painted
 	for _, c := range changes {
 		home[c.User] = cellOf(c.Tile, burstCellTiles)
@@ -117,9 +118,9 @@ func findBursts(changes []board.TileChange, bounds board.Rect, isNew map[board.U
 			bySpot[spot] = append(bySpot[spot], c)
 		}
 	}
-	bursts := []Burst{}
+	bursts, raids := []Burst{}, byTile(rolledBack)
 	for _, atSpot := range bySpot {
-		firsts := firstOfEach(dense(atSpot, burstNeighbours, burstWindowMs))
+		firsts := firstOfEach(dense(withoutVictims(atSpot, raids), burstNeighbours, burstWindowMs))
 		for least := max(burstPeopleMin, len(firsts)/4); len(firsts) >= least; { // passers-by must not hide a larger wave
 			start, _ := waveAround(firsts, len(firsts)-1)
 			if len(firsts)-start >= least {

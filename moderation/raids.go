@@ -163,7 +163,7 @@ func (s *Service) networkCrowd(ctx context.Context, lead board.TileChange) (_ Cr
 // rankCrowds puts the most likely crowd first. It leaves out single people, and crowds that repeat another one.
 func rankCrowds(colour, spot, network Crowd) []Crowd {
 	crowds := []Crowd{colour, spot, network}
-	if 2*len(colour.People) < len(spot.People) { // the raid has many colours
+	if 4*len(colour.People) < 3*len(spot.People) { // the raid has several colours
 		crowds = []Crowd{spot, colour, network}
 	}
 	// At a party, everybody shares one network. So it comes first only if it is much the same as the crowd at the spot.

@@ -24,6 +24,10 @@ const (
 	crowdNeighbours  = 3
 	crowdSlack       = 4
 	crowdWindowMinMs = 5000
+	// A crowd's main colours are those of at least one in mainColourOneIn of its placements.
+	mainColourOneIn = 5
+	// A picture was raided if a raid has covered at least raidedTilesMin of its tiles.
+	raidedTilesMin = 5
 )
 
 // cells is a set of squares of the board. A key is the column and the row of a square.
@@ -189,18 +193,63 @@ func withoutStrays(lead board.TileChange, changes []board.TileChange) []board.Ti
 	})
 }
 
+// byTile groups changes by their tile.
+func byTile(changes []board.TileChange) map[board.Point][]board.TileChange {
+	groups := map[board.Point][]board.TileChange{}
+	for _, c := range changes {
+		groups[c.Tile] = append(groups[c.Tile], c)
+	}
+	return groups
+}
+
+// withoutVictims leaves out the people who had begun a picture that raids have then covered. atSpot is in time order.
+func withoutVictims(atSpot []board.TileChange, raids map[board.Point][]board.TileChange) []board.TileChange {
+	covered := keep(atSpot, func(c board.TileChange) bool {
+		return slices.ContainsFunc(raids[c.Tile], func(raid board.TileChange) bool {
+			return raid.Colour != c.Colour && raid.AtMs >= c.AtMs+pauseMinMs // raiders also cover each other, but sooner
+		})
+	})
+	if len(covered) < raidedTilesMin {
+		return atSpot
+	}
+	isVictim := map[board.UserID]bool{}
+	for _, first := range firstOfEach(atSpot) {
+		isVictim[first.User] = first.AtMs <= covered[len(covered)-1].AtMs
+	}
+	return keep(atSpot, func(c board.TileChange) bool { return !isVictim[c.User] })
+}
+
 // crowdAround returns the placements of the people who have painted like lead: near it, and in the same wave.
-// With sameColour, they have used its colour. Otherwise they have painted over others' work, if lead has.
+// With sameColour, they have used its colour. Otherwise, if lead has covered others' work, they have
+// done so too, or have continued that drawing on empty tiles in one of its main colours.
 // changes are all those around lead, in time order. The result has lead.
 //
 // It leaves out the people who have mostly done something else, such as the artists and those who repair their picture.
 func crowdAround(lead board.TileChange, changes []board.TileChange, sameColour bool) []board.TileChange {
-	alike := func(c board.TileChange) bool {
-		if sameColour {
-			return c.Colour == lead.Colour
-		}
-		return c.Covers || !lead.Covers
+	if sameColour {
+		return crowdOf(lead, changes, true, func(c board.TileChange) bool { return c.Colour == lead.Colour })
 	}
+	core := crowdOf(lead, changes, false, func(c board.TileChange) bool { return c.Covers || !lead.Covers })
+	if !lead.Covers {
+		// A drawing may begin on empty tiles, and go on over a picture that is only a little older.
+		if raid := withoutVictims(core, byTile(core)); slices.Contains(raid, lead) {
+			return raid
+		}
+		return core
+	}
+	uses := map[board.Colour]int{}
+	for _, c := range core {
+		uses[c.Colour]++
+	}
+	return crowdOf(lead, changes, false, func(c board.TileChange) bool {
+		return c.Covers || c.AtMs >= core[0].AtMs-pauseMinMs && mainColourOneIn*uses[c.Colour] >= len(core)
+	})
+}
+
+// crowdOf does the work of crowdAround. alike says which placements may belong to the crowd, and must accept lead.
+func crowdOf(
+	lead board.TileChange, changes []board.TileChange, sameColour bool, alike func(board.TileChange) bool,
+) []board.TileChange {
 	linked, _ := linkedTo(lead.Tile, denseAround(lead, keep(changes, alike)))
 	firsts := firstOfEach(linked)
 	start, end := waveAround(firsts, slices.IndexFunc(firsts, func(c board.TileChange) bool { return c.User == lead.User }))

@@ -131,13 +131,62 @@ func TestCrowdHasTheRaidersAndNobodyElse(t *testing.T) {
 	}
 }
 
+// crossScene has a thin X in the colours 6 and 15. 45 raiders draw it over and beyond a flag that is 30 seconds old.
+func crossScene(seed uint64, stepMs int) []board.TileChange {
+	s := newScene(seed)
+	for i := range s.changes {
+		if c := &s.changes[i]; isKind("artist")(*c) {
+			c.AtMs = 290_000 + c.AtMs/30 // so fast that they are a burst themselves
+		}
+	}
+	for i := range 128 {
+		tile := board.Point{X: 36 + i/4 + i/2%2, Y: []int{63 - i/4, 32 + i/4}[i%2]}
+		s.add("raider", i%45, tile, []board.Colour{15, 6, 6}[i%3], 330_000+i*stepMs)
+	}
+	return keep(s.play(), func(c board.TileChange) bool { return c.AtMs < 600_000 })
+}
+
+func isKind(kind string) func(board.TileChange) bool {
+	return func(c board.TileChange) bool { return strings.HasPrefix(string(c.User), kind) }
+}
+
+// One removal must take the whole drawing, whether the reported tile is on the flag or beside it.
+func TestThinDrawingInTwoColoursIsOneCrowd(t *testing.T) {
+	for _, pace := range []struct{ stepMs, raidersMin int }{{60, 45}, {1000, 44}} {
+		changes := crossScene(2, pace.stepMs)
+		raid := keep(changes, isKind("raider"))
+		for _, i := range []int{0, 40, 63, 127} {
+			got := countKinds(crowdAround(raid[i], changes, false))
+			if len(got) != 1 || got["raider"] < pace.raidersMin {
+				t.Errorf("a tile every %d ms: the crowd of %+v has %v, want the raiders", pace.stepMs, raid[i], got)
+			}
+		}
+	}
+}
+
+// A moderator who has removed a raid, or a part of it, must not be led to the artists next.
+func TestBurstsLeaveOutTheVictimsOfARaid(t *testing.T) {
+	changes := crossScene(1, 60)
+	for _, removed := range [][]board.Colour{{}, {6}, {15}, {6, 15}} {
+		isRemoved := func(c board.TileChange) bool { return isKind("raider")(c) && slices.Contains(removed, c.Colour) }
+		public := slices.DeleteFunc(slices.Clone(changes), isRemoved)
+		got := findBursts(public, keep(changes, isRemoved), sceneBoard, nil)
+		if slices.ContainsFunc(got, func(b Burst) bool { return b.SinceMs < 300_000 }) {
+			t.Errorf("without the colours %v, the bursts %+v have the artists", removed, got)
+		}
+		if len(removed) == 0 && len(got) != 1 {
+			t.Errorf("the bursts are %+v, want the raid", got)
+		}
+	}
+}
+
 // The overview must point at the people who have just come, and stay quiet about an ordinary evening.
 func TestBursts(t *testing.T) {
 	recent := func(s *scene) []board.TileChange {
 		return keep(s.play(), func(c board.TileChange) bool { return c.AtMs >= 600_000 })
 	}
 	s := newScene(1)
-	if got := findBursts(recent(s), sceneBoard, nil); len(got) != 0 {
+	if got := findBursts(recent(s), nil, sceneBoard, nil); len(got) != 0 {
 		t.Errorf("guests who paint anywhere give the bursts %+v", got)
 	}
 	classroom, isNew := board.Rect{X: 98, Y: 98, Width: 6, Height: 5}, map[board.UserID]bool{}
@@ -148,7 +197,7 @@ func TestBursts(t *testing.T) {
 		s.add("pupil", i, tileOf(classroom, i), 5, 1_000_000+i*300)
 		isNew[s.changes[len(s.changes)-1].User] = true
 	}
-	got := findBursts(recent(s), sceneBoard, isNew)
+	got := findBursts(recent(s), nil, sceneBoard, isNew)
 	if len(got) != 2 {
 		t.Fatalf("got %+v, want the class and the raid", got)
 	}
@@ -174,6 +223,7 @@ func TestMostLikelyCrowdComesFirst(t *testing.T) {
 		{160, 160, 200}: {CrowdNetwork, CrowdColour},
 		{30, 30, 30}:    {CrowdNetwork},
 		{10, 12, 150}:   {CrowdColour, CrowdSpot, CrowdNetwork},
+		{30, 45, 10}:    {CrowdSpot, CrowdColour, CrowdNetwork},
 		{8, 60, 0}:      {CrowdSpot, CrowdColour},
 		{1, 1, 1}:       nil,
 	} {
