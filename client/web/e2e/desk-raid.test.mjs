@@ -305,8 +305,16 @@ check("the overview and the filters find an audience from 120 networks, and it i
   await checkDesk(host, "filters");
   await report(guests[147], FLAG.x + 5, FLAG.y + 5);
   await tab(host, "overview");
-  await entry(host, /\d+ new names are painting here/).waitFor();
+  await entry(host, /\d+ new names began to paint here/).waitFor();
   await checkDesk(host, "overview");
+  await press(host, "Look…", entry(host, /new names began/));
+  await press(host, "Remove…", entry(host, /120 names painted here/));
+  await press(host, "Check the names…");
+  await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();
+  for (const stepBefore of ["Ban 120 names", "Who took part?"]) {
+    await press(host, "Cancel");
+    await waitVisible(host, stepBefore);
+  }
   await press(host, "Hide the desk");
 
   const taps = await countTaps(host, async () => {

@@ -118,7 +118,7 @@ check("on a board that is set up, the links of a host and a moderator lead to th
     const { link } = await adminApi("moderators", "POST", { name, role });
     phone = suite.pages.phone = await open(SHORT_PHONE, "", undefined, new URL(link).hash);
     await waitVisible(phone, welcome);
-    await waitVisible(phone, "People online");
+    await waitVisible(phone, "Open reports");
     await shot(phone, `plain-welcome-${role}`);
     await closePages("phone");
   }

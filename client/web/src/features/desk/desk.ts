@@ -25,6 +25,8 @@ export interface Step {
   readonly action?: { readonly label: string; readonly variant?: Variant; run(): unknown };
   /** The label of the button that closes a step without an action, if "Back" would mislead. */
   readonly closeLabel?: string;
+  /** Opens the step before this one. Without it, Cancel leads to the tabs. */
+  readonly back?: (() => unknown) | undefined;
   onClose?(): void;
 }
 
@@ -143,7 +145,8 @@ export class Desk {
     this.#step?.onClose?.();
     this.#step = step;
     const { action } = step;
-    const cancel = this.button(action ? t("desk.cancel") : (step.closeLabel ?? t("desk.back")), () => this.closeStep());
+    const leave = step.back ?? (() => this.closeStep());
+    const cancel = this.button(action ? t("desk.cancel") : (step.closeLabel ?? t("desk.back")), leave);
     const run = async () => {
       cancel.disabled = true; // a request that was sent cannot be cancelled
       try {

@@ -2,7 +2,7 @@
 
 import { h, setText, t, userWords } from "../../app.js";
 import type { Painter, PainterGroup } from "../../protocol/api.gen.ts";
-import type { Desk } from "./desk.ts";
+import type { Desk, Step } from "./desk.ts";
 import { PAGE_ROWS, Search } from "./lists.ts";
 import { confirmRollback } from "./rollback.ts";
 import { MINUTE_MS } from "./schedule.ts";
@@ -27,6 +27,8 @@ interface Suspects {
   readonly painters: number;
   /** Warnings for the preview. */
   readonly notes?: readonly string[];
+  /** Where Cancel leads from the preview. */
+  readonly back?: Step["back"];
 }
 
 /** A group in a list of painters. */
@@ -73,7 +75,7 @@ export function proxyText({ proxy }: PainterGroup): string {
 
 /** Previews the ban and rollback of the chosen members. */
 export function confirmGroup(desk: Desk, found: Suspects, members: readonly Painter[], chosen: readonly Painter[]): Promise<void> {
-  const { group, scope, painters, notes = [] } = found;
+  const { group, scope, painters, notes = [], back } = found;
   const arrivedMs = (p: Painter) => p.arrived_ms ?? 0;
   const old = chosen.filter((p) => desk.nowMs - arrivedMs(p) > NEW_MS).length;
   const doubts = [
@@ -93,7 +95,7 @@ export function confirmGroup(desk: Desk, found: Suspects, members: readonly Pain
     ),
   ];
   // A raid seldom keeps to the area in which it was noticed. A part of the past does.
-  return confirmRollback(desk, chosen, scope, { ban: true, ...(group && { network: group.network }), everywhere: !scope.until_ms, above });
+  return confirmRollback(desk, chosen, scope, { ban: true, ...(group && { network: group.network }), everywhere: !scope.until_ms, above, back });
 }
 
 const joinedText = (p: Painter) => (p.arrived_ms ? t("desk.joined", { time: timeText(p.arrived_ms) }) : "");
@@ -130,6 +132,7 @@ function chooseMembers(desk: Desk, found: Suspects, members: readonly Painter[],
   const submit = desk.openStep({
     title: t("desk.chooseNames"),
     body: [count, ...search.run()],
+    back: () => confirmGroup(desk, found, members, chosen),
     action: { label: t("desk.preview"), run: () => confirmGroup(desk, found, members, members.filter((p) => ticked.has(p))) },
   });
   showCount();

@@ -62,7 +62,7 @@ function burstItem(desk: Desk, burst: Burst): HTMLElement {
   const title = areNew ? t("desk.burstNew", { n: burst.new_names }) : t("desk.burst", { n: burst.names });
   const where = `${rectText(burst.rect)} · ${agoWords(desk.nowMs - burst.since_ms)}`;
   const look = desk.button(`${t("desk.look")}…`, () => openRaid(desk, { placement: burst.placement }, burst.rect));
-  return Object.assign(item(title, [where], look), { className: "desk-group" });
+  return Object.assign(item(title, [where], look), { className: "desk-burst" });
 }
 
 /** One bar for each minute. */
@@ -82,9 +82,10 @@ function graph(activity: Activity | undefined): Child {
   );
 }
 
-/** The node's warnings, and why it is not ready. The strip says if it does not answer. */
-function problems({ server }: Desk): string[] {
-  return server.reachable ? [...server.summary.reasons, ...(server.summary.warnings ?? [])] : [];
+/** Why the node is not ready, and for a host its warnings. The strip says if it does not answer. */
+function problems({ server, isHost }: Desk): string[] {
+  const { reasons, warnings } = server.summary;
+  return server.reachable ? [...reasons, ...(isHost ? (warnings ?? []) : [])] : [];
 }
 
 function health(desk: Desk): string[] {

@@ -4,7 +4,7 @@ import { h, Refused, setText, t } from "../../app.js";
 import { characterOf } from "../../page/board/keys.ts";
 import type { EventEffect, Rect } from "../../protocol/api.gen.ts";
 import { followCloseUp } from "./close-up.ts";
-import type { Desk } from "./desk.ts";
+import type { Desk, Step } from "./desk.ts";
 import type { Marks, Picture } from "./overlay.ts";
 import { isWholeBoard, wholeBoard } from "./scope.ts";
 import { delay, messageOf } from "./server.ts";
@@ -46,6 +46,7 @@ interface Preview {
   words(): readonly [title: string, label: string];
   readonly above?: readonly Child[];
   readonly controls?: readonly Child[];
+  readonly back?: Step["back"];
   /** Returns the values of the controls on which the plan depends. */
   key?(): unknown;
   plan(): Promise<Plan>;
@@ -106,6 +107,7 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     title: question(title),
     body: [...above, result, h("div", { class: "desk-stack", change }, ...controls)],
     marks,
+    back: preview.back,
     action: { label, variant: "danger", run: () => plan.run?.() },
     onClose: () => listening.abort(),
   });

@@ -14,18 +14,22 @@ const MARGIN_TILES = 8;
 
 /** Opens the step for a report or a burst. around is where that has happened. */
 export async function openRaid(desk: Desk, lead: { report: string } | { placement: string }, around: Rect): Promise<void> {
-  const raid = await desk.server.get<Raid>(`raid?${new URLSearchParams(lead)}`);
+  showRaid(desk, await desk.server.get<Raid>(`raid?${new URLSearchParams(lead)}`), around);
+}
+
+function showRaid(desk: Desk, raid: Raid, around: Rect): void {
   const atSpot = raid.crowds.find((crowd) => crowd.kind !== "network");
   const area = withMargin(desk, atSpot?.rect ?? around);
   const chooseByHand = () => {
     desk.closeStep();
     desk.showPainters(area, atSpot && { since_ms: atSpot.since_ms });
   };
+  const back = () => showRaid(desk, raid, around);
   desk.page.placing.select(null);
   desk.openStep({
     title: t("desk.raidTitle"),
     body: [
-      list(raid.crowds.map((crowd) => crowdItem(desk, raid, crowd))),
+      list(raid.crowds.map((crowd) => crowdItem(desk, raid, crowd, back))),
       raid.incomplete ? warning(t("desk.networkIncomplete")) : "",
       raid.crowds.length > 0 ? hint(t("desk.raidDoubt")) : h("p", {}, t("desk.alone", { user: userWords(raid.user) })),
       desk.button(t("desk.chooseByHand"), chooseByHand),
@@ -42,11 +46,11 @@ function withMargin({ settings }: Desk, rect: Rect): Rect {
   return { x, y, width: length(x, rect.x + rect.width, settings.width), height: length(y, rect.y + rect.height, settings.height) };
 }
 
-function crowdItem(desk: Desk, raid: Raid, crowd: Crowd): HTMLElement {
+function crowdItem(desk: Desk, raid: Raid, crowd: Crowd, back: () => void): HTMLElement {
   const { group, people, rect, since_ms, painters } = crowd;
   const title = t(`desk.crowd.${crowd.kind}`, { n: people.length, colour: colourText(desk, raid.colour), user: userWords(raid.user) });
   const lines = [periodText({ since_ms }), group ? proxyText(group) : ""];
-  const found = { group, scope: { rect, since_ms }, painters, notes: notesOn(raid, crowd) };
+  const found = { group, scope: { rect, since_ms }, painters, notes: notesOn(raid, crowd), back };
   const remove = () => confirmGroup(desk, found, people, people);
   return item(title, lines, desk.button(`${t("desk.remove")}…`, remove, crowd === raid.crowds[0] ? "main" : ""));
 }

@@ -3,7 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
-import type { Desk } from "./desk.ts";
+import type { Desk, Step } from "./desk.ts";
 import { groupChangesText } from "./player-groups.ts";
 import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
 import { isWholeBoard, scopeText, type Scope } from "./scope.ts";
@@ -26,6 +26,7 @@ interface RollbackOptions {
   /** The rollback starts out on the whole board. */
   readonly everywhere?: boolean;
   readonly above?: readonly Child[];
+  readonly back?: Step["back"];
   onDone?(): void;
 }
 
@@ -67,7 +68,7 @@ export function confirmRollbackAll(desk: Desk, scope: Scope): Promise<void> {
 
 /** Previews the rollback of some users, and offers to ban them. */
 export function confirmRollback(desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {}): Promise<void> {
-  const { network, above = [], onDone } = options;
+  const { network, above = [], back, onDone } = options;
   const users = targets.map((target) => target.id ?? target.user);
   const ban = new BanFields(desk, options.ban ? "proposed" : "optional");
   const everywhere = h("input", { type: "checkbox", checked: options.everywhere === true });
@@ -93,6 +94,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
   return openPreview(desk, {
     words,
     above,
+    back,
     controls: [
       network === undefined ? "" : check(close, t("desk.closeNetwork")),
       isWholeBoard(desk, scope.rect) ? "" : check(everywhere, t("desk.everywhere")),
