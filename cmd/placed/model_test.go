@@ -119,6 +119,10 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 		return "http://public", admin, err
 	}
 	m.edge = serve(m.t, "--edge-of", n.member.Cluster.Address())
+	eventually(m.t, "the end of the wait for older nodes", func() bool { // until then, the node refuses a board's first use of newer features
+		waiting, _ := n.member.Gate().Waiting(0)
+		return len(waiting) == 0
+	})
 	return m.edge.board, admin, nil
 }
 
