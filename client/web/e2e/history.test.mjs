@@ -23,7 +23,7 @@ const openPast = async (page) => {
 };
 const shown = (page, stop) => page.waitForFunction((s) => {
   const slider = document.getElementById("history-at");
-  return document.getElementById("history").dataset.shown !== "" && Number(slider.value) === (s === "last" ? Number(slider.max) : s);
+  return document.getElementById("history").dataset.shown && Number(slider.value) === (s === "last" ? Number(slider.max) : s);
 }, stop, WAIT);
 
 check("the history seeks and plays while the live board keeps updating", async () => {
