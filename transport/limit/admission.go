@@ -12,10 +12,11 @@ const (
 	// admissionWaitMax is how long a request waits to be admitted. It is then refused.
 	admissionWaitMax = 500 * time.Millisecond
 
-	// An overload is a burst for its first burstMax. It ends when no request has been refused for that long.
-	burstMax = 3 * time.Second
-	// During a burst, clients should retry soon. Later, retries would only multiply the load. The page does not retry after such a long wait.
-	burstRetry    = time.Second
+	// An overload counts as a spike until it has lasted spikeMax. It ends when no request has been refused for that long.
+	spikeMax = 3 * time.Second
+	// spikeRetry is the wait that a refusal advises during a spike.
+	spikeRetry = time.Second
+	// overloadRetry is the advised wait after that. It is so long that the page does not retry, which would multiply the load.
 	overloadRetry = 10 * time.Second
 )
 
@@ -50,7 +51,7 @@ func (a *Admission) Admit(ctx context.Context) (retryAfter time.Duration, admitt
 		case <-timeout.C:
 			return a.refuse(time.Now()), false
 		case <-ctx.Done():
-			return burstRetry, false
+			return spikeRetry, false
 		}
 	}
 	a.yield()
@@ -61,14 +62,14 @@ func (a *Admission) Admit(ctx context.Context) (retryAfter time.Duration, admitt
 func (a *Admission) refuse(now time.Time) (retryAfter time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if now.Sub(a.lastRefusal) > burstMax {
+	if now.Sub(a.lastRefusal) > spikeMax {
 		a.firstRefusal = now
 	}
 	a.lastRefusal = now
-	if now.Sub(a.firstRefusal) > burstMax {
+	if now.Sub(a.firstRefusal) > spikeMax {
 		return overloadRetry
 	}
-	return burstRetry
+	return spikeRetry
 }
 
 // Full reports whether a new request would have to wait in the queue.

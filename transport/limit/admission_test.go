@@ -22,12 +22,12 @@ func TestAdmissionRefusesQuicklyAndAdvisesLongerWaitsIfTheOverloadLasts(t *testi
 			}
 		}
 
-		for range burstMax/admissionWaitMax + 1 {
-			wantRefusal("during a burst", burstRetry)
+		for range spikeMax/admissionWaitMax + 1 {
+			wantRefusal("during a spike", spikeRetry)
 		}
-		wantRefusal("after the burst", overloadRetry)
-		time.Sleep(burstMax)
-		wantRefusal("in the next burst", burstRetry)
+		wantRefusal("after the spike", overloadRetry)
+		time.Sleep(spikeMax)
+		wantRefusal("in the next spike", spikeRetry)
 
 		time.AfterFunc(admissionWaitMax/2, func() { close(processors) })
 		if _, admitted := a.Admit(t.Context()); !admitted {
