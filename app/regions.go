@@ -2,8 +2,6 @@ package app
 
 import (
 	"context"
-	"maps"
-	"sync"
 	"time"
 
 	"github.com/placed-board/placed/actors"
@@ -15,7 +13,7 @@ import (
 const (
 	// shareDelaysEvery is how often a node sends the delays that its shards have measured to the jobs node.
 	shareDelaysEvery = 2 * time.Second
-	// delaysKeptFor is how long the jobs node keeps them. So those of a node that has stopped disappear.
+	// delaysKeptFor is how long the jobs node keeps them.
 	delaysKeptFor = 3 * shareDelaysEvery
 )
 
@@ -25,9 +23,7 @@ type RegionDelays struct {
 	address string // of this node
 	own     func() user.BlockDelays
 	share   call[delaysReport, user.BlockDelays]
-
-	mu      sync.Mutex
-	reports map[string]delaysReport // on the jobs node: those of the other nodes, by address
+	reports *nodeReports[delaysReport]
 }
 
 // delaysReport holds the recent delays of one node.
@@ -35,11 +31,10 @@ type delaysReport struct {
 	Address  string           `json:"address"`
 	Delays   user.BlockDelays `json:"delays"`
 	WantsSum bool             `json:"wants_sum"`
-	received time.Time
 }
 
 func newRegionDelays(cfg *Config) *RegionDelays {
-	d := &RegionDelays{own: cfg.Reader.BlockDelays, reports: map[string]delaysReport{}}
+	d := &RegionDelays{own: cfg.Reader.BlockDelays, reports: newNodeReports[delaysReport](delaysKeptFor)}
 	if cfg.Cluster != nil {
 		d.address = cfg.Cluster.Address()
 	}
@@ -49,18 +44,15 @@ func newRegionDelays(cfg *Config) *RegionDelays {
 
 // collect runs on the jobs node. It keeps a report, and returns the sum of all nodes if that is wanted.
 func (d *RegionDelays) collect(_ context.Context, report delaysReport) (user.BlockDelays, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if report.received = time.Now(); report.Address != d.address {
-		d.reports[report.Address] = report
-	}
-	maps.DeleteFunc(d.reports, func(_ string, r delaysReport) bool { return time.Since(r.received) >= delaysKeptFor })
+	recent := d.reports.add(report.Address, report)
 	if !report.WantsSum {
 		return nil, nil
 	}
 	sum := d.own()
-	for _, r := range d.reports {
-		sum.Add(r.Delays)
+	for _, r := range recent {
+		if r.Address != d.address {
+			sum.Add(r.Delays)
+		}
 	}
 	return sum, nil
 }

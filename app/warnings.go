@@ -3,9 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,7 +14,7 @@ import (
 const (
 	// shareWarningsEvery is how often a node sends its warnings to the jobs node, and gets those of all nodes back.
 	shareWarningsEvery = time.Second
-	// warningsKeptFor is how long the jobs node keeps a report. So the warnings of a node that has stopped disappear.
+	// warningsKeptFor is how long the jobs node keeps a report.
 	warningsKeptFor = 10 * time.Second
 )
 
@@ -26,9 +24,7 @@ type Warnings struct {
 	address string // of this node
 	share   call[warningsReport, []warningsReport]
 	all     atomic.Pointer[[]warningsReport] // the last reply of the jobs node
-
-	mu      sync.Mutex
-	reports map[string]warningsReport // on the jobs node, by address
+	reports *nodeReports[warningsReport]
 }
 
 // warningsReport holds the warnings of one node.
@@ -36,11 +32,10 @@ type warningsReport struct {
 	Address  string              `json:"address"`
 	Warnings []string            `json:"warnings"`
 	Backup   *board.BackupStatus `json:"backup,omitempty"`
-	received time.Time
 }
 
 func newWarnings(cfg *Config) *Warnings {
-	w := &Warnings{reports: map[string]warningsReport{}}
+	w := &Warnings{reports: newNodeReports[warningsReport](warningsKeptFor)}
 	if cfg.Cluster != nil {
 		w.address = cfg.Cluster.Address()
 	}
@@ -50,19 +45,9 @@ func newWarnings(cfg *Config) *Warnings {
 }
 
 // collect runs on the jobs node. It keeps a report, and returns the recent ones that say something, sorted by address.
-func (w *Warnings) collect(_ context.Context, report warningsReport) (all []warningsReport, _ error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	report.received = time.Now()
-	w.reports[report.Address] = report
-	for _, address := range slices.Sorted(maps.Keys(w.reports)) {
-		if r := w.reports[address]; (len(r.Warnings) > 0 || r.Backup != nil) && time.Since(r.received) < warningsKeptFor {
-			all = append(all, r)
-		} else {
-			delete(w.reports, address)
-		}
-	}
-	return all, nil
+func (w *Warnings) collect(_ context.Context, report warningsReport) ([]warningsReport, error) {
+	saysNothing := func(r warningsReport) bool { return len(r.Warnings) == 0 && r.Backup == nil }
+	return slices.DeleteFunc(w.reports.add(report.Address, report), saysNothing), nil
 }
 
 // Worker returns the work of exchanging warnings with the other nodes. own and backup describe this node.
