@@ -2,6 +2,7 @@ package rehearsal
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -35,25 +36,28 @@ func (r *run) trolls() int { return int(r.Duration / r.removalsApart()) }
 
 func (r *run) removalsApart() time.Duration { return min(removeEvery, r.Duration) }
 
-// moderate removes one player a minute.
+// moderate removes one player a minute. A slow recovery of the rankings or the past does not delay the next removal.
 func (r *run) moderate(ctx context.Context) error {
+	var removals errgroup.Group
 	for troll := range r.trolls() {
 		due := r.start.Add(r.removalsApart()*time.Duration(troll) + r.removalsApart()/2)
-		if err := measure.TimerWait(ctx, due); err != nil || time.Since(r.start) > r.Duration+patience {
-			return err
+		if err := measure.TimerWait(ctx, due); err != nil {
+			return errors.Join(err, removals.Wait())
 		}
-		if r.timed("finding, previewing and removing a player", func() error { return r.remove(ctx, troll) }) != nil {
-			continue
-		}
-		err := r.await(ctx, afterRemoval, time.Now(), func(ctx context.Context) bool {
-			own, err := r.players.signedIn(troll).OwnRanks(ctx, false)
-			return err == nil && !own.Loading && own.Event.Placed.Tiles == 0
-		})
-		if err != nil {
-			return err
-		}
+		removals.Go(func() error { return r.removeAndAwait(ctx, troll) })
 	}
-	return nil
+	return removals.Wait()
+}
+
+// removeAndAwait removes a player, and waits until the rankings and the past follow. The report counts a removal that fails.
+func (r *run) removeAndAwait(ctx context.Context, troll int) error {
+	if r.timed("finding, previewing and removing a player", func() error { return r.remove(ctx, troll) }) != nil {
+		return nil
+	}
+	return r.await(ctx, afterRemoval, time.Now(), func(ctx context.Context) bool {
+		own, err := r.players.signedIn(troll).OwnRanks(ctx, false)
+		return err == nil && !own.Loading && own.Event.Placed.Tiles == 0
+	})
 }
 
 // remove does what a moderator does on the desk: list the painters of an area, preview the removal of one, and confirm.
