@@ -23,7 +23,7 @@ racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actor
 PAGE_SHOTS := $(CURDIR)/results/page
 
 # `make test` warns if it takes longer than TEST_MINUTES, and times out after TEST_MINUTES_MAX.
-TEST_MINUTES := 25
+TEST_MINUTES := 20
 TEST_MINUTES_MAX := 60
 
 # More flags for go test in test-go and test-race, such as -json to see how long each test takes.
