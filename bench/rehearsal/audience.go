@@ -33,10 +33,11 @@ const (
 	moveEvery      = 10 * time.Second // an editor moves a template
 )
 
-// Names of requests that have limits.
+// Names of requests that the report treats specially. The last two are only timed, and cannot fail.
 const (
 	pastRequest   = "a past board"
 	streamRequest = "from a placement to its event"
+	busyRequest   = "one try of a placement that is refused as busy"
 )
 
 // atShare lets random players send a kind of request, at a share of the rate of placements.

@@ -1,6 +1,7 @@
 package rehearsal
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -69,7 +70,7 @@ func (r *run) addFigures(report *measure.Report) {
 			report.Figures["pastP99Ns"] = float64(summary.P99)
 			report.AddChecks(measure.Within("p99 of a past board", summary.P99, pastP99Max))
 		}
-		if name != streamRequest {
+		if name != streamRequest && name != busyRequest {
 			check := measure.AtMost("failures of "+name, float64(kind.failed.count), 0, "%.0f")
 			check.Detail = kind.failed.first
 			report.AddChecks(check)
@@ -109,11 +110,11 @@ func (r *run) addPlacements(report *measure.Report, table *measure.Table) {
 func (r *run) addRecoveries(report *measure.Report) {
 	table := report.AddTable("waits", []string{"for", "longest s"})
 	if !r.killedAt.IsZero() {
-		table.Add("the node after "+afterKill, r.readyAt.Sub(r.killedAt).Round(time.Millisecond).Seconds())
+		table.Add("the node after "+afterKill, fmt.Sprintf("%.1f", r.readyAt.Sub(r.killedAt).Seconds()))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.recovered)) {
 		took := r.recovered[name].Round(time.Millisecond)
-		table.Add(name, took.Seconds())
+		table.Add(name, fmt.Sprintf("%.1f", took.Seconds()))
 		if !strings.HasSuffix(name, afterFirstStart) {
 			report.AddChecks(measure.Within(name, took, recoveryMax))
 		}
