@@ -9,6 +9,9 @@ import (
 const (
 	// admittedPerRound is how many requests may begin while the scheduler goes once through the goroutines that are ready to run.
 	admittedPerRound = 64
+	// overloadRounds is for how many rounds a request holds its slot during a lasting overload. Fewer requests then begin in each
+	// round, so rounds get shorter. Removals and rankings need that: they read row after row, and each read can cost a round.
+	overloadRounds = 8
 	// admissionWaitMax is how long a request waits to be admitted. It is then refused.
 	admissionWaitMax = 500 * time.Millisecond
 
@@ -25,7 +28,7 @@ const (
 // Without it, all requests of an overloaded node compete for the processors, and each takes seconds. So do moderation and
 // background work. With it, the surplus waits in a queue, where it costs nothing.
 //
-// A request holds a slot only while it waits for a processor once. So slow clients and a slow store cannot use up the slots.
+// A request holds a slot only while it waits for a processor. So slow clients and a slow store cannot use up the slots.
 type Admission struct {
 	slots chan struct{}
 	yield func() // returns when the goroutines that are ready to run have had their turn
@@ -54,9 +57,21 @@ func (a *Admission) Admit(ctx context.Context) (retryAfter time.Duration, admitt
 			return spikeRetry, false
 		}
 	}
-	a.yield()
+	for range a.rounds(time.Now()) {
+		a.yield()
+	}
 	<-a.slots
 	return 0, true
+}
+
+// rounds returns for how many of the scheduler's rounds a request holds its slot.
+func (a *Admission) rounds(now time.Time) int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.lastRefusal.Sub(a.firstRefusal) > spikeMax && now.Sub(a.lastRefusal) <= spikeMax {
+		return overloadRounds
+	}
+	return 1
 }
 
 func (a *Admission) refuse(now time.Time) (retryAfter time.Duration) {

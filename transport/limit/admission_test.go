@@ -35,3 +35,26 @@ func TestAdmissionRefusesQuicklyAndAdvisesLongerWaitsIfTheOverloadLasts(t *testi
 		}
 	})
 }
+
+func TestAdmissionSlowsDownOnlyWhileAnOverloadLasts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rounds := 0
+		a := NewAdmission(func() { rounds++ })
+		wantRounds := func(when string, want int) {
+			t.Helper()
+			rounds = 0
+			if _, admitted := a.Admit(t.Context()); !admitted || rounds != want {
+				t.Errorf("%s: admitted %v after %d rounds, want %d rounds", when, admitted, rounds, want)
+			}
+		}
+
+		wantRounds("before any refusal", 1)
+		for a.refuse(time.Now()) == spikeRetry {
+			wantRounds("during a spike", 1)
+			time.Sleep(time.Second)
+		}
+		wantRounds("after the spike", overloadRounds)
+		time.Sleep(spikeMax + time.Second)
+		wantRounds("after the overload", 1)
+	})
+}
