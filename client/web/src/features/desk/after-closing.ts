@@ -2,6 +2,7 @@
 
 import { fetchPastSpan, h, t } from "../../app.js";
 import type { FinishedEvent } from "../../protocol/api.gen.ts";
+import type { Word } from "../../protocol/hash.ts";
 import type { Desk } from "./desk.ts";
 import { downloadButton } from "./downloads.ts";
 import { confirmNextEvent } from "./next-event.ts";
@@ -16,10 +17,16 @@ export function afterClosing(desk: Desk): Part {
     if (!hasEnded() || epoch === null) return [];
     const holder = h("div");
     // Without an answer there is no list. The sections below have the same buttons.
-    fetchPastSpan(epoch).then((span) => span.firstMs > 0 && holder.append(...checklist(desk)), () => {});
+    isPainted(desk, epoch).then((painted) => painted && holder.append(...checklist(desk)), () => {});
     return [holder];
   };
   return keyed(h("div", { class: "desk-after" }), () => [hasEnded(), desk.revision], build);
+}
+
+/** Reports whether the current event has placements. A cache may still serve the times of the event before it. */
+async function isPainted(desk: Desk, epoch: Word): Promise<boolean> {
+  const [span, finished] = await Promise.all([fetchPastSpan(epoch), desk.server.get<FinishedEvent[]>("finished-events")]);
+  return span.firstMs > (finished.at(-1)?.end_ms ?? 0);
 }
 
 function checklist(desk: Desk): Child[] {
