@@ -68,7 +68,7 @@ func (a *Admission) Admit(ctx context.Context) (retryAfter time.Duration, admitt
 func (a *Admission) rounds(now time.Time) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.lastRefusal.Sub(a.firstRefusal) > spikeMax && now.Sub(a.lastRefusal) <= spikeMax {
+	if a.isLasting(now) {
 		return overloadRounds
 	}
 	return 1
@@ -81,10 +81,15 @@ func (a *Admission) refuse(now time.Time) (retryAfter time.Duration) {
 		a.firstRefusal = now
 	}
 	a.lastRefusal = now
-	if now.Sub(a.firstRefusal) > spikeMax {
+	if a.isLasting(now) {
 		return overloadRetry
 	}
 	return spikeRetry
+}
+
+// isLasting reports whether an overload is still going on, and has lasted longer than a spike. The caller holds a.mu.
+func (a *Admission) isLasting(now time.Time) bool {
+	return now.Sub(a.lastRefusal) <= spikeMax && a.lastRefusal.Sub(a.firstRefusal) > spikeMax
 }
 
 // Full reports whether a new request would have to wait in the queue.
