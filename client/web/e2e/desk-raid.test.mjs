@@ -250,7 +250,7 @@ check("a drawing that was painted over leaves the past, and the staff still sees
   };
   await press(host, "Hide the desk");
   await fromMenu(host, "#history-open");
-  await host.locator("#history-at").press("ArrowLeft");
+  await host.locator("#history-at:focus").press("ArrowLeft"); // the slider gets the focus once the view has loaded
   await waitSpot(RED);
   await checkDesk(host, "history");
   await press(host, "Remove from the past…");
