@@ -41,7 +41,7 @@ check("the player finds her rank in My tiles and in the rankings", async () => {
   await checkPanel(page, "#rankings");
   await page.click("#rankings-close");
   await page.click("#mine .close");
-  await checkPanelInEveryLanguage(page, "#rankings", () => fromMenu(page, "#rankings-open"));
+  await checkPanelInEveryLanguage(page, "#rankings", () => page.click("#rankings-open"));
   assert.equal(await page.locator("#menu button:not(.close)").first().getAttribute("id"), "template-open", "the menu begins with Templates");
 });
 

@@ -62,6 +62,7 @@ export class Menu {
     addAction("go-random", () => events.random());
     addAction("save-png", () => events.save());
     addAction("template-open", () => events.template());
+    addAction("templates-tab", () => events.template());
     addAction("history-open", () => events.history());
     addAction("archive-open", () => window.open(archiveURL())); // leaving the page would drop the queued tiles
     this.#follow.addEventListener("change", () => {

@@ -25,9 +25,9 @@ export class Results {
   constructor(page: PageParts) {
     this.#page = page;
     this.#button.addEventListener("click", () => {
-      element("menu", HTMLDialogElement).close();
       loadFeature("rankings").then((f) => f.openRankings(page), () => page.ui.toast(t("error.unreachable")));
     });
+    element("groups-open", HTMLElement).addEventListener("click", () => this.#button.click());
   }
 
   /** Takes the node's settings. Those of a saved board do not tell a pause from an ending. */

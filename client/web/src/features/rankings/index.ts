@@ -1,6 +1,6 @@
 // The dialog with the top lists of players and groups, and the player's own rank (docs/playing.md).
 
-import { addTexts, h, numberText, openSheet, setText, t, userWords } from "../../app.js";
+import { addTexts, h, numberText, openPanel, setText, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { OwnRanks, Rankings } from "../../protocol/api.gen.ts";
 import { choices } from "../share/choices.ts";
@@ -49,7 +49,7 @@ class RankingsDialog {
     const kinds = [["players", t("rankings.players")], ["groups", t("rankings.groups")]] as const;
     this.#who = choices("rankings", t("menu.rankings"), kinds, choice.who, (who) => choose({ who }));
     const filters = h("div", { class: "rankings-filters" }, this.#who, select("measure", "standing", "placed"), select("period", "event", "hour"));
-    this.#dialog = openSheet("rankings", t("menu.rankings"), filters, this.#note, this.#list, this.#ownRow);
+    this.#dialog = openPanel("rankings", t("menu.rankings"), filters, this.#note, this.#list, this.#ownRow);
     this.#render();
   }
 
