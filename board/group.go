@@ -42,6 +42,29 @@ type Group struct {
 	Version   uint64     `json:"version"`   // increases with every edit
 	Editors   []UserID   `json:"editors"`   // the founder or NoFounder first. The API has their names here
 	Templates []Template `json:"templates"` // oldest first. Where they overlap, the later one wins
+
+	// Listed says that the founder has put the group into the directory.
+	Listed bool `json:"listed,omitempty"`
+}
+
+// GroupLabel names a group.
+type GroupLabel struct {
+	ID   GroupID `json:"id"`
+	Name Name    `json:"name"`
+}
+
+// Directory is one page of the listed groups, those with the most followers first.
+type Directory struct {
+	Groups []ListedGroup `json:"groups"`
+	Pages  int           `json:"pages"` // how many there are
+}
+
+// ListedGroup is a group in the Directory.
+type ListedGroup struct {
+	GroupLabel
+	Followers int       `json:"followers"`
+	Template  *Template `json:"template,omitempty"` // the newest one
+	Percent   int       `json:"percent"`            // of that template's tiles are right
 }
 
 // NoFounder comes first in Group.Editors from when the founder leaves until an editor takes over.

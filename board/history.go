@@ -70,6 +70,8 @@ type TileDetails struct {
 	DisplayName Name `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 	// Painter is the player's placement that the tile shows again after a rollback or an undo. It is nil for other kinds.
 	Painter *HistoryItem `json:"painter,omitempty"`
+	// Group is the listed group that the painter follows, if its picture has this tile in this colour.
+	Group *GroupLabel `json:"group,omitempty"`
 }
 
 // ByPlayer returns the player's placement that the tile shows, also after a rollback has restored it. ok is false if there is none.

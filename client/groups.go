@@ -22,6 +22,18 @@ func (a *API) FoundGroup(ctx context.Context, name string) (board.Group, error) 
 	return out, err
 }
 
+// ListGroup lets the founder put a group into the directory, or take it out.
+func (a *API) ListGroup(ctx context.Context, id board.GroupID, listed bool) (board.Group, error) {
+	var out board.Group
+	err := a.json(ctx, http.MethodPut, groupPath(id)+"/listed", nil, map[string]bool{"listed": listed}, &out)
+	return out, err
+}
+
+// Directory returns a page of the listed groups whose names contain a text. The first page is 1.
+func (a *API) Directory(ctx context.Context, search string, page int) (board.Directory, error) {
+	return getJSON[board.Directory](ctx, a, fmt.Sprintf("/api/v1/directory?search=%s&page=%d", url.QueryEscape(search), page))
+}
+
 // PutTemplate adds a template to a group, or changes it. If another editor was first, the error is a *Problem with the code "edit_conflict".
 func (a *API) PutTemplate(ctx context.Context, id board.GroupID, template string, edit board.TemplateEdit) (board.Group, error) {
 	var out board.Group

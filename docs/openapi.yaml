@@ -963,6 +963,22 @@ paths:
           description: The report is stored.
           content: {application/json: {schema: {type: object, additionalProperties: true}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/directory:
+    get:
+      tags: [groups]
+      operationId: getDirectory
+      summary: The listed groups, those with the most followers first
+      description: A page has twelve groups, and may be ten seconds old. Counts as twenty requests.
+      parameters:
+        - {name: search, in: query, description: "Only groups with this text in their name, in any letter case. At most 200 bytes.", schema: {type: string}}
+        - {name: page, in: query, description: A page after the last one is empty., schema: {type: integer, minimum: 1, maximum: 10000, default: 1}}
+      responses:
+        "200":
+          description: One page.
+          headers:
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=4", "private, no-cache"]}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Directory"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/groups:
     post:
       tags: [groups]
@@ -1028,6 +1044,27 @@ paths:
               additionalProperties: false
               properties:
                 name: {type: string}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/groups/{group}/listed:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    put:
+      tags: [groups]
+      operationId: putGroupListed
+      summary: Put a group into the directory, or take it out (its founder)
+      description: A new group is not listed. 409 refused while a node of version 0.3.0 runs.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [listed]
+              additionalProperties: false
+              properties:
+                listed: {type: boolean}
       responses:
         "200": {$ref: "#/components/responses/Group"}
         default: {$ref: "#/components/responses/Problem"}
@@ -3675,6 +3712,7 @@ components:
         kind: {type: string, enum: [user, clear, rollback, restore, import, stamp]}
         sequence: {type: integer, description: The placement's sequence number in its chunk.}
         painter: {allOf: [{$ref: "#/components/schemas/HistoryItem"}], description: "If the kind is rollback, the player's placement that the tile shows again."}
+        group: {allOf: [{$ref: "#/components/schemas/GroupLabel"}], description: "The listed group that the painter follows, if its picture has this tile in this colour."}
     RankingsLoading: {type: boolean, description: "The node is still counting, and the rest is missing or 0. Ask again in a few seconds."}
     RankingsTime: {type: integer, format: int64, description: "When the counts were taken, in Unix milliseconds."}
     Rankings:
@@ -4114,6 +4152,31 @@ components:
         version: {type: integer, description: "It increases with every edit, and when moderation hides or shows something."}
         editors: {type: array, maxItems: 5, description: "Their names, the founder first. The first is empty while the group has no founder.", items: {type: string}}
         templates: {type: array, maxItems: 20, description: "Oldest first. Where they overlap, the later one wins.", items: {$ref: "#/components/schemas/Template"}}
+        listed: {type: boolean, description: The group is in the directory. Absent means false.}
+    GroupLabel:
+      type: object
+      required: [id, name]
+      additionalProperties: false
+      properties:
+        id: {$ref: "#/components/schemas/GroupID"}
+        name: {type: string}
+    Directory:
+      type: object
+      required: [groups, pages]
+      additionalProperties: false
+      properties:
+        groups: {type: array, items: {$ref: "#/components/schemas/ListedGroup"}}
+        pages: {type: integer, description: How many pages the search has.}
+    ListedGroup:
+      type: object
+      required: [id, name, followers, percent]
+      additionalProperties: false
+      properties:
+        id: {$ref: "#/components/schemas/GroupID"}
+        name: {type: string}
+        followers: {type: integer}
+        template: {allOf: [{$ref: "#/components/schemas/Template"}], description: "The newest one, if the group has any."}
+        percent: {type: integer, minimum: 0, maximum: 100, description: "The share of that template's tiles that are right, rounded down."}
     GroupDetails:
       type: object
       description: A group with its authors. An author is empty if it is unknown.
@@ -4125,6 +4188,7 @@ components:
         version: {type: integer}
         editors: {type: array, items: {type: string}, description: As in Group.}
         templates: {type: array, items: {$ref: "#/components/schemas/Template"}}
+        listed: {type: boolean}
         named_by: {type: string}
         authors: {type: array, items: {$ref: "#/components/schemas/TemplateAuthors"}, description: "One for each template, in the same order."}
     TemplateAuthors:

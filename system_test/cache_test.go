@@ -159,6 +159,14 @@ func (c *cache) testGroups() {
 	if a := c.get(path); a.status != http.StatusOK || a.header.Get("X-Cache") != "HIT" {
 		c.t.Errorf("the picture is not cached: status %d with %v", a.status, a.header)
 	}
+	must(editor.ListGroup(ctx, g.ID, true))
+	for search, groups := range map[string]int{"cach": 1, "other": 0} {
+		found, err := editor.Directory(ctx, search, 1)
+		again := c.get("/api/v1/directory?search=" + search + "&page=1")
+		if err != nil || len(found.Groups) != groups || again.header.Get("X-Cache") != "HIT" {
+			c.t.Errorf("the search for %q finds %+v, %v, and then has %v", search, found, err, again.header)
+		}
+	}
 	if a := mustRequest(c.t, c.http, http.MethodDelete, c.url+"/api/v1/groups/"+string(g.ID), "", "Authorization: Bearer "+editor.Token()); a.status/100 != 2 {
 		c.t.Errorf("the founder cannot delete the group: status %d, %s", a.status, a.body)
 	}

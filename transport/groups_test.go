@@ -306,17 +306,20 @@ func TestUndoingAModeratorReversesTheirDecisionsAboutGroups(t *testing.T) {
 	}
 }
 
-// Version 0.3.0 stops reading the journal at any event of a group that was removed.
-func TestRestoringAGroupWaitsForOlderNodes(t *testing.T) {
+// Version 0.3.0 stops reading the journal at any event of a group that was removed, and at a listing.
+func TestRestoringAndListingAGroupWaitForOlderNodes(t *testing.T) {
 	t.Parallel()
 	gate := &feature.Gate{}
 	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 1}})
 	h := startReal(t, nil, func(c *app.Config) { c.Gate = gate })
-	g, path := h.foundWithDot(bearerHeader(h.withRole("Mo", board.RoleModerator)), "Owls")
+	mo := bearerHeader(h.withRole("Mo", board.RoleModerator))
+	g, path := h.foundWithDot(mo, "Owls")
+	wantProblem(t, "a listing", h.list(mo, path, true), 409, problem.Refused)
 	admin := "/admin/v1/groups/" + string(g.ID)
 	wantStatus(t, "a removal", h.admin("DELETE", admin, ""), 204)
 	wantContain(t, wantProblem(t, "a restore", h.admin("POST", admin+"/restore", "{}"), 409, problem.Refused).Detail, olderAddress)
 	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: feature.Level()}})
 	wantStatus(t, "a restore after the upgrade", h.admin("POST", admin+"/restore", "{}"), 204)
 	wantStatus(t, "the group", h.do("GET", path, ""), 200)
+	wantStatus(t, "a listing after the upgrade", h.list(mo, path, true), 200)
 }

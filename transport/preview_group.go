@@ -41,15 +41,11 @@ func (s *Server) getGroupPreview(w http.ResponseWriter, r *http.Request) error {
 	}
 	template := g.Templates[i]
 	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "", "image/png", func(ctx context.Context) (slowResponse, error) {
-		encoded, _, err := s.deps.Groups.Picture(ctx, g.ID, template.Picture)
+		art, err := s.artworkOf(ctx, g.ID, template)
 		if err != nil {
 			return slowResponse{}, groups.Problem(err)
 		}
-		decoded, err := board.DecodePicture(encoded, template.Width, template.Height)
-		if err != nil {
-			return slowResponse{}, problem.Bug(err)
-		}
-		png, err := drawTemplate(decoded)
+		png, err := drawTemplate(art.Picture)
 		return slowResponse{body: png}, err
 	})
 }

@@ -46,6 +46,7 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.getIndex},
 		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.getPreview},
 		{Method: "GET", Path: "/api/v1/preview.png", Role: route.Anyone, Handle: s.getBoardPreview},
+		{Method: "GET", Path: "/api/v1/directory", Role: route.Anyone, Handle: s.getDirectory},
 		{Method: "GET", Path: "/api/v1/groups/{group}/previews/{picture}", Role: route.Anyone, Handle: s.getGroupPreview},
 		{Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone, Handle: s.getAttachment},
 		{Method: "GET", Path: "/api/v1/manifest.webmanifest", Role: route.Anyone, Handle: s.getManifest},

@@ -100,6 +100,7 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return problem.Store(err)
 	}
+	details.Group = s.groupOfTile(ctx, &details)
 	err = naming.Apply(ctx, s.deps.Names, func(n naming.Namer) {
 		n.Painter(details.Kind, &details.User, &details.DisplayName)
 		if p := details.Painter; p != nil {

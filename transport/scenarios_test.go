@@ -98,6 +98,8 @@ var scenarios = []scenario{
 	{named, "POST /api/v1/groups/{group}/editors", `{"name":"bob"}`, 409}, // he does not follow it
 	{named, "DELETE /api/v1/groups/{group}/editors?name=bob", "", 200},
 	{named, "PUT /api/v1/groups/{group}/templates/t", `{"version":0,"title":"","x":1,"y":2,"picture":{"width":1,"height":1,"tiles":"AA==","palette":[16777215]}}`, 200},
+	{named, "PUT /api/v1/groups/{group}/listed", `{"listed":true}`, 200},
+	{anyone, "GET /api/v1/directory?search=e&page=1", "", 200},
 	{named, "DELETE /api/v1/groups/{group}/templates/t?version=3", "", 200},
 	{player, "POST /api/v1/groups/{group}/reservations", `{"tiles":[{"x":1,"y":2}]}`, 200},
 	{player, "POST /api/v1/groups/{group}/reports", `{"reason":"text"}`, 202},

@@ -58,6 +58,7 @@ type Server struct {
 	heat        slowCache // separate, so that heat maps and past boards do not wait for each other
 	pictures    slowCache // areas of the live board
 	rankings    slowCache
+	directory   slowCache
 	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
 	admission   *limit.Admission
 	placing     atomic.Int64 // HTTP placements in flight; see placeCounted
@@ -97,6 +98,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s.past.queueMax = pastQueueMax
 	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
 	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
+	s.directory.queueMax = directoryQueueMax
 	for _, cache := range []*slowCache{&s.past, &s.heat, &s.pictures} {
 		cache.bytesMax = int(cfg.Memory.ResponseCacheBytes())
 	}

@@ -128,12 +128,13 @@ func (b *usedBoard) reportOf(a age, y int) board.Report {
 	return board.Report{}
 }
 
-// found lets a moderator found a group with a template.
+// found lets a moderator found a listed group with a template.
 func (b *usedBoard) found(founder string, a age, name string) {
 	v := b.player(founder, a)
 	id := decodeReply[board.Group](v.send("POST", "/api/v1/groups", fmt.Sprintf(`{"name":"%s%v"}`, name, a)).want(200)).ID
 	const template = `{"version":0,"title":"","x":1,"y":2,"picture":{"width":1,"height":1,"tiles":"AA==","palette":[16777215]}}`
 	v.send("PUT", fmt.Sprintf("/api/v1/groups/%s/templates/t", id), template).want(200)
+	v.send("PUT", fmt.Sprintf("/api/v1/groups/%s/listed", id), `{"listed":true}`).want(200)
 	b.noted[name+a.String()] = string(id)
 }
 

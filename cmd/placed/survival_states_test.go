@@ -208,10 +208,12 @@ var storedStates = []storedState{
 		exists: func(b *usedBoard, a age) bool { return b.reportOf(a, rowOfDismissed).State == board.ReportDismissed },
 	},
 	{
-		row:    "groups and their templates",
-		stores: "ClassGroups groups:founded groups:renamed groups:editors groups:upload groups:template groups:deleted groups:follows",
+		row:    "groups, their templates, and whether they are listed",
+		stores: "ClassGroups groups:founded groups:renamed groups:editors groups:listed groups:upload groups:template groups:deleted groups:follows",
 		create: func(b *usedBoard, a age) { b.found("Ann", a, "Club") },
-		exists: func(b *usedBoard, a age) bool { return b.hasGroup("Club", a, 1) },
+		exists: func(b *usedBoard, a age) bool {
+			return b.hasGroup("Club", a, 1) && strings.Contains(b.get("/groups/"+b.noted["Club"+a.String()]), `"listed":true`)
+		},
 	},
 	{
 		row: "the staff's decisions about groups", stores: "groups:removed groups:restored",

@@ -45,9 +45,9 @@ sub vcl_recv {
 	}
 	# Answers that are the same for everybody. Cookies and ranges do not bypass the cache.
 	# Cookies and tokens pass, because a private board needs them. It marks its answers private, so Varnish stores none of them.
-	if (req.url ~ "^/api/v1/(board|(board|overview|heat|preview)\.png|config|rankings|manifest\.webmanifest|(chunks|tiles|previews)/[0-9/]+(history)?|(live|past|attachments)/[0-9a-z/.]+|groups/[a-z2-7]+(/activity|/(pictures|previews)/[0-9a-f]+)?)(\?|$)") {
-		# The query counts only where it chooses the answer: a group's version, a part of a picture, a time, a page of a history.
-		if (req.url !~ "^/api/v1/(groups/[a-z2-7]+\?version=[0-9]+$|board\.png\?(.*&)?(rect|shrink)=|past/|heat\.png|tiles/[0-9/]+history)") {
+	if (req.url ~ "^/api/v1/(board|(board|overview|heat|preview)\.png|config|rankings|directory|manifest\.webmanifest|(chunks|tiles|previews)/[0-9/]+(history)?|(live|past|attachments)/[0-9a-z/.]+|groups/[a-z2-7]+(/activity|/(pictures|previews)/[0-9a-f]+)?)(\?|$)") {
+		# The query counts only where it chooses the answer: a group's version, a part of a picture, a time, a search, a page.
+		if (req.url !~ "^/api/v1/(groups/[a-z2-7]+\?version=[0-9]+$|board\.png\?(.*&)?(rect|shrink)=|past/|heat\.png|directory|tiles/[0-9/]+history)") {
 			set req.url = regsub(req.url, "\?.*$", "");
 		}
 		unset req.http.Range;
@@ -103,7 +103,7 @@ sub vcl_backend_fetch {
 }
 
 sub vcl_backend_response {
-	if (bereq.url !~ "^/api/(place/|v1/(board(\.png)?$|overview|config|rankings|chunks|tiles/[0-9/]+$|groups))") {
+	if (bereq.url !~ "^/api/(place/|v1/(board(\.png)?$|overview|config|rankings|directory|chunks|tiles/[0-9/]+$|groups))") {
 		# The page, the live feed, the past and parts of pictures are never sent after they have expired.
 		set beresp.grace = 0s;
 		if (beresp.http.Cache-Control !~ "public") {

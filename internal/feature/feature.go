@@ -27,6 +27,8 @@ var (
 	SavedTurns     = add(1, "saved turns")
 
 	GroupUndos = add(2, "undos of the staff's decisions about groups")
+	// ListedGroups waits because an older node would stop reading the journal of groups.
+	ListedGroups = add(2, "listed groups")
 	// PrivateBoards waits because an older node would show the board to everybody.
 	PrivateBoards = add(2, "private boards")
 	// Captchas waits because an older node would admit newcomers without one.

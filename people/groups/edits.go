@@ -34,6 +34,12 @@ func (s *Service) Rename(ctx context.Context, id board.GroupID, user board.UserI
 	return s.submitUnlessInResult(ctx, func(st *state) (*event, error) { return st.decideRename(id, user, name) })
 }
 
+// SetListed lets the founder put a group into the directory, or take it out. The error may wrap feature.ErrWaiting.
+func (s *Service) SetListed(ctx context.Context, id board.GroupID, user board.UserID, listed bool) error {
+	decide := func(st *state) (*event, error) { return st.decideListed(id, user, listed) }
+	return s.submitUsing(ctx, feature.ListedGroups, journal.Ordinary, decide)
+}
+
 // AddEditor lets the founder make a follower an editor.
 func (s *Service) AddEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error {
 	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideAddEditor(id, user, editor) })

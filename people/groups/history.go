@@ -183,12 +183,13 @@ func (g *group) moveToEnd(h *templateHistory) {
 type view struct {
 	name      revision[board.Name]
 	templates []authored
+	listed    bool
 	removal   revision[bool] // true while the staff has removed the group
 	shown     bool           // false if the group is removed, or if nothing is left of it
 }
 
 func (g *group) viewBy(j judge) view {
-	v := view{name: g.names.current(j), removal: g.removals.current(j)}
+	v := view{name: g.names.current(j), listed: g.listings.current(j).value, removal: g.removals.current(j)}
 	if v.name.value == "" {
 		v.name.value = neutralName(g.ID)
 	}

@@ -142,6 +142,14 @@ func (st *state) decideRename(id board.GroupID, user board.UserID, name board.Na
 	return &event{Kind: kindRenamed, Group: id, User: user, Name: name}, st.checkName(name, id)
 }
 
+func (st *state) decideListed(id board.GroupID, user board.UserID, listed bool) (*event, error) {
+	g, err := st.owned(id, user)
+	if err != nil || g.Listed == listed {
+		return nil, err
+	}
+	return &event{Kind: kindListed, Group: id, User: user, Listed: listed}, nil
+}
+
 func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event, error) {
 	g, err := st.editable(id, user)
 	switch {

@@ -146,6 +146,22 @@ func (s *Service) submit(ctx context.Context, queue journal.Queue, decide func(*
 	})
 }
 
+// submitUsing submits a change that older nodes would misread. A refused or repeated one does not raise the board's level.
+func (s *Service) submitUsing(ctx context.Context, f feature.Feature, queue journal.Queue, decide func(*state) (*event, error)) error {
+	var due *event
+	err := s.submit(ctx, queue, func(st *state) (_ *event, err error) {
+		due, err = decide(st)
+		return nil, err
+	})
+	if err != nil || due == nil {
+		return err
+	}
+	if err := s.cfg.People.UseFeature(ctx, f); err != nil {
+		return err
+	}
+	return s.submit(ctx, queue, decide)
+}
+
 // lockForReading applies new removals and undos, and takes the read lock. So they show as soon as this node knows them.
 func (s *Service) lockForReading() {
 	if revision := s.cfg.People.HidingRevision(); revision > s.moderated.Load() {

@@ -36,21 +36,11 @@ func decisionOf(e *event, g *group) decision {
 // Decide stores a decision of the staff. d has Kind, Group, By and Why. A rename also has Name, and a deletion Template.
 // Repeating a rename or a restore changes nothing.
 func (s *Service) Decide(ctx context.Context, d board.GroupDecision) error {
+	decide := func(st *state) (*event, error) { return st.decideForStaff(d) }
 	if d.Kind == board.GroupRestored {
-		// A refused or repeated request must not raise the board's level.
-		var due *event
-		err := s.submit(ctx, journal.Urgent, func(st *state) (_ *event, err error) {
-			due, err = st.decideForStaff(d)
-			return nil, err
-		})
-		if err != nil || due == nil {
-			return err
-		}
-		if err := s.cfg.People.UseFeature(ctx, feature.GroupUndos); err != nil {
-			return err
-		}
+		return s.submitUsing(ctx, feature.GroupUndos, journal.Urgent, decide)
 	}
-	return s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return st.decideForStaff(d) })
+	return s.submit(ctx, journal.Urgent, decide)
 }
 
 func (st *state) decideForStaff(d board.GroupDecision) (*event, error) {

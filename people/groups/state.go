@@ -18,6 +18,7 @@ const (
 	kindFounded  kind = "founded"  // User, Name
 	kindRenamed  kind = "renamed"  // User or By, Name
 	kindEditors  kind = "editors"  // User, Editors
+	kindListed   kind = "listed"   // User, Listed. It needs feature.ListedGroups
 	kindUpload   kind = "upload"   // Bytes: a picture is about to be stored
 	kindTemplate kind = "template" // User, Template, Base
 	kindDeleted  kind = "deleted"  // User or By, Template
@@ -37,6 +38,7 @@ type event struct {
 	User     board.UserID                   `json:"user,omitempty"`
 	Name     board.Name                     `json:"name,omitempty"`
 	Editors  []board.UserID                 `json:"editors,omitempty"`
+	Listed   bool                           `json:"listed,omitempty"`
 	Bytes    int                            `json:"bytes,omitempty"`
 	Template board.Template                 `json:"template,omitzero"`
 	Base     uint64                         `json:"base,omitempty"`    // the template's version that the editor has read
@@ -57,6 +59,7 @@ type group struct {
 	led       bool           // false from when the founder leaves until an editor takes over
 	names     history[board.Name]
 	templates []*templateHistory
+	listings  history[bool]
 	removals  history[bool]
 	authors   []board.UserID // everybody who has ever made one of these revisions, sorted
 
@@ -144,9 +147,10 @@ func (st *state) applyToGroup(e *event) error {
 		return nil // followers have nothing to fetch
 	case kindRenamed:
 		g.names.add(g.markOf(e), e.Name)
-		if !g.led && slices.Contains(g.editors, e.User) {
-			g.editors, g.led = g.editorsLedBy(e.User), true
-		}
+		g.leadIfVacant(e.User)
+	case kindListed:
+		g.listings.add(g.markOf(e), e.Listed)
+		g.leadIfVacant(e.User)
 	case kindEditors:
 		// Nobody becomes the founder through somebody else's change. In 0.3.0, only the founder could add an editor.
 		takesOver := e.Editors[0] == e.User || e.User == "" && len(e.Editors) > len(g.editors)
@@ -171,6 +175,13 @@ func (st *state) applyToGroup(e *event) error {
 	g.edits++
 	st.publish(g, e.AtMs)
 	return nil
+}
+
+// leadIfVacant makes an editor who has used a founder's rights the founder, if the group has none.
+func (g *group) leadIfVacant(user board.UserID) {
+	if !g.led && slices.Contains(g.editors, user) {
+		g.editors, g.led = g.editorsLedBy(user), true
+	}
 }
 
 // markOf returns who made an event, and adds them to the group's authors.
@@ -206,7 +217,7 @@ func (st *state) refresh(g *group) {
 	g.Version = st.versionNow(g) // first, so that the content is never older than its version
 	g.view = g.viewBy(st.judge())
 	g.view.shown = g.view.shown && !st.gone[g.ID]
-	g.Name, g.Editors, g.Templates = g.view.name.value, g.editors, nil
+	g.Name, g.Listed, g.Editors, g.Templates = g.view.name.value, g.view.listed, g.editors, nil
 	if !g.led {
 		g.Editors = slices.Concat([]board.UserID{board.NoFounder}, g.editors)
 	}

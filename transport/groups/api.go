@@ -95,6 +95,7 @@ func (a *API) Routes() []route.Route {
 		{Method: "POST", Path: "/api/v1/groups", Role: route.Named, Handle: a.editing(a.postGroup)},
 		{Method: "DELETE", Path: group, Role: route.Named, Handle: a.editing(a.deleteGroup)},
 		{Method: "PUT", Path: group + "/name", Role: route.Named, Handle: a.editing(a.putName)},
+		{Method: "PUT", Path: group + "/listed", Role: route.Named, Handle: a.editing(a.putListed)},
 		{Method: "POST", Path: group + "/founder", Role: route.Named, Handle: a.editing(a.postFounder)},
 		{Method: "POST", Path: group + "/editors", Role: route.Named, Handle: a.editing(a.postEditor)},
 		{Method: "DELETE", Path: group + "/editors", Role: route.Named, Handle: a.editing(a.deleteEditor)},

@@ -112,6 +112,20 @@ func (a *API) putName(w http.ResponseWriter, r *http.Request, who auth.Identity)
 	return a.writeOutcome(w, r, err)
 }
 
+// putListed answers PUT /api/v1/groups/{group}/listed.
+func (a *API) putListed(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
+	var body struct {
+		Listed *bool `json:"listed"`
+	}
+	if err := httpjson.Read(w, r, bodyBytesMax, &body); err != nil {
+		return err
+	}
+	if body.Listed == nil {
+		return problem.New(problem.BadRequest, `send "listed" as true or false`)
+	}
+	return a.writeOutcome(w, r, a.deps.Groups.SetListed(r.Context(), groupOf(r), who.User, *body.Listed))
+}
+
 // writeOutcome answers an edit with its error, or else with the group.
 func (a *API) writeOutcome(w http.ResponseWriter, r *http.Request, err error) error {
 	if err != nil {

@@ -50,6 +50,8 @@ var actions = []action{
 	{"found a group", 4, (*game).foundGroup},
 	{"follow a group", 4, (*game).followGroup},
 	{"rename a group", 2, byEditor(renames)},
+	{"list a group", 4, byEditor(lists)},
+	{"paint for a group", 3, (*game).paintForGroup},
 	{"add an editor", 3, byEditor(appoints)},
 	{"resign", 2, byEditor(resigns)},
 	{"take over", 2, byEditor(takesOver)},

@@ -21,6 +21,7 @@ type groupChange struct {
 	text     string  // the group's name, or the template's title
 	template string  // its ID
 	editor   *player // who is added
+	listed   bool
 }
 
 type verb string
@@ -29,6 +30,7 @@ const (
 	founds    verb = "founds"
 	follows   verb = "follows"
 	renames   verb = "renames"
+	lists     verb = "lists or unlists"
 	draws     verb = "puts a template into"
 	deletes   verb = "deletes a template of"
 	appoints  verb = "adds an editor to"
@@ -48,7 +50,7 @@ type group struct {
 	editors   []*player
 	templates map[string]groupChange // by ID
 
-	dissolved, removed, shown bool
+	listed, dissolved, removed, shown bool
 }
 
 // groupAt replays the changes that players have made up to a time, and all moderation.
@@ -61,6 +63,8 @@ func (m *model) groupAt(id board.GroupID, at int64) group {
 		case m.removed(c.by, c.at):
 		case c.verb == founds || c.verb == renames:
 			g.name, g.namedBy, named = c.text, c.by, named || c.by != nil
+		case c.verb == lists:
+			g.listed = c.listed
 		case c.verb == draws:
 			g.templates[c.template] = c
 		case c.verb == deletes:
@@ -97,7 +101,7 @@ func (g *group) applyRoles(c groupChange) {
 	switch {
 	case c.verb == founds:
 		g.founder, g.editors = c.by, []*player{c.by}
-	case c.verb == takesOver || c.verb == renames && c.by != nil:
+	case c.verb == takesOver || c.verb == lists || c.verb == renames && c.by != nil:
 		g.founder = c.by
 	case c.verb == appoints:
 		g.founder, g.editors = c.by, append(g.editors, c.editor)
@@ -200,6 +204,9 @@ func (g *game) editGroup(v verb) {
 	case renames:
 		c.text = fmt.Sprint("Owls", n)
 		g.changeGroup(c, leads && !inResult, "PUT", path+"/name", map[string]any{"name": c.text})
+	case lists:
+		c.listed = !group.listed
+		g.changeGroup(c, leads, "PUT", path+"/listed", map[string]any{"listed": c.listed})
 	case appoints:
 		c.editor = g.somebody()
 		if slices.Contains(group.editors, c.editor) || len(group.editors) == board.GroupEditorsMax {
@@ -232,9 +239,9 @@ func (g *game) templateVersion(c groupChange) uint64 {
 	return last(filter(templates, func(t board.Template) bool { return t.ID == c.template })).Version
 }
 
-// uniquePicture returns a picture that spells a number.
+// uniquePicture returns a picture that spells a number. Its first tile has a colour that players use.
 func uniquePicture(n int) *board.Picture {
-	picture := &board.Picture{Width: 2, Height: 1, Tiles: []byte{byte(n % 16), byte(n / 16 % 16)}}
+	picture := &board.Picture{Width: 3, Height: 1, Tiles: []byte{byte(1 + n%(colours-1)), byte(n % 16), byte(n / 16 % 16)}}
 	for _, entry := range board.DefaultSettings().Palette {
 		picture.Palette = append(picture.Palette, entry.RGB)
 	}

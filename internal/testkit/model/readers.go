@@ -33,6 +33,7 @@ var readers = []reader{
 	{"stream", (*game).readStream},
 	{"rankings", (*game).readRankings},
 	{"groups", (*game).readGroups},
+	{"directory", (*game).readDirectory},
 	{"finished events", (*game).readFinishedEvents},
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},

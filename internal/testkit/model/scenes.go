@@ -34,6 +34,10 @@ var scenes = []string{
 	"found a group, join, add an editor, place, ban or unban, resign, take over, follow a group",
 	"found a group, join, add an editor, place, resign, take over, rename a group, put a template, remove, look, undo a removal",
 
+	// A tile names a listed group while its painter follows it. A removal hides a listing.
+	"found a group, put a template, paint for a group, look, list a group, look, join, paint for a group, look, follow a group",
+	"found a group, put a template, join, add an editor, place, resign, list a group, look, remove, look, undo a removal",
+
 	// Rollbacks reach stamps and clears. A job writes nothing on a tile that has the right colour already.
 	"place, stamp, roll back an area, look, undo, undo, look, place, remove, clear, undo a removal, look, undo",
 	"repeat a colour, clear, look, place, join, repeat a colour, look, roll back",

@@ -313,6 +313,8 @@ export type TileDetails = {
     readonly sequence?: number;
     /** @description If the kind is rollback, the player's placement that the tile shows again. */
     readonly painter?: HistoryItem;
+    /** @description The listed group that the painter follows, if its picture has this tile in this colour. */
+    readonly group?: GroupLabel;
 };
 export type RankingsLoading = boolean;
 export type RankingsTime = number;
@@ -762,6 +764,26 @@ export type Group = {
     readonly editors: readonly string[];
     /** @description Oldest first. Where they overlap, the later one wins. */
     readonly templates: readonly Template[];
+    /** @description The group is in the directory. Absent means false. */
+    readonly listed?: boolean;
+};
+export type GroupLabel = {
+    readonly id: GroupID;
+    readonly name: string;
+};
+export type Directory = {
+    readonly groups: readonly ListedGroup[];
+    /** @description How many pages the search has. */
+    readonly pages: number;
+};
+export type ListedGroup = {
+    readonly id: GroupID;
+    readonly name: string;
+    readonly followers: number;
+    /** @description The newest one, if the group has any. */
+    readonly template?: Template;
+    /** @description The share of that template's tiles that are right, rounded down. */
+    readonly percent: number;
 };
 export type GroupDetails = {
     readonly id: GroupID;
@@ -770,6 +792,7 @@ export type GroupDetails = {
     /** @description As in Group. */
     readonly editors: readonly string[];
     readonly templates: readonly Template[];
+    readonly listed?: boolean;
     readonly named_by: string;
     /** @description One for each template, in the same order. */
     readonly authors: readonly TemplateAuthors[];

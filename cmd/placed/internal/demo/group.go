@@ -43,7 +43,7 @@ func newGroup(d design) *group {
 	return g
 }
 
-// found signs the players in, founds the group on the node, and lets them follow it. Their numbers begin at first.
+// found signs the players in, founds and lists the group on the node, and lets them follow it. Their numbers begin at first.
 func (g *group) found(ctx context.Context, s *Simulation, first int) error {
 	var joining errgroup.Group
 	for i := range g.players {
@@ -63,6 +63,9 @@ func (g *group) found(ctx context.Context, s *Simulation, first int) error {
 		founder.takeTurn(ctx, g.drawing.Load())
 	}
 	founded, err := founder.HTTP().FoundGroup(ctx, g.group)
+	if err == nil {
+		_, err = founder.HTTP().ListGroup(ctx, founded.ID, true)
+	}
 	if err != nil {
 		return fmt.Errorf("found %s: %w", g.group, err)
 	}
