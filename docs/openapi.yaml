@@ -446,7 +446,7 @@ paths:
       summary: A file of that page
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
-        - {name: file, in: path, required: true, description: "Such as board.png, film.gif or totals.json. event.zip holds all of them.", schema: {type: string}}
+        - {name: file, in: path, required: true, description: "Such as board.png, preview.png, film.gif or totals.json. event.zip holds all of them.", schema: {type: string}}
       responses:
         "200": {description: The file., content: {"*/*": {schema: {$ref: "#/components/schemas/Bytes"}}}}
         default: {$ref: "#/components/responses/Problem"}

@@ -23,7 +23,6 @@ var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
 <title data-t="archive.title">Earlier events</title>
 <link rel="icon" href="../assets/icon.svg">
 <link rel="stylesheet" href="../assets/features/archive/style.css">
@@ -34,13 +33,14 @@ var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 <h1 data-t="archive.title">Earlier events</h1>
 {{- range .}}
 <a class="event" href="{{.Number}}/">
+<img src="{{.Number}}/preview.png" alt="" loading="lazy">
 <strong>{{with .Title}}<bdi>{{.}}</bdi>{{else}}<span data-t="archive.event">Event</span> {{.Number}}{{end}}</strong>
 <span><time data-ms="{{.EndMs}}">{{date .EndMs}}</time> · {{.Width}} × {{.Height}}</span>
 </a>
 {{- else}}
 <p data-t="archive.none">There are no earlier events to show.</p>
 {{- end}}
-<a href="../" data-t="archive.back">Back to the board</a>
+<a class="back" href="../" data-t="archive.back">Back to the board</a>
 </main>
 </body>
 </html>

@@ -1,8 +1,9 @@
 package site
 
 import (
+	"archive/zip"
+	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -25,7 +26,7 @@ const (
 	// retryAfter is how long requests get the error of a failed build, so that visitors cannot keep a node busy with retries.
 	retryAfter = 10 * time.Second
 	// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
-	pageFormat = 1
+	pageFormat = 2
 )
 
 // Corrections knows how hosts have changed finished events (package people).
@@ -35,7 +36,7 @@ type Corrections interface {
 }
 
 // Library has the record of each finished event, and keeps its page as a ZIP file in a directory. The directory is only a cache.
-// The Library builds a file on the first request, and again after a rollback or a new title. It is safe for concurrent use.
+// The Library builds a file on the first request, and again whenever its content has to change. It is safe for concurrent use.
 type Library struct {
 	// Memory makes builds wait while it is short. Set it before the first request.
 	Memory memlimit.Limit
@@ -48,11 +49,23 @@ type Library struct {
 	past   *history.Past // draws the films
 	rules  *history.RuleCache
 
+	groups      Groups
 	corrections Corrections
 	records     sync.Map // the records that the node has read, by history.Event.EndJob
 
 	mu   sync.Mutex // guards last
 	last *build     // only one runs at a time
+
+	indexing sync.Mutex     // guards indexes
+	indexes  map[int]*index // by the number of the event
+}
+
+// job says how to make one ZIP file of an event.
+type job struct {
+	event    record
+	path     string
+	replaces string // a pattern for the files that it outdates
+	write    func(context.Context, *folder) error
 }
 
 // build is an attempt to make a file. err and endedAt are set before done is closed.
@@ -65,7 +78,7 @@ type build struct {
 
 // NewLibrary returns the library of the board with this epoch.
 // It deletes the files of boards that a reset or a restore has replaced.
-func NewLibrary(dir string, epoch uint64, st store.Store, past *history.Past, corrections Corrections) *Library {
+func NewLibrary(dir string, epoch uint64, st store.Store, past *history.Past, corrections Corrections, groups Groups) *Library {
 	files, _ := filepath.Glob(filepath.Join(dir, "event-*-????????????????-*.zip"))
 	for _, file := range files {
 		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", epoch)) {
@@ -76,6 +89,7 @@ func NewLibrary(dir string, epoch uint64, st store.Store, past *history.Past, co
 	return &Library{
 		ctx: ctx, cancel: cancel, dir: dir, epoch: epoch,
 		store: st, past: past, rules: history.NewRuleCache(st), corrections: corrections,
+		groups: groups, indexes: map[int]*index{},
 	}
 }
 
@@ -161,22 +175,62 @@ func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os
 	if err != nil {
 		return nil, err
 	}
-	title := sha256.Sum256([]byte(r.Title))
-	path := l.path(number, fmt.Sprintf("%d-%d-%x", pageFormat, events[i].Version, title[:8]))
+	version := fmt.Sprintf("%d-%d", pageFormat, events[i].Version)
+	pictures, err := l.open(ctx, job{
+		event: r, path: l.path(number, "pictures-"+version), replaces: l.path(number, "*"),
+		write: func(ctx context.Context, out *folder) error {
+			if err := l.Memory.Await(ctx); err != nil {
+				return err
+			}
+			return l.writePictures(ctx, out, r)
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer pictures.Close()
+	page, err := l.openPage(ctx, r, version, pictures.Name())
+	if err != nil && ctx.Err() == nil {
+		if _, gone := os.Stat(pictures.Name()); errors.Is(gone, os.ErrNotExist) { // a newer version has just replaced it
+			return l.OpenEvent(ctx, number, forStaff)
+		}
+	}
+	return page, err
+}
+
+// openPage opens the file with an event's pictures and its present index.
+func (l *Library) openPage(ctx context.Context, r record, version, pictures string) (*os.File, error) {
+	x, err := l.index(ctx, r, pictures)
+	if err != nil {
+		return nil, buildError(r, err)
+	}
+	return l.open(ctx, job{
+		event: r, path: l.path(r.Number, fmt.Sprintf("page-%s-%x", version, x.sum[:8])), replaces: l.path(r.Number, "page-*"),
+		write: func(_ context.Context, out *folder) error { return x.writePage(out) },
+	})
+}
+
+// open opens the file of a job. If the file is missing, it waits for a build.
+func (l *Library) open(ctx context.Context, j job) (*os.File, error) {
 	for {
-		if file, err := os.Open(path); err == nil {
+		if file, err := os.Open(j.path); err == nil {
 			return file, nil
 		}
-		b := l.start(path, r)
+		b := l.start(j)
 		select {
 		case <-b.done:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		if b.path == path && b.err != nil {
-			return nil, fmt.Errorf("site: make the page of event %d: %v", number, b.err) // not %w: a missing directory must not look like a missing event
+		if b.path == j.path && b.err != nil {
+			return nil, buildError(j.event, b.err)
 		}
 	}
+}
+
+// buildError does not wrap its cause, because a missing directory must not look like a missing event.
+func buildError(event record, cause error) error {
+	return fmt.Errorf("site: make the page of event %d: %v", event.Number, cause)
 }
 
 func (l *Library) path(event int, version string) string {
@@ -184,16 +238,16 @@ func (l *Library) path(event int, version string) string {
 }
 
 // start returns the running build, which may be for another file, or a recently failed build of this file. Otherwise it starts a new build.
-func (l *Library) start(path string, event record) *build {
+func (l *Library) start(j job) *build {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if b := l.last; b != nil && (b.endedAt.IsZero() || b.path == path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
+	if b := l.last; b != nil && (b.endedAt.IsZero() || b.path == j.path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
 		return b
 	}
-	b := &build{path: path, done: make(chan struct{})}
+	b := &build{path: j.path, done: make(chan struct{})}
 	l.last = b
 	go func() {
-		err := worker.Catch(func() error { return l.save(path, event) })
+		err := worker.Catch(func() error { return l.save(j) })
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		b.err, b.endedAt = err, time.Now()
@@ -202,17 +256,10 @@ func (l *Library) start(path string, event record) *build {
 	return b
 }
 
-// save writes an event's file, and deletes its other versions. Several nodes may share the directory.
-func (l *Library) save(path string, event record) error {
+// save writes a job's file, and deletes those that it replaces. Several nodes may share the directory.
+func (l *Library) save(j job) error {
 	ctx, cancel := context.WithTimeout(l.ctx, buildTimeout)
 	defer cancel()
-	if err := l.Memory.Await(ctx); err != nil {
-		return err
-	}
-	settings, err := pageSettings(ctx, l.store, event)
-	if err != nil {
-		return err
-	}
 	if err := os.MkdirAll(l.dir, 0o700); err != nil {
 		return err
 	}
@@ -221,12 +268,16 @@ func (l *Library) save(path string, event record) error {
 		return err
 	}
 	defer os.Remove(file.Name())
-	if err := errors.Join(write(ctx, file, l.store, l.past, event, &settings), file.Sync(), file.Close()); err != nil {
+	out := &folder{Writer: zip.NewWriter(file), modified: time.UnixMilli(j.event.EndMs)}
+	err = j.write(ctx, out)
+	if err = errors.Join(cmp.Or(err, out.err), out.Close(), file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	others, _ := filepath.Glob(l.path(event.Number, "*"))
+	others, _ := filepath.Glob(j.replaces)
 	for _, other := range others {
-		_ = os.Remove(other) // the next build tries again
+		if other != j.path { // another node may be reading that
+			_ = os.Remove(other) // the next build tries again
+		}
 	}
-	return os.Rename(file.Name(), path)
+	return os.Rename(file.Name(), j.path)
 }

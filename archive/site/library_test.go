@@ -16,7 +16,7 @@ func TestFilesOfAReplacedBoardAreDeleted(t *testing.T) {
 	for name := range kept {
 		testfile.Write(t, filepath.Join(dir, name), "")
 	}
-	NewLibrary(dir, 7, mem.New(), nil, nil)
+	NewLibrary(dir, 7, mem.New(), nil, nil, nil)
 	for name, want := range kept {
 		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
 			t.Errorf("%s: %v, want kept: %v", name, err, want)

@@ -130,19 +130,22 @@ func firstTileMs(ctx context.Context, st history.Reader, e history.Event) (int64
 	return e.EndMs, nil
 }
 
-// pageSettings returns the settings with which an event's page is drawn.
-func pageSettings(ctx context.Context, st history.Reader, r record) (board.Settings, error) {
+// pageSettings returns the settings with which an event's page is drawn, and when the board closed.
+func pageSettings(ctx context.Context, st history.Reader, r record) (_ board.Settings, closedMs int64, _ error) {
 	versions, err := store.ReadSettings(ctx, st, r.SettingsVersion)
 	if err != nil {
-		return board.Settings{}, err
+		return board.Settings{}, 0, err
 	}
 	if len(versions) == 0 {
-		return board.Settings{}, fmt.Errorf("version %d of the settings: %w", r.SettingsVersion, store.ErrNotFound)
+		return board.Settings{}, 0, fmt.Errorf("version %d of the settings: %w", r.SettingsVersion, store.ErrNotFound)
 	}
 	settings := versions[0].Settings
-	settings.Title, settings.Width, settings.Height = r.Title, r.X+r.Width, r.Y+r.Height
+	settings.Width, settings.Height = r.X+r.Width, r.Y+r.Height
 	settings.OpenArea = board.Rect{X: r.X, Y: r.Y, Width: r.Width, Height: r.Height}
 	added := history.SettingsAt(versions, r.EndMs).Palette[len(settings.Palette):] // a stamp after the closing may use them
 	settings.Palette = slices.Concat(settings.Palette, added)
-	return settings, nil
+	if closedMs = r.EndMs; len(versions) > 1 {
+		closedMs = min(closedMs, versions[1].AtMs)
+	}
+	return settings, closedMs, nil
 }

@@ -47,10 +47,11 @@ func (a Artwork) Percent(area board.Rect, colourAt func(board.Point) board.Colou
 	return 100 * right / max(all, 1)
 }
 
-// IsWork reports whether the group's followers have painted at least half of the template. Blank tiles do not count,
-// because they are right without any work. placedByFollower reports whether a tile has a colour, and a follower placed it.
-func (a Artwork) IsWork(placedByFollower func(at board.Point, colour board.Colour) bool) bool {
-	own, all := 0, 0
+// Painted counts the template's tiles that its group's followers have painted, and how many a work needs: half of them.
+// Blank tiles do not count, because they are right without any work.
+// placedByFollower reports whether a tile has a colour, and a follower placed it.
+func (a Artwork) Painted(placedByFollower func(at board.Point, colour board.Colour) bool) (own, needed int) {
+	all := 0
 	for at, colour := range a.tiles(a.Rect) {
 		if colour == 0 {
 			continue
@@ -59,5 +60,5 @@ func (a Artwork) IsWork(placedByFollower func(at board.Point, colour board.Colou
 			own++
 		}
 	}
-	return own > 0 && 2*own >= all
+	return own, max((all+1)/2, 1)
 }

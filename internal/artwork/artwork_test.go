@@ -14,7 +14,8 @@ func TestAWorkIsHalfPaintedByItsFollowers(t *testing.T) {
 	}
 	a := Artwork{Rect: board.Rect{Width: 7, Height: 1}, Picture: picture, Palette: palette}
 	for painted, want := range map[int]bool{0: false, 3: false, 4: false, 5: true, 7: true} {
-		if got := a.IsWork(func(at board.Point, _ board.Colour) bool { return at.X < painted }); got != want {
+		own, needed := a.Painted(func(at board.Point, _ board.Colour) bool { return at.X < painted })
+		if got := own >= needed; got != want {
 			t.Errorf("with the first %d tiles by followers: got %t", painted, got)
 		}
 	}

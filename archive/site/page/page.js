@@ -1,34 +1,169 @@
-// @ts-check
-// Translates the page, and writes its numbers and times as the visitor's browser does. Without this script, the page is in English.
+// Connects the page's controls with the viewer. The page also opens from disk, where browsers allow neither fetch nor
+// modules. So its data is in index.html, each time is a picture, and the scripts share their globals.
+/* oxlint-disable no-undef -- the type checker finds undefined names */
 
-/** @type {Record<string, Record<string, string>>} */
-const TEXTS = {
-  en: {},
-  de: {
-    over: "Diese Veranstaltung ist vorbei. Das haben alle zusammen gemalt.", picture: "Das fertige Brett", placements: "Gesetzte Felder", painters: "Personen",
-    size: "Größe", first: "Erstes Feld", last: "Letztes Feld", play: "Film abspielen", film: "Das Brett im Zeitraffer",
-  },
-  es: {
-    over: "Este evento ha terminado. Esto es lo que se pintó entre todos.", picture: "El tablero terminado", placements: "Casillas colocadas", painters: "Personas",
-    size: "Tamaño", first: "Primera casilla", last: "Última casilla", play: "Ver la película", film: "El tablero a cámara rápida",
-  },
-  fr: {
-    over: "Cet événement est terminé. Voici ce qui a été peint ensemble.", picture: "Le tableau terminé", placements: "Cases placées", painters: "Personnes",
-    size: "Taille", first: "Première case", last: "Dernière case", play: "Voir le film", film: "Le tableau en accéléré",
-  },
-  pl: {
-    over: "To wydarzenie się zakończyło. Oto wspólnie namalowany obraz.", picture: "Ukończona plansza", placements: "Postawione pola", painters: "Gracze",
-    size: "Rozmiar", first: "Pierwsze pole", last: "Ostatnie pole", play: "Odtwórz film", film: "Plansza w przyspieszonym tempie",
-  },
-};
+/** The list shows at most this many works. The search finds the others. */
+const ROWS_MAX = 30;
+/** Playing takes about this long, unless the pictures load slowly. */
+const FILM_MS = 9000;
+const FRAME_MS_MAX = 500;
 
-const language = navigator.languages.map((tag) => tag.slice(0, 2)).find((code) => code in TEXTS) ?? "en";
-document.documentElement.lang = language;
-for (const element of document.querySelectorAll("p, img, dt, dd, summary")) {
-  const { text = "", number, ms } = /** @type {HTMLElement} */ (element).dataset;
-  const translation = TEXTS[language]?.[text];
-  if (translation && element instanceof HTMLImageElement) element.alt = translation;
-  else if (translation) element.textContent = translation;
-  else if (number) element.textContent = Number(number).toLocaleString();
-  else if (ms) element.textContent = new Date(Number(ms)).toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
+/** @type {<T extends Element>(selector: string, kind: new () => T) => T} */
+function one(selector, kind) {
+  const element = document.querySelector(selector);
+  if (element instanceof kind) return element;
+  throw new Error(`the page has no ${selector}`);
 }
+
+/** Translates the page into the language that the visitor has chosen on the board, or else the browser's. */
+function translate() {
+  const wanted = [...navigator.languages];
+  try {
+    wanted.unshift(JSON.parse(localStorage.getItem("placed.prefs") ?? "{}").language || wanted[0]);
+  } catch {
+    // Storage is blocked, or the value is damaged.
+  }
+  const locale = wanted.find((tag) => String(tag).slice(0, 2) in TEXTS) ?? "en";
+  const texts = TEXTS[locale.slice(0, 2)];
+  document.documentElement.lang = locale;
+  for (const element of document.querySelectorAll("[data-text], [data-label], [data-number]")) {
+    const { text = "", label = "", number } = /** @type {HTMLElement} */ (element).dataset;
+    if (text in texts) element.textContent = texts[text];
+    if (label in texts) element.setAttribute("aria-label", texts[label]);
+    if (number) element.textContent = Number(number).toLocaleString(locale);
+  }
+  return locale;
+}
+
+const locale = translate();
+/** @type {{ width: number, height: number, frames_ms: number[], works: Work[] }} See atlas in page.go. */
+const atlas = JSON.parse(one("#data", HTMLScriptElement).text);
+const lastFrame = atlas.frames_ms.length - 1;
+const slider = one("#frame", HTMLInputElement);
+const playButton = one("#play", HTMLButtonElement);
+const copyButton = one("#copy", HTMLButtonElement);
+const outlines = one("#outlines", HTMLInputElement);
+const search = one("#search", HTMLInputElement);
+const canvas = one("canvas", HTMLCanvasElement);
+const viewer = new Viewer(canvas, { x: 0, y: 0, width: atlas.width, height: atlas.height }, choose);
+/** The frame on the screen. Its picture is missing until the first one has loaded. */
+const shown = { frame: -1, image: /** @type {HTMLImageElement | null} */ (null), loading: false };
+/** @type {Work | undefined} */
+let chosen;
+let playTimer = 0;
+
+function draw() {
+  const { frame, image } = shown;
+  const onBoard = atlas.works.filter((w) => w.first <= frame && frame <= w.last && (outlines.checked || w === chosen));
+  if (image) viewer.show(image, onBoard, chosen);
+}
+
+/** @type {(frame: number) => Promise<HTMLImageElement | null>} */
+function load(frame) {
+  return new Promise((resolve) => {
+    const image = Object.assign(new Image(), { onload: () => resolve(image), onerror: () => resolve(null) });
+    image.src = frame === lastFrame ? "board.png" : `frame-${frame}.png`;
+  });
+}
+
+/** Shows the slider's frame. Only one picture loads at a time, so dragging the slider skips those in between. */
+async function followSlider() {
+  const time = new Date(atlas.frames_ms[slider.valueAsNumber]);
+  const text = time.toLocaleString(locale, { dateStyle: "medium", timeStyle: "short" });
+  slider.setAttribute("aria-valuetext", (one("time", HTMLTimeElement).textContent = text));
+  if (shown.loading) return;
+  for (let frame; (frame = slider.valueAsNumber) !== shown.frame; draw()) {
+    canvas.setAttribute("aria-busy", String((shown.loading = true)));
+    const image = await load(frame);
+    canvas.setAttribute("aria-busy", String((shown.loading = false)));
+    one("#missing", HTMLElement).hidden = image !== null;
+    if (!image) return setPlaying(false);
+    Object.assign(shown, { frame, image });
+  }
+}
+
+/** @param {number} frame */
+function goTo(frame) {
+  slider.valueAsNumber = frame;
+  void followSlider();
+}
+
+/** @param {boolean} playing */
+function setPlaying(playing) {
+  playButton.setAttribute("aria-pressed", String(playing));
+  clearInterval(playTimer);
+  if (!playing) return;
+  goTo(slider.valueAsNumber === lastFrame ? 0 : slider.valueAsNumber);
+  playTimer = setInterval(() => {
+    if (!shown.loading) goTo(shown.frame + 1);
+    if (slider.valueAsNumber === lastFrame) setPlaying(false);
+  }, Math.min(FILM_MS / lastFrame, FRAME_MS_MAX));
+}
+
+/** @param {Work | undefined} work Gets the card and the address. The view stays where it is. */
+function choose(work) {
+  chosen = work;
+  history.replaceState(null, "", work ? `#${work.id}` : location.href.split("#")[0]);
+  Object.assign(one("#card", HTMLElement), { hidden: !work }).setAttribute("aria-label", work?.name ?? "");
+  copyButton.className = "";
+  for (const link of document.querySelectorAll("li a")) {
+    link.setAttribute("aria-current", String(link.getAttribute("href") === location.hash));
+  }
+  draw();
+}
+
+/** Shows the work that the address names. If it was painted over, this goes back to when it was most complete. */
+function followAddress() {
+  const work = atlas.works.find(({ id }) => `#${id}` === location.hash);
+  choose(work);
+  if (!work) return;
+  setPlaying(false);
+  goTo(work.last === lastFrame ? lastFrame : work.best);
+  viewer.fit(work);
+  canvas.scrollIntoView({ block: "nearest" });
+}
+
+function listWorks() {
+  const plain = (/** @type {string} */ text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().trim();
+  const wanted = plain(search.value);
+  const found = atlas.works.filter(({ name }) => plain(name).includes(wanted));
+  one("ul", HTMLElement).replaceChildren(...found.slice(0, ROWS_MAX).map((work) => {
+    const row = document.createElement("li");
+    const link = row.appendChild(Object.assign(document.createElement("a"), { href: `#${work.id}` }));
+    link.append(Object.assign(document.createElement("bdi"), { textContent: work.name }), ` ${work.width}×${work.height}`);
+    link.addEventListener("click", () => work === chosen && followAddress()); // the address does not change
+    return row;
+  }));
+  one("#more", HTMLElement).hidden = found.length <= ROWS_MAX;
+  one("#none", HTMLElement).hidden = found.length > 0;
+}
+
+for (const [id, action] of Object.entries({
+  "zoom-in": () => viewer.zoomBy(2),
+  "zoom-out": () => viewer.zoomBy(0.5),
+  "zoom-fit": () => viewer.fit(),
+  play: () => setPlaying(playButton.getAttribute("aria-pressed") === "false"),
+  copy: () => navigator.clipboard.writeText(location.href).then(() => (copyButton.className = "done")),
+  close: () => {
+    choose(undefined);
+    canvas.focus();
+  },
+})) one(`#${id}`, HTMLButtonElement).addEventListener("click", action);
+slider.addEventListener("input", () => {
+  setPlaying(false);
+  void followSlider();
+});
+outlines.addEventListener("change", draw);
+search.addEventListener("input", listWorks);
+addEventListener("hashchange", followAddress);
+
+Object.assign(slider, { max: lastFrame, value: lastFrame });
+Object.assign(search, { placeholder: search.getAttribute("aria-label"), hidden: atlas.works.length <= ROWS_MAX / 3 });
+const onNode = /\/archive\/\d+\/(index\.html)?$/.test(location.pathname) && location.protocol !== "file:";
+Object.assign(one("#events", HTMLAnchorElement), { href: "../", hidden: !onNode });
+copyButton.hidden = !navigator.clipboard; // it needs HTTPS. The address bar has the link too
+one("#time", HTMLElement).hidden = lastFrame === 0;
+one("#works", HTMLElement).hidden = atlas.works.length === 0;
+listWorks();
+followAddress();
+void followSlider();

@@ -6,16 +6,30 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { checkDesk, coloursOf, confirmStep, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { adminApi, assertAccessible, check, ignoreFaults, open, PHONE, placeAs, shot, until } from "./harness.mjs";
+import {
+  adminApi, api, assertAccessible, check, faults, ignoreFaults, open, PHONE, placeAs, RED, shot, until, WAIT, WHITE,
+} from "./harness.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
 const TITLE = "<b>Spring</b> & friends";
 const SPAN_URL = /\/api\/v1\/past\/[^/]+$/;
-let host, page;
+let host, page, group;
+
+/** Lets ann paint a red square at SPOT for a listed group. A founder needs five tiles. */
+async function paintWork() {
+  for (let i = 0; i < 5; i++) await placeAs("ann", SPOT.x + (i & 1), SPOT.y + (i >> 1 & 1), 5);
+  const { token } = await api("/api/login/ann", { method: "POST" });
+  const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+  const send = (method, path, body) => api(`/api/v1/groups${path}`, { method, headers, body: JSON.stringify(body) });
+  ({ id: group } = await send("POST", "", { name: "Night owls" }));
+  const picture = { width: 2, height: 2, tiles: btoa("\x05".repeat(4)), palette: Array(6).fill(0xe50000) };
+  await send("PUT", `/${group}/templates/square`, { version: 0, title: "", x: SPOT.x, y: SPOT.y, picture });
+  await send("PUT", `/${group}/listed`, { listed: true });
+}
 
 check("the host starts the next event", async () => {
   await adminApi("settings", "PUT", { base: (await adminApi("settings", "GET")).version, patch: { width: 40, height: 30, title: TITLE } });
-  await placeAs("ann", SPOT.x, SPOT.y, 5);
+  await paintWork();
   host = await openWithRole({ ...PHONE, url: process.env.PLACED_EDGE_URL }, "Hedy", "host");
   await tab(host, "event");
   await section(host, "Rankings");
@@ -61,25 +75,48 @@ check("a latecomer gets the ending of the finished event, and the menu leads to 
   await guest.context().close();
 });
 
-check("the finished event has a page", async () => {
+/** Waits until the atlas shows a colour in its middle. */
+const waitMiddle = (atlas, colour) => atlas.waitForFunction((want) => {
+  const canvas = document.querySelector("canvas");
+  return canvas.getContext("2d").getImageData(canvas.width / 2, canvas.height / 2, 1, 1).data.slice(0, 3).join() === want;
+}, colour);
+
+check("the finished event is an atlas, in which a work has a link", async () => {
   [page] = await Promise.all([host.context().waitForEvent("page"), host.locator("#desk li a").tap()]);
+  page.on("pageerror", (e) => faults.push(String(e)));
   await page.getByRole("heading", { name: TITLE, exact: true }).waitFor();
-  await page.getByText("Play the film").tap();
-  await page.waitForFunction(() => [...document.images].every((image) => image.naturalWidth > 0));
+  await waitMiddle(page, WHITE);
+  await page.getByRole("link", { name: "Night owls 2×2" }).tap();
+  await waitMiddle(page, RED);
+  await page.getByRole("group", { name: "Night owls" }).waitFor();
   await shot(page, "finished-event");
   await assertAccessible(page, "finished event");
+
+  await page.reload();
+  await waitMiddle(page, RED);
+  await page.press("#frame", "Home");
+  await waitMiddle(page, WHITE);
+  await page.tap("#play");
+  await waitMiddle(page, RED);
+  await page.tap("#close");
+  await page.keyboard.press("0");
+  await waitMiddle(page, WHITE);
 });
 
 check("a copy of that page works without the node, in the visitor's language", async () => {
   const folder = mkdtempSync(join(tmpdir(), "event-"));
-  for (const file of ["index.html", "style.css", "page.js", "board.png"]) {
+  for (const file of ["index.html", "style.css", "texts.js", "viewer.js", "page.js", "board.png", "frame-0.png"]) {
     writeFileSync(join(folder, file), Buffer.from(await (await fetch(new URL(file, page.url()))).arrayBuffer()));
   }
   const context = await page.context().browser().newContext({ locale: "pl-PL" });
+  context.setDefaultTimeout(WAIT.timeout);
   const copy = await context.newPage();
-  await copy.goto(pathToFileURL(join(folder, "index.html")).href);
-  assert.match(await copy.locator("dl").innerText(), /Postawione pola\s+1\s+Gracze\s+1/);
-  assert.ok(await copy.getByAltText("Ukończona plansza").evaluate((image) => image.naturalWidth > 0));
+  await copy.goto(`${pathToFileURL(join(folder, "index.html"))}#${group}-square`);
+  assert.match(await copy.locator("dl").innerText(), /Postawione pola\s+5\s+Gracze\s+1/);
+  await copy.getByRole("group", { name: "Night owls" }).waitFor();
+  await copy.getByRole("slider", { name: "Czas" }).press("Home");
+  await copy.locator('canvas[aria-busy="false"]').waitFor();
+  assert.ok(await copy.isHidden("#missing"));
   await context.close();
   rmSync(folder, { recursive: true });
 });
@@ -115,5 +152,6 @@ check("the host renames, hides and cleans the finished event, although the board
   await manage("Show again…");
   await confirmStep(host);
   await until(async () => (await (await totals()).text()).includes('"title":"Spring","width":40,"height":30,"placements":0'), "the corrected page");
+  assert.doesNotMatch(await (await fetch(page.url())).text(), /Night owls/);
   ignoreFaults(/503/);
 });

@@ -241,7 +241,7 @@ func (g *game) templateVersion(c groupChange) uint64 {
 
 // uniquePicture returns a picture that spells a number. Its first tile has a colour that players use.
 func uniquePicture(n int) *board.Picture {
-	picture := &board.Picture{Width: 3, Height: 1, Tiles: []byte{byte(1 + n%(colours-1)), byte(n % 16), byte(n / 16 % 16)}}
+	picture := &board.Picture{Width: 3, Height: 1, Tiles: []byte{byte(1 + n%(colours-1)), byte(n % 16), byte(n / 48 % 16)}}
 	for _, entry := range board.DefaultSettings().Palette {
 		picture.Palette = append(picture.Palette, entry.RGB)
 	}

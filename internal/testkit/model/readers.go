@@ -35,6 +35,7 @@ var readers = []reader{
 	{"groups", (*game).readGroups},
 	{"directory", (*game).readDirectory},
 	{"finished events", (*game).readFinishedEvents},
+	{"atlases", (*game).readAtlases},
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},
 }

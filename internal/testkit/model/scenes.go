@@ -35,7 +35,8 @@ var scenes = []string{
 	"found a group, join, add an editor, place, resign, take over, rename a group, put a template, remove, look, undo a removal",
 
 	// A tile names a listed group while its painter follows it. A removal hides a listing.
-	"found a group, put a template, paint for a group, look, list a group, look, join, paint for a group, look, follow a group",
+	"found a group, put a template, paint for a group, look, list a group, look, join, paint for a group, look, follow a group, " +
+		"next event, put a template, look, rename a group, look, moderate a group",
 	"found a group, put a template, join, add an editor, place, resign, list a group, look, remove, look, undo a removal",
 
 	// Rollbacks reach stamps and clears. A job writes nothing on a tile that has the right colour already.

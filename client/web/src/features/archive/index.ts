@@ -12,3 +12,9 @@ for (const element of document.querySelectorAll<HTMLElement>("[data-t]")) elemen
 for (const time of document.querySelectorAll("time")) {
   time.textContent = new Date(Number(time.dataset["ms"])).toLocaleDateString(language, { dateStyle: "long" });
 }
+
+// The node may need minutes to make an event's pictures.
+const RETRY_MS = 10_000;
+setInterval(() => {
+  for (const image of document.images) if (image.complete && image.naturalWidth === 0) image.setAttribute("src", image.src);
+}, RETRY_MS);

@@ -17,7 +17,8 @@ func TestImportedPicturesAndAreasAreNotInTheTotals(t *testing.T) {
 		p.Kind, p.Colour, p.AtMs = board.KindImport, 3, int64(1+x)
 		w.Add(p, board.Point{X: x})
 	}
-	sums, picture, err := replay(t.Context(), st, record{EndMs: 9}, new(board.DefaultSettings()))
+	picture := history.NewPicture(board.Rect{Width: 3, Height: 1})
+	sums, err := replay(t.Context(), st, record{EndMs: 9}, picture, func(*board.Placement, board.UserID) error { return nil })
 	if err != nil || sums.Placements != 1 || sums.Painters != 1 || sums.LastMs != 3 || picture.At(board.Point{X: 2}) != 3 {
 		t.Errorf("got %+v, %v", sums, err)
 	}

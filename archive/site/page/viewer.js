@@ -1,0 +1,196 @@
+// Draws a picture of the board with the outlines of works, and lets the mouse, fingers and keys move it.
+// Rectangles are in tiles, and points are in CSS pixels from the middle of the canvas.
+
+/** @typedef {{ x: number, y: number }} Point */
+/** @typedef {Point & { width: number, height: number }} Rect */
+/** @typedef {Rect & { id: string, name: string, first: number, last: number, best: number }} Work See atlasWork in page.go. */
+
+const ZOOM_MAX = 48;
+/** Only the largest works in view get an outline and a name, so that thousands do not hide the picture. */
+const OUTLINES_MAX = 60;
+const LABEL_HEIGHT = 20;
+/** A pointer that moves farther than this drags, and does not tap. */
+const TAP_PX_MAX = 8;
+const KEY_STEP_PX = 60;
+const [GOLD, INK] = ["#ffcf33", "#1b2230"];
+
+/** @type {(a: Rect, b: Rect) => boolean} */
+const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+/** @type {(value: number, low: number, high: number) => number} */
+const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
+
+class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
+  #canvas;
+  #board;
+  #centre = { x: 0, y: 0 };
+  #zoom = 1; // pixels for a tile
+  /** @type {Rect | null} What stays in view when the canvas changes its size, until the visitor moves the picture. */
+  #fitted;
+  /** @type {{ image?: HTMLImageElement, works: Work[], chosen?: Work | undefined }} */
+  #scene = { works: [] };
+  /** @type {Map<number, Point>} */
+  #pointers = new Map();
+  #draggedPx = 0;
+  #drawing = 0;
+
+  /**
+   * @param {HTMLCanvasElement} canvas
+   * @param {Rect} board
+   * @param {(work: Work | undefined) => void} tapped
+   */
+  constructor(canvas, board, tapped) {
+    this.#canvas = canvas;
+    this.#board = this.#fitted = board;
+    new ResizeObserver(() => (this.#fitted ? this.fit(this.#fitted) : this.#redraw())).observe(canvas);
+    canvas.addEventListener("pointerdown", (e) => {
+      if (e.button !== 0) return;
+      canvas.setPointerCapture(e.pointerId);
+      this.#draggedPx = this.#pointers.size === 0 ? 0 : Infinity;
+      this.#pointers.set(e.pointerId, this.#pointOf(e));
+    });
+    canvas.addEventListener("pointermove", (e) => this.#movePointer(e));
+    canvas.addEventListener("pointerup", (e) => {
+      if (this.#pointers.delete(e.pointerId) && this.#draggedPx <= TAP_PX_MAX) tapped(this.#workAt(this.#pointOf(e)));
+    });
+    canvas.addEventListener("pointercancel", (e) => this.#pointers.delete(e.pointerId));
+    canvas.addEventListener("dblclick", (e) => this.#scene.chosen || this.zoomBy(2, this.#pointOf(e)));
+    canvas.addEventListener("wheel", (e) => {
+      e.preventDefault();
+      const px = e.deltaY * (e.deltaMode === 0 ? 1 : 30) * (e.ctrlKey ? 4 : 1); // a touchpad's pinch sets ctrlKey
+      this.zoomBy(2 ** clamp(-px / 250, -1, 1), this.#pointOf(e));
+    }, { passive: false });
+    canvas.addEventListener("keydown", (e) => this.#press(e));
+  }
+
+  /** @type {(image: HTMLImageElement, works: Work[], chosen: Work | undefined) => void} The works come largest first. */
+  show(image, works, chosen) {
+    this.#scene = { image, works, chosen };
+    this.#redraw();
+  }
+
+  /** Brings a rectangle into view. A work gets some of its surroundings. */
+  fit(rect = this.#board) {
+    this.#zoom = this.#zoomFor(rect) * (rect === this.#board ? 1 : 0.6);
+    this.#centre = { x: rect.x + rect.width / 2, y: rect.y + rect.height / 2 };
+    this.zoomBy(1);
+    this.#fitted = rect;
+  }
+
+  /** @type {(factor: number, at?: Point) => void} The tile at the point stays there. */
+  zoomBy(factor, at = { x: 0, y: 0 }) {
+    const whole = this.#zoomFor(this.#board);
+    const zoom = clamp(this.#zoom * factor, whole / 2, Math.max(whole, ZOOM_MAX));
+    const shift = zoom / this.#zoom - 1;
+    this.#zoom = zoom;
+    this.#pan(at.x * shift, at.y * shift);
+  }
+
+  /** @type {(dx: number, dy: number) => void} */
+  #pan(dx, dy) {
+    const { x, y } = this.#centre;
+    const { width, height } = this.#board;
+    this.#centre = { x: clamp(x + dx / this.#zoom, 0, width), y: clamp(y + dy / this.#zoom, 0, height) };
+    this.#fitted = null;
+    this.#redraw();
+  }
+
+  /** @param {Rect} rect */
+  #zoomFor({ width, height }) {
+    return 0.96 * Math.min(this.#canvas.clientWidth / width, this.#canvas.clientHeight / height);
+  }
+
+  /** @param {MouseEvent} e */
+  #pointOf(e) {
+    const box = this.#canvas.getBoundingClientRect();
+    return { x: e.clientX - box.x - box.width / 2, y: e.clientY - box.y - box.height / 2 };
+  }
+
+  /** @type {(rect: Rect) => Rect} Converts tiles to pixels. */
+  #onScreen({ x, y, width, height }) {
+    const [centre, zoom] = [this.#centre, this.#zoom];
+    return { x: (x - centre.x) * zoom, y: (y - centre.y) * zoom, width: width * zoom, height: height * zoom };
+  }
+
+  /** @type {(at: Point) => Work | undefined} The smallest one wins, because a large outline may enclose other works. */
+  #workAt(at) {
+    const under = this.#scene.works.filter((work) => overlap(this.#onScreen(work), { ...at, width: 1, height: 1 }));
+    return under.sort((a, b) => a.width * a.height - b.width * b.height)[0];
+  }
+
+  /** @param {PointerEvent} e */
+  #movePointer(e) {
+    const [from, to] = [this.#pointers.get(e.pointerId), this.#pointOf(e)];
+    this.#canvas.style.cursor = !from && this.#workAt(to) ? "pointer" : "";
+    this.#draggedPx += from ? Math.hypot(to.x - from.x, to.y - from.y) : 0;
+    if (!from) return;
+    const other = [...this.#pointers.values()].find((point) => point !== from);
+    this.#pointers.set(e.pointerId, to);
+    const fingers = this.#pointers.size;
+    this.#pan((from.x - to.x) / fingers, (from.y - to.y) / fingers);
+    if (!other) return;
+    const distance = (/** @type {Point} */ point) => Math.max(1, Math.hypot(point.x - other.x, point.y - other.y));
+    this.zoomBy(distance(to) / distance(from), { x: (to.x + other.x) / 2, y: (to.y + other.y) / 2 });
+  }
+
+  /** @param {KeyboardEvent} e */
+  #press(e) {
+    /** @type {Record<string, () => void>} */
+    const actions = {
+      ArrowLeft: () => this.#pan(-KEY_STEP_PX, 0), ArrowRight: () => this.#pan(KEY_STEP_PX, 0),
+      ArrowUp: () => this.#pan(0, -KEY_STEP_PX), ArrowDown: () => this.#pan(0, KEY_STEP_PX),
+      "+": () => this.zoomBy(2), "=": () => this.zoomBy(2), "-": () => this.zoomBy(0.5), 0: () => this.fit(),
+    };
+    if (e.ctrlKey || e.metaKey || e.altKey || !(e.key in actions)) return;
+    e.preventDefault();
+    actions[e.key]();
+  }
+
+  #redraw() {
+    cancelAnimationFrame(this.#drawing);
+    this.#drawing = requestAnimationFrame(() => this.#draw());
+  }
+
+  #draw() {
+    const { clientWidth: width, clientHeight: height } = this.#canvas;
+    const { image, works, chosen } = this.#scene;
+    const c = this.#canvas.getContext("2d");
+    if (!c || !image) return;
+    Object.assign(this.#canvas, { width: width * devicePixelRatio, height: height * devicePixelRatio }); // clears it
+    c.scale(devicePixelRatio, devicePixelRatio);
+    c.translate(width / 2, height / 2);
+    c.imageSmoothingEnabled = this.#zoom * devicePixelRatio < 1;
+    c.imageSmoothingQuality = "high";
+    const board = this.#onScreen(this.#board);
+    c.drawImage(image, board.x, board.y, board.width, board.height);
+
+    const view = { x: -width / 2, y: -height / 2, width, height };
+    const inView = (chosen && works.includes(chosen) ? [chosen] : works).filter((w) => overlap(this.#onScreen(w), view));
+    const outlined = inView.slice(0, OUTLINES_MAX).map((work) => ({ ...this.#onScreen(work), name: work.name }));
+    for (const [strokeStyle, lineWidth] of [[INK, 4], [GOLD, 2]]) { // one of them contrasts with any tile
+      Object.assign(c, { strokeStyle, lineWidth, lineJoin: "round" });
+      for (const box of outlined) c.strokeRect(box.x - 2, box.y - 2, box.width + 4, box.height + 4);
+    }
+    drawNames(c, outlined, view);
+  }
+}
+
+/**
+ * Writes each name above its outline, unless it would cover an earlier name, or is far wider than the work.
+ * @type {(c: CanvasRenderingContext2D, outlines: (Rect & { name: string })[], view: Rect) => void}
+ */
+function drawNames(c, outlines, view) {
+  Object.assign(c, { font: "700 13px system-ui, sans-serif", textBaseline: "middle" });
+  /** @type {Rect[]} */
+  const labels = [];
+  for (const box of outlines) {
+    const width = c.measureText(box.name).width + 12;
+    const x = clamp(box.x - 4, view.x, view.x + view.width - width);
+    const label = { x, y: Math.max(box.y - 3 - LABEL_HEIGHT, view.y), width, height: LABEL_HEIGHT };
+    if (outlines.length > 1 && width > 3 * box.width || labels.some((other) => overlap(label, other))) continue;
+    labels.push(label);
+    c.fillStyle = INK;
+    c.fillRect(label.x, label.y, label.width, label.height);
+    c.fillStyle = GOLD;
+    c.fillText(box.name, label.x + 6, label.y + LABEL_HEIGHT / 2 + 1);
+  }
+}
