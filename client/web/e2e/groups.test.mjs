@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { api, check, DESKTOP, ignoreFaults, open, placeAs, shot, suite, tokens, WAIT, waitLive } from "./harness.mjs";
+import { api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, shot, suite, tokens, until, WAIT, waitLive } from "./harness.mjs";
 import { checkPanel, checkPanelInEveryLanguage, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 
 const RED = 5;
-let editor, follower, id;
+let editor, follower, visitor, id;
 
 const templateOf = async () => (await api(`/api/v1/groups/${id}`)).templates[0];
 const ringOf = async (page) => (await page.locator("#template-bar").getAttribute("data-at")).split(",").map(Number);
@@ -20,8 +20,10 @@ check("an editor founds a group, and a follower gets it from the link", async ()
   editor = suite.pages.editor = await open({ ...DESKTOP, ...CLIPBOARD }, "Ann");
   const { tiles_needed } = await send(tokens.get("Ann"), "GET", "me/group");
   for (let x = 0; x < tiles_needed; x++) await placeAs("Ann", x, 0, RED);
-  await fromMenu(editor, "#template-open");
+  await editor.click("#groups-open");
   await editor.click("#group-found-open");
+  await editor.check("#group-listed");
+  await checkPanel(editor, "#group-found");
   await editor.fill("#group-name", "Night owls");
   await editor.click("#group-name-save");
   await editor.getByRole("button", { name: "Copy link", exact: true }).click();
@@ -77,6 +79,28 @@ check("the follower's turn goes elsewhere if their tile is reserved", async () =
   await waitExactText(follower, "#template-group", "2 helping · Night owls");
 });
 
+check("a visitor finds the group in the directory, looks at it, and finds it on its tiles", async () => {
+  visitor = suite.pages.visitor = await open(DESKTOP, "");
+  await visitor.click("#groups-open");
+  await visitor.waitForSelector(".listed canvas", WAIT);
+  await waitExactText(visitor, ".listed-look span", "2 followers");
+  await checkPanel(visitor, "#directory");
+  await visitor.fill("#directory-search", "larks");
+  await waitExactText(visitor, "#directory-note", "No listed group has such a name.");
+  await visitor.fill("#directory-search", "OWL");
+  await visitor.click(".listed-look");
+  await waitExactText(visitor, "#template-list strong", "Ribbon");
+  await visitor.click("#group-offer-close");
+  await visitor.waitForSelector("#template-bar", { ...WAIT, state: "hidden" });
+
+  const { x, y } = await templateOf();
+  await placeAs("Ann", x, y, RED);
+  await goTo(visitor, x, y);
+  await visitor.press("#board", "i");
+  await waitExactText(visitor, `#tile-group[href="?group=${id}"]`, "Group: Night owls");
+  await visitor.fill("#directory-search", "");
+});
+
 check("the follower hears that the work is being painted over", async () => {
   const { x, y } = await templateOf();
   for (let i = 0; i < 8; i++) await placeAs("Ann", x + i, y, RED);
@@ -96,6 +120,11 @@ check("a report names a template's author, and a moderator's decisions reach the
   await checkPanel(follower, "#report");
   await follower.tap("#report .primary");
   await follower.waitForSelector("#report", { ...WAIT, state: "detached" });
+  await visitor.click(".listed-report");
+  await visitor.check('#report [value="picture"]');
+  const sent = visitor.waitForRequest(/\/reports$/, WAIT);
+  await visitor.click("#report .primary");
+  assert.equal((await sent).postDataJSON().template, (await templateOf()).id, "the directory reports the picture that it shows");
 
   const ada = await openWithRole(DESKTOP, "Ada", "moderator");
   await tab(ada, "reports");
@@ -140,4 +169,11 @@ check("an editor takes over after the founder has left", async () => {
   await bea.click("#group-take-over");
   await bea.waitForSelector("#group-name", WAIT);
   assert.deepEqual((await api(`/api/v1/groups/${id}`)).editors, ["Bea"]);
+});
+
+check("the deleted picture leaves an open directory, and the new founder can unlist the group", async () => {
+  await waitExactText(visitor, ".listed-progress", "No templates yet");
+  assert.equal(await visitor.locator(".listed canvas").count(), 0, "an open directory keeps the deleted picture");
+  await suite.pages.bea.uncheck("#group-listed");
+  await until(async () => !(await api(`/api/v1/groups/${id}`)).listed);
 });

@@ -10,6 +10,7 @@ export type FeatureExports = Checked<{
   account: typeof import("../src/features/account/index.ts");
   celebration: typeof import("../src/features/celebration/index.ts");
   desk: typeof import("../src/features/desk/index.ts");
+  directory: typeof import("../src/features/directory/index.ts");
   ending: typeof import("../src/features/ending/index.ts");
   growth: typeof import("../src/features/growth/index.ts");
   history: typeof import("../src/features/history/index.ts");

@@ -20,6 +20,8 @@ export interface PageParts {
   readonly placing: Placing;
   /** A page that was opened before an upgrade may lack it. */
   readonly loadFeature?: typeof loadFeature;
+  /** Loads and starts the templates feature. If that fails, it tells the player and returns null. Such a page may lack it too. */
+  readonly loadTemplates?: () => Promise<TemplateTools | null>;
 }
 
 /** What the page uses of each feature's index.ts. test/feature-exports.ts checks that the features provide it. */
@@ -31,6 +33,7 @@ export interface Features {
   };
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };
   desk: { addDesk(page: DeskPage): DeskHandle };
+  directory: { openDirectory(page: PageParts): Promise<void> };
   ending: { Ending: new (page: PageParts, people: number) => EndingHandle };
   growth: { showGrowth(page: PageParts, before: Settings, now: Settings): void };
   history: { History: new (page: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) => HistoryView };

@@ -104,7 +104,8 @@ class Page {
     });
     this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#showRefusal(code));
     this.#placing.onWhose = (user) => this.#openUserHistory(user);
-    const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing, loadFeature };
+    const loadTemplates = () => this.#templates.load();
+    const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing, loadFeature, loadTemplates };
     this.#history = new HistoryLoader(parts, (on) => {
       this.#setSnapshotShown(on);
       this.#showState(this.#session.state);

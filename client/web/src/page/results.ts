@@ -27,7 +27,9 @@ export class Results {
     this.#button.addEventListener("click", () => {
       loadFeature("rankings").then((f) => f.openRankings(page), () => page.ui.toast(t("error.unreachable")));
     });
-    element("groups-open", HTMLElement).addEventListener("click", () => this.#button.click());
+    element("groups-open", HTMLElement).addEventListener("click", () => {
+      loadFeature("directory").then((f) => f.openDirectory(page), () => page.ui.toast(t("error.unreachable")));
+    });
   }
 
   /** Takes the node's settings. Those of a saved board do not tell a pause from an ending. */

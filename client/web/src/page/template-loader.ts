@@ -25,13 +25,13 @@ export class TemplateLoader {
     if (!first || isStream(location.href)) return;
     window.addEventListener("hashchange", (e) => this.#follow(e.newURL, /[?#&]template=/));
     this.#follow(location.href, /[?#&](template|group)=/);
-    if (hasStoredTemplates()) void this.#load();
+    if (hasStoredTemplates()) void this.load();
   }
 
   /** Handles the node's message about the followed and the pinned group. */
   announce(m: Groups): void {
     if (isStream(location.href) || (m.followed + m.pinned === "" && this.#loading === null)) return;
-    void this.#load().then((templates) => templates?.groups?.announce(m));
+    void this.load().then((templates) => templates?.groups?.announce(m));
   }
 
   /** Handles the live feed's list of edited groups. */
@@ -40,7 +40,7 @@ export class TemplateLoader {
   }
 
   open(): void {
-    void this.#load().then((templates) => templates?.open());
+    void this.load().then((templates) => templates?.open());
   }
 
   next(): void {
@@ -59,10 +59,11 @@ export class TemplateLoader {
   }
 
   #follow(href: string, pattern: RegExp): void {
-    if (pattern.test(href)) this.#following = this.#load().then((templates) => templates?.followAddress(href));
+    if (pattern.test(href)) this.#following = this.load().then((templates) => templates?.followAddress(href));
   }
 
-  async #load(): Promise<TemplateTools | null> {
+  /** Returns the templates. If they cannot be loaded, it tells the player and returns null. */
+  async load(): Promise<TemplateTools | null> {
     if (this.#settings === null) {
       this.#page.ui.toast(t("refusal.early"));
       return null;

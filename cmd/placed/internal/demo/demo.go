@@ -39,8 +39,7 @@ const (
 // What the page says about the demo.
 const (
 	title        = "Demo with simulated players"
-	announcement = "The other players are simulated. " +
-		"To follow one of their groups, open the menu and choose Rankings > Groups."
+	announcement = "The other players are simulated. Press Groups to paint with them."
 )
 
 // Simulation is the simulated players of one board.

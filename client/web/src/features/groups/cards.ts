@@ -1,30 +1,25 @@
-// The groups' part of the list of templates: a card for each group, and the button that founds one.
+// The groups' part of the list of templates: a card for each group.
 
 import { copyLink, h, setText, spoken, t } from "../../app.js";
 import type { UI } from "../../page/base/ui.ts";
 import type { Group } from "../../protocol/api.gen.ts";
 import { button, filePicker } from "../templates/widgets.ts";
-import { explain } from "./api.ts";
 import type { Editing } from "./editing.ts";
-import { openFoundDialog } from "./found-dialog.ts";
 import { openGroupDialog } from "./group-dialog.ts";
 import { linkToGroup, type Groups } from "./groups.ts";
 
 export class GroupCards {
   readonly cards = h("div", { id: "group-cards" });
-  readonly footer = h("div", { class: "grid" });
   readonly #groups: Groups;
   readonly #editing: Editing;
   readonly #ui: UI;
-  readonly #showError: (message: string) => void;
   readonly #notes = new Map<Group["id"], HTMLElement>();
   #rendered = ""; // describes what the cards show
 
-  constructor(groups: Groups, editing: Editing, ui: UI, showError: (message: string) => void) {
+  constructor(groups: Groups, editing: Editing, ui: UI) {
     this.#groups = groups;
     this.#editing = editing;
     this.#ui = ui;
-    this.#showError = showError;
   }
 
   /** Call this when the list opens. */
@@ -38,15 +33,13 @@ export class GroupCards {
     const groups = this.#groups;
     const all = groups.tracker.all.map(({ record }) => record);
     const roles = (["linked", "followed", "pinned"] as const).map((role) => groups.tracker.idOf(role));
-    const state = JSON.stringify([spoken(), groups.off, groups.user, roles, all.map((g) => [g.id, g.name, g.editors, groups.isHidden(g.id)])]);
+    const state = JSON.stringify([spoken(), groups.user, roles, all.map((g) => [g.id, g.name, g.editors, groups.isHidden(g.id)])]);
     const changed = state !== this.#rendered;
     if (changed) {
       const focused = this.cards.contains(document.activeElement);
-      const found = () => void openFoundDialog(groups).catch((err) => this.#showError(explain(err)));
       this.#rendered = state;
       this.#notes.clear();
       this.cards.replaceChildren(...all.map((group) => this.#card(group)));
-      this.footer.replaceChildren(groups.off ? "" : button("group-found-open", `${t("group.found")}…`, found));
       if (focused) this.cards.querySelector("button")?.focus();
     }
     for (const { id, templates } of all) {

@@ -1,6 +1,6 @@
-// The form that asks for one name.
+// The controls that several dialogs about groups have.
 
-import { h, setText } from "../../app.js";
+import { h, setText, t } from "../../app.js";
 import { explain } from "./api.ts";
 
 /** Returns a form with one field. If `save` throws, the form says why; `refusals` is passed to `explain`. */
@@ -19,4 +19,18 @@ export function nameForm(id: string, label: string, value: string, action: strin
     h("label", { for: id }, label),
     h("div", { class: "template-fields" }, input, h("button", { id: `${id}-save`, class: "primary" }, action)),
     error);
+}
+
+/** Returns the switch that puts a group into the directory, with its label and a sentence about its effect. */
+export function listedSwitch(checked: boolean): { input: HTMLInputElement; element: HTMLElement } {
+  const input = h("input", { type: "checkbox", role: "switch", id: "group-listed", checked, "aria-describedby": "group-listed-effect" });
+  const element = h("div", { class: "group-listing" },
+    h("div", { class: "switches" }, h("label", {}, input, t("group.list"))),
+    h("p", { id: "group-listed-effect" }, t("group.listEffect")));
+  return { input, element };
+}
+
+/** Opens the dialog in which a player signs in or chooses a name. */
+export function openAccount(): void {
+  document.getElementById("account")!.click();
 }

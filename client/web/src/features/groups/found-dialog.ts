@@ -5,24 +5,26 @@ import { isAnonymous } from "../../page/base/names.ts";
 import type { Group, MyGroups } from "../../protocol/api.gen.ts";
 import { button } from "../templates/widgets.ts";
 import { send } from "./api.ts";
-import { nameForm } from "./forms.ts";
-import { linkToGroup, openAccount, type Groups } from "./groups.ts";
+import { listedSwitch, nameForm, openAccount } from "./forms.ts";
+import type { Groups } from "./groups.ts";
 
 const REFUSALS = { refused: "group.tooMany", rate: "group.tooMany", forbidden: "group.mayNotFound" };
 
-/** Opens the dialog. Throws if the node does not answer. */
-export async function openFoundDialog(groups: Groups): Promise<void> {
+/** Opens the dialog. Throws if the node does not answer. `founded` gets a message if the new group could not be listed, or else "". */
+export async function openFoundDialog(groups: Groups, founded: (message: string) => void): Promise<void> {
   const named = groups.user !== "" && !isAnonymous(groups.user);
   const mine = named ? await send<MyGroups>("GET", "me/group") : null;
   const closeAnd = (then: () => unknown) => () => {
     dialog.close();
     then();
   };
+  const listing = listedSwitch(false);
   const found = async (name: string) => {
     const group = await send<Group>("POST", "groups", { name });
     await groups.tracker.follow(group.id, group.version);
+    const message = listing.input.checked ? await groups.setListed(group.id, true).then(() => "", () => t("group.notListed")) : "";
     dialog.close();
-    document.querySelector<HTMLElement>("#group-add")?.focus();
+    founded(message);
   };
   const parts: Node[] = [h("p", {}, t("group.what"))];
   if (mine === null) {
@@ -32,13 +34,13 @@ export async function openFoundDialog(groups: Groups): Promise<void> {
   } else {
     const followed = groups.tracker.recordOf("followed");
     if (followed !== undefined) parts.push(h("p", {}, t("group.wouldLeave", { name: followed.name })));
-    parts.push(nameForm("group-name", t("group.name"), "", t("group.create"), found, REFUSALS));
+    parts.push(listing.element, nameForm("group-name", t("group.name"), "", t("group.create"), found, REFUSALS));
   }
   const others = mine?.editing.filter(({ id }) => !groups.follows(id)) ?? [];
   if (others.length > 0) {
-    const buttons = others.map(({ id, name }) => button(`group-open-${id}`, name, closeAnd(() => groups.openLink(linkToGroup(id)))));
+    const buttons = others.map(({ id, name }) => button(`group-open-${id}`, name, closeAnd(() => groups.visit(id))));
     parts.push(h("h3", {}, t("group.yours")), h("div", { class: "grid" }, ...buttons));
   }
   const dialog = openSheet("group-found", t("group.found"), ...parts);
-  dialog.querySelector("input")?.focus();
+  dialog.querySelector<HTMLElement>("#group-name")?.focus();
 }

@@ -3,11 +3,11 @@
 import { h, openSheet, setText, t, userWords } from "../../app.js";
 import type { UI } from "../../page/base/ui.ts";
 import type { Group } from "../../protocol/api.gen.ts";
-import { openReportDialog } from "../report/dialog.ts";
 import { button, confirmButton } from "../templates/widgets.ts";
 import { explain, send } from "./api.ts";
-import { nameForm } from "./forms.ts";
+import { listedSwitch, nameForm } from "./forms.ts";
 import type { Groups } from "./groups.ts";
+import { reportGroup } from "./report.ts";
 
 /** The node refuses a further editor. */
 const EDITORS_MAX = 5;
@@ -46,9 +46,19 @@ export function openGroupDialog(groups: Groups, group: Group, ui: UI): void {
   };
   const addEditor = (editor: string) => change("POST", "editors", { name: editor });
   const unknownEditor = { refused: "group.badEditor", not_found: "group.badEditor", user_name: "group.badEditor", user_reserved: "group.badEditor" };
+  const listing = listedSwitch(group.listed === true);
+  listing.input.addEventListener("change", () => {
+    const listed = listing.input.checked;
+    setText(error, "");
+    groups.setListed(id, listed).catch((err) => {
+      listing.input.checked = !listed;
+      showError(err);
+    });
+  });
   const founderForms = !isFounder ? [] : [
     editors.length < EDITORS_MAX ? nameForm("group-editor", t("group.addEditor"), "", t("group.add"), addEditor, unknownEditor) : h("p", {}, t("group.editorsFull", { most: EDITORS_MAX })),
     nameForm("group-name", t("group.name"), name, t("group.save"), (newName) => change("PUT", "name", { name: newName })),
+    listing.element,
   ];
   const activity = groups.tracker.activityOf(id);
   const dialog = openSheet("group", name,
@@ -64,15 +74,5 @@ export function openGroupDialog(groups: Groups, group: Group, ui: UI): void {
       isFounder || (mayTakeOver && editors.length === 1) // the only editor cannot resign
         ? confirmButton("group-dissolve", t("group.dissolve"), t("group.confirm"), () => void dissolve().catch(showError))
         : "",
-      isFounder ? "" : button("group-report", t("group.report"), () => report(group, ui))));
-}
-
-/** Asks which part of the group the player reports, because the report names that part's author. */
-function report({ id, name, templates }: Group, ui: UI): void {
-  const options = templates.map(({ id: value, title }, i) => h("option", { value }, t("group.reportTemplate", { number: String(i + 1), title })));
-  const choices = options.length === 0 ? [] : [
-    h("label", { for: "report-part" }, t("group.reportWhat")),
-    h("select", { id: "report-part", name: "template" }, h("option", { value: "" }, t("group.name")), ...options),
-  ];
-  openReportDialog(t("group.reportTitle", { name }), `groups/${id}/reports`, {}, ui, choices);
+      isFounder ? "" : button("group-report", t("group.report"), () => reportGroup(group, ui))));
 }

@@ -18,6 +18,7 @@ import { showBanner } from "./banner.ts";
 import { BlockedTiles } from "./candidates.ts";
 import { DamageWatch } from "./damage.ts";
 import { SharedEntries, type SharedEntry } from "./entries.ts";
+import { openAccount } from "./forms.ts";
 import texts from "./texts.json";
 import { GroupTracker, POLL_MS } from "./tracker.ts";
 
@@ -42,6 +43,8 @@ export const linkToGroup = (id: string) => new URL(`?group=${id}`, location.href
 
 export class Groups {
   readonly tracker = new GroupTracker(source, browserClock);
+  /** Called when the page's groups may have changed. The directory listens. */
+  onChange: () => void = () => {};
   readonly #page: PageParts;
   readonly #list: TemplateList;
   readonly #host: GroupsHost;
@@ -51,7 +54,7 @@ export class Groups {
   readonly #offer = { name: h("strong"), note: h("span") };
   #hidden = loadObject(HIDDEN_KEY, { id: "" }).id;
   #onArrival: (() => void) | null = null; // runs when the linked group has arrived
-  #choosing: Promise<unknown> = Promise.resolve(); // one choice of a group is sent at a time, so the last one counts
+  #choosing: Promise<unknown> = Promise.resolve(); // see #choose
   #epoch: string;
 
   constructor(page: PageParts, list: TemplateList, host: GroupsHost) {
@@ -101,6 +104,7 @@ export class Groups {
     this.#list.setShared(entries);
     this.#page.session.setReserving?.(entries.length > 0); // a page that was opened before an upgrade lacks it
     this.#updateOffer();
+    this.onChange();
   }
 
   /** Shows the offer to follow the linked group, until the player follows it. */
@@ -127,29 +131,51 @@ export class Groups {
     if (id === undefined) return false;
     if (this.off) this.#host.report(t("group.off"));
     else if (!/^[a-z2-7]{8}$/.test(id)) this.#host.report(t("group.notFound"));
-    else {
-      this.#onArrival = () => {
-        const { name, note } = this.#offer;
-        const follow = () => void this.follow(id).then((done) => done || this.openLink(link));
-        showBanner("group-offer", h("span", { class: "template-summary" }, name, note), t("group.follow"), follow, removeFromAddress);
-        const first = this.#list.entries.find((e) => e.shared?.group.id === id);
-        if (first !== undefined && viewOfLink(link) === null) this.#host.paint(first);
-      };
-      void this.tracker.set("linked", id);
-    }
+    else this.#show(id, viewOfLink(link) === null, removeFromAddress);
     return true;
+  }
+
+  /** Shows a group as its link would, but only until the player declines to follow it. */
+  visit(id: string): void {
+    this.#show(id, true, () => void this.tracker.set("linked", ""));
+  }
+
+  #show(id: string, fly: boolean, declined: () => void): void {
+    this.#onArrival = () => {
+      const { name, note } = this.#offer;
+      const follow = () => void this.follow(id).then((done) => done || this.#show(id, fly, declined));
+      showBanner("group-offer", h("span", { class: "template-summary" }, name, note), t("group.follow"), follow, declined);
+      if (fly) this.#paint(id);
+    };
+    void this.tracker.set("linked", id);
+  }
+
+  /** Flies to a group's newest template, if it has one. */
+  #paint(id: string): void {
+    const newest = this.#list.entries.find((e) => e.shared?.group.id === id);
+    if (newest !== undefined) this.#host.paint(newest);
+  }
+
+  /** Makes sure that the player has a user. If that needs their help, it opens the dialog and returns false. */
+  async signIn(): Promise<boolean> {
+    await this.#page.session.join?.(); // a page that was opened before an upgrade lacks it
+    if (this.user === "") openAccount();
+    return this.user !== "";
+  }
+
+  /** Sends the player's choices one at a time, so that the last one counts. */
+  #choose<T>(path: string, choice: object): Promise<T> {
+    const put = () => send<T>("PUT", path, choice);
+    const answer = this.#choosing.then(put, put);
+    this.#choosing = answer;
+    return answer;
   }
 
   /** Follows a group, or none for "". Returns whether that worked, and says so either way. */
   async follow(id: string): Promise<boolean> {
-    await this.#page.session.join?.(); // a page that was opened before an upgrade lacks it
-    if (this.user === "") {
-      openAccount();
-      return false;
-    }
+    if (!(await this.signIn())) return false;
     try {
-      const choose = () => send("PUT", "me/group", { group: id });
-      await (this.#choosing = this.#choosing.then(choose, choose));
+      await this.#choose("me/group", { group: id });
     } catch (err) {
       this.#host.report(explain(err));
       return false;
@@ -157,6 +183,19 @@ export class Groups {
     await this.tracker.follow(id);
     this.#page.ui.toast(id === "" ? t("group.left") : t("group.joined"));
     return true;
+  }
+
+  /** Follows a group in place of the one that the player has looked at, and leads to its work. */
+  async followAndPaint(id: string): Promise<void> {
+    if (!(await this.follow(id))) return;
+    removeFromAddress();
+    void this.tracker.set("linked", "");
+    this.#paint(id);
+  }
+
+  /** Puts the founder's group into the directory, or takes it out. Throws if the node refuses. */
+  async setListed(id: string, listed: boolean): Promise<void> {
+    await this.tracker.accept(await this.#choose<Group>(`groups/${id}/listed`, { listed }));
   }
 
   follows(id: string | undefined): boolean {
@@ -219,11 +258,6 @@ export class Groups {
     document.addEventListener("visibilitychange", expire, { once: true });
     if (loadPrefs().notify && canNotify()) void notify(text, "placed-damage");
   }
-}
-
-/** Opens the dialog in which a player signs in or chooses a name. */
-export function openAccount(): void {
-  document.getElementById("account")!.click();
 }
 
 /** Takes the group out of the page's address, so that a reload does not offer it again. */

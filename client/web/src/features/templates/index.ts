@@ -57,7 +57,7 @@ export class Templates {
     });
     this.#guide = page.placing.guide = new TemplateGuide(page, this.list, this.groups);
     this.#bar = new Bar(page, this.list, this.#guide, this.groups, () => this.open());
-    this.#dialog = new ListDialog(this.list, new GroupCards(this.groups, editing, page.ui, (message) => this.#report(message)), {
+    this.#dialog = new ListDialog(this.list, new GroupCards(this.groups, editing, page.ui), {
       addFile: (file, missing) => void this.#addFile(file, missing),
       addLink: (link) => void this.#addLink(link, true),
       paint: (entry) => this.#paint(entry),

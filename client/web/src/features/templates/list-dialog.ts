@@ -59,7 +59,6 @@ export class ListDialog {
       this.#error,
       filePicker("template-file", t("template.file"), (file) => this.#actions.addFile(file, null)),
       h("form", { class: "template-fields", submit }, field(t("template.link"), link), add),
-      this.#groups.footer,
       this.#options());
     this.#dialog.addEventListener("dragover", (e) => e.preventDefault());
     this.#dialog.addEventListener("drop", (e) => this.#receive(e, e.dataTransfer));

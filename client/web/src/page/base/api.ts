@@ -1,7 +1,7 @@
 // The page's requests over HTTP.
 
 import { Refused, REVALIDATE, url } from "../../engine/http.ts";
-import type { Config as ConfigAnswer } from "../../protocol/api.gen.ts";
+import type { Config as ConfigAnswer, GroupLabel } from "../../protocol/api.gen.ts";
 import type { ChunkRect } from "../../protocol/grid.ts";
 import { wordText, type Word } from "../../protocol/hash.ts";
 import { decodeBoard, type BoardBody } from "../../protocol/wire.ts";
@@ -34,6 +34,7 @@ export interface TileDetails {
   readonly kind: string; // user, clear, rollback, restore, import, stamp
   readonly hidden?: boolean; // only the staff sees this placement
   readonly painter?: TileDetails; // after a rollback, the player's placement that the tile shows again
+  readonly group?: GroupLabel; // the listed group for which it was placed
 }
 
 /** Turns an error response into a message in the page's language. */
@@ -90,6 +91,7 @@ function parseTileDetails(json: Record<string, unknown>): TileDetails {
     atMs: Number(json["at_ms"] ?? 0),
     kind: String(json["kind"] ?? "user"),
     hidden: json["hidden"] === true,
+    ...(json["group"] instanceof Object && { group: json["group"] as GroupLabel }),
     ...(json["painter"] instanceof Object && { painter: parseTileDetails({ ...json["painter"], placed: true }) }),
   };
 }

@@ -1,4 +1,4 @@
-// The card of the selected tile: its colour, who placed it, its earlier placements, and the button that places on it.
+// The card of the selected tile: its colour, who placed it and for which group, its earlier placements, and the button that places on it.
 
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import { chunkOf, tileIndex, type Point } from "../../protocol/grid.ts";
@@ -39,6 +39,7 @@ export class TileCard {
   readonly #chip = element("tile-chip", HTMLElement);
   readonly #title = element("tile-title", HTMLElement);
   readonly #who = element("tile-who", HTMLElement);
+  readonly #group = h("a", { id: "tile-group", class: "link" });
   readonly #userButton = element("tile-whose", HTMLButtonElement);
   readonly #place = element("place", HTMLButtonElement);
   readonly #past = element("past", HTMLDetailsElement);
@@ -100,6 +101,7 @@ export class TileCard {
     this.element.classList.toggle("no-painter", when !== "" && placer === ""); // placed by a rollback, for example
     setText(this.#who, who);
     this.#who.title = when;
+    this.#group.remove();
     this.#labelUserButton();
   }
 
@@ -120,6 +122,10 @@ export class TileCard {
     const who = details === null ? t("tile.away") : tileWords(details, Date.now());
     const byUser = details?.kind === "user" ? details : details?.painter;
     this.#setDetails(who, details?.placed ? timeWords((byUser ?? details).atMs) : "", byUser?.user, byUser?.displayName);
+    if (details?.group) {
+      const { id, name } = details.group;
+      this.#who.after(Object.assign(this.#group, { href: `?group=${id}`, textContent: t("tile.group", { name }) }));
+    }
     const identity = JSON.stringify(details);
     if (identity !== this.#reported) this.#events.loaded(tile, who);
     this.#reported = identity;

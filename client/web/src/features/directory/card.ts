@@ -1,0 +1,60 @@
+// One group in the directory: its picture, its progress, and the buttons that follow and report it.
+
+import { h, setText, t } from "../../app.js";
+import type { ListedGroup } from "../../protocol/api.gen.ts";
+import { source } from "../groups/api.ts";
+import { decodePicture } from "../groups/picture.ts";
+import { canvasOf } from "../templates/picture.ts";
+
+/** What the player can do with a group. Each action gets it as the card shows it now. */
+export type CardActions = Readonly<Record<"look" | "follow" | "report", (group: ListedGroup) => void>>;
+
+export class ListedCard {
+  readonly element: HTMLElement;
+  readonly #picture = h("span", { class: "listed-picture" });
+  readonly #name = h("strong");
+  readonly #progress = h("span", { class: "listed-progress" });
+  readonly #followers = h("span");
+  readonly #follow: HTMLElement;
+  #group: ListedGroup;
+  #drawn = ""; // the ID of the picture that is shown, or on its way
+
+  constructor(group: ListedGroup, actions: CardActions) {
+    this.#group = group;
+    this.#name.id = `listed-${group.id}`;
+    const button = (action: keyof CardActions, attributes: Record<string, string>, ...children: Node[]) =>
+      h("button", { type: "button", class: `listed-${action}`, click: () => actions[action](this.#group), ...attributes }, ...children);
+    const described = { "aria-describedby": this.#name.id };
+    this.#follow = button("follow", described);
+    this.element = h("li", { class: "listed" },
+      button("look", {}, this.#picture, this.#name, this.#progress, this.#followers),
+      this.#follow,
+      button("report", { ...described, "data-t-label": "group.report" }));
+  }
+
+  update(group: ListedGroup): void {
+    const { name, followers, percent, template } = (this.#group = group);
+    setText(this.#name, name);
+    setText(this.#progress, template ? t("directory.painted", { percent }) : t("directory.noTemplate"));
+    setText(this.#followers, t("directory.followers", { n: followers }));
+    this.element.style.setProperty("--done", `${percent}%`);
+    if (this.#drawn !== (template?.picture ?? "")) void this.#draw();
+  }
+
+  setFollowed(followed: boolean): void {
+    this.element.classList.toggle("followed", followed);
+    setText(this.#follow, t(followed ? "group.followed" : "directory.follow"));
+  }
+
+  /** Removes the old picture at once, because the staff may have deleted it. After a failure, the next update tries again. */
+  async #draw(): Promise<void> {
+    const { id, template } = this.#group;
+    this.#drawn = template?.picture ?? "";
+    this.#picture.replaceChildren();
+    if (template === undefined) return;
+    const bytes = await source.picture(id, template.picture).catch(() => null);
+    if (this.#drawn !== template.picture) return;
+    if (bytes === null) this.#drawn = "";
+    else this.#picture.replaceChildren(canvasOf(decodePicture(bytes, template, []).original));
+  }
+}

@@ -1,0 +1,161 @@
+// The directory: the panel in which players find a listed group, or start one (docs/groups.md).
+// It needs the templates feature, which shows and follows groups, and has their texts.
+
+import { addTexts, h, openPanel, setText, t, translate } from "../../app.js";
+import { AnswerOrder } from "../../engine/answer-order.ts";
+import type { PageParts } from "../../page/features.ts";
+import type { Directory, ListedGroup } from "../../protocol/api.gen.ts";
+import { explain, send } from "../groups/api.ts";
+import { openFoundDialog } from "../groups/found-dialog.ts";
+import { reportGroup } from "../groups/report.ts";
+import type { Templates } from "../templates/index.ts";
+import { ListedCard } from "./card.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
+
+/** An open panel asks this often, so a picture that the staff has deleted soon leaves it. A hidden tab asks for nothing. */
+const REFRESH_MS = 5000;
+/** A search starts when the player has not typed for this long. */
+const TYPING_MS = 300;
+/** At three bytes a character, the node accepts a search of this length. */
+const SEARCH_CHARS_MAX = 64;
+
+export async function openDirectory(page: PageParts): Promise<void> {
+  const templates = await page.loadTemplates?.();
+  if (templates) void new DirectoryPanel(page, templates as Templates).refresh();
+}
+
+class DirectoryPanel {
+  readonly #page: PageParts;
+  readonly #templates: Templates;
+  readonly #dialog: HTMLDialogElement;
+  readonly #search = h("input", { type: "search", id: "directory-search", maxlength: SEARCH_CHARS_MAX, autocomplete: "off" });
+  readonly #note = h("p", { id: "directory-note", role: "status" }, t("trail.loading"));
+  readonly #list = h("ul", { id: "directory-list" });
+  readonly #position = h("span", { role: "status" });
+  readonly #previous = this.#turnButton("previous", "‹", -1);
+  readonly #next = this.#turnButton("next", "›", 1);
+  readonly #pager = h("div", { id: "directory-pager", hidden: true }, this.#previous, this.#position, this.#next);
+  readonly #requests = new AnswerOrder();
+  #cards = new Map<string, ListedCard>(); // by the group's ID
+  #number = 1; // of the page that the player wants
+  #pages = 0;
+  #timer = 0;
+
+  constructor(page: PageParts, templates: Templates) {
+    this.#page = page;
+    this.#templates = templates;
+    const found = h("button", { type: "button", id: "group-found-open", "data-t": "group.found", click: () => this.#found() });
+    this.#search.addEventListener("input", () => this.#ask(1, TYPING_MS));
+    const body = h("div", { id: "directory-body" }, this.#note, this.#list, this.#pager);
+    this.#dialog = openPanel("directory", t("tabs.groups"), h("div", { id: "directory-tools" }, this.#search, found), body);
+    this.#label();
+    templates.groups.onChange = () => this.#markFollowed();
+  }
+
+  /** Fetches the wanted page until the panel closes. After a failure, the old cards stay. */
+  async refresh(): Promise<void> {
+    if (!this.#dialog.open) return;
+    if (!document.hidden) {
+      const isNewest = this.#requests.ask();
+      const [search, number] = [this.#search.value.trim().toLowerCase(), this.#number];
+      try {
+        const directory = await send<Directory>("GET", `directory?${new URLSearchParams({ search, page: String(number) })}`);
+        if (!isNewest()) return;
+        if (number > 1 && number > directory.pages) return this.#ask(Math.max(directory.pages, 1), 0); // groups have left
+        this.#show(directory, directory.pages > 0 ? "" : t(search === "" ? "directory.empty" : "directory.noMatch"));
+      } catch (err) {
+        if (!isNewest()) return;
+        if (this.#templates.groups.off) this.#show({ groups: [], pages: 0 }, "");
+        setText(this.#note, explain(err));
+      }
+    }
+    this.#refreshIn(REFRESH_MS);
+  }
+
+  #refreshIn(ms: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = window.setTimeout(() => void this.refresh(), ms);
+  }
+
+  /** Asks for a page of the present search. Answers that are on their way no longer count. */
+  #ask(number: number, afterMs: number): void {
+    this.#number = number;
+    this.#requests.outdate();
+    this.#list.parentElement!.scrollTo(0, 0);
+    this.#refreshIn(afterMs);
+  }
+
+  #turnButton(name: string, sign: string, step: number): HTMLElement {
+    const click = () => {
+      const number = this.#number + step;
+      if (number >= 1 && number <= this.#pages) this.#ask(number, 0);
+    };
+    return h("button", { type: "button", id: `directory-${name}`, "data-t-label": `directory.${name}`, click }, sign);
+  }
+
+  /** Shows a page. While it has the same groups, they keep their order, so that no card moves away under a finger. */
+  #show({ groups, pages }: Directory, note: string): void {
+    this.#cards = new Map(groups.map((group) => [group.id, this.#cards.get(group.id) ?? this.#newCard(group)]));
+    for (const group of groups) this.#cards.get(group.id)!.update(group);
+    const elements = [...this.#cards.values()].map((card) => card.element);
+    if (elements.length !== this.#list.children.length || elements.some((e) => !e.isConnected)) {
+      const focused = this.#list.querySelector<HTMLElement>(":focus");
+      this.#list.replaceChildren(...elements);
+      if (focused !== null) (focused.isConnected ? focused : this.#dialog).focus({ preventScroll: true });
+    }
+    this.#pages = pages;
+    this.#pager.hidden = pages < 2;
+    this.#previous.ariaDisabled = String(this.#number === 1);
+    this.#next.ariaDisabled = String(this.#number === pages);
+    setText(this.#position, t("directory.page", { page: this.#number, pages }));
+    setText(this.#note, note);
+    this.#markFollowed();
+    this.#label();
+  }
+
+  /** Sets the fixed texts. The language can change while the panel is open. */
+  #label(): void {
+    translate(this.#dialog);
+    this.#search.placeholder = this.#search.ariaLabel = t("directory.search");
+  }
+
+  #markFollowed(): void {
+    for (const [id, card] of this.#cards) card.setFollowed(this.#templates.groups.follows(id));
+  }
+
+  #newCard(group: ListedGroup): ListedCard {
+    const { groups } = this.#templates;
+    return new ListedCard(group, {
+      look: ({ id }) => {
+        this.#makeRoom();
+        groups.visit(id);
+      },
+      follow: ({ id }) => {
+        this.#makeRoom();
+        if (groups.follows(id)) this.#templates.open();
+        else if (groups.follows("")) void groups.followAndPaint(id);
+        else groups.visit(id); // its offer says which group the player would leave
+      },
+      report: async ({ id, name, template }) => {
+        this.#makeRoom();
+        if (await groups.signIn()) reportGroup({ id, name, templates: template ? [template] : [] }, this.#page.ui, template?.id);
+      },
+    });
+  }
+
+  /** Closes the panel if it covers the board and the toasts. */
+  #makeRoom(): void {
+    if (this.#dialog.matches(":modal")) this.#dialog.close();
+  }
+
+  #found(): void {
+    const founded = (message: string) => {
+      if (message !== "") return this.#page.ui.toast(message);
+      this.#templates.open();
+      document.getElementById("group-add")?.focus();
+    };
+    openFoundDialog(this.#templates.groups, founded).then(() => this.#makeRoom(), (err) => setText(this.#note, explain(err)));
+  }
+}
