@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, ANIMATED, api, assertControlsApart, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, placeAs, RED,
+  adminApi, ANIMATED, api, assertControlsApart, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pickColour, placeAs, RED,
   settings, shot, tapUntil, text, WAIT, waitDelivered, waitIdle, waitPixel, waitReady,
 } from "./harness.mjs";
 import { assertFits, fromMenu, inEveryLanguage, pixelArt } from "./panels.mjs";
@@ -71,14 +71,14 @@ check("the card shows who placed its tile, and reloads only when that tile chang
 check("a queued tile can be replaced and cancelled", async () => {
   const page = await open({ ...PHONE, viewport: { width: 360, height: 740 }, locale: "de-DE" }, "later"); // the longest words on the narrowest screen
   await goTo(page, 220, 720);
-  await page.locator('label[title="Rot"]').tap();
-  const canQueue = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent) && !document.getElementById("tile").hidden;
+  await pickColour(page, "Rot");
+  const canQueue = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent);
   const choose = async (x, y) => {
-    await tapUntil(page, x, y, () => !document.getElementById("tile").hidden);
+    await tapUntil(page, x, y, () => !document.getElementById("place").hidden);
     await page.waitForFunction(canQueue, null, WAIT);
-    const at = await page.locator("#tile").getAttribute("data-at");
+    const at = await page.locator("#place").getAttribute("data-at");
     await page.locator("#place").tap();
-    await page.waitForSelector("#tile", { state: "hidden", ...WAIT });
+    await page.waitForSelector("#place", { state: "hidden", ...WAIT });
     return at;
   };
   const startCooldown = async () => {
@@ -89,8 +89,8 @@ check("a queued tile can be replaced and cancelled", async () => {
   await startCooldown();
   const [first, second] = [await choose(200, 300), await choose(260, 360)];
   assert.notEqual(first, second);
-  const [timer, cancel] = [await page.locator("#timer").boundingBox(), await page.locator("#disarm").boundingBox()];
-  assert.ok(timer.x >= 8 && cancel.x + cancel.width <= timer.x + timer.width, `cut off: ${JSON.stringify([timer, cancel])}`);
+  const [bar, cancel] = [await page.locator(".row").boundingBox(), await page.locator("#disarm").boundingBox()];
+  assert.ok(bar.x >= 8 && cancel.x + cancel.width <= bar.x + bar.width, `cut off: ${JSON.stringify([bar, cancel])}`);
   await shot(page, "phone-armed");
   await settings({ cooldown_ms: 0 });
   await page.waitForSelector("#disarm", { state: "hidden", ...WAIT });
@@ -99,7 +99,7 @@ check("a queued tile can be replaced and cancelled", async () => {
   assert.deepEqual([await user(first), await user(second)], ["", "later"]);
   await startCooldown();
   const third = await choose(150, 260);
-  await page.locator("#disarm").tap();
+  await page.locator("#disarm:visible").press("Enter"); // so soon after Place, a tap would count as a double tap
   await page.waitForFunction(() => document.getElementById("timer-text").textContent.startsWith("Nächstes Feld in"), null, WAIT);
   await settings({ cooldown_ms: 0 });
   await waitReady(page);
@@ -137,8 +137,8 @@ check("the end of the cooldown is not announced on a frozen board", async () => 
 check("a phone says in full why a tile cannot be placed", async () => {
   const page = await open({ ...PHONE, locale: "fr-FR" }, "tôt");
   await goTo(page, 260, 720);
-  await page.locator('label[title="rouge"]').tap();
-  await tapUntil(page, 200, 300, () => !document.getElementById("tile").hidden);
+  await pickColour(page, "rouge");
+  await tapUntil(page, 200, 300, () => !document.getElementById("place").hidden);
   const waitDisabledButton = (words) => page.waitForFunction((w) => new RegExp(w).test(document.getElementById("place").textContent) && document.getElementById("place").disabled, words, WAIT);
   await settings({ frozen: true });
   await waitDisabledButton("^Fermé");
@@ -258,6 +258,7 @@ check("all touch targets are at least 44 px wide and high", async () => {
   await goTo(page, 250, 750);
   const [x, y] = await page.evaluate(() => [innerWidth / 2, document.getElementById("board").clientHeight / 2]);
   await tapUntil(page, x, y, () => !document.getElementById("tile-whose").hidden && !document.getElementById("tile").hidden);
+  await page.tap("#palette-fold");
   for (const width of [360, 412]) {
     await page.setViewportSize({ width, height: 740 });
     await page.waitForFunction((w) => innerWidth === w, width, WAIT);
@@ -320,10 +321,10 @@ check("on the smallest phone, no controls overlap in any language", async () => 
   await placeAs("small", 272, 770, 5); // the next tile has to wait
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   await goTo(page, 280, 770);
-  await page.click('label[title="red"]');
+  await pickColour(page, "red");
   await page.mouse.click(160, 284);
   await page.waitForSelector("#undo button", WAIT);
-  for (const [beside, x, y] of [["map", 283, 775], ["zoom", 276, 773], ["palette", 280, 762]]) {
+  for (const [beside, x, y] of [["map", 283, 775], ["zoom", 276, 773], ["bar", 280, 761]]) {
     await goTo(page, x, y);
     await assertControlsApart(page, `Cancel beside the ${beside}`);
     await shot(page, `smallest-cancel-${beside}`);

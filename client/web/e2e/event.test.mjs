@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, checkLayout, confirmStep, entry, fetchSettings, openWithRole, press, section, tab, touch, waitVisible } from "./desk.mjs";
-import { api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, ignoreFaults, open, shot, suite, text, until, waitLive } from "./harness.mjs";
+import { api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, ignoreFaults, open, pickColour, shot, suite, text, until, waitLive } from "./harness.mjs";
 import { assertFits, fromMenu, photo, TOUCH } from "./panels.mjs";
 
 const PHONE = { ...TOUCH, isMobile: true };
@@ -94,7 +94,7 @@ check("a guest sees the title and logo, and the rules as text before the first t
   assert.equal(await guest.locator("#palette input").count(), 8 + 1);
   await assertNoOverlap(guest, "a titled page");
   await goTo(guest, 5, 5);
-  await guest.getByRole("radio", { name: "red" }).check({ force: true });
+  await pickColour(guest, "red");
   await guest.touchscreen.tap(195, 422);
   await shot(guest, "event-board");
   await touch(guest, guest.locator("#place"));
@@ -109,7 +109,7 @@ check("a guest sees the title and logo, and the rules as text before the first t
   await guest.reload();
   await waitLive(guest);
   await goTo(guest, 6, 5);
-  await guest.getByRole("radio", { name: "red" }).check({ force: true });
+  await pickColour(guest, "red");
   await guest.touchscreen.tap(195, 422);
   await touch(guest, guest.locator("#place"));
   await until(async () => (await colourAt(6, 5)) === 2);

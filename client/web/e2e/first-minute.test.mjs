@@ -15,12 +15,12 @@ async function revisit(hash = "") {
   await waitIdle(phone);
 }
 
-check("a newcomer sees the whole empty board, where to begin, and three hints", async () => {
+check("a newcomer sees the whole empty board, where to begin, and the first hint", async () => {
   phone = suite.pages.phone = await open(TOUCH, "");
   await phone.waitForSelector("#loading", { state: "detached", ...WAIT });
   await waitText(phone, "#begin", "start here");
   await waitText(phone, "#coords", /^0.37×/);
-  assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below", "Zoom in and tap a tile", "Place one tile every 5 min"]);
+  assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below"]);
   await onEveryScreen(phone, "first");
 });
 
@@ -36,7 +36,7 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
 });
 
 check("three taps on the one main button place a tile, and the hints go away for good", async () => {
-  for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "Tap"], ["Place red", "every"]]) {
+  for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "Tap"], ["Place red", "Place one tile every 5 min"]]) {
     await waitText(phone, MAIN, step);
     await waitText(phone, '#hints [aria-current="step"]', hint);
     await phone.locator(MAIN).tap(); // fails if there are two
@@ -88,6 +88,8 @@ check("in a low window, nothing covers the chosen tile", async () => {
   await page.click("#step");
   await page.click("#step");
   await waitText(page, "#place", "Place");
-  assert.ok(await page.isHidden("#hints"));
+  await waitIdle(page);
+  const hints = await page.locator("#hints").boundingBox();
+  assert.ok(hints.y > 300 + 12, "the hints are below the tile");
   await page.context().close();
 });

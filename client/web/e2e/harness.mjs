@@ -116,6 +116,12 @@ export async function signIn(page, name) {
   await waitReady(page);
 }
 
+/** Picks a colour by its name, with a finger or the mouse. If the palette is folded, it unfolds it first. */
+export async function pickColour(page, name, press = "tap") {
+  if ((await page.getAttribute("#palette-fold", "aria-expanded")) === "false") await page[press]("#palette-fold");
+  await page[press](`label[title="${name}"]`);
+}
+
 /** Waits until an async function returns true in the page. Playwright's waitForFunction would take its promise for true. */
 export const waitAsync = (page, condition, argument) => until(() => page.evaluate(condition, argument), `${condition} with ${JSON.stringify(argument)}`);
 
@@ -207,7 +213,7 @@ export async function shot(page, name) {
 /** Fails if panels overlap or leave the viewport, or if a button at the top is covered. */
 export async function assertNoOverlap(page, what) {
   const wrong = await page.evaluate(() => {
-    const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .zoom, .minimap, .dock > *")].filter((e) => e.getClientRects().length > 0);
+    const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .sides > *, .panel:not(:modal), .dock > *")].filter((e) => e.getClientRects().length > 0);
     const boxes = seen.map((e) => ({ name: e.id || e.className, ...e.getBoundingClientRect().toJSON() })).filter((b) => b.width > 0 && b.height > 0);
     const faults = boxes.filter((b) => b.left < 0 || b.top < 0 || b.right > innerWidth || b.bottom > innerHeight).map((b) => `${b.name} lies outside`);
     for (const [i, a] of boxes.entries()) {
@@ -238,7 +244,7 @@ export async function assertControlsApart(page, what) {
       }
       return box;
     };
-    const controls = [...(document.querySelector("dialog:modal") ?? document).querySelectorAll("button, a, input, select, summary, #minimap, #loupe")]
+    const controls = [...(document.querySelector("dialog:modal") ?? document).querySelectorAll("button, a, input, select, summary, #minimap")]
       .filter((e) => e.checkVisibility({ visibilityProperty: true }) && !e.closest(".desk-sticky")) // a list scrolls below that bar
       .map((e) => ({ name: e.id || e.textContent || e.outerHTML, box: visiblePart(e) }));
     return controls.flatMap((a, i) => controls.slice(i + 1).flatMap((b) => {

@@ -1,7 +1,7 @@
 // Tiles that wait before they are sent: the time to undo, and the queue for the cooldown. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { adminApi, api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
+import { api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
 import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;
@@ -64,7 +64,7 @@ check("red on red is refused, and the step button offers another tile", async ()
   await waitText(page, "#step", "a tile");
   await page.click("#step");
   await waitText(page, "#place:enabled", "Place red");
-  await page.click("#tile-close");
+  await page.keyboard.press("Escape");
   assert.equal(await placed(), 0);
 });
 
@@ -82,10 +82,10 @@ check("closing the page sends nothing, and the next visit offers the tile again"
   await Promise.all([waitText(page, "#toasts", "Keep this page open"), choose(105)]);
   await page.reload(WAIT);
   await waitText(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
-  await waitText(page, '#tile[data-at="105,100"] #place', "Place red");
+  await waitText(page, '#place[data-at="105,100"]', "Place red");
   assert.equal(await page.inputValue("#hold"), "10");
   assert.equal(await placed(), 0);
-  await page.click("#tile-close");
+  await page.keyboard.press("Escape");
 });
 
 check("a link to a spot wins over the tile that was not sent", async () => {
@@ -127,7 +127,7 @@ check("a tile can be queued minutes ahead, cancelled and replaced", async () => 
   await choose(109);
   await goTo(page, 107, 100);
   await page.mouse.click(640, 320, { button: "right" });
-  await waitText(page, '#tile[data-at="107,100"] #place', "Replace queued tile");
+  await waitText(page, '#place[data-at="107,100"]', "Replace queued tile");
   await Promise.all([waitText(page, "#toasts", "replaces your tile at (109, 100)"), page.click("#place")]);
   await waitText(page, "#timer", /Places in [45]:/);
   await goTo(page, 107, 101);
@@ -177,18 +177,4 @@ check("with saved turns, the timer counts them, and as many tiles can wait", asy
   await settings({ cooldown_ms: 0 });
   await waitText(page, "#spoken", "Placed red at 103, 120");
   assert.equal(await placed(), 6);
-});
-
-check("the banner of a planned closing can be dismissed, until the plan changes", async () => {
-  const closeIn = (minutes) => adminApi("settings", "GET").then(({ version }) =>
-    adminApi("settings", "PUT", { base: version, plan_add: [{ at_ms: Date.now() + minutes * 60_000, patch: { frozen: true } }] }));
-  await closeIn(60);
-  await waitText(page, "#frozen", "The board closes");
-  await onEveryScreen(page, "closing");
-  await page.click("#frozen-close");
-  await settings({ announcement: "Hello" });
-  await waitText(page, "#announcement", "Hello");
-  assert.ok(await page.isHidden("#frozen"));
-  await closeIn(4);
-  await page.waitForSelector("#frozen", WAIT);
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, ANIMATED, api, assertNoOverlap, BLUE, check, control, COOLDOWN_MS, coords, DESKTOP, dismissEnding, goTo, open, PHONE, pixel, placeAs, RED, settings, shot,
+  adminApi, ANIMATED, api, assertNoOverlap, BLUE, check, control, COOLDOWN_MS, coords, DESKTOP, dismissEnding, goTo, open, PHONE, pickColour, pixel, placeAs, RED, settings, shot,
   suite, tapUntil, text, WAIT, waitCanvasSize, waitIdle, waitLive, waitPixel, waitReady, WHITE, zoomInAt, zoomOf,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
@@ -23,7 +23,7 @@ check("the page shows the whole board, the palette and a live connection", async
   assert.match(await text(desktop, "#account"), /^anon /);
   assert.equal(await desktop.locator("#palette input").count(), 17);
   await waitPixel(desktop, MIDDLE.x, 300, WHITE); // the page is live before the board is drawn
-  assert.equal(await pixel(desktop, MIDDLE.x + 7, 300), WHITE); // between two lines of the grid
+  assert.equal(await pixel(desktop, MIDDLE.x + 7, 307), WHITE); // between two lines of the grid
   assert.notEqual(await pixel(desktop, 100, 300), WHITE);
   await waitIdle(desktop);
   await shot(desktop, "desktop-board");
@@ -146,7 +146,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   const near = await zoomOf(phone);
   assert.ok(near > far * 4, `pinch went from ${far} to ${near}`);
 
-  await phone.locator('label[title="blue"]').tap();
+  await pickColour(phone, "blue");
   await zoomInAt(phone, 200, 400, true);
   const before = await coords(phone);
   // Send the first moves with the touch. A stall before them would make a long press.
@@ -155,14 +155,13 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   await waitIdle(phone); // a finger that rests before it is lifted flings nothing
   await fingers("touchEnd");
   assert.equal((await coords(phone)).x - before.x, 4, "one finger pans: 96 px of 24 px tiles");
-  assert.ok(await phone.locator("#tile").isHidden(), "panning does not select a tile");
+  assert.ok(await phone.locator("#place").isHidden(), "panning does not select a tile");
 
-  await tapUntil(phone, 210, 420, () => !document.getElementById("tile").hidden);
-  await phone.waitForFunction(() => /Nobody|placed by/.test(document.getElementById("tile").textContent), null, WAIT);
+  await tapUntil(phone, 210, 420, () => !document.getElementById("place").hidden);
   assert.deepEqual(await phone.evaluate(() => window.pending_), [], "a tap alone places nothing");
   await shot(phone, "phone-chosen");
   assert.equal(await text(phone, "#place"), "Place blue");
-  for (const target of ["#place", "#zoom-in", "#palette label"]) {
+  for (const target of ["#place", "#zoom-fit", "#palette-fold"]) {
     const box = await phone.locator(target).first().boundingBox();
     assert.ok(box.height >= 44 && box.width >= 40, `${target} is ${box.width}x${box.height}: too small for a thumb`);
   }
@@ -174,7 +173,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
 });
 
 check("tiles are crisp at a fractional pixel ratio: only palette and grid colours appear", async () => {
-  await phone.locator('label[title="Look at tiles"]').tap();
+  await pickColour(phone, "Look at tiles");
   await waitIdle(phone);
   const seen = await phone.evaluate(async () => {
     const { data } = await window.boardImage_();

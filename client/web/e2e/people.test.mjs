@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
-  adminApi, api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, dismissEnding, goTo, open, PHONE, placeAs, RED, settings, shot, tapUntil, until,
+  adminApi, api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, dismissEnding, goTo, open, PHONE, pickColour, placeAs, RED, settings, shot, tapUntil, until,
   text, WAIT, waitAsync, waitIdle, waitLive, waitPixel, waitReady, WIFI,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
 import { injectScript } from "./picture.mjs";
+import { waitText } from "./screens.mjs";
 
 const spoken = (page, pattern) => page.waitForFunction((p) => new RegExp(p).test(document.getElementById("spoken").textContent), pattern, WAIT);
 
@@ -110,20 +111,16 @@ check("the page uses the browser's language, and switches without a reload", asy
   await page.context().close();
 });
 
-check("the loupe moves the selection, and the tile is placed there", async () => {
+check("a tap on a small tile zooms in, and a second tap corrects the choice", async () => {
   const page = await open(PHONE, "thumb");
-  await goTo(page, 200, 200);
-  await page.locator('label[title="red"]').tap();
-  await tapUntil(page, 206, 300, () => !document.getElementById("loupe").hidden);
-  const first = (await page.locator("#tile").getAttribute("data-at")).split(",").map(Number);
-  const box = await page.locator("#loupe").boundingBox();
-  assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= 412, "the loupe is on the screen");
-  await page.touchscreen.tap(box.x + box.width * (5.5 / 7), box.y + box.height * (2.5 / 7)); // two to the right, one up
-  await page.waitForFunction((at) => document.getElementById("tile").dataset.at === at, `${first[0] + 2},${first[1] - 1}`, WAIT);
-  await shot(page, "phone-loupe");
+  await goTo(page, 200, 200, 8);
+  await pickColour(page, "red");
+  await tapUntil(page, 206, 457, () => !document.getElementById("place").hidden);
+  await waitText(page, "#coords", "(200, 200) 24×");
+  await tapUntil(page, 206 + 48, 457 - 24, () => document.getElementById("place").dataset.at === "202,199");
   await page.locator("#place").tap();
   await page.waitForFunction(() => document.getElementById("timer").dataset.state === "waiting", null, WAIT);
-  assert.equal((await api(`/api/v1/tiles/${first[0] + 2}/${first[1] - 1}`)).user, "thumb");
+  assert.equal((await api("/api/v1/tiles/202/199")).user, "thumb");
   await page.context().close();
 });
 
@@ -235,13 +232,14 @@ check("a frozen board shows its opening time and a countdown", async () => {
 check("an open board shows its closing time and a countdown", async () => {
   const page = await open({ ...DESKTOP, locale: "fr-FR" }, "");
   await settings({}, { plan_add: [{ at_ms: Date.now() + 7_490_000, patch: { frozen: true } }] });
-  await page.waitForSelector("#frozen", { state: "visible", ...WAIT });
-  assert.match(await text(page, "#frozen"), /^Le tableau ferme à .*\d\d:\d\d\.\s*Dans 2\sh 5\smin\s*×$/);
+  await waitText(page, ".top #closing", /^Ferme dans 2\sh 5\smin$/);
+  assert.match(await page.getAttribute("#closing", "title"), /^Le tableau ferme à .*\d\d:\d\d\.$/);
+  assert.ok(await page.isHidden("#frozen"), "no banner covers the board");
   await waitReady(page); // placing is still allowed
   await shot(page, "desktop-closes");
   const { plan } = await adminApi("settings", "GET");
   await settings({}, { plan_remove: plan.map(({ id }) => id) });
-  await page.waitForSelector("#frozen", { state: "hidden", ...WAIT });
+  await page.waitForSelector("#closing", { state: "hidden", ...WAIT });
   await page.context().close();
 });
 

@@ -19,7 +19,7 @@ export async function resize(page, width, height) {
 }
 
 /** Fails if panels overlap, or if a text or a colour is cut off. */
-async function assertLayout(page, what) {
+export async function assertLayout(page, what) {
   await assertNoOverlap(page, what);
   const faults = await page.evaluate(() => {
     document.getElementById("online-text").textContent = "10.0k";
@@ -27,7 +27,7 @@ async function assertLayout(page, what) {
     const faults = shown.filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => `${e.id || e.className} is cut off`);
     const [palette, coords, timer] = ["palette", "coords", "timer"].map((id) => document.getElementById(id));
     if (palette.scrollHeight > palette.clientHeight + 1) faults.push("some colours are out of sight");
-    if (coords.getBoundingClientRect().right > timer.getBoundingClientRect().left) faults.push("the pills overlap");
+    if (timer.offsetHeight + coords.offsetHeight > 64) faults.push("the bar's text needs too many lines");
     return faults;
   });
   assert.deepEqual(faults, [], what);
@@ -50,9 +50,12 @@ export async function onEveryScreen(page, name, also = async () => {}) {
   await resize(page, before.width, before.height);
 }
 
-/** Returns the percentage of the screen that shows the board. It hit-tests 50x50 points. */
+/** Returns the percentage of the screen that shows the board. It hit-tests 50x50 points. A hint does not count as board. */
 export const boardShare = (page) => page.evaluate(() => {
+  const { style } = document.getElementById("hints");
+  style.pointerEvents = "auto";
   const steps = Array.from({ length: 50 }, (_, i) => (i + 0.5) / 50);
   const hits = steps.flatMap((y) => steps.map((x) => document.elementFromPoint(x * innerWidth, y * innerHeight)));
+  style.pointerEvents = "";
   return (100 * hits.filter((e) => e.id === "board").length) / hits.length;
 });

@@ -110,7 +110,7 @@ check("the palette folds while a template picks the colours, which are the neare
   await waitExactText(page, "#spoken", "Placed blue at 350, 350.");
   await page.mouse.click(100, 300, { button: "right" });
   await page.waitForSelector("#tile", WAIT);
-  assert.equal(await page.locator(MAIN).innerText(), "Place blue", "the card's button replaces the bar's");
+  assert.equal(await page.locator(MAIN).innerText(), "Place blue", "the chosen tile's button replaces the template's");
   await page.click("#tile-close");
   await page.locator(MAIN).tap();
   await page.waitForSelector("#palette", WAIT); // the template is finished
@@ -125,7 +125,7 @@ check("dots are opaque and outlined, and leave right tiles alone", async () => {
   await waitPixel(page, 640 + 48 + 18, 400, BLACK); // the board is drawn
   await waitPixel(page, 640 + 48, 400, BLUE); // and so is the template
   const colours = await page.evaluate((points) => window.colours_(points), [370, 371, 372, 374].flatMap(dotAndOutline));
-  assert.deepEqual(colours, [BLACK, WHITE, BLUE, WHITE, RED, RED, "229,217,0", "0,0,0"]);
+  assert.deepEqual(colours, [BLACK, WHITE, BLUE, WHITE, RED, RED, "229,217,0", "172,163,0"]);
 });
 
 check("a placed tile is marked for a moment, and then the painter rests", async () => {

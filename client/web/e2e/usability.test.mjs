@@ -1,9 +1,9 @@
 // Zooming, protected areas, the heat map and small screens. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, coords, goTo, open, placeAs, settings, shot, tapUntil, WAIT, waitIdle, waitReady, WHITE, zoomOf } from "./harness.mjs";
+import { api, check, coords, goTo, open, pickColour, placeAs, settings, shot, tapUntil, WAIT, waitIdle, waitReady, WHITE, zoomOf } from "./harness.mjs";
 import { assertFits, setLanguage } from "./panels.mjs";
-import { MOUSE, onEveryScreen, resize, waitText } from "./screens.mjs";
+import { assertLayout, MOUSE, onEveryScreen, resize, waitText } from "./screens.mjs";
 
 let page;
 const zoom = () => coords(page).then(() => zoomOf(page));
@@ -65,7 +65,7 @@ check("a protected area is marked, and its tiles are not offered", async () => {
   await settings({ protected: [] });
   await waitText(page, "#place:enabled", "Place red");
   await waitColours(middleTile, (colours) => colours.every((c) => c === WHITE), "no stripes");
-  await page.click("#tile-close");
+  await page.keyboard.press("Escape");
 });
 
 check("the heat map is far brighter than the brightest tiles", async () => {
@@ -78,19 +78,14 @@ check("the heat map is far brighter than the brightest tiles", async () => {
   await page.keyboard.press("h");
 });
 
-check("on a small phone the board moves the chosen tile out from under its card", async () => {
+check("on a small phone the board moves the inspected tile out from under its card", async () => {
   const { palette } = (await api("/api/v1/config")).settings;
   await settings({ palette: [...palette, ...palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f }))] });
   await placeAs("W".repeat(32), 300, 300, 5);
-  await page.click('label[title="deep light green"]');
+  await page.click('label[title="Look at tiles"]');
   await resize(page, 320, 568);
-  for (let i = 0; ; i++) {
-    await goTo(page, 300, 299);
-    await tapUntil(page, 160, 308, () => !document.getElementById("tile").hidden);
-    if (await page.isVisible("#loupe")) break;
-    assert.ok(i < 4, "a tap shows the loupe");
-    await page.click("#tile-close"); // the tap became a long press
-  }
+  await goTo(page, 300, 293);
+  await tapUntil(page, 160, 452, () => !document.getElementById("tile").hidden);
   await waitText(page, "#tile-who", "WWW");
   await waitIdle(page);
   const card = await page.locator("#tile").boundingBox();
@@ -103,12 +98,13 @@ check("32 colours and a card with the longest name fit on every screen", async (
     const [card, close] = [await page.locator("#tile").boundingBox(), await page.locator("#tile-close").boundingBox()];
     assert.ok(close.y - card.y < 16, `${what}: × has left the first line`);
   };
-  await onEveryScreen(page, "card", closeInCorner);
-  await goTo(page, 300, 305);
-  await page.mouse.click(160, 164, { button: "right" });
+  await pickColour(page, "deep light green");
   await waitText(page, "#tile-whose", "WWW");
-  await shot(page, "card-inspected");
-  await closeInCorner("without the loupe");
+  await onEveryScreen(page, "card", async (what) => {
+    await closeInCorner(what);
+    if (await page.isHidden("#palette")) await page.tap("#palette-fold");
+    await assertLayout(page, `${what}, with the palette`);
+  });
 });
 
 check("the menu fits the smallest phone in every language", async () => {

@@ -37,6 +37,17 @@ test("spot is always a tile of the board", () => {
   assert.deepEqual(c.spot, { x: 29, y: 19, zoom: ZOOM_MAX });
 });
 
+test("on arrival the board fills a wide viewport, until somebody asks for the whole board", () => {
+  const c = new Camera();
+  c.fills = true;
+  c.setViewport(1440, 900, 1, 58, 130);
+  c.setBoard(160, 120);
+  c.fit();
+  assert.deepEqual(c.view, { x: 80, y: 60, zoom: 8 });
+  c.flyToFit(0, 0);
+  assert.equal(c.view.zoom, 5);
+});
+
 test("fit does not exceed the maximum zoom", () => {
   const c = new Camera();
   c.setViewport(800, 600, 1);

@@ -20,6 +20,7 @@ test("arrows move the cursor or pan, WASD goes by key position, and other keys b
   assert.deepEqual(keyOf(press("KeyP", "P"), false), { kind: "colour", index: 15 });
   assert.equal(new Set(COLOUR_KEYS).size, 16);
   assert.deepEqual(keyOf(press("Enter", "Enter"), false), { kind: "enter" });
+  assert.deepEqual(keyOf(press("Enter", "Enter", true), false), { kind: "mark" });
   for (const [key, kind] of [["+", "zoomIn"], ["-", "zoomOut"], ["PageUp", "zoomIn"], ["PageDown", "zoomOut"], ["i", "inspect"], ["G", "grid"], ["h", "heat"], ["m", "menu"], ["Escape", "escape"]] as const) {
     assert.deepEqual(keyOf(press("", key), false), { kind });
   }

@@ -16,6 +16,8 @@ export const ZOOM_CLOSE = 24;
 
 /** The fraction of the uncovered viewport that a fitted board fills. */
 const FIT_FRACTION = 0.96;
+/** A viewport of this width or more is a desktop's, px. */
+const WIDE_PX = 1000;
 
 interface Flight {
   readonly from: View;
@@ -27,6 +29,8 @@ interface Flight {
 export class Camera {
   /** Called when the user pans or zooms directly. Animations (flights) do not call it. */
   onUserMove: () => void = () => {};
+  /** While it is set, fit makes the board about as large as a wide viewport, also under the panels. flyToFit clears it. */
+  fills = false;
 
   #viewport = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
   #board: Area = { x: 0, y: 0, width: 1, height: 1 }; // the part that is shown
@@ -101,7 +105,7 @@ export class Camera {
     this.#set(this.view);
   }
 
-  /** Shows the whole board, between the panels. */
+  /** Shows the whole board, between the panels unless `fills` is set. */
   fit(): void {
     this.#flight = null;
     this.#set(this.#fitView());
@@ -110,13 +114,18 @@ export class Camera {
 
   /** Animates to a view of the whole board. */
   flyToFit(nowMs: number, durationMs: number): void {
+    this.fills = false;
     this.flyTo(this.#fitView(), nowMs, durationMs);
     this.#fitted = true;
   }
 
   #fitView(): View {
-    const zoom = this.crisp(this.fitZoom, Math.floor);
     const { x, y, width, height } = this.#board;
+    if (this.fills && this.width >= WIDE_PX) {
+      const zoom = this.crisp(Math.min(this.width / width, this.height / height), Math.round);
+      return { x: x + width / 2, y: y + height / 2, zoom };
+    }
+    const zoom = this.crisp(this.fitZoom, Math.floor);
     return { x: x + width / 2, y: y + height / 2 + (this.#coveredBottom - this.#coveredTop) / 2 / zoom, zoom };
   }
 

@@ -9,11 +9,12 @@ import { Connector } from "./connector.ts";
 import { fetchBoard, fetchMe, setBaseURL } from "./http.ts";
 import { ChangeTracker } from "./mirror.ts";
 import { Painter } from "./painter.ts";
-import { LOUPE_REACH } from "./scene.ts";
 import { Session } from "./session.ts";
 import { chunksToFollow } from "./subscription.ts";
 import type { Answer, Call, Command, EngineEvent, Report, Status } from "./worker-messages.ts";
 
+/** The page gets changes within this many tiles of the selection or the cursor at once. The player may move there next. */
+const FOCUS_REACH = 3;
 /** The longest delay of the page's copy of the board. Changes near the selected tile or the cursor are sent at once. */
 const SYNC_MS = 1000;
 /** The shortest interval between two changes of the subscription. */
@@ -118,7 +119,7 @@ export class Engine {
   /** Reports whether a chunk is near the selected tile or the cursor. */
   #isNearFocus(chunk: number): boolean {
     const { selected, cursor } = this.#painter.scene;
-    return [selected, cursor].some((at) => at !== null && isNear(chunk, at, LOUPE_REACH));
+    return [selected, cursor].some((at) => at !== null && isNear(chunk, at, FOCUS_REACH));
   }
 
   #scheduleSync(): void {

@@ -74,7 +74,7 @@ export function drawSymbols(ctx: Context2D, v: Viewport, s: Size, board: BoardVi
 }
 
 export function drawMarks(ctx: Context2D, scene: Scene): void {
-  const { viewport: v, colours, pending, queue, hover, cursor, selected, aim } = scene;
+  const { viewport: v, colours, pending, queue, marked, hover, cursor, selected, aim } = scene;
   const fill = (p: Mark, alpha: number) => {
     const [x, y] = [v.deviceX(p.x), v.deviceY(p.y)];
     ctx.globalAlpha = alpha;
@@ -83,8 +83,9 @@ export function drawMarks(ctx: Context2D, scene: Scene): void {
     ctx.globalAlpha = 1;
   };
   if (aim !== null && v.view.zoom >= ZOOM_AIM) fill(aim, 0.7);
-  for (const p of queue) fill(p, 0.7);
+  for (const p of [...queue, ...marked]) fill(p, 0.7);
   for (const p of pending) fill(p, 1);
+  for (const p of marked) ring(ctx, v, p, 1, false);
   if (hover !== null) ring(ctx, v, hover, 1, false);
   if (selected !== null) ring(ctx, v, selected, 2, false);
   if (cursor !== null) ring(ctx, v, cursor, 3, false);

@@ -59,6 +59,7 @@ export interface Scene {
   symbols: boolean;
   pending: readonly Mark[];
   queue: readonly Mark[]; // tiles that wait to be sent
+  marked: readonly Mark[]; // tiles that the player has not confirmed yet
   hover: Point | null; // the tile under the mouse
   cursor: Point | null; // the tile that the keyboard is on
   selected: Point | null;
@@ -72,13 +73,10 @@ export function emptyScene(): Scene {
     viewport: new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], originals: [], light: [] },
     theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, overview: null, heat: false, farHeat: null, templates: [], overlay: null, map: null, rings: [],
     shown: { x: 0, y: 0, width: 1, height: 1 }, firstTiles: null, protectedAreas: [], painting: false,
-    grid: true, symbols: false, pending: [], queue: [], hover: null, cursor: null, selected: null, aim: null,
+    grid: true, symbols: false, pending: [], queue: [], marked: [], hover: null, cursor: null, selected: null, aim: null,
     placed: null, reducedMotion: false,
   };
 }
 
 /** The shortcut keys of the first colours, in palette order. */
 export const COLOUR_KEYS = "1234567890rtyuop";
-
-/** How many tiles the loupe shows on each side of its middle. */
-export const LOUPE_REACH = 3;

@@ -9,8 +9,7 @@ import type { Viewport } from "./viewport.ts";
 /** Dots, and their outlines, need at least this many device pixels per tile. */
 const DOTS_ZOOM_MIN = 3;
 const OUTLINES_ZOOM_MIN = 8;
-/** The outlines of light and of dark dots, as ImageData pixels. */
-const BLACK = 0xff000000;
+/** The outline of a dark dot, as an ImageData pixel. */
 const WHITE = 0xffffffff;
 /** The ring around the next tile is at least this large, in CSS pixels. */
 const RING_RADIUS_MIN = 7;
@@ -99,11 +98,16 @@ function wrongTiles({ templates, colours }: Scene, { corners }: Overlay, board: 
         const right = x >= 0 && y >= 0 && word === colours.originals[board.colourAt(x, y)];
         const at = (y - y0) * dots.width + x - x0;
         dotWords[at] = right ? 0 : word;
-        outlineWords[at] = right ? 0 : light.has(word) ? BLACK : WHITE;
+        outlineWords[at] = right ? 0 : light.has(word) ? darker(word) : WHITE;
       }
     }
   });
   return { dots, outlines };
+}
+
+/** Darkens a pixel by a quarter. A black outline would make a small, light dot look darker than a dark one. */
+function darker(word: number): number {
+  return word - ((word >>> 2) & 0x3f3f3f);
 }
 
 /** Draws a picture that has one pixel per tile, with its top left corner on tile (x, y). */

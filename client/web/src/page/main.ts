@@ -96,6 +96,7 @@ class Page {
         this.#follower.stop();
         this.#placing.tap(tap, tile);
       },
+      stroke: (from, to) => this.#placing.stroke(from, to),
       key: (key) => this.#key(key),
     });
     this.#ui = new UI({
@@ -129,6 +130,7 @@ class Page {
     this.#moderation = new Moderation({ ...parts, history: this.#history, setCompleteHistories });
     this.#stage.onFrame = () => {
       this.#actions.frame();
+      this.#placing.frame();
       this.#armedTile.frame();
       this.#firstView.frame();
     };
@@ -375,7 +377,7 @@ class Page {
 
   /** Cancels or closes one thing, the most urgent first. */
   #escape(): void {
-    const busy = this.#session.armed !== null || this.#placing.selected !== null;
+    const busy = this.#session.armed !== null || this.#placing.selected !== null || this.#placing.marking;
     if (!busy && this.#history.isOpen) this.#history.view?.close();
     else if (busy || !(this.#userHistory?.close() || this.#visits.card?.close())) this.#placing.escape();
   }
@@ -391,8 +393,11 @@ class Page {
         return this.#placing.moveCursor(key.dx, key.dy);
       case "colour":
         return this.#palette.pick(key.index);
+      case "palette":
+        return this.#palette.toggle();
       case "enter":
-        return this.#placing.enter();
+      case "mark":
+        return this.#placing.enter(key.kind === "mark");
       case "inspect":
         return this.#placing.inspect();
       case "escape":

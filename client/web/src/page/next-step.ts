@@ -1,4 +1,4 @@
-// Guides players to their next tile. A button names the next step and performs it, until the tile's card offers Place.
+// Guides players to their next tile. A button names the next step and performs it, until the button Place takes over.
 // Until the first tile, three hints explain the steps.
 
 import type { Point } from "../protocol/grid.ts";
@@ -13,7 +13,7 @@ import type { PageParts } from "./features.ts";
 
 interface Step {
   readonly hint: number; // index of the hint that explains it; -1 for none
-  readonly text: string; // "" if the tile's card has the button
+  readonly text: string; // "" if the button Place is the step
   perform?(): void;
 }
 
@@ -82,7 +82,8 @@ export class NextStep {
     const { session: { settings }, palette, placing } = this.#page;
     if (this.#state === "signedOut") return { hint: -1, text: t("timer.signedOut"), perform: this.#signIn };
     if (this.#state !== "ready" || settings === null) return null;
-    if (palette.colour === null) return { hint: 0, text: t("step.colour"), perform: () => palette.pick(suggestedColour(settings.palette)) };
+    if (palette.colour === null) return { hint: 0, text: t("step.colour"), perform: () => this.#offerColour(settings) };
+    if (placing.marking) return { hint: 2, text: "" };
     if (placing.selected === null || isProtected(settings, placing.selected) || placing.hasColour(placing.selected)) {
       return { hint: 1, text: usesTouch() ? t("step.tap") : t("step.click"), perform: () => this.#offerTile(settings) };
     }
@@ -93,6 +94,13 @@ export class NextStep {
   #middle(): Point {
     const { stage: { camera }, session: { settings } } = this.#page;
     return camera.fitted && settings !== null ? middleOf(shownArea(settings)) : camera.spot;
+  }
+
+  /** Selects a colour, and shows the others. */
+  #offerColour(settings: Settings): void {
+    const { palette } = this.#page;
+    palette.pick(suggestedColour(settings.palette));
+    palette.setFolded(false);
   }
 
   /** Selects a tile near the middle that lacks the selected colour. */

@@ -1,7 +1,9 @@
 // The desk's frame: a column beside the board, or a sheet below it on a phone.
 
 import { element, h, setText, t } from "../../app.js";
+import { hasEnded } from "../../protocol/settings.ts";
 import { isArriving, setArriving } from "../account/arrival.ts";
+import { isPainted } from "../setup/colours.ts";
 import { SetupGuide } from "../setup/guide.ts";
 import { AreaTab, confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
@@ -99,14 +101,19 @@ export class Panel {
     void this.#begin();
   }
 
-  /** Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide if that is due. */
+  /**
+   * Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide if that is due.
+   * After the event it stays closed, because it would keep the ending from them.
+   */
   async #begin(): Promise<void> {
     const arriving = isArriving();
     this.#show(0);
     await this.#guide?.openIfDue(() => this.#show(TABS.indexOf("event")), arriving);
+    const ended = arriving && hasEnded(this.#desk.page.session.settings!) && (await isPainted(this.#desk));
     if (!arriving || !isArriving() || !this.#element.isConnected) return;
     this.#welcome = welcomeNote(this.#desk);
     this.#content.prepend(this.#welcome);
+    if (ended) return;
     this.setOpen(true);
     this.#welcome.focus();
   }

@@ -3,7 +3,6 @@
 import { element, h, numberText, openSheet, setText, t, translate } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { Groups } from "../groups/groups.ts";
-import { PaletteFold } from "./fold.ts";
 import type { TemplateGuide } from "./guide.ts";
 import type { TemplateList } from "./list.ts";
 import { percentOf } from "./template.ts";
@@ -20,7 +19,6 @@ export class Bar {
   readonly #only = h("span", { class: "template-swatch" });
   readonly #swatch = h("span", { class: "template-swatch", role: "img" });
   readonly #action = h("span");
-  readonly #fold = new PaletteFold();
   readonly #next: HTMLButtonElement;
   readonly #root: HTMLElement;
 
@@ -63,7 +61,7 @@ export class Bar {
     const progress = entry?.template.progress ?? null;
     const guiding = !this.#root.hidden && (target !== null || progress === null || progress.wrong > 0);
     this.#root.classList.toggle("guiding", guiding);
-    this.#fold.update(guiding && this.#list.options.pick);
+    palette.setGuided?.(guiding && this.#list.options.pick); // a page from before an upgrade lacks it
     if (entry === null) return;
     setText(this.#name, nameOf(entry));
     const group = entry.shared?.group;

@@ -42,9 +42,20 @@ export function openPanel(id: string, title: string, ...children: readonly Node[
   return dialog;
 }
 
+/** Makes the open panel's tab close it, instead of opening it again. */
+export function closePanelByTab(tabs: Element): void {
+  tabs.addEventListener("click", (e) => {
+    if ((e.target as Element).getAttribute("aria-expanded") !== "true") return;
+    e.stopPropagation();
+    document.querySelector<HTMLDialogElement>(".panel[open]")?.close();
+  }, true);
+}
+
 function markOpenTab(): void {
   const open = document.querySelector(".panel[open]")?.id;
-  for (const tab of document.querySelectorAll<HTMLElement>("[data-panel]")) tab.ariaExpanded = String(tab.dataset["panel"] === open);
+  for (const tab of document.querySelectorAll<HTMLElement>("[data-panel]")) {
+    tab.setAttribute("aria-expanded", String(tab.dataset["panel"] === open));
+  }
 }
 
 function addSheet(id: string, title: string, children: readonly Node[]): HTMLDialogElement {

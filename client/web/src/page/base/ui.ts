@@ -3,12 +3,14 @@
 import type { Point } from "../../protocol/grid.ts";
 import { element, h, setText } from "./dom.ts";
 import { t } from "./i18n.ts";
-import { onlineWords, titleWords, type TimerWords } from "./words.ts";
+import { leftWords, onlineWords, titleWords, type TimerWords } from "./words.ts";
 
 const TOAST_MS = 4500;
 const TOASTS_MAX = 3;
 /** The minimum interval between updates of the coordinates, since each causes a layout. */
 const COORDS_PAUSE_MS = 100;
+/** The countdown stands out for this long before the board closes. */
+const LAST_CALL_MS = 5 * 60_000;
 
 export interface UIEvents {
   retry(): void;
@@ -26,7 +28,8 @@ export class UI {
   readonly #frozen = element("frozen", HTMLElement);
   readonly #frozenText = element("frozen-text", HTMLElement);
   readonly #frozenLeft = element("frozen-left", HTMLElement);
-  readonly #frozenClose = element("frozen-close", HTMLElement);
+  readonly #closing = element("closing", HTMLElement);
+  readonly #closingLeft = element("closing-left", HTMLElement);
   readonly #announcement = element("announcement", HTMLElement);
   readonly #announcementText = element("announcement-text", HTMLElement);
   readonly #coords = element("coords", HTMLElement);
@@ -37,8 +40,6 @@ export class UI {
   readonly #toasts = element("toasts", HTMLElement);
   readonly #spoken = element("spoken", HTMLElement);
   #closedAnnouncement = "";
-  #reminder = ""; // see setBanners
-  #closedReminder: string | null = null;
   #position: { at: Point | null; zoom: number } | null = null; // not shown yet
   #coordsTimer = 0;
 
@@ -50,10 +51,6 @@ export class UI {
     element("announcement-close", HTMLButtonElement).addEventListener("click", () => {
       this.#closedAnnouncement = this.#announcementText.textContent ?? "";
       this.#announcement.hidden = true;
-    });
-    this.#frozenClose.addEventListener("click", () => {
-      this.#closedReminder = this.#reminder;
-      this.#frozen.hidden = true;
     });
   }
 
@@ -70,18 +67,22 @@ export class UI {
     setText(this.#onlineText, onlineWords(people));
   }
 
-  /**
-   * left is a countdown beside the frozen banner. Screen readers do not announce its updates.
-   * With a reminder, the player can close that banner. It comes back when the reminder changes.
-   */
-  setBanners(announcement: string, frozen: string, left: string, reminder = ""): void {
+  /** left is a countdown beside the frozen banner. Screen readers do not announce its updates. */
+  setBanners(announcement: string, frozen: string, left: string): void {
     this.#announcement.hidden = announcement === "" || announcement === this.#closedAnnouncement;
     setText(this.#announcementText, announcement);
-    this.#frozen.hidden = frozen === "" || reminder === this.#closedReminder;
-    this.#reminder = reminder;
-    this.#frozenClose.hidden = reminder === "";
+    this.#frozen.hidden = frozen === "";
     setText(this.#frozenText, frozen);
     setText(this.#frozenLeft, left);
+  }
+
+  /** Shows in the header how long the board stays open, or nothing for 0. The label says when it closes. */
+  setClosing(leftMs: number, label: string): void {
+    this.#closing.hidden = leftMs === 0;
+    if (leftMs === 0) return;
+    this.#closing.title = label;
+    this.#closing.classList.toggle("soon", leftMs < LAST_CALL_MS);
+    setText(this.#closingLeft, leftWords(leftMs));
   }
 
   /** left is the remaining fraction of the cooldown. armed shows the Cancel button of a queued tile. */

@@ -4,7 +4,7 @@ import type { Point } from "../../protocol/grid.ts";
 import type { Stage } from "./stage.ts";
 
 /** The panels that a bubble has to stay clear of. */
-const PANELS = ".top > :not(.gap), .banner, .sides > *, .row > *, .dock > :not(.row, #toasts, #hints)";
+const PANELS = ".top > :not(.gap), .banner, .sides > *, .dock > :not(#toasts)";
 
 /** Moves a .callout element above a tile, or below it if a panel is in the way. Hides it if neither side is free, or the tile is null or off screen. */
 export function pointAt(callout: HTMLElement, stage: Stage, tile: Point | null): void {
@@ -23,4 +23,5 @@ export function pointAt(callout: HTMLElement, stage: Stage, tile: Point | null):
   callout.hidden = true;
 }
 
-const overlap = (a: DOMRect, b: DOMRect) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+/** Reports whether two boxes of the screen overlap. */
+export const overlap = (a: DOMRect, b: DOMRect) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;

@@ -13,8 +13,6 @@ const TICK_MS = 250;
 const SLOW_TICK_MS = 5000;
 /** A countdown shorter than this is about to show seconds. */
 const SECONDS_MS_MAX = 70_000;
-/** A dismissed banner of the closing comes back this long before it. */
-const LAST_CALL_MS = 5 * 60_000;
 
 export interface CountdownEvents {
   /** Time has passed. The page has to call show. */
@@ -65,8 +63,9 @@ export class Countdowns {
     const { settings } = this.#session;
     if (settings === null) return;
     const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(), this.#nowMs);
-    const closing = left !== "" && !settings.frozen; // the other banners say why nobody can place
-    this.#ui.setBanners(settings.announcement, text, left, closing ? `${settings.closesMs} ${this.#plannedInMs() < LAST_CALL_MS}` : "");
+    const closing = left !== "" && !settings.frozen; // a banner says only why the player cannot place
+    this.#ui.setBanners(settings.announcement, closing ? "" : text, left);
+    this.#ui.setClosing(closing ? this.#plannedInMs() : 0, text);
   }
 
   /** The time until the board opens or closes, by the node's clock; 0 if nothing is planned. */
@@ -112,6 +111,7 @@ export class Countdowns {
   #showCount(count: number, limit: number): void {
     this.#count.hidden = count === 0;
     if (count === 0) return;
+    this.#count.classList.toggle("full", count === limit);
     setText(this.#count, `${count}/${limit}`);
     this.#count.title = this.#count.ariaLabel = t("timer.turns", { count, limit });
   }

@@ -24,8 +24,9 @@ export interface Tap {
   readonly touch: boolean;
   /** A right click or a long press, which inspects the tile instead of placing. */
   readonly inspect: boolean;
-  /** The second click of a double click. */
+  /** The second of a double click or a double tap. */
   readonly repeated: boolean;
+  readonly shift: boolean;
 }
 
 export interface InputEvents {
@@ -34,8 +35,8 @@ export interface InputEvents {
   /** Like moved, for a step of a drag with one pointer. */
   dragged(): void;
   tap(tap: Tap): void;
-  /** A finger tapped twice. */
-  doubleTap(px: number, py: number): void;
+  /** A step of a drag with Shift. Returns false if it marks no tiles, so that it pans. */
+  stroke(from: Pointer, to: Pointer): boolean;
   /** The mouse is over this point of the board, or left it. */
   hover(at: { px: number; py: number } | null): void;
   /** A shortcut was pressed. Arrows are reported only while the board has keyboard focus; otherwise they pan. */
@@ -74,6 +75,7 @@ export class Input {
   #down: Pointer = { px: 0, py: 0 };
   #tapping = false; // the gesture may still be a tap
   #pinched = false;
+  #stroking = false; // the gesture began with Shift
   #longPressTimer = 0;
   #tapMs = -Infinity; // of the last tap of a finger
   #tapAt: Pointer = { px: 0, py: 0 };
@@ -139,6 +141,7 @@ export class Input {
     this.#glide.stop();
     this.#tapping = this.#pointers.size === 1;
     this.#pinched = this.#pointers.size > 1;
+    this.#stroking = e.shiftKey;
     this.#down = at;
     clearTimeout(this.#longPressTimer);
     if (this.#tapping && e.pointerType === "touch") this.#longPressTimer = window.setTimeout(() => this.#longPress(), TAP_MS_MAX);
@@ -147,7 +150,7 @@ export class Input {
   #longPress(): void {
     if (!this.#tapping) return;
     this.#tapping = false;
-    this.#events.tap({ ...this.#down, touch: true, inspect: true, repeated: false });
+    this.#events.tap({ ...this.#down, touch: true, inspect: true, repeated: false, shift: false });
   }
 
   #pointerMove(e: PointerEvent): void {
@@ -165,6 +168,7 @@ export class Input {
     }
     this.#pointers.set(e.pointerId, at);
     if (this.#pointers.size > 1) return this.#pinch(before, at);
+    if (this.#stroking && this.#events.stroke(before, at)) return;
     this.#camera.panBy(at.px - before.px, at.py - before.py);
     if (!this.#pinched) this.#glide.sample(at.px, at.py, e.timeStamp);
     this.#events.dragged();
@@ -199,8 +203,8 @@ export class Input {
     if (!this.#tapping || !released) return;
     this.#tapping = false;
     if (e.button !== 0 && e.button !== 2) return;
-    if (touch && this.#isDoubleTap(e.timeStamp)) this.#events.doubleTap(this.#down.px, this.#down.py);
-    else this.#events.tap({ ...this.#down, touch, inspect: e.button === 2, repeated: !touch && this.#clicks > 1 });
+    const repeated = touch ? this.#isDoubleTap(e.timeStamp) : this.#clicks > 1;
+    this.#events.tap({ ...this.#down, touch, inspect: e.button === 2, repeated, shift: e.shiftKey });
   }
 
   #isDoubleTap(ms: number): boolean {
@@ -222,7 +226,7 @@ export class Input {
 
   /**
    * Drops a click on a button if the press began elsewhere. Browsers click whatever is under a finger when it lifts. Otherwise a tap on
-   * the board could press the button of the card that it has just opened.
+   * the board could press a button of the card that it has just opened.
    */
   #click(e: MouseEvent): void {
     const button = (e.target as Element).closest("button, a, summary");
@@ -273,13 +277,13 @@ export class Input {
   #keyDown(e: KeyboardEvent): void {
     if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented) return;
     const target = e.target as HTMLElement;
-    if (target.closest("dialog, input:not([type=radio]), textarea, select, .loupe") !== null) return;
+    if (target.closest("dialog, input:not([type=radio]), textarea, select") !== null) return;
     const onControl = target.closest("button, input, a, summary") !== null; // these handle arrows and Enter themselves
     const hasCursor = this.#hasCursor && target === this.#canvas;
     const key = keyOf(e, hasCursor);
     if (key === null) return;
-    if (onControl && (key.kind === "move" || key.kind === "enter" || e.code.startsWith("Arrow"))) return;
-    if (e.code.startsWith("Arrow") || key.kind === "enter") e.preventDefault();
+    if (onControl && (key.kind === "move" || e.key === "Enter" || e.code.startsWith("Arrow"))) return;
+    if (e.code.startsWith("Arrow") || e.key === "Enter") e.preventDefault();
     if (key.kind === "pan") {
       this.#keys.add(e.code);
       this.#events.moved();

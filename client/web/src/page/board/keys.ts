@@ -3,7 +3,7 @@
 import { COLOUR_KEYS } from "../../engine/scene.ts";
 
 export type Key =
-  | { readonly kind: "enter" | "escape" | "zoomIn" | "zoomOut" | "inspect" | "grid" | "heat" | "menu" | "pan" | "nextWrong" }
+  | { readonly kind: "enter" | "mark" | "escape" | "zoomIn" | "zoomOut" | "inspect" | "grid" | "heat" | "menu" | "palette" | "pan" | "nextWrong" }
   | { readonly kind: "move"; readonly dx: number; readonly dy: number } // of the cursor, in tiles
   | { readonly kind: "colour"; readonly index: number };
 
@@ -46,7 +46,7 @@ export function keyOf(e: KeyPress, hasCursor: boolean): Key | null {
   if (colour >= 0) return { kind: "colour", index: colour };
   switch (characterOf(e)) {
     case "enter":
-      return { kind: "enter" };
+      return { kind: e.shiftKey ? "mark" : "enter" };
     case "escape":
       return { kind: "escape" };
     case "+":
@@ -58,6 +58,8 @@ export function keyOf(e: KeyPress, hasCursor: boolean): Key | null {
       return { kind: "zoomOut" };
     case "i":
       return { kind: "inspect" };
+    case "c":
+      return { kind: "palette" };
     case "g":
       return { kind: "grid" };
     case "h":

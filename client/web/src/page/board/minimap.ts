@@ -47,7 +47,7 @@ export class Minimap {
     const scene = this.#scene;
     const { board, shown } = scene;
     const c = this.#camera;
-    if (!this.#shown || board === null || c.view.zoom <= c.fitZoom * 1.3) {
+    if (!this.#shown || board === null || c.fitted || c.view.zoom <= c.fitZoom * 1.3) {
       this.#box.hidden = true;
       scene.map = null;
       return;

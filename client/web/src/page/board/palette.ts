@@ -1,4 +1,5 @@
 // The palette: a group of radio buttons with the names of the colours, and one more for looking without placing.
+// A button of the bar shows the selected colour, and folds the palette. Small screens keep it folded between two picks.
 
 import { symbolOf } from "../../engine/marks.ts";
 import { COLOUR_KEYS } from "../../engine/scene.ts";
@@ -13,8 +14,8 @@ const LOOK = "look";
 const COLUMNS_MAX = 18;
 const COLUMNS_NARROW_MAX = 9;
 const COLUMNS_PHONE_MAX = 7; // of 44 px each on a screen of 360
-/** A palette that would need more rows on a phone gets smaller swatches. */
-const PHONE_ROWS_MAX = 3;
+/** A screen without room for both the board and the palette. style.css has the same query. */
+const SMALL = "(max-width: 640px), (max-height: 480px)";
 const EYE = "M2 12s3.6-7 10-7 10 7 10 7-3.6 7-10 7-10-7-10-7z";
 
 export class Palette {
@@ -25,6 +26,10 @@ export class Palette {
 
   readonly #group = element("palette", HTMLFieldSetElement);
   readonly #caption = element("brush", HTMLElement);
+  readonly #button = element("palette-fold", HTMLButtonElement);
+  readonly #swatch = element("brush-chip", HTMLElement);
+  readonly #small = matchMedia(SMALL);
+  #guided = false;
   #entries: readonly PaletteEntry[] = [];
   #colour: number | null = null;
   #mode: ColourMode = "painted";
@@ -35,6 +40,38 @@ export class Palette {
       const value = (e.target as HTMLInputElement).value;
       this.#select(value === LOOK ? null : Number(value));
     });
+    this.#group.addEventListener("click", (e) => {
+      if (e.detail > 0 && e.target instanceof HTMLInputElement) this.makeRoom(); // arrow keys click too, with a detail of 0
+    });
+    this.#button.addEventListener("click", () => this.toggle());
+    this.#small.addEventListener("change", () => this.#resetFold());
+    this.#resetFold();
+  }
+
+  /** Folds or unfolds the palette. */
+  setFolded(folded: boolean): void {
+    if (folded && this.#group.contains(document.activeElement)) this.#button.focus();
+    this.#button.setAttribute("aria-expanded", String(!folded));
+  }
+
+  toggle(): void {
+    this.setFolded(this.#button.getAttribute("aria-expanded") === "true");
+  }
+
+  /** Folds the palette on a small screen. */
+  makeRoom(): void {
+    if (this.#small.matches) this.setFolded(true);
+  }
+
+  /** While a template picks the colours, the palette starts folded on every screen. */
+  setGuided(guided: boolean): void {
+    if (guided === this.#guided) return;
+    this.#guided = guided;
+    this.#resetFold();
+  }
+
+  #resetFold(): void {
+    this.setFolded(this.#guided || this.#small.matches);
   }
 
   /** The selected colour, or null if there is none. */
@@ -108,7 +145,6 @@ export class Palette {
       const count = open.length + 1;
       this.#group.style.setProperty(name, String(Math.ceil(count / Math.ceil(count / max))));
     }
-    this.#group.classList.toggle("many", open.length >= PHONE_ROWS_MAX * COLUMNS_PHONE_MAX);
     this.#group.disabled = false;
     this.#select(this.#colour);
   }
@@ -135,6 +171,7 @@ export class Palette {
   #select(colour: number | null): void {
     this.#colour = colour;
     setText(this.#caption, colour === null ? "" : this.name(colour));
+    this.#swatch.style.background = colour === null ? "" : this.css(colour);
     this.onChange();
   }
 }

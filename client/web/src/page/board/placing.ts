@@ -1,4 +1,5 @@
-// Decides what a tap or a key does on the board: select a tile, inspect it or place on it. Keeps the selection and the keyboard's cursor.
+// Decides what a tap or a key does on the board: inspect a tile, choose it, mark it or place on it.
+// Keeps the selection, the marked tiles and the keyboard's cursor, and labels the button Place.
 
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
 import type { Mark } from "../../engine/scene.ts";
@@ -6,20 +7,24 @@ import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
 import type { Refusal } from "../../protocol/refusals.ts";
 import { contains, isProtected, middleOf, shownArea, type Area } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
+import { element, setText } from "../base/dom.ts";
 import { t } from "../base/i18n.ts";
 import { holdMs, type Prefs } from "../base/prefs.ts";
 import type { UI } from "../base/ui.ts";
 import { isConnected, type TimerWords } from "../base/words.ts";
+import { Clearance } from "./clearance.ts";
 import { usesTouch, type Tap } from "./input.ts";
-import { Loupe } from "./loupe.ts";
+import { markedWords, same, tilesOfLine, withMark } from "./marked.ts";
 import type { Palette } from "./palette.ts";
 import type { RemoteSession } from "./remote.ts";
 import { ZOOM_INSPECT, type Stage } from "./stage.ts";
-import { TileCard, type PlaceButton } from "./tile-card.ts";
+import { TileCard } from "./tile-card.ts";
 import { clickZoom } from "./zoom.ts";
 
 /** Screen readers hear the cursor's position after it rests this long, so holding an arrow key does not flood them. */
 const SPEAK_PAUSE_MS = 350;
+/** A finger often misses smaller tiles. So below this zoom, a tap that chooses a tile also zooms in. */
+const ZOOM_FINGER = 16;
 
 /** Helps to paint a template (features/templates). */
 export interface Guide {
@@ -41,12 +46,17 @@ export class Placing {
   readonly #ui: UI;
   readonly #prefs: Prefs;
   readonly #refused: (code: Refusal) => void;
-  readonly #loupe: Loupe;
   readonly #card: TileCard;
+  readonly #clearance: Clearance;
+  readonly #placeButton = element("place", HTMLButtonElement);
+  readonly #unmarkButton = element("unmark", HTMLButtonElement);
   #disabled = false; // a past or saved board is shown
   #selected: Point | null = null;
-  #forPlacing = false; // the tile was selected for placing, not only for inspecting
+  #forPlacing = false; // the tile was selected for placing, so it has no card
   #touched = false; // it was selected by touch
+  #marks: readonly Mark[] = []; // oldest first; only on boards with saved turns
+  #lastCount = 1; // how many tiles the last press placed; Cancel takes them all back
+  #dragExplained = false;
   #cursor: Point | null = null;
   #queuedToast = ""; // the message about the tile that waits
   #speakTimer = 0;
@@ -59,16 +69,7 @@ export class Placing {
     this.#ui = ui;
     this.#prefs = prefs;
     this.#refused = refused;
-    this.#loupe = new Loupe({
-      nudge: (dx, dy) => this.#nudge(dx, dy),
-      colour: (tile) => {
-        const s = session.settings;
-        const within = s !== null && contains(shownArea(s), tile);
-        return within ? palette.css(session.board.colourAt(tile.x, tile.y)) : null;
-      },
-    });
     this.#card = new TileCard(palette, {
-      place: () => this.press(),
       close: () => this.select(null),
       openUser: (user) => {
         this.select(null);
@@ -78,10 +79,10 @@ export class Placing {
         if (this.#cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
       },
     });
-    new ResizeObserver(() => {
-      // The board must not move under a mouse, whose next click may place.
-      if (this.#selected !== null && (this.#touched || this.#forPlacing)) stage.uncover(this.#selected, this.#card.element);
-    }).observe(this.#card.element);
+    // The board must not move under a mouse that inspects, because its next click may place.
+    this.#clearance = new Clearance(stage, () => (this.#touched || this.#forPlacing ? this.#selected : null));
+    this.#placeButton.addEventListener("click", () => this.press());
+    this.#unmarkButton.addEventListener("click", () => this.#setMarks([]));
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
   }
 
@@ -97,6 +98,7 @@ export class Placing {
     if (disabled && !this.#disabled) this.select(null);
     this.#disabled = disabled;
     this.aim();
+    this.show();
   }
 
   get selected(): Point | null {
@@ -113,25 +115,104 @@ export class Placing {
     return this.#card.placerName;
   }
 
+  /** Whether some tiles are marked. */
+  get marking(): boolean {
+    return this.#marks.length > 0;
+  }
+
+  /** Whether the player can mark several tiles now. */
+  get #canMark(): boolean {
+    return this.#brush !== null && this.#stage.closeEnough && (this.marking || this.#marksMax > 1);
+  }
+
+  /** Marked tiles go into the queue, so their limit is the room in it. */
+  get #marksMax(): number {
+    return (this.#session.settings?.savedTurns ?? 1) - this.#session.queue.length;
+  }
+
+  get #brush(): number | null {
+    return this.#disabled ? null : this.#palette.colour;
+  }
+
   get cursor(): Point | null {
     return this.#cursor;
   }
 
+  /** Call this before each frame. */
+  frame(): void {
+    this.#clearance.frame(this.#selected ?? this.#session.armed);
+  }
+
   /** Handles a tap or click on the board. */
-  tap({ px, py, touch, inspect, repeated }: Tap, tile: Point | null): void {
+  tap({ px, py, touch, inspect, repeated, shift }: Tap, tile: Point | null): void {
+    const marksNeighbour = this.marking && !same(tile, this.#selected); // a quick finger does not mean a double tap
+    if (touch && repeated && !marksNeighbour) return this.#stage.zoomAt(px, py, 2);
     this.#setCursor(null);
     if (tile === null) return this.select(null);
-    const brush = inspect || this.#disabled ? null : this.#palette.colour;
     const { zoom } = this.#stage.camera.view;
     if (zoom < (inspect && !touch ? ZOOM_INSPECT : ZOOM_AIM)) {
       // Too far away to hit one tile: go closer first.
       return this.#stage.zoomAt(px, py, clickZoom(this.#stage.camera.target.zoom));
     }
-    if (this.#disabled || (brush !== null && this.guide?.tap(tile))) return;
-    if (brush === null || touch) return this.select(tile, brush !== null, touch); // a touch only selects; the card's button places
-    if (repeated) return; // the first click has zoomed in or placed, and a second tile would waste the next turn
-    void this.place(tile);
+    if (this.#disabled) return;
+    if (inspect || this.#brush === null) return this.select(tile, false, touch);
+    if (this.marking || (shift && this.#canMark)) return this.#toggleMark(tile);
+    if (this.guide?.tap(tile)) return;
+    if (!touch) {
+      if (!repeated) void this.place(tile); // after a first click that zoomed in or placed, it would waste a turn
+      return;
+    }
+    // A touch only chooses, and the button places. For a tile that cannot be painted, the button says why.
+    if (zoom < ZOOM_FINGER) this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
+    if (this.#canMark && this.#objection(tile) === "") this.#mark(tile);
+    else this.select(tile, true, true);
   }
+
+  // ---- marked tiles ----
+
+  /** Marks the tiles under one step of a drag; its ends are null off the board. Returns false if the player cannot mark. */
+  stroke(from: Point | null, to: Point | null): boolean {
+    if (!this.#canMark) return false;
+    if (from === null || to === null || (this.marking && same(from, to))) return true;
+    for (const tile of tilesOfLine(from, to)) this.#mark(tile);
+    return true;
+  }
+
+  /** Marks a tile with the selected colour, or says why that is not possible. */
+  #mark(tile: Point): void {
+    this.guide?.aim(tile);
+    const colour = this.#brush;
+    if (colour === null) return;
+    const objection = this.#objection(tile);
+    if (objection !== "") return this.#ui.toast(objection);
+    const marks = withMark(this.#marks, { ...tile, colour }, this.#marksMax);
+    if (marks === null) return this.#toastQueued(t("place.marksFull", { max: this.#marks.length }));
+    this.#setMarks(marks);
+  }
+
+  /** Marks a tile, or unmarks it if its mark has the selected colour. */
+  #toggleMark(tile: Point): void {
+    this.guide?.aim(tile);
+    const kept = this.#marks.filter((mark) => !same(mark, tile) || mark.colour !== this.#brush);
+    if (kept.length < this.#marks.length) this.#setMarks(kept);
+    else this.#mark(tile);
+  }
+
+  /** Returns why the selected colour cannot go on a tile, or "". */
+  #objection(tile: Point): string {
+    return this.#protected(tile) ? t("refusal.protected") : this.hasColour(tile) ? t("refusal.same") : "";
+  }
+
+  /** Replaces the marks, and selects the newest. */
+  #setMarks(marks: readonly Mark[]): void {
+    this.#ui.dismiss(this.#queuedToast);
+    this.#stage.renderer.scene.marked = this.#marks = marks;
+    const newest = marks.at(-1);
+    this.select(newest ? { x: newest.x, y: newest.y } : null, true);
+    this.#ui.say(this.marking ? t("place.marked", { n: marks.length }) : "");
+  }
+
+  // ---- the keyboard ----
 
   /** Moves the keyboard's cursor by (dx, dy) tiles. */
   moveCursor(dx: number, dy: number): void {
@@ -159,12 +240,17 @@ export class Placing {
     return tile !== null && settings !== null && isProtected(settings, tile);
   }
 
-  /** Handles Enter: places on the cursor's tile or the selected one. Without a colour, it inspects the tile. */
-  enter(): void {
+  /**
+   * Handles Enter: places the marked tiles, or else on the cursor's tile or the selected one. With Shift, it marks or unmarks the tile.
+   * Without a colour, it inspects the tile.
+   */
+  enter(shift: boolean): void {
+    if (this.marking && !shift) return this.press();
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
     if (tile === null || this.#disabled) return;
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
+    else if (shift && this.#canMark) this.#toggleMark(tile);
     else if (this.#cursor !== null || same(this.#selected, tile)) void this.place(tile);
     else this.select(tile, true);
   }
@@ -175,38 +261,61 @@ export class Placing {
     if (tile !== null && !this.#disabled) this.select(tile);
   }
 
-  /** Escape: cancels the newest waiting tile, or else the selection, or else the colour. */
+  /** Escape: drops the marks, or else the newest waiting tiles, or else the selection, or else the colour. */
   escape(): void {
-    if (this.#session.armed !== null) this.cancel();
+    if (this.marking) this.#setMarks([]);
+    else if (this.#session.armed !== null) this.cancel();
     else if (this.#selected !== null) this.select(null);
     else if (this.#palette.colour !== null) this.#palette.drop();
   }
 
-  /** Cancels the newest tile that waits to be sent. */
+  // ---- placing ----
+
+  /** Cancels the newest tile that waits to be sent, and those that were marked with it. */
   cancel(): void {
-    this.#session.disarm();
+    for (let i = 0; i < this.#lastCount; i++) this.#session.disarm();
+    this.#lastCount = 1;
     this.#toastQueued(t("place.disarmed"));
   }
 
-  /** Places on the selected tile. */
+  /** Places the marked tiles, or else on the selected tile. */
   press(): void {
-    if (this.#selected !== null) void this.place(this.#selected);
+    if (this.marking) void this.#placeMarks();
+    else if (this.#selected !== null) void this.place(this.#selected);
+  }
+
+  /** Hands the marked tiles to the queue. If that has become too short for them, the rest stay marked. */
+  async #placeMarks(): Promise<void> {
+    if (!(await this.mayPlace()) || !this.marking) return;
+    const marks = this.#marks.slice(0, Math.max(1, this.#marksMax));
+    this.#setMarks(this.#marks.slice(marks.length));
+    await this.#session.join();
+    const sent = await Promise.all(marks.map((mark) => this.#send(mark)));
+    this.#lastCount = sent.filter(Boolean).length || this.#lastCount;
   }
 
   /** Places the selected colour on a tile. Returns false if that is refused at once. */
   async place(tile: Point): Promise<boolean> {
-    const colour = this.#palette.colour;
-    if (colour === null || this.#disabled) return false;
+    const colour = this.#brush;
+    if (colour === null) return false;
     if (!(await this.mayPlace())) {
       this.select(tile, true, this.#touched);
       return false;
     }
     const selected = this.#selected;
     await this.#session.join();
+    if (!(await this.#send({ ...tile, colour }))) return false;
+    this.#lastCount = 1;
+    if (selected !== null && this.#selected === selected) this.select(null);
+    return true;
+  }
+
+  /** Sends or queues a tile, and tells the player if it has to wait. Returns false if it is refused at once. */
+  async #send(tile: Mark): Promise<boolean> {
     const { queue, queueFull, armed, settings } = this.#session;
     const replaced = queueFull && !queue.some((other) => same(other, tile)) ? armed : null;
     const one = settings?.savedTurns === 1;
-    const result = await this.#session.place(tile.x, tile.y, colour, holdMs(this.#prefs, settings?.cooldownMs ?? 0));
+    const result = await this.#session.place(tile.x, tile.y, tile.colour, holdMs(this.#prefs, settings?.cooldownMs ?? 0));
     if (!result.ok) {
       this.#refused(result.code);
       return false;
@@ -218,7 +327,6 @@ export class Placing {
       this.#toastQueued(t("place.keepOpen"));
       this.#ui.say(t("place.held"));
     }
-    if (selected !== null && this.#selected === selected) this.select(null);
     return true;
   }
 
@@ -252,34 +360,26 @@ export class Placing {
 
   /** Shows where the selected colour would go. */
   aim(): void {
-    const at = this.#cursor ?? (this.#forPlacing ? this.#selected : this.#stage.hover);
+    const at = this.#cursor ?? (this.#forPlacing && !this.marking ? this.#selected : this.#stage.hover);
     this.guide?.aim(at);
-    const colour = this.#disabled ? null : this.#palette.colour;
+    const colour = this.#brush;
     const forbidden = colour !== null && this.#protected(at);
     this.#stage.canvas.classList.toggle("forbidden", forbidden);
     this.#stage.renderer.scene.painting = colour !== null;
     this.#stage.renderer.scene.aim = at === null || colour === null || forbidden ? null : { ...at, colour };
   }
 
-  #nudge(dx: number, dy: number): void {
-    const s = this.#session.settings;
-    const from = this.#selected;
-    if (s === null || from === null) return;
-    const tile = moveWithin(shownArea(s), from, dx, dy);
-    if (same(tile, from)) return;
-    this.select(tile, this.#forPlacing, this.#touched);
-    this.#stage.show(tile);
-  }
-
   // ---- the selected tile ----
 
+  /** Selects a tile, or none. Unless it is selected for placing, its card opens. */
   select(tile: Point | null, forPlacing = false, touched = false): void {
     this.#selected = tile;
-    this.#forPlacing = forPlacing;
+    this.#forPlacing = forPlacing && tile !== null;
     this.#touched = touched;
     this.#stage.renderer.scene.selected = tile;
     if (tile === null && this.#card.element.contains(document.activeElement)) this.#stage.canvas.focus();
-    this.#card.setTile(tile);
+    this.#card.setTile(forPlacing ? null : tile);
+    if (tile !== null) this.#palette.makeRoom();
     this.aim();
     this.show();
     this.onSelect();
@@ -292,28 +392,50 @@ export class Placing {
     this.select(tile, true, usesTouch());
   }
 
-  /** Shows the timer's new state on the card. */
+  /** Shows the timer's new state on the button. */
   setTimer(timer: TimerWords): void {
     this.#timer = timer;
     this.show();
   }
 
-  /** Updates the card and the loupe. */
+  /** Updates the card and the buttons. Without a colour, nothing stays marked or selected for placing. */
   show(): void {
+    if (this.#brush === null && (this.marking || this.#forPlacing)) return this.#setMarks([]);
     const tile = this.#selected;
-    const withLoupe = tile !== null && this.#forPlacing && this.#touched && this.#palette.colour !== null;
-    this.#loupe.show(withLoupe ? tile : null, this.#palette.colour === null ? null : this.#palette.css(this.#palette.colour));
-    if (tile !== null) this.#card.show(this.#session.board.colourAt(tile.x, tile.y), this.#button(tile));
+    if (tile !== null) this.#card.show(this.#session.board.colourAt(tile.x, tile.y));
+    const target = this.#marks.at(-1) ?? tile;
+    const button = target && this.#button(target);
+    const focused = document.activeElement;
+    this.#placeButton.hidden = button === null;
+    this.#unmarkButton.hidden = !this.marking;
+    if ([this.#placeButton, this.#unmarkButton].some((e) => e === focused && e.hidden)) this.#stage.canvas.focus();
+    this.#explainDrag();
+    if (target === null || button === null) return;
+    setText(this.#placeButton, button.text);
+    this.#placeButton.disabled = !button.enabled;
+    this.#placeButton.dataset["at"] = `${target.x},${target.y}`;
   }
 
-  #button(tile: Point): PlaceButton | null {
-    if (this.#protected(tile)) return { text: t("place.protected"), enabled: false };
-    const brush = this.#palette.colour;
+  /** Tells a player with a mouse, once in a visit, how to spend several turns at once. */
+  #explainDrag(): void {
+    if (this.#dragExplained || !this.#canMark || this.guide !== null || (this.#session.turns?.count ?? 0) < 2) return;
+    this.#dragExplained = true;
+    if (!usesTouch()) this.#ui.toast(t("place.drag"));
+  }
+
+  /** Returns the state of the button that places on a tile, which is the newest mark if there are any. */
+  #button(tile: Point): { text: string; enabled: boolean } | null {
+    const brush = this.#marks.at(-1)?.colour ?? this.#brush;
+    if (!this.marking && this.#protected(tile)) return { text: t("place.protected"), enabled: false };
     if (brush === null) return null;
     const { state, text, clock } = this.#timer;
     const colour = this.#palette.name(brush);
     if (!isConnected(this.#session.state)) return { text: t("timer.unknown"), enabled: false };
-    if (this.hasColour(tile)) return { text: t("place.same", { colour }), enabled: false };
+    if (!this.marking && this.hasColour(tile)) return { text: t("place.same", { colour }), enabled: false };
+    if (this.#marks.length > 1 && ["ready", "waiting", "sending", "signedOut"].includes(state)) {
+      const { turns, queue } = this.#session;
+      return { text: markedWords(this.#marks.length, (turns?.count ?? Infinity) - queue.length), enabled: true };
+    }
     const queues = state === "waiting" || (state === "sending" && this.#session.turns !== null);
     if (queues && this.#session.queueFull) return { text: t("place.replace"), enabled: true };
     if (queues && this.#session.armed !== null) return { text: t("place.queue", { colour }), enabled: true };
@@ -326,17 +448,17 @@ export class Placing {
   changed(chunk: number, tiles: Tiles | null): void {
     const tile = this.#selected;
     if (tile === null) return;
-    this.#loupe.changed(chunk);
     this.#card.changed(chunk, tiles);
     if (chunkOf(tile.x, tile.y) !== chunk) return;
     this.show();
     this.onSelect();
   }
 
-  /** Clears the selection and the cursor if they are outside the part of the board that is shown. */
+  /** Clears the selection, marks and the cursor if they are outside the part of the board that is shown. */
   setShownArea(shown: Area): void {
     const outside = (p: Point | null) => p !== null && !contains(shown, p);
     if (outside(this.#selected)) this.select(null);
+    if (this.#marks.some(outside)) this.#setMarks(this.#marks.filter((mark) => !outside(mark)));
     if (outside(this.#cursor)) this.#setCursor(null);
   }
 }
@@ -344,8 +466,4 @@ export class Placing {
 /** Moves a tile by (dx, dy), and stops at an area's edges. */
 function moveWithin(a: Area, { x, y }: Point, dx: number, dy: number): Point {
   return { x: clamp(x + dx, a.x, a.x + a.width - 1), y: clamp(y + dy, a.y, a.y + a.height - 1) };
-}
-
-function same(a: Point | null, b: Point | null): boolean {
-  return a !== null && b !== null && a.x === b.x && a.y === b.y;
 }

@@ -21,6 +21,8 @@ export interface StageEvents {
   /** The view or the hovered tile has changed. middle is the tile at the centre of the view. */
   moved(hover: Point | null, middle: Point): void;
   tap(tap: Tap, tile: Point | null): void;
+  /** A drag with Shift has moved between two tiles, which are null off the board. Returns false if it should pan. */
+  stroke(from: Point | null, to: Point | null): boolean;
   key(key: Key): void;
 }
 
@@ -51,7 +53,7 @@ export class Stage {
       moved: () => this.moved(),
       dragged: () => this.#dragged(),
       tap: (tap) => events.tap(tap, this.camera.tileAt(tap.px, tap.py)),
-      doubleTap: (px, py) => this.zoomAt(px, py, 2),
+      stroke: (from, to) => events.stroke(this.camera.tileAt(from.px, from.py), this.camera.tileAt(to.px, to.py)),
       hover: (at) => {
         if (at === this.#mouse) return; // both are null
         this.#mouse = at;
@@ -60,6 +62,7 @@ export class Stage {
       key: (key) => events.key(key),
       glides: () => !this.#reducedMotion.matches,
     });
+    this.camera.fills = true;
     this.#watchSize();
   }
 
@@ -145,7 +148,7 @@ export class Stage {
     this.moved();
   }
 
-  /** Moves the view if a panel hides the tile. The tile ends up above the panel, or beside it where there is no room above. */
+  /** Moves the view if a panel hides the tile. The tile ends up below a panel at the top, and above or beside one of the dock. */
   uncover(tile: Point, panel: Element): void {
     const box = panel.getBoundingClientRect();
     const canvas = this.canvas.getBoundingClientRect();
@@ -153,7 +156,11 @@ export class Stage {
     const px = canvas.left + canvas.width / 2 + (tile.x + 0.5 - x) * zoom;
     const py = canvas.top + canvas.height / 2 + (tile.y + 0.5 - y) * zoom;
     const margin = zoom / 2 + CLEARANCE_PX;
-    if (px < box.left - margin || px > box.right + margin || py < box.top - margin || py > canvas.bottom) return;
+    if (box.height === 0 || px < box.left - margin || px > box.right + margin || py < box.top - margin || py > canvas.bottom) return;
+    if (!this.#dock.contains(panel)) {
+      if (py < box.bottom + margin) this.goTo({ x, y: y + (py - box.bottom - margin) / zoom, zoom });
+      return;
+    }
     const above = box.top - this.#banners.getBoundingClientRect().bottom;
     if (above > 4 * margin || above > canvas.right - box.right) this.goTo({ x, y: y + (py - box.top + margin) / zoom, zoom });
     else this.goTo({ x: x + (px - box.right - margin) / zoom, y, zoom });
@@ -184,8 +191,10 @@ export class Stage {
   #watchSize(): void {
     const observer = new ResizeObserver((entries) => {
       const exact = entries.find((e) => e.target === this.canvas)?.devicePixelContentBoxSize?.[0];
-      if (exact !== undefined) this.#resize(exact.inlineSize, exact.blockSize);
-      this.measure(exact === undefined);
+      // A browser that emulates a phone reports CSS pixels here.
+      const plausible = exact !== undefined && Math.abs(exact.inlineSize - this.canvas.clientWidth * devicePixelRatio) <= devicePixelRatio;
+      if (plausible) this.#resize(exact.inlineSize, exact.blockSize);
+      this.measure(!plausible);
       this.moved();
       this.flush(); // this runs after the frame's callbacks and before it is shown
     });
@@ -209,7 +218,9 @@ export class Stage {
   measure(estimateSize = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
-    const bottom = height - (this.#dock.querySelector(".row")!.getBoundingClientRect().top || height); // a hidden row covers nothing
+    const bars = [...this.#dock.querySelectorAll(".row, .palette")];
+    const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
+    this.camera.fills &&= !document.documentElement.matches("[data-desk], [data-stream]"); // these need the whole board
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
     this.camera.setViewport(width, height, this.renderer.scene.device.width / Math.max(1, width), top, bottom);
   }

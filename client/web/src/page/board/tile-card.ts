@@ -1,4 +1,4 @@
-// The card of the selected tile: its colour, who placed it and for which group, its earlier placements, and the button that places on it.
+// The card of the selected tile: its colour, who placed it and for which group, and its earlier placements.
 
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import { chunkOf, tileIndex, type Point } from "../../protocol/grid.ts";
@@ -15,13 +15,7 @@ const RETRY_MS = 3000;
 /** The card lists this many earlier placements. */
 const PAST_MAX = 12;
 
-export interface PlaceButton {
-  readonly text: string;
-  readonly enabled: boolean;
-}
-
 export interface TileCardEvents {
-  place(): void;
   close(): void;
   /** The player wants to see all tiles of this user. */
   openUser(user: string): void;
@@ -41,7 +35,6 @@ export class TileCard {
   readonly #who = element("tile-who", HTMLElement);
   readonly #group = h("a", { id: "tile-group", class: "link" });
   readonly #userButton = element("tile-whose", HTMLButtonElement);
-  readonly #place = element("place", HTMLButtonElement);
   readonly #past = element("past", HTMLDetailsElement);
   readonly #pastList = element("past-list", HTMLOListElement);
   readonly #palette: Palette;
@@ -55,7 +48,6 @@ export class TileCard {
   constructor(palette: Palette, events: TileCardEvents) {
     this.#palette = palette;
     this.#events = events;
-    this.#place.addEventListener("click", () => events.place());
     this.#userButton.addEventListener("click", () => events.openUser(this.placerName));
     this.#past.addEventListener("toggle", () => void this.#loadPast());
     element("tile-close", HTMLButtonElement).addEventListener("click", () => events.close());
@@ -71,18 +63,14 @@ export class TileCard {
     void this.#load();
   }
 
-  /** Shows the tile's current colour, and the button if there is one. */
-  show(colour: number, button: PlaceButton | null): void {
+  /** Shows the tile's current colour. */
+  show(colour: number): void {
     if (this.#tile === null) return;
     const { x, y } = this.#tile;
     this.element.dataset["at"] = `${x},${y}`;
     this.#chip.style.backgroundColor = this.#palette.css(colour);
     setText(this.#title, `(${x}, ${y}) ${this.#palette.name(colour)}`);
     this.#labelUserButton();
-    this.#place.hidden = button === null;
-    if (button === null) return;
-    setText(this.#place, button.text);
-    this.#place.disabled = !button.enabled;
   }
 
   /** Reloads the details if the card's tile is among these placed tiles. Null stands for the whole chunk. */

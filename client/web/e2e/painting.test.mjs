@@ -1,0 +1,114 @@
+// Painting by hand with 32 colours and six saved turns: the phone's bar, marked tiles, and the desktop's side panel. Run by player_test.go.
+
+import assert from "node:assert/strict";
+import {
+  api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, placeAs, settings, shot, suite, until, WAIT,
+  waitPixel, WHITE,
+} from "./harness.mjs";
+import { boardShare, onEveryScreen, resize, waitText } from "./screens.mjs";
+
+const [RED, BLUE] = [5, 13];
+let page;
+
+/** Shows a tile in the middle of the board, and returns a function from offsets in tiles to points of the screen. */
+async function lookAt(x, y) {
+  await goTo(page, x, y);
+  const { width, height } = await page.locator("#board").boundingBox();
+  return (dx, dy = 0) => [width / 2 + 24 * dx, height / 2 + 24 * dy];
+}
+
+/** Waits until the node has these colours in a row of tiles. */
+const waitRow = (x, y, colours) => until(async () => {
+  const tiles = await Promise.all(colours.map((_, i) => api(`/api/v1/tiles/${x + i}/${y}`)));
+  return tiles.every((tile, i) => (tile.colour ?? 0) === colours[i]);
+}, `the colours ${colours}`);
+
+async function refillTurns() {
+  await settings({ cooldown_ms: 0 });
+  await page.waitForSelector('#timer[data-state="ready"] #turns[hidden]', { state: "attached", ...WAIT }); // the page has the setting
+  await settings({ cooldown_ms: COOLDOWN_MS });
+  await waitText(page, "#turns", "6/6");
+}
+
+check("on a phone, six tiles cost seven taps, and the board keeps three quarters of the screen", async () => {
+  const { palette } = (await api("/api/v1/config")).settings;
+  const deep = palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f }));
+  const closing = { at_ms: Date.now() + 7_200_000, patch: { frozen: true } };
+  await settings({ title: "Harbour Pixels Winter Jam", palette: [...palette, ...deep], saved_turns: 6 }, { plan_add: [closing] });
+  page = suite.pages.page = await open({ viewport: { width: 390, height: 664 }, hasTouch: true }, "Priya");
+  await placeAs("Priya", 0, 0, RED); // turns add up from the first tile on
+  await waitText(page, "#timer", "Next tile in");
+  await refillTurns();
+  const at = await lookAt(100, 100);
+  await pickColour(page, "red");
+  for (let i = 0; i < 6; i++) {
+    await page.touchscreen.tap(...at(i)); // as quick and as close as a double tap
+    await page.waitForSelector(`#place[data-at="${100 + i},100"]`, WAIT);
+  }
+  await waitText(page, "#place", "Place 6 tiles");
+  await waitText(page, ".top #closing", "hr");
+  const share = await boardShare(page);
+  assert.ok(share >= 75, `the board has ${share} % of the screen`);
+  await shot(page, "painting-six-marked");
+  await page.tap("#place");
+  await waitRow(100, 100, [RED, RED, RED, RED, RED, RED, 0]);
+});
+
+check("a drag marks no more tiles than can wait, and one Cancel takes them all back", async () => {
+  await waitText(page, "#timer", "Next tile in");
+  const at = await lookAt(100, 110);
+  await page.keyboard.down("Shift");
+  await page.mouse.move(...at(-4));
+  await page.mouse.down();
+  await page.mouse.move(...at(4));
+  await Promise.all([waitText(page, "#toasts", "no more than 6"), page.mouse.up()]);
+  await page.keyboard.up("Shift");
+  await waitText(page, '#place[data-at="101,110"]', "Queue 6 tiles");
+  await page.mouse.click(...at(1)); // unmarks it
+  await waitText(page, "#place", "Queue 5 tiles");
+  await onEveryScreen(page, "marked");
+  await page.press("#place", "Enter");
+  await waitText(page, "#timer", "5 queued");
+  await page.press("#disarm", "Enter");
+  await waitText(page, "#timer", "Next tile in");
+});
+
+check("neither the palette nor a message covers the chosen tile", async () => {
+  await refillTurns();
+  const at = await lookAt(100, 120);
+  const [x, y] = at(0, 10); // just above the bar
+  const toastIsAbove = (top) => document.querySelector(".toast")?.getBoundingClientRect().bottom <= top;
+  await page.touchscreen.tap(x, y);
+  await page.waitForSelector('#place[data-at="100,130"]', WAIT);
+  await Promise.all([page.waitForFunction(toastIsAbove, y - 12, WAIT), page.keyboard.press("g")]);
+  await page.tap("#palette-fold");
+  await page.waitForSelector("#palette", WAIT);
+  const { y: top } = await page.locator("#palette").boundingBox();
+  await until(async () => (await page.evaluate((point) => window.colours_([point]), [x, top - 28]))[0] !== WHITE, "the tile above the palette");
+  await shot(page, "painting-palette");
+  await page.tap("#unmark");
+});
+
+check("the keyboard marks tiles in two colours, while the side panel stays open", async () => {
+  await resize(page, 1440, 900);
+  await page.click("#rankings-open");
+  await page.waitForSelector("#rankings:not(:modal)", WAIT);
+  await waitText(page, "#rankings-list", "Priya");
+  await lookAt(100, 140);
+  await page.keyboard.press("Tab"); // the board shows its cursor only to somebody who uses the keyboard
+  await page.focus("#board");
+  for (const key of ["ArrowRight", "Shift+Enter", "ArrowRight", "u", "Shift+Enter"]) await page.keyboard.press(key);
+  await waitText(page, "#place", "Place 2 tiles");
+  await assertNoOverlap(page, "the side panel");
+  await assertAccessible(page, "the side panel");
+  await shot(page, "painting-side-panel");
+  await page.keyboard.press("Enter");
+  await waitRow(100, 140, [RED, BLUE, 0]);
+  await page.click('#rankings-open[aria-expanded="true"]');
+  await page.waitForSelector("#rankings", { state: "detached", ...WAIT });
+});
+
+check("on arrival, the board reaches from the top of a desktop's window to the bottom", async () => {
+  page = suite.pages.page = await open({ viewport: { width: 1440, height: 900 } }, "");
+  for (const y of [3, 896]) await waitPixel(page, 720, y, WHITE);
+});
