@@ -668,7 +668,7 @@ paths:
       tags: [people]
       operationId: postQR
       summary: Draw a QR code
-      description: "For people who are signed in. It counts as 50 requests."
+      description: "It counts as 50 requests."
       requestBody:
         required: true
         content:

@@ -85,7 +85,7 @@ var scenarios = []scenario{
 	{stranger, "POST /api/logout", "", 204},
 	{signedIn, "POST /api/v1/placements", `{"x":7,"y":8,"colour":3}`, 200},
 	{player, "POST /api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, 202},
-	{signedIn, "POST /api/v1/qr", `{"text":"x"}`, 200},
+	{anyone, "POST /api/v1/qr", `{"text":"x"}`, 200},
 
 	{named, "POST /api/v1/groups", `{"name":""}`, 422},
 	{named, "DELETE /api/v1/groups/aaaaaaaa", "", 404},

@@ -121,7 +121,7 @@ func (a *Authenticator) Routes() []route.Route {
 		{Method: "POST", Path: "/api/v1/link", Role: route.Stranger, Handle: a.postLink},
 		{Method: "POST", Path: "/api/v1/link/replace", Role: route.SignedIn, Handle: a.onlyIf(a.cfg.Mode.HasLinks(), a.postReplaceLink)},
 		{Method: "POST", Path: "/api/v1/me/erase", Role: route.SignedIn, Handle: a.postErase},
-		{Method: "POST", Path: "/api/v1/qr", Role: route.SignedIn, Handle: a.postQR},
+		{Method: "POST", Path: "/api/v1/qr", Role: route.Anyone, Handle: a.postQR},
 		{Method: "GET", Path: "/api/v1/accounts/{provider}", Role: route.Stranger, Handle: a.withProvider(a.getAccount)},
 		{Method: "GET", Path: "/api/v1/accounts/{provider}/back", Role: route.Stranger, Handle: a.withProvider(a.getAccountCallback)},
 		{Method: "POST", Path: "/api/v1/accounts/name", Role: route.Stranger, Handle: a.Only(Accounts, a.signIn(signInAccount, a.postAccountName))},

@@ -18,6 +18,7 @@ const (
 )
 
 // postQR answers POST /api/v1/qr, so that the page can show links as QR codes without an encoder of its own.
+// It needs no sign-in, because a projector may have none.
 func (a *Authenticator) postQR(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
 		Text string `json:"text"`

@@ -161,6 +161,11 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await host.waitForSelector(".desk-qr");
   await waitVisible(host, `--listen :${new URL(host.url()).port}.`);
   await checkDesk(host, "link");
+  await section(host, "Projector");
+  await host.waitForSelector('#desk-projector[href$="?view=stream"]');
+  await host.getByLabel("Show the room code").check();
+  await host.waitForSelector(`#desk-projector[href$="?view=stream#code=${code}"]`);
+  await checkDesk(host, "projector");
   await section(host, "Newcomers’ wait");
   await host.getByLabel("Wait before").selectOption({ label: "2 min" });
   assert.equal((await save()).newcomer_wait_ms, 120_000);

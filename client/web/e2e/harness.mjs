@@ -169,15 +169,15 @@ export async function waitIdle(page) {
   await waitPainted(page);
 }
 
-/** Waits until the canvas has the viewport's size in device pixels. */
+/** Waits until the canvas has its element's size in device pixels. */
 export async function waitCanvasSize(page) {
   const size = () => {
-    const { width, height } = document.getElementById("board");
-    return { canvas: [width, height], want: [innerWidth * devicePixelRatio, innerHeight * devicePixelRatio] };
+    const { width, height, clientWidth, clientHeight } = document.getElementById("board");
+    return { canvas: [width, height], want: [clientWidth * devicePixelRatio, clientHeight * devicePixelRatio] };
   };
   const fits = () => {
-    const { width, height } = document.getElementById("board");
-    return Math.abs(width - innerWidth * devicePixelRatio) <= 1 && Math.abs(height - innerHeight * devicePixelRatio) <= 1;
+    const { width, height, clientWidth, clientHeight } = document.getElementById("board");
+    return Math.abs(width - clientWidth * devicePixelRatio) <= 1 && Math.abs(height - clientHeight * devicePixelRatio) <= 1;
   };
   await page.waitForFunction(fits, null, WAIT).catch(async (err) => {
     throw new Error(`wrong canvas size: ${JSON.stringify(await page.evaluate(size))}`, { cause: err });

@@ -2,10 +2,13 @@
 // share sheet, permission prompt or install prompt, so the tests record the page's calls to them.
 
 import assert from "node:assert/strict";
-import { assertNoOverlap, BLUE, check, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady, WHITE, WIFI } from "./harness.mjs";
+import {
+  adminApi, assertNoOverlap, BLUE, check, followLink, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel,
+  waitReady, WHITE, WIFI,
+} from "./harness.mjs";
 import { assertFits, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, inEveryLanguage, TOUCH, waitExactText } from "./panels.mjs";
 
-const { PLACED_URL } = process.env;
+const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 const HEART = [".rr.rr.", "rrrrrrr", "rrrrrrr", ".rrrrr.", "..rrr..", "...r..."];
 let page;
 
@@ -43,7 +46,10 @@ async function share(extension) {
   await page.waitForFunction((e) => window.shared_?.files?.[0].name.endsWith(e), extension, WAIT);
 }
 
-check("the stream view has no controls, shows people and the time, and follows the action", async () => {
+/** Saves the projector's QR code under the link that it must hold. TestSharingInChromium scans it. */
+const saveCode = (page, link) => page.locator("#stream-qr canvas").screenshot({ path: `${PLACED_ARTIFACTS}/qr-${encodeURIComponent(link)}.png` });
+
+check("the stream view has no controls, follows the action, and invites people in", async () => {
   const page = await open({ ...TOUCH, ...WIFI, viewport: { width: 1280, height: 800 } }, ""); // large enough for a grid
   await page.goto(`${WIFI.url}/?view=stream`, WAIT);
   await waitExactText(page, "#stream-clock", /\d:\d\d/);
@@ -51,13 +57,28 @@ check("the stream view has no controls, shows people and the time, and follows t
   await page.keyboard.press("m");
   assert.equal(await page.locator(":is(button, input, dialog):visible").count(), 0);
   await placeAs("star", 805, 205, 13);
-  await waitPixel(page, 640 + 3, 400 + 3, BLUE);
-  const row = await page.evaluate(() => window.colours_(Array.from({ length: 50 }, (_, i) => [500 + i, 400 + 3])));
+  await waitPixel(page, 480 + 3, 400 + 3, BLUE);
+  const row = await page.evaluate(() => window.colours_(Array.from({ length: 50 }, (_, i) => [340 + i, 400 + 3])));
   assert.deepEqual([...new Set(row)], [WHITE], "the stream has no grid");
   await waitExactText(page, "#stream strong", new URL(WIFI.url).host);
+  assert.equal(page.url(), `${WIFI.url}/?view=stream`, "a reload must keep following the action");
+
+  const { code } = await adminApi("room", "POST", { on: true });
+  await page.reload(WAIT);
+  await waitExactText(page, "#stream-join span", "Ask the host for the room code.");
+  await saveCode(page, `${WIFI.url}/`);
+  await page.context().clearCookies(); // a projector needs no sign-in
+  await followLink(page, `#code=${code}`);
+  await page.reload(WAIT);
+  await waitExactText(page, "#stream strong", code);
+  await saveCode(page, `${WIFI.url}/#room=${code.replace("-", "")}`);
+  await adminApi("room", "POST", { on: false });
+
+  await settings({}, { plan_add: [{ at_ms: Date.now() + 9_000_000, patch: { frozen: true } }] });
+  await waitExactText(page, "#stream-left", /^2:[23]\d:\d\d$/);
   await checkPanelOnEveryScreen(page, "#stream");
   await inEveryLanguage(page, () => assertFits(page, "#stream"));
-  assert.equal(page.url(), `${WIFI.url}/?view=stream`, "a reload must keep following the action");
+  await settings({}, { plan_remove: (await adminApi("settings", "GET")).plan.map((step) => step.id) });
   await page.keyboard.down("Escape");
   await waitReady(page);
   await page.context().close();

@@ -4,6 +4,7 @@ import { seeded } from "../e2e/seeded.mjs";
 import { Viewport } from "../src/engine/viewport.ts";
 import { Gif } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
+import { invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
 
 /** Decodes the first frame of a GIF with 256 colours, a loop block and a timing block. */
 function firstFrame(gif: Uint8Array): number[] {
@@ -54,4 +55,14 @@ test("a time-lapse passes through each snapshot, and skips times without a chang
   const frames = (...colours: number[]) => [...timeLapse(colours.map((c) => Uint8Array.of(c)), 3)].map((frame) => frame[0]);
   assert.deepEqual(frames(0, 0, 0, 0, 5, 7), [0, 5, 7]);
   assert.deepEqual(frames(0, 0), []);
+});
+
+test("the projector invites to an address that guests can open, and its link hides the code from servers", () => {
+  const [local, wifi, named] = ["http://localhost:8080/", "http://192.168.1.5:8080/", "https://board.example/b/"];
+  const link = projectorLink(local, wifi, "K7PQ-M2XD");
+  assert.equal(new URL(link).search, "?view=stream");
+  assert.deepEqual(invitationOf(link, local), { address: wifi, code: "K7PQ-M2XD" });
+  assert.deepEqual(invitationOf(projectorLink(local, local, ""), local), { address: "", code: "" });
+  assert.equal(invitationOf(projectorLink(local, local, ""), named).address, named);
+  assert.deepEqual(invitationOf(projectorLink(named, "https://other.example/", "Rude"), named), { address: named, code: "" });
 });

@@ -2,7 +2,7 @@
 
 import { h, Refused, t } from "../../app.js";
 import { closeOnBackdrop } from "../../page/base/backdrop.ts";
-import { post } from "./server.ts";
+import { qrCode } from "../share/qr.ts";
 
 /** A part of the dialog; false leaves it out. */
 export type Part = Node | false;
@@ -134,13 +134,6 @@ export function linkPanel(link: string, revealed = false): HTMLElement {
     }
     shown.replaceChildren(t("account.copied"));
   };
-  const showCode = async () => shown.replaceChildren(await qrCode(link), text.row);
+  const showCode = async () => shown.replaceChildren(await qrCode(link, t("account.qr")), text.row);
   return h("div", { class: "my-link" }, button("my-link-copy", t("account.copy"), copy), button("my-link-qr", t("account.qr"), showCode), shown);
-}
-
-async function qrCode(text: string): Promise<HTMLCanvasElement> {
-  const { size, path } = await post<{ size: number; path: string }>("qr", { text });
-  const canvas = h("canvas", { width: size, height: size, role: "img", "aria-label": t("account.qr") });
-  canvas.getContext("2d")!.fill(new Path2D(path));
-  return canvas;
 }

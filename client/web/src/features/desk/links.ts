@@ -1,15 +1,14 @@
 // Showing links to pass on: as text, as a QR code, and as cards to print.
 
-import { h, problem, t, url, userWords } from "../../app.js";
+import { h, t, userWords } from "../../app.js";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { loadLogo } from "../about/attachments.ts";
+import { qrCode } from "../share/qr.ts";
+import { isLocal, projectorLink } from "../stream/invitation.ts";
 import type { Desk } from "./desk.ts";
 import { messageOf, retryOn } from "./server.ts";
-import { field, hint, select, stack, warning, type Child } from "./widgets.ts";
-
-/** The side of one square of a QR code. */
-const MODULE_PX = 6;
+import { check, field, hint, select, stack, warning, type Child } from "./widgets.ts";
 
 /** Where the browser keeps the address that the host has chosen for links. */
 const ADDRESS_KEY = "placed.desk.address";
@@ -22,7 +21,6 @@ function chooseUrl(address: string): void {
   saveObject(ADDRESS_KEY, { url: address });
 }
 
-const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
 const portOf = ({ port, protocol }: URL) => port || (protocol === "https:" ? "443" : "80");
 
 /**
@@ -37,33 +35,42 @@ function shareable(desk: Desk, link = ""): string {
   return address.href;
 }
 
-async function qrCode(link: string): Promise<HTMLElement> {
-  const { size, path } = await retryOn("rate", async () => {
-    const r = await fetch(url("qr"), { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ text: link }) });
-    if (!r.ok) throw await problem(r);
-    return (await r.json()) as { size: number; path: string };
-  });
-  const canvas = h("canvas", { class: "desk-qr", role: "img", "aria-label": t("desk.qr"), width: size * MODULE_PX, height: size * MODULE_PX });
-  const ctx = canvas.getContext("2d")!;
-  ctx.scale(MODULE_PX, MODULE_PX);
-  ctx.fill(new Path2D(path));
-  return canvas;
-}
+const drawCode = (link: string) => retryOn("rate", () => qrCode(link, t("desk.qr"), "desk-qr"));
 
-function linkView(desk: Desk, link: string): Child[] {
+/** Shows a link with a button that copies it, and a warning if other devices cannot open it. */
+function linkField(desk: Desk, label: string, link: string): Child[] {
   const text = h("input", { readonly: true, value: link });
   const copy = () => {
     text.select();
     // navigator.clipboard does not exist on plain HTTP, which is usual on a Wi-Fi.
     if (document.execCommand("copy")) desk.showNotice("good", t("desk.copied"));
   };
-  const code = stack();
-  qrCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
   return [
     isLocal(link) ? warning(t("desk.localOnly", { port: portOf(new URL(link)) })) : "",
-    h("div", { class: "desk-inline desk-link" }, field(t("desk.link"), text), desk.button(t("desk.copy"), copy)),
-    code,
+    h("div", { class: "desk-inline desk-link" }, field(label, text), desk.button(t("desk.copy"), copy)),
   ];
+}
+
+function linkView(desk: Desk, link: string): Child[] {
+  const code = stack();
+  drawCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
+  return [...linkField(desk, t("desk.link"), link), code];
+}
+
+/** Shows the projector's links. The one for this computer keeps the page's address, where the host is signed in. */
+export function projectorView(desk: Desk, { code }: { readonly code: string }): Child[] {
+  const view = stack();
+  const draw = () => {
+    const join = shareable(desk);
+    const linkAt = (base: string) => projectorLink(base, join, showsCode.checked ? code : "");
+    const href = linkAt(location.origin + location.pathname);
+    view.replaceChildren(
+      h("a", { id: "desk-projector", class: "desk-button main", href, target: "_blank" }, t("desk.projectorOpen")),
+      ...linkField(desk, t("desk.projectorLink"), linkAt(join)));
+  };
+  const showsCode = h("input", { type: "checkbox", change: draw });
+  draw();
+  return [hint(t("desk.projectorHint")), code && check(showsCode, t("desk.projectorCode")), view];
 }
 
 /** Shows the link for all guests, and follows the host's choice of a network. */
@@ -109,7 +116,7 @@ export async function printCards(desk: Desk, invites: readonly Invite[]): Promis
   const logo = await loadLogo(desk.settings.logo_id);
   for (const invite of invites) {
     const heading = [logo ? logo.cloneNode() : "", title && h("strong", {}, title), h("p", {}, t("desk.scan"))];
-    cards.append(h("div", {}, ...heading, await qrCode(shareable(desk, invite.link)), h("p", {}, wholeName(invite) || invite.id.slice(0, 4))));
+    cards.append(h("div", {}, ...heading, await drawCode(shareable(desk, invite.link)), h("p", {}, wholeName(invite) || invite.id.slice(0, 4))));
   }
   // The cards stay in the page, because phones print long after print() has returned.
   document.getElementById("desk-cards")?.remove();

@@ -5,7 +5,7 @@ import type { Invite } from "../../protocol/api.gen.ts";
 import { bansSection } from "./bans.ts";
 import { captchaSection } from "./captcha.ts";
 import type { Desk } from "./desk.ts";
-import { guestLinkView, inviteName, linkButton, networkChoice, printCards, revokeButton, showPersonalLink } from "./links.ts";
+import { guestLinkView, inviteName, linkButton, networkChoice, printCards, projectorView, revokeButton, showPersonalLink } from "./links.ts";
 import { isMe, nameInput } from "./person.ts";
 import { playerGroupsSection } from "./player-groups.ts";
 import { playersSection } from "./players.ts";
@@ -34,6 +34,7 @@ export function peopleTab(desk: Desk): Part {
   const only = (modes: string[], part: Part) => (modes.includes(desk.settings.sign_in ?? "open") ? [part] : []);
   return group(
     ...only(["open", "accounts"], loaded<Room>(t("desk.guestLink"), "room", (desk, room) => guestLinkView(desk, room.link))),
+    loaded(t("desk.projector"), "room", projectorView),
     playersSection(desk),
     playerGroupsSection(desk),
     loaded(t("desk.moderators"), "moderators", moderators),

@@ -1,13 +1,18 @@
-// The view for a projector or a stream, ?view=stream: no controls, a camera that follows the action, the number of people and a clock.
+// The view for a projector or a stream, ?view=stream: no controls, and a camera that follows the action. rail.ts invites people in.
 
-import { addTexts, element, h, setText, spoken, translate } from "../../app.js";
+import { addTexts, h, t } from "../../app.js";
 import { randomTile, viewOfLink } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
+import { Rail } from "./rail.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
 
-const TICK_MS = 1000;
+const TICK_MS = 250;
+/** The mouse and the link that leaves this view disappear after this long. */
+const IDLE_MS = 3000;
+/** While nobody paints, the camera looks for a busy spot this often. */
+const WAIT_MS = 1000;
 const SHOT_MS = 8000;
 const FLIGHT_MS = 2000;
 /** After this many close-ups the camera shows the whole board. */
@@ -16,14 +21,10 @@ const CLOSE_UPS = 3;
 const CLOSE_UP_TILES = 60;
 
 export function startStream(page: PageParts): void {
-  const clock = h("time", { id: "stream-clock", class: "pill" });
-  const leave = h("a", { id: "stream-leave", class: "pill", href: location.pathname, "data-t": "stream.leave" });
-  const address = joinAddress();
-  const join = h("p", { class: "pill", hidden: address === "" }, h("span", { "data-t": "stream.join" }), h("strong", {}, address));
-  const footer = h("footer", { id: "stream" }, join, leave);
-  translate(footer);
-  element("menu-open", HTMLElement).after(clock);
-  document.body.append(footer);
+  const rail = new Rail(page.session);
+  const leave = h("a", { id: "stream-leave", class: "pill", href: location.pathname, "data-t": "stream.leave" }, t("stream.leave"));
+  page.stage.canvas.after(leave);
+  document.body.append(rail.element);
 
   // A stray click or key at the projector must not move the view or place a tile.
   page.stage.canvas.inert = true;
@@ -33,8 +34,8 @@ export function startStream(page: PageParts): void {
   }, true);
   let pointerMs = -Infinity;
   const tick = () => {
-    setText(clock, new Date().toLocaleTimeString(spoken(), { timeStyle: "short" }));
-    document.body.classList.toggle("stream-idle", performance.now() - pointerMs > 3 * TICK_MS);
+    rail.tick();
+    document.body.classList.toggle("stream-idle", performance.now() - pointerMs > IDLE_MS);
   };
   for (const type of ["pointermove", "click"]) {
     window.addEventListener(type, () => {
@@ -53,13 +54,6 @@ export function startStream(page: PageParts): void {
   if (viewOfLink(location.href) === null) void nextShot(page, 0);
 }
 
-/** Returns the address for the audience, or "" if only this machine can reach it. The preview's URL respects --public-url. */
-function joinAddress(): string {
-  const preview = document.querySelector<HTMLMetaElement>('meta[property="og:image"]')?.content.replace(/api\/v1\/.*/, "") ?? location.href;
-  const url = [new URL(location.href), new URL(preview)].find(({ hostname }) => !/^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname));
-  return url === undefined ? "" : url.host + url.pathname.replace(/\/$/, "");
-}
-
 /** Takes one shot and schedules the next: a close-up of where people paint, or the whole board. */
 async function nextShot(page: PageParts, closeUps: number): Promise<void> {
   const { session, stage } = page;
@@ -73,5 +67,5 @@ async function nextShot(page: PageParts, closeUps: number): Promise<void> {
   if (spot !== null) camera.flyTo({ ...spot, zoom }, performance.now(), flightMs);
   else if (!waiting) camera.flyToFit(performance.now(), flightMs);
   stage.moved();
-  setTimeout(() => void nextShot(page, spot === null ? 0 : closeUps + 1), waiting ? TICK_MS : SHOT_MS);
+  setTimeout(() => void nextShot(page, spot === null ? 0 : closeUps + 1), waiting ? WAIT_MS : SHOT_MS);
 }

@@ -1,0 +1,25 @@
+// The projector's link, and the invitation that it asks for. The desk bundles this file. It uses no DOM.
+// The host's choices are in the fragment, which no server or cache sees: #join=ADDRESS&code=ROOM-CODE.
+
+export const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
+const hasName = (address: string) => !isLocal(address) && !/^([\d.]+|\[.*\])$/.test(new URL(address).hostname);
+
+/** Returns the projector's link on the page at `base`. `join` is the address for guests, and `code` a room code to show, or "". */
+export function projectorLink(base: string, join: string, code: string): string {
+  const choices = new URLSearchParams({ ...(join !== base && { join }), ...(code !== "" && { code }) }).toString();
+  return new URL(`?view=stream${choices && `#${choices}`}`, base).href;
+}
+
+/**
+ * Returns the page's address for guests, or "" if only this machine can reach it, and the room code to show, or "".
+ * `href` is the projector's link, and `announced` the address that the node gives.
+ */
+export function invitationOf(href: string, announced: string): { address: string; code: string } {
+  const choices = new URLSearchParams(new URL(href).hash.slice(1));
+  const [join, code] = [choices.get("join") ?? "", choices.get("code") ?? ""];
+  // A link must not make a public board advertise another site.
+  const mayJoin = !hasName(href) && /^https?:\/\//.test(join) && URL.canParse(join);
+  const found = [...(mayJoin ? [join] : []), href, announced].find((address) => !isLocal(address));
+  const address = found === undefined ? "" : new URL(found).origin + new URL(found).pathname;
+  return { address, code: /^[A-Z\d]{4}-[A-Z\d]{4}$/.test(code) ? code : "" };
+}

@@ -1,0 +1,89 @@
+// The column beside the board: the event, its countdown, the invitation and the leading groups.
+
+import { element, h, leftWords, numberText, setText, spoken, t, translate, url } from "../../app.js";
+import { clockText } from "../../engine/cooldown.ts";
+import type { RemoteSession } from "../../page/board/remote.ts";
+import type { Config } from "../../protocol/api.gen.ts";
+import { fetchOK, fetchRankings } from "../rankings/server.ts";
+import { qrCode } from "../share/qr.ts";
+import { invitationOf } from "./invitation.ts";
+
+/** How often the rail asks who leads, and who may join. After a failure, it shows what it had. */
+const REFRESH_MS = 10_000;
+const GROUPS_MAX = 3;
+/** A longer countdown is shown in days and hours. */
+const DAY_MS = 86_400_000;
+
+export class Rail {
+  readonly element: HTMLElement;
+  readonly #session: RemoteSession;
+  readonly #clock = h("time", { id: "stream-clock" });
+  readonly #phase = h("span");
+  readonly #left = h("strong", { id: "stream-left" });
+  readonly #countdown = h("p", { id: "stream-countdown", role: "timer" }, this.#phase, this.#left);
+  readonly #qr = h("div", { id: "stream-qr" });
+  readonly #words = h("div", { id: "stream-join" });
+  readonly #groups = h("ol");
+  readonly #leaders = h("section", { id: "stream-groups", hidden: true }, h("h2", { "data-t": "stream.groups" }), this.#groups);
+  #drawn = ""; // the link in the QR code
+
+  constructor(session: RemoteSession) {
+    const take = (id: string) => element(id, HTMLElement); // the page keeps these up to date
+    this.#session = session;
+    this.element = h("aside", { id: "stream", "aria-labelledby": "event-title" },
+      h("div", { id: "stream-event" },
+        take("event-logo"), take("event-title"), h("div", { id: "stream-facts" }, take("status"), take("online"), this.#clock)),
+      this.#countdown, this.#qr, this.#words, this.#leaders);
+    translate(this.element);
+    void this.#refresh();
+  }
+
+  /** Shows the time, by the node's clock, and what the settings say. */
+  tick(): void {
+    const s = this.#session.settings!;
+    const nowMs = this.#session.cooldown.serverMs ?? Date.now();
+    const plannedMs = s.opensMs || s.closesMs;
+    const leftMs = Math.max(0, plannedMs - nowMs);
+    const stopped = s.loading ? t("status.loading") : s.frozen ? t(s.paused ? "timer.paused" : "timer.frozen") : "";
+    setText(this.#clock, new Date(nowMs).toLocaleTimeString(spoken(), { timeStyle: "short" }));
+    setText(this.#phase, plannedMs === 0 ? stopped : t(s.frozen ? "stream.opens" : "stream.closes"));
+    setText(this.#left, plannedMs === 0 ? "" : leftMs < DAY_MS ? clockText(leftMs) : leftWords(leftMs));
+    this.#left.style.setProperty("--letters", String(this.#left.textContent.length));
+    this.#countdown.hidden = this.#phase.textContent === "";
+    this.#leaders.hidden = this.#groups.childElementCount === 0 || s.rankingsOff || s.groupsOff || s.opensMs > 0;
+    document.documentElement.toggleAttribute("data-inviting", s.opensMs > 0);
+  }
+
+  async #refresh(): Promise<void> {
+    await Promise.allSettled([this.#invite(), this.#rank()]);
+    setTimeout(() => void this.#refresh(), REFRESH_MS);
+  }
+
+  async #invite(): Promise<void> {
+    const { auth, room }: Config = await (await fetchOK(url("config"))).json();
+    // The address of the link preview respects --public-url.
+    const announced = document.querySelector<HTMLMetaElement>('meta[property="og:image"]')?.content.replace(/api\/v1\/.*/, "");
+    const { address, code } = invitationOf(location.href, announced ?? location.href);
+    const line = (key: string, value = "") => h("p", {}, h("span", { "data-t": key }), value && h("strong", {}, value));
+    if (auth === "invite" || address === "") {
+      this.#words.replaceChildren(line(auth === "invite" ? "stream.byInvite" : "stream.local"));
+      return translate(this.#words);
+    }
+    this.#words.replaceChildren(
+      line("stream.join", address.replace(/^https?:\/\/|\/$/g, "")),
+      room ? line(code ? "stream.code" : "stream.askCode", code) : "");
+    translate(this.#words);
+    const link = room && code ? `${address}#room=${code.replace("-", "")}` : address;
+    if (link === this.#drawn) return;
+    this.#qr.replaceChildren(await qrCode(link, t("stream.qr")));
+    this.#drawn = link;
+  }
+
+  async #rank(): Promise<void> {
+    const { rankingsOff, groupsOff } = this.#session.settings!;
+    if (rankingsOff || groupsOff) return;
+    const groups = (await fetchRankings()).event?.standing.groups ?? [];
+    this.#groups.replaceChildren(...groups.slice(0, GROUPS_MAX).map(({ rank, name, tiles }) =>
+      h("li", {}, h("span", { class: "rank", "data-rank": rank }, numberText(rank)), h("strong", {}, name), numberText(tiles))));
+  }
+}
