@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, shot, suite, tokens, until, WAIT, waitLive } from "./harness.mjs";
+import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, shot, suite, tokens, until, WAIT, waitLive } from "./harness.mjs";
 import { checkPanel, checkPanelInEveryLanguage, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 
 const RED = 5;
@@ -108,6 +108,19 @@ check("the follower hears that the work is being painted over", async () => {
   for (let i = 0; i < 2; i++) await placeAs("troll", x + i, y, 3);
   await waitExactText(follower, "#group-alert span", "“Ribbon” is being painted over.");
   await shot(follower, "group-alert");
+});
+
+check("an editor erases a tile, and another editor's correction stays", async () => {
+  for (const button of ["#template-list", "#template-correct"]) await editor.click(button);
+  await editor.press("#template-surface", "Delete"); // the middle tile
+  const { id: template, version, title, x, y } = await templateOf();
+  const palette = (await adminApi("settings", "GET")).palette.map((e) => e.rgb);
+  const picture = { width: 8, height: 1, tiles: Buffer.from([255, ...Array(7).fill(RED)]).toString("base64"), palette };
+  await send(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title, x, y, picture });
+  await editor.click("#template-corrected");
+  await editor.click("#group-again");
+  ignoreFaults(/409/);
+  await waitExactText(follower, "#template-progress", "83 % · 1 to go"); // five of six tiles
   await checkPanelInEveryLanguage(editor, "#template", () => fromMenu(editor, "#template-open"));
 });
 
@@ -176,4 +189,10 @@ check("the deleted picture leaves an open directory, and the new founder can unl
   assert.equal(await visitor.locator(".listed canvas").count(), 0, "an open directory keeps the deleted picture");
   await suite.pages.bea.uncheck("#group-listed");
   await until(async () => !(await api(`/api/v1/groups/${id}`)).listed);
+});
+
+check("the projector names the leading group", async () => {
+  await until(async () => (await api("/api/v1/rankings")).event.standing.groups?.[0]?.name === "Larks");
+  await editor.goto(`${process.env.PLACED_URL}/?view=stream`, WAIT);
+  await waitExactText(editor, "#stream-groups strong", "Larks");
 });

@@ -97,8 +97,18 @@ check("the past is not marked as live, and has no templates", async () => {
   await waitTemplate(false);
   await page.click("#history-live");
   await waitTemplate(true);
-  await page.context().close();
-  delete suite.pages.template;
+});
+
+check("a copy of the past finds the tile that was painted over since", async () => {
+  const page = suite.pages.template;
+  await goTo(page, 300, 300);
+  await openPast(page);
+  await page.press("#history-at", "Home");
+  await waitPixel(page, MIDDLE.x, MIDDLE.y, WHITE);
+  await fromMenu(page, "#template-open");
+  for (const button of ["#template-mark", "#template-marked"]) await page.click(button);
+  await page.waitForSelector('#template-bar[data-at="300,300"]', WAIT);
+  await closePages("template");
 });
 
 check("the past on a phone, by touch alone", async () => {

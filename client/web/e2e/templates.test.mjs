@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { crc32, deflateSync } from "node:zlib";
+import { drag, lookAt } from "./desk.mjs";
 import {
   api, assertNoOverlap, BLUE, check, DESKTOP, open, placeAs, RED, settings, shot, suite, until, WAIT, waitIdle, waitLive, waitPixel,
   waitReady, WHITE,
 } from "./harness.mjs";
-import { assertFits, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, photo, pixelArt, setLanguage, TOUCH, waitExactText } from "./panels.mjs";
+import { assertFits, checkPanel, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, photo, pixelArt, setLanguage, TOUCH, waitExactText } from "./panels.mjs";
 import { waitPainted, workerOf } from "./picture.mjs";
 import { boardShare, waitText } from "./screens.mjs";
 
@@ -160,7 +161,7 @@ check("a placed tile is marked for a moment, and then the painter rests", async 
 check("a photo is scaled, estimated, and positioned by mouse, finger and keys", async () => {
   await settings({ cooldown_ms: 300_000 });
   await page.context().clearCookies(); // a new player has no cooldown to wait for
-  await visit(DESKTOP, "?at=500,500,8");
+  await visit(TOUCH, "?at=500,500,8");
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", file("Sunset.jpg", await photo(page)));
   await page.fill("#import-width", "40");
@@ -190,6 +191,61 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
   for (const key of ["ArrowLeft", "Escape"]) await page.keyboard.press(key);
   await page.click("#template-list");
   assert.equal(await page.inputValue("#template-x"), "484", "Escape moves it back");
+});
+
+for (const [input, screen, x] of [["a mouse", DESKTOP, 120], ["a finger", TOUCH, 140]]) {
+  check(`${input} copies an area of the board, and corrects the copy`, async () => {
+    await visit(screen);
+    await placeAs("artist", x + 1, 200, 5);
+    await fromMenu(page, "#template-open");
+    await page.click("#template-mark");
+    const at = await lookAt(page, x, 200, 24);
+    await waitPixel(page, at(x + 1, 200).x, at(x + 1, 200).y, RED);
+    await drag(page, [at(x, 200), at(x + 3, 201)]);
+    await waitExactText(page, "#template-area-status", `4 × 2 · (${x}, 200)`);
+    if (screen === TOUCH) await checkPanel(page, "#template-marker");
+    await page.click("#template-marked");
+    await progress(DONE);
+    await placeAs("troll", x + 1, 200, 3);
+    await progress("87 % · 1 to go");
+
+    if (screen === TOUCH) await page.click("#template-list"); // the side panel has stayed open
+    await page.click("#template-correct");
+    await lookAt(page, x, 200, 24);
+    await drag(page, [at(x, 201), at(x + 3, 201)]); // with the eraser
+    await page.check('#template-brushes [aria-label="blue"]');
+    await drag(page, [at(x + 3, 200), at(x + 4, 200)]);
+    await drag(page, [at(x, 200), at(x, 199)]);
+    await page.click("#template-undo");
+    if (screen === TOUCH) await checkPanel(page, "#template-corrector");
+    await page.click("#template-corrected");
+    if (screen === DESKTOP) await page.reload(WAIT);
+    await progress("50 % · 2 to go");
+    assert.equal((await api(`/api/v1/tiles/${x + 3}/200`)).placed, false, "correcting places nothing");
+  });
+}
+
+check("keys copy and correct an area, and neither Escape nor the eraser loses it", async () => {
+  const keys = async (...all) => {
+    await page.waitForSelector("#template-surface:focus", WAIT);
+    for (const key of all) await page.keyboard.press(key);
+  };
+  await visit(TOUCH, "#160,200,64");
+  await fromMenu(page, "#template-open");
+  await page.click("#template-mark");
+  await keys("ArrowRight", "Shift+ArrowUp");
+  await waitExactText(page, "#template-area-status", "2 × 1 · (160, 199)");
+  await keys("Enter");
+  for (const button of ["#template-list", "#template-correct"]) await page.click(button);
+  await keys("Delete", "ArrowLeft", "Delete", "Escape");
+  await waitExactText(page, ".toast", /Cancel once more/);
+  await page.click("#template-corrected");
+  await waitExactText(page, ".toast", /at least one tile/);
+  await page.focus("#template-surface");
+  await keys("Control+z", "6", "Enter");
+  await page.press("#template-corrected", "Enter");
+  await progress("0 % · 1 to go");
+  await waitTarget(160, 199);
 });
 
 check("the panels fit every screen and language, with the longest name", async () => {
@@ -228,6 +284,11 @@ check("the panels fit every screen and language, with the longest name", async (
     for (const button of ["#template-import-close", "#template-move"]) await press(button);
     await assertFits(page, "#template-mover");
     await press("#template-moved");
+    for (const [button, bar] of [["#template-mark", "#template-marker"], ["#template-correct", "#template-corrector"]]) {
+      for (const step of ["#template-list", "#template-row-0", button]) await press(step);
+      await assertFits(page, bar);
+      await press("#template-cancel");
+    }
   }
 });
 
@@ -246,9 +307,9 @@ check("a friend's link adds to the template that an older version stored, and on
   await page.fill("#template-name", "Mine");
   await page.press("#template-up", "Enter");
   await waitExactText(page, "#template-row-0 span", "0 % · 3 to go");
-  await waitPixel(page, 646, 400, RED);
+  await waitPixel(page, 446, 400, RED); // the side panel has moved the middle of the view
   await page.uncheck("#template-shown-0");
-  await waitPixel(page, 646, 400, BLUE);
+  await waitPixel(page, 446, 400, BLUE);
   await page.check("#template-shown-0");
   await page.click("#template-share-all");
   await waitExactText(page, ".toast", /^Link copied/);
@@ -385,4 +446,15 @@ check("a waiting tile that a friend has placed gives way to another tile of the 
   await settings({ cooldown_ms: 0 });
   await waitExactText(page, "#spoken", "Placed blue at 403, 400.");
   assert.equal((await api("/api/v1/tiles/402/400")).user, "helper");
+});
+
+check("an area with more tiles than a template may have is refused", async () => {
+  await settings({ width: 2001, height: 2000 });
+  await visit(DESKTOP);
+  await fromMenu(page, "#template-open");
+  await page.click("#template-mark");
+  const at = await lookAt(page, 1000, 1000, 0.25);
+  await drag(page, [at(-20, -20), at(2020, 2020)]);
+  await page.click("#template-marked");
+  await waitExactText(page, ".toast", "A template may have 4,000,000 tiles. Mark a smaller area.");
 });

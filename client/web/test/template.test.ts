@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Draft, ERASED } from "../src/features/templates/draft.ts";
 import { formatFragment, LINK_CHARS_MAX, mayLoad, parseLink, readSpec, sameTemplate, withoutTemplates, type Spec } from "../src/features/templates/links.ts";
 import { matchPixels, NO_COLOUR, paintingMs, Template, type TemplateBoard } from "../src/features/templates/template.ts";
 import { addressAt, linkTo, parseTile, viewOfLink } from "../src/page/board/address.ts";
@@ -125,4 +126,21 @@ test("new links name the spot in the query, and old ones still work", () => {
   }
   for (const link of ["", "?at=", "?at=a,b", "?at=-1,2"]) assert.equal(viewOfLink(BASE + link), null, link);
   assert.equal(addressAt(view, `${BASE}?at=1,1#template=a`), `${BASE}#12,34,6&template=a`);
+});
+
+test("corrections follow a stroke, can be undone, and keep what another editor has changed", () => {
+  const original = picture("111", "111");
+  const draft = new Draft(original);
+  draft.draw({ x: -2, y: 0 }, { x: 1, y: 0 }, ERASED);
+  draft.endStep();
+  draft.draw({ x: 0, y: 1 }, { x: 9, y: 1 }, ERASED);
+  draft.endStep();
+  draft.draw({ x: 2, y: 0 }, { x: 2, y: 0 }, ERASED);
+  assert.ok(draft.empty);
+  draft.undo(0);
+  assert.deepEqual(draft.pixels, picture("..1", "..."));
+  draft.undo(1);
+  assert.deepEqual(draft.onto(picture("333", "131")), picture("..3", "131"));
+  for (const theirs of [null, picture("33")]) assert.deepEqual(draft.onto(theirs), picture("..1", "111"));
+  assert.deepEqual(original, picture("111", "111"));
 });

@@ -3,6 +3,7 @@
 import { h, openSheet, Refused, t } from "../../app.js";
 import type { Group, Template, TemplateEdit } from "../../protocol/api.gen.ts";
 import { clamp, type Point } from "../../protocol/grid.ts";
+import type { Draft } from "../templates/draft.ts";
 import type { Imported } from "../templates/import-dialog.ts";
 import { cutName, NAME_CHARS_MAX } from "../templates/links.ts";
 import type { Entry, TemplateList } from "../templates/list.ts";
@@ -31,6 +32,7 @@ export interface EditingHost {
 interface Change extends Partial<Point> {
   readonly title?: string;
   readonly pixels?: Pixels;
+  readonly draft?: Draft;
 }
 
 export class Editing {
@@ -64,6 +66,11 @@ export class Editing {
     const picture = await this.#host.importFile(file, { tilesMax: GROUP_TILES_MAX });
     const entry = picture && (await this.#host.addPicture(picture));
     if (entry) this.#host.move(entry, (kept) => kept && void this.#publish(group, entry));
+  }
+
+  /** Saves the corrections of a group's template. */
+  correct(entry: SharedEntry, draft: Draft): void {
+    void this.#save(entry, { draft });
   }
 
   async #publish(group: Group, entry: Entry): Promise<void> {
@@ -111,7 +118,8 @@ export class Editing {
     const { group, record: seen } = entry.shared;
     return this.#attempt(group, seen.id, seen.version, (version) => {
       const base = (version !== seen.version && this.#newest(group, seen.id)) || seen;
-      const pixels = change.pixels ?? (version === 0 ? entry.pixels! : undefined); // a deleted template needs its picture again
+      const corrected = change.draft?.onto(this.#list.entries.find((e) => e.shared?.key === entry.shared.key)?.pixels);
+      const pixels = corrected ?? change.pixels ?? (version === 0 ? entry.pixels! : undefined); // a deleted template needs its picture again
       const { title, x, y } = { ...base, ...change };
       return this.#put(group, seen.id, { version, title, x, y }, pixels);
     });

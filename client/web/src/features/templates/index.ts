@@ -3,19 +3,25 @@
 import { addTexts, copyLink, t } from "../../app.js";
 import { linkTo, viewOfLink } from "../../page/board/address.ts";
 import type { PageParts, TemplateProgress } from "../../page/features.ts";
-import type { Settings } from "../../protocol/settings.ts";
+import type { Area, Settings } from "../../protocol/settings.ts";
 import { FinishWatcher } from "../celebration/finish.ts";
 import { GroupCards } from "../groups/cards.ts";
 import { Editing } from "../groups/editing.ts";
+import type { SharedEntry } from "../groups/entries.ts";
 import { Groups } from "../groups/groups.ts";
 import { Bar } from "./bar.ts";
+import { Corrector } from "./corrector.ts";
+import type { Draft } from "./draft.ts";
 import { TemplateGuide } from "./guide.ts";
 import { importImage, type Imported } from "./import-dialog.ts";
 import { formatFragment, parseLink, readSpec, withoutTemplates } from "./links.ts";
 import { TemplateList, TILES_MAX, type Entry } from "./list.ts";
 import { ListDialog } from "./list-dialog.ts";
+import { Marker } from "./marker.ts";
 import { Mover } from "./mover.ts";
-import { loadImage, render } from "./picture.ts";
+import { canvasOf, loadImage, render } from "./picture.ts";
+import type { Pixels } from "./pixels.ts";
+import type { Tool } from "./surface.ts";
 import { percentOf, type Template } from "./template.ts";
 import texts from "./texts.json";
 import { showArea } from "./view.ts";
@@ -39,7 +45,7 @@ export class Templates {
   readonly #bar: Bar;
   readonly #dialog: ListDialog;
   readonly #finish = new FinishWatcher();
-  #mover: Mover | null = null;
+  #tool: Tool | null = null;
   #drawn = { templates: [] as Template[], only: null as number | null }; // what the painter has
   #timer = 0;
   #counted = 0; // templates that are done in this round of counting
@@ -62,6 +68,11 @@ export class Templates {
       addLink: (link) => void this.#addLink(link, true),
       paint: (entry) => this.#paint(entry),
       move: (entry) => this.#move(entry),
+      mark: () => this.#mark(),
+      correct: (entry) => this.#correct(entry, (draft) => {
+        if (entry.shared) editing.correct(entry as SharedEntry, draft);
+        else this.list.correct(entry, draft.pixels);
+      }),
       share: (entries) => void this.#share(entries),
       editorButtons: (entry) => editing.buttons(entry),
     });
@@ -75,7 +86,7 @@ export class Templates {
   }
 
   open(): void {
-    this.#mover?.end();
+    this.#tool?.end();
     this.#dialog.open(this.list.entries.length === 1 ? this.list.entries[0]! : null);
   }
 
@@ -107,14 +118,14 @@ export class Templates {
   update(): void {
     this.list.saveChoice();
     this.#bar.update(this.#painting);
-    this.#mover?.update();
-    this.#dialog.update();
+    this.#tool?.update();
+    this.#dialog.update(this.#tool !== null);
     this.#draw();
   }
 
-  /** False while a template is being moved, or the board's past is shown. */
+  /** False while a tool is open, or the board's past is shown. */
   get #painting(): boolean {
-    return this.#mover === null && this.#page.stage.renderer.board === this.#page.session.board;
+    return this.#tool === null && this.#page.stage.renderer.board === this.#page.session.board;
   }
 
   #draw(): void {
@@ -122,7 +133,9 @@ export class Templates {
     const { scene } = stage.renderer;
     const { visible, current, only, options, settings } = this.list;
     const { target } = this.#guide;
-    const templates = visible.filter((e) => only === null || e === current).map((e) => e.template).reverse();
+    // Marking and correcting need to see the board itself.
+    const shown = this.#tool instanceof Mover || this.#tool === null ? visible.filter((e) => only === null || e === current) : [];
+    const templates = shown.map((e) => e.template).reverse();
     const drawn = this.#drawn;
     if (only !== drawn.only || templates.length !== drawn.templates.length || templates.some((template, i) => template !== drawn.templates[i])) {
       this.#drawn = { templates, only };
@@ -132,7 +145,7 @@ export class Templates {
     const overlay = {
       corners: templates.map(({ x, y }) => ({ x, y })),
       opacity: options.opacity / 100,
-      dots: options.dots && this.#mover === null,
+      dots: options.dots && this.#tool === null,
       target: this.#painting ? target : null,
     };
     if (JSON.stringify(overlay) === JSON.stringify(scene.overlay)) return;
@@ -145,7 +158,7 @@ export class Templates {
     clearTimeout(this.#timer);
     const { visible, current } = this.list;
     const isDue = (e: Entry) => this.groups.follows(e.shared?.group.id) || (!document.hidden && (e === current || this.#dialog.isOpen));
-    const due = this.#mover === null ? visible.filter(isDue) : [];
+    const due = this.#tool === null ? visible.filter(isDue) : [];
     const entry = due[this.#counted];
     if (entry?.template.count(this.list.boardFor(entry), SLICE_TILES)) {
       this.#counted++;
@@ -156,7 +169,7 @@ export class Templates {
     }
     const finished = this.#counted >= due.length;
     if (finished) this.#counted = 0;
-    if (this.#mover === null && (finished || this.#guide.target !== null)) this.#guide.refresh();
+    if (this.#tool === null && (finished || this.#guide.target !== null)) this.#guide.refresh();
     this.update();
     if (current !== null) this.#timer = window.setTimeout(() => this.#count(), finished ? COUNT_PAUSE_MS : SLICE_PAUSE_MS);
   }
@@ -169,7 +182,7 @@ export class Templates {
       this.#report(t("template.badLink"));
       return false;
     }
-    this.#mover?.end();
+    this.#tool?.end();
     const { entries, error } = await this.list.add(specs);
     const missing = entries.find((e) => e.template === null);
     if (missing !== undefined) {
@@ -223,7 +236,8 @@ export class Templates {
 
   /** Makes an entry the current template and flies to it. It must have its picture. */
   #paint(entry: Entry): void {
-    this.#dialog.close();
+    this.#tool?.end();
+    this.#dialog.makeRoom(entry);
     this.#page.placing.select(null);
     this.list.only = null;
     entry.shown = true;
@@ -237,22 +251,52 @@ export class Templates {
     const { stage, palette } = this.#page;
     this.#paint(entry);
     palette.drop(); // a click beside the template must not place a tile
-    this.#mover = new Mover(stage, this.list, this.list.current!, (kept) => {
-      this.#mover = null;
-      this.#guide.target = null;
-      this.#count();
-      this.#bar.focus();
+    this.#tool = new Mover(stage, this.list, this.list.current!, (kept) => {
+      this.#toolEnded();
       done?.(kept);
     });
     this.update();
     showArea(stage, entry.template!); // the palette has made room
   }
 
+  #correct(entry: Entry, done: (draft: Draft) => void): void {
+    this.#paint(entry);
+    this.#tool = new Corrector(this.#page, this.list.settings.palette, this.list.current!, (draft) => {
+      this.#toolEnded();
+      if (draft !== null) done(draft);
+    });
+    this.update();
+    showArea(this.#page.stage, entry.template!);
+  }
+
+  #mark(): void {
+    this.#dialog.makeRoom();
+    this.#tool = new Marker(this.#page, (area, pixels) => this.#addCopy(area, pixels), () => this.#toolEnded());
+    this.update();
+  }
+
+  /** Adds a copy of the board's tiles, and returns to the live board if they are past ones. */
+  async #addCopy({ x, y }: Area, pixels: Pixels): Promise<void> {
+    const { entries: [entry], error } = await this.list.add(readSpec({ src: canvasOf(pixels).toDataURL(), x, y }));
+    if (entry === undefined) return this.#page.ui.toast(error);
+    if ("past" in document.documentElement.dataset) document.getElementById("history-live")!.click();
+    this.#paint(entry);
+    this.#page.ui.toast(t("template.added", { n: 1 }));
+  }
+
+  #toolEnded(): void {
+    this.#tool = null;
+    this.#guide.target = null;
+    this.#count();
+    if (this.list.current === null) this.#page.stage.canvas.focus();
+    else this.#bar.focus();
+  }
+
   async #share(entries: readonly Entry[]): Promise<void> {
     const { fragment, omitted } = formatFragment(entries, (e) => e.template?.width ?? e.width);
     const { x, y, width, height } = entries[0]!.template ?? { ...entries[0]!, width: 1, height: 1 };
     const view = { x: Math.max(0, x + width / 2), y: Math.max(0, y + height / 2), zoom: Math.min(LINKED_ZOOM_MAX, LINKED_PX / Math.max(width, height)) };
-    if (omitted === 0) this.#dialog.close();
+    if (omitted === 0) this.#dialog.makeRoom();
     if (await copyLink(linkTo(view, location.href) + fragment)) this.#page.ui.toast(t("template.copied"));
     if (omitted > 0) this.#report(t("template.tooLong", { n: omitted }));
   }

@@ -1,6 +1,6 @@
-// The dialog with the list of templates.
+// The panel with the list of templates.
 
-import { h, openSheet, setText, t } from "../../app.js";
+import { element, h, openPanel, setText, t } from "../../app.js";
 import { download } from "../../page/board/save.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import type { GroupCards } from "../groups/cards.ts";
@@ -15,6 +15,9 @@ export interface ListActions {
   addLink(link: string): void;
   paint(entry: Entry): void;
   move(entry: Entry): void;
+  /** Lets the player copy an area of the board. */
+  mark(): void;
+  correct(entry: Entry): void;
   share(entries: readonly Entry[]): void;
   /** Returns the buttons that a group's editor has for an entry. */
   editorButtons(entry: Entry): HTMLElement[];
@@ -26,14 +29,16 @@ export class ListDialog {
   readonly #groups: GroupCards;
   readonly #rows = h("ol", { id: "template-rows" });
   readonly #error = h("p", { id: "template-error", class: "error", role: "alert" });
+  readonly #body = h("div", { id: "template-body" });
   #dialog: HTMLDialogElement | null = null;
   #expanded: Entry | null = null;
-  #rendered: { entry: Entry; update(): void }[] = [];
+  #rendered: { entry: Entry; pixels: Entry["pixels"]; update(): void }[] = [];
 
   constructor(list: TemplateList, groups: GroupCards, actions: ListActions) {
     this.#groups = groups;
     this.#list = list;
     this.#actions = actions;
+    element("language", HTMLElement).addEventListener("change", () => this.#dialog?.close()); // it has the old texts
   }
 
   get isOpen(): boolean {
@@ -46,20 +51,24 @@ export class ListDialog {
     const add = h("button", { type: "submit", id: "template-link-add" }, t("template.add"));
     const submit = (e: Event) => {
       e.preventDefault();
+      this.showError("");
       this.#actions.addLink(link.value);
     };
     this.#expanded = expanded;
     this.#error.textContent = "";
     this.#groups.opened();
     this.#render();
-    this.#dialog = openSheet("template", t("template.title"),
+    this.#body.replaceChildren(
       h("p", { class: "template-intro" }, t("template.what")),
       this.#groups.cards,
       this.#rows,
       this.#error,
-      filePicker("template-file", t("template.file"), (file) => this.#actions.addFile(file, null)),
+      h("div", { id: "template-new", class: "grid" },
+        filePicker("template-file", t("template.file"), (file) => this.#actions.addFile(file, null)),
+        button("template-mark", t("template.mark"), () => this.#actions.mark())),
       h("form", { class: "template-fields", submit }, field(t("template.link"), link), add),
       this.#options());
+    this.#dialog = openPanel("template", t("template.title"), this.#body);
     this.#dialog.addEventListener("dragover", (e) => e.preventDefault());
     this.#dialog.addEventListener("drop", (e) => this.#receive(e, e.dataTransfer));
     this.#dialog.addEventListener("paste", (e) => this.#receive(e, e.clipboardData));
@@ -67,8 +76,12 @@ export class ListDialog {
     this.update();
   }
 
-  close(): void {
-    this.#dialog?.close();
+  /** Closes the list if it covers the board. A side panel stays open, with the details of an entry. */
+  makeRoom(expanded = this.#expanded): void {
+    if (this.#dialog?.matches(":modal")) this.#dialog.close();
+    if (!this.isOpen || expanded === this.#expanded) return;
+    this.#expanded = expanded;
+    this.#render();
   }
 
   showError(message: string): void {
@@ -76,10 +89,13 @@ export class ListDialog {
     this.#error.scrollIntoView({ block: "nearest" });
   }
 
-  update(): void {
+  /** While a tool is open on the board, the list is `busy`, and takes no input. */
+  update(busy = false): void {
     if (!this.isOpen) return;
+    this.#body.inert = busy;
     const { entries, own } = this.#list;
-    if (this.#groups.update() || entries.length !== this.#rendered.length || entries.some((e, i) => e !== this.#rendered[i]!.entry)) this.#render();
+    const isNew = (e: Entry, i: number) => e !== this.#rendered[i]!.entry || e.pixels !== this.#rendered[i]!.pixels;
+    if (this.#groups.update() || entries.length !== this.#rendered.length || entries.some(isNew)) this.#render();
     for (const row of this.#rendered) row.update();
     this.#dialog!.querySelector<HTMLElement>("#template-share-all")!.hidden = own.filter((e) => e.shown).length < 2;
   }
@@ -88,6 +104,7 @@ export class ListDialog {
     const file = data?.files[0];
     if (file === undefined) return;
     e.preventDefault();
+    if (this.#body.inert) return;
     this.#actions.addFile(file, this.#expanded?.template === null ? this.#expanded : null);
   }
 
@@ -110,9 +127,13 @@ export class ListDialog {
       setText(mark, entry.shared?.group.name ?? "");
       setText(note, entry.template === null ? t("template.missing") : entry.shown ? progressWords(entry.template.progress) : t("template.off"));
       shown.checked = entry.shown;
+      for (const axis of expanded ? (["x", "y"] as const) : []) {
+        const input = this.#rows.querySelector<HTMLInputElement>(`#template-${axis}:not(:focus)`);
+        if (input !== null) input.valueAsNumber = entry[axis]; // the template may be moved while the panel is open
+      }
       shown.setAttribute("aria-label", t("template.show", { name: nameOf(entry) }));
     };
-    this.#rendered.push({ entry, update });
+    this.#rendered.push({ entry, pixels: entry.pixels, update });
     const click = () => {
       this.#expanded = expanded ? null : entry;
       this.#render();
@@ -148,6 +169,7 @@ export class ListDialog {
       h("div", { class: "grid" },
         this.#paintButton(entry),
         button("template-move", t("template.move"), () => this.#actions.move(entry)),
+        this.#correctButton(entry),
         button("template-share", t("menu.copy"), () => this.#actions.share([entry])),
         saveButton(entry),
         ...this.#actions.editorButtons(entry)),
@@ -156,12 +178,17 @@ export class ListDialog {
   }
 
   #sharedDetails(entry: Entry): Node[] {
-    const buttons = h("div", { class: "grid" }, this.#paintButton(entry), saveButton(entry), ...this.#actions.editorButtons(entry));
+    const correct = entry.shared!.editable ? this.#correctButton(entry) : "";
+    const buttons = h("div", { class: "grid" }, this.#paintButton(entry), correct, saveButton(entry), ...this.#actions.editorButtons(entry));
     return entry.shared!.outdated ? [h("p", {}, t("template.outdated")), buttons] : [buttons];
   }
 
   #paintButton(entry: Entry): HTMLElement {
     return button("template-show", t("template.paint"), () => this.#actions.paint(entry));
+  }
+
+  #correctButton(entry: Entry): HTMLElement {
+    return button("template-correct", t("template.correct"), () => this.#actions.correct(entry));
   }
 
   #askForPicture(entry: Entry): Node[] {

@@ -7,7 +7,7 @@ import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import type { Shared } from "../groups/entries.ts";
 import { mayLoad, readSpec, sameTemplate, type Spec } from "./links.ts";
-import { loadImage, readImage } from "./picture.ts";
+import { canvasOf, loadImage, readImage } from "./picture.ts";
 import { gridAt, type Pixels } from "./pixels.ts";
 import { NO_COLOUR, Template, type TemplateBoard } from "./template.ts";
 
@@ -182,6 +182,13 @@ export class TemplateList {
   async supply(entry: Entry, src: string, name: string): Promise<void> {
     const spec = { ...entry, name, src, from: entry.src, width: 0, shown: true };
     Object.assign(entry, await this.#load(spec, this.own.filter((e) => e !== entry)));
+    this.save();
+  }
+
+  /** Replaces an entry's picture by one of the same size. If another tab has removed the entry, it comes back. */
+  correct(entry: Entry, pixels: Pixels): void {
+    Object.assign(entry, { src: canvasOf(pixels).toDataURL(), width: 0, pixels, template: new Template(pixels, this.#settings.palette) });
+    if (!this.own.includes(entry)) this.own.unshift(entry);
     this.save();
   }
 

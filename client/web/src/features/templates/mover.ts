@@ -1,14 +1,15 @@
 // Lets the player position a template on the board, by dragging or with the arrow keys.
 
-import { element, h, setText, t } from "../../app.js";
+import { h, setText, t } from "../../app.js";
 import { keyOf } from "../../page/board/keys.ts";
 import type { Stage } from "../../page/board/stage.ts";
 import { clamp, type Point } from "../../protocol/grid.ts";
 import { fitFrame, makeFrame } from "./frame.ts";
 import type { TemplateList, Visible } from "./list.ts";
+import type { Tool } from "./surface.ts";
 import { button } from "./widgets.ts";
 
-export class Mover {
+export class Mover implements Tool {
   readonly #stage: Stage;
   readonly #list: TemplateList;
   readonly #entry: Visible;
@@ -25,7 +26,7 @@ export class Mover {
     this.#entry = entry;
     this.#start = { x: entry.x, y: entry.y };
     this.#onEnd = onEnd;
-    this.#bar = h("div", { id: "template-mover", class: "template-bar" },
+    this.#bar = h("div", { id: "template-mover", class: "template-bar template-tool" },
       h("div", { class: "template-summary" }, h("strong", {}, t("template.drag")), this.#position),
       button("template-here", t("template.here"), () => this.#centre(), "link"),
       button("template-moved", t("template.moved"), () => this.end(), "primary"));
@@ -33,7 +34,7 @@ export class Mover {
     makeFrame(frame, stage, () => entry, (x, y) => this.#moveTo(x, y));
     document.addEventListener("keydown", (e) => this.#keyDown(e), { signal: this.#listeners.signal });
     stage.canvas.after(frame);
-    element("palette", HTMLElement).before(this.#bar);
+    document.querySelector(".dock")!.append(this.#bar);
     frame.focus({ preventScroll: true });
   }
 
