@@ -103,7 +103,7 @@ sub vcl_backend_fetch {
 }
 
 sub vcl_backend_response {
-	if (bereq.url !~ "^/api/(place/|v1/(board(\.png)?$|overview|config|rankings|directory|chunks|tiles/[0-9/]+$|groups))") {
+	if (bereq.url !~ "^/api/(place/|v1/(board(\.png)?$|overview|config|rankings|chunks|tiles/[0-9/]+$|groups))") {
 		# The page, the live feed, the past and parts of pictures are never sent after they have expired.
 		set beresp.grace = 0s;
 		if (beresp.http.Cache-Control !~ "public") {
