@@ -64,7 +64,10 @@ func TestWorksAreWhatFollowersPainted(t *testing.T) {
 		from, to int
 		colour   board.Colour
 	}{
-		{"cats", 30, 32, red}, {"cats", 32, 34, red}, {"owls", 14, 20, red}, {"others", 40, 110, red},
+		{"cats", 30, 32, red},
+		{"cats", 32, 34, red},
+		{"owls", 14, 20, red},
+		{"others", 40, 110, red},
 		{"thieves", 10, 110, red}, // most of these tiles are red already
 		{"others", 30, 33, 1},
 	} {

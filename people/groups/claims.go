@@ -80,7 +80,9 @@ func (s *Service) Credits(ctx context.Context, claims []artwork.Claim) ([]board.
 }
 
 func (st *state) credits(claims []artwork.Claim) []board.Name {
-	hidden := func(e artwork.Edit) bool { return st.judge().hides(mark{players: e.Players, staff: e.Staff, atMs: e.AtMs}) }
+	hidden := func(e artwork.Edit) bool {
+		return st.judge().hides(mark{players: e.Players, staff: e.Staff, atMs: e.AtMs})
+	}
 	inForce := func(e artwork.Edit) bool { return !hidden(e) }
 	deletedMs := map[[2]string]int64{} // by group and template
 	for _, d := range st.decisions {

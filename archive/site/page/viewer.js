@@ -9,6 +9,8 @@ const ZOOM_MAX = 48;
 /** Only the largest works in view get an outline and a name, so that thousands do not hide the picture. */
 const OUTLINES_MAX = 60;
 const LABEL_HEIGHT = 20;
+/** The height of a row of buttons over the canvas, and of a name. */
+const BUTTONS_PX = 76;
 /** A pointer that moves farther than this drags, and does not tap. */
 const TAP_PX_MAX = 8;
 const KEY_STEP_PX = 60;
@@ -49,10 +51,11 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
       this.#pointers.set(e.pointerId, this.#pointOf(e));
     });
     canvas.addEventListener("pointermove", (e) => this.#movePointer(e));
-    canvas.addEventListener("pointerup", (e) => {
-      if (this.#pointers.delete(e.pointerId) && this.#draggedPx <= TAP_PX_MAX) tapped(this.#workAt(this.#pointOf(e)));
-    });
+    canvas.addEventListener("pointerup", (e) => this.#pointers.delete(e.pointerId));
     canvas.addEventListener("pointercancel", (e) => this.#pointers.delete(e.pointerId));
+    // Otherwise Chromium takes a swipe for a fling, and ignores the next tap.
+    canvas.addEventListener("touchmove", (e) => this.#draggedPx > TAP_PX_MAX && e.preventDefault(), { passive: false });
+    canvas.addEventListener("click", (e) => this.#draggedPx <= TAP_PX_MAX && tapped(this.#workAt(this.#pointOf(e))));
     canvas.addEventListener("dblclick", (e) => this.#scene.chosen || this.zoomBy(2, this.#pointOf(e)));
     canvas.addEventListener("wheel", (e) => {
       e.preventDefault();
@@ -68,9 +71,10 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
     this.#redraw();
   }
 
-  /** Brings a rectangle into view. A work gets some of its surroundings. */
+  /** Brings a rectangle into view. A work gets some of its surroundings, and stays clear of the buttons. */
   fit(rect = this.#board) {
-    this.#zoom = this.#zoomFor(rect) * (rect === this.#board ? 1 : 0.6);
+    const share = clamp(1 - 2 * BUTTONS_PX / this.#canvas.clientHeight, 0.3, 0.6);
+    this.#zoom = this.#zoomFor(rect) * (rect === this.#board ? 1 : share);
     this.#centre = { x: rect.x + rect.width / 2, y: rect.y + rect.height / 2 };
     this.zoomBy(1);
     this.#fitted = rect;

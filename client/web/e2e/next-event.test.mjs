@@ -97,8 +97,11 @@ check("the finished event is an atlas, in which a work has a link", async () => 
   await page.press("#frame", "Home");
   await waitMiddle(page, WHITE);
   await page.tap("#play");
+  await page.locator('#atlas:has(#play[aria-pressed="false"]) canvas[aria-busy="false"]').waitFor();
   await waitMiddle(page, RED);
   await page.tap("#close");
+  await page.click("canvas");
+  await page.waitForURL(new RegExp(`#${group}-square$`));
   await page.keyboard.press("0");
   await waitMiddle(page, WHITE);
 });
