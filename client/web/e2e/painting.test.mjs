@@ -91,8 +91,10 @@ check("neither the palette nor a message covers the chosen tile", async () => {
 
 check("the keyboard marks tiles in two colours, while the side panel stays open", async () => {
   await resize(page, 1440, 900);
+  await page.click("#groups-open");
+  await page.waitForSelector("#directory:not(:modal)", WAIT);
   await page.click("#rankings-open");
-  await page.waitForSelector("#rankings:not(:modal)", WAIT);
+  await page.waitForSelector("#directory", { state: "detached", ...WAIT });
   await waitText(page, "#rankings-list", "Priya");
   await lookAt(100, 140);
   await page.keyboard.press("Tab"); // the board shows its cursor only to somebody who uses the keyboard

@@ -30,7 +30,7 @@ export class Clearance {
   /** Call this before each frame. It lifts the toasts and the hints above a tile that they would cover. */
   frame(tile: Point | null): void {
     if (this.#lifted) this.#lift(0);
-    if (tile === null) return;
+    if (tile === null || this.#messages.every((e) => e.hidden || e.childElementCount === 0)) return; // spares a layout
     const { sight, ratio } = this.#stage.camera;
     const side = sight.view.zoom + 2 * GAP_PX;
     const room = new DOMRect(sight.deviceX(tile.x) / ratio - GAP_PX, sight.deviceY(tile.y) / ratio - GAP_PX, side, side);

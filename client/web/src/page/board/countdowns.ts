@@ -111,7 +111,7 @@ export class Countdowns {
   #showCount(count: number, limit: number): void {
     this.#count.hidden = count === 0;
     if (count === 0) return;
-    this.#count.classList.toggle("full", count === limit);
+    this.#count.classList.toggle("resting", !this.#collecting);
     setText(this.#count, `${count}/${limit}`);
     this.#count.title = this.#count.ariaLabel = t("timer.turns", { count, limit });
   }

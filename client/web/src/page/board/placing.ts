@@ -140,7 +140,7 @@ export class Placing {
 
   /** Call this before each frame. */
   frame(): void {
-    this.#clearance.frame(this.#selected ?? this.#session.armed);
+    this.#clearance.frame(this.#selected ?? this.#stage.renderer.scene.overlay?.target ?? this.#session.armed);
   }
 
   /** Handles a tap or click on the board. */
