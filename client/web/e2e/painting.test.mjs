@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import {
   api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, placeAs, settings, shot, suite, until, WAIT,
-  waitPixel, WHITE,
+  waitDelivered, waitPixel, WHITE,
 } from "./harness.mjs";
 import { boardShare, onEveryScreen, resize, waitText } from "./screens.mjs";
 
@@ -67,9 +67,13 @@ check("a drag marks no more tiles than can wait, and one Cancel takes them all b
   await page.mouse.click(...at(1)); // unmarks it
   await waitText(page, "#place", "Queue 5 tiles");
   await onEveryScreen(page, "marked");
+  await settings({ protected: [{ x: 99, y: 110, width: 1, height: 1 }] });
+  await waitDelivered(page);
   await page.press("#place", "Enter");
-  await waitText(page, "#timer", "5 queued");
-  await page.press("#disarm", "Enter");
+  await waitText(page, "#place", "Queue 2 tiles"); // the refused tile and the next one stay marked
+  await page.tap("#unmark");
+  await waitText(page, "#timer", "3 queued");
+  await page.locator("#disarm:visible").press("Enter");
   await waitText(page, "#timer", "Next tile in");
 });
 

@@ -284,14 +284,18 @@ export class Placing {
     else if (this.#selected !== null) void this.place(this.#selected);
   }
 
-  /** Hands the marked tiles to the queue. If that has become too short for them, the rest stay marked. */
+  /** Hands the marked tiles to the queue. If one is refused, or the queue has filled up meanwhile, the rest stay marked. */
   async #placeMarks(): Promise<void> {
     if (!(await this.mayPlace()) || !this.marking) return;
-    const marks = this.#marks.slice(0, Math.max(1, this.#marksMax));
-    this.#setMarks(this.#marks.slice(marks.length));
+    const marks = this.#marks;
+    this.#setMarks([]);
     await this.#session.join();
-    const sent = await Promise.all(marks.map((mark) => this.#send(mark)));
-    this.#lastCount = sent.filter(Boolean).length || this.#lastCount;
+    let count = 0;
+    for (const [i, mark] of marks.entries()) {
+      const fits = count === 0 || !this.#session.queueFull;
+      if (fits && (await this.#send(mark))) this.#lastCount = ++count;
+      else if (this.#session.board.colourAt(mark.x, mark.y) !== mark.colour) return this.#setMarks(marks.slice(i));
+    }
   }
 
   /** Places the selected colour on a tile. Returns false if that is refused at once. */
