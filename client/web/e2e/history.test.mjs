@@ -103,7 +103,9 @@ check("a copy of the past finds the tile that was painted over since", async () 
   const page = suite.pages.template;
   await goTo(page, 300, 300);
   await openPast(page);
+  await shown(page, "last");
   await page.press("#history-at", "Home");
+  await shown(page, 0);
   await waitPixel(page, MIDDLE.x, MIDDLE.y, WHITE);
   await fromMenu(page, "#template-open");
   for (const button of ["#template-mark", "#template-marked"]) await page.click(button);

@@ -195,7 +195,7 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
 
 for (const [input, screen, x] of [["a mouse", DESKTOP, 120], ["a finger", TOUCH, 140]]) {
   check(`${input} copies an area of the board, and corrects the copy`, async () => {
-    await visit(screen);
+    await visit(screen, "#600,700,24"); // the first area is far away, so no drag grabs its corner
     await placeAs("artist", x + 1, 200, 5);
     await fromMenu(page, "#template-open");
     await page.click("#template-mark");
@@ -450,7 +450,7 @@ check("a waiting tile that a friend has placed gives way to another tile of the 
 
 check("an area with more tiles than a template may have is refused", async () => {
   await settings({ width: 2001, height: 2000 });
-  await visit(DESKTOP);
+  await visit(DESKTOP, "#600,700,24");
   await fromMenu(page, "#template-open");
   await page.click("#template-mark");
   const at = await lookAt(page, 1000, 1000, 0.25);
