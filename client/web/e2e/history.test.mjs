@@ -45,7 +45,7 @@ check("the history seeks and plays while the live board keeps updating", async (
   await openPast(page);
   await shown(page, "last");
   await waitPixel(page, MIDDLE.x, MIDDLE.y, BLUE);
-  assert.ok(await page.locator("#palette").isHidden(), "there is nothing to place on");
+  assert.equal(await page.locator("#palette:visible, .row button:visible").count(), 0, "there is nothing to place on");
   await assertAccessible(page, "the past");
   await page.keyboard.press("Home"); // the slider has the focus
   await shown(page, 0);
