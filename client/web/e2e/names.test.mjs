@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { ask, checkDialog, signedInAs, SMALL_PHONE, submit, THAI, waitDialogText } from "./account.mjs";
 import {
-  adminApi, api, assertNoOverlap, check, coords, COOLDOWN_MS, DESKTOP, ignoreFaults, open, PHONE, settings, shot, suite, text, WAIT, waitLive, waitReady, WIFI,
+  adminApi, api, assertNoOverlap, check, coords, COOLDOWN_MS, DESKTOP, ignoreFaults, open, PHONE, settings, shot, suite, text, until,
+  WAIT, waitLive, waitReady, WIFI,
 } from "./harness.mjs";
 import { assertFits, fromMenu, setLanguage, waitExactText } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
@@ -77,6 +78,8 @@ check("after three tiles a name is offered, and it keeps the tiles, the cooldown
   await waitLive(player);
   assert.match(await text(player, "#timer-text"), /^Places in/);
   assert.equal(await player.evaluate(() => JSON.parse(localStorage["placed.visit"]).user), (await me(player)).user);
+  // The newest placement reaches a user's history about a second late.
+  await until(async () => (await api(`/api/v1/users/${encodeURIComponent(THAI)}/history`)).items.length === 3);
   await fromMenu(player, "#mine-open");
   await player.waitForFunction(() => document.querySelectorAll("#mine li").length === 3, null, WAIT);
   await player.click("#mine .close");
