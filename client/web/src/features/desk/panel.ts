@@ -103,13 +103,14 @@ export class Panel {
 
   /**
    * Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide if that is due.
-   * After the event it stays closed, because it would keep the ending from them.
+   * After the event, a host's desk stays closed, because it would keep the ending from them.
    */
   async #begin(): Promise<void> {
     const arriving = isArriving();
     this.#show(0);
     await this.#guide?.openIfDue(() => this.#show(TABS.indexOf("event")), arriving);
-    const ended = arriving && hasEnded(this.#desk.page.session.settings!) && (await isPainted(this.#desk));
+    const { isHost, page } = this.#desk;
+    const ended = arriving && isHost && hasEnded(page.session.settings!) && (await isPainted(this.#desk));
     if (!arriving || !isArriving() || !this.#element.isConnected) return;
     this.#welcome = welcomeNote(this.#desk);
     this.#content.prepend(this.#welcome);
