@@ -35,7 +35,9 @@ export class Clearance {
     const side = sight.view.zoom + 2 * GAP_PX;
     const room = new DOMRect(sight.deviceX(tile.x) / ratio - GAP_PX, sight.deviceY(tile.y) / ratio - GAP_PX, side, side);
     const boxes = this.#messages.map((message) => message.getBoundingClientRect());
-    if (boxes.some((box) => overlap(box, room))) this.#lift(Math.max(...boxes.map((box) => box.bottom)) - room.top);
+    if (!boxes.some((box) => overlap(box, room))) return;
+    const needed = Math.max(...boxes.map((box) => box.bottom)) - room.top;
+    this.#lift(Math.min(needed, Math.floor(boxes[0]!.top))); // the toasts stay on the screen
   }
 
   #lift(px: number): void {
