@@ -1,4 +1,5 @@
-// Painting by hand with 32 colours and six saved turns: the phone's bar, marked tiles, and the desktop's side panel. Run by player_test.go.
+// Painting by hand with 32 colours and six saved turns: the phone's bar, marked tiles, and the desktop's side panel.
+// Run by player_test.go.
 
 import assert from "node:assert/strict";
 import {
@@ -48,7 +49,8 @@ check("on a phone, six tiles cost seven taps, and the board keeps three quarters
   await waitText(page, "#place", "Place 6 tiles");
   await waitText(page, ".top #closing", "hr");
   const share = await boardShare(page);
-  assert.ok(share >= 75, `the board has ${share} % of the screen`);
+  console.log(`the board has ${share} % of the screen`);
+  assert.ok(share >= 75);
   await shot(page, "painting-six-marked");
   await page.tap("#place");
   await waitRow(100, 100, [RED, RED, RED, RED, RED, RED, 0]);
@@ -60,8 +62,8 @@ check("a drag marks no more tiles than can wait, and one Cancel takes them all b
   await page.keyboard.down("Shift");
   await page.mouse.move(...at(-4));
   await page.mouse.down();
-  await page.mouse.move(...at(4));
-  await Promise.all([waitText(page, "#toasts", "no more than 6"), page.mouse.up()]);
+  await Promise.all([waitText(page, "#toasts", "no more than 6"), page.mouse.move(...at(4))]);
+  await page.mouse.up();
   await page.keyboard.up("Shift");
   await waitText(page, '#place[data-at="101,110"]', "Queue 6 tiles");
   await page.mouse.click(...at(1)); // unmarks it
