@@ -11,6 +11,8 @@ import { boardShare, onEveryScreen, resize, waitText } from "./screens.mjs";
 const [RED, BLUE] = [5, 13];
 let page;
 
+const withoutUndo = (p) => p.addInitScript(() => (localStorage["placed.prefs"] = JSON.stringify({ holdS: 0 })));
+
 /** Shows a tile in the middle of the board, and returns a function from offsets in tiles to points of the screen. */
 async function lookAt(x, y) {
   await goTo(page, x, y);
@@ -36,7 +38,7 @@ check("on a phone, six tiles cost seven taps, and the board keeps three quarters
   const deep = palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f }));
   const closing = { at_ms: Date.now() + 7_200_000, patch: { frozen: true } };
   await settings({ title: "Harbour Pixels Winter Jam", palette: [...palette, ...deep], saved_turns: 6 }, { plan_add: [closing] });
-  page = suite.pages.page = await open({ viewport: { width: 390, height: 664 }, hasTouch: true }, "Priya");
+  page = suite.pages.page = await open({ viewport: { width: 390, height: 664 }, hasTouch: true }, "Priya", withoutUndo);
   await placeAs("Priya", 0, 0, RED); // turns add up from the first tile on
   await waitText(page, "#timer", "Next tile in");
   await refillTurns();
@@ -83,7 +85,10 @@ check("neither the palette nor a message covers the chosen tile", async () => {
   await refillTurns();
   const at = await lookAt(100, 120);
   const [x, y] = at(0, 10); // just above the bar
-  const toastIsAbove = (top) => document.querySelector(".toast")?.getBoundingClientRect().bottom <= top;
+  const toastIsAbove = (top) => {
+    const toasts = document.getElementById("toasts");
+    return toasts.textContent.includes("Grid") && toasts.getBoundingClientRect().bottom <= top;
+  };
   await page.touchscreen.tap(x, y);
   await page.waitForSelector('#place[data-at="100,130"]', WAIT);
   await Promise.all([page.waitForFunction(toastIsAbove, y - 12, WAIT), page.keyboard.press("g")]);
