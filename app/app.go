@@ -88,7 +88,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Groups = s.openGroups(&cfg)
 	s.Rankings = s.startRankings(&cfg)
 	s.Past = history.NewPast(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
-	s.Archive = site.NewLibrary(cfg.ArchiveDir, cfg.Reader.Epoch(), cfg.Store, s.Past, s.People, creditedGroups{s.Groups, cfg.Reader.Settings})
+	s.Archive = site.NewLibrary(cfg.ArchiveDir, cfg.Reader.Epoch(), cfg.Store, s.Past, s.People, siteGroups{s.Groups, cfg.Reader.Settings})
 	s.Archive.Memory = cfg.Memory
 	if cfg.Memory != 0 {
 		s.Workers.Start(cfg.Memory.Worker())

@@ -23,15 +23,15 @@ func (s *Services) openGroups(cfg *Config) *groups.Service {
 	})
 }
 
-// creditedGroups is the site.Groups of a node. While groups are off, finished events name none.
-type creditedGroups struct {
+// siteGroups implements site.Groups. While groups are turned off, the pages of finished events show no works.
+type siteGroups struct {
 	*groups.Service
 	settings func() board.SettingsRecord
 }
 
-func (g creditedGroups) Credits(ctx context.Context, claims []artwork.Claim) ([]board.Name, error) {
-	if g.settings().GroupsOff || len(claims) == 0 {
-		return make([]board.Name, len(claims)), nil
+func (g siteGroups) ListedNames(ctx context.Context, versions []artwork.Version) ([]board.Name, error) {
+	if g.settings().GroupsOff || len(versions) == 0 {
+		return make([]board.Name, len(versions)), nil
 	}
-	return g.Service.Credits(ctx, claims)
+	return g.Service.ListedNames(ctx, versions)
 }

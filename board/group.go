@@ -47,7 +47,7 @@ type Group struct {
 	Listed bool `json:"listed,omitempty"`
 }
 
-// GroupLabel names a group.
+// GroupLabel is a group's ID and name.
 type GroupLabel struct {
 	ID   GroupID `json:"id"`
 	Name Name    `json:"name"`
@@ -56,7 +56,7 @@ type GroupLabel struct {
 // Directory is one page of the listed groups, those with the most followers first.
 type Directory struct {
 	Groups []ListedGroup `json:"groups"`
-	Pages  int           `json:"pages"` // how many there are
+	Pages  int           `json:"pages"` // the number of pages
 }
 
 // ListedGroup is a group in the Directory.
@@ -64,7 +64,7 @@ type ListedGroup struct {
 	GroupLabel
 	Followers int       `json:"followers"`
 	Template  *Template `json:"template,omitempty"` // the newest one
-	Percent   int       `json:"percent"`            // of that template's tiles are right
+	Percent   int       `json:"percent"`            // the share of its tiles that have the right colour
 }
 
 // NoFounder comes first in Group.Editors from when the founder leaves until an editor takes over.

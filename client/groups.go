@@ -22,8 +22,8 @@ func (a *API) FoundGroup(ctx context.Context, name string) (board.Group, error) 
 	return out, err
 }
 
-// ListGroup lets the founder put a group into the directory, or take it out.
-func (a *API) ListGroup(ctx context.Context, id board.GroupID, listed bool) (board.Group, error) {
+// SetGroupListed lets the founder put a group into the directory, or take it out.
+func (a *API) SetGroupListed(ctx context.Context, id board.GroupID, listed bool) (board.Group, error) {
 	var out board.Group
 	err := a.json(ctx, http.MethodPut, groupPath(id)+"/listed", nil, map[string]bool{"listed": listed}, &out)
 	return out, err

@@ -159,7 +159,7 @@ func (c *cache) testGroups() {
 	if a := c.get(path); a.status != http.StatusOK || a.header.Get("X-Cache") != "HIT" {
 		c.t.Errorf("the picture is not cached: status %d with %v", a.status, a.header)
 	}
-	must(editor.ListGroup(ctx, g.ID, true))
+	must(editor.SetGroupListed(ctx, g.ID, true))
 	for search, groups := range map[string]int{"cach": 1, "other": 0} {
 		found, err := editor.Directory(ctx, search, 1)
 		again := c.get("/api/v1/directory?search=" + search + "&page=1")

@@ -54,7 +54,7 @@ func (s *Server) getDirectory(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readDirectory returns one page of the listed groups whose names contain a text. An overloaded node computes only the
-// page that everybody sees first.
+// first page, without a search.
 func (s *Server) readDirectory(ctx context.Context, search string, page int) (board.Directory, error) {
 	if search != "" || page > 1 {
 		if err := s.checkSpareCapacity(); err != nil {
@@ -75,7 +75,7 @@ func (s *Server) readDirectory(ctx context.Context, search string, page int) (bo
 			switch listed.Percent, err = s.percentPainted(ctx, g.ID, newest); {
 			case err == nil:
 				listed.Template = &newest
-			case !errors.Is(err, board.ErrNoGroup): // that one means that the template has just gone
+			case !errors.Is(err, board.ErrNoGroup): // ErrNoGroup means that the template was just deleted
 				return board.Directory{}, err
 			}
 		}
@@ -119,7 +119,7 @@ func (s *Server) artworkOf(ctx context.Context, id board.GroupID, t board.Templa
 }
 
 // groupOfTile returns the listed group that the tile's painter follows, if its picture has the tile in this colour.
-// So a template cannot claim what others have painted. It returns nil also if it cannot read the picture.
+// So a group gets no credit for what others have painted. It also returns nil if it cannot read the picture.
 func (s *Server) groupOfTile(ctx context.Context, details *board.TileDetails) *board.GroupLabel {
 	placement, ok := details.ByPlayer()
 	if !ok || s.deps.Board.Settings().GroupsOff {

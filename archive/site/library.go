@@ -64,7 +64,7 @@ type Library struct {
 type job struct {
 	event    record
 	path     string
-	replaces string // a pattern for the files that it outdates
+	replaces string // a glob pattern for the files that become obsolete
 	write    func(context.Context, *folder) error
 }
 
@@ -198,7 +198,7 @@ func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os
 	return page, err
 }
 
-// openPage opens the file with an event's pictures and its present index.
+// openPage opens the file with an event's pictures and its current index.
 func (l *Library) openPage(ctx context.Context, r record, version, pictures string) (*os.File, error) {
 	x, err := l.index(ctx, r, pictures)
 	if err != nil {
@@ -275,7 +275,7 @@ func (l *Library) save(j job) error {
 	}
 	others, _ := filepath.Glob(j.replaces)
 	for _, other := range others {
-		if other != j.path { // another node may be reading that
+		if other != j.path { // another node may be reading this file
 			_ = os.Remove(other) // the next build tries again
 		}
 	}

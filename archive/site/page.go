@@ -20,8 +20,8 @@ import (
 const (
 	// worksMax is how many works a page shows. It leaves out the smallest.
 	worksMax = 10_000
-	// indexFor is how long a node uses an index before it asks the groups again.
-	indexFor = time.Second
+	// indexTTL is how long a node uses an index before it asks the groups again.
+	indexTTL = time.Second
 )
 
 var (
@@ -38,10 +38,10 @@ type atlas struct {
 	Works    []atlasWork `json:"works"` // those with the most tiles first
 }
 
-// atlasWork is a work as visitors see it. Its outline counts from the picture's corner. It lacks the template's title,
-// because the staff cannot correct a template that its editors have changed since.
+// atlasWork is a work as visitors see it. Its outline is relative to the picture's top left corner.
+// It omits the template's title, because the staff cannot moderate the title of an old version.
 type atlasWork struct {
-	ID   string     `json:"id"` // the fragment of its link
+	ID   string     `json:"id"` // the URL fragment of its link
 	Name board.Name `json:"name"`
 	board.Rect
 	First int `json:"first"`
@@ -49,37 +49,37 @@ type atlasWork struct {
 	Best  int `json:"best"`
 }
 
-// index is an event's index.html, with what it was made from. It never changes.
+// index is an event's index.html, with the data that it was made from. It is immutable.
 type index struct {
-	pictures string // the path of their file
-	found    findings
+	pictures string // the path of the ZIP file with the pictures
+	manifest manifest
 	html     []byte
 	sum      [sha256.Size]byte // of html
 	madeAt   time.Time
 }
 
-// index returns an event's index with the present title and groups. pictures is the path of a file of writePictures.
+// index returns an event's index with the current title and groups. pictures is a file that writePictures wrote.
 func (l *Library) index(ctx context.Context, event record, pictures string) (*index, error) {
 	l.indexing.Lock()
 	defer l.indexing.Unlock()
 	x, old := &index{pictures: pictures}, l.indexes[event.Number]
 	if old == nil || old.pictures != pictures {
-		if err := readFindings(pictures, &x.found); err != nil {
+		if err := readManifest(pictures, &x.manifest); err != nil {
 			return nil, err
 		}
-	} else if x.found = old.found; old.found.Totals.Title == event.Title && time.Since(old.madeAt) < indexFor {
+	} else if x.manifest = old.manifest; old.manifest.Totals.Title == event.Title && time.Since(old.madeAt) < indexTTL {
 		return old, nil
 	}
-	x.found.Totals.Title = event.Title
-	works, err := credit(ctx, l.groups, x.found.Works, board.Point{X: event.X, Y: event.Y})
+	x.manifest.Totals.Title = event.Title
+	works, err := visibleWorks(ctx, l.groups, x.manifest.Works, board.Point{X: event.X, Y: event.Y})
 	if err != nil {
 		return nil, err
 	}
 	var html bytes.Buffer
 	err = indexTemplate.Execute(&html, struct {
-		findings
+		manifest
 		Atlas atlas
-	}{x.found, atlas{event.Width, event.Height, x.found.FramesMs, works}})
+	}{x.manifest, atlas{event.Width, event.Height, x.manifest.FramesMs, works}})
 	if err != nil {
 		return nil, err
 	}
@@ -88,32 +88,33 @@ func (l *Library) index(ctx context.Context, event record, pictures string) (*in
 	return x, nil
 }
 
-func readFindings(pictures string, found *findings) error {
+func readManifest(pictures string, m *manifest) error {
 	files, err := zip.OpenReader(pictures)
 	if err != nil {
 		return err
 	}
 	defer files.Close()
-	content, err := fs.ReadFile(files, findingsName)
+	content, err := fs.ReadFile(files, manifestName)
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(content, found)
+	return json.Unmarshal(content, m)
 }
 
-// credit returns the works that visitors may see, with their groups' names. Of each template, it takes the newest such version.
-func credit(ctx context.Context, groups Groups, works []work, corner board.Point) ([]atlasWork, error) {
-	claims := make([]artwork.Claim, len(works))
+// visibleWorks returns the works that visitors may see, with their groups' names.
+// If a template has several such versions, it takes the newest.
+func visibleWorks(ctx context.Context, groups Groups, works []work, corner board.Point) ([]atlasWork, error) {
+	versions := make([]artwork.Version, len(works))
 	for i := range works {
-		claims[i] = works[i].Claim
+		versions[i] = works[i].Version
 	}
-	names, err := groups.Credits(ctx, claims)
+	names, err := groups.ListedNames(ctx, versions)
 	if err != nil {
 		return nil, err
 	}
 	shown, tiles := []atlasWork{}, map[string]int{}
 	for i, w := range slices.Backward(works) {
-		id := fmt.Sprintf("%s-%s", w.Claim.Group, w.Claim.Template.ID)
+		id := fmt.Sprintf("%s-%s", w.Version.Group, w.Version.Template.ID)
 		if names[i] != "" && tiles[id] == 0 {
 			w.Outline.X, w.Outline.Y, tiles[id] = w.Outline.X-corner.X, w.Outline.Y-corner.Y, w.Tiles
 			shown = append(shown, atlasWork{id, names[i], w.Outline, w.First, w.Last, w.Best})
@@ -126,7 +127,7 @@ func credit(ctx context.Context, groups Groups, works []work, corner board.Point
 // writePage writes the folder that visitors get.
 func (x *index) writePage(out *folder) error {
 	out.addBytes("index.html", x.html)
-	out.addJSON("totals.json", x.found.Totals)
+	out.addJSON("totals.json", x.manifest.Totals)
 	for _, name := range []string{"style.css", "texts.js", "viewer.js", "page.js"} {
 		content, _ := pageFiles.ReadFile("page/" + name) // it is embedded
 		out.addBytes(name, content)
@@ -137,7 +138,7 @@ func (x *index) writePage(out *folder) error {
 	}
 	defer pictures.Close()
 	for _, file := range pictures.File {
-		if file.Name != findingsName && err == nil {
+		if file.Name != manifestName && err == nil {
 			err = out.Copy(file)
 		}
 	}

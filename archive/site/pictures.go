@@ -28,7 +28,7 @@ const (
 	previewPixels = 480
 )
 
-// Bounds of the frames, which are the times that visitors can choose. Each is a picture with one pixel for a tile.
+// Bounds of the frames, which are the times that visitors can choose. Each is a picture with one pixel per tile.
 const (
 	framesMax      = 60
 	framePixelsMax = 100_000_000 // of all frames. A larger board gets fewer, but at least framesMin
@@ -47,15 +47,15 @@ type totals struct {
 	LastMs     int64  `json:"last_ms"`
 }
 
-// findings is what the replay of an event has found. It has user IDs and unlisted groups, so visitors must not get it.
-type findings struct {
+// manifest describes an event's pictures. It has user IDs and unlisted groups, so visitors must not get it.
+type manifest struct {
 	Totals           totals
 	HasLogo, HasFilm bool
-	FramesMs         []int64 // the times of frame-0.png, frame-1.png and so on, and last of board.png
+	FramesMs         []int64 // the times of frame-0.png, frame-1.png and so on, and then of board.png
 	Works            []work
 }
 
-const findingsName = "findings.json"
+const manifestName = "manifest.json"
 
 // folder writes a ZIP file without compression, so that the server can send each file as it is. It keeps the first error.
 type folder struct {
@@ -89,7 +89,7 @@ func (f *folder) addJSON(name string, value any) {
 	f.add(name, func(w io.Writer) error { return json.NewEncoder(w).Encode(value) })
 }
 
-// writePictures replays an event, and writes its pictures and its findings.
+// writePictures replays an event, and writes its pictures and its manifest.
 func (l *Library) writePictures(ctx context.Context, out *folder, event record) error {
 	settings, closedMs, err := pageSettings(ctx, l.store, event)
 	if err != nil {
@@ -100,7 +100,7 @@ func (l *Library) writePictures(ctx context.Context, out *folder, event record) 
 	if err != nil {
 		return err
 	}
-	found, err := l.writeFrames(ctx, out, event, finder)
+	m, err := l.writeFrames(ctx, out, event, finder)
 	if err != nil {
 		return err
 	}
@@ -112,39 +112,40 @@ func (l *Library) writePictures(ctx context.Context, out *folder, event record) 
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	if logo, found.HasLogo = bytes.CutPrefix(logo, board.AttachmentLogo.Header()); found.HasLogo {
+	if logo, m.HasLogo = bytes.CutPrefix(logo, board.AttachmentLogo.Header()); m.HasLogo {
 		out.addBytes("logo.png", logo)
 	}
-	if found.HasFilm = found.Totals.LastMs > 0; found.HasFilm {
+	if m.HasFilm = m.Totals.LastMs > 0; m.HasFilm {
 		out.add("film.gif", func(w io.Writer) error {
 			endMs := event.EndMs - 1 // a stamp or a clear may follow the last placement
-			film, err := archive.ShortFilm(ctx, l.past, picture.Rect, found.Totals.FirstMs, endMs, max(filmPixels/side, 1))
+			film, err := archive.ShortFilm(ctx, l.past, picture.Rect, m.Totals.FirstMs, endMs, max(filmPixels/side, 1))
 			if err != nil {
 				return err
 			}
 			return film.WriteGIF(w, film.PastDots(ctx, l.past), settings.Palette, archive.ShortFilmDelay)
 		})
 	}
-	out.addJSON(findingsName, found)
+	out.addJSON(manifestName, m)
 	return nil
 }
 
-// writeFrames replays an event into the finder's picture, and writes all frames but the last. Each adds about as many placements.
-func (l *Library) writeFrames(ctx context.Context, out *folder, event record, finder *workFinder) (found findings, _ error) {
+// writeFrames replays an event into the finder's picture, and writes all frames but the last.
+// The frames are evenly spaced by the number of placements, not by time.
+func (l *Library) writeFrames(ctx context.Context, out *folder, event record, finder *workFinder) (m manifest, _ error) {
 	picture := finder.picture
 	count := min(max(framePixelsMax/len(picture.Colours), framesMin), framesMax)
 	pace, err := l.past.Pace(ctx, history.Span{FromMs: event.StartMs + 1, ToMs: event.EndMs, Rect: picture.Rect}, count)
 	if err != nil {
-		return found, err
+		return m, err
 	}
 	var dueMs []int64
 	if len(pace) > 0 {
 		dueMs = slices.Compact(pace.Frames(pace[0]-1, event.EndMs, count))
 	}
-	found.Totals, err = replay(ctx, l.store, event, picture, func(p *board.Placement, player board.UserID) error {
+	m.Totals, err = replay(ctx, l.store, event, picture, func(p *board.Placement, player board.UserID) error {
 		for ; len(dueMs) > 0 && p.AtMs > dueMs[0]; dueMs = dueMs[1:] {
-			frame := len(found.FramesMs)
-			found.FramesMs = append(found.FramesMs, dueMs[0])
+			frame := len(m.FramesMs)
+			m.FramesMs = append(m.FramesMs, dueMs[0])
 			out.addPNG(fmt.Sprintf("frame-%d.png", frame), archive.Image(picture, finder.palette))
 			if err := finder.inspect(ctx, frame); err != nil {
 				return err
@@ -154,10 +155,10 @@ func (l *Library) writeFrames(ctx context.Context, out *folder, event record, fi
 		return out.err
 	})
 	if err == nil {
-		err = finder.inspect(ctx, len(found.FramesMs))
+		err = finder.inspect(ctx, len(m.FramesMs))
 	}
-	found.FramesMs, found.Works = append(found.FramesMs, found.Totals.LastMs), finder.works()
-	return found, err
+	m.FramesMs, m.Works = append(m.FramesMs, m.Totals.LastMs), finder.works()
+	return m, err
 }
 
 // replay paints an event's public placements into a picture, and returns its totals. It calls visit before it paints each.

@@ -16,93 +16,95 @@ import (
 // Without it, two dots in opposite corners would put a group's name on everybody's art.
 const outlinePerTileMax = 50
 
-// Groups knows the groups of players (package people/groups, which describes the methods).
+// Groups is what the pages need from package people/groups, which documents the methods.
 type Groups interface {
-	Claims(ctx context.Context, closedMs int64) ([]artwork.Claim, map[board.UserID]board.GroupID, error)
-	ClaimedPicture(board.Template) (*board.Picture, error)
-	Credits(context.Context, []artwork.Claim) ([]board.Name, error)
+	TemplatesAt(ctx context.Context, closedMs int64) ([]artwork.Version, map[board.UserID]board.GroupID, error)
+	TemplatePicture(board.Template) (*board.Picture, error)
+	ListedNames(context.Context, []artwork.Version) ([]board.Name, error)
 }
 
-// work is a claim that has reached the board in some frames of an event.
+// work is a version of a template that its group has painted, at least in some frames of an event.
 type work struct {
-	Claim       artwork.Claim
+	Version     artwork.Version
 	First, Last int        // the first and the last of these frames
 	Best        int        // the last one in which it was most complete
 	Tiles       int        // how many of its tiles the followers had in that frame; 0 if it never was a work
 	Outline     board.Rect // encloses these tiles
 
 	onBoard bool
-	// patience is how many of the group's tiles must change in the template before it can be a work, or a better one.
-	// So a template that nobody paints is compared with the board at most once.
-	patience int
+	// changesNeeded is how many of the group's tiles in the template must change before the next comparison.
+	// After fewer changes, it cannot have become a work. So a template that nobody paints is never compared.
+	changesNeeded int
 }
 
-// team is the position of a group in workFinder.teams. 0 stands for no group.
-type team uint16
+// groupIndex is a group's index in workFinder.byGroup. 0 stands for no group.
+type groupIndex uint16
 
 // workFinder finds the works in a replay of an event.
-// A tile belongs to the group of the player who gave it its colour. As in the rankings, repeating a colour takes nothing over.
+// A tile belongs to the group of the player who gave it its colour.
+// As in the rankings, repeating a colour does not change the owner.
 type workFinder struct {
 	groups  Groups
 	picture *history.Picture
 	palette []board.PaletteEntry
 
-	teams     [][]work
-	following map[board.UserID]team
-	owners    map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]team
+	byGroup   [][]work // each version of each template, even if it is not a work yet
+	following map[board.UserID]groupIndex
+	owners    map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]groupIndex
 }
 
 // newWorkFinder returns a finder for the templates and followers at an event's closing. The replay updates the picture.
 func newWorkFinder(
 	ctx context.Context, groups Groups, closedMs int64, picture *history.Picture, palette []board.PaletteEntry,
 ) (*workFinder, error) {
-	claims, following, err := groups.Claims(ctx, closedMs)
+	versions, following, err := groups.TemplatesAt(ctx, closedMs)
 	f := &workFinder{
-		groups: groups, picture: picture, palette: palette, teams: [][]work{nil},
-		following: map[board.UserID]team{}, owners: map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]team{},
+		groups: groups, picture: picture, palette: palette, byGroup: [][]work{nil},
+		following: map[board.UserID]groupIndex{}, owners: map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]groupIndex{},
 	}
-	teamOf := map[board.GroupID]team{}
-	for _, claim := range claims {
-		if teamOf[claim.Group] == 0 && len(f.teams) <= math.MaxUint16 {
-			teamOf[claim.Group], f.teams = team(len(f.teams)), append(f.teams, nil)
+	indexOf := map[board.GroupID]groupIndex{}
+	for _, version := range versions {
+		if indexOf[version.Group] == 0 && len(f.byGroup) <= math.MaxUint16 {
+			indexOf[version.Group], f.byGroup = groupIndex(len(f.byGroup)), append(f.byGroup, nil)
 		}
-		if t := teamOf[claim.Group]; t != 0 {
-			f.teams[t] = append(f.teams[t], work{Claim: claim, patience: 1})
+		if g := indexOf[version.Group]; g != 0 {
+			f.byGroup[g] = append(f.byGroup[g], work{Version: version, changesNeeded: 1})
 		}
 	}
 	for user, group := range following {
-		f.following[user] = teamOf[group]
+		f.following[user] = indexOf[group]
 	}
 	return f, err
 }
 
-// place notes a placement before the picture has it. player is "" unless a player has made it during the event.
+// place updates a tile's owner. Call it before painting the placement into the picture.
+// player is "" unless a player has made it during the event.
 func (f *workFinder) place(p *board.Placement, player board.UserID) {
 	at, owner, owners := p.Point(), f.following[player], f.owners[p.Chunk]
 	if f.picture.At(at) == p.Colour || owner == 0 && owners == nil {
 		return
 	}
 	if owners == nil {
-		owners = new([board.ChunkSize * board.ChunkSize]team)
+		owners = new([board.ChunkSize * board.ChunkSize]groupIndex)
 		f.owners[p.Chunk] = owners
 	}
-	for _, t := range []team{owners[p.Tile], owner} {
-		for i := range f.teams[t] {
-			if w := &f.teams[t][i]; w.Claim.Template.Contains(at) {
-				w.patience--
+	for _, g := range []groupIndex{owners[p.Tile], owner} {
+		for i := range f.byGroup[g] {
+			if w := &f.byGroup[g][i]; w.Version.Template.Contains(at) {
+				w.changesNeeded--
 			}
 		}
 	}
 	owners[p.Tile] = owner
 }
 
-// inspect notes which claims are works in the picture, which is this frame.
+// inspect records which templates are works in this frame. The picture must show the frame.
 func (f *workFinder) inspect(ctx context.Context, frame int) error {
-	for t, works := range f.teams {
+	for g, works := range f.byGroup {
 		for i := range works {
 			w := &works[i]
-			if w.patience <= 0 {
-				if err := errors.Join(ctx.Err(), f.compare(w, team(t), frame)); err != nil {
+			if w.changesNeeded <= 0 {
+				if err := errors.Join(ctx.Err(), f.compare(w, groupIndex(g), frame)); err != nil {
 					return err
 				}
 			}
@@ -114,36 +116,36 @@ func (f *workFinder) inspect(ctx context.Context, frame int) error {
 	return nil
 }
 
-// compare compares a template with the picture.
-func (f *workFinder) compare(w *work, t team, frame int) error {
-	wanted, err := f.groups.ClaimedPicture(w.Claim.Template)
-	if errors.Is(err, store.ErrNotFound) { // one lost picture must not cost the whole page
-		w.patience = math.MaxInt
+// compare counts the tiles of a template that its group has painted, and updates the work.
+func (f *workFinder) compare(w *work, g groupIndex, frame int) error {
+	wanted, err := f.groups.TemplatePicture(w.Version.Template)
+	if errors.Is(err, store.ErrNotFound) { // one lost picture must not fail the whole page
+		w.changesNeeded = math.MaxInt
 		return nil
 	} else if err != nil {
 		return err
 	}
 	var outline board.Rect
-	art := artwork.Artwork{Rect: w.Claim.Template.Rect, Picture: wanted, Palette: f.palette}
-	own, needed := art.Painted(func(at board.Point, colour board.Colour) bool {
-		if f.picture.At(at) != colour || f.owners[at.Chunk()] == nil || f.owners[at.Chunk()][at.Tile()] != t {
+	art := artwork.Artwork{Rect: w.Version.Template.Rect, Picture: wanted, Palette: f.palette}
+	painted, needed := art.Painted(func(at board.Point, colour board.Colour) bool {
+		if f.picture.At(at) != colour || f.owners[at.Chunk()] == nil || f.owners[at.Chunk()][at.Tile()] != g {
 			return false
 		}
 		outline = outline.Union(board.Rect{X: at.X, Y: at.Y, Width: 1, Height: 1})
 		return true
 	})
-	w.patience = max(needed-own, 1)
-	w.onBoard = own >= needed && outline.Width*outline.Height <= own*outlinePerTileMax
+	w.changesNeeded = max(needed-painted, 1)
+	w.onBoard = painted >= needed && outline.Width*outline.Height <= painted*outlinePerTileMax
 	if w.onBoard && w.Tiles == 0 {
 		w.First = frame
 	}
-	if w.onBoard && own >= w.Tiles {
-		w.Best, w.Tiles, w.Outline = frame, own, outline
+	if w.onBoard && painted >= w.Tiles {
+		w.Best, w.Tiles, w.Outline = frame, painted, outline
 	}
 	return nil
 }
 
-// works returns the claims that have reached the board, in the order of Groups.Claims.
+// works returns the versions that were works in some frame, in the order of Groups.TemplatesAt.
 func (f *workFinder) works() []work {
-	return slices.DeleteFunc(slices.Concat(f.teams...), func(w work) bool { return w.Tiles == 0 })
+	return slices.DeleteFunc(slices.Concat(f.byGroup...), func(w work) bool { return w.Tiles == 0 })
 }

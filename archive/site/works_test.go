@@ -16,29 +16,29 @@ const red = 5
 
 // fakeGroups has listed groups, each with one follower of the same name. Their templates are red rectangles.
 type fakeGroups struct {
-	claims []artwork.Claim
-	reads  int // of pictures
+	versions []artwork.Version
+	reads    int // of pictures
 }
 
 func (g *fakeGroups) add(id board.GroupID, r board.Rect) {
-	g.claims = append(g.claims, artwork.Claim{Group: id, Template: board.Template{ID: "a", Rect: r}})
+	g.versions = append(g.versions, artwork.Version{Group: id, Template: board.Template{ID: "a", Rect: r}})
 }
 
-func (g *fakeGroups) Claims(context.Context, int64) ([]artwork.Claim, map[board.UserID]board.GroupID, error) {
+func (g *fakeGroups) TemplatesAt(context.Context, int64) ([]artwork.Version, map[board.UserID]board.GroupID, error) {
 	following := map[board.UserID]board.GroupID{}
-	for _, c := range g.claims {
+	for _, c := range g.versions {
 		following[board.UserID(c.Group)] = c.Group
 	}
-	return g.claims, following, nil
+	return g.versions, following, nil
 }
 
-func (g *fakeGroups) ClaimedPicture(t board.Template) (*board.Picture, error) {
+func (g *fakeGroups) TemplatePicture(t board.Template) (*board.Picture, error) {
 	g.reads++
 	return &board.Picture{Tiles: bytes.Repeat([]byte{red}, t.Width*t.Height), Palette: make([]uint32, red+1)}, nil
 }
 
-func (*fakeGroups) Credits(_ context.Context, claims []artwork.Claim) (names []board.Name, _ error) {
-	for _, c := range claims {
+func (*fakeGroups) ListedNames(_ context.Context, versions []artwork.Version) (names []board.Name, _ error) {
+	for _, c := range versions {
 		names = append(names, board.Name(c.Group))
 	}
 	return names, nil
@@ -80,7 +80,7 @@ func TestWorksAreWhatFollowersPainted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got, err := credit(t.Context(), groups, finder.works(), board.Point{X: whole.X})
+	got, err := visibleWorks(t.Context(), groups, finder.works(), board.Point{X: whole.X})
 	want := []atlasWork{
 		{ID: "owls-a", Name: "owls", Rect: board.Rect{X: 4, Width: 6, Height: 1}, First: 2, Last: 5, Best: 2},
 		{ID: "cats-a", Name: "cats", Rect: board.Rect{X: 20, Width: 4, Height: 1}, First: 0, Last: 4, Best: 1},

@@ -125,7 +125,7 @@ func TestNextEvent(t *testing.T) {
 	if len(named) < 4 {
 		t.Errorf("the page names only %q", named)
 	}
-	for _, path := range []string{"/archive/3/", "/archive/0/", "/archive/x/", "/archive/1/findings.json", "/archive/1/..%2Fadmin-token"} {
+	for _, path := range []string{"/archive/3/", "/archive/0/", "/archive/x/", "/archive/1/manifest.json", "/archive/1/..%2Fadmin-token"} {
 		guest.send("GET", path, "").want(404)
 	}
 }

@@ -48,17 +48,17 @@ func (a Artwork) Percent(area board.Rect, colourAt func(board.Point) board.Colou
 }
 
 // Painted counts the template's tiles that its group's followers have painted, and how many a work needs: half of them.
-// Blank tiles do not count, because they are right without any work.
-// placedByFollower reports whether a tile has a colour, and a follower placed it.
-func (a Artwork) Painted(placedByFollower func(at board.Point, colour board.Colour) bool) (own, needed int) {
+// Blank tiles do not count, because nobody has to paint them.
+// placedByFollower reports whether a follower has given the tile this colour.
+func (a Artwork) Painted(placedByFollower func(at board.Point, colour board.Colour) bool) (painted, needed int) {
 	all := 0
 	for at, colour := range a.tiles(a.Rect) {
 		if colour == 0 {
 			continue
 		}
 		if all++; placedByFollower(at, colour) {
-			own++
+			painted++
 		}
 	}
-	return own, max((all+1)/2, 1)
+	return painted, max((all+1)/2, 1)
 }

@@ -37,7 +37,7 @@ func (s *Service) Rename(ctx context.Context, id board.GroupID, user board.UserI
 // SetListed lets the founder put a group into the directory, or take it out. The error may wrap feature.ErrWaiting.
 func (s *Service) SetListed(ctx context.Context, id board.GroupID, user board.UserID, listed bool) error {
 	decide := func(st *state) (*event, error) { return st.decideListed(id, user, listed) }
-	return s.submitUsing(ctx, feature.ListedGroups, journal.Ordinary, decide)
+	return s.submitWithFeature(ctx, feature.ListedGroups, journal.Ordinary, decide)
 }
 
 // AddEditor lets the founder make a follower an editor.

@@ -146,8 +146,9 @@ func (s *Service) submit(ctx context.Context, queue journal.Queue, decide func(*
 	})
 }
 
-// submitUsing submits a change that older nodes would misread. A refused or repeated one does not raise the board's level.
-func (s *Service) submitUsing(ctx context.Context, f feature.Feature, queue journal.Queue, decide func(*state) (*event, error)) error {
+// submitWithFeature submits a change that older nodes would misread.
+// A refused or repeated change does not raise the board's level.
+func (s *Service) submitWithFeature(ctx context.Context, f feature.Feature, queue journal.Queue, decide func(*state) (*event, error)) error {
 	var due *event
 	err := s.submit(ctx, queue, func(st *state) (_ *event, err error) {
 		due, err = decide(st)

@@ -38,7 +38,7 @@ func decisionOf(e *event, g *group) decision {
 func (s *Service) Decide(ctx context.Context, d board.GroupDecision) error {
 	decide := func(st *state) (*event, error) { return st.decideForStaff(d) }
 	if d.Kind == board.GroupRestored {
-		return s.submitUsing(ctx, feature.GroupUndos, journal.Urgent, decide)
+		return s.submitWithFeature(ctx, feature.GroupUndos, journal.Urgent, decide)
 	}
 	return s.submit(ctx, journal.Urgent, decide)
 }

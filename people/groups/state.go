@@ -147,10 +147,10 @@ func (st *state) applyToGroup(e *event) error {
 		return nil // followers have nothing to fetch
 	case kindRenamed:
 		g.names.add(g.markOf(e), e.Name)
-		g.leadIfVacant(e.User)
+		g.promoteIfNoFounder(e.User)
 	case kindListed:
 		g.listings.add(g.markOf(e), e.Listed)
-		g.leadIfVacant(e.User)
+		g.promoteIfNoFounder(e.User)
 	case kindEditors:
 		// Nobody becomes the founder through somebody else's change. In 0.3.0, only the founder could add an editor.
 		takesOver := e.Editors[0] == e.User || e.User == "" && len(e.Editors) > len(g.editors)
@@ -177,8 +177,9 @@ func (st *state) applyToGroup(e *event) error {
 	return nil
 }
 
-// leadIfVacant makes an editor who has used a founder's rights the founder, if the group has none.
-func (g *group) leadIfVacant(user board.UserID) {
+// promoteIfNoFounder makes an editor the founder, if the group has none.
+// It is called for changes that only a founder can have made.
+func (g *group) promoteIfNoFounder(user board.UserID) {
 	if !g.led && slices.Contains(g.editors, user) {
 		g.editors, g.led = g.editorsLedBy(user), true
 	}

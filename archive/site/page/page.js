@@ -1,5 +1,5 @@
 // Connects the page's controls with the viewer. The page also opens from disk, where browsers allow neither fetch nor
-// modules. So its data is in index.html, each time is a picture, and the scripts share their globals.
+// modules. So its data is in index.html, each frame is an image file, and the scripts share their globals.
 /* oxlint-disable no-undef -- the type checker finds undefined names */
 
 /** The list shows at most this many works. The search finds the others. */
@@ -8,7 +8,7 @@ const ROWS_MAX = 30;
 const FILM_MS = 9000;
 const FRAME_MS_MAX = 500;
 
-/** @type {<T extends Element>(selector: string, kind: new () => T) => T} */
+/** @type {<T extends Element>(selector: string, kind: new () => T) => T} Finds an element, or throws. */
 function one(selector, kind) {
   const element = document.querySelector(selector);
   if (element instanceof kind) return element;
@@ -100,7 +100,7 @@ function setPlaying(playing) {
   }, Math.min(FILM_MS / lastFrame, FRAME_MS_MAX));
 }
 
-/** @param {Work | undefined} work Gets the card and the address. The view stays where it is. */
+/** @param {Work | undefined} work Shows its card, and puts its ID into the URL. The view does not move. */
 function choose(work) {
   chosen = work;
   history.replaceState(null, "", work ? `#${work.id}` : location.href.split("#")[0]);

@@ -9,9 +9,9 @@ const ZOOM_MAX = 48;
 /** Only the largest works in view get an outline and a name, so that thousands do not hide the picture. */
 const OUTLINES_MAX = 60;
 const LABEL_HEIGHT = 20;
-/** The height of a row of buttons over the canvas, and of a name. */
+/** The room for a row of buttons over the canvas, plus a work's name. */
 const BUTTONS_PX = 76;
-/** A pointer that moves farther than this drags, and does not tap. */
+/** A press that moves farther than this is a drag, not a tap. */
 const TAP_PX_MAX = 8;
 const KEY_STEP_PX = 60;
 const [GOLD, INK] = ["#ffcf33", "#1b2230"];
@@ -25,7 +25,7 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
   #canvas;
   #board;
   #centre = { x: 0, y: 0 };
-  #zoom = 1; // pixels for a tile
+  #zoom = 1; // pixels per tile
   /** @type {Rect | null} What stays in view when the canvas changes its size, until the visitor moves the picture. */
   #fitted;
   /** @type {{ image?: HTMLImageElement, works: Work[], chosen?: Work | undefined }} */

@@ -1,4 +1,4 @@
-// With real touch events, a tap selects a tile and only the button Place places it. Run by page_test.go.
+// With real touch events, a tap selects a tile and only the Place button places it. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { assertNoOverlap, check, goTo, open, PHONE, pickColour, settings, shot, WAIT, waitReady } from "./harness.mjs";

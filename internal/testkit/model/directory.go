@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// This file has what everybody sees of listed groups. All templates lie at (0,0), so a group's newest covers its others.
+// This file has what everybody sees of listed groups. All templates are at (0,0), so a group's newest covers its others.
 
 // newestPicture returns the colours that a group wants on the first tiles of the board, or nil.
 // The node says which template is the newest, and readGroups checks the templates themselves.

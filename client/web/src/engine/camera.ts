@@ -16,7 +16,7 @@ export const ZOOM_CLOSE = 24;
 
 /** The fraction of the uncovered viewport that a fitted board fills. */
 const FIT_FRACTION = 0.96;
-/** A viewport of this width or more is a desktop's, px. */
+/** A viewport of at least this width counts as a desktop, px. */
 const WIDE_PX = 1000;
 
 interface Flight {
@@ -29,7 +29,7 @@ interface Flight {
 export class Camera {
   /** Called when the user pans or zooms directly. Animations (flights) do not call it. */
   onUserMove: () => void = () => {};
-  /** While it is set, fit makes the board about as large as a wide viewport, also under the panels. flyToFit clears it. */
+  /** Makes fit fill a wide viewport with the board, even behind the panels. flyToFit clears it. */
   fills = false;
 
   #viewport = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);

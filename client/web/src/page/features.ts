@@ -20,7 +20,7 @@ export interface PageParts {
   readonly placing: Placing;
   /** A page that was opened before an upgrade may lack it. */
   readonly loadFeature?: typeof loadFeature;
-  /** Loads and starts the templates feature. If that fails, it tells the player and returns null. Such a page may lack it too. */
+  /** Starts the templates feature, or tells the player why it cannot and returns null. An older page may lack it too. */
   readonly loadTemplates?: () => Promise<TemplateTools | null>;
 }
 

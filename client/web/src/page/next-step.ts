@@ -1,4 +1,4 @@
-// Guides players to their next tile. A button names the next step and performs it, until the button Place takes over.
+// Guides players to their next tile. A button names the next step and performs it, until the Place button takes over.
 // Until the first tile, three hints explain the steps.
 
 import type { Point } from "../protocol/grid.ts";
@@ -13,7 +13,7 @@ import type { PageParts } from "./features.ts";
 
 interface Step {
   readonly hint: number; // index of the hint that explains it; -1 for none
-  readonly text: string; // "" if the button Place is the step
+  readonly text: string; // "" if the Place button is the step
   perform?(): void;
 }
 

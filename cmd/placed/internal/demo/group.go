@@ -64,7 +64,7 @@ func (g *group) found(ctx context.Context, s *Simulation, first int) error {
 	}
 	founded, err := founder.HTTP().FoundGroup(ctx, g.group)
 	if err == nil {
-		_, err = founder.HTTP().ListGroup(ctx, founded.ID, true)
+		_, err = founder.HTTP().SetGroupListed(ctx, founded.ID, true)
 	}
 	if err != nil {
 		return fmt.Errorf("found %s: %w", g.group, err)

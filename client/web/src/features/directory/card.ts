@@ -6,7 +6,7 @@ import { source } from "../groups/api.ts";
 import { decodePicture } from "../groups/picture.ts";
 import { canvasOf } from "../templates/picture.ts";
 
-/** What the player can do with a group. Each action gets it as the card shows it now. */
+/** What the player can do with a group. Each action gets the card's latest data. */
 export type CardActions = Readonly<Record<"look" | "follow" | "report", (group: ListedGroup) => void>>;
 
 export class ListedCard {
@@ -17,7 +17,7 @@ export class ListedCard {
   readonly #followers = h("span");
   readonly #follow: HTMLElement;
   #group: ListedGroup;
-  #drawn = ""; // the ID of the picture that is shown, or on its way
+  #drawn = ""; // the ID of the picture that is shown or loading
 
   constructor(group: ListedGroup, actions: CardActions) {
     this.#group = group;

@@ -14,7 +14,7 @@ import texts from "./texts.json";
 
 addTexts(texts);
 
-/** An open panel asks this often, so a picture that the staff has deleted soon leaves it. A hidden tab asks for nothing. */
+/** An open panel polls this often, so a picture that the staff has deleted soon disappears. A hidden tab does not poll. */
 const REFRESH_MS = 5000;
 /** A search starts when the player has not typed for this long. */
 const TYPING_MS = 300;
@@ -34,8 +34,8 @@ class DirectoryPanel {
   readonly #note = h("p", { id: "directory-note", role: "status" }, t("trail.loading"));
   readonly #list = h("ul", { id: "directory-list" });
   readonly #position = h("span", { role: "status" });
-  readonly #previous = this.#turnButton("previous", "‹", -1);
-  readonly #next = this.#turnButton("next", "›", 1);
+  readonly #previous = this.#pageButton("previous", "‹", -1);
+  readonly #next = this.#pageButton("next", "›", 1);
   readonly #pager = h("div", { id: "directory-pager", hidden: true }, this.#previous, this.#position, this.#next);
   readonly #requests = new AnswerOrder();
   #cards = new Map<string, ListedCard>(); // by the group's ID
@@ -79,7 +79,7 @@ class DirectoryPanel {
     this.#timer = window.setTimeout(() => void this.refresh(), ms);
   }
 
-  /** Asks for a page of the present search. Answers that are on their way no longer count. */
+  /** Requests a page of the current search. Answers to earlier requests are ignored. */
   #ask(number: number, afterMs: number): void {
     this.#number = number;
     this.#requests.outdate();
@@ -87,7 +87,7 @@ class DirectoryPanel {
     this.#refreshIn(afterMs);
   }
 
-  #turnButton(name: string, sign: string, step: number): HTMLElement {
+  #pageButton(name: string, sign: string, step: number): HTMLElement {
     const click = () => {
       const number = this.#number + step;
       if (number >= 1 && number <= this.#pages) this.#ask(number, 0);

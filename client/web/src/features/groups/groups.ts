@@ -185,7 +185,7 @@ export class Groups {
     return true;
   }
 
-  /** Follows a group in place of the one that the player has looked at, and leads to its work. */
+  /** Follows a group, hides the one that the player was only visiting, and flies to the newest template. */
   async followAndPaint(id: string): Promise<void> {
     if (!(await this.follow(id))) return;
     removeFromAddress();

@@ -1,11 +1,11 @@
-// QR codes, which the node draws. Other features bundle this file.
+// Draws QR codes, which the node encodes. Other features bundle this file.
 
 import { h, problem, url } from "../../app.js";
 
 /** The side of one square of a QR code. */
 const MODULE_PX = 6;
 
-/** Returns the dark squares of a link's code. The canvas needs a white background. Throws Refused if the node refuses. */
+/** Returns a link's QR code. The canvas is transparent, so it needs a white background. Throws Refused if the node refuses. */
 export async function qrCode(link: string, label: string, className = ""): Promise<HTMLCanvasElement> {
   const r = await fetch(url("qr"), { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ text: link }) });
   if (!r.ok) throw await problem(r);

@@ -1,9 +1,10 @@
-// The view for a projector or a stream, ?view=stream: no controls, and a camera that follows the action. rail.ts invites people in.
+// The view for a projector or a stream, ?view=stream: no controls, and a camera that follows the action.
+// sidebar.ts shows how to join.
 
 import { addTexts, h, t } from "../../app.js";
 import { randomTile, viewOfLink } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
-import { Rail } from "./rail.ts";
+import { Sidebar } from "./sidebar.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
@@ -21,10 +22,10 @@ const CLOSE_UPS = 3;
 const CLOSE_UP_TILES = 60;
 
 export function startStream(page: PageParts): void {
-  const rail = new Rail(page.session);
+  const sidebar = new Sidebar(page.session);
   const leave = h("a", { id: "stream-leave", class: "pill", href: location.pathname, "data-t": "stream.leave" }, t("stream.leave"));
   page.stage.canvas.after(leave);
-  document.body.append(rail.element);
+  document.body.append(sidebar.element);
 
   // A stray click or key at the projector must not move the view or place a tile.
   page.stage.canvas.inert = true;
@@ -34,7 +35,7 @@ export function startStream(page: PageParts): void {
   }, true);
   let pointerMs = -Infinity;
   const tick = () => {
-    rail.tick();
+    sidebar.tick();
     document.body.classList.toggle("stream-idle", performance.now() - pointerMs > IDLE_MS);
   };
   for (const type of ["pointermove", "click"]) {

@@ -1,4 +1,4 @@
-// The projector's link, and the invitation that it asks for. The desk bundles this file. It uses no DOM.
+// Builds and parses the projector's link. The desk bundles this file. It uses no DOM.
 // The host's choices are in the fragment, which no server or cache sees: #join=ADDRESS&code=ROOM-CODE.
 
 export const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);

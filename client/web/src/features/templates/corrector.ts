@@ -26,11 +26,11 @@ export class Corrector implements Tool {
   readonly #frame: HTMLElement;
   readonly #ring = h("div", { id: "template-cursor" });
   readonly #colours = h("div", { id: "template-brushes", role: "radiogroup", "aria-label": t("menu.colours") });
-  readonly #undo = iconButton("template-undo", "↶", "template.undo", () => this.#takeBack(1));
+  readonly #undo = iconButton("template-undo", "↶", "template.undo", () => this.#undoSteps(1));
   readonly #close: (draft: Draft | null) => void;
-  #brush = NO_COLOUR; // which erases
-  #cursor: Point; // of the keyboard, from the template's corner
-  #warned = false; // that cancelling drops the corrections
+  #brush = NO_COLOUR; // NO_COLOUR is the eraser
+  #cursor: Point; // the keyboard's cursor, relative to the template's corner
+  #warned = false; // the player was told that cancelling drops the corrections
 
   /** `onEnd` gets the corrections, or null if there are none to keep. */
   constructor(page: PageParts, palette: readonly PaletteEntry[], entry: Visible, onEnd: (draft: Draft | null) => void) {
@@ -109,13 +109,13 @@ export class Corrector implements Tool {
     let last = tileAt(at);
     const move = (to: Point) => this.#draw(last, (last = tileAt(to)), this.#brush);
     move(at);
-    return { move, end: () => this.#endStep(), abandon: () => this.#takeBack(0) };
+    return { move, end: () => this.#endStep(), abandon: () => this.#undoSteps(0) };
   }
 
   #key(key: Key | null, e: KeyboardEvent): boolean {
     const erases = e.key === "Delete" || e.key === "Backspace";
     if (characterOf(e) === "z" && (e.ctrlKey || e.metaKey)) {
-      this.#takeBack(1);
+      this.#undoSteps(1);
     } else if (key?.kind === "colour") {
       this.#colours.querySelector<HTMLElement>(`[value="${key.index}"]`)?.click();
     } else if (key?.kind === "move") {
@@ -158,7 +158,7 @@ export class Corrector implements Tool {
     this.update();
   }
 
-  #takeBack(steps: number): void {
+  #undoSteps(steps: number): void {
     this.#draft.undo(steps);
     const image = render(new Template(this.#draft.pixels, this.#palette), this.#palette);
     this.#canvas.getContext("2d")!.putImageData(image, 0, 0);

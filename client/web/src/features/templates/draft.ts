@@ -27,7 +27,7 @@ export class Draft {
     return !wordsOf(this.pixels).some(isOpaque);
   }
 
-  /** Sets the tiles on a line to a pixel, 0xAABBGGRR, and returns those that have changed. Tiles count from the corner. */
+  /** Sets the tiles on a line to a pixel, 0xAABBGGRR, and returns those that have changed. Points are relative to the corner. */
   draw(from: Point, to: Point, pixel: number): Point[] {
     const { width, height } = this.pixels;
     const words = wordsOf(this.pixels);
@@ -44,13 +44,13 @@ export class Draft {
     return changed;
   }
 
-  /** Makes one step of what was drawn since the last call. */
+  /** Makes what was drawn since the last call one undo step. */
   endStep(): void {
     if (this.#step.size > 0) this.#steps.push(this.#step);
     this.#step = new Map();
   }
 
-  /** Takes back what was drawn since the last step, and this many steps. */
+  /** Discards the unfinished step, and undoes this many finished ones. */
   undo(steps: number): void {
     this.#step.clear();
     this.#steps.length = Math.max(0, this.#steps.length - steps);

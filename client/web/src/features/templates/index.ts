@@ -9,6 +9,7 @@ import { GroupCards } from "../groups/cards.ts";
 import { Editing } from "../groups/editing.ts";
 import type { SharedEntry } from "../groups/entries.ts";
 import { Groups } from "../groups/groups.ts";
+import { AreaCopier } from "./area-copier.ts";
 import { Bar } from "./bar.ts";
 import { Corrector } from "./corrector.ts";
 import type { Draft } from "./draft.ts";
@@ -17,7 +18,6 @@ import { importImage, type Imported } from "./import-dialog.ts";
 import { formatFragment, parseLink, readSpec, withoutTemplates } from "./links.ts";
 import { TemplateList, TILES_MAX, type Entry } from "./list.ts";
 import { ListDialog } from "./list-dialog.ts";
-import { Marker } from "./marker.ts";
 import { Mover } from "./mover.ts";
 import { canvasOf, loadImage, render } from "./picture.ts";
 import type { Pixels } from "./pixels.ts";
@@ -68,7 +68,7 @@ export class Templates {
       addLink: (link) => void this.#addLink(link, true),
       paint: (entry) => this.#paint(entry),
       move: (entry) => this.#move(entry),
-      mark: () => this.#mark(),
+      copyArea: () => this.#copyArea(),
       correct: (entry) => this.#correct(entry, (draft) => {
         if (entry.shared) editing.correct(entry as SharedEntry, draft);
         else this.list.correct(entry, draft.pixels);
@@ -269,13 +269,13 @@ export class Templates {
     showArea(this.#page.stage, entry.template!);
   }
 
-  #mark(): void {
+  #copyArea(): void {
     this.#dialog.makeRoom();
-    this.#tool = new Marker(this.#page, (area, pixels) => this.#addCopy(area, pixels), () => this.#toolEnded());
+    this.#tool = new AreaCopier(this.#page, (area, pixels) => this.#addCopy(area, pixels), () => this.#toolEnded());
     this.update();
   }
 
-  /** Adds a copy of the board's tiles, and returns to the live board if they are past ones. */
+  /** Adds a copy of the board's tiles, and returns to the live board if they come from its history. */
   async #addCopy({ x, y }: Area, pixels: Pixels): Promise<void> {
     const { entries: [entry], error } = await this.list.add(readSpec({ src: canvasOf(pixels).toDataURL(), x, y }));
     if (entry === undefined) return this.#page.ui.toast(error);

@@ -16,7 +16,7 @@ export interface ListActions {
   paint(entry: Entry): void;
   move(entry: Entry): void;
   /** Lets the player copy an area of the board. */
-  mark(): void;
+  copyArea(): void;
   correct(entry: Entry): void;
   share(entries: readonly Entry[]): void;
   /** Returns the buttons that a group's editor has for an entry. */
@@ -65,7 +65,7 @@ export class ListDialog {
       this.#error,
       h("div", { id: "template-new", class: "grid" },
         filePicker("template-file", t("template.file"), (file) => this.#actions.addFile(file, null)),
-        button("template-mark", t("template.mark"), () => this.#actions.mark())),
+        button("template-mark", t("template.mark"), () => this.#actions.copyArea())),
       h("form", { class: "template-fields", submit }, field(t("template.link"), link), add),
       this.#options());
     this.#dialog = openPanel("template", t("template.title"), this.#body);

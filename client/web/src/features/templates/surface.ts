@@ -6,16 +6,16 @@ import type { PageParts } from "../../page/features.ts";
 import type { Point } from "../../protocol/grid.ts";
 import { followStrokes, type Stroke } from "./strokes.ts";
 
-/** Takes the place of painting for a while. One tool is open at a time. */
+/** A mode that replaces painting: moving, copying or correcting a template. One tool is open at a time. */
 export interface Tool {
-  /** Follows the view and the settings. */
+  /** Redraws the tool after the view or the settings have changed. */
   update(): void;
   /** Closes the tool, because the player has turned to something else. */
   end(): void;
 }
 
 export interface SurfaceParts {
-  /** Tells screen readers the keys. */
+  /** Explains the keys to screen readers. */
   readonly label: string;
   /** The elements that lie over the board. */
   readonly marks: readonly HTMLElement[];

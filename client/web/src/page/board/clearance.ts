@@ -5,7 +5,7 @@ import { element } from "../base/dom.ts";
 import { overlap } from "./callout.ts";
 import type { Stage } from "./stage.ts";
 
-/** The panels at the top come first. If there is no room between them and the dock, the dock decides. */
+/** The panels at the top come first. If there is no room between them and the dock, the tile stays clear of the dock. */
 const PANELS = ".banner, .sides > *, .dock > :not(#toasts, #hints)";
 /** The space between a tile and a message, px. */
 const GAP_PX = 8;
@@ -30,7 +30,7 @@ export class Clearance {
   /** Call this before each frame. It lifts the toasts and the hints above a tile that they would cover. */
   frame(tile: Point | null): void {
     if (this.#lifted) this.#lift(0);
-    if (tile === null || this.#messages.every((e) => e.hidden || e.childElementCount === 0)) return; // spares a layout
+    if (tile === null || this.#messages.every((e) => e.hidden || e.childElementCount === 0)) return; // avoids a forced layout
     const { sight, ratio } = this.#stage.camera;
     const side = sight.view.zoom + 2 * GAP_PX;
     const room = new DOMRect(sight.deviceX(tile.x) / ratio - GAP_PX, sight.deviceY(tile.y) / ratio - GAP_PX, side, side);

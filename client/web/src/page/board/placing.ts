@@ -1,5 +1,5 @@
 // Decides what a tap or a key does on the board: inspect a tile, choose it, mark it or place on it.
-// Keeps the selection, the marked tiles and the keyboard's cursor, and labels the button Place.
+// Keeps the selection, the marked tiles and the keyboard's cursor, and labels the Place button.
 
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
 import type { Mark } from "../../engine/scene.ts";
@@ -145,7 +145,7 @@ export class Placing {
 
   /** Handles a tap or click on the board. */
   tap({ px, py, touch, inspect, repeated, shift }: Tap, tile: Point | null): void {
-    const marksNeighbour = this.marking && !same(tile, this.#selected); // a quick finger does not mean a double tap
+    const marksNeighbour = this.marking && !same(tile, this.#selected); // two quick taps on different tiles are not a double tap
     if (touch && repeated && !marksNeighbour) return this.#stage.zoomAt(px, py, 2);
     this.#setCursor(null);
     if (tile === null) return this.select(null);
@@ -164,7 +164,7 @@ export class Placing {
     }
     // A touch only chooses, and the button places. For a tile that cannot be painted, the button says why.
     if (zoom < ZOOM_FINGER) this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
-    if (this.#canMark && this.#objection(tile) === "") this.#mark(tile);
+    if (this.#canMark && this.#refusalText(tile) === "") this.#mark(tile);
     else this.select(tile, true, true);
   }
 
@@ -183,8 +183,8 @@ export class Placing {
     this.guide?.aim(tile);
     const colour = this.#brush;
     if (colour === null) return;
-    const objection = this.#objection(tile);
-    if (objection !== "") return this.#ui.toast(objection);
+    const refusal = this.#refusalText(tile);
+    if (refusal !== "") return this.#ui.toast(refusal);
     const marks = withMark(this.#marks, { ...tile, colour }, this.#marksMax);
     if (marks === null) return this.#toastQueued(t("place.marksFull", { max: this.#marks.length }));
     this.#setMarks(marks);
@@ -199,7 +199,7 @@ export class Placing {
   }
 
   /** Returns why the selected colour cannot go on a tile, or "". */
-  #objection(tile: Point): string {
+  #refusalText(tile: Point): string {
     return this.#protected(tile) ? t("refusal.protected") : this.hasColour(tile) ? t("refusal.same") : "";
   }
 

@@ -148,7 +148,7 @@ export class Stage {
     this.moved();
   }
 
-  /** Moves the view if a panel hides the tile. The tile ends up below a panel at the top, and above or beside one of the dock. */
+  /** Moves the view if a panel hides the tile. The tile ends up below a panel at the top, and above or beside a panel in the dock. */
   uncover(tile: Point, panel: Element): void {
     const box = panel.getBoundingClientRect();
     const canvas = this.canvas.getBoundingClientRect();

@@ -13,12 +13,12 @@ import (
 )
 
 // This file has what the page of a finished event needs. Editors may reuse their templates in the next event, so the
-// page takes them from the time of the closing. Names, listings and moderation are those of the present.
+// page takes them from the time of the closing. Names, listings and moderation are always current.
 
-// Claims returns the versions of templates that the groups remembered at a time, and who followed which group then.
-// A template's versions come oldest first. The result does not depend on moderation. It replays the journal up to that time.
-func (s *Service) Claims(ctx context.Context, closedMs int64) ([]artwork.Claim, map[board.UserID]board.GroupID, error) {
-	then := newState(s.cfg.People)
+// TemplatesAt replays the journal up to closedMs. It returns the versions of all templates, and who followed which
+// group at that time. A template's versions come oldest first. The result does not depend on moderation.
+func (s *Service) TemplatesAt(ctx context.Context, closedMs int64) ([]artwork.Version, map[board.UserID]board.GroupID, error) {
+	past := newState(s.cfg.People)
 	for stored, err := range s.cfg.Store.Journal(ctx, store.Groups(), 1) {
 		var e event
 		if err == nil {
@@ -28,41 +28,41 @@ func (s *Service) Claims(ctx context.Context, closedMs int64) ([]artwork.Claim, 
 			break
 		}
 		if err == nil {
-			err = then.apply(&e)
+			err = past.apply(&e)
 		}
 		if err != nil {
 			return nil, nil, fmt.Errorf("groups: replay the journal: %w", err)
 		}
 	}
 	following := map[board.UserID]board.GroupID{}
-	for user, g := range then.following {
+	for user, g := range past.following {
 		following[user] = g.ID
 	}
-	return then.claims(), following, nil
+	return past.templateVersions(), following, nil
 }
 
-func (st *state) claims() (claims []artwork.Claim) {
+func (st *state) templateVersions() (versions []artwork.Version) {
 	editOf := func(m mark) artwork.Edit { return artwork.Edit{Players: m.players, Staff: m.staff, AtMs: m.atMs} }
 	for _, id := range slices.Sorted(maps.Keys(st.all)) {
 		for _, h := range st.all[id].templates {
-			first := len(claims)
+			first := len(versions)
 			for _, r := range h.revisions {
 				if t := r.value; !t.deleted() {
 					edits := []artwork.Edit{editOf(r.mark), editOf(t.pictureBy), editOf(t.titleBy)}
-					claims = append(claims, artwork.Claim{Group: id, Template: t.Template, Edits: edits})
+					versions = append(versions, artwork.Version{Group: id, Template: t.Template, Edits: edits})
 					continue
 				}
-				for i := first; i < len(claims); i++ {
-					claims[i].Deletions = append(claims[i].Deletions, editOf(r.mark))
+				for i := first; i < len(versions); i++ {
+					versions[i].Deletions = append(versions[i].Deletions, editOf(r.mark))
 				}
 			}
 		}
 	}
-	return claims
+	return versions
 }
 
-// ClaimedPicture returns the picture of a claim's template, even if the group no longer has it.
-func (s *Service) ClaimedPicture(t board.Template) (*board.Picture, error) {
+// TemplatePicture returns a template's picture, even if the group no longer has it.
+func (s *Service) TemplatePicture(t board.Template) (*board.Picture, error) {
 	encoded, _, err := s.readPicture(t.Picture)
 	if err != nil {
 		return nil, err
@@ -70,16 +70,16 @@ func (s *Service) ClaimedPicture(t board.Template) (*board.Picture, error) {
 	return board.DecodePicture(encoded, t.Width, t.Height)
 }
 
-// Credits returns the present name of each claim's group. The name is "" unless the group is shown and listed.
+// ListedNames returns the current name of each version's group. The name is "" unless the group is shown and listed.
 // It is also "" if a removal hides that version of the template, or if it was deleted before the closing or by the staff.
-func (s *Service) Credits(ctx context.Context, claims []artwork.Claim) ([]board.Name, error) {
+func (s *Service) ListedNames(ctx context.Context, versions []artwork.Version) ([]board.Name, error) {
 	if err := s.awaitLoaded(ctx); err != nil {
 		return nil, err
 	}
-	return read(s, func(st *state) []board.Name { return st.credits(claims) }), nil
+	return read(s, func(st *state) []board.Name { return st.listedNames(versions) }), nil
 }
 
-func (st *state) credits(claims []artwork.Claim) []board.Name {
+func (st *state) listedNames(versions []artwork.Version) []board.Name {
 	hidden := func(e artwork.Edit) bool {
 		return st.judge().hides(mark{players: e.Players, staff: e.Staff, atMs: e.AtMs})
 	}
@@ -90,11 +90,11 @@ func (st *state) credits(claims []artwork.Claim) []board.Name {
 			deletedMs[[2]string{string(d.Group), d.Template}] = d.AtMs
 		}
 	}
-	names := make([]board.Name, len(claims))
-	for i, c := range claims {
-		atMs, byStaff := deletedMs[[2]string{string(c.Group), c.Template.ID}]
-		deleted := byStaff && atMs >= c.Edits[0].AtMs || slices.ContainsFunc(c.Deletions, inForce)
-		if g := st.groups[c.Group]; g != nil && g.Listed && !deleted && !slices.ContainsFunc(c.Edits, hidden) {
+	names := make([]board.Name, len(versions))
+	for i, v := range versions {
+		atMs, byStaff := deletedMs[[2]string{string(v.Group), v.Template.ID}]
+		deleted := byStaff && atMs >= v.Edits[0].AtMs || slices.ContainsFunc(v.Deletions, inForce)
+		if g := st.groups[v.Group]; g != nil && g.Listed && !deleted && !slices.ContainsFunc(v.Edits, hidden) {
 			names[i] = g.Name
 		}
 	}

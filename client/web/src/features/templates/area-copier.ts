@@ -20,7 +20,7 @@ import { button } from "./widgets.ts";
 const FIRST_SHARE = 0.4;
 const FIRST_SIDE_MAX = 64;
 
-export class Marker implements Tool {
+export class AreaCopier implements Tool {
   readonly #page: PageParts;
   readonly #take: (area: Area, pixels: Pixels) => Promise<unknown>;
   readonly #frame = h("div", { id: "template-area" }, h("i"), h("i"), h("i"), h("i"));

@@ -7,17 +7,17 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// When this fails, a finished event shows what moderation has removed, or loses a work because its editors moved on.
-func TestModerationReachesTheClaimsOfAClosing(t *testing.T) {
+// When this fails, a finished event shows what moderation has removed, or loses a work that its editors deleted later.
+func TestModerationHidesTemplatesOfAFinishedEvent(t *testing.T) {
 	c := newCore(t)
 	c.put("ann", "a", "", "owl", 0)
 	c.put("ann", "b", "", "owl", 0)
 	c.must(c.decideDeleteTemplate(red, "bob", c.groups[red].Templates[1]))
 	c.put("bob", "c", "", "cat", 0)
-	claims := c.claims()
+	versions := c.templateVersions()
 	want := func(names ...board.Name) {
 		t.Helper()
-		if got := c.credits(claims); !slices.Equal(got, names) {
+		if got := c.listedNames(versions); !slices.Equal(got, names) {
 			t.Errorf("got %q, want %q", got, names)
 		}
 	}

@@ -8,13 +8,13 @@ import { fetchOK, fetchRankings } from "../rankings/server.ts";
 import { qrCode } from "../share/qr.ts";
 import { invitationOf } from "./invitation.ts";
 
-/** How often the rail asks who leads, and who may join. After a failure, it shows what it had. */
+/** How often the sidebar fetches the rankings and the sign-in mode. After a failure, it keeps the old data. */
 const REFRESH_MS = 10_000;
 const GROUPS_MAX = 3;
 /** A longer countdown is shown in days and hours. */
 const DAY_MS = 86_400_000;
 
-export class Rail {
+export class Sidebar {
   readonly element: HTMLElement;
   readonly #session: RemoteSession;
   readonly #clock = h("time", { id: "stream-clock" });
@@ -38,7 +38,7 @@ export class Rail {
     void this.#refresh();
   }
 
-  /** Shows the time, by the node's clock, and what the settings say. */
+  /** Updates the time and the countdown, which both use the node's clock. */
   tick(): void {
     const s = this.#session.settings!;
     const nowMs = this.#session.cooldown.serverMs ?? Date.now();
