@@ -10,6 +10,9 @@
 //	subscriber_actor.go  feed.Subscriber         writes frames to sessions
 //	settings_actor.go    settings.Writer         versions of the settings
 //
+// The cores never use protoactor. Each imports only those before it: partition (commits and conflicts), user, region,
+// feed, envelope (messages between nodes). Package settings imports only partition.
+//
 // Read each core and then its shell, from top to bottom, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors
 // of a node. A placement enters at [Sessions.Receive].
 //
