@@ -13,12 +13,12 @@ import (
 	"github.com/placed-board/placed/internal/testkit/model"
 )
 
-// playInRealTime plays some seeds of the model test on another set-up. They mostly wait, so several run at once.
+// playInRealTime plays each scene of the model test on another set-up. The seeds mostly wait, so several run at once.
 func playInRealTime(t *testing.T, pause time.Duration, setUp func(*modelNode), without ...string) {
-	const seeds, atOnce = 12, 4
+	const atOnce = 4
 	var games errgroup.Group
 	games.SetLimit(atOnce)
-	for seed := 1; seed <= seeds; seed++ {
+	for seed := 1; seed <= model.SeedsForAllScenes(); seed++ {
 		games.Go(func() error {
 			t.Run(strconv.Itoa(seed), func(t *testing.T) {
 				node := newModelNode(t)

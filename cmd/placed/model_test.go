@@ -29,7 +29,7 @@ import (
 )
 
 var (
-	modelSeeds = flag.Int("seeds", 20, "how many seeds TestModel plays")
+	modelSeeds = flag.Int("seeds", model.SeedsForAllScenes(), "how many seeds TestModel plays")
 	firstSeed  = flag.Int("first-seed", 1, "the seed with which TestModel begins")
 )
 

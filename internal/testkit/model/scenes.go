@@ -6,7 +6,7 @@ import (
 )
 
 // scenes are lists of actions that must meet in this order to break a promise. Chance alone seldom brings them together.
-// Each seed plays one scene. go test plays 20 seeds, so it would miss a longer list's last scenes.
+// Each seed plays one scene.
 var scenes = []string{
 	// A restore keeps newer moderation, and what players have reported.
 	"place, back up, remove, restore, look, back up, undo a removal, restore",
@@ -43,6 +43,9 @@ var scenes = []string{
 	"place, stamp, roll back an area, look, undo, undo, look, place, remove, clear, undo a removal, look, undo",
 	"repeat a colour, clear, look, place, join, repeat a colour, look, roll back",
 }
+
+// SeedsForAllScenes returns how many seeds it takes to play each scene once.
+func SeedsForAllScenes() int { return len(scenes) }
 
 // withScene inserts the scene of a seed. The first seeds begin with theirs, and later ones play it deeper in the game.
 //
