@@ -53,15 +53,25 @@ type Library struct {
 	corrections Corrections
 	records     sync.Map // the records that the node has read, by history.Event.EndJob
 
-	mu   sync.Mutex // guards last
-	last *build     // only one runs at a time
+	mu   sync.Mutex    // guards last
+	last [steps]*build // only one build of each step runs at a time
 
 	indexing sync.Mutex     // guards indexes
 	indexes  map[int]*index // by the number of the event
 }
 
+// step is one of the two steps that make a page. They run independently, so a long replay delays no other event's page.
+type step int
+
+const (
+	picturesStep step = iota
+	pageStep
+	steps // how many there are
+)
+
 // job says how to make one ZIP file of an event.
 type job struct {
+	step     step
 	event    record
 	path     string
 	replaces string // a glob pattern for the files that become obsolete
@@ -93,14 +103,16 @@ func NewLibrary(dir string, epoch uint64, st store.Store, past *history.Past, co
 	}
 }
 
-// Close interrupts a running build, and waits until it has removed its file.
+// Close interrupts running builds, and waits until they have removed their files.
 func (l *Library) Close() {
 	l.cancel()
 	l.mu.Lock()
 	last := l.last
 	l.mu.Unlock()
-	if last != nil {
-		<-last.done
+	for _, b := range last {
+		if b != nil {
+			<-b.done
+		}
 	}
 }
 
@@ -177,7 +189,7 @@ func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os
 	}
 	version := fmt.Sprintf("%d-%d", pageFormat, events[i].Version)
 	pictures, err := l.open(ctx, job{
-		event: r, path: l.path(number, "pictures-"+version), replaces: l.path(number, "*"),
+		step: picturesStep, event: r, path: l.path(number, "pictures-"+version), replaces: l.path(number, "*"),
 		write: func(ctx context.Context, out *folder) error {
 			if err := l.Memory.Await(ctx); err != nil {
 				return err
@@ -205,7 +217,8 @@ func (l *Library) openPage(ctx context.Context, r record, version, pictures stri
 		return nil, buildError(r, err)
 	}
 	return l.open(ctx, job{
-		event: r, path: l.path(r.Number, fmt.Sprintf("page-%s-%x", version, x.sum[:8])), replaces: l.path(r.Number, "page-*"),
+		step: pageStep, event: r,
+		path: l.path(r.Number, fmt.Sprintf("page-%s-%x", version, x.sum[:8])), replaces: l.path(r.Number, "page-*"),
 		write: func(_ context.Context, out *folder) error { return x.writePage(out) },
 	})
 }
@@ -237,15 +250,16 @@ func (l *Library) path(event int, version string) string {
 	return filepath.Join(l.dir, fmt.Sprintf("event-%d-%016x-%s.zip", event, l.epoch, version))
 }
 
-// start returns the running build, which may be for another file, or a recently failed build of this file. Otherwise it starts a new build.
+// start returns the step's running build, which may be for another file, or a recently failed build of this file.
+// Otherwise it starts a new build.
 func (l *Library) start(j job) *build {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if b := l.last; b != nil && (b.endedAt.IsZero() || b.path == j.path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
+	if b := l.last[j.step]; b != nil && (b.endedAt.IsZero() || b.path == j.path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
 		return b
 	}
 	b := &build{path: j.path, done: make(chan struct{})}
-	l.last = b
+	l.last[j.step] = b
 	go func() {
 		err := worker.Catch(func() error { return l.save(j) })
 		l.mu.Lock()

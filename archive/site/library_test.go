@@ -1,9 +1,11 @@
 package site
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store/mem"
@@ -22,4 +24,26 @@ func TestFilesOfAReplacedBoardAreDeleted(t *testing.T) {
 			t.Errorf("%s: %v, want kept: %v", name, err, want)
 		}
 	}
+}
+
+// The list of events starts a replay of each. When this fails, a page that is nearly ready waits minutes for the others.
+func TestAPageDoesNotWaitForAnotherEventsReplay(t *testing.T) {
+	l := NewLibrary(t.TempDir(), 7, mem.New(), nil, nil, &fakeGroups{})
+	defer l.Close()
+	pictures := job{step: picturesStep, path: l.path(1, "pictures"), write: func(_ context.Context, out *folder) error {
+		out.addJSON(manifestName, nil)
+		return nil
+	}}
+	<-l.start(pictures).done
+	l.start(job{step: picturesStep, path: l.path(2, "pictures"), write: func(ctx context.Context, _ *folder) error {
+		<-ctx.Done()
+		return ctx.Err()
+	}})
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	page, err := l.openPage(ctx, record{Number: 1}, "0", pictures.path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	page.Close()
 }
