@@ -1,7 +1,9 @@
 package transport
 
 import (
+	"archive/zip"
 	"bufio"
+	"bytes"
 	"context"
 	"crypto/tls"
 	"io"
@@ -16,6 +18,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -165,6 +169,25 @@ type fileArchive struct {
 }
 
 func (a fileArchive) OpenEvent(context.Context, int, bool) (*os.File, error) { return os.Open(a.path) }
+
+// The index of an event with thousands of works has a megabyte.
+func TestArchiveIndexIsCompressed(t *testing.T) {
+	var folder bytes.Buffer
+	files, index := zip.NewWriter(&folder), strings.Repeat("<p>A work</p>", 1000)
+	entry, _ := files.CreateHeader(&zip.FileHeader{Name: indexName})
+	io.WriteString(entry, index)
+	files.Close()
+	path := t.TempDir() + "/event.zip"
+	testfile.Write(t, path, folder.String())
+	bubbleHTTP(t, func(*Config) {}, func(t *testing.T, h *harness) {
+		h.Server.deps.Archive = fileArchive{h.deps.Archive, path}
+		for coding, want := range map[string]string{"identity": index, "gzip": string(compressIfSmaller([]byte(index)))} {
+			if _, body := testrequest.Do(t, h.client, "GET", h.url+"/archive/1/", "", "Accept-Encoding: "+coding); string(body) != want {
+				t.Errorf("%s: got %d bytes, want %d", coding, len(body), len(want))
+			}
+		}
+	})
+}
 
 // An event's film takes minutes on a slow line. Only a client that stops reading is cut off.
 func TestArchiveDownloadMayBeSlow(t *testing.T) {

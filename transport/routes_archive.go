@@ -67,10 +67,28 @@ func (s *Server) serveArchiveFile(w http.ResponseWriter, r *http.Request, forSta
 		h.Set("Cache-Control", cacheSlow)
 	}
 	h.Set("Content-Security-Policy", s.policy)
-	h.Set("ETag", strconv.Quote(filepath.Base(file.Name())))
+	version := filepath.Base(file.Name())
+	if name == indexName && s.serveCompressedIndex(w, r, version, content) {
+		return nil
+	}
+	h.Set("ETag", strconv.Quote(version))
 	h.Set("Content-Type", mediaTypes[path.Ext(name)])
 	http.ServeContent(longResponse{w}, r, name, time.Time{}, content)
 	return nil
+}
+
+// serveCompressedIndex answers with an event's index, which has a megabyte if there are thousands of works.
+// It returns false without an answer while another index is being compressed.
+func (s *Server) serveCompressedIndex(w http.ResponseWriter, r *http.Request, version string, content *io.SectionReader) bool {
+	ctx := context.WithoutCancel(r.Context()) // the file must stay open until it has been read
+	entry, err := s.atlases.get(ctx, slowKey{what: version}, func(context.Context) (slowResponse, error) {
+		body, err := io.ReadAll(io.NewSectionReader(content, 0, content.Size()))
+		return slowResponse{body: body, settled: true}, err
+	})
+	if err == nil {
+		writeNegotiated(w, r, mediaTypes[".html"], version, entry.body, entry.gzip)
+	}
+	return err == nil
 }
 
 // longResponse gives each write its own deadline. So a download lasts as long as the client keeps reading.

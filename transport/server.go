@@ -59,6 +59,7 @@ type Server struct {
 	pictures    slowCache // areas of the live board
 	rankings    slowCache
 	directory   slowCache
+	atlases     slowCache     // the indexes of finished events, for their compressed form
 	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
 	admission   *limit.Admission
 	placing     atomic.Int64 // HTTP placements in flight; see placeCounted
@@ -99,7 +100,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
 	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
 	s.directory.queueMax = directoryQueueMax
-	for _, cache := range []*slowCache{&s.past, &s.heat, &s.pictures} {
+	for _, cache := range []*slowCache{&s.past, &s.heat, &s.pictures, &s.atlases} {
 		cache.bytesMax = int(cfg.Memory.ResponseCacheBytes())
 	}
 	err := s.assemble()
