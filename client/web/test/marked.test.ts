@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { markedWords, tilesOfLine, withMark } from "../src/page/board/marked.ts";
+import { tilesOfLine, withMark } from "../src/page/board/marked.ts";
+import { markedWords } from "../src/page/board/place-button.ts";
 
 test("marks stop at the limit, but a marked tile can still get another colour", () => {
   const [a, b] = [{ x: 1, y: 1, colour: 5 }, { x: 2, y: 1, colour: 5 }];

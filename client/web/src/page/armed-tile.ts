@@ -26,7 +26,7 @@ export class ArmedTile {
     for (const button of buttons) {
       button.addEventListener("click", (e) => {
         if (before !== null && isDoubleTap(before, e)) return; // Cancel has appeared under the finger that pressed Place
-        placing.cancel();
+        placing.sender.cancel();
         stage.canvas.focus(); // the button disappears
       });
     }

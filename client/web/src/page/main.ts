@@ -28,6 +28,7 @@ import { Palette } from "./board/palette.ts";
 import { Placing } from "./board/placing.ts";
 import { RemoteSession } from "./board/remote.ts";
 import { Renderer } from "./board/renderer.ts";
+import { Sender } from "./board/sender.ts";
 import { Stage } from "./board/stage.ts";
 import { cameByLink, ViewAddress } from "./board/view-address.ts";
 import { EventInfo } from "./event-info.ts";
@@ -103,7 +104,8 @@ class Page {
       retry: () => this.#session.retryNow(),
       zoom: (step) => this.#zoom(step),
     });
-    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#showRefusal(code));
+    const sender = new Sender(this.#session, this.#ui, prefs, (code) => this.#showRefusal(code));
+    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, sender);
     this.#placing.onWhose = (user) => this.#openUserHistory(user);
     const loadTemplates = () => this.#templates.load();
     const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing, loadFeature, loadTemplates };
@@ -326,7 +328,7 @@ class Page {
     const live = !this.#history.isOpen && this.#offline.shown === null; // pending tiles belong to the live board
     scene.pending = live ? pending.map(({ x, y, colour }) => ({ x, y, colour })) : [];
     scene.queue = live ? queue : [];
-    if (armed === null) this.#placing.nothingWaits();
+    if (armed === null) this.#placing.sender.nothingWaits();
     this.#stage.canvas.dataset["pending"] = String(pending.length);
     this.#countdowns.show();
     this.#stage.draw();

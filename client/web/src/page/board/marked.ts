@@ -2,7 +2,6 @@
 
 import type { Mark } from "../../engine/scene.ts";
 import type { Point } from "../../protocol/grid.ts";
-import { t } from "../base/i18n.ts";
 
 export function same(a: Point | null, b: Point | null): boolean {
   return a !== null && b !== null && a.x === b.x && a.y === b.y;
@@ -19,10 +18,4 @@ export function tilesOfLine(from: Point, to: Point): Point[] {
   const steps = Math.max(Math.abs(to.x - from.x), Math.abs(to.y - from.y));
   const along = (a: number, b: number, step: number) => Math.round(a + ((b - a) * step) / (steps || 1));
   return Array.from({ length: steps + 1 }, (_, i) => ({ x: along(from.x, to.x, i), y: along(from.y, to.y, i) }));
-}
-
-/** Labels the button that places n marked tiles. Those beyond the player's free turns wait in the queue. */
-export function markedWords(n: number, freeTurns: number): string {
-  if (freeTurns >= n) return t("place.several", { n });
-  return freeTurns > 0 ? t("place.some", { now: freeTurns, later: n - freeTurns }) : t("place.later", { n });
 }

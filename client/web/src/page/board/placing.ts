@@ -1,22 +1,22 @@
 // Decides what a tap or a key does on the board: inspect a tile, choose it, mark it or place on it.
-// Keeps the selection, the marked tiles and the keyboard's cursor, and labels the Place button.
+// Keeps the selection, the marked tiles and the keyboard's cursor.
 
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
 import type { Mark } from "../../engine/scene.ts";
 import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
-import type { Refusal } from "../../protocol/refusals.ts";
 import { contains, isProtected, middleOf, shownArea, type Area } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
 import { element, setText } from "../base/dom.ts";
 import { t } from "../base/i18n.ts";
-import { holdMs, type Prefs } from "../base/prefs.ts";
 import type { UI } from "../base/ui.ts";
-import { isConnected, type TimerWords } from "../base/words.ts";
+import type { TimerWords } from "../base/words.ts";
 import { Clearance } from "./clearance.ts";
 import { usesTouch, type Tap } from "./input.ts";
-import { markedWords, same, tilesOfLine, withMark } from "./marked.ts";
+import { same, tilesOfLine, withMark } from "./marked.ts";
 import type { Palette } from "./palette.ts";
+import { buttonState, type ButtonState } from "./place-button.ts";
 import type { RemoteSession } from "./remote.ts";
+import type { Sender } from "./sender.ts";
 import { ZOOM_INSPECT, type Stage } from "./stage.ts";
 import { TileCard } from "./tile-card.ts";
 import { clickZoom } from "./zoom.ts";
@@ -40,12 +40,11 @@ export interface Guide {
 
 export class Placing {
   guide: Guide | null = null;
+  readonly sender: Sender;
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #palette: Palette;
   readonly #ui: UI;
-  readonly #prefs: Prefs;
-  readonly #refused: (code: Refusal) => void;
   readonly #card: TileCard;
   readonly #clearance: Clearance;
   readonly #placeButton = element("place", HTMLButtonElement);
@@ -55,20 +54,17 @@ export class Placing {
   #forPlacing = false; // the tile was selected for placing, so it has no card
   #touched = false; // it was selected by touch
   #marks: readonly Mark[] = []; // oldest first; only on boards with saved turns
-  #lastCount = 1; // how many tiles the last press placed; Cancel takes them all back
   #dragExplained = false;
   #cursor: Point | null = null;
-  #queuedToast = ""; // the message about the tile that waits
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
-  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, prefs: Prefs, refused: (code: Refusal) => void) {
+  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, sender: Sender) {
     this.#session = session;
     this.#stage = stage;
     this.#palette = palette;
     this.#ui = ui;
-    this.#prefs = prefs;
-    this.#refused = refused;
+    this.sender = sender;
     this.#card = new TileCard(palette, {
       close: () => this.select(null),
       openUser: (user) => {
@@ -186,7 +182,7 @@ export class Placing {
     const refusal = this.#refusalText(tile);
     if (refusal !== "") return this.#ui.toast(refusal);
     const marks = withMark(this.#marks, { ...tile, colour }, this.#marksMax);
-    if (marks === null) return this.#toastQueued(t("place.marksFull", { max: this.#marks.length }));
+    if (marks === null) return this.sender.tell(t("place.marksFull", { max: this.#marks.length }));
     this.#setMarks(marks);
   }
 
@@ -205,7 +201,7 @@ export class Placing {
 
   /** Replaces the marks, and selects the newest. */
   #setMarks(marks: readonly Mark[]): void {
-    this.#ui.dismiss(this.#queuedToast);
+    this.sender.dismiss();
     this.#stage.renderer.scene.marked = this.#marks = marks;
     const newest = marks.at(-1);
     this.select(newest ? { x: newest.x, y: newest.y } : null, true);
@@ -264,19 +260,12 @@ export class Placing {
   /** Escape: drops the marks, or else the newest waiting tiles, or else the selection, or else the colour. */
   escape(): void {
     if (this.marking) this.#setMarks([]);
-    else if (this.#session.armed !== null) this.cancel();
+    else if (this.#session.armed !== null) this.sender.cancel();
     else if (this.#selected !== null) this.select(null);
     else if (this.#palette.colour !== null) this.#palette.drop();
   }
 
   // ---- placing ----
-
-  /** Cancels the newest tile that waits to be sent, and those that were marked with it. */
-  cancel(): void {
-    for (let i = 0; i < this.#lastCount; i++) this.#session.disarm();
-    this.#lastCount = 1;
-    this.#toastQueued(t("place.disarmed"));
-  }
 
   /** Places the marked tiles, or else on the selected tile. */
   press(): void {
@@ -293,7 +282,7 @@ export class Placing {
     let count = 0;
     for (const [i, mark] of marks.entries()) {
       const fits = count === 0 || !this.#session.queueFull;
-      if (fits && (await this.#send(mark))) this.#lastCount = ++count;
+      if (fits && (await this.sender.send(mark))) this.sender.lastCount = ++count;
       else if (this.#session.board.colourAt(mark.x, mark.y) !== mark.colour) return this.#setMarks(marks.slice(i));
     }
   }
@@ -308,51 +297,20 @@ export class Placing {
     }
     const selected = this.#selected;
     await this.#session.join();
-    if (!(await this.#send({ ...tile, colour }))) return false;
-    this.#lastCount = 1;
+    if (!(await this.sender.send({ ...tile, colour }))) return false;
+    this.sender.lastCount = 1;
     if (selected !== null && this.#selected === selected) this.select(null);
     return true;
   }
 
-  /** Sends or queues a tile, and tells the player if it has to wait. Returns false if it is refused at once. */
-  async #send(tile: Mark): Promise<boolean> {
-    const { queue, queueFull, armed, settings } = this.#session;
-    const replaced = queueFull && !queue.some((other) => same(other, tile)) ? armed : null;
-    const one = settings?.savedTurns === 1;
-    const result = await this.#session.place(tile.x, tile.y, tile.colour, holdMs(this.#prefs, settings?.cooldownMs ?? 0));
-    if (!result.ok) {
-      this.#refused(result.code);
-      return false;
-    }
-    for (const outdated of [t("place.disarmed"), t("refusal.same")]) this.#ui.dismiss(outdated);
-    if (replaced !== null) this.#toastQueued(t(one ? "place.replaced" : "place.queueFull", { x: String(replaced.x), y: String(replaced.y) }));
-    else if (result.armed && this.#session.cooldown.leftMs() > 0) this.#toastQueued(t(one ? "place.armed" : "place.keepOpen"));
-    else if (result.armed) {
-      this.#toastQueued(t("place.keepOpen"));
-      this.#ui.say(t("place.held"));
-    }
-    return true;
-  }
-
-  /** Withdraws the messages which promise that a tile will be placed. */
-  nothingWaits(): void {
-    for (const promise of [t("place.armed"), t("place.keepOpen"), t("place.held")]) this.#ui.dismiss(promise);
-  }
-
   /** Handles a waiting tile that was not sent, because somebody else has painted it. */
   async alreadyRight(tile: Mark): Promise<void> {
-    if (!(await this.guide?.replace?.(tile))) this.#toastQueued(t("place.alreadyRight", { x: String(tile.x), y: String(tile.y) }));
+    if (!(await this.guide?.replace?.(tile))) this.sender.tell(t("place.alreadyRight", { x: String(tile.x), y: String(tile.y) }));
   }
 
   /** Reports whether a tile is known to have the selected colour, so that placing on it would waste a turn. */
   hasColour({ x, y }: Point): boolean {
     return this.#session.knows(chunkOf(x, y)) && this.#session.board.colourAt(x, y) === this.#palette.colour;
-  }
-
-  #toastQueued(text: string): void {
-    this.#ui.dismiss(this.#queuedToast);
-    this.#queuedToast = text;
-    this.#ui.toast(text);
   }
 
   #setCursor(tile: Point | null): void {
@@ -428,24 +386,13 @@ export class Placing {
   }
 
   /** Returns the state of the button that places on a tile, which is the newest mark if there are any. */
-  #button(tile: Point): { text: string; enabled: boolean } | null {
+  #button(tile: Point): ButtonState | null {
     const brush = this.#marks.at(-1)?.colour ?? this.#brush;
     if (!this.marking && this.#protected(tile)) return { text: t("place.protected"), enabled: false };
     if (brush === null) return null;
-    const { state, text, clock } = this.#timer;
-    const colour = this.#palette.name(brush);
-    if (!isConnected(this.#session.state)) return { text: t("timer.unknown"), enabled: false };
-    if (!this.marking && this.hasColour(tile)) return { text: t("place.same", { colour }), enabled: false };
-    if (this.#marks.length > 1 && ["ready", "waiting", "sending", "signedOut"].includes(state)) {
-      const { turns, queue } = this.#session;
-      return { text: markedWords(this.#marks.length, (turns?.count ?? Infinity) - queue.length), enabled: true };
-    }
-    const queues = state === "waiting" || (state === "sending" && this.#session.turns !== null);
-    if (queues && this.#session.queueFull) return { text: t("place.replace"), enabled: true };
-    if (queues && this.#session.armed !== null) return { text: t("place.queue", { colour }), enabled: true };
-    if (state === "waiting" && this.#session.cooldown.leftMs() > 0) return { text: t("place.arm", { colour, clock }), enabled: true };
-    if (state === "ready" || queues || state === "signedOut") return { text: t("place.place", { colour }), enabled: true };
-    return { text: state === "sending" ? t("place.sending") : text, enabled: false };
+    const wasted = !this.marking && this.hasColour(tile);
+    const choice = { colour: this.#palette.name(brush), marks: this.#marks.length, wasted };
+    return buttonState(this.#session, this.#timer, choice);
   }
 
   /** Follows a change of the board; see RemoteSession.onChange. */

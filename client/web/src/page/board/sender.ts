@@ -1,0 +1,70 @@
+// Hands tiles to the session's queue, cancels them, and tells the player what waits.
+
+import type { Mark } from "../../engine/scene.ts";
+import type { Refusal } from "../../protocol/refusals.ts";
+import { t } from "../base/i18n.ts";
+import { holdMs, type Prefs } from "../base/prefs.ts";
+import type { UI } from "../base/ui.ts";
+import { same } from "./marked.ts";
+import type { RemoteSession } from "./remote.ts";
+
+export class Sender {
+  /** How many tiles the last press placed. Cancel takes them all back. */
+  lastCount = 1;
+  readonly #session: RemoteSession;
+  readonly #ui: UI;
+  readonly #prefs: Prefs;
+  readonly #refused: (code: Refusal) => void;
+  #message = ""; // the newest one about the queue
+
+  constructor(session: RemoteSession, ui: UI, prefs: Prefs, refused: (code: Refusal) => void) {
+    this.#session = session;
+    this.#ui = ui;
+    this.#prefs = prefs;
+    this.#refused = refused;
+  }
+
+  /** Sends or queues a tile, and tells the player if it has to wait. Returns false if it is refused at once. */
+  async send(tile: Mark): Promise<boolean> {
+    const { queue, queueFull, armed, settings } = this.#session;
+    const replaced = queueFull && !queue.some((other) => same(other, tile)) ? armed : null;
+    const one = settings?.savedTurns === 1;
+    const result = await this.#session.place(tile.x, tile.y, tile.colour, holdMs(this.#prefs, settings?.cooldownMs ?? 0));
+    if (!result.ok) {
+      this.#refused(result.code);
+      return false;
+    }
+    for (const outdated of [t("place.disarmed"), t("refusal.same")]) this.#ui.dismiss(outdated);
+    if (replaced !== null) this.tell(t(one ? "place.replaced" : "place.queueFull", { x: String(replaced.x), y: String(replaced.y) }));
+    else if (result.armed && this.#session.cooldown.leftMs() > 0) this.tell(t(one ? "place.armed" : "place.keepOpen"));
+    else if (result.armed) {
+      this.tell(t("place.keepOpen"));
+      this.#ui.say(t("place.held"));
+    }
+    return true;
+  }
+
+  /** Withdraws the messages which promise that a tile will be placed. */
+  nothingWaits(): void {
+    for (const promise of [t("place.armed"), t("place.keepOpen"), t("place.held")]) this.#ui.dismiss(promise);
+  }
+
+  /** Cancels the newest tile that waits to be sent, and those that were marked with it. */
+  cancel(): void {
+    for (let i = 0; i < this.lastCount; i++) this.#session.disarm();
+    this.lastCount = 1;
+    this.tell(t("place.disarmed"));
+  }
+
+  /** Shows a message about the queue in place of the last one. */
+  tell(text: string): void {
+    this.dismiss();
+    this.#message = text;
+    this.#ui.toast(text);
+  }
+
+  /** Withdraws that message. */
+  dismiss(): void {
+    this.#ui.dismiss(this.#message);
+  }
+}
