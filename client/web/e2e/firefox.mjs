@@ -100,5 +100,16 @@ async function openTab(address) {
       const press = [{ type: "pointerMove", x, y }, { type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 }];
       return call("input.performActions", { context, actions: [{ type: "pointer", id: "mouse", actions: press }] });
     },
+    /** Drags the mouse to the right, while Shift is down. The two devices act in step. */
+    shiftDrag(x, y, dx) {
+      const [pause, value] = [{ type: "pause" }, "\uE008"];
+      const keys = [{ type: "keyDown", value }, pause, pause, pause, { type: "keyUp", value }];
+      const drag = [
+        { type: "pointerMove", x, y }, { type: "pointerDown", button: 0 },
+        { type: "pointerMove", x: x + dx, y }, { type: "pointerUp", button: 0 },
+      ];
+      const actions = [{ type: "key", id: "keyboard", actions: keys }, { type: "pointer", id: "mouse", actions: drag }];
+      return call("input.performActions", { context, actions });
+    },
   };
 }

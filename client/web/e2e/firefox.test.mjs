@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { startFirefox } from "./firefox.mjs";
 import { installPixelReader } from "./picture.mjs";
-import { api, placeAs } from "./server.mjs";
+import { api, placeAs, settings, until } from "./server.mjs";
 
 const { PLACED_URL, PLACED_FIREFOX } = process.env;
 const [RED, BLUE] = ["229,0,0", "0,0,234"];
@@ -54,6 +54,16 @@ test("Firefox shows the board live, the right tile after each jump, and places w
   assert.equal(tile.colour, 13, "the tile that was seen there is the one that is placed");
   await tab.click(x + 240, y); // moves the colour preview off the tile
   await waitColour(x, y, BLUE);
+  assert.deepEqual(tab.faults, []);
+});
+
+test("a drag with Shift marks tiles in Firefox, and one press places them", async () => {
+  await settings({ cooldown_ms: 0, saved_turns: 6 });
+  await waitData("timer", "state", "ready");
+  await tab.shiftDrag(WIDTH / 2 + 24, HEIGHT / 2, 48);
+  await tab.until(() => document.getElementById("place").textContent === "Place 3 tiles");
+  await tab.run(() => document.getElementById("place").click());
+  for (const x of [701, 702, 703]) await until(async () => (await api(`/api/v1/tiles/${x}/650`)).colour === 13);
   assert.deepEqual(tab.faults, []);
 });
 

@@ -18,6 +18,29 @@ export async function resize(page, width, height) {
   await page.evaluate(() => window.frame_().then(window.frame_));
 }
 
+/** How long a finger touches, and how long it pauses before the second tap of a double tap, in seconds. */
+const [TOUCH_S, PAUSE_S] = [0.05, 0.1];
+
+/** Taps a point once or twice, and waits for the clicks. Explicit timestamps keep a tap quick on a busy machine. */
+export async function quickTap(page, x, y, times = 1) {
+  await page.evaluate(() => {
+    // The browser sends a click after a tap.
+    if (window.clicks_ === undefined) window.addEventListener("click", () => window.clicks_++, true);
+    window.clicks_ = 0;
+  });
+  const session = await page.context().newCDPSession(page);
+  let timestamp = Date.now() / 1000;
+  for (let n = 0; n < times; n++) {
+    await Promise.all([
+      session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }], timestamp }),
+      session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: (timestamp += TOUCH_S) }),
+    ]);
+    timestamp += PAUSE_S;
+  }
+  await page.waitForFunction((n) => window.clicks_ >= n, times, WAIT);
+  await session.detach();
+}
+
 /** Fails if panels overlap, or if a text or a colour is cut off. */
 export async function assertLayout(page, what) {
   await assertNoOverlap(page, what);

@@ -7,7 +7,7 @@ import { startEngine } from "../engine/start-engine.ts";
 import type { EngineEvent } from "../engine/worker-messages.ts";
 import type { Point } from "../protocol/grid.ts";
 import { Code, type Refusal } from "../protocol/refusals.ts";
-import { shownArea, type Settings } from "../protocol/settings.ts";
+import type { Settings } from "../protocol/settings.ts";
 import { Account } from "./account.ts";
 import { ArmedTile } from "./armed-tile.ts";
 import { fetchConfig, setCompleteHistories } from "./base/api.ts";
@@ -132,8 +132,8 @@ class Page {
     this.#moderation = new Moderation({ ...parts, history: this.#history, setCompleteHistories });
     this.#stage.onFrame = () => {
       this.#actions.frame();
-      this.#placing.frame();
       this.#armedTile.frame();
+      this.#placing.frame(); // it needs the position of the armed tile's Cancel
       this.#firstView.frame();
     };
     this.#session.onChange = (chunk, tiles) => {
@@ -291,7 +291,7 @@ class Page {
     this.#actions.setSettings(s);
     this.#eventInfo.setSettings(s);
     if (!this.#address.started) this.#address.start();
-    this.#placing.setShownArea(shownArea(s));
+    this.#placing.setSettings(s);
     this.#stage.moved();
     this.#stage.flush(); // the painter prepares its canvases while the page lays out its panels
   }

@@ -77,6 +77,7 @@ export class Input {
   #pinched = false;
   #stroking = false; // the gesture began with Shift
   #longPressTimer = 0;
+  #longPressMs = -Infinity; // when the touch began, if it has counted as a long press
   #tapMs = -Infinity; // of the last tap of a finger
   #tapAt: Pointer = { px: 0, py: 0 };
   #pressed: Node | null = null; // the target of the last touch or pen press, until its click event
@@ -143,12 +144,14 @@ export class Input {
     this.#pinched = this.#pointers.size > 1;
     this.#stroking = e.shiftKey;
     this.#down = at;
+    this.#longPressMs = -Infinity;
     clearTimeout(this.#longPressTimer);
-    if (this.#tapping && e.pointerType === "touch") this.#longPressTimer = window.setTimeout(() => this.#longPress(), TAP_MS_MAX);
+    if (this.#tapping && e.pointerType === "touch") this.#longPressTimer = window.setTimeout(() => this.#longPress(e.timeStamp), TAP_MS_MAX);
   }
 
-  #longPress(): void {
+  #longPress(downMs: number): void {
     if (!this.#tapping) return;
+    this.#longPressMs = downMs;
     this.#tapping = false;
     this.#events.tap({ ...this.#down, touch: true, inspect: true, repeated: false, shift: false });
   }
@@ -190,6 +193,9 @@ export class Input {
     if (at === undefined) return;
     this.#pointers.delete(e.pointerId);
     clearTimeout(this.#longPressTimer);
+    // A busy device reports the end of a tap so late that it has counted as a long press.
+    const rested = Math.hypot(at.px - this.#down.px, at.py - this.#down.py) <= TAP_PX_TOUCH;
+    this.#tapping ||= rested && e.timeStamp - this.#longPressMs < TAP_MS_MAX;
     const glides = !this.#tapping && !this.#pinched && released && this.#events.glides();
     if (glides && this.#glide.release(e.timeStamp)) this.#events.moved();
     else this.#glide.stop();

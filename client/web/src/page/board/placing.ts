@@ -4,7 +4,7 @@
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
 import type { Mark } from "../../engine/scene.ts";
 import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
-import { contains, isProtected, middleOf, shownArea, type Area } from "../../protocol/settings.ts";
+import { contains, isProtected, middleOf, shownArea, type Area, type Settings } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
 import { element, setText } from "../base/dom.ts";
 import { t } from "../base/i18n.ts";
@@ -116,14 +116,14 @@ export class Placing {
     return this.#marks.length > 0;
   }
 
-  /** Whether the player can mark several tiles now. */
+  /** Whether the player can mark a tile now. Shift then never places, even if the queue is full. */
   get #canMark(): boolean {
-    return this.#brush !== null && this.#stage.closeEnough && (this.marking || this.#marksMax > 1);
+    return this.#brush !== null && this.#stage.closeEnough && (this.#session.settings?.savedTurns ?? 1) > 1;
   }
 
-  /** Marked tiles go into the queue, so their limit is the room in it. */
+  /** Marked tiles go into the queue, so their limit is the room in it. In a full queue, one replaces the newest tile. */
   get #marksMax(): number {
-    return (this.#session.settings?.savedTurns ?? 1) - this.#session.queue.length;
+    return Math.max(1, (this.#session.settings?.savedTurns ?? 1) - this.#session.queue.length);
   }
 
   get #brush(): number | null {
@@ -141,8 +141,11 @@ export class Placing {
 
   /** Handles a tap or click on the board. */
   tap({ px, py, touch, inspect, repeated, shift }: Tap, tile: Point | null): void {
-    const marksNeighbour = this.marking && !same(tile, this.#selected); // two quick taps on different tiles are not a double tap
-    if (touch && repeated && !marksNeighbour) return this.#stage.zoomAt(px, py, 2);
+    const marksNeighbour = this.marking && !same(tile, this.#selected) && !this.#stage.camera.flying;
+    if (touch && repeated && !marksNeighbour) {
+      if (this.marking) this.#setMarks(this.#marks.filter((mark) => !same(mark, this.#selected))); // the first tap has marked it
+      return this.#stage.zoomAt(px, py, 2);
+    }
     this.#setCursor(null);
     if (tile === null) return this.select(null);
     const { zoom } = this.#stage.camera.view;
@@ -160,7 +163,7 @@ export class Placing {
     }
     // A touch only chooses, and the button places. For a tile that cannot be painted, the button says why.
     if (zoom < ZOOM_FINGER) this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
-    if (this.#canMark && this.#refusalText(tile) === "") this.#mark(tile);
+    if (this.#marksMax > 1 && this.#refusalText(tile) === "") this.#mark(tile);
     else this.select(tile, true, true);
   }
 
@@ -246,7 +249,7 @@ export class Placing {
     if (tile === null || this.#disabled) return;
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
-    else if (shift && this.#canMark) this.#toggleMark(tile);
+    else if (shift && (this.marking || this.#canMark)) this.#toggleMark(tile);
     else if (this.#cursor !== null || same(this.#selected, tile)) void this.place(tile);
     else this.select(tile, true);
   }
@@ -275,15 +278,17 @@ export class Placing {
 
   /** Hands the marked tiles to the queue. If one is refused, or the queue has filled up meanwhile, the rest stay marked. */
   async #placeMarks(): Promise<void> {
-    if (!(await this.mayPlace()) || !this.marking) return;
-    const marks = this.#marks;
-    this.#setMarks([]);
-    await this.#session.join();
+    const confirmed = this.#marks;
+    if (!(await this.mayPlace())) return;
+    await this.#session.join(); // this can take seconds, in which the player may mark and unmark tiles
+    const marks = this.#marks.filter((mark) => confirmed.includes(mark));
+    if (marks.length === 0) return;
+    this.#setMarks(this.#marks.filter((mark) => !marks.includes(mark)));
     let count = 0;
     for (const [i, mark] of marks.entries()) {
       const fits = count === 0 || !this.#session.queueFull;
       if (fits && (await this.sender.send(mark))) this.sender.lastCount = ++count;
-      else if (this.#session.board.colourAt(mark.x, mark.y) !== mark.colour) return this.#setMarks(marks.slice(i));
+      else if (this.#session.board.colourAt(mark.x, mark.y) !== mark.colour) return this.#setMarks([...marks.slice(i), ...this.#marks]);
     }
   }
 
@@ -329,6 +334,7 @@ export class Placing {
     this.#stage.canvas.classList.toggle("forbidden", forbidden);
     this.#stage.renderer.scene.painting = colour !== null;
     this.#stage.renderer.scene.aim = at === null || colour === null || forbidden ? null : { ...at, colour };
+    this.#explainDrag();
   }
 
   // ---- the selected tile ----
@@ -378,9 +384,10 @@ export class Placing {
     this.#placeButton.dataset["at"] = `${target.x},${target.y}`;
   }
 
-  /** Tells a player with a mouse, once in a visit, how to spend several turns at once. */
+  /** Tells a player who paints by hand with a mouse, once in a visit, how to spend several turns at once. */
   #explainDrag(): void {
-    if (this.#dragExplained || !this.#canMark || this.guide !== null || (this.#session.turns?.count ?? 0) < 2) return;
+    if (this.#dragExplained || !this.#canMark || this.#stage.renderer.scene.overlay?.target) return;
+    if ((this.#session.turns?.count ?? 0) < 2) return;
     this.#dragExplained = true;
     if (!usesTouch()) this.#ui.toast(t("place.drag"));
   }
@@ -405,11 +412,12 @@ export class Placing {
     this.onSelect();
   }
 
-  /** Clears the selection, marks and the cursor if they are outside the part of the board that is shown. */
-  setShownArea(shown: Area): void {
-    const outside = (p: Point | null) => p !== null && !contains(shown, p);
+  /** Clears the selection and the cursor if the board no longer shows them, and removes the marks that cannot be placed. */
+  setSettings(s: Settings): void {
+    const outside = (p: Point | null) => p !== null && !contains(shownArea(s), p);
     if (outside(this.#selected)) this.select(null);
-    if (this.#marks.some(outside)) this.#setMarks(this.#marks.filter((mark) => !outside(mark)));
+    const allowed = this.#marks.filter((mark) => !outside(mark) && !isProtected(s, mark) && s.palette[mark.colour]?.closed === false);
+    if (allowed.length < this.#marks.length) this.#setMarks(allowed);
     if (outside(this.#cursor)) this.#setCursor(null);
   }
 }
