@@ -216,10 +216,8 @@ export async function assertNoOverlap(page, what) {
     const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .sides > *, .panel:not(:modal), .dock > *")].filter((e) => e.getClientRects().length > 0);
     const boxes = seen.map((e) => ({ name: e.id || e.className, ...e.getBoundingClientRect().toJSON() })).filter((b) => b.width > 0 && b.height > 0);
     const faults = boxes.filter((b) => b.left < 0 || b.top < 0 || b.right > innerWidth || b.bottom > innerHeight).map((b) => `${b.name} lies outside`);
-    // A message that has left the chosen tile may lie over a panel instead.
-    const resting = boxes.filter((b) => !/-\d/.test(document.getElementById(b.name)?.style.translate));
-    for (const [i, a] of resting.entries()) {
-      for (const b of resting.slice(i + 1)) {
+    for (const [i, a] of boxes.entries()) {
+      for (const b of boxes.slice(i + 1)) {
         if (a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom) faults.push(`${a.name} and ${b.name} overlap`);
       }
     }

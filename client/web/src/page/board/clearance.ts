@@ -1,4 +1,4 @@
-// Keeps the chosen tile in sight. The view moves away from a panel that appears, and messages move out of the way.
+// Keeps the chosen tile in sight. The view moves away from a panel that appears, toasts move up, and the hints hide.
 
 import type { Point } from "../../protocol/grid.ts";
 import { element } from "../base/dom.ts";
@@ -7,41 +7,62 @@ import type { Stage } from "./stage.ts";
 
 /** The panels at the top come first. If there is no room between them and the dock, the tile stays clear of the dock. */
 const PANELS = ".banner, .sides > *, .dock > :not(#toasts, #hints)";
+/** What a toast that moves up must not cover. */
+const CONTROLS = ".top > :not(.gap), .banner, .sides > *, .panel:not(:modal)";
 /** The space between a tile and a message, px. */
 const GAP_PX = 8;
 
 export class Clearance {
   readonly #stage: Stage;
-  readonly #messages = [element("toasts", HTMLElement), element("hints", HTMLElement)];
-  #lifted = false;
+  readonly #tileToUncover: () => Point | null;
+  readonly #toasts = element("toasts", HTMLElement);
+  readonly #hints = element("hints", HTMLElement);
+  readonly #cancel = element("undo", HTMLElement).firstElementChild!;
+  #uncovered: Point | null = null; // the view has left the toasts for this tile, and the player may move it back
 
   /** tileToUncover returns the tile for which the view may move, if there is one. */
   constructor(stage: Stage, tileToUncover: () => Point | null) {
     this.#stage = stage;
+    this.#tileToUncover = tileToUncover;
     const panels = new ResizeObserver(() => {
       const tile = tileToUncover();
       if (tile !== null) for (const panel of document.querySelectorAll(PANELS)) stage.uncover(tile, panel);
       stage.draw();
     });
     for (const panel of document.querySelectorAll(".banners, .dock, #tile")) panels.observe(panel);
-    new ResizeObserver(() => stage.draw()).observe(this.#messages[0]!);
+    new ResizeObserver(() => {
+      this.#uncovered = null;
+      stage.draw();
+    }).observe(this.#toasts);
   }
 
-  /** Call this before each frame. It lifts the toasts and the hints above a tile that they would cover. */
+  /** Call this before each frame. It takes the toasts and the hints off a tile that they would cover. */
   frame(tile: Point | null): void {
-    if (this.#lifted) this.#lift(0);
-    if (tile === null || this.#messages.every((e) => e.hidden || e.childElementCount === 0)) return; // avoids a forced layout
+    this.#toasts.style.translate = this.#hints.style.visibility = "";
+    if (tile === null || (this.#hints.hidden && this.#toasts.childElementCount === 0)) return; // avoids a forced layout
     const { sight, ratio } = this.#stage.camera;
     const side = sight.view.zoom + 2 * GAP_PX;
     const room = new DOMRect(sight.deviceX(tile.x) / ratio - GAP_PX, sight.deviceY(tile.y) / ratio - GAP_PX, side, side);
-    const boxes = this.#messages.map((message) => message.getBoundingClientRect());
-    if (!boxes.some((box) => overlap(box, room))) return;
-    const needed = Math.max(...boxes.map((box) => box.bottom)) - room.top;
-    this.#lift(Math.min(needed, Math.floor(boxes[0]!.top))); // the toasts stay on the screen
+    if (overlap(boxOf(this.#hints), room)) this.#hints.style.visibility = "hidden";
+    if (this.#toasts.childElementCount === 0 || this.#liftToasts([room, boxOf(this.#cancel)])) return;
+    const movable = this.#tileToUncover();
+    if (movable !== null && movable !== this.#uncovered) this.#stage.uncover(movable, this.#toasts);
+    this.#uncovered = movable;
   }
 
-  #lift(px: number): void {
-    this.#lifted = px !== 0;
-    for (const { style } of this.#messages) style.translate = `0 ${-px}px`;
+  /** If the toasts cover one of these boxes, it moves them up to the nearest free place. Returns false if there is none. */
+  #liftToasts(boxes: readonly DOMRect[]): boolean {
+    const toasts = boxOf(this.#toasts);
+    const { top } = toasts;
+    if (!boxes.some((box) => overlap(box, toasts))) return true;
+    const obstacles = [...boxes, ...[...document.querySelectorAll(CONTROLS)].map(boxOf)];
+    for (const obstacle of obstacles.sort((a, b) => b.bottom - a.bottom)) {
+      if (overlap(obstacle, toasts)) toasts.y = obstacle.top - toasts.height - 1;
+    }
+    if (toasts.y < 0) return false;
+    this.#toasts.style.translate = `0 ${toasts.y - top}px`;
+    return true;
   }
 }
+
+const boxOf = (e: Element) => e.getBoundingClientRect();
