@@ -4,9 +4,9 @@
 import assert from "node:assert/strict";
 import {
   api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, placeAs, settings, shot, suite, until, WAIT,
-  waitDelivered, waitPixel, WHITE,
+  waitPixel, WHITE,
 } from "./harness.mjs";
-import { boardShare, onEveryScreen, resize, waitText } from "./screens.mjs";
+import { boardShare, onEveryScreen, quickTap, resize, waitText } from "./screens.mjs";
 
 const [RED, BLUE] = [5, 13];
 let page;
@@ -72,11 +72,14 @@ check("a drag marks no more tiles than can wait, and one Cancel takes them all b
   await waitText(page, "#place", "Queue 5 tiles");
   await onEveryScreen(page, "marked");
   await settings({ protected: [{ x: 99, y: 110, width: 1, height: 1 }] });
-  await waitDelivered(page);
+  await waitText(page, "#place", "Queue 4 tiles");
+  await settings({ frozen: true, paused: true });
+  await page.waitForSelector("#place:disabled", WAIT);
+  await Promise.all([waitText(page, "#toasts", "The board is frozen"), page.press("#board", "Enter")]);
+  await settings({ frozen: false });
+  await waitText(page, "#place:enabled", "Queue 4 tiles"); // refused tiles stay marked
   await page.press("#place", "Enter");
-  await waitText(page, "#place", "Queue 2 tiles"); // the refused tile and the next one stay marked
-  await page.tap("#unmark");
-  await waitText(page, "#timer", "3 queued");
+  await waitText(page, "#timer", "4 queued");
   await page.locator("#disarm:visible").press("Enter");
   await waitText(page, "#timer", "Next tile in");
 });
@@ -92,12 +95,20 @@ check("neither the palette nor a message covers the chosen tile", async () => {
   await page.touchscreen.tap(x, y);
   await page.waitForSelector('#place[data-at="100,130"]', WAIT);
   await Promise.all([page.waitForFunction(toastIsAbove, y - 12, WAIT), page.keyboard.press("g")]);
+  await assertNoOverlap(page, "a toast above the tile");
   await page.tap("#palette-fold");
   await page.waitForSelector("#palette", WAIT);
   const { y: top } = await page.locator("#palette").boundingBox();
   await until(async () => (await page.evaluate((point) => window.colours_([point]), [x, top - 28]))[0] !== WHITE, "the tile above the palette");
   await shot(page, "painting-palette");
   await page.tap("#unmark");
+});
+
+check("a double tap zooms, and leaves no mark", async () => {
+  const [x, y] = (await lookAt(100, 125))(0);
+  await quickTap(page, x, y, 2);
+  await waitText(page, "#coords", "48×");
+  assert.ok(await page.isHidden("#place"), "the first tap has left a mark");
 });
 
 check("the keyboard marks tiles in two colours, while the side panel stays open", async () => {
@@ -119,6 +130,15 @@ check("the keyboard marks tiles in two colours, while the side panel stays open"
   await waitRow(100, 140, [RED, BLUE, 0]);
   await page.click('#rankings-open[aria-expanded="true"]');
   await page.waitForSelector("#rankings", { state: "detached", ...WAIT });
+});
+
+check("a window that narrows keeps an open dialog in front of the side panel", async () => {
+  await page.click("#rankings-open");
+  await page.waitForSelector("#rankings", WAIT);
+  await page.click("#menu-open");
+  await resize(page, 800, 900);
+  await page.waitForSelector("#rankings", { state: "detached", ...WAIT });
+  await page.click("#menu-close");
 });
 
 check("on arrival, the board reaches from the top of a desktop's window to the bottom", async () => {

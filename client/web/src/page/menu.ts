@@ -7,7 +7,7 @@ import { COLOUR_MODES, type ColourMode } from "./base/colours.ts";
 import { element, h } from "./base/dom.ts";
 import { LANGUAGE_NAMES, LANGUAGES, t } from "./base/i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./base/prefs.ts";
-import { closePanelByTab } from "./base/sheet.ts";
+import { closePanel, closePanelByTab } from "./base/sheet.ts";
 import { parseTile } from "./board/address.ts";
 
 export interface MenuEvents {
@@ -87,6 +87,7 @@ export class Menu {
     });
     this.#language.addEventListener("change", () => {
       prefs.language = this.#language.value;
+      closePanel(); // it has the old texts
       events.prefChanged("language");
     });
     this.relabel();

@@ -50,7 +50,8 @@ class DirectoryPanel {
     this.#search.addEventListener("input", () => this.#ask(1, TYPING_MS));
     const body = h("div", { id: "directory-body" }, this.#note, this.#list, this.#pager);
     this.#dialog = openPanel("directory", t("tabs.groups"), h("div", { id: "directory-tools" }, this.#search, found), body);
-    this.#label();
+    this.#search.placeholder = this.#search.ariaLabel = t("directory.search");
+    translate(this.#dialog);
     templates.groups.onChange = () => this.#markFollowed();
   }
 
@@ -112,13 +113,7 @@ class DirectoryPanel {
     setText(this.#position, t("directory.page", { page: this.#number, pages }));
     setText(this.#note, note);
     this.#markFollowed();
-    this.#label();
-  }
-
-  /** Sets the fixed texts. The language can change while the panel is open. */
-  #label(): void {
-    translate(this.#dialog);
-    this.#search.placeholder = this.#search.ariaLabel = t("directory.search");
+    translate(this.#list);
   }
 
   #markFollowed(): void {

@@ -1,6 +1,6 @@
 // The panel with the list of templates.
 
-import { element, h, openPanel, setText, t } from "../../app.js";
+import { h, openPanel, setText, t } from "../../app.js";
 import { download } from "../../page/board/save.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import type { GroupCards } from "../groups/cards.ts";
@@ -38,7 +38,6 @@ export class ListDialog {
     this.#groups = groups;
     this.#list = list;
     this.#actions = actions;
-    element("language", HTMLElement).addEventListener("change", () => this.#dialog?.close()); // it has the old texts
   }
 
   get isOpen(): boolean {

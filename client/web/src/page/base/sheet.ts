@@ -6,6 +6,8 @@ import { t } from "./i18n.ts";
 
 /** A window with room for the side panel. style.css has the same query. */
 const WIDE = "(min-width: 1000px) and (min-height: 481px)";
+/** The player works in a dialog, with a template's tool, or at the desk. A window that narrows then closes the panel. */
+const BUSY = "dialog:modal, .panel [inert], :root[data-desk]";
 
 /** Opens a modal dialog with a title and a close button. It leaves the document when it closes. */
 export function openSheet(id: string, title: string, ...children: readonly Node[]): HTMLDialogElement {
@@ -19,10 +21,11 @@ export function openSheet(id: string, title: string, ...children: readonly Node[
  * It replaces the open panel. Its tab is the button in index.html whose data-panel is its id.
  */
 export function openPanel(id: string, title: string, ...children: readonly Node[]): HTMLDialogElement {
-  document.querySelector<HTMLDialogElement>(".panel[open]")?.close();
+  closePanel();
   const dialog = addSheet(id, title, children);
   const wide = matchMedia(WIDE);
   const becomeModal = () => {
+    if (document.querySelector(BUSY) !== null) return dialog.close();
     dialog.open = false; // unlike close, this fires no event
     dialog.showModal();
   };
@@ -42,12 +45,16 @@ export function openPanel(id: string, title: string, ...children: readonly Node[
   return dialog;
 }
 
+export function closePanel(): void {
+  document.querySelector<HTMLDialogElement>(".panel[open]")?.close();
+}
+
 /** Makes the open panel's tab close it, instead of opening it again. */
 export function closePanelByTab(tabs: Element): void {
   tabs.addEventListener("click", (e) => {
     if ((e.target as Element).getAttribute("aria-expanded") !== "true") return;
     e.stopPropagation();
-    document.querySelector<HTMLDialogElement>(".panel[open]")?.close();
+    closePanel();
   }, true);
 }
 
