@@ -162,6 +162,9 @@ export class Engine {
         return this.#answer(c.id, s.placements.release(c.from, c.to));
       case "disarmAll":
         return s.placements.disarm(Infinity);
+      case "sync":
+        this.#scheduleReport(true);
+        return this.#answer(c.id, true);
       case "hottest":
         return this.#answer(c.id, this.#painter.heat.hottest(c.from, browserClock.now()));
       case "place":

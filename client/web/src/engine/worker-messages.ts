@@ -42,12 +42,13 @@ export type Call =
   | { readonly name: "wake"; readonly sleptMs: number }
   | { readonly name: "setReserving"; readonly on: boolean }
   | { readonly name: "release"; readonly id: number; readonly from: Mark; readonly to: Mark | null }
+  | { readonly name: "sync"; readonly id: number }
   | { readonly name: "hottest"; readonly id: number; readonly from: Point }
   | { readonly name: "place"; readonly id: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
 
 export type Command = Drawing | { readonly kind: "call"; readonly call: Call };
 
-/** The result of a place, release or hottest call. */
+/** The result of a place, release, sync or hottest call. */
 export type Answer = PlaceResult | boolean | Point | null;
 
 /** An event of the session (see SessionEvents), or the answer to a call. */

@@ -43,7 +43,7 @@ export class AreaCopier implements Tool {
       marks: [this.#frame],
       bar: h("div", { id: "template-marker", class: "template-bar template-tool" },
         h("div", { class: "template-summary" }, hint, this.#status),
-        button("template-marked", t("template.moved"), () => void this.#copy(), "primary"),
+        button("template-marked", t("template.moved"), () => void this.#confirm(), "primary"),
         iconButton("template-cancel", "×", "place.cancel", () => this.end())),
       begin: (at) => areaStrokes(stage, stage.renderer.settings!, () => this.#area, (area) => this.#set(area!))(at),
       key: (key, e) => this.#key(key, e),
@@ -70,7 +70,7 @@ export class AreaCopier implements Tool {
 
   /** The arrows move the area, and with Shift its bottom right corner. From afar they take larger steps. */
   #key(key: Key | null, e: KeyboardEvent): boolean {
-    if (key?.kind === "enter") void this.#copy();
+    if (key?.kind === "enter") void this.#confirm();
     if (key?.kind !== "move") return key?.kind === "enter";
     const { stage } = this.#page;
     const step = Math.ceil(ZOOM_AIM / stage.camera.view.zoom);
@@ -89,20 +89,23 @@ export class AreaCopier implements Tool {
     return true;
   }
 
-  async #copy(): Promise<void> {
-    const { stage, ui } = this.#page;
-    const area = this.#area;
+  async #confirm(): Promise<void> {
     if (this.#taking) return;
+    this.#taking = true;
+    await this.#copy(this.#area).finally(() => (this.#taking = false));
+  }
+
+  async #copy(area: Area): Promise<void> {
+    const { session, stage, ui } = this.#page;
     if (area.width * area.height > TILES_MAX) return ui.toast(t("template.areaTooLarge", { most: TILES_MAX }));
+    await session.sync?.(); // a page from before an upgrade lacks it
     if (!this.#isLoaded(area)) {
       showArea(stage, area); // a large board loads what is in view
       return ui.toast(t("template.notLoaded"));
     }
     const { originals } = stage.renderer.scene.colours;
     const words = Uint32Array.from(cut(stage.renderer.board, area), (colour) => originals[colour] ?? 0);
-    this.#taking = true;
     await this.#take(area, { width: area.width, height: area.height, data: new Uint8ClampedArray(words.buffer) });
-    this.#taking = false;
   }
 
   /** Reports whether the page has each tile of an area. A missing one would be copied as blank. */

@@ -207,6 +207,11 @@ export class RemoteSession {
     return this.#call((id) => ({ name: "release", id, from, to }));
   }
 
+  /** Resolves when the page's copy of the board has all that the screen shows. */
+  sync(): Promise<boolean> {
+    return this.#call((id) => ({ name: "sync", id }));
+  }
+
   /** Returns the busiest spot, favouring those near `from`, or null if nobody is painting. */
   hottest(from: Point): Promise<Point | null> {
     return this.#call((id) => ({ name: "hottest", id, from }));
