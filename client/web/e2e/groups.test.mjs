@@ -98,7 +98,9 @@ check("a visitor finds the group in the directory, looks at it, and finds it on 
   await goTo(visitor, x, y);
   await visitor.press("#board", "i");
   await waitExactText(visitor, `#tile-group[href="?group=${id}"]`, "Group: Night owls");
-  await visitor.fill("#directory-search", "");
+  await visitor.click("#tile-group");
+  await visitor.click("#group-offer-close");
+  await visitor.fill("#directory-search", ""); // a reload would have closed the directory
 });
 
 check("the follower hears that the work is being painted over", async () => {

@@ -24,6 +24,7 @@ export class TemplateLoader {
     this.#templates?.groups?.update();
     if (!first || isStream(location.href)) return;
     window.addEventListener("hashchange", (e) => this.#follow(e.newURL, /[?#&]template=/));
+    document.addEventListener("click", (e) => this.#followGroupLink(e));
     this.#follow(location.href, /[?#&](template|group)=/);
     if (hasStoredTemplates()) void this.load();
   }
@@ -56,6 +57,15 @@ export class TemplateLoader {
   async progress(): Promise<TemplateProgress | null> {
     await this.#following;
     return (await this.#loading)?.progress() ?? null;
+  }
+
+  /** Shows a linked group without a reload, which would drop the marked and the queued tiles. */
+  #followGroupLink(e: MouseEvent): void {
+    const link = (e.target as Element).closest<HTMLAnchorElement>('a[href^="?group="]');
+    if (link === null || e.ctrlKey || e.metaKey || e.shiftKey) return;
+    e.preventDefault();
+    link.closest<HTMLDialogElement>("dialog:modal")?.close();
+    this.#follow(link.href, /group=/);
   }
 
   #follow(href: string, pattern: RegExp): void {
