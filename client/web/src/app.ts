@@ -12,7 +12,7 @@ export { copyLink } from "./page/base/copy.ts";
 export { element, h, setText, translate } from "./page/base/dom.ts";
 export { addTexts, colourName, numberText, spoken, t } from "./page/base/i18n.ts";
 export { agoWords, hiddenWords, leftWords, momentWords, timeWords, userWords } from "./page/base/words.ts";
-export { openPanel, openSheet } from "./page/base/sheet.ts";
+export { addSheet, openSheet } from "./page/base/sheet.ts";
 
 if (typeof document === "undefined") runWorker(self as unknown as WorkerScope);
 else {

@@ -7,7 +7,6 @@ import { COLOUR_MODES, type ColourMode } from "./base/colours.ts";
 import { element, h } from "./base/dom.ts";
 import { LANGUAGE_NAMES, LANGUAGES, t } from "./base/i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./base/prefs.ts";
-import { closePanel, closePanelByTab } from "./base/sheet.ts";
 import { parseTile } from "./board/address.ts";
 
 export interface MenuEvents {
@@ -49,7 +48,6 @@ export class Menu {
     element("menu-open", HTMLButtonElement).addEventListener("click", () => this.open());
     element("menu-close", HTMLButtonElement).addEventListener("click", () => this.#dialog.close());
     closeOnBackdrop(this.#dialog);
-    closePanelByTab(element("tabs", HTMLElement));
     element("goto", HTMLFormElement).addEventListener("submit", (e) => {
       e.preventDefault();
       this.#go();
@@ -87,7 +85,6 @@ export class Menu {
     });
     this.#language.addEventListener("change", () => {
       prefs.language = this.#language.value;
-      closePanel(); // it has the old texts
       events.prefChanged("language");
     });
     this.relabel();

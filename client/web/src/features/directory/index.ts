@@ -1,7 +1,7 @@
 // The directory: the panel in which players find a listed group, or start one (docs/groups.md).
 // It needs the templates feature, which shows and follows groups, and has their texts.
 
-import { addTexts, h, openPanel, setText, t, translate } from "../../app.js";
+import { addTexts, h, setText, t, translate } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { PageParts } from "../../page/features.ts";
 import type { Directory, ListedGroup } from "../../protocol/api.gen.ts";
@@ -9,6 +9,7 @@ import { explain, send } from "../groups/api.ts";
 import { openFoundDialog } from "../groups/found-dialog.ts";
 import { reportGroup } from "../groups/report.ts";
 import type { Templates } from "../templates/index.ts";
+import { openPanel } from "../templates/side-panel.ts";
 import { ListedCard } from "./card.ts";
 import texts from "./texts.json";
 

@@ -1,9 +1,10 @@
 // The dialog with the top lists of players and groups, and the player's own rank (docs/playing.md).
 
-import { addTexts, h, numberText, openPanel, setText, t, userWords } from "../../app.js";
+import { addTexts, h, numberText, setText, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { OwnRanks, Rankings } from "../../protocol/api.gen.ts";
 import { choices } from "../share/choices.ts";
+import { openPanel } from "../templates/side-panel.ts";
 import { hasGroups, ownRow, topRows, type Choice, type Row } from "./rows.ts";
 import { fetchOwnRanks, fetchRankings } from "./server.ts";
 import texts from "./texts.json";

@@ -1,12 +1,13 @@
 // The panel with the list of templates.
 
-import { h, openPanel, setText, t } from "../../app.js";
+import { h, setText, t } from "../../app.js";
 import { download } from "../../page/board/save.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import type { GroupCards } from "../groups/cards.ts";
 import { cutName, NAME_CHARS_MAX } from "./links.ts";
 import type { Entry, TemplateList } from "./list.ts";
 import { canvasOf } from "./picture.ts";
+import { openPanel } from "./side-panel.ts";
 import { button, confirmButton, field, filePicker, nameOf, progressWords } from "./widgets.ts";
 
 export interface ListActions {
