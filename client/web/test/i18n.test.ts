@@ -38,7 +38,9 @@ function assertComplete(tables: Readonly<Record<Language, Table>>): void {
 }
 
 test("every language has every text, with the same placeholders and all its plural forms", () => {
-  assertComplete(tables);
+  // In English, the page shows the server's own sentence for a problem.
+  const problems = Object.fromEntries(Object.entries(de).filter(([key]) => key.startsWith("problem.")));
+  assertComplete({ ...tables, en: { ...en, ...problems } });
   for (const code of LANGUAGES) assert.equal(tables[code]["lang.name"], LANGUAGE_NAMES[code]);
   for (const feature of readdirSync("src/features")) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
 });
