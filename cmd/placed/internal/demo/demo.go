@@ -39,7 +39,7 @@ const (
 // What the page says about the demo.
 const (
 	title        = "Demo with simulated players"
-	announcement = "The other players are simulated. Press Groups to paint with them."
+	announcement = "Press Groups to paint with the simulated players."
 )
 
 // Simulation is the simulated players of one board.
