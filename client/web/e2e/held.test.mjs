@@ -71,7 +71,7 @@ check("red on red is refused, and the step button offers another tile", async ()
 check("a freeze cancels the held tile and says so", async () => {
   await choose(104);
   await settings({ frozen: true });
-  await waitText(page, "#toasts", "frozen");
+  await waitText(page, "#toasts", "not open");
   assert.doesNotMatch(await page.textContent("#spoken"), /will be placed/);
   await settings({ frozen: false });
   await waitReady(page);

@@ -230,7 +230,7 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   await dismissEnding(desktop);
   await desktop.click('label[title="red"]');
   await desktop.mouse.click(500, 300);
-  await desktop.waitForFunction(() => /frozen/.test(document.getElementById("toasts").textContent), null, WAIT);
+  await desktop.waitForFunction(() => /not open/.test(document.getElementById("toasts").textContent), null, WAIT);
   const palette = (await api("/api/v1/config")).settings.palette;
   palette[0].rgb = 0xfff4d6;
   palette.push({ name: "navy", rgb: 0x001f54 });
