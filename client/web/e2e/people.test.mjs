@@ -320,6 +320,8 @@ check("panels do not overlap at any width, even with two banners", async () => {
         await page.setViewportSize({ width, height });
         await page.waitForFunction((w) => innerWidth === w, width, WAIT);
         await assertNoOverlap(page, `${width}x${height}, frozen: ${frozen}, ${zoom}`);
+        const [tabs, banner] = [await page.locator("#tabs").boundingBox(), await page.locator("#announcement").boundingBox()];
+        assert.ok(tabs.y < banner.y, `${width}x${height}: the banners push the tabs down`);
         await shot(page, `banners-${width}-${frozen ? "frozen" : "open"}-${zoom}`);
       }
     }
