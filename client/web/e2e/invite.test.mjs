@@ -40,7 +40,7 @@ check("a closed board asks nobody to sign in", async () => {
   await waitText(page, "#timer-text:visible", "Closed");
   await page.click('label[title="red"]');
   await page.mouse.click(640, 300);
-  await waitText(page, "#toasts", "frozen");
+  await waitText(page, "#toasts", "not open");
   await settings({ frozen: false });
   await waitText(page, "#step", "Sign in");
   assert.ok(await page.isHidden("#account-dialog"));

@@ -306,7 +306,7 @@ check("panels do not overlap at any width, even with two banners", async () => {
   const page = await open(PHONE, "");
   await settings({ announcement: "Tonight at nine we all paint stars in the upper left corner: come and help!" });
   await page.waitForSelector("#announcement:not([hidden])", WAIT);
-  const lines = await page.evaluate(() => document.getElementById("announcement-text").getBoundingClientRect().height / 20);
+  const lines = await page.$eval("#announcement-text", (e) => Math.round(e.offsetHeight / parseFloat(getComputedStyle(e).lineHeight)));
   assert.ok(lines >= 2, `the announcement takes ${lines} lines`);
   for (const frozen of [false, true]) {
     await settings({ frozen });
