@@ -1,5 +1,6 @@
 // A template's picture while the player corrects it, with undo. It uses no DOM.
 
+import { tilesOfLine } from "../../page/board/marked.ts";
 import type { Point } from "../../protocol/grid.ts";
 import { isOpaque, type Pixels } from "./pixels.ts";
 
@@ -31,11 +32,8 @@ export class Draft {
   draw(from: Point, to: Point, pixel: number): Point[] {
     const { width, height } = this.pixels;
     const words = wordsOf(this.pixels);
-    const length = Math.max(1, Math.abs(to.x - from.x), Math.abs(to.y - from.y));
     const changed: Point[] = [];
-    for (let n = 0; n <= length; n++) {
-      const x = from.x + Math.round(((to.x - from.x) * n) / length);
-      const y = from.y + Math.round(((to.y - from.y) * n) / length);
+    for (const { x, y } of tilesOfLine(from, to)) {
       const i = y * width + x;
       if (x < 0 || y < 0 || x >= width || y >= height || words[i] === pixel) continue;
       this.#step.set(i, (words[i] = pixel));
