@@ -152,8 +152,9 @@ func TestBoardAllocatesNothing(t *testing.T) {
 	known := zipped.Clone(t.Context())
 	known.Header.Set("If-None-Match", w.header.Get("ETag"))
 	for name, r := range map[string]*http.Request{"plain": plain, "gzip": zipped, "304": known} {
-		if n := testing.AllocsPerRun(100, func() { s.getBoard(w, r) }); n != 0 {
-			t.Errorf("%s: %v allocations per response, want 0", name, n)
-		}
+		// The count includes other goroutines, so it waits until the node has finished starting.
+		eventually(t, name+": 100 responses without an allocation", func() bool {
+			return testing.AllocsPerRun(100, func() { s.getBoard(w, r) }) == 0
+		})
 	}
 }
