@@ -75,7 +75,7 @@ check("a drag marks no more tiles than can wait, and one Cancel takes them all b
   await waitText(page, "#place", "Queue 4 tiles");
   await settings({ frozen: true, paused: true });
   await page.waitForSelector("#place:disabled", WAIT);
-  await Promise.all([waitText(page, "#toasts", "The board is frozen"), page.press("#board", "Enter")]);
+  await Promise.all([waitText(page, "#toasts", "The board is not open right now"), page.press("#board", "Enter")]);
   await settings({ frozen: false });
   await waitText(page, "#place:enabled", "Queue 4 tiles"); // refused tiles stay marked
   await page.press("#place", "Enter");
