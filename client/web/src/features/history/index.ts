@@ -25,7 +25,7 @@ const PAUSE = "M7 4v16M17 4v16";
 /** Classifies a failed request for a past board. */
 function classifyFailure(err: unknown): Failure {
   if (!(err instanceof Refused)) return { kind: "away" };
-  if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the last stop may be up to a second in the future
+  if (err.code === "bad_request") return { kind: "loading", retryMs: 1000 }; // the last stop may be up to a second in the future
   if (err.code === "busy" || err.code === "rate" || err.code === "store" || err.code === "draining") {
     return { kind: "busy", retryMs: Math.max(err.retryMs || BUSY_MS, BUSY_MS / 4) };
   }

@@ -6,7 +6,7 @@ import type { PastSpan } from "../../page/base/api.ts";
 
 /** Why a request for a past board failed. */
 export type Failure =
-  | { readonly kind: "busy"; readonly retryMs: number } // retry after retryMs
+  | { readonly kind: "busy" | "loading"; readonly retryMs: number } // retry after retryMs; "loading" if the time has not come yet
   | { readonly kind: "away" } // the server cannot be reached
   | { readonly kind: "missing" }; // retrying cannot help
 
@@ -233,7 +233,7 @@ export class Replay {
   #fail(time: number, failure: Failure): void {
     if (this.#stops[this.#at] !== time) return this.#load();
     this.#failure = failure;
-    if (failure.kind === "busy") this.#schedule(failure.retryMs, () => this.#load());
+    if ("retryMs" in failure) this.#schedule(failure.retryMs, () => this.#load());
     else if (failure.kind === "away") this.#schedule(RETRY_MS, () => this.#load());
     else this.#scheduleNext();
     this.#events.changed();
