@@ -218,10 +218,10 @@ export class ListDialog {
     });
     return h("div", { id: "template-options" },
       h("div", { class: "grid" }, button("template-share-all", t("template.shareAll"), () => this.#actions.share(list.own.filter((e) => e.shown)))),
-      h("div", { class: "line" }, h("label", { for: opacity.id }, t("template.opacity")), opacity),
       h("div", { class: "switches" },
         h("label", {}, this.#toggle("template-dots", list.options, "dots"), t("template.dots")),
-        h("label", {}, this.#toggle("template-pick", list.options, "pick"), t("template.pick"))));
+        h("label", {}, this.#toggle("template-pick", list.options, "pick"), t("template.pick"))),
+      h("div", { class: "line" }, h("label", { for: opacity.id }, t("template.opacity")), opacity));
   }
 
   /** Returns a switch that edits owner[key]. */
