@@ -145,3 +145,15 @@ check("on arrival, the board reaches from the top of a desktop's window to the b
   page = suite.pages.page = await open({ viewport: { width: 1440, height: 900 } }, "");
   for (const y of [3, 896]) await waitPixel(page, 720, y, WHITE);
 });
+
+check("a panel that loads slowly does not replace the one that was chosen later", async () => {
+  let route;
+  await page.route("**/features/rankings/index.js", (held) => (route = held));
+  await page.click("#rankings-open");
+  await until(() => route !== undefined, "the page asks for the rankings' script");
+  await page.click("#groups-open");
+  await page.waitForSelector("#directory", WAIT);
+  await route.continue();
+  await page.evaluate((url) => import(url).then(() => new Promise(requestAnimationFrame)), route.request().url());
+  assert.equal(await page.getAttribute(".panel[open]", "id"), "directory");
+});

@@ -136,6 +136,15 @@ export function loadFeature<Name extends keyof Features>(name: Name): Promise<Fe
   return loading.get(name) as Promise<Features[Name]>;
 }
 
+/** The code of the panel that the player has asked for last. */
+let wantedPanel: Promise<unknown>;
+
+/** Opens a panel when its code has loaded, unless the player has asked for another one meanwhile. */
+export function openWhenLoaded<Code>(code: Promise<Code>, open: (code: Code) => unknown): Promise<unknown> {
+  wantedPanel = code;
+  return code.then((loaded) => wantedPanel === code && open(loaded));
+}
+
 async function fetchFeature(name: string): Promise<unknown> {
   // Browsers remember a failed import, so a retry needs another address.
   const address = (file: string) => new URL(`features/${name}/${file}${failures > 0 ? `?retry=${failures}` : ""}`, import.meta.url).href;

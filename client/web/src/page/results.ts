@@ -3,7 +3,7 @@
 import { hasEnded, type Settings } from "../protocol/settings.ts";
 import { element } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
-import { loadFeature, type EndingHandle, type PageParts } from "./features.ts";
+import { loadFeature, openWhenLoaded, type EndingHandle, type PageParts } from "./features.ts";
 import { noticeGrowth } from "./growth.ts";
 
 /** All open pages see the board close at the same moment. They spread out, so that this many load the ending in a millisecond. */
@@ -24,11 +24,13 @@ export class Results {
 
   constructor(page: PageParts) {
     this.#page = page;
+    const reportFailure = () => page.ui.toast(t("error.unreachable"));
     this.#button.addEventListener("click", () => {
-      loadFeature("rankings").then((f) => f.openRankings(page), () => page.ui.toast(t("error.unreachable")));
+      openWhenLoaded(loadFeature("rankings"), (f) => f.openRankings(page)).catch(reportFailure);
     });
     element("groups-open", HTMLElement).addEventListener("click", () => {
-      loadFeature("directory").then((f) => f.openDirectory(page), () => page.ui.toast(t("error.unreachable")));
+      const code = Promise.all([loadFeature("directory"), page.loadTemplates?.()]);
+      openWhenLoaded(code, ([f, templates]) => templates && f.openDirectory(page)).catch(reportFailure);
     });
   }
 

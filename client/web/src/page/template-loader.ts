@@ -4,7 +4,7 @@ import type { Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import { t } from "./base/i18n.ts";
 import { isStream } from "./board/address.ts";
-import { loadFeature, type PageParts, type TemplateProgress, type TemplateTools } from "./features.ts";
+import { loadFeature, openWhenLoaded, type PageParts, type TemplateProgress, type TemplateTools } from "./features.ts";
 
 export class TemplateLoader {
   readonly #page: PageParts;
@@ -41,7 +41,7 @@ export class TemplateLoader {
   }
 
   open(): void {
-    void this.load().then((templates) => templates?.open());
+    void openWhenLoaded(this.load(), (templates) => templates?.open());
   }
 
   next(): void {
