@@ -1,6 +1,6 @@
 // The side panel, which templates, groups and rankings share. Each of them bundles this file, so it holds no state.
 
-import { addSheet, element } from "../../app.js";
+import * as app from "../../app.js"; // a page that was opened before an upgrade lacks addSheet
 
 /** A window with room for the side panel. style.css has the same query. */
 const WIDE = "(min-width: 1000px) and (min-height: 481px)";
@@ -12,8 +12,9 @@ const BUSY = "dialog:modal, .panel [inert], :root[data-desk]";
  * It replaces the open panel. Its tab is the button in index.html whose data-panel is its id.
  */
 export function openPanel(id: string, title: string, ...children: readonly Node[]): HTMLDialogElement {
+  if (app.addSheet === undefined) return app.openSheet(id, title, ...children);
   document.querySelector<HTMLDialogElement>(".panel[open]")?.close();
-  const dialog = addSheet(id, title, children);
+  const dialog = app.addSheet(id, title, children);
   const wide = matchMedia(WIDE);
   const listeners = new AbortController();
   const { signal } = listeners;
@@ -33,8 +34,8 @@ export function openPanel(id: string, title: string, ...children: readonly Node[
     listeners.abort();
     markOpenTab();
   });
-  element("tabs", HTMLElement).addEventListener("click", closeByTab, { signal, capture: true });
-  element("language", HTMLElement).addEventListener("change", () => dialog.close(), { signal }); // it has the old texts
+  app.element("tabs", HTMLElement).addEventListener("click", closeByTab, { signal, capture: true });
+  app.element("language", HTMLElement).addEventListener("change", () => dialog.close(), { signal }); // it has the old texts
   if (wide.matches && document.querySelector("dialog:modal") === null) {
     dialog.show();
     wide.addEventListener("change", becomeModal, { signal, once: true });
