@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { checkDesk, closePages, confirmStep, drag, entry, lookAt, openWithRole, press, section, tab, tilesOf, touch, waitVisible } from "./desk.mjs";
 import { adminApi, api, check, ignoreFaults, open, PHONE, placeAs, RED, suite, tokens, until, waitPixel, WHITE } from "./harness.mjs";
-import { fromMenu, setLanguage } from "./panels.mjs";
+import { openPast, setLanguage } from "./panels.mjs";
 
 const { PLACED_URL } = process.env;
 const texts = JSON.parse(readFileSync("../src/features/desk/texts.json", "utf8"));
@@ -241,6 +241,7 @@ check("of a school, only chosen names are banned", async () => {
 });
 
 check("a drawing that was painted over leaves the past, and the staff still sees it", async () => {
+  const paintedOverMs = Date.now();
   await placeAs(guests[149], ...SPOT, 13);
   await setLanguage(host, "en");
   await host.setViewportSize({ width: 390, height: 844 });
@@ -249,8 +250,8 @@ check("a drawing that was painted over leaves the past, and the staff still sees
     await waitPixel(host, x, y, colour);
   };
   await press(host, "Hide the desk");
-  await fromMenu(host, "#history-open");
-  await host.locator("#history-at:focus").press("ArrowLeft"); // the slider gets the focus once the view has loaded
+  await openPast(host, paintedOverMs);
+  await host.locator("#history-at").press("ArrowLeft");
   await waitSpot(RED);
   await checkDesk(host, "history");
   await press(host, "Remove from the past…");

@@ -85,6 +85,9 @@ check("a visitor finds the group in the directory, looks at it, and finds it on 
   await visitor.waitForSelector(".listed canvas", WAIT);
   await waitExactText(visitor, ".listed-look span", "2 followers");
   await checkPanel(visitor, "#directory");
+  await visitor.click("#directory .close"); // that check may have narrowed the window, which makes the panel modal
+  await visitor.waitForSelector("#directory", { state: "detached", ...WAIT });
+  await visitor.click("#groups-open");
   await visitor.fill("#directory-search", "larks");
   await waitExactText(visitor, "#directory-note", "No listed group has such a name.");
   await visitor.fill("#directory-search", "OWL");

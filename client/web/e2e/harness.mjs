@@ -212,7 +212,7 @@ export async function shot(page, name) {
 
 /** Fails if panels overlap or leave the viewport, or if a button at the top is covered. */
 export async function assertNoOverlap(page, what) {
-  const wrong = await page.evaluate(() => {
+  const findFaults = () => page.evaluate(() => {
     const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .sides > *, .panel:not(:modal), .dock > *")].filter((e) => e.getClientRects().length > 0);
     const boxes = seen.map((e) => ({ name: e.id || e.className, ...e.getBoundingClientRect().toJSON() })).filter((b) => b.width > 0 && b.height > 0);
     const faults = boxes.filter((b) => b.left < 0 || b.top < 0 || b.right > innerWidth || b.bottom > innerHeight).map((b) => `${b.name} lies outside`);
@@ -228,7 +228,11 @@ export async function assertNoOverlap(page, what) {
     }
     return faults;
   });
-  assert.deepEqual(wrong, [], what);
+  if ((await findFaults()).length > 0) {
+    // If a panel has just changed its size, the page notices that in the next frame, and moves the toasts in the one after.
+    for (let i = 0; i < 3; i++) await page.evaluate(() => new Promise(requestAnimationFrame));
+    assert.deepEqual(await findFaults(), [], what);
+  }
   await assertControlsApart(page, what);
 }
 

@@ -6,7 +6,7 @@ import {
   adminApi, assertAccessible, assertNoOverlap, BLUE, check, DESKTOP, faults, followLink, goTo, ignoreFaults, open, PHONE, pixel, placeAs, RED, settings, shot,
   suite, text, until, WAIT, waitIdle, waitLive, waitPixel, WHITE,
 } from "./harness.mjs";
-import { fromMenu, pixelArt } from "./panels.mjs";
+import { fromMenu, openPast, pixelArt } from "./panels.mjs";
 
 const GREEN = "2,190,1";
 const MIDDLE = { x: 640, y: 400 };
@@ -17,10 +17,6 @@ const nextSecond = async (page) => {
   await page.waitForFunction((s) => Math.floor(Date.now() / 1000) > s + 1, from, WAIT);
 };
 
-const openPast = async (page) => {
-  await fromMenu(page, "#history-open");
-  await page.waitForSelector('#history[data-shown]:not([data-shown=""])', WAIT);
-};
 const shown = (page, stop) => page.waitForFunction((s) => {
   const slider = document.getElementById("history-at");
   return document.getElementById("history").dataset.shown && Number(slider.value) === (s === "last" ? Number(slider.max) : s);
@@ -145,7 +141,9 @@ check("a large board has a past from near and far, a heat map, a film and an exa
   const picture = (await pixelArt(page, "b")).split(",")[1];
   await adminApi("stamp", "POST", { picture, x: 2200, y: 1200, width: 100, dry_run: false });
   await until(async () => (await adminApi("jobs", "GET"))[0].done);
-  for (const [x, y] of [[5, 5], [2250, 1250], [2995, 1995]]) await placeAs("troll", x, y, 5);
+  for (const [x, y] of [[5, 5], [2250, 1250]]) await placeAs("troll", x, y, 5);
+  const paintedMs = Date.now();
+  await placeAs("troll", 2995, 1995, 5);
 
   const spot = (await lookAt(page, 1500, 1000, 0.5))(2255, 1255);
   await page.keyboard.press("h");
@@ -153,7 +151,8 @@ check("a large board has a past from near and far, a heat map, a film and an exa
   await shot(page, "desktop-large-heat");
   await page.keyboard.press("h");
 
-  await openPast(page);
+  await openPast(page, paintedMs);
+  await lookAt(page, 1500, 1000, 0.5); // an earlier, smaller board may have moved the view
   await waitPixel(page, spot.x + 10, spot.y + 10, BLUE);
   await shot(page, "desktop-large-past-far");
   await lookAt(page, 2250, 1250, 24);

@@ -1,7 +1,7 @@
 // Helpers of the template and sharing tests: pictures to work with, and a check of a panel on every screen.
 
 import assert from "node:assert/strict";
-import { assertAccessible, assertControlsApart, shot, WAIT, waitCanvasSize } from "./harness.mjs";
+import { assertAccessible, assertControlsApart, shot, until, WAIT, waitCanvasSize } from "./harness.mjs";
 
 export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true };
 export const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
@@ -15,6 +15,15 @@ export async function fromMenu(page, selector) {
   await page.click("#menu-open");
   await page.click(selector);
 }
+
+/** Opens the history at its end, which must not be before sinceMs. Caches keep that end for some seconds, so it may try again. */
+export const openPast = (page, sinceMs = 0) => until(async () => {
+  await fromMenu(page, "#history-open");
+  const bar = await page.waitForSelector('#history[data-shown]:not([data-shown=""])', WAIT);
+  if (Number(await bar.getAttribute("data-shown")) >= sinceMs) return true;
+  await page.click("#history-live");
+  return false;
+}, "the history includes the newest placement");
 
 export async function setLanguage(page, language) {
   await page.selectOption("#language", language, { force: true });
