@@ -65,7 +65,7 @@ func openS3(location string, stall time.Duration) (*s3, error) {
 		Creds:      credentials.NewStaticV4(id, secret, os.Getenv("AWS_SESSION_TOKEN")),
 		Secure:     endpoint.Scheme == "https",
 		Region:     cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")), // if empty, the client asks the service
-		Transport:  newTransport(stall),
+		Transport:  redirectsAfterUpload{newTransport(stall)},
 		MaxRetries: attempts,
 	})
 	if err != nil {
