@@ -67,8 +67,10 @@ func (l *Library) index(ctx context.Context, event record, pictures string) (*in
 		if err := readManifest(pictures, &x.manifest); err != nil {
 			return nil, err
 		}
-	} else if x.manifest = old.manifest; old.manifest.Totals.Title == event.Title && time.Since(old.madeAt) < indexTTL {
+	} else if old.manifest.Totals.Title == event.Title && time.Since(old.madeAt) < indexTTL {
 		return old, nil
+	} else {
+		x.manifest = old.manifest
 	}
 	x.manifest.Totals.Title = event.Title
 	works, err := visibleWorks(ctx, l.groups, x.manifest.Works, board.Point{X: event.X, Y: event.Y})

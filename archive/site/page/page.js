@@ -70,16 +70,25 @@ function load(frame) {
 async function followSlider() {
   const time = new Date(atlas.frames_ms[slider.valueAsNumber]);
   const text = time.toLocaleString(locale, { dateStyle: "medium", timeStyle: "short" });
-  slider.setAttribute("aria-valuetext", (one("time", HTMLTimeElement).textContent = text));
+  one("time", HTMLTimeElement).textContent = text;
+  slider.setAttribute("aria-valuetext", text);
   if (shown.loading) return;
-  for (let frame; (frame = slider.valueAsNumber) !== shown.frame; draw()) {
-    canvas.setAttribute("aria-busy", String((shown.loading = true)));
+  while (slider.valueAsNumber !== shown.frame) {
+    const frame = slider.valueAsNumber;
+    setLoading(true);
     const image = await load(frame);
-    canvas.setAttribute("aria-busy", String((shown.loading = false)));
+    setLoading(false);
     one("#missing", HTMLElement).hidden = image !== null;
     if (!image) return setPlaying(false);
     Object.assign(shown, { frame, image });
+    draw();
   }
+}
+
+/** @param {boolean} loading */
+function setLoading(loading) {
+  shown.loading = loading;
+  canvas.setAttribute("aria-busy", String(loading));
 }
 
 /** @param {number} frame */
