@@ -25,7 +25,7 @@ func (t redirectsAfterUpload) RoundTrip(r *http.Request) (*http.Response, error)
 	return response, err
 }
 
-// watchedBody tells when a request's body has been closed.
+// watchedBody signals when a request's body has been closed.
 type watchedBody struct {
 	io.ReadCloser
 	once   sync.Once

@@ -17,14 +17,14 @@ export function afterClosing(desk: Desk): Part {
     if (!hasEnded() || epoch === null) return [];
     const holder = h("div");
     // Without an answer there is no list. The sections below have the same buttons.
-    isPainted(desk, epoch).then((painted) => painted && holder.append(...checklist(desk)), () => {});
+    eventHasPlacements(desk, epoch).then((painted) => painted && holder.append(...checklist(desk)), () => {});
     return [holder];
   };
   return keyed(h("div", { class: "desk-after" }), () => [hasEnded(), desk.revision], build);
 }
 
 /** Reports whether the current event has placements. A cache may still serve the times of the event before it. */
-async function isPainted(desk: Desk, epoch: Word): Promise<boolean> {
+async function eventHasPlacements(desk: Desk, epoch: Word): Promise<boolean> {
   const [span, finished] = await Promise.all([fetchPastSpan(epoch), desk.server.get<FinishedEvent[]>("finished-events")]);
   return span.firstMs > (finished.at(-1)?.end_ms ?? 0);
 }

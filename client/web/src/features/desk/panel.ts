@@ -103,7 +103,7 @@ export class Panel {
 
   /**
    * Shows the first tab. For somebody who has just opened their link, the desk opens with a welcome, at the guide if that is due.
-   * After the event, a host's desk stays closed, because it would keep the ending from them.
+   * After the event, a host's desk stays closed, because an open desk hides the ending.
    */
   async #begin(): Promise<void> {
     const arriving = isArriving();

@@ -18,7 +18,7 @@ export class Clearance {
   readonly #toasts = element("toasts", HTMLElement);
   readonly #hints = element("hints", HTMLElement);
   readonly #cancel = element("undo", HTMLElement).firstElementChild!;
-  #uncovered: Point | null = null; // the view has left the toasts for this tile, and the player may move it back
+  #uncovered: Point | null = null; // the view moves only once for each tile, so that the player can move it back
 
   /** tileToUncover returns the tile for which the view may move, if there is one. */
   constructor(stage: Stage, tileToUncover: () => Point | null) {

@@ -44,7 +44,7 @@ export class Sender {
     return true;
   }
 
-  /** Withdraws the messages which promise that a tile will be placed. */
+  /** Removes the messages which say that a tile is waiting. */
   nothingWaits(): void {
     for (const promise of [t("place.armed"), t("place.keepOpen"), t("place.held")]) this.#ui.dismiss(promise);
   }
