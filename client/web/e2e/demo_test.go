@@ -13,19 +13,26 @@ import (
 // TestDemoInChromium fails if a newcomer needs more than five taps to paint with one of the demo's groups.
 func TestDemoInChromium(t *testing.T) {
 	t.Parallel()
-	s := newServer(t, cooldown)
-	s.args = []string{"demo", "--troll-after", "1h"}
-	s.mustStart(t)
-	var printed []string
-	testwait.Within(readyTimeout)(t, "the demo to print its folder", func() bool {
-		printed = regexp.MustCompile(`--data-dir '?(.*?)'? verify\n`).FindStringSubmatch(s.log.String())
-		return printed != nil
-	})
-	s.data = printed[1]
+	s := startDemo(t, "--troll-after", "1h")
 	// The cooldown holds the simulated players up, so none of them paints the newcomer's tile first.
 	args := []string{"ctl", "--admin", s.admin, "--data-dir", s.data, "settings", "set", "--cooldown", cooldown.String()}
 	if out, err := exec.CommandContext(t.Context(), s.program, args...).CombinedOutput(); err != nil {
 		t.Fatalf("set the cooldown: %v\n%s", err, out)
 	}
 	runScript(t, s, "demo.test.mjs", t.ArtifactDir())
+}
+
+// startDemo runs placed demo until the test ends.
+func startDemo(t *testing.T, flags ...string) *server {
+	t.Helper()
+	s := newServer(t, cooldown)
+	s.args = []string{"demo"}
+	s.mustStart(t, flags...)
+	var printed []string
+	testwait.Within(readyTimeout)(t, "the demo to print its folder", func() bool {
+		printed = regexp.MustCompile(`--data-dir '?(.*?)'? verify\n`).FindStringSubmatch(s.log.String())
+		return printed != nil
+	})
+	s.data = printed[1]
+	return s
 }
