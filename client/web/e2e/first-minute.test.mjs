@@ -15,12 +15,12 @@ async function revisit(hash = "") {
   await waitIdle(phone);
 }
 
-check("a newcomer sees the whole empty board, where to begin, and the first hint", async () => {
+check("a newcomer sees the whole empty board, where to begin, and the hint", async () => {
   phone = suite.pages.phone = await open(TOUCH, "");
   await phone.waitForSelector("#loading", { state: "detached", ...WAIT });
   await waitText(phone, "#begin", "start here");
   await waitText(phone, "#coords", /^0.37×/);
-  assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below"]);
+  await waitText(phone, "#hints", "Everybody paints on this board. Place one tile every 5 min.");
   await onEveryScreen(phone, "first");
 });
 
@@ -35,10 +35,10 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
   await goTo(phone, 500, 500, 12);
 });
 
-check("three taps on the one main button place a tile, and the hints go away for good", async () => {
-  for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "Tap"], ["Place red", "Place one tile every 5 min"]]) {
+check("three taps on the one main button place a tile, and the hint goes away for good", async () => {
+  for (const step of ["Pick a colour", "Tap a tile", "Place red"]) {
     await waitText(phone, MAIN, step);
-    await waitText(phone, '#hints [aria-current="step"]', hint);
+    assert.equal(await phone.isVisible("#hints"), await phone.isHidden("#palette"), "the hint gives way to the palette");
     await phone.locator(MAIN).tap(); // fails if there are two
   }
   await waitText(phone, "#spoken", "Placed red at 500, 500");
@@ -69,7 +69,7 @@ check("a player of an earlier board is a newcomer, and sees all of a huge board 
 check("the step button works by mouse and keyboard, and avoids protected tiles", async () => {
   await settings({ width: 1000, height: 1000, protected: [{ x: 400, y: 400, width: 110, height: 200 }] });
   const page = await open(MOUSE, "");
-  await waitText(page, "#hints", "Zoom in and click a tile");
+  await waitText(page, "#hints", "Everybody paints");
   await page.click("#hints-close");
   assert.ok(await page.isHidden("#hints"));
   await page.click("#step");
@@ -84,7 +84,7 @@ check("the step button works by mouse and keyboard, and avoids protected tiles",
 check("in a low window, nothing covers the chosen tile", async () => {
   const page = await open({ ...MOUSE, viewport: { width: 1280, height: 600 } }, "");
   await waitReady(page);
-  await waitText(page, "#hints", "Pick a colour");
+  await waitText(page, "#hints", "Everybody paints");
   await page.click("#step");
   await page.click("#step");
   await waitText(page, "#place", "Place");

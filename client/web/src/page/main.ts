@@ -369,7 +369,6 @@ class Page {
     this.#templates.update();
     this.#address.moved();
     this.#history.view?.moved();
-    this.#nextStep.moved();
   }
 
   #zoom(step: "in" | "out" | "fit"): void {

@@ -1,5 +1,5 @@
 // Guides players to their next tile. A button names the next step and performs it, until the Place button takes over.
-// Until the first tile, three hints explain the steps.
+// Until the first tile, a hint says what the board is.
 
 import type { Point } from "../protocol/grid.ts";
 import { isProtected, middleOf, shownArea, type Settings } from "../protocol/settings.ts";
@@ -12,7 +12,6 @@ import { suggestedColour, suggestedTile } from "./board/suggestions.ts";
 import type { PageParts } from "./features.ts";
 
 interface Step {
-  readonly hint: number; // index of the hint that explains it; -1 for none
   readonly text: string; // "" if the Place button is the step
   perform?(): void;
 }
@@ -24,7 +23,6 @@ export class NextStep {
   readonly #button = element("step", HTMLButtonElement);
   readonly #hints = element("hints", HTMLElement);
   #state: TimerWords["state"] = "unknown";
-  #zoomedIn = false; // when the hints were last written
 
   constructor(page: PageParts, prefs: Prefs, signIn: () => void) {
     this.#page = page;
@@ -44,12 +42,7 @@ export class NextStep {
     this.#endHints();
   }
 
-  /** Call this when the view has moved. */
-  moved(): void {
-    if (!this.#hints.hidden && this.#zoomedIn !== this.#page.stage.closeEnough) this.show();
-  }
-
-  /** Removes the hints from this browser for good. */
+  /** Removes the hint from this browser for good. */
   #endHints(): void {
     this.#prefs.hints = false;
     savePrefs(this.#prefs);
@@ -68,26 +61,20 @@ export class NextStep {
     setText(this.#button, step.text);
     if (this.#hints.hidden) return;
     const cooldownMs = this.#page.session.settings?.cooldownMs ?? 0;
-    this.#zoomedIn = this.#page.stage.closeEnough;
-    const [near, far] = usesTouch() ? [t("step.tap"), t("hint.tap")] : [t("step.click"), t("hint.click")];
-    const last = cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely");
-    const texts = [t("hint.colour"), this.#zoomedIn ? near : far, last];
-    this.#hints.querySelectorAll("li").forEach((item, i) => {
-      setText(item, texts[i]!);
-      item.setAttribute("aria-current", i === step.hint ? "step" : "false");
-    });
+    const pace = cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely");
+    setText(this.#hints.firstElementChild!, t("hint.welcome", { pace }));
   }
 
   #step(): Step | null {
     const { session: { settings }, palette, placing } = this.#page;
-    if (this.#state === "signedOut") return { hint: -1, text: t("timer.signedOut"), perform: this.#signIn };
+    if (this.#state === "signedOut") return { text: t("timer.signedOut"), perform: this.#signIn };
     if (this.#state !== "ready" || settings === null) return null;
-    if (palette.colour === null) return { hint: 0, text: t("step.colour"), perform: () => this.#offerColour(settings) };
-    if (placing.marking) return { hint: 2, text: "" };
+    if (palette.colour === null) return { text: t("step.colour"), perform: () => this.#offerColour(settings) };
+    if (placing.marking) return { text: "" };
     if (placing.selected === null || isProtected(settings, placing.selected) || placing.hasColour(placing.selected)) {
-      return { hint: 1, text: usesTouch() ? t("step.tap") : t("step.click"), perform: () => this.#offerTile(settings) };
+      return { text: usesTouch() ? t("step.tap") : t("step.click"), perform: () => this.#offerTile(settings) };
     }
-    return { hint: 2, text: "" };
+    return { text: "" };
   }
 
   /** The tile in the middle of the view, or of the board while all of it is shown. */
