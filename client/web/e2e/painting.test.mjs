@@ -104,6 +104,11 @@ check("neither the palette nor a message covers the chosen tile", async () => {
   await page.tap("#unmark");
 });
 
+check("a message replaces those from before the player's last action", async () => {
+  for (const key of ["h", "h", "g"]) await page.press("#board", key);
+  assert.doesNotMatch(await page.textContent("#toasts"), /Where people paint/);
+});
+
 check("a double tap zooms, and leaves no mark", async () => {
   const [x, y] = (await lookAt(100, 125))(0);
   await quickTap(page, x, y, 2);

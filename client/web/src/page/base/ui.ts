@@ -42,8 +42,10 @@ export class UI {
   #closedAnnouncement = "";
   #position: { at: Point | null; zoom: number } | null = null; // not shown yet
   #coordsTimer = 0;
+  #actedSinceToast = false;
 
   constructor(events: UIEvents) {
+    for (const type of ["pointerdown", "keydown"]) window.addEventListener(type, () => (this.#actedSinceToast = true), true);
     this.#retry.addEventListener("click", () => events.retry());
     element("zoom-in", HTMLButtonElement).addEventListener("click", () => events.zoom("in"));
     element("zoom-out", HTMLButtonElement).addEventListener("click", () => events.zoom("out"));
@@ -119,8 +121,10 @@ export class UI {
     return true;
   }
 
-  /** Shows a sentence for a few seconds. */
+  /** Shows a sentence for a few seconds. It replaces those from before the player's last action. */
   toast(text: string): void {
+    if (this.#actedSinceToast) this.#toasts.replaceChildren();
+    this.#actedSinceToast = false;
     this.dismiss(text);
     while (this.#toasts.children.length >= TOASTS_MAX) this.#toasts.firstElementChild!.remove();
     const toast = h("p", { class: "toast" }, text);
