@@ -162,3 +162,12 @@ check("a panel that loads slowly does not replace the one that was chosen later"
   await page.evaluate((url) => import(url).then(() => new Promise(requestAnimationFrame)), route.request().url());
   assert.equal(await page.getAttribute(".panel[open]", "id"), "directory");
 });
+
+check("the closing removes the marks, which would spoil the final picture", async () => {
+  await pickColour(page, "red", "click");
+  await lookAt(100, 150);
+  await page.press("#board", "Shift+Enter");
+  await page.waitForSelector("#unmark", WAIT);
+  await settings({ frozen: true, paused: false });
+  await page.waitForSelector("#unmark", { state: "hidden", ...WAIT });
+});

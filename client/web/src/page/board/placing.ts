@@ -4,7 +4,7 @@
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
 import type { Mark } from "../../engine/scene.ts";
 import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
-import { contains, isProtected, middleOf, shownArea, type Area, type Settings } from "../../protocol/settings.ts";
+import { contains, hasEnded, isProtected, middleOf, shownArea, type Area, type Settings } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
 import { element, setText } from "../base/dom.ts";
 import { t } from "../base/i18n.ts";
@@ -417,7 +417,8 @@ export class Placing {
     const outside = (p: Point | null) => p !== null && !contains(shownArea(s), p);
     if (outside(this.#selected)) this.select(null);
     const allowed = this.#marks.filter((mark) => !outside(mark) && !isProtected(s, mark) && s.palette[mark.colour]?.closed === false);
-    if (allowed.length < this.#marks.length) this.#setMarks(allowed);
+    if (hasEnded(s) && (this.marking || this.#forPlacing)) this.#setMarks([]);
+    else if (allowed.length < this.#marks.length) this.#setMarks(allowed);
     if (outside(this.#cursor)) this.#setCursor(null);
   }
 }
