@@ -152,4 +152,7 @@ check("during the event, the guide opens only on request, and new colours change
   assert.deepEqual((await fetchSettings()).palette.map((e) => e.rgb), [...before, 0x00143c, 0x808080]);
   await press(host, "Set-up guide");
   await waitVisible(host, "step 1 of 7");
+  const { version } = await fetchSettings();
+  for (const step of [2, 3, 4]) await next(step);
+  assert.equal((await fetchSettings()).version, version, "Next has saved a step that the host did not change");
 });

@@ -171,6 +171,7 @@ export class SetupGuide implements Part {
 function isEdited(form: HTMLFormElement): boolean {
   return [...form.elements].some((e) => {
     if (e instanceof HTMLSelectElement) return e.selectedIndex !== Math.max(0, [...e.options].findIndex((option) => option.defaultSelected));
-    return (e instanceof HTMLInputElement || e instanceof HTMLTextAreaElement) && e.type !== "checkbox" && e.value !== e.defaultValue;
+    if (e.matches('[type="checkbox"], [type="radio"]')) return false; // they only qualify or fill in other fields
+    return (e instanceof HTMLInputElement || e instanceof HTMLTextAreaElement) && e.value !== e.defaultValue;
   });
 }
