@@ -266,6 +266,7 @@ check("the panels fit every screen and language, with the longest name", async (
     await page.tap("#template-skip");
     const { width } = page.viewportSize();
     await assertNoOverlap(page, `the template bar at ${width}`);
+    assert.equal(await page.locator(".dock > :not(#toasts):visible").count(), 1, "one bar holds the template, the turns and Place");
     const share = await boardShare(page);
     assert.ok(share >= BOARD_SHARE_MIN[width], `the board has ${share} % of a screen that is ${width} px wide`);
   });

@@ -1,4 +1,4 @@
-// The bar above the palette: progress, the choice of one colour, and the button that paints.
+// What a template adds to the page's bar: a line with its progress and the choice of one colour, and the button that paints.
 
 import { element, h, numberText, openSheet, setText, t, translate } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
@@ -20,6 +20,7 @@ export class Bar {
   readonly #swatch = h("span", { class: "template-swatch", role: "img" });
   readonly #action = h("span");
   readonly #next: HTMLButtonElement;
+  readonly #skip: HTMLButtonElement;
   readonly #root: HTMLElement;
 
   constructor(page: PageParts, list: TemplateList, guide: TemplateGuide, groups: Groups, openList: () => void) {
@@ -34,13 +35,21 @@ export class Bar {
     const choose = () => this.#chooseColour();
     this.#next = h("button", { type: "button", id: "template-next", class: "primary", "aria-keyshortcuts": "Space", click: () => void guide.press() },
       this.#action, this.#swatch, h("kbd", { "data-t": "template.space", "aria-hidden": "true" }));
+    this.#skip = h("button", { type: "button", id: "template-skip", class: "template-icon template-arrow", "data-t-label": "template.skip", click: skip });
     this.#root = h("div", { id: "template-bar", class: "template-bar", hidden: true },
       h("button", { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList }, this.#name, this.#progress, this.#group),
       h("button", { type: "button", id: "template-only", class: "template-icon", "data-t-label": "template.colours", click: choose }, this.#only),
       this.#next,
-      h("button", { type: "button", id: "template-skip", class: "template-icon template-arrow", "data-t-label": "template.skip", click: skip }));
+      this.#skip);
     translate(this.#root);
-    element("palette", HTMLElement).before(this.#root);
+    this.#next.hidden = true;
+    const pageBar = document.getElementById("palette-fold")?.parentElement;
+    if (pageBar) {
+      pageBar.prepend(this.#root);
+      pageBar.append(this.#next);
+    } else {
+      element("palette", HTMLElement).before(this.#root); // a page from before an upgrade has no such bar
+    }
     new ResizeObserver(() => {
       page.stage.measure();
       page.stage.moved();
@@ -48,9 +57,9 @@ export class Bar {
     document.addEventListener("keydown", (e) => this.#keyDown(e));
   }
 
-  /** Focuses the main button, so that Space and Enter paint. */
+  /** Focuses the main button, so that Space and Enter paint. A finished template has only the button that skips. */
   focus(): void {
-    this.#next.focus({ preventScroll: true });
+    (this.#next.hidden ? this.#skip : this.#next).focus({ preventScroll: true });
   }
 
   update(shown: boolean): void {
@@ -60,6 +69,9 @@ export class Bar {
     this.#root.hidden = entry === null || !shown;
     const progress = entry?.template.progress ?? null;
     const guiding = !this.#root.hidden && (target !== null || progress === null || progress.wrong > 0);
+    const hadFocus = document.activeElement === (this.#next.hidden ? this.#skip : this.#next);
+    this.#next.hidden = !guiding;
+    if (hadFocus) this.focus();
     this.#root.classList.toggle("guiding", guiding);
     palette.setGuided?.(guiding && this.#list.options.pick); // a page from before an upgrade lacks it
     if (entry === null) return;
