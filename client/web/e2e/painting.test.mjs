@@ -50,6 +50,7 @@ check("on a phone, six tiles cost seven taps, and the board keeps three quarters
   }
   await waitText(page, "#place", "Place 6 tiles");
   await waitText(page, ".top #closing", "hr");
+  assert.ok(await page.$eval("#event-title", (e) => e.scrollWidth <= e.clientWidth), "the title is cut off");
   const share = await boardShare(page);
   console.log(`the board has ${share} % of the screen`);
   assert.ok(share >= 75);
