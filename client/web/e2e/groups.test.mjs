@@ -39,6 +39,7 @@ check("an editor founds a group, and a follower gets it from the link", async ()
   follower = suite.pages.follower = await open(TOUCH, "", undefined, link.search);
   await waitExactText(follower, "#template-progress", "0 % · 8 to go");
   await follower.waitForSelector('#timer[data-state="ready"]', WAIT);
+  await waitExactText(follower, "#group-offer span", "1 follower · led by Ann");
   await checkPanel(follower, "#group-offer");
   await follower.tap("#group-offer-accept");
   await follower.waitForFunction(() => location.search === "", null, WAIT);
@@ -93,6 +94,7 @@ check("a visitor finds the group in the directory, looks at it, and finds it on 
   await visitor.fill("#directory-search", "OWL");
   await visitor.click(".listed-look");
   await waitExactText(visitor, "#template-list strong", "Ribbon");
+  await visitor.waitForSelector("#group-offer canvas", WAIT);
   await visitor.click("#group-offer-close");
   await visitor.waitForSelector("#template-bar", { ...WAIT, state: "hidden" });
 

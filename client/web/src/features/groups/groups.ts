@@ -1,7 +1,7 @@
 // Groups: templates that editors keep up to date for their followers (docs/groups.md). This folder is part of the templates feature.
 // This file puts the groups' templates into the player's list, and handles links, following and alerts.
 
-import { addTexts, h, setText, t } from "../../app.js";
+import { addTexts, h, setText, t, userWords } from "../../app.js";
 import { browserClock } from "../../engine/clock.ts";
 import { canNotify, notify } from "../../page/base/notification.ts";
 import { loadObject, loadPrefs, saveObject } from "../../page/base/prefs.ts";
@@ -11,6 +11,7 @@ import type { Group, Reservation } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
 import type { Groups as Announcement, GroupVersion } from "../../protocol/wire.ts";
 import type { Entry, TemplateList } from "../templates/list.ts";
+import { canvasOf } from "../templates/picture.ts";
 import { showArea } from "../templates/view.ts";
 import { nameOf } from "../templates/widgets.ts";
 import { explain, send, source } from "./api.ts";
@@ -51,7 +52,7 @@ export class Groups {
   readonly #entries = new SharedEntries();
   readonly #blocked = new BlockedTiles();
   readonly #damage = new DamageWatch();
-  readonly #offer = { name: h("strong"), note: h("span") };
+  readonly #offer = { picture: h("span", { class: "template-preview", "aria-hidden": "true" }), name: h("strong"), note: h("span") };
   #hidden = loadObject(HIDDEN_KEY, { id: "" }).id;
   #onArrival: (() => void) | null = null; // runs when the linked group has arrived
   #choosing: Promise<unknown> = Promise.resolve(); // see #choose
@@ -114,8 +115,10 @@ export class Groups {
     if (linked !== undefined) {
       const arrived = this.#onArrival;
       this.#onArrival = null;
+      const pixels = this.#newestOf(linked.id)?.pixels;
+      this.#offer.picture.replaceChildren(...(pixels ? [canvasOf(pixels)] : []));
       setText(this.#offer.name, linked.name);
-      setText(this.#offer.note, followed === undefined ? this.peopleWords(linked.id) : t("group.wouldLeave", { name: followed.name }));
+      setText(this.#offer.note, followed === undefined ? this.#introduce(linked) : t("group.wouldLeave", { name: followed.name }));
       arrived?.();
     }
     if (linked === undefined || linked === followed) document.getElementById("group-offer")?.remove();
@@ -123,6 +126,13 @@ export class Groups {
       removeFromAddress();
       void tracker.set("linked", "");
     }
+  }
+
+  /** Says who leads a group and how many follow it, as far as that is known. */
+  #introduce({ id, editors: [founder] }: Group): string {
+    const activity = this.tracker.activityOf(id);
+    const facts = [activity && t("group.followers", { n: activity.followers }), founder && t("group.ledBy", { name: userWords(founder) })];
+    return facts.filter(Boolean).join(" · ");
   }
 
   /** Shows the group of a link, and offers to follow it. Returns false if the link has no group. */
@@ -142,17 +152,22 @@ export class Groups {
 
   #show(id: string, fly: boolean, declined: () => void): void {
     this.#onArrival = () => {
-      const { name, note } = this.#offer;
+      const { picture, name, note } = this.#offer;
       const follow = () => void this.follow(id).then((done) => done || this.#show(id, fly, declined));
-      showBanner("group-offer", h("span", { class: "template-summary" }, name, note), t("group.follow"), follow, declined);
+      const summary = h("span", { class: "template-summary" }, name, note);
+      showBanner("group-offer", summary, t("group.follow"), follow, declined).prepend(picture);
       if (fly) this.#paint(id);
     };
     void this.tracker.set("linked", id);
   }
 
+  #newestOf(id: string): Entry | undefined {
+    return this.#list.entries.find((e) => e.shared?.group.id === id);
+  }
+
   /** Flies to a group's newest template, if it has one. */
   #paint(id: string): void {
-    const newest = this.#list.entries.find((e) => e.shared?.group.id === id);
+    const newest = this.#newestOf(id);
     if (newest !== undefined) this.#host.paint(newest);
   }
 
