@@ -1,21 +1,29 @@
 // A player finishes a template, looks up her rank, sees the board close, and saves her card. A projector shows the ending too.
 
 import assert from "node:assert/strict";
-import { api, check, dismissEnding, followLink, open, placeAs, RED, settings, suite, text, tokens, until, waitLive } from "./harness.mjs";
+import { api, check, dismissEnding, followLink, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE } from "./harness.mjs";
 import { checkPanel, checkPanelInEveryLanguage, fromMenu, pixelArt } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
 
 let page;
 
-/** Waits for the image with this description, and returns the colour just above its middle: both the picture and the card have text below. */
-async function middleOf(alt) {
-  return page.getByAltText(alt).and(page.locator(":visible")).evaluate(async (image) => {
+/** Points of the card, as fractions of its size: the middle of the board, a blank tile, and the middle of the map. */
+const CARD = [[0.5, 0.445], [0.3, 0.3], [0.26, 0.815]];
+
+/** Waits for the image with this description, and returns its colours at some points. */
+function coloursOf(alt, points) {
+  return page.getByAltText(alt).and(page.locator(":visible")).evaluate(async (image, fractions) => {
     await image.decode();
     const ctx = new OffscreenCanvas(1, 1).getContext("2d");
-    ctx.drawImage(image, -(image.naturalWidth >> 1), -Math.round(0.47 * image.naturalHeight));
-    return ctx.getImageData(0, 0, 1, 1).data.slice(0, 3).join();
-  });
+    return fractions.map(([x, y]) => {
+      ctx.drawImage(image, -Math.round(x * image.naturalWidth), -Math.round(y * image.naturalHeight));
+      return ctx.getImageData(0, 0, 1, 1).data.slice(0, 3).join();
+    });
+  }, points);
 }
+
+/** Returns the colour in the middle of a picture of the board, which has a caption below. */
+const middleOf = async (alt) => (await coloursOf(alt, [[0.5, 0.47]]))[0];
 
 check("a finished template is celebrated, and offers its film", async () => {
   page = suite.pages.page = await open({ viewport: { width: 320, height: 568 } }, "ann");
@@ -60,7 +68,7 @@ check("a closing brings the picture and the totals, and the card only on demand"
   const [film] = await Promise.all([page.waitForEvent("download"), page.click("#ending-save")]);
   assert.match(film.suggestedFilename(), /\.gif$/);
   await page.check("#ending-card");
-  assert.equal(await middleOf("Rank: #1. Still standing: 4. Tiles placed: 4"), RED);
+  assert.deepEqual(await coloursOf("Rank: #1. Still standing: 4. Tiles placed: 4", CARD), [RED, WHITE, RED]);
   const [download] = await Promise.all([page.waitForEvent("download"), page.click("#ending-save")]);
   assert.equal(download.suggestedFilename(), "placed-card.png");
 });
@@ -74,7 +82,7 @@ check("a dismissed ending opens again, and works without rankings", async () => 
   await settings({ rankings_off: true });
   await page.waitForSelector("#rankings-open[hidden]", { state: "attached" });
   await page.check("#ending-card");
-  assert.equal(await middleOf("your tiles. Still standing: 4."), RED);
+  assert.deepEqual(await coloursOf("your tiles. Still standing: 4.", CARD), [RED, WHITE, RED]);
   assert.ok(await page.isHidden("#ending-rankings"));
 });
 

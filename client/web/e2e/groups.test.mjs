@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, shot, suite, tokens, until, WAIT, waitLive } from "./harness.mjs";
+import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, settings, shot, suite, tokens, until, WAIT, waitLive } from "./harness.mjs";
 import { checkPanel, checkPanelInEveryLanguage, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 
 const RED = 5;
@@ -198,8 +198,15 @@ check("the deleted picture leaves an open directory, and the new founder can unl
   await until(async () => !(await api(`/api/v1/groups/${id}`)).listed);
 });
 
-check("the projector names the leading group", async () => {
+check("the projector names the leading group, and so does its ending", async () => {
   await until(async () => (await api("/api/v1/rankings")).event.standing.groups?.[0]?.name === "Larks");
   await editor.goto(`${process.env.PLACED_URL}/?view=stream`, WAIT);
   await waitExactText(editor, "#stream-groups strong", "Larks");
+  await settings({ frozen: true });
+  await waitExactText(editor, "#ending-groups strong", "Larks");
+});
+
+check("the follower's card names the group", async () => {
+  await follower.check("#ending-card");
+  await follower.getByAltText("with Larks").waitFor();
 });

@@ -35,7 +35,7 @@ test("a closed board has ended, unless it is paused, loading or planned to open"
 
 test("the rankings alone give the totals and the podium", async () => {
   assert.deepEqual(await findOutcome({ rankings: async () => rankings(30), span: down, archive: down }, 20), {
-    archived: 0, totals: { placements: 30, players: 4 }, winners: players.slice(0, 3), complete: true,
+    archived: 0, totals: { placements: 30, players: 4 }, winners: players.slice(0, 3), groups, complete: true,
   });
 });
 

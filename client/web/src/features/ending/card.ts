@@ -1,63 +1,104 @@
-// Draws the card that a player shares: their name, their rank, and a map on which their standing tiles shine.
+// Draws the card that a player shares: their name and group, the finished board, their rank, and a map on which their standing tiles shine.
 
 import { h, numberText, t, userWords } from "../../app.js";
-import type { Scene } from "../../engine/scene.ts";
+import type { Scene, Size } from "../../engine/scene.ts";
 import { css } from "../../page/base/colours.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
 import { shownArea } from "../../protocol/settings.ts";
+import { loadLogo } from "../about/attachments.ts";
 import { Loader } from "../my-tiles/loader.ts";
 import { extentOf } from "../my-tiles/map.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
 import { boardAddress, drawSpot, pngOf, retrying } from "../share/media.ts";
-import { spotAround } from "../share/spot.ts";
+import { spotAround, type Spot } from "../share/spot.ts";
 
 /** In pixels. Social networks show a picture of 4:5 without cropping it. */
 const WIDTH = 1080;
 const HEIGHT = 1350;
 const MARGIN = 70;
-const MAP = { x: MARGIN, y: 250, width: WIDTH - 2 * MARGIN, height: 760 };
-const DOT_MIN = 10;
+const LOGO = { x: MARGIN, y: 60, width: 170, height: 170 };
+const PICTURE = { x: MARGIN, y: 280, width: WIDTH - 2 * MARGIN, height: 640 };
+const MAP = { x: MARGIN, y: 956, width: 420, height: 290 };
+const FIGURES = { ...MAP, x: 530, width: 480 };
+const DOT_MIN = 6;
 /** The map reaches this many tiles beyond the player's own, so that people recognise the spot. */
 const SURROUNDINGS = 8;
 const [NIGHT, INK, SOFT, GOLD] = ["#12162b", "#ffffff", "#b8c1d9", "#ffcf33"];
 
 interface Work {
-  /** The numbers below the map, each with its label. */
+  /** The numbers beside the map, each with its label. */
   readonly figures: readonly (readonly [value: string, label: string])[];
   readonly standing: readonly Point[];
+  readonly group?: string | undefined; // its name
 }
 
 /** Returns the card as a PNG, and passes its numbers to describe, for screen readers. An error carries a message for the player. */
 export async function makeCard(session: RemoteSession, scene: Scene, signal: AbortSignal, describe: (text: string) => void): Promise<Blob> {
   const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, signal));
-  describe(work.figures.map(([value, label]) => `${label}: ${value}`).join(". "));
-  const { title, palette } = session.settings!;
+  const group = work.group === undefined ? "" : t("ending.withGroup", { name: work.group });
+  describe([...work.figures.map(([value, label]) => `${label}: ${value}`), group].filter(Boolean).join(". "));
+  const settings = session.settings!;
+  const logo = await loadLogo(settings.logoId);
   const ctx = h("canvas", { width: WIDTH, height: HEIGHT }).getContext("2d")!;
-  const write = (text: string, x: number, y: number, px: number, colour: string, width = MAP.width) => {
+  const write = (text: string, column: Spot, y: number, px: number, colour: string) => {
     const setFont = (size: number) => (ctx.font = `${px > 50 ? 800 : 600} ${size}px system-ui, sans-serif`);
     setFont(px);
-    setFont(Math.max(px / 2, Math.min(px, (px * width) / ctx.measureText(text).width)));
-    Object.assign(ctx, { fillStyle: colour, textAlign: "center" }).fillText(text, x, y, width);
+    setFont(Math.max(px / 2, Math.min(px, (px * column.width) / ctx.measureText(text).width)));
+    Object.assign(ctx, { fillStyle: colour, textAlign: "center" }).fillText(text, column.x + column.width / 2, y, column.width);
   };
+  drawBackdrop(ctx, settings.palette.map((e) => e.rgb));
+  if (logo) drawLogo(ctx, logo);
+  const indent = logo ? LOGO.width + 30 : 0;
+  const heading = { ...PICTURE, x: PICTURE.x + indent, width: PICTURE.width - indent };
+  write(settings.title || "placed", heading, 95, 44, SOFT);
+  write(userWords(session.user), heading, 185, 84, INK);
+  write(group, heading, 245, 40, GOLD);
+  drawFramed(ctx, session, scene, shownArea(settings), PICTURE);
+  const hasMap = work.standing.length > 0;
+  if (hasMap) drawMap(ctx, session, scene, work.standing);
+  work.figures.forEach(([value, label], i) => {
+    const middle = FIGURES.y + ((i + 0.5) * FIGURES.height) / work.figures.length;
+    const column = hasMap ? FIGURES : PICTURE;
+    write(value, column, middle + 2, 54, i === 0 ? GOLD : INK);
+    write(label, column, middle + 36, 30, SOFT);
+  });
+  write(boardAddress(), PICTURE, 1310, 36, SOFT);
+  return pngOf(ctx.canvas);
+}
+
+/** Draws a night sky below a stripe of the palette's colours. */
+function drawBackdrop(ctx: CanvasRenderingContext2D, palette: readonly number[]): void {
   const sky = (ctx.fillStyle = ctx.createLinearGradient(0, 0, WIDTH, HEIGHT));
   ["#2b2f77", NIGHT, "#3a1a55"].forEach((colour, i) => sky.addColorStop(i / 2, colour));
   ctx.fillRect(0, 0, WIDTH, HEIGHT);
-  palette.forEach(({ rgb }, i) => {
+  palette.forEach((rgb, i) => {
     ctx.fillStyle = css(rgb);
     ctx.fillRect((i * WIDTH) / palette.length, 0, WIDTH / palette.length + 1, 24);
   });
-  write(title || "placed", WIDTH / 2, 105, 44, SOFT);
-  write(userWords(session.user), WIDTH / 2, 200, 84, INK);
-  drawMap(ctx, session, scene, work.standing);
-  const column = MAP.width / work.figures.length;
-  work.figures.forEach(([value, label], i) => {
-    const x = MARGIN + (i + 0.5) * column;
-    write(value, x, 1135, 100, i === 0 ? GOLD : INK, column - 30);
-    write(label, x, 1190, 36, SOFT, column - 30);
-  });
-  write(boardAddress(), WIDTH / 2, 1295, 36, SOFT);
-  return pngOf(ctx.canvas);
+}
+
+function drawLogo(ctx: CanvasRenderingContext2D, logo: HTMLImageElement): void {
+  const { x, y, width, height } = centredIn(LOGO, logo);
+  ctx.save();
+  Object.assign(ctx, { shadowColor: INK, shadowBlur: 4 }); // keeps a black logo visible
+  ctx.drawImage(logo, x, y, width, height);
+  ctx.restore();
+}
+
+/** Returns the largest rectangle of a shape that fits into the middle of a box. */
+function centredIn(box: Spot, shape: Size): Spot {
+  const scale = Math.min(box.width / shape.width, box.height / shape.height);
+  const [width, height] = [Math.ceil(shape.width * scale), Math.ceil(shape.height * scale)];
+  return { x: box.x + ((box.width - width) >> 1), y: box.y + ((box.height - height) >> 1), width, height };
+}
+
+/** Draws a spot of the board into the middle of a box, and returns the pixels that it covers. */
+function drawFramed(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: Scene, spot: Spot, box: Spot): Spot {
+  const drawn = centredIn(box, spot);
+  Object.assign(ctx, { strokeStyle: SOFT, lineWidth: 8 }).strokeRect(drawn.x, drawn.y, drawn.width, drawn.height);
+  drawSpot(ctx, session.board, scene, spot, drawn, session.settings!.palette.map((e) => e.rgb));
+  return drawn;
 }
 
 /** Asks the rankings. Returns null if they are off, still counting or out of order. */
@@ -69,6 +110,7 @@ async function rankedWork(session: RemoteSession, signal: AbortSignal): Promise<
   return {
     figures: [...rank, [numberText(standing.tiles), t("ending.standing")], [numberText(placed.tiles), t("ending.placements")]],
     standing: (own.tiles ?? []).map(([x, y]) => ({ x: x!, y: y! })),
+    group: own.group?.name,
   };
 }
 
@@ -84,30 +126,25 @@ async function workFromHistory(session: RemoteSession, signal: AbortSignal): Pro
   return { figures: [[atLeast(standing.length, unchecked), t("ending.standing")], [atLeast(tiles.length, loader.partial), t("ending.placements")]], standing };
 }
 
-/** Draws the part of the board around the tiles, dimmed, and the tiles on it. Without tiles, it draws the whole board. */
+/** Draws the part of the board around the tiles, dimmed, and the tiles on it. */
 function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: Scene, tiles: readonly Point[]): void {
   const settings = session.settings!;
-  const palette = settings.palette.map((e) => e.rgb);
-  const shown = shownArea(settings);
-  const extent = extentOf(tiles.length > 0 ? tiles : [shown, { x: shown.x + shown.width, y: shown.y + shown.height }]);
-  const spot = spotAround({ ...extent, side: extent.side + 2 * SURROUNDINGS }, MAP, shown);
-  const scale = Math.min(MAP.width / spot.width, MAP.height / spot.height);
-  const size = { width: Math.ceil(spot.width * scale), height: Math.ceil(spot.height * scale) };
-  const [left, top] = [MAP.x + ((MAP.width - size.width) >> 1), MAP.y + ((MAP.height - size.height) >> 1)];
-  drawSpot(ctx, session.board, scene, spot, { x: left, y: top, ...size }, palette);
-  ctx.fillStyle = `${NIGHT}${tiles.length > 0 ? "c4" : "00"}`;
-  ctx.fillRect(left, top, size.width, size.height);
-  Object.assign(ctx, { strokeStyle: SOFT, lineWidth: 4 }).strokeRect(left, top, size.width, size.height);
+  const extent = extentOf(tiles);
+  const spot = spotAround({ ...extent, side: extent.side + 2 * SURROUNDINGS }, MAP, shownArea(settings));
+  const { x: left, y: top, width, height } = drawFramed(ctx, session, scene, spot, MAP);
+  ctx.fillStyle = `${NIGHT}80`;
+  ctx.fillRect(left, top, width, height);
+  const scale = width / spot.width;
   const dot = Math.max(DOT_MIN, Math.ceil(scale));
   const square = ({ x, y }: Point, side: number) =>
     [Math.round(left + (x - spot.x + 0.5) * scale - side / 2), Math.round(top + (y - spot.y + 0.5) * scale - side / 2), side, side] as const;
   const outline = new Path2D();
-  for (const tile of tiles) outline.rect(...square(tile, dot + 8));
+  for (const tile of tiles) outline.rect(...square(tile, dot + 6));
   ctx.save();
   Object.assign(ctx, { fillStyle: INK, shadowColor: GOLD, shadowBlur: 30 }).fill(outline);
   ctx.restore();
   for (const tile of tiles) {
-    ctx.fillStyle = session.knows(chunkOf(tile.x, tile.y)) ? css(palette[session.board.colourAt(tile.x, tile.y)] ?? 0) : GOLD;
+    ctx.fillStyle = session.knows(chunkOf(tile.x, tile.y)) ? css(settings.palette[session.board.colourAt(tile.x, tile.y)]?.rgb ?? 0) : GOLD;
     ctx.fillRect(...square(tile, dot));
   }
 }

@@ -2,6 +2,7 @@
 
 import { h, leftWords, numberText, openSheet, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
+import type { Score } from "../../protocol/api.gen.ts";
 import { confetti, prefersStill } from "../celebration/confetti.ts";
 import { choices } from "../share/choices.ts";
 import { pause } from "../share/media.ts";
@@ -22,6 +23,9 @@ export class Finale {
   readonly #thanks = h("p", { id: "ending-thanks" });
   readonly #totals = h("dl", { id: "ending-totals" });
   readonly #podium = h("ol", { id: "ending-podium", "aria-label": t("ending.podium") });
+  readonly #groups = h("ol", { "aria-labelledby": "ending-groups-title" });
+  readonly #results = h("div", { class: "ending-results" }, this.#totals, this.#podium,
+    h("div", { id: "ending-groups" }, h("p", { id: "ending-groups-title" }, t("ending.groups")), this.#groups));
   readonly #rankings = h("button", { type: "button", id: "ending-rankings", click: () => this.#openRankings() }, t("menu.rankings"));
   #kind: Kind = "picture";
   #cardText = "";
@@ -41,7 +45,8 @@ export class Finale {
     const settings = this.#page.session.settings!;
     const title = outcome.archived > 0 ? outcome.title : settings.title;
     const winners = settings.rankingsOff ? [] : outcome.winners;
-    const shown = JSON.stringify([outcome.totals, winners, title]);
+    const groups = settings.rankingsOff || settings.groupsOff ? [] : (outcome.groups ?? []);
+    const shown = JSON.stringify([outcome.totals, winners, groups, title]);
     const old = imagesAreOld ? [...this.#makers.keys()] : shown === this.#shown ? [] : (["card"] as Kind[]); // other counts, another rank
     for (const kind of old) this.#made.delete(kind);
     if (old.includes(this.#kind)) void this.#show(this.#kind, true);
@@ -51,10 +56,8 @@ export class Finale {
     this.#totals.replaceChildren(...Object.entries(outcome.totals).map(([name, n]) =>
       h("div", {}, h("dt", {}, t(`ending.${name}`)), h("dd", {}, name === "durationMs" ? leftWords(Math.max(n, 1000)) : numberText(n)))));
     this.#podium.hidden = this.#rankings.hidden = winners.length === 0;
-    this.#podium.replaceChildren(...winners.map((p) => h("li", { "data-rank": p.rank },
-      h("span", { class: "rank", "data-rank": p.rank }, String(p.rank)),
-      h("strong", {}, userWords(p.display_name ?? p.user)),
-      h("span", {}, t("ending.tiles", { n: p.tiles })))));
+    this.#podium.replaceChildren(...winners.map((player) => winnerItem(userWords(player.display_name ?? player.user), player)));
+    this.#groups.replaceChildren(...groups.map((group) => winnerItem(group.name, group)));
   }
 
   /** Takes the ending away. That does not count as dismissing it. */
@@ -71,7 +74,7 @@ export class Finale {
       h("div", { class: "ending-images" },
         preview.element,
         choices("ending", t("ending.show"), kinds, this.#kind, (kind) => void this.#show(kind, false))),
-      h("div", { class: "ending-results" }, this.#totals, this.#podium),
+      this.#results,
       h("div", { class: "grid" },
         preview.send,
         preview.save,
@@ -92,7 +95,7 @@ export class Finale {
       h("div", { class: "head" }, h("h2", { id: "ending-title" }, t("ending.title"))),
       this.#thanks,
       h("div", { class: "ending-images" }, this.#preview.element),
-      h("div", { class: "ending-results" }, this.#totals, this.#podium));
+      this.#results);
     document.querySelector("main")!.after(section); // below the announcements and the address
     return section;
   }
@@ -117,4 +120,11 @@ export class Finale {
   #openRankings(): void {
     this.#page.loadFeature!("rankings").then((f) => f.openRankings(this.#page), () => this.#page.ui.toast(t("error.unreachable")));
   }
+}
+
+function winnerItem(name: string, { rank, tiles }: Score): HTMLElement {
+  return h("li", { "data-rank": rank },
+    h("span", { class: "rank", "data-rank": rank }, String(rank)),
+    h("strong", {}, name),
+    h("span", {}, t("ending.tiles", { n: tiles })));
 }

@@ -2,10 +2,10 @@
 
 import type { Size } from "../../engine/scene.ts";
 import type { BoardView } from "../../engine/snapshot.ts";
-import type { PastSpan, RankedPlayer, Rankings } from "../../protocol/api.gen.ts";
+import type { PastSpan, RankedGroup, RankedPlayer, Rankings } from "../../protocol/api.gen.ts";
 import { CHUNK_SIZE, rectChunks, tileOrigin } from "../../protocol/grid.ts";
 
-/** The players on the podium. */
+/** How many players, and how many groups, the ending names. */
 const WINNERS = 3;
 
 export interface Outcome {
@@ -14,6 +14,7 @@ export interface Outcome {
   readonly title?: string; // of an archived event
   readonly totals: { readonly placements?: number; readonly players?: number; readonly painted?: number; readonly durationMs?: number };
   readonly winners: readonly RankedPlayer[];
+  readonly groups?: readonly RankedGroup[];
   /** False if asking again may bring more. */
   readonly complete: boolean;
 }
@@ -41,7 +42,8 @@ export async function findOutcome(sources: Sources, painted: number | undefined)
   const counted = blank ? undefined : (await sources.rankings?.().catch(() => null))?.event;
   if (counted !== undefined && counted.placements > 0) {
     const { placements, players, standing } = counted;
-    return { archived: 0, totals: { placements, players }, winners: standing.players.slice(0, WINNERS), complete: true };
+    const [winners, groups] = [standing.players.slice(0, WINNERS), standing.groups.slice(0, WINNERS)];
+    return { archived: 0, totals: { placements, players }, winners, groups, complete: true };
   }
   const span = await sources.span();
   if (span.previous_event) return archivedOutcome(sources, span.previous_event);
