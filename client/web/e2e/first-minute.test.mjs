@@ -19,7 +19,7 @@ check("a newcomer sees the whole empty board, where to begin, and the hint", asy
   phone = suite.pages.phone = await open(TOUCH, "");
   await phone.waitForSelector("#loading", { state: "detached", ...WAIT });
   await waitText(phone, "#begin", "start here");
-  await waitText(phone, "#coords", /^0.37×/);
+  await waitText(phone, "#coords", /^Zoom 0.37×/);
   await waitText(phone, "#hints", "Everybody paints on this board. Place one tile every 5 min.");
   await onEveryScreen(phone, "first");
 });
@@ -36,7 +36,7 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
 });
 
 check("three taps on the one main button place a tile, and the hint goes away for good", async () => {
-  for (const step of ["Pick a colour", "Tap a tile", "Place red"]) {
+  for (const step of ["Pick a colour", "Tap the board", "Place red"]) {
     await waitText(phone, MAIN, step);
     assert.equal(await phone.isVisible("#hints"), await phone.isHidden("#palette"), "the hint gives way to the palette");
     await phone.locator(MAIN).tap(); // fails if there are two
@@ -53,14 +53,14 @@ check("a returning player sees their last tile, unless a link leads elsewhere", 
   await waitText(phone, "#coords", "(500, 500) 12×");
   assert.equal(await phone.locator("#hints:visible, #begin:visible").count(), 0);
   await revisit("#100,200,4");
-  assert.equal(await phone.textContent("#coords"), "4×");
+  assert.equal(await phone.textContent("#coords"), "Zoom 4×");
 });
 
 check("a player of an earlier board is a newcomer, and sees all of a huge board in the overview", async () => {
   await settings({ width: 2100, height: 2100 });
   await phone.evaluate(() => (localStorage["placed.lastTile"] = JSON.stringify({ epoch: "1", x: 5, y: 5 })));
   await revisit();
-  assert.equal(await phone.textContent("#coords"), "0.18×");
+  assert.equal(await phone.textContent("#coords"), "Zoom 0.18×");
   for (const x of [15, 375]) await waitPixel(phone, x, 340, WHITE);
   await phone.context().close();
   delete suite.pages.phone;
@@ -73,7 +73,7 @@ check("the step button works by mouse and keyboard, and avoids protected tiles",
   await page.click("#hints-close");
   assert.ok(await page.isHidden("#hints"));
   await page.click("#step");
-  for (const step of ["Click a tile", "Place red"]) {
+  for (const step of ["Click the board", "Place red"]) {
     await waitText(page, ":is(#step, #place):focus", step);
     await page.keyboard.press("Enter");
   }

@@ -213,7 +213,7 @@ export async function shot(page, name) {
 /** Fails if panels overlap or leave the viewport, or if a button at the top is covered. */
 export async function assertNoOverlap(page, what) {
   const findFaults = () => page.evaluate(() => {
-    const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .sides > *, .panel:not(:modal), .dock > *")].filter((e) => e.getClientRects().length > 0);
+    const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .sides > *, .panel:not(:modal), .dock > *")].filter((e) => e.checkVisibility({ visibilityProperty: true }));
     const boxes = seen.map((e) => ({ name: e.id || e.className, ...e.getBoundingClientRect().toJSON() })).filter((b) => b.width > 0 && b.height > 0);
     const faults = boxes.filter((b) => b.left < 0 || b.top < 0 || b.right > innerWidth || b.bottom > innerHeight).map((b) => `${b.name} lies outside`);
     for (const [i, a] of boxes.entries()) {

@@ -157,7 +157,7 @@ check("the queued tile outlasts a crash of the node and is placed once", async (
 check("with saved turns, the timer counts them, and as many tiles can wait", async () => {
   await settings({ saved_turns: 2 });
   await settings({ cooldown_ms: COOLDOWN_MS });
-  await waitText(page, "#turns", "2/2");
+  await waitText(page, '#turns[title$="2 of 2"]', "2 tiles ready");
   await page.setViewportSize(MOUSE.viewport);
   await setHold(0);
   const click = async (x) => {
@@ -165,7 +165,7 @@ check("with saved turns, the timer counts them, and as many tiles can wait", asy
     await page.mouse.click(640, 320);
   };
   await click(100);
-  await waitText(page, "#turns", "1/2");
+  await waitText(page, '#turns[title$="1 of 2"]', "1 tile ready");
   await onEveryScreen(page, "saved-turns");
   await page.setViewportSize(MOUSE.viewport);
   await click(101);

@@ -30,7 +30,7 @@ async function refillTurns() {
   await settings({ cooldown_ms: 0 });
   await page.waitForSelector('#timer[data-state="ready"] #turns[hidden]', { state: "attached", ...WAIT }); // the page has the setting
   await settings({ cooldown_ms: COOLDOWN_MS });
-  await waitText(page, "#turns", "6/6");
+  await waitText(page, "#turns", "6 tiles ready");
 }
 
 check("on a phone, six tiles cost seven taps, and the board keeps three quarters of the screen", async () => {

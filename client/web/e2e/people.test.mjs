@@ -232,7 +232,7 @@ check("a frozen board shows its opening time and a countdown", async () => {
 check("an open board shows its closing time and a countdown", async () => {
   const page = await open({ ...DESKTOP, locale: "fr-FR" }, "");
   await settings({}, { plan_add: [{ at_ms: Date.now() + 7_490_000, patch: { frozen: true } }] });
-  await waitText(page, ".top #closing", /^Ferme dans 2\sh 5\smin$/);
+  await waitText(page, ".top #closing", /^encore 2\sh 5\smin$/);
   assert.match(await page.getAttribute("#closing", "title"), /^Le tableau ferme à .*\d\d:\d\d\.$/);
   assert.ok(await page.isHidden("#frozen"), "no banner covers the board");
   await waitReady(page); // placing is still allowed

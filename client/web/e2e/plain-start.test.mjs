@@ -45,7 +45,7 @@ check("a window points at the tile that its player places in another one, and it
   const view = await text(laptop, "#coords");
   const other = await laptop.context().newPage();
   await other.goto(`${process.env.PLACED_URL}/#700,300,24`);
-  for (const step of ["Pick a colour", "Click a tile", "Place red"]) await other.locator("#step:visible, #place:visible", { hasText: step }).click();
+  for (const step of ["Pick a colour", "Click the board", "Place red"]) await other.locator("#step:visible, #place:visible", { hasText: step }).click();
   await waitText(other, "#spoken", "Placed red at 700, 300");
   await other.close();
   await waitPixel(laptop, ...(await bubbleAt(laptop, 700, 300)), RED);

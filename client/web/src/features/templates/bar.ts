@@ -50,10 +50,6 @@ export class Bar {
     } else {
       element("palette", HTMLElement).before(this.#root); // a page from before an upgrade has no such bar
     }
-    new ResizeObserver(() => {
-      page.stage.measure();
-      page.stage.moved();
-    }).observe(this.#root);
     document.addEventListener("keydown", (e) => this.#keyDown(e));
   }
 

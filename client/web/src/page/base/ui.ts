@@ -29,7 +29,6 @@ export class UI {
   readonly #frozenText = element("frozen-text", HTMLElement);
   readonly #frozenLeft = element("frozen-left", HTMLElement);
   readonly #closing = element("closing", HTMLElement);
-  readonly #closingLeft = element("closing-left", HTMLElement);
   readonly #announcement = element("announcement", HTMLElement);
   readonly #announcementText = element("announcement-text", HTMLElement);
   readonly #coords = element("coords", HTMLElement);
@@ -84,7 +83,7 @@ export class UI {
     if (leftMs === 0) return;
     this.#closing.title = label;
     this.#closing.classList.toggle("soon", leftMs < LAST_CALL_MS);
-    setText(this.#closingLeft, leftWords(leftMs));
+    setText(this.#closing, t("banner.left", { left: leftWords(leftMs) }));
   }
 
   /** left is the remaining fraction of the cooldown. armed shows the Cancel button of a queued tile. */
@@ -117,7 +116,7 @@ export class UI {
     const { at, zoom } = this.#position;
     this.#position = null;
     const times = Number(zoom.toFixed(zoom >= 10 ? 0 : zoom >= 1 ? 1 : 2));
-    setText(this.#coords, at === null ? `${times}×` : `(${at.x}, ${at.y}) ${times}×`);
+    setText(this.#coords, at === null ? `${t("zoom.label")} ${times}×` : `(${at.x}, ${at.y}) ${times}×`);
     return true;
   }
 

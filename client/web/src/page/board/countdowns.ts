@@ -112,7 +112,7 @@ export class Countdowns {
     this.#count.hidden = count === 0;
     if (count === 0) return;
     this.#count.classList.toggle("resting", !this.#collecting);
-    setText(this.#count, t("timer.count", { count, limit }));
+    setText(this.#count, t("timer.count", { n: count }));
     this.#count.title = this.#count.ariaLabel = t("timer.turns", { count, limit });
   }
 

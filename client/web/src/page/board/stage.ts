@@ -16,6 +16,8 @@ const FLIGHT_MS = 220;
 export const ZOOM_INSPECT = 3;
 /** The space that uncover leaves between a tile and a panel, px. */
 const CLEARANCE_PX = 16;
+/** Up to this width, "My tiles" is as wide as the screen, so a fitted board moves above it. */
+const PHONE_PX_MAX = 640;
 
 export interface StageEvents {
   /** The view or the hovered tile has changed. middle is the tile at the centre of the view. */
@@ -203,7 +205,7 @@ export class Stage {
     } catch {
       observer.observe(this.canvas);
     }
-    observer.observe(element("palette", HTMLElement));
+    observer.observe(this.#dock);
     observer.observe(this.#banners);
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.renderer.restyle());
   }
@@ -218,7 +220,7 @@ export class Stage {
   measure(estimateSize = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
-    const bars = [...this.#dock.querySelectorAll(".row, .palette")];
+    const bars = [...this.#dock.querySelectorAll(width > PHONE_PX_MAX ? ".row, .palette" : ".row, .palette, #mine")];
     const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
     this.camera.fills &&= !document.documentElement.matches("[data-desk], [data-stream]"); // these need the whole board
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
