@@ -165,7 +165,7 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", file("Sunset.jpg", await photo(page)));
   await page.fill("#import-width", "40");
-  await waitExactText(page, "#import-estimate", "1,200 tiles, 10 people, 10 hours");
+  await waitExactText(page, "#import-estimate", "1,200 tiles, 10 people: about 10 hours to paint.");
   await checkPanelOnEveryScreen(page, "#template-import");
   await settings({ cooldown_ms: 0 });
   await page.click("#import-add");
@@ -191,6 +191,13 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
   for (const key of ["ArrowLeft", "Escape"]) await page.keyboard.press(key);
   await page.click("#template-list");
   assert.equal(await page.inputValue("#template-x"), "484", "Escape moves it back");
+  await page.click("#template-move");
+  await lookAt(page, 900, 900, 24);
+  await page.tap("#template-here");
+  await waitExactText(page, "#template-position", "(881, 886)");
+  await page.tap("#template-cancel");
+  await page.click("#template-list");
+  assert.equal(await page.inputValue("#template-x"), "484", "a finger can cancel too");
 });
 
 for (const [input, screen, x] of [["a mouse", DESKTOP, 120], ["a finger", TOUCH, 140]]) {

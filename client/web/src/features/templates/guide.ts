@@ -11,7 +11,7 @@ import { candidatesOf } from "../groups/candidates.ts";
 import type { Groups } from "../groups/groups.ts";
 import type { TemplateList, Visible } from "./list.ts";
 import { NO_COLOUR } from "./template.ts";
-import { onScreen, showTile } from "./view.ts";
+import { isInView, showTile } from "./view.ts";
 
 /** The page's copy of the board lags by up to a second. The player's own tiles are skipped for this long. */
 const OWN_TILE_MS = 2500;
@@ -51,8 +51,7 @@ export class TemplateGuide implements Guide {
     const { stage, session } = this.#page;
     if (this.target === null || !session.knows(chunkOf(this.target.x, this.target.y))) return false;
     if (this.#presented && stage.camera.flying) return true;
-    const { x, y } = onScreen(stage, this.target.x + 0.5, this.target.y + 0.5);
-    return stage.closeEnough && x > 0 && y > 0 && x < stage.camera.width && y < stage.camera.height;
+    return stage.closeEnough && isInView(stage, this.target.x + 0.5, this.target.y + 0.5);
   }
 
   /** Moves the ring if its tile no longer needs painting. */

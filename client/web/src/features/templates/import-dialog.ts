@@ -45,8 +45,10 @@ export async function importImage(image: HTMLImageElement, settings: Settings, p
 
   const showEstimate = () => {
     const n = Math.max(1, Math.floor(people.valueAsNumber) || 1);
-    const time = durationWords(paintingMs(tiles, n, settings.cooldownMs));
-    estimate.textContent = tiles === 0 ? t("template.empty") : [t("template.tiles", { n: tiles }), t("template.people", { n }), time].join(", ");
+    const ms = paintingMs(tiles, n, settings.cooldownMs);
+    const words = { tiles: t("template.tiles", { n: tiles }), people: t("template.people", { n }), time: durationWords(ms) };
+    estimate.textContent = tiles === 0 ? t("template.empty") : t("template.estimate", words);
+    if (settings.closesMs > 0 && Date.now() + ms > settings.closesMs) estimate.append(" ", h("span", { class: "error" }, t("template.tooLate")));
   };
   const resize = (to: number) => {
     const template = new Template(reader.tiles(to), settings.palette);

@@ -125,7 +125,7 @@ export class ListDialog {
     const update = () => {
       setText(name, nameOf(entry));
       setText(mark, entry.shared?.group.name ?? "");
-      setText(note, entry.template === null ? t("template.missing") : entry.shown ? progressWords(entry.template.progress) : t("template.off"));
+      setText(note, this.#stateWords(entry));
       shown.checked = entry.shown;
       for (const axis of expanded ? (["x", "y"] as const) : []) {
         const input = this.#rows.querySelector<HTMLInputElement>(`#template-${axis}:not(:focus)`);
@@ -148,6 +148,14 @@ export class ListDialog {
     if (entry.shared) return h("li", {}, head, h("div", { class: "template-details" }, ...this.#sharedDetails(entry)));
     const details = entry.template === null ? this.#askForPicture(entry) : this.#details(entry);
     return h("li", {}, head, h("div", { class: "template-details" }, ...details, this.#footer(entry, i)));
+  }
+
+  /** Says how far a template is painted, or why that is unknown. */
+  #stateWords(entry: Entry): string {
+    const visible = this.#list.visible.find((e) => e === entry);
+    if (visible === undefined) return t(entry.template === null ? "template.missing" : "template.off");
+    const covered = this.#list.above(visible).length > 0 ? t("template.covered") : "";
+    return [progressWords(visible.template.progress), covered].filter(Boolean).join(" · ");
   }
 
   #details(entry: Entry): Node[] {

@@ -115,10 +115,15 @@ export class TemplateList {
     return this.entryAt(tile)?.template.colourAt(tile.x, tile.y) ?? NO_COLOUR;
   }
 
+  /** Returns the templates that overlap one, and take precedence over it. */
+  above(entry: Visible): Visible[] {
+    return this.visible.slice(0, this.visible.indexOf(entry)).filter((e) => e.template.overlaps(entry.template));
+  }
+
   /** Returns the live board as one template sees it right now. */
   boardFor(entry: Visible): TemplateBoard {
     const session = this.#session;
-    const above = this.visible.slice(0, this.visible.indexOf(entry)).filter((e) => e.template.overlaps(entry.template));
+    const above = this.above(entry);
     let [lastChunk, known] = [-1, false];
     return {
       width: this.#settings.width,

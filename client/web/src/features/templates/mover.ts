@@ -6,7 +6,8 @@ import type { Stage } from "../../page/board/stage.ts";
 import { clamp, type Point } from "../../protocol/grid.ts";
 import { fitFrame, makeFrame } from "./frame.ts";
 import type { TemplateList, Visible } from "./list.ts";
-import type { Tool } from "./surface.ts";
+import { iconButton, type Tool } from "./surface.ts";
+import { isInView } from "./view.ts";
 import { button } from "./widgets.ts";
 
 export class Mover implements Tool {
@@ -17,6 +18,7 @@ export class Mover implements Tool {
   readonly #onEnd: (kept: boolean) => void;
   readonly #frame = h("div", { id: "template-frame", tabindex: 0, role: "application", "aria-label": t("template.moveKeys") });
   readonly #position = h("span", { id: "template-position", role: "status" });
+  readonly #bringHere = button("template-here", t("template.here"), () => this.#centre(), "link");
   readonly #bar: HTMLElement;
   readonly #listeners = new AbortController();
 
@@ -28,8 +30,9 @@ export class Mover implements Tool {
     this.#onEnd = onEnd;
     this.#bar = h("div", { id: "template-mover", class: "template-bar template-tool" },
       h("div", { class: "template-summary" }, h("strong", {}, t("template.drag")), this.#position),
-      button("template-here", t("template.here"), () => this.#centre(), "link"),
-      button("template-moved", t("template.moved"), () => this.end(), "primary"));
+      this.#bringHere,
+      button("template-moved", t("template.moved"), () => this.end(), "primary"),
+      iconButton("template-cancel", "×", "place.cancel", () => this.end(false)));
     const frame = this.#frame;
     makeFrame(frame, stage, () => entry, (x, y) => this.#moveTo(x, y));
     document.addEventListener("keydown", (e) => this.#keyDown(e), { signal: this.#listeners.signal });
@@ -38,11 +41,12 @@ export class Mover implements Tool {
     frame.focus({ preventScroll: true });
   }
 
-  /** Keeps the frame on the template. */
+  /** Keeps the frame on the template, and offers to fetch a template whose middle is out of view. */
   update(): void {
-    const { x, y } = this.#entry.template;
+    const { x, y, width, height } = this.#entry.template;
     fitFrame(this.#frame, this.#stage, this.#entry.template);
     setText(this.#position, `(${x}, ${y})`);
+    this.#bringHere.hidden = isInView(this.#stage, x + width / 2, y + height / 2);
   }
 
   /** Keeps the template where it is now, or puts it back. */
@@ -58,6 +62,7 @@ export class Mover implements Tool {
   #centre(): void {
     const { x, y } = this.#stage.camera.view;
     this.#moveTo(x - this.#entry.template.width / 2, y - this.#entry.template.height / 2);
+    this.#frame.focus({ preventScroll: true }); // the button disappears
   }
 
   #moveTo(x: number, y: number): void {

@@ -13,6 +13,12 @@ export function onScreen({ camera: { sight } }: Stage, x: number, y: number): Po
   return { x: sight.deviceX(x) / sight.ratio, y: sight.deviceY(y) / sight.ratio };
 }
 
+/** Reports whether a point of the board is in the viewport. */
+export function isInView(stage: Stage, x: number, y: number): boolean {
+  const at = onScreen(stage, x, y);
+  return at.x > 0 && at.y > 0 && at.x < stage.camera.width && at.y < stage.camera.height;
+}
+
 /** Returns the area between the banners and the dock, in CSS pixels. */
 function freeArea(): { top: number; bottom: number } {
   const box = (selector: string) => document.querySelector(selector)!.getBoundingClientRect();
