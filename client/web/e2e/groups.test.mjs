@@ -26,7 +26,7 @@ check("an editor founds a group, and a follower gets it from the link", async ()
   await checkPanel(editor, "#group-found");
   await editor.fill("#group-name", "Night owls");
   await editor.click("#group-name-save");
-  await editor.getByRole("button", { name: "Copy link", exact: true }).click();
+  await editor.getByRole("button", { name: "Copy group link", exact: true }).click();
   await waitExactText(editor, ".group-card button", "Link copied");
   const link = new URL(await editor.evaluate(() => navigator.clipboard.readText()));
   id = link.searchParams.get("group");
@@ -115,6 +115,11 @@ check("the follower hears that the work is being painted over", async () => {
   for (let i = 0; i < 2; i++) await placeAs("troll", x + i, y, 3);
   await waitExactText(follower, "#group-alert span", "“Ribbon” is being painted over.");
   await shot(follower, "group-alert");
+  const { value: token } = (await follower.context().cookies()).find((c) => c.name.startsWith("placed_session_"));
+  await send(token, "PUT", "me/group", { group: "" });
+  await follower.waitForSelector("#template-bar", { ...WAIT, state: "hidden" });
+  assert.ok(await follower.isHidden("#group-alert"), "the alert has outlived the membership");
+  await send(token, "PUT", "me/group", { group: id });
 });
 
 check("an editor erases a tile, and another editor's correction stays", async () => {

@@ -29,7 +29,7 @@ export class ListedCard {
     this.element = h("li", { class: "listed" },
       button("look", {}, this.#picture, this.#name, this.#progress, this.#followers),
       this.#follow,
-      button("report", { ...described, "data-t-label": "group.report" }));
+      button("report", { ...described, "data-t": "tile.report" }));
   }
 
   update(group: ListedGroup): void {

@@ -73,6 +73,6 @@ export class GroupCards {
         groups.follows(id) && editors.includes(groups.user) ? filePicker("group-add", t("group.addPicture"), (file) => void this.#editing.add(group, file)) : "",
         onlyPinned
           ? button("group-hide", hidden ? t("group.show") : t("group.hide"), () => groups.hide(hidden ? "" : id))
-          : h("button", { type: "button", id: `group-copy-${id}`, "aria-live": "polite", click: (e) => void copy(e) }, t("menu.copy"))));
+          : h("button", { type: "button", id: `group-copy-${id}`, "aria-live": "polite", click: (e) => void copy(e) }, t("group.copy"))));
   }
 }

@@ -56,6 +56,7 @@ export class Groups {
   #hidden = loadObject(HIDDEN_KEY, { id: "" }).id;
   #onArrival: (() => void) | null = null; // runs when the linked group has arrived
   #choosing: Promise<unknown> = Promise.resolve(); // see #choose
+  #alerted: string | undefined; // the ID of the group of the last alert
   #epoch: string;
 
   constructor(page: PageParts, list: TemplateList, host: GroupsHost) {
@@ -105,6 +106,7 @@ export class Groups {
     this.#list.setShared(entries);
     this.#page.session.setReserving?.(entries.length > 0); // a page that was opened before an upgrade lacks it
     this.#updateOffer();
+    if (!this.follows(this.#alerted)) document.getElementById("group-alert")?.remove();
     this.onChange();
   }
 
@@ -196,7 +198,8 @@ export class Groups {
       return false;
     }
     await this.tracker.follow(id);
-    this.#page.ui.toast(id === "" ? t("group.left") : t("group.joined"));
+    const joined = this.#newestOf(id) === undefined ? t("group.joined") : `${t("group.joined")} ${t("group.howToPaint")}`;
+    this.#page.ui.toast(id === "" ? t("group.left") : joined);
     return true;
   }
 
@@ -262,6 +265,7 @@ export class Groups {
   counted(entry: Entry): void {
     const area = this.follows(entry.shared?.group.id) ? this.#damage.check(entry.template!, performance.now()) : null;
     if (area === null) return;
+    this.#alerted = entry.shared?.group.id;
     const text = t("group.damage", { name: nameOf(entry) });
     const banner = showBanner("group-alert", h("span", {}, text), t("group.goThere"), () => {
       const now = this.#list.entries.find((e) => e.shared?.key === entry.shared!.key);
