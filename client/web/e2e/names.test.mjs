@@ -71,7 +71,7 @@ check("after three tiles a name is offered, and it keeps the tiles, the cooldown
   await placeNext();
   await waitText(player, "#timer-text", "Places in");
   await player.tap("#offer-accept");
-  await waitDialogText(player, "Your tiles stay yours");
+  await waitDialogText(player, "Your earlier tiles get the name too");
   await checkDialog(player, "anonymous");
   await submit(player, "#name", THAI);
   await waitExactText(player, "#account", THAI);
