@@ -78,7 +78,7 @@ check("the host opens the first link, plans the evening in local time, extends i
   assert.equal((await fetchSettings()).plan.length, 1, "the closing stays planned");
   await press(host, "Pause");
   await waitVisible(host, "Paused by Hedy");
-  await press(host, "Close board");
+  await press(host, "End painting");
   await confirmStep(host);
   assert.equal((await fetchSettings()).plan, undefined);
   await waitVisible(host, "The board is closed");
@@ -158,9 +158,9 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await checkDesk(host, "room");
   await section(host, "Link for guests");
   assert.ok((await host.getByLabel("Link", { exact: true }).inputValue()).endsWith(`#room=${code.replace("-", "")}`));
-  await host.waitForSelector(".desk-qr");
-  await waitVisible(host, `--listen :${new URL(host.url()).port}.`);
+  await waitVisible(host, `--listen :${new URL(host.url()).port}`);
   await checkDesk(host, "link");
+  assert.equal(await host.locator(".desk-qr").count(), 0, "no phone could open that code");
   await section(host, "Projector");
   await host.waitForSelector('#desk-projector[href$="?view=stream"]');
   await host.getByLabel("Show the room code").check();

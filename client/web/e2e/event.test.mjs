@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, checkLayout, confirmStep, entry, fetchSettings, openWithRole, press, section, tab, touch, waitVisible } from "./desk.mjs";
-import { api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, ignoreFaults, open, pickColour, shot, suite, text, until, waitLive } from "./harness.mjs";
+import { api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, ignoreFaults, open, pickColour, shot, suite, text, until, waitLive, WIFI } from "./harness.mjs";
 import { assertFits, fromMenu, photo, TOUCH } from "./panels.mjs";
 
 const PHONE = { ...TOUCH, isMobile: true };
@@ -21,8 +21,9 @@ async function chooseFile(button, name, mimeType, content) {
 
 /** Founds a group with a red template, and a template that has two blue tiles. */
 async function foundGroup(palette) {
-  const headers = { Origin: new URL(host.url()).origin };
-  const send = async (method, path, data) => (await host.request.fetch(new URL(`/api/v1/${path}`, host.url()).href, { method, data, headers, failOnStatusCode: true })).json();
+  const { value: token } = (await host.context().cookies()).find((c) => c.name.startsWith("placed_session_"));
+  const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+  const send = (method, path, body) => api(`/api/v1/${path}`, { method, headers, body: JSON.stringify(body) });
   const { id } = await send("POST", "groups", { name: "Fox Den" });
   for (const [title, tiles] of Object.entries({ Fox: [2, 2, 255], Sea: [6, 2, 6] })) {
     const picture = { width: 3, height: 1, tiles: Buffer.from(tiles).toString("base64"), palette };
@@ -36,7 +37,7 @@ async function next(step) {
 }
 
 check("the host's link opens the guide, and bad input gets a clear message", async () => {
-  host = await openWithRole(PHONE, "Hedy", "host");
+  host = await openWithRole({ ...PHONE, ...WIFI }, "Hedy", "host");
   await waitVisible(host, "step 1 of 7");
   await field("Title").fill(TITLE);
   await field("Rules").fill(RULES);

@@ -38,7 +38,7 @@ check("the host starts the next event", async () => {
   await until(async () => (await adminApi("settings", "GET")).rankings_off, "the rankings to be off");
   let cachedSpan; // a cache keeps serving the times of the finished event
   await host.route(SPAN_URL, async (route) => route.fulfill({ response: await (cachedSpan ??= route.fetch()) }));
-  await press(host, "Close board");
+  await press(host, "End painting");
   await confirmStep(host);
   await waitVisible(host, "Painting has ended");
   const [film] = await Promise.all([host.waitForEvent("download"), press(host, "Film (GIF)")]);

@@ -46,14 +46,15 @@ function linkField(desk: Desk, label: string, link: string): Child[] {
     if (document.execCommand("copy")) desk.showNotice("good", t("desk.copied"));
   };
   return [
-    isLocal(link) ? warning(t("desk.localOnly", { port: portOf(new URL(link)) })) : "",
+    isLocal(link) ? warning(t("desk.localOnly"), h("code", {}, `--listen :${portOf(new URL(link))}`)) : "",
     h("div", { class: "desk-inline desk-link" }, field(label, text), desk.button(t("desk.copy"), copy)),
   ];
 }
 
+/** Shows a link, and its QR code if a phone could open it. */
 function linkView(desk: Desk, link: string): Child[] {
   const code = stack();
-  drawCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
+  if (!isLocal(link)) drawCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
   return [...linkField(desk, t("desk.link"), link), code];
 }
 

@@ -60,10 +60,11 @@ function picture(desk: Desk, r: Report): HTMLElement {
 const reportersOf = (r: Report) => r.reporters ?? [r.reporter];
 
 /** The lines of a report that say how often it was made, when, by whom, and in what words. */
-function reportLines(desk: Desk, r: Report): string[] {
+function reportLines(desk: Desk, r: Report): Child[] {
   const users = nameList(reportersOf(r).slice(0, REPORTERS_SHOWN)) + (r.count > REPORTERS_SHOWN ? " …" : "");
   const sent = `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`;
-  return [sent, t("desk.reportedBy", { users }), quoted(r.text), ...laterLines(r)];
+  const quotes = [quoted(r.text), ...laterLines(r)].filter(Boolean).map((text) => h("span", { class: "desk-quote" }, text));
+  return [sent, t("desk.reportedBy", { users }), ...quotes];
 }
 
 /** Asks which reporters to remove, and previews that. The period must include their reports, or these would stay. */
@@ -115,8 +116,9 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
   const ban = desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user]));
   const element = item(
     reasonText(r.reason),
-    [t("desk.paintedBy", { at: `(${x}, ${y})`, user: userWords(r.user) }), ...reportLines(desk, r)],
+    reportLines(desk, r),
     row(desk.button(`${t("desk.findRaid")}…`, () => openRaid(desk, { report: r.id }, { x, y, width: 1, height: 1 }), "main")),
+    row(hint(t("desk.paintedBy", { at: `(${x}, ${y})`, user: userWords(r.user) }))),
     row(desk.button(t("desk.show"), show), rollback, ban, nameButton(desk, r.user)),
     settleButtons(desk, r),
   );

@@ -26,7 +26,8 @@ export function sizeAndPace(desk: Desk): Child[] {
   const presets = Object.entries(PRESETS).map(([key, values]) => {
     const fill = () => names.forEach((name) => (inputs[name].value = String(values[name])));
     const radio = h("input", { type: "radio", name: "preset", input: fill });
-    const summary = `${t(`desk.preset.${key}.for`)} · ${values.width} × ${values.height} · ${duration(values.cooldown_ms)}`;
+    const pace = t("desk.perTile", { time: duration(values.cooldown_ms) });
+    const summary = `${t(`desk.preset.${key}.for`)} · ${values.width} × ${values.height} · ${pace}`;
     return { values, radio, label: check(radio, h("span", { class: "desk-text" }, h("strong", {}, t(`desk.preset.${key}`)), hint(summary))) };
   });
   const tickMatching = () => {

@@ -22,7 +22,7 @@ export const stack = (...children: Child[]) => h("div", { class: "desk-stack" },
 export const list = (items: readonly Node[]) => h("ul", { class: "desk-list" }, ...items);
 export const field = (label: string, control: Node) => h("label", { class: "desk-field" }, h("span", {}, label), control);
 export const check = (box: HTMLInputElement, label: Child) => h("label", { class: "desk-check" }, box, label);
-export const warning = (text: string) => text && h("p", { class: "desk-warning" }, text);
+export const warning = (text: string, ...more: Child[]) => text && h("p", { class: "desk-warning" }, text, ...more);
 export const closeButton = (label: string, click: () => void) => h("button", { type: "button", class: "close", "aria-label": label, title: label, click }, "×");
 
 /** An entry of a list: a title, lines below it, and controls on its right. */

@@ -50,9 +50,11 @@ function paletteForm(desk: Desk): HTMLElement {
   const chosen = () => (keep.checked ? extended(seen.palette, selected) : selected);
   const show = () => preview.replaceChildren(swatches(usable(chosen())));
   const keep = h("input", { type: "checkbox", change: show });
+  const effects = stack(check(keep, t("setup.keepColours")), hint(t("setup.paletteHint")));
   const preview = stack();
   const [list, load] = paletteChoice(desk, { current: seen.palette, ...PRESETS }, (palette) => {
     selected = palette;
+    effects.hidden = palette === seen.palette;
     show();
   });
   const save = async () => {
@@ -64,9 +66,7 @@ function paletteForm(desk: Desk): HTMLElement {
     if (body.length === 0) return run();
     desk.openStep({ title: question(t("setup.changeColours")), body, action: { label: t("setup.changeColours"), variant: "danger", run } });
   };
-  return h("form", { class: "desk-stack" },
-    list!, preview, load!, check(keep, t("setup.keepColours")), hint(t("setup.paletteHint")), desk.submit(t("setup.save"), save),
-  );
+  return h("form", { class: "desk-stack" }, list!, preview, load!, effects, desk.submit(t("setup.save"), save));
 }
 
 function colourForm(desk: Desk): HTMLElement {
