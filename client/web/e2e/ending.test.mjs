@@ -75,6 +75,7 @@ check("a closing brings the picture and the totals, and the card only on demand"
 
 check("a dismissed ending opens again, and works without rankings", async () => {
   await dismissEnding(page);
+  for (const tool of ["#template-bar", "#palette-fold"]) await page.waitForSelector(tool, { state: "hidden" });
   await page.reload();
   await waitLive(page);
   await checkPanelInEveryLanguage(page, "#ending", () => page.click("#ending-open"));

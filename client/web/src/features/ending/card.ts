@@ -59,9 +59,9 @@ export async function makeCard(session: RemoteSession, scene: Scene, signal: Abo
   if (hasMap) drawMap(ctx, session, scene, work.standing);
   work.figures.forEach(([value, label], i) => {
     const middle = FIGURES.y + ((i + 0.5) * FIGURES.height) / work.figures.length;
-    const column = hasMap ? FIGURES : PICTURE;
-    write(value, column, middle + 2, 54, i === 0 ? GOLD : INK);
-    write(label, column, middle + 36, 30, SOFT);
+    const half = { ...FIGURES, x: hasMap ? FIGURES.x : (WIDTH - FIGURES.width) / 2, width: FIGURES.width / 2 - 10 };
+    write(label, half, middle + 12, 34, SOFT);
+    write(value, { ...half, x: half.x + FIGURES.width / 2 }, middle + 24, 68, i === 0 ? GOLD : INK);
   });
   write(boardAddress(), PICTURE, 1310, 36, SOFT);
   return pngOf(ctx.canvas);

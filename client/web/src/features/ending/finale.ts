@@ -126,5 +126,5 @@ function winnerItem(name: string, { rank, tiles }: Score): HTMLElement {
   return h("li", { "data-rank": rank },
     h("span", { class: "rank", "data-rank": rank }, String(rank)),
     h("strong", {}, name),
-    h("span", {}, t("ending.tiles", { n: tiles })));
+    h("span", {}, t("ending.tilesStanding", { n: tiles })));
 }

@@ -50,6 +50,7 @@ export class Ending {
   remove(): void {
     clearInterval(this.#timer);
     this.#button.remove();
+    document.documentElement.removeAttribute("data-ended");
     this.#finale?.remove();
   }
 
@@ -85,6 +86,7 @@ export class Ending {
     this.#imagesAreOld = false;
     this.#outcome = outcome;
     this.#button.hidden = outcome === null;
+    document.documentElement.toggleAttribute("data-ended", outcome?.archived === 0); // the board shows the final picture
     if (outcome !== null && outcome.archived === before?.archived) return this.#finale?.update(outcome, imagesAreOld);
     this.#finale?.remove();
     this.#finale = null;

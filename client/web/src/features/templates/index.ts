@@ -123,9 +123,14 @@ export class Templates {
     this.#draw();
   }
 
-  /** False while a tool is open, or the board's past is shown. */
+  /** False while a tool is open, or the board's past or its final picture is shown. */
   get #painting(): boolean {
-    return this.#tool === null && this.#page.stage.renderer.board === this.#page.session.board;
+    return this.#tool === null && !this.#showsFinalPicture && this.#page.stage.renderer.board === this.#page.session.board;
+  }
+
+  /** After the ending, templates appear only while the player works on them. */
+  get #showsFinalPicture(): boolean {
+    return "ended" in document.documentElement.dataset && !this.#dialog.isOpen;
   }
 
   #draw(): void {
@@ -134,7 +139,8 @@ export class Templates {
     const { visible, current, only, options, settings } = this.list;
     const { target } = this.#guide;
     // Marking and correcting need to see the board itself.
-    const shown = this.#tool instanceof Mover || this.#tool === null ? visible.filter((e) => only === null || e === current) : [];
+    const draws = this.#tool === null ? !this.#showsFinalPicture : this.#tool instanceof Mover;
+    const shown = draws ? visible.filter((e) => only === null || e === current) : [];
     const templates = shown.map((e) => e.template).reverse();
     const drawn = this.#drawn;
     if (only !== drawn.only || templates.length !== drawn.templates.length || templates.some((template, i) => template !== drawn.templates[i])) {
