@@ -27,7 +27,7 @@ export function overviewTab(desk: Desk, showReports: () => void): Part {
         ...figure(numberText(summary().open_reports), t("desk.openReports"))),
     ]),
     keyed(stack(), burstTexts, () => [list((activity?.bursts ?? []).map((burst) => burstItem(desk, burst)))]),
-    keyed(stack(), () => problems(desk), () => problems(desk).map(warning)),
+    keyed(stack(), () => problems(desk), () => problems(desk).map((text) => warning(text))),
     ...(desk.isHost ? [afterClosing(desk)] : []),
     keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),
     keyed(h("div"), () => health(desk), () => health(desk).map((line) => hint(line))),

@@ -11,7 +11,7 @@ import { authorText, openGroup, removeGroupButton } from "./player-groups.ts";
 import { openRaid } from "./raid.ts";
 import { confirmRollback } from "./rollback.ts";
 import { DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
-import { field, hint, item, keyed, list, nameList, quoted, row, stack, tickItem, type Part } from "./widgets.ts";
+import { field, hint, item, keyed, list, nameList, quoted, row, stack, tickItem, type Child, type Part } from "./widgets.ts";
 
 /** A report's picture is this many tiles wide and high. */
 const PICTURE_TILES = 25;
