@@ -202,10 +202,10 @@ web-figures: ## measure the page in a slowed-down Chromium
 	@$(GO) test -count=1 -tags integration,figures -v -run TestFigures ./client/web/e2e | grep FIGURE | sed 's/.*FIGURE //'
 
 .PHONY: page-shots
-page-shots: ## run the browser tests, and keep screenshots of every panel and screen size in results/page
+page-shots: ## run the browser tests and the tour of every screen, and keep their screenshots in results/page
 	rm -rf '$(PAGE_SHOTS)'
 	mkdir -p '$(PAGE_SHOTS)'
-	TEST_PAGE_SHOTS=1 $(GO) test -tags integration -count=1 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
+	TEST_PAGE_SHOTS=1 $(GO) test -tags integration,campaign -count=1 -timeout 1h -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
 
 .PHONY: screenshots
 screenshots: ## take the screenshots of the documentation

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { api, check, open, suite, until, waitIdle, waitReady } from "./harness.mjs";
-import { checkPanel, checkPanelInEveryLanguage, waitExactText } from "./panels.mjs";
+import { checkPanel, waitExactText } from "./panels.mjs";
 
 check("a newcomer places a tile for a group in at most five taps", async () => {
   const page = suite.pages.newcomer = await open({ viewport: { width: 390, height: 664 }, hasTouch: true }, "");
@@ -24,5 +24,4 @@ check("a newcomer places a tile for a group in at most five taps", async () => {
   await until(async () => ([tile] = (await api(`/api/v1/users/${user}/history`)).items).length > 0, "the newcomer's tile");
   assert.equal((await api(`/api/v1/tiles/${tile.x}/${tile.y}`)).group?.name, "Team Day");
   assert.ok(taps <= 5, `${taps} taps`);
-  await checkPanelInEveryLanguage(page, "#directory", () => page.tap("#groups-open"));
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { api, check, dismissEnding, followLink, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE } from "./harness.mjs";
-import { checkPanel, checkPanelInEveryLanguage, fromMenu, pixelArt } from "./panels.mjs";
+import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
 
 let page;
@@ -49,7 +49,6 @@ check("the player finds her rank in My tiles and in the rankings", async () => {
   await checkPanel(page, "#rankings");
   await page.click("#rankings-close");
   await page.click("#mine .close");
-  await checkPanelInEveryLanguage(page, "#rankings", () => page.click("#rankings-open"));
   assert.equal(await page.locator("#menu button:not(.close)").first().getAttribute("id"), "template-open", "the menu begins with Templates");
 });
 
@@ -78,7 +77,6 @@ check("a dismissed ending opens again, and works without rankings", async () => 
   for (const tool of ["#template-bar", "#palette-fold"]) await page.waitForSelector(tool, { state: "hidden" });
   await page.reload();
   await waitLive(page);
-  await checkPanelInEveryLanguage(page, "#ending", () => page.click("#ending-open"));
   await page.click("#ending-open");
   await settings({ rankings_off: true });
   await page.waitForSelector("#rankings-open[hidden]", { state: "attached" });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, checkLayout, confirmStep, entry, fetchSettings, openWithRole, press, section, tab, touch, waitVisible } from "./desk.mjs";
-import { api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, ignoreFaults, open, pickColour, shot, suite, text, until, waitLive, WIFI } from "./harness.mjs";
+import { api, assertAccessible, assertNoOverlap, check, DESKTOP, goTo, ignoreFaults, open, pickColour, sendAs, shot, suite, text, tokenOf, until, waitLive, WIFI } from "./harness.mjs";
 import { assertFits, fromMenu, photo, TOUCH } from "./panels.mjs";
 
 const PHONE = { ...TOUCH, isMobile: true };
@@ -21,13 +21,11 @@ async function chooseFile(button, name, mimeType, content) {
 
 /** Founds a group with a red template, and a template that has two blue tiles. */
 async function foundGroup(palette) {
-  const { value: token } = (await host.context().cookies()).find((c) => c.name.startsWith("placed_session_"));
-  const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
-  const send = (method, path, body) => api(`/api/v1/${path}`, { method, headers, body: JSON.stringify(body) });
-  const { id } = await send("POST", "groups", { name: "Fox Den" });
+  const token = await tokenOf(host);
+  const { id } = await sendAs(token, "POST", "groups", { name: "Fox Den" });
   for (const [title, tiles] of Object.entries({ Fox: [2, 2, 255], Sea: [6, 2, 6] })) {
     const picture = { width: 3, height: 1, tiles: Buffer.from(tiles).toString("base64"), palette };
-    await send("PUT", `groups/${id}/templates/${title.toLowerCase()}`, { version: 0, title, x: 20, y: 20, picture });
+    await sendAs(token, "PUT", `groups/${id}/templates/${title.toLowerCase()}`, { version: 0, title, x: 20, y: 20, picture });
   }
 }
 

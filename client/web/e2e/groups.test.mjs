@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, settings, shot, suite, tokens, until, WAIT, waitLive } from "./harness.mjs";
-import { checkPanel, checkPanelInEveryLanguage, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
+import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, sendAs, settings, shot, suite, tokenOf, tokens, until, WAIT, waitLive } from "./harness.mjs";
+import { checkPanel, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 
 const RED = 5;
 let editor, follower, visitor, id;
@@ -11,14 +11,9 @@ let editor, follower, visitor, id;
 const templateOf = async () => (await api(`/api/v1/groups/${id}`)).templates[0];
 const ringOf = async (page) => (await page.locator("#template-bar").getAttribute("data-at")).split(",").map(Number);
 
-/** Sends a request as a player. */
-function send(token, method, path, body) {
-  return api(`/api/v1/${path}`, { method, headers: { Authorization: `Bearer ${token}`, "Content-Type": "application/json" }, body: JSON.stringify(body) });
-}
-
 check("an editor founds a group, and a follower gets it from the link", async () => {
   editor = suite.pages.editor = await open({ ...DESKTOP, ...CLIPBOARD }, "Ann");
-  const { tiles_needed } = await send(tokens.get("Ann"), "GET", "me/group");
+  const { tiles_needed } = await sendAs(tokens.get("Ann"), "GET", "me/group");
   for (let x = 0; x < tiles_needed; x++) await placeAs("Ann", x, 0, RED);
   await editor.click("#groups-open");
   await editor.click("#group-found-open");
@@ -58,7 +53,7 @@ check("the second of two edits is not lost, and both reach the follower", async 
   await editor.keyboard.press("Escape");
   await editor.click("#template-move");
   await editor.keyboard.press("ArrowDown");
-  await send(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title: "Ribbon", x, y });
+  await sendAs(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title: "Ribbon", x, y });
   await editor.click("#template-moved");
   await editor.click("#group-again");
   ignoreFaults(/409/);
@@ -72,7 +67,7 @@ check("the follower's turn goes elsewhere if their tile is reserved", async () =
   for (let left = 7, redirected = false; !redirected; left--) {
     assert.ok(left > 1, "no tile was redirected");
     const [x, y] = await ringOf(follower);
-    await send(tokens.get("Ann"), "POST", `groups/${id}/reservations`, { tiles: [{ x, y }] });
+    await sendAs(tokens.get("Ann"), "POST", `groups/${id}/reservations`, { tiles: [{ x, y }] });
     await follower.tap("#template-next");
     await waitExactText(follower, "#template-progress", new RegExp(` ${left} to go`));
     redirected = !(await api(`/api/v1/tiles/${x}/${y}`)).placed;
@@ -115,11 +110,11 @@ check("the follower hears that the work is being painted over", async () => {
   for (let i = 0; i < 2; i++) await placeAs("troll", x + i, y, 3);
   await waitExactText(follower, "#group-alert span", "“Ribbon” is being painted over.");
   await shot(follower, "group-alert");
-  const { value: token } = (await follower.context().cookies()).find((c) => c.name.startsWith("placed_session_"));
-  await send(token, "PUT", "me/group", { group: "" });
+  const token = await tokenOf(follower);
+  await sendAs(token, "PUT", "me/group", { group: "" });
   await follower.waitForSelector("#template-bar", { ...WAIT, state: "hidden" });
   assert.ok(await follower.isHidden("#group-alert"), "the alert has outlived the membership");
-  await send(token, "PUT", "me/group", { group: id });
+  await sendAs(token, "PUT", "me/group", { group: id });
 });
 
 check("an editor erases a tile, and another editor's correction stays", async () => {
@@ -128,12 +123,11 @@ check("an editor erases a tile, and another editor's correction stays", async ()
   const { id: template, version, title, x, y } = await templateOf();
   const palette = (await adminApi("settings", "GET")).palette.map((e) => e.rgb);
   const picture = { width: 8, height: 1, tiles: Buffer.from([255, ...Array(7).fill(RED)]).toString("base64"), palette };
-  await send(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title, x, y, picture });
+  await sendAs(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title, x, y, picture });
   await editor.click("#template-corrected");
   await editor.click("#group-again");
   ignoreFaults(/409/);
   await waitExactText(follower, "#template-progress", "83 % · 1 to go"); // five of six tiles
-  await checkPanelInEveryLanguage(editor, "#template", () => fromMenu(editor, "#template-open"));
 });
 
 check("a report names a template's author, and a moderator's decisions reach the follower", async () => {
@@ -184,9 +178,9 @@ check("a report names a template's author, and a moderator's decisions reach the
 
 check("an editor takes over after the founder has left", async () => {
   const bea = suite.pages.bea = await open(DESKTOP, "Bea");
-  await send(tokens.get("Bea"), "PUT", "me/group", { group: id });
-  await send(tokens.get("Ann"), "POST", `groups/${id}/editors`, { name: "bea" });
-  await send(tokens.get("Ann"), "DELETE", `groups/${id}/editors?name=Ann`);
+  await sendAs(tokens.get("Bea"), "PUT", "me/group", { group: id });
+  await sendAs(tokens.get("Ann"), "POST", `groups/${id}/editors`, { name: "bea" });
+  await sendAs(tokens.get("Ann"), "DELETE", `groups/${id}/editors?name=Ann`);
   await bea.reload(WAIT);
   await waitLive(bea);
   await fromMenu(bea, "#template-open");

@@ -106,12 +106,15 @@ export async function waitDelivered(page) {
 /** Waits for the ending of a closed board, and closes it. */
 export const dismissEnding = (page) => page.click("#ending-close");
 
+/** Returns the session token of a page's user. */
+export const tokenOf = async (page) => (await page.context().cookies()).find((c) => c.name.startsWith("placed_session_")).value;
+
 export async function signIn(page, name) {
   await page.click("#account");
   await page.fill("#name", name);
   await page.click("#sign-in-submit");
   await page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
-  tokens.set(name, (await page.context().cookies()).find((c) => c.name.startsWith("placed_session_")).value);
+  tokens.set(name, await tokenOf(page));
   await waitLive(page);
   await waitReady(page);
 }

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { checkDesk, coloursOf, confirmStep, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
 import {
-  adminApi, api, assertAccessible, check, faults, ignoreFaults, open, PHONE, placeAs, RED, shot, until, WAIT, WHITE,
+  adminApi, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, RED, shot, until, WAIT, WHITE,
 } from "./harness.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
@@ -15,21 +15,9 @@ const TITLE = "<b>Spring</b> & friends";
 const SPAN_URL = /\/api\/v1\/past\/[^/]+$/;
 let host, page, group;
 
-/** Lets ann paint a red square at SPOT for a listed group. A founder needs five tiles. */
-async function paintWork() {
-  for (let i = 0; i < 5; i++) await placeAs("ann", SPOT.x + (i & 1), SPOT.y + (i >> 1 & 1), 5);
-  const { token } = await api("/api/login/ann", { method: "POST" });
-  const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
-  const send = (method, path, body) => api(`/api/v1/groups${path}`, { method, headers, body: JSON.stringify(body) });
-  ({ id: group } = await send("POST", "", { name: "Night owls" }));
-  const picture = { width: 2, height: 2, tiles: btoa("\x05".repeat(4)), palette: Array(6).fill(0xe50000) };
-  await send("PUT", `/${group}/templates/square`, { version: 0, title: "", x: SPOT.x, y: SPOT.y, picture });
-  await send("PUT", `/${group}/listed`, { listed: true });
-}
-
 check("the host starts the next event", async () => {
   await adminApi("settings", "PUT", { base: (await adminApi("settings", "GET")).version, patch: { width: 40, height: 30, title: TITLE } });
-  await paintWork();
+  group = await paintWork(SPOT);
   host = await openWithRole({ ...PHONE, url: process.env.PLACED_EDGE_URL }, "Hedy", "host");
   await tab(host, "event");
   await section(host, "Rankings");

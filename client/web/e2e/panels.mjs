@@ -63,30 +63,11 @@ export async function checkPanelOnEveryScreen(page, selector, more = () => {}) {
   }
 }
 
-/** Checks a panel as it is. Under `make page-shots`, it also checks it on every screen. */
+/** Checks a panel as it is. The tour (tour.mjs) checks it on every screen and in every language. */
 export async function checkPanel(page, selector) {
   await shot(page, selector.slice(1));
   await assertFits(page, selector);
   await assertAccessible(page, selector);
-  if (!process.env.TEST_PAGE_SHOTS) return;
-  const size = page.viewportSize();
-  await checkPanelOnEveryScreen(page, selector);
-  await page.setViewportSize(size);
-}
-
-/** Under `make page-shots`, opens a panel in every language on the smallest screen, and checks that it fits. */
-export async function checkPanelInEveryLanguage(page, selector, openPanel) {
-  if (!process.env.TEST_PAGE_SHOTS) return;
-  const size = page.viewportSize();
-  await page.setViewportSize({ width: 320, height: 568 });
-  await inEveryLanguage(page, async (language) => {
-    await openPanel();
-    await page.waitForSelector(selector, WAIT);
-    await shot(page, `${selector.slice(1)}-${language}`);
-    await assertFits(page, selector);
-    await page.keyboard.press("Escape");
-  });
-  await page.setViewportSize(size);
 }
 
 /** Draws rows of letters (red, blue, yellow, black, and a navy that the palette lacks) as a PNG data URL. A dot is transparent. */

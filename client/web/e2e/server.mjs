@@ -33,6 +33,23 @@ export async function placeAs(name, x, y, colour) {
   });
 }
 
+/** Sends a request to /api/v1/ with a player's token. */
+export function sendAs(token, method, path, body) {
+  const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+  return api(`/api/v1/${path}`, { method, headers, body: JSON.stringify(body) });
+}
+
+/** Lets ann paint a red square of 2x2 tiles for the listed group "Night owls", and returns its ID. The board must have no cooldown. */
+export async function paintWork({ x, y }) {
+  for (let i = 0; i < 5; i++) await placeAs("ann", x + (i & 1), y + (i >> 1 & 1), 5); // a founder needs five tiles
+  const { token } = await api("/api/login/ann", { method: "POST" });
+  const { id } = await sendAs(token, "POST", "groups", { name: "Night owls" });
+  const picture = { width: 2, height: 2, tiles: btoa("\x05".repeat(4)), palette: Array(6).fill(0xe50000) };
+  await sendAs(token, "PUT", `groups/${id}/templates/square`, { version: 0, title: "", x, y, picture });
+  await sendAs(token, "PUT", `groups/${id}/listed`, { listed: true });
+  return id;
+}
+
 /** Sends a request to the admin API. */
 export async function adminApi(path, method, body = undefined) {
   const headers = { Authorization: `Bearer ${PLACED_ADMIN_TOKEN}`, "Content-Type": "application/json" };
