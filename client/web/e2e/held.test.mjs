@@ -61,7 +61,7 @@ check("red on red is refused, and the step button offers another tile", async ()
   await waitText(page, "#toasts", "That tile already has this colour.");
   await page.mouse.click(640, 320, { button: "right" });
   await waitText(page, "#place:disabled", "Already red");
-  await waitText(page, "#step", "a tile");
+  await waitText(page, "#step", "the board");
   await page.click("#step");
   await waitText(page, "#place:enabled", "Place red");
   await page.keyboard.press("Escape");

@@ -228,7 +228,8 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   assert.match(await text(desktop, "#frozen"), /closed/);
   await shot(phone, "phone-frozen");
   await dismissEnding(desktop);
-  await desktop.click('label[title="red"]');
+  await desktop.waitForSelector("#ending", { state: "detached", ...WAIT });
+  await desktop.press("#board", "6"); // red; the final picture has no palette
   await desktop.mouse.click(500, 300);
   await desktop.waitForFunction(() => /not open/.test(document.getElementById("toasts").textContent), null, WAIT);
   const palette = (await api("/api/v1/config")).settings.palette;

@@ -11,7 +11,7 @@ const HOUR_MS = 3_600_000;
 /** Places the suggested tile with the main button. */
 async function placeFirstTile(page) {
   await waitReady(page);
-  for (const step of ["Pick a colour", "a tile", "Place red"]) {
+  for (const step of ["Pick a colour", "the board", "Place red"]) {
     await waitText(page, "#step:visible, #place:visible", step);
     await page.click("#step:visible, #place:visible");
   }

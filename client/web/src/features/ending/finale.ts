@@ -85,6 +85,7 @@ export class Finale {
     preview.save.classList.toggle("primary", Boolean(preview.send.hidden));
     dialog.addEventListener("close", () => {
       preview.clear();
+      this.#page.palette.drop(); // a tap on a tile then shows who painted it
       dismissed();
     });
     return dialog;

@@ -416,9 +416,9 @@ export class Placing {
   setSettings(s: Settings): void {
     const outside = (p: Point | null) => p !== null && !contains(shownArea(s), p);
     if (outside(this.#selected)) this.select(null);
-    const allowed = this.#marks.filter((mark) => !outside(mark) && !isProtected(s, mark) && s.palette[mark.colour]?.closed === false);
-    if (hasEnded(s) && (this.marking || this.#forPlacing)) this.#setMarks([]);
-    else if (allowed.length < this.#marks.length) this.#setMarks(allowed);
+    const placeable = (mark: Mark) => !outside(mark) && !isProtected(s, mark) && s.palette[mark.colour]?.closed === false;
+    const allowed = hasEnded(s) ? [] : this.#marks.filter(placeable);
+    if (allowed.length < this.#marks.length) this.#setMarks(allowed);
     if (outside(this.#cursor)) this.#setCursor(null);
   }
 }
