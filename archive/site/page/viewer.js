@@ -8,6 +8,8 @@
 const ZOOM_MAX = 48;
 /** Only the largest works in view get an outline and a name, so that thousands do not hide the picture. */
 const OUTLINES_MAX = 60;
+/** A small canvas gets fewer: one for this many square pixels, which makes 14 on a phone. */
+const AREA_PER_OUTLINE = 100 * 100;
 const LABEL_HEIGHT = 20;
 /** The room for a row of buttons over the canvas, plus a work's name. */
 const BUTTONS_PX = 76;
@@ -169,7 +171,8 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
 
     const view = { x: -width / 2, y: -height / 2, width, height };
     const inView = (chosen && works.includes(chosen) ? [chosen] : works).filter((w) => overlap(this.#onScreen(w), view));
-    const outlined = inView.slice(0, OUTLINES_MAX).map((work) => ({ ...this.#onScreen(work), name: work.name }));
+    const count = clamp(Math.round(width * height / AREA_PER_OUTLINE), 1, OUTLINES_MAX);
+    const outlined = inView.slice(0, count).map((work) => ({ ...this.#onScreen(work), name: work.name }));
     for (const [strokeStyle, lineWidth] of [[INK, 4], [GOLD, 2]]) { // one of them contrasts with any tile
       Object.assign(c, { strokeStyle, lineWidth, lineJoin: "round" });
       for (const box of outlined) c.strokeRect(box.x - 2, box.y - 2, box.width + 4, box.height + 4);
