@@ -46,7 +46,7 @@ const outlines = one("#outlines", HTMLInputElement);
 const search = one("#search", HTMLInputElement);
 const canvas = one("canvas", HTMLCanvasElement);
 const viewer = new Viewer(canvas, { x: 0, y: 0, width: atlas.width, height: atlas.height }, choose);
-/** The frame on the screen. Its picture is missing until the first one has loaded. */
+/** The frame on the screen. Until the first one has loaded, the picture is missing or the preview. */
 const shown = { frame: -1, image: /** @type {HTMLImageElement | null} */ (null), loading: false };
 /** @type {Work | undefined} */
 let chosen;
@@ -58,11 +58,11 @@ function draw() {
   if (image) viewer.show(image, onBoard, chosen);
 }
 
-/** @type {(frame: number) => Promise<HTMLImageElement | null>} */
-function load(frame) {
+/** @type {(file: string) => Promise<HTMLImageElement | null>} */
+function load(file) {
   return new Promise((resolve) => {
     const image = Object.assign(new Image(), { onload: () => resolve(image), onerror: () => resolve(null) });
-    image.src = frame === lastFrame ? "board.png" : `frame-${frame}.png`;
+    image.src = file;
   });
 }
 
@@ -76,13 +76,20 @@ async function followSlider() {
   while (slider.valueAsNumber !== shown.frame) {
     const frame = slider.valueAsNumber;
     setLoading(true);
-    const image = await load(frame);
+    const image = await load(frame === lastFrame ? "board.png" : `frame-${frame}.png`);
     setLoading(false);
     one("#missing", HTMLElement).hidden = image !== null;
     if (!image) return setPlaying(false);
     Object.assign(shown, { frame, image });
     draw();
   }
+}
+
+/** Shows the small preview until the first frame arrives. A frame of a large board has megabytes. */
+async function showPreview() {
+  const preview = await load("preview.png");
+  shown.image ??= preview;
+  draw();
 }
 
 /** @param {boolean} loading */
@@ -173,6 +180,7 @@ Object.assign(one("#events", HTMLAnchorElement), { href: "../", hidden: !onNode 
 copyButton.hidden = !navigator.clipboard; // it needs HTTPS. The address bar has the link too
 one("#time", HTMLElement).hidden = lastFrame === 0;
 one("#works", HTMLElement).hidden = atlas.works.length === 0;
+void showPreview();
 listWorks();
 followAddress();
 void followSlider();

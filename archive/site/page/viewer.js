@@ -58,7 +58,7 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
     // Otherwise Chromium takes a swipe for a fling, and ignores the next tap.
     canvas.addEventListener("touchmove", (e) => this.#draggedPx > TAP_PX_MAX && e.preventDefault(), { passive: false });
     canvas.addEventListener("click", (e) => this.#draggedPx <= TAP_PX_MAX && tapped(this.#workAt(this.#pointOf(e))));
-    canvas.addEventListener("dblclick", (e) => this.#scene.chosen || this.zoomBy(2, this.#pointOf(e)));
+    canvas.addEventListener("dblclick", (e) => this.zoomBy(2, this.#pointOf(e)));
     canvas.addEventListener("wheel", (e) => {
       e.preventDefault();
       const px = e.deltaY * (e.deltaMode === 0 ? 1 : 30) * (e.ctrlKey ? 4 : 1); // a touchpad's pinch sets ctrlKey

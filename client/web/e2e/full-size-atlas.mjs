@@ -76,7 +76,7 @@ check("the atlas opens with a work of each group that has painted one", async ()
   let bytes = 0;
   cdp.on("Network.loadingFinished", (e) => (bytes += e.encodedDataLength));
   const ms = await timed(() => page.goto(`${PLACED_URL}/archive/1/`).then(waitDrawn));
-  printFigure("the atlas's first picture", `${ms} ms, ${(bytes / 1e6).toFixed(1)} MB`);
+  printFigure("the atlas's sharp picture", `${ms} ms, ${(bytes / 1e6).toFixed(1)} MB`);
   await shot(page, "atlas");
   const { works } = JSON.parse(await page.textContent("#data"));
   assert.equal(works.find((work) => work.name === "Copycats"), undefined);

@@ -80,7 +80,13 @@ check("the finished event is an atlas, in which a work has a link", async () => 
   await shot(page, "finished-event");
   await assertAccessible(page, "finished event");
 
-  await page.reload();
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route("**/board.png", (route) => released.then(() => route.continue()));
+  await page.reload({ waitUntil: "domcontentloaded" });
+  await waitMiddle(page, RED); // the preview
+  release();
+  await page.waitForSelector('canvas[aria-busy="false"]');
   await waitMiddle(page, RED);
   await page.press("#frame", "Home");
   await waitMiddle(page, WHITE);
