@@ -1,4 +1,4 @@
-// Drawing and placing in Firefox. Run by page_test.go.
+// Drawing, placing, groups and the atlas in Firefox. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { startFirefox } from "./firefox.mjs";
 import { installPixelReader } from "./picture.mjs";
-import { api, placeAs, settings, until } from "./server.mjs";
+import { adminApi, api, paintWork, placeAs, settings, until } from "./server.mjs";
 
 const { PLACED_URL, PLACED_FIREFOX } = process.env;
 const [RED, BLUE] = ["229,0,0", "0,0,234"];
@@ -64,6 +64,37 @@ test("a drag with Shift marks tiles in Firefox, and one press places them", asyn
   await tab.until(() => document.getElementById("place").textContent === "Place 3 tiles");
   await tab.run(() => document.getElementById("place").click());
   for (const x of [701, 702, 703]) await until(async () => (await api(`/api/v1/tiles/${x}/650`)).colour === 13);
+  assert.deepEqual(tab.faults, []);
+});
+
+/** Waits until an element is visible, and clicks its middle with the mouse. */
+async function press(selector) {
+  await tab.until((s) => document.querySelector(s)?.checkVisibility(), selector);
+  const { x, y, width, height } = await tab.run((s) => document.querySelector(s).getBoundingClientRect(), selector);
+  await tab.click(Math.round(x + width / 2), Math.round(y + height / 2));
+}
+
+test("in Firefox, a player finds a group and repairs its work, and the atlas leads to that work", async () => {
+  await paintWork({ x: 20, y: 30 });
+  await placeAs("troll", 21, 31, 3);
+  await press("#groups-open");
+  await tab.until(() => document.querySelector(".listed canvas") !== null);
+  await press(".listed-follow");
+  await tab.until(() => document.getElementById("template-progress")?.textContent === "75 % · 1 to go");
+  await waitData("template-bar", "at", "21,31");
+  await tab.until(() => document.querySelector("#template-next span")?.textContent === "Place");
+  await press("#template-next");
+  await until(async () => (await api("/api/v1/tiles/21/31")).colour === 5);
+
+  await tab.open("about:blank");
+  await adminApi("next-event", "POST", { ends: 1 });
+  await until(async () => (await fetch(`${PLACED_URL}/archive/1/totals.json`)).ok, "the finished event's files");
+  await tab.open(`${PLACED_URL}/archive/1/`);
+  await press("#works a");
+  await tab.until((want) => {
+    const canvas = document.querySelector("canvas");
+    return canvas.getContext("2d").getImageData(canvas.width / 2, canvas.height / 2, 1, 1).data.slice(0, 3).join() === want;
+  }, RED);
   assert.deepEqual(tab.faults, []);
 });
 
