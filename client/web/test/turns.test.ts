@@ -86,6 +86,19 @@ test("the page asks again after a change of the settings, a failure, an outdated
   await answerMe(f, 2, 0, 8000);
 });
 
+test("the page asks again if it has missed a version of the settings, which may have given turns", async () => {
+  const f = await saver(1, 9000);
+  const change = (version: number) => {
+    f.receive({ type: "settingsChanged", tick: f.model.tick, settings: { ...SAVING, version } });
+    f.clock.advance(2000);
+  };
+  for (const version of [2, 3]) change(version);
+  assert.equal(f.asked.length, 0, "other settings cause no request");
+  change(5);
+  await answerMe(f, 1, 3, 0);
+  assert.deepEqual(turns(f), [3, 0]);
+});
+
 test("queued tiles are sent in order, one at a time, as turns allow", async () => {
   const f = await saver(2, 5000);
   for (const x of [60, 61, 62, 63]) assert.ok(f.placements.place(x, 60, 4).ok);

@@ -27,6 +27,7 @@ export class TurnCounter {
   readonly #timers: Timers;
   readonly #changed: () => void;
   #rate: Rate = { cooldownMs: 0, savedTurns: 1 };
+  #version = 0; // of the settings
   #turns: Turns = { count: 0, next_ms: 0 };
   #atMs = 0; // when #turns was true
   #turn = 0; // the number of the user's next placement at that time; 0: not known
@@ -53,9 +54,11 @@ export class TurnCounter {
     this.#turn = 0;
   }
 
-  /** Follows the settings. If they change the count, it asks after delayMs. */
-  setRate(rate: Rate, delayMs: number): void {
-    if (rate.cooldownMs === this.#rate.cooldownMs && rate.savedTurns === this.#rate.savedTurns) return;
+  /** Follows the settings. If they may have changed the count, it asks after delayMs. */
+  setRate(rate: Settings, delayMs: number): void {
+    const missedOne = rate.version > this.#version + 1; // of two quick changes, the page may get only the second
+    this.#version = rate.version;
+    if (!missedOne && rate.cooldownMs === this.#rate.cooldownMs && rate.savedTurns === this.#rate.savedTurns) return;
     this.#set(this.#turn, this.turns);
     this.#rate = rate;
     this.#rateChanged = this.#turn > 0;
