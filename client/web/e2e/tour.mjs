@@ -51,7 +51,7 @@ async function replan(patch, later) {
 /** Stops at the projector view. It waits for the element `ready`. */
 async function stopAtProjector(name, selector, ready) {
   const projector = await page.context().newPage();
-  await projector.goto(`${PLACED_URL}/?view=stream#join=http://board.test/`); // a loopback address gets no QR code
+  await projector.goto(`${PLACED_URL}/?view=stream#join=http://board.test:8080/`); // a loopback address gets no QR code
   await projector.locator(ready).first().waitFor();
   await stop(projector, name, selector);
   await projector.close();
