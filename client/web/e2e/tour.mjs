@@ -92,7 +92,7 @@ chapter("the first tile", async () => {
   await press("#sign-in-submit");
   await waitText(page, "#account", NAME);
   tokens.set(NAME, await tokenOf(page));
-  if (await page.isHidden("#account-dialog")) await press("#account");
+  await press("#account");
   await stop(page, "account", "#account-dialog");
   await back();
 });
@@ -148,7 +148,7 @@ chapter("following a group", async () => {
   await press('.listed:has-text("Team Day") .listed-look');
   await stop(page, "group-offer", "#group-offer");
   await press("#group-offer-accept");
-  await page.waitForSelector(".toast");
+  await waitText(page, "#template-group", "Team Day");
   await stop(page, "group-followed", "#template-bar");
   await press("#template-skip");
   await stop(page, "group-painting", "#template-bar");
@@ -185,7 +185,7 @@ chapter("founding a group, and making templates", async () => {
   await press("#template-marked");
   await page.waitForSelector("#template-bar");
   await openTemplates();
-  if (await page.isHidden("#template-correct")) await press("#template-rows .template-head > button");
+  if ((await page.getAttribute("#template-row-0", "aria-expanded")) === "false") await press("#template-row-0");
   await stop(page, "template-details", "#template");
   await press("#template-correct");
   await stop(page, "template-correction", "#template-corrector");
@@ -217,6 +217,11 @@ chapter("the host's desk", async () => {
   }
   await touch(host, host.locator("#desk > .close"));
   await stop(host, "desk-closed", ".row");
+  await touch(host, host.locator("#groups-open"));
+  await touch(host, host.locator(".listed-follow").first());
+  await host.waitForSelector("#template-bar");
+  await touch(host, host.locator("#desk-open"));
+  await host.waitForSelector("#template-bar", { state: "hidden" });
   await host.goto("about:blank");
 });
 
