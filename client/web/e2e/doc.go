@@ -3,4 +3,5 @@
 //
 // `make deps` installs Node.js, the browsers and the npm packages. PLACED_CHROMIUM and PLACED_FIREFOX select other browser binaries.
 // The tests have the build tag integration. `make page-shots` runs them and keeps screenshots.
+// It also runs the tour of every screen, which has the tag campaign too.
 package e2e

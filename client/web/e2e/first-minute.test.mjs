@@ -38,7 +38,7 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
 check("three taps on the one main button place a tile, and the hint goes away for good", async () => {
   for (const step of ["Pick a colour", "Tap the board", "Place red"]) {
     await waitText(phone, MAIN, step);
-    assert.equal(await phone.isVisible("#hints"), await phone.isHidden("#palette"), "the hint gives way to the palette");
+    await phone.waitForSelector("#hints", { state: step === "Tap the board" ? "hidden" : "visible" }); // it gives way to the palette
     await phone.locator(MAIN).tap(); // fails if there are two
   }
   await waitText(phone, "#spoken", "Placed red at 500, 500");

@@ -103,7 +103,7 @@ check("a renamed player is told, and keeps the waiting tile", async () => {
   await shot(player, "long-name-card");
   await player.click("#tile-whose");
   await player.waitForFunction(() => document.querySelectorAll("#trail-list li").length === 3, null, WAIT);
-  assert.equal(await text(player, "#trail-title"), `Tiles of ${name}`);
+  assert.equal(await text(player, "#trail-title"), `Tiles by ${name}`);
   await assertFits(player, "#trail");
   await player.click("#account");
   await waitDialogText(player, `You are ${name}`);

@@ -106,8 +106,13 @@ check("neither the palette nor a message covers the chosen tile", async () => {
 });
 
 check("a message replaces those from before the player's last action", async () => {
-  for (const key of ["h", "h", "g"]) await page.press("#board", key);
-  assert.doesNotMatch(await page.textContent("#toasts"), /Where people paint/);
+  for (const key of ["h", "h"]) await page.press("#board", key);
+  const onceGridIsNamed = () => {
+    const { textContent } = document.getElementById("toasts");
+    return textContent.endsWith("Grid: on") && textContent;
+  };
+  const [shown] = await Promise.all([page.waitForFunction(onceGridIsNamed), page.keyboard.press("g")]);
+  assert.equal(await shown.jsonValue(), "Grid: on");
 });
 
 check("a double tap zooms, and leaves no mark", async () => {

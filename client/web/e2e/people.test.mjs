@@ -257,7 +257,7 @@ check("a tile's card leads to the list of its user's tiles", async () => {
   await page.click("#tile-whose");
   const listed = (n) => page.waitForFunction((want) => document.querySelectorAll("#trail-list li").length === want, n, WAIT);
   await listed(50);
-  assert.equal(await text(page, "#trail-title"), "Tiles of wanderer");
+  assert.equal(await text(page, "#trail-title"), "Tiles by wanderer");
   await assertAccessible(page, "somebody's tiles");
   await waitIdle(page);
   await shot(page, "desktop-trail");

@@ -23,7 +23,7 @@ async function open(options, address = "/") {
   return page;
 }
 
-/** Opens the page as a player, without the hints. */
+/** Opens the page as a player, without the hint. */
 async function openToPlay(options, address) {
   const page = await open(options, address);
   await page.waitForSelector('#timer[data-state="ready"]', WAIT);

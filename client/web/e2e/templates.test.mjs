@@ -310,7 +310,7 @@ check("a friend's link adds to the template that an older version stored, and on
   await page.reload(WAIT);
   await page.click("#template-list");
   assert.deepEqual(await names(), ["Template at 599, 600", "Template at 600, 600"], "the same link adds nothing twice");
-  await waitExactText(page, "#template-row-1 span", "0 % · 2 to go · partly under another template"); // it has three tiles
+  await waitExactText(page, "#template-row-1 span", "0 % · 2 to go · another template overlaps it"); // it has three tiles
   await page.press("#template-row-1", "Enter");
   await page.fill("#template-name", "Mine");
   await page.press("#template-up", "Enter");

@@ -273,7 +273,7 @@ export class Session {
     this.#epoch = m.epoch;
     this.placements.cooldown.observe(m.serverTimeMs);
     this.placements.counter.reset();
-    this.placements.counter.setRate(m.settings, 0);
+    this.placements.counter.setSettings(m.settings, 0);
     if (m.me !== null) this.placements.setTurn(m.me.turn, m.me.waitMs);
     else this.#events.me();
     this.#setSettings(m.settings);
@@ -302,7 +302,7 @@ export class Session {
     this.#events.settings(s);
     this.placements.recheck(s);
     // The pages of a crowd ask for their turns one after another.
-    this.placements.counter.setRate(s, SETTINGS_ACTIVE_MS + this.#online * BACKOFF_MS_PER_PERSON * this.#deps.random());
+    this.placements.counter.setSettings(s, SETTINGS_ACTIVE_MS + this.#online * BACKOFF_MS_PER_PERSON * this.#deps.random());
   }
 
   #wantedScope(s: Settings): ChunkRect {

@@ -55,12 +55,12 @@ export class TurnCounter {
   }
 
   /** Follows the settings. If they may have changed the count, it asks after delayMs. */
-  setRate(rate: Settings, delayMs: number): void {
-    const missedOne = rate.version > this.#version + 1; // of two quick changes, the page may get only the second
-    this.#version = rate.version;
-    if (!missedOne && rate.cooldownMs === this.#rate.cooldownMs && rate.savedTurns === this.#rate.savedTurns) return;
+  setSettings(s: Settings, delayMs: number): void {
+    const missedOne = s.version > this.#version + 1; // of two quick changes, the page may get only the second
+    this.#version = s.version;
+    if (!missedOne && s.cooldownMs === this.#rate.cooldownMs && s.savedTurns === this.#rate.savedTurns) return;
     this.#set(this.#turn, this.turns);
-    this.#rate = rate;
+    this.#rate = s;
     this.#rateChanged = this.#turn > 0;
     this.#ask(delayMs);
   }

@@ -86,6 +86,7 @@ export class Finale {
     dialog.addEventListener("close", () => {
       preview.clear();
       this.#page.palette.drop(); // a tap on a tile then shows who painted it
+      this.#page.stage.canvas.focus(); // the control that had the focus may be hidden now
       dismissed();
     });
     return dialog;

@@ -49,13 +49,18 @@ export class Bar {
       pageBar.append(this.#next);
     } else {
       element("palette", HTMLElement).before(this.#root); // a page from before an upgrade has no such bar
+      new ResizeObserver(() => {
+        page.stage.measure();
+        page.stage.moved();
+      }).observe(this.#root);
     }
     document.addEventListener("keydown", (e) => this.#keyDown(e));
   }
 
-  /** Focuses the main button, so that Space and Enter paint. A finished template has only the button that skips. */
+  /** Focuses the main button, so that Space and Enter paint. If it is hidden, Skip or the board gets the focus. */
   focus(): void {
-    (this.#next.hidden ? this.#skip : this.#next).focus({ preventScroll: true });
+    const visible = [this.#next, this.#skip].find((button) => button.offsetParent !== null);
+    (visible ?? this.#page.stage.canvas).focus({ preventScroll: true });
   }
 
   update(shown: boolean): void {
@@ -65,9 +70,10 @@ export class Bar {
     this.#root.hidden = entry === null || !shown;
     const progress = entry?.template.progress ?? null;
     const guiding = !this.#root.hidden && (target !== null || progress === null || progress.wrong > 0);
-    const hadFocus = document.activeElement === (this.#next.hidden ? this.#skip : this.#next);
+    const wasGuiding = !this.#next.hidden;
+    const hadFocus = document.activeElement === (wasGuiding ? this.#next : this.#skip);
     this.#next.hidden = !guiding;
-    if (hadFocus) this.focus();
+    if (hadFocus && wasGuiding !== guiding) this.focus();
     this.#root.classList.toggle("guiding", guiding);
     palette.setGuided?.(guiding && this.#list.options.pick); // a page from before an upgrade lacks it
     if (entry === null) return;

@@ -24,6 +24,7 @@ export interface Preset {
   readonly name: string;
   readonly width: number;
   readonly tilesMax: number;
+  readonly leftMs: number; // until the board closes, or Infinity
 }
 
 /** Opens the dialog. Resolves to null if the player closes it. */
@@ -48,7 +49,7 @@ export async function importImage(image: HTMLImageElement, settings: Settings, p
     const ms = paintingMs(tiles, n, settings.cooldownMs);
     const words = { tiles: t("template.tiles", { n: tiles }), people: t("template.people", { n }), time: durationWords(ms) };
     estimate.textContent = tiles === 0 ? t("template.empty") : t("template.estimate", words);
-    if (settings.closesMs > 0 && Date.now() + ms > settings.closesMs) estimate.append(" ", h("span", { class: "error" }, t("template.tooLate")));
+    if (ms > preset.leftMs) estimate.append(" ", h("span", { class: "error" }, t("template.tooLate")));
   };
   const resize = (to: number) => {
     const template = new Template(reader.tiles(to), settings.palette);

@@ -37,6 +37,9 @@ const COUNT_PAUSE_MS = 500;
 const LINKED_PX = 300;
 const LINKED_ZOOM_MAX = 24;
 
+/** The feature "ending" sets this attribute while the board holds the final picture. */
+const hasEnding = () => "ended" in document.documentElement.dataset;
+
 export class Templates {
   readonly list: TemplateList;
   readonly groups: Groups;
@@ -50,6 +53,7 @@ export class Templates {
   #timer = 0;
   #counted = 0; // templates that are done in this round of counting
   #stored = true;
+  #chosenAfterEnding = false;
 
   constructor(page: PageParts, settings: Settings) {
     this.#page = page;
@@ -116,6 +120,7 @@ export class Templates {
 
   /** Brings the panels, the board and the stored choice up to date. */
   update(): void {
+    this.#chosenAfterEnding &&= hasEnding();
     this.list.saveChoice();
     this.#bar.update(this.#painting);
     this.#tool?.update();
@@ -128,9 +133,9 @@ export class Templates {
     return this.#tool === null && !this.#showsFinalPicture && this.#page.stage.renderer.board === this.#page.session.board;
   }
 
-  /** After the ending, templates appear only while the player works on them. */
+  /** After the ending, templates appear only if the player asks for them. */
   get #showsFinalPicture(): boolean {
-    return "ended" in document.documentElement.dataset && !this.#dialog.isOpen;
+    return hasEnding() && !this.#dialog.isOpen && !this.#chosenAfterEnding;
   }
 
   #draw(): void {
@@ -221,7 +226,9 @@ export class Templates {
     try {
       const image = await loadImage(url);
       if (missing !== null) width = missing.width || image.width;
-      return await importImage(image, this.list.settings, { name: name || file.name.replace(/\.\w+$/, ""), width, tilesMax });
+      const { settings } = this.list;
+      const leftMs = (settings.closesMs || Infinity) - (this.#page.session.cooldown.serverMs ?? Date.now());
+      return await importImage(image, settings, { name: name || file.name.replace(/\.\w+$/, ""), width, tilesMax, leftMs });
     } catch (err) {
       this.#report((err as Error).message);
       return null;
@@ -245,6 +252,7 @@ export class Templates {
     this.#tool?.end();
     this.#dialog.makeRoom(entry);
     this.#page.placing.select(null);
+    this.#chosenAfterEnding = hasEnding();
     this.list.only = null;
     entry.shown = true;
     this.list.selected = entry;
@@ -294,8 +302,7 @@ export class Templates {
     this.#tool = null;
     this.#guide.target = null;
     this.#count();
-    if (this.list.current === null) this.#page.stage.canvas.focus();
-    else this.#bar.focus();
+    this.#bar.focus();
   }
 
   async #share(entries: readonly Entry[]): Promise<void> {

@@ -1,4 +1,4 @@
-// Keeps the chosen tile in sight. The view moves away from a panel that appears, toasts move up, and the hints hide.
+// Keeps the chosen tile in sight. The view moves away from a panel that appears, toasts move up, and the hint hides.
 
 import type { Point } from "../../protocol/grid.ts";
 import { element } from "../base/dom.ts";
@@ -36,7 +36,7 @@ export class Clearance {
     }).observe(this.#toasts);
   }
 
-  /** Call this before each frame. It takes the toasts and the hints off a tile that they would cover. */
+  /** Call this before each frame. It takes the toasts and the hint off a tile that they would cover. */
   frame(tile: Point | null): void {
     this.#toasts.style.translate = this.#hints.style.visibility = "";
     if (tile === null || (this.#hints.hidden && this.#toasts.childElementCount === 0)) return; // avoids a forced layout
