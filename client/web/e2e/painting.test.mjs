@@ -6,7 +6,7 @@ import {
   api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, placeAs, settings, shot, suite, until, WAIT,
   waitPixel, WHITE,
 } from "./harness.mjs";
-import { boardShare, onEveryScreen, quickTap, resize, waitText } from "./screens.mjs";
+import { assertLayout, boardShare, onEveryScreen, quickTap, resize, waitText } from "./screens.mjs";
 
 const [RED, BLUE] = [5, 13];
 let page;
@@ -81,6 +81,10 @@ check("a drag marks no more tiles than can wait, and one Cancel takes them all b
   await waitText(page, "#place:enabled", "Queue 4 tiles"); // refused tiles stay marked
   await page.press("#place", "Enter");
   await waitText(page, "#timer", "4 queued");
+  await page.press("#board", "i");
+  await page.press("#tile-close", "Escape");
+  await page.waitForSelector("#tile", { state: "hidden", ...WAIT });
+  await waitText(page, "#timer", "4 queued"); // that Escape was for the card
   await page.locator("#disarm:visible").press("Enter");
   await waitText(page, "#timer", "Next tile in");
 });
@@ -143,9 +147,11 @@ check("the keyboard marks tiles in two colours, while the side panel stays open"
   await page.waitForSelector("#rankings", { state: "detached", ...WAIT });
 });
 
-check("a window that narrows keeps an open dialog in front of the side panel", async () => {
+check("a window that narrows keeps all colours in sight, and an open dialog in front of the side panel", async () => {
   await page.click("#rankings-open");
   await page.waitForSelector("#rankings", WAIT);
+  await resize(page, 1000, 700);
+  await assertLayout(page, "the narrowest window with a side panel");
   await page.click("#menu-open");
   await resize(page, 800, 900);
   await page.waitForSelector("#rankings", { state: "detached", ...WAIT });

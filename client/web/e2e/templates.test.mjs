@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { crc32, deflateSync } from "node:zlib";
 import { drag, lookAt } from "./desk.mjs";
 import {
-  api, assertNoOverlap, BLUE, check, DESKTOP, open, placeAs, RED, settings, shot, suite, until, WAIT, waitIdle, waitLive, waitPixel,
+  api, assertNoOverlap, BLUE, check, DESKTOP, open, pickColour, placeAs, RED, settings, shot, suite, until, WAIT, waitIdle, waitLive, waitPixel,
   waitReady, WHITE,
 } from "./harness.mjs";
 import { assertFits, checkPanel, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, photo, pixelArt, setLanguage, TOUCH, waitExactText } from "./panels.mjs";
 import { waitPainted, workerOf } from "./picture.mjs";
-import { boardShare, waitText } from "./screens.mjs";
+import { boardShare, quickTap, waitText } from "./screens.mjs";
 
 const BLACK = "34,34,34";
 const DONE = "100 % · all tiles are right";
@@ -115,6 +115,19 @@ check("the palette folds while a template picks the colours, which are the neare
   await page.click("#tile-close");
   await page.locator(MAIN).tap();
   await page.waitForSelector("#palette", WAIT); // the template is finished
+});
+
+check("a finger that has chosen a right tile finds back to the template", async () => {
+  await visit(TOUCH);
+  await placeAs("red", 340, 340, 5);
+  await follow(`#340,340,24${param(await pixelArt(page, "r.r"), 340, 340)}`);
+  await progress("50 % · 1 to go");
+  await pickColour(page, "red");
+  const at = await lookAt(page, 340, 340, 24);
+  await quickTap(page, at(340, 340).x, at(340, 340).y);
+  await waitText(page, "#place:disabled", "Already red");
+  await page.tap("#unmark");
+  await waitExactText(page, "#template-next span", "Place");
 });
 
 check("dots are opaque and outlined, and leave right tiles alone", async () => {

@@ -72,6 +72,7 @@ export async function importImage(image: HTMLImageElement, settings: Settings, p
     estimate,
     h("div", { class: "template-fields" }, field(t("template.name"), name), submit));
   const dialog = openSheet("template-import", t("template.new"), form);
+  submit.focus({ preventScroll: true }); // not the close button, on which Enter would discard the picture
   return new Promise((resolve) => {
     let result: Imported | null = null;
     form.addEventListener("submit", () => (result = { name: cutName(name.value), src: canvasOf(pixels).toDataURL(), width: pixels.width, height: pixels.height, pixels }));

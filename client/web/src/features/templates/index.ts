@@ -251,7 +251,9 @@ export class Templates {
   #paint(entry: Entry): void {
     this.#tool?.end();
     this.#dialog.makeRoom(entry);
-    this.#page.placing.select(null);
+    const { placing, palette } = this.#page;
+    placing.select(null);
+    if (this.list.options.pick && !placing.marking) palette.drop(); // or the bar would show another colour than Place
     this.#chosenAfterEnding = hasEnding();
     this.list.only = null;
     entry.shown = true;

@@ -260,9 +260,10 @@ export class Placing {
     if (tile !== null && !this.#disabled) this.select(tile);
   }
 
-  /** Escape: drops the marks, or else the newest waiting tiles, or else the selection, or else the colour. */
+  /** Escape: drops the marks, or else a tile's card, or else the newest waiting tiles, or else the selection, or else the colour. */
   escape(): void {
     if (this.marking) this.#setMarks([]);
+    else if (this.#selected !== null && !this.#forPlacing) this.select(null);
     else if (this.#session.armed !== null) this.sender.cancel();
     else if (this.#selected !== null) this.select(null);
     else if (this.#palette.colour !== null) this.#palette.drop();
@@ -375,7 +376,9 @@ export class Placing {
     const button = target && this.#button(target);
     const focused = document.activeElement;
     this.#placeButton.hidden = button === null;
-    this.#unmarkButton.hidden = !this.marking;
+    // On a phone, Place takes the room of a template and of the queue. A finger needs a way back to them.
+    const hidesOthers = this.#touched && this.#forPlacing && (this.#stage.renderer.scene.overlay?.target ?? this.#session.armed) !== null;
+    this.#unmarkButton.hidden = !this.marking && !hidesOthers;
     if ([this.#placeButton, this.#unmarkButton].some((e) => e === focused && e.hidden)) this.#stage.canvas.focus();
     this.#explainDrag();
     if (target === null || button === null) return;
