@@ -105,8 +105,18 @@ check("a visitor finds the group in the directory, looks at it, and finds it on 
 
 check("the follower hears that the work is being painted over", async () => {
   const { x, y } = await templateOf();
-  for (let i = 0; i < 8; i++) await placeAs("Ann", x + i, y, RED);
-  await waitExactText(follower, "#template-progress", "100 % · all tiles are right");
+  const finish = async () => {
+    for (let i = 0; i < 8; i++) await placeAs("Ann", x + i, y, RED);
+    await waitExactText(follower, "#template-progress", "100 % · all tiles are right");
+  };
+  await finish();
+  await settings({ frozen: true, paused: true });
+  await follower.waitForSelector("#frozen", WAIT);
+  await adminApi("clear", "POST", { rect: { x, y, width: 8, height: 1 } });
+  await waitExactText(follower, "#template-progress", "0 % · 8 to go");
+  assert.ok(await follower.isHidden("#group-alert"), "the staff's clear is no attack");
+  await settings({ frozen: false, paused: false });
+  await finish();
   for (let i = 0; i < 2; i++) await placeAs("troll", x + i, y, 3);
   await waitExactText(follower, "#group-alert span", "“Ribbon” is being painted over.");
   await shot(follower, "group-alert");
@@ -150,6 +160,7 @@ check("a report names a template's author, and a moderator's decisions reach the
   await waitVisible(ada, "Made by");
   await press(ada, "Show");
   await waitVisible(ada, "Named by");
+  assert.ok(await ada.locator(".desk-step :is(canvas, button)").first().evaluate((e) => e.matches("canvas")), "the picture comes first");
   await checkDesk(ada, "group");
   await press(ada, "Rename…");
   await ada.getByLabel("New name").fill("Larks");

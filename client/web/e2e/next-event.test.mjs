@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { checkDesk, coloursOf, confirmStep, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
 import {
-  adminApi, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, RED, shot, until, WAIT, WHITE,
+  adminApi, api, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, RED, sendAs, shot, until, WAIT, WHITE,
 } from "./harness.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
@@ -18,6 +18,8 @@ let host, page, group;
 check("the host starts the next event", async () => {
   await adminApi("settings", "PUT", { base: (await adminApi("settings", "GET")).version, patch: { width: 40, height: 30, title: TITLE } });
   group = await paintWork(SPOT);
+  const { token } = await api("/api/login/bob", { method: "POST" });
+  await sendAs(token, "POST", "reports", { x: SPOT.x, y: SPOT.y, reason: "picture" });
   host = await openWithRole({ ...PHONE, url: process.env.PLACED_EDGE_URL }, "Hedy", "host");
   await tab(host, "event");
   await section(host, "Rankings");
@@ -34,6 +36,7 @@ check("the host starts the next event", async () => {
   await checkDesk(host, "after-closing");
   await section(host, "Next event");
   await press(host, "Start…");
+  await waitVisible(host, "Open reports: 1. Handle them first");
   await checkDesk(host, "end-event");
   await confirmStep(host);
   await waitVisible(host, "The board is empty and closed");

@@ -94,9 +94,10 @@ export function confirmNextEvent(desk: Desk, ends: number): void {
     void awaitFile(fileOf(event)).catch(() => {}); // the node makes the page now, so that its first visitor need not wait
     desk.showNotice("good", t("desk.nextStarted"), viewLink(event));
   };
+  const { open_reports: n } = desk.server.summary;
   desk.openStep({
     title: question(t("desk.endEvent")),
-    body: [h("p", {}, t("desk.endEffect")), warning(t("desk.endIsFinal"))],
+    body: [n > 0 ? warning(t("desk.endWithReports", { n })) : "", h("p", {}, t("desk.endEffect")), warning(t("desk.endIsFinal"))],
     action: { label: t("desk.startNext"), variant: "danger", run },
   });
 }

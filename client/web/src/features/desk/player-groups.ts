@@ -48,17 +48,20 @@ function groupItem(desk: Desk, { id, name, named_by, editors, followers }: Group
   return item(name, lines, desk.button(`${t("desk.manage")}…`, () => openGroup(desk, id, name)));
 }
 
-/** Shows a group's templates, and what the staff can do about the group. */
-export function openGroup(desk: Desk, id: string, name: string): void {
+/** Shows a group's templates, and what the staff can do about the group. The template with the ID `reported` comes first. */
+export function openGroup(desk: Desk, id: string, name: string, reported = ""): void {
   const pin = () => desk.confirm(t("desk.pin"), t("desk.pinTitle", { name }), t("desk.pinEffect"), { patch: { pinned_group: id } });
   const mayPin = desk.isHost && id !== desk.settings.pinned_group;
   const load = async () => {
     const group = await desk.server.get<GroupDetails>(`groups/${id}`);
     const items = await Promise.all(group.templates.map((template, i) => templateItem(desk, group, template, group.authors[i]!)));
-    return [hint(editedBy(group.editors)), hint(authorText("desk.namedBy", group.named_by)), list(items)];
+    const first = items[group.templates.findIndex((template) => template.id === reported)];
+    const others = list(items.filter((element) => element !== first));
+    return [first ? list([first]) : "", hint(editedBy(group.editors)), hint(authorText("desk.namedBy", group.named_by)), others];
   };
   const buttons = row(mayPin ? desk.button(`${t("desk.pin")}…`, pin) : "", renameButton(desk, id, name), removeGroupButton(desk, id, name));
-  desk.openStep({ title: name, body: [buttons, desk.load(load, (parts) => parts)] });
+  const details = desk.load(load, (parts) => parts);
+  desk.openStep({ title: name, body: reported === "" ? [buttons, details] : [details, buttons] });
 }
 
 /** A decision about a group. */
@@ -139,7 +142,7 @@ async function templateItem(desk: Desk, group: GroupDetails, template: Template,
   const picture = h("div", { class: "desk-template", role: "img", "aria-label": t("desk.templatePicture") }, canvasOf(decodePicture(bytes, template, []).original));
   const lines = [rectText(template), authorText("desk.madeBy", by.picture), by.title === by.picture ? "" : authorText("desk.titleBy", by.title)];
   const element = item(template.title, lines, row(desk.button(t("desk.show"), () => desk.overlay.frame(template)), deleteTemplateButton(desk, group, template)));
-  element.append(picture);
+  element.prepend(picture);
   return element;
 }
 

@@ -136,7 +136,7 @@ function groupReportItem(desk: Desk, r: Report, id: string): HTMLElement {
   return item(
     reasonText(r.reason),
     [subject, authorText("desk.madeBy", r.user), ...reportLines(desk, r)],
-    row(desk.button(t("desk.show"), () => openGroup(desk, id, name), "main"), removeGroupButton(desk, id, name), ...sanctions),
+    row(desk.button(t("desk.show"), () => openGroup(desk, id, name, r.template), "main"), removeGroupButton(desk, id, name), ...sanctions),
     settleButtons(desk, r),
   );
 }

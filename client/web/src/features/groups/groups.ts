@@ -263,6 +263,7 @@ export class Groups {
 
   /** Call this after a template has been counted. It alerts the followers of a template that is being painted over. */
   counted(entry: Entry): void {
+    if (this.#list.settings.frozen) return entry.template!.lost.clear(); // only the staff changes a closed board
     const area = this.follows(entry.shared?.group.id) ? this.#damage.check(entry.template!, performance.now()) : null;
     if (area === null) return;
     this.#alerted = entry.shared?.group.id;
