@@ -117,7 +117,7 @@ check("the palette folds while a template picks the colours, which are the neare
   await page.waitForSelector("#palette", WAIT); // the template is finished
 });
 
-check("a finger that has chosen a right tile finds back to the template", async () => {
+check("a player who has tapped a right tile can return to the template", async () => {
   await visit(TOUCH);
   await placeAs("red", 340, 340, 5);
   await follow(`#340,340,24${param(await pixelArt(page, "r.r"), 340, 340)}`);
