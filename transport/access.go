@@ -43,13 +43,17 @@ func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed r
 
 // refusePlayer answers with an error of identifyPlayer. A browser that opens another page of a private board goes to the index, to sign in.
 func (s *Server) refusePlayer(w http.ResponseWriter, r *http.Request, err error) {
-	opensPage := !strings.HasPrefix(r.URL.Path, "/api/") && strings.Contains(r.Header.Get("Accept"), "text/html")
 	switch {
-	case opensPage && problem.From(err).Status == http.StatusUnauthorized:
+	case opensPage(r) && problem.From(err).Status == http.StatusUnauthorized:
 		http.Redirect(w, r, s.cfg.BasePath+"/", http.StatusSeeOther)
 	case slices.ContainsFunc(s.routes2017(), func(old route.Route) bool { return old.Pattern() == r.Pattern }):
 		s.failLegacy(w, err)
 	default:
 		s.problems.Write(w, r, err)
 	}
+}
+
+// opensPage reports whether a browser will show the response to a person.
+func opensPage(r *http.Request) bool {
+	return !strings.HasPrefix(r.URL.Path, "/api/") && strings.Contains(r.Header.Get("Accept"), "text/html")
 }

@@ -33,7 +33,11 @@ const archiveZIP = "event.zip"
 
 // getArchiveFile answers GET /archive/{event}/{file} with a file of a finished event's page.
 func (s *Server) getArchiveFile(w http.ResponseWriter, r *http.Request) error {
-	return s.serveArchiveFile(w, r, false)
+	err := s.serveArchiveFile(w, r, false)
+	if name := r.PathValue("file"); err != nil && (name == "" || name == indexName) && opensPage(r) {
+		return s.explainEventPage(w, r, err)
+	}
+	return err
 }
 
 // getStaffArchiveFile answers GET /finished-events/{event}/{file}. It serves hidden events too, so that the staff can clean them.
@@ -116,12 +120,17 @@ func (s *Server) openEvent(w http.ResponseWriter, r *http.Request, forStaff bool
 	case errors.Is(err, os.ErrNotExist):
 		return nil, problem.New(problem.NotFound, "no event with this number has a page")
 	case ctx.Err() != nil:
-		w.Header().Set("Refresh", strconv.Itoa(pastRetryMs/1000))
+		askToReload(w)
 		busy := problem.Refusal(board.CodeBusy, pastRetryMs)
 		busy.Detail = "the node is making this event's picture and film. That can take a few minutes"
 		return nil, busy
 	}
 	return nil, problem.Store(err)
+}
+
+// askToReload makes a browser request the same address again after a pause.
+func askToReload(w http.ResponseWriter) {
+	w.Header().Set("Refresh", strconv.Itoa(pastRetryMs/1000))
 }
 
 // storedFile returns one entry of an uncompressed ZIP file.

@@ -15,6 +15,14 @@ import (
 // eventsHeader says how many events the list has. The page's menu leads to the list only if there are some.
 const eventsHeader = "Placed-Events"
 
+// eventListData is what eventList shows: the events, or why one event's page does not open.
+type eventListData struct {
+	Root     string // the relative address of the board's page
+	Events   []board.FinishedEvent
+	Missing  bool
+	NotReady bool
+}
+
 // eventList is the page /archive/. The feature "archive" of the board's page styles and translates it.
 var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 	"date": func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.DateOnly) },
@@ -24,14 +32,18 @@ var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title data-t="archive.title">Earlier events</title>
-<link rel="icon" href="../assets/icon.svg">
-<link rel="stylesheet" href="../assets/features/archive/style.css">
-<script type="module" src="../assets/features/archive/index.js"></script>
+<link rel="icon" href="{{.Root}}assets/icon.svg">
+<link rel="stylesheet" href="{{.Root}}assets/features/archive/style.css">
+<script type="module" src="{{.Root}}assets/features/archive/index.js"></script>
 </head>
 <body>
 <main>
 <h1 data-t="archive.title">Earlier events</h1>
-{{- range .}}
+{{- if .Missing}}
+<p data-t="archive.missing">This event has no public page.</p>
+{{- else if .NotReady}}
+<p data-t="archive.wait">This page is not ready yet. That can take a few minutes. It will open by itself.</p>
+{{- else}}{{range .Events}}
 <a class="event" href="{{.Number}}/">
 <img src="{{.Number}}/preview.png" alt="" loading="lazy">
 <strong>{{with .Title}}<bdi>{{.}}</bdi>{{else}}<span data-t="archive.event">Event</span> {{.Number}}{{end}}</strong>
@@ -39,8 +51,8 @@ var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 </a>
 {{- else}}
 <p data-t="archive.none">There are no earlier events to show.</p>
-{{- end}}
-<a class="back" href="../" data-t="archive.back">Back to the board</a>
+{{- end}}{{end}}
+<a class="back" href="{{.Root}}" data-t="archive.back">Back to the board</a>
 </main>
 </body>
 </html>
@@ -57,12 +69,28 @@ func (s *Server) getEventList(w http.ResponseWriter, r *http.Request) error {
 	events = slices.DeleteFunc(events, func(e board.FinishedEvent) bool { return e.Hidden })
 	slices.Reverse(events)
 	var body bytes.Buffer
-	if err := eventList.Execute(&body, events); err != nil {
+	if err := eventList.Execute(&body, eventListData{Root: "../", Events: events}); err != nil {
 		return problem.Bug(err)
 	}
 	w.Header().Set(eventsHeader, strconv.Itoa(len(events)))
 	w.Header().Set("Cache-Control", cacheSlow)
 	w.Header().Set("Content-Security-Policy", s.policy)
 	writeNegotiated(w, r, mediaTypes[".html"], "", body.Bytes(), nil)
+	return nil
+}
+
+// explainEventPage tells a visitor why /archive/{event}/ does not open. The status is that of the error's problem.
+func (s *Server) explainEventPage(w http.ResponseWriter, r *http.Request, cause error) error {
+	missing := problem.Is(cause, problem.NotFound)
+	var body bytes.Buffer
+	if err := eventList.Execute(&body, eventListData{Root: "../../", Missing: missing, NotReady: !missing}); err != nil {
+		return problem.Bug(err)
+	}
+	if !missing {
+		askToReload(w)
+	}
+	w.Header().Set("Content-Security-Policy", s.policy)
+	s.problems.WriteHeader(w, r, problem.From(cause), mediaTypes[".html"])
+	w.Write(body.Bytes())
 	return nil
 }

@@ -33,6 +33,13 @@ func (pw *Writer) Count(code string) { pw.refusals[code].Inc() }
 // Write answers with the problem for an error, counts it, and logs its cause. Caches may keep only a problem that is marked by ForAll.
 func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := From(err)
+	pw.WriteHeader(w, r, p, "application/problem+json")
+	body, _ := json.Marshal(p) // strings and numbers only
+	w.Write(append(body, '\n'))
+}
+
+// WriteHeader is like Write, but leaves the body to the caller.
+func (pw *Writer) WriteHeader(w http.ResponseWriter, r *http.Request, p *Problem, contentType string) {
 	switch {
 	case p.Code == Internal:
 		pw.log.Error("a request failed", "path", r.URL.Path, "err", p.cause)
@@ -50,7 +57,7 @@ func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 		h.Set("Cache-Control", "private, no-store")
 		h.Del("Vary")
 	}
-	h.Set("Content-Type", "application/problem+json")
+	h.Set("Content-Type", contentType)
 	if p.RetryAfterMs > 0 {
 		h.Set("Retry-After", strconv.FormatInt((p.RetryAfterMs+999)/1000, 10))
 	}
@@ -61,8 +68,6 @@ func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 		NameUpgrade(h, r)
 	}
 	w.WriteHeader(p.Status)
-	body, _ := json.Marshal(p) // strings and numbers only
-	w.Write(append(body, '\n'))
 }
 
 // NameUpgrade adds the headers that name the required protocol and version (RFC 9110, 15.5.22; RFC 6455, 4.4).

@@ -1,4 +1,5 @@
-// Translates /archive/, the list of finished events. That page is not the board's, so this script must not import ../../app.js.
+// Translates /archive/, the list of finished events, and the notice for an event without a page.
+// These are not the board's page, so this script must not import ../../app.js.
 
 import { loadPrefs } from "../../page/base/prefs.ts";
 import texts from "./texts.json";
