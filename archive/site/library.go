@@ -26,7 +26,7 @@ const (
 	// retryAfter is how long requests get the error of a failed build, so that visitors cannot keep a node busy with retries.
 	retryAfter = 10 * time.Second
 	// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
-	pageFormat = 3
+	pageFormat = 4
 )
 
 // Corrections knows how hosts have changed finished events (package people).

@@ -182,7 +182,22 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
 }
 
 /**
- * Writes each name above its outline, unless it would cover an earlier name, or is far wider than the work.
+ * Returns the places for a work's name, best first: above its outline, below it, and inside if the work is large.
+ * A name on a neighbour's work would seem to be the neighbour's, so such places are left out.
+ * @type {(box: Rect, width: number, outlines: Rect[], view: Rect) => Rect[]}
+ */
+function placesForName(box, width, outlines, view) {
+  const x = clamp(box.x - 4, view.x, view.x + view.width - width);
+  const [above, below, inside] = [box.y - 3 - LABEL_HEIGHT, box.y + box.height + 3, box.y]
+    .map((y) => ({ x, y: clamp(y, view.y, view.y + view.height - LABEL_HEIGHT), width, height: LABEL_HEIGHT }));
+  const middle = { x: box.x + box.width / 2, y: box.y + box.height / 2, width: 0, height: 0 };
+  const neighbours = outlines.filter((other) => !overlap(other, middle)); // a work may lie within a larger one
+  const outside = [above, below].filter((place) => !neighbours.some((other) => overlap(place, other)));
+  return width <= box.width && 2 * LABEL_HEIGHT <= box.height ? [...outside, inside] : outside;
+}
+
+/**
+ * Writes each name by its outline, unless it has no free place, or is far wider than the work.
  * @type {(c: CanvasRenderingContext2D, outlines: (Rect & { name: string })[], view: Rect) => void}
  */
 function drawNames(c, outlines, view) {
@@ -191,9 +206,9 @@ function drawNames(c, outlines, view) {
   const labels = [];
   for (const box of outlines) {
     const width = c.measureText(box.name).width + 12;
-    const x = clamp(box.x - 4, view.x, view.x + view.width - width);
-    const label = { x, y: Math.max(box.y - 3 - LABEL_HEIGHT, view.y), width, height: LABEL_HEIGHT };
-    if (outlines.length > 1 && width > 3 * box.width || labels.some((other) => overlap(label, other))) continue;
+    if (outlines.length > 1 && width > 3 * box.width) continue;
+    const label = placesForName(box, width, outlines, view).find((place) => !labels.some((other) => overlap(place, other)));
+    if (!label) continue;
     labels.push(label);
     c.fillStyle = INK;
     c.fillRect(label.x, label.y, label.width, label.height);

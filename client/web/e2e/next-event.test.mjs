@@ -9,6 +9,7 @@ import { checkDesk, coloursOf, confirmStep, openWithRole, press, section, tab, w
 import {
   adminApi, api, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, RED, sendAs, shot, until, WAIT, WHITE,
 } from "./harness.mjs";
+import { quickTap } from "./screens.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
 const TITLE = "<b>Spring</b> & friends";
@@ -103,6 +104,29 @@ check("the finished event is an atlas, in which a work has a link", async () => 
   await waitMiddle(page, WHITE);
 });
 
+check("a double tap zooms the atlas", async () => {
+  const { x, y, width, height } = await page.locator("canvas").boundingBox();
+  const waitLeftEdge = (alpha) => page.waitForFunction((want) => {
+    const canvas = document.querySelector("canvas");
+    return canvas.getContext("2d").getImageData(0, canvas.height / 2, 1, 1).data[3] === want;
+  }, alpha);
+  await waitLeftEdge(0); // the whole board leaves a margin
+  await quickTap(page, x + width / 2, y + height / 2, 2);
+  await waitLeftEdge(255);
+});
+
+check("a work's name stays off its neighbours", async () => {
+  const written = await page.evaluate(() => {
+    const middles = {};
+    const context = { measureText: () => ({ width: 40 }), fillRect() {}, fillText: (name, _, y) => (middles[name] = y) };
+    const stack = [["top", 100, 100], ["large", 200, 100], ["small", 300, 10], ["bottom", 310, 90]];
+    const outlines = stack.map(([name, y, height]) => ({ name, x: 100, y, width: 100, height }));
+    window.drawNames(context, outlines, { x: 0, y: 0, width: 500, height: 500 });
+    return middles;
+  });
+  assert.deepEqual(written, { top: 88, large: 211, bottom: 414 });
+});
+
 check("a copy of that page works without the node, in the visitor's language", async () => {
   const folder = mkdtempSync(join(tmpdir(), "event-"));
   for (const file of ["index.html", "style.css", "texts.js", "viewer.js", "page.js", "board.png", "frame-0.png"]) {
@@ -136,6 +160,13 @@ check("the host renames, hides and cleans the finished event, although the board
   await confirmStep(host);
   await waitVisible(host, "Hidden", "#desk li");
   await until(async () => (await totals()).status === 404, "the page to be hidden");
+  const visitor = await page.context().browser().newPage({ ...PHONE, locale: "de" });
+  await visitor.goto(page.url(), WAIT);
+  await visitor.getByText("Diese Veranstaltung hat keine öffentliche Seite.").waitFor(WAIT);
+  await shot(visitor, "hidden-event");
+  await assertAccessible(visitor, "hidden event");
+  assert.equal(await visitor.getByRole("link").evaluate((link) => link.pathname), "/");
+  await visitor.close();
 
   await manage("Remove something…");
   for (const [name, value] of Object.entries({ X: SPOT.x, Y: SPOT.y, Width: 2, Height: 2 })) {
