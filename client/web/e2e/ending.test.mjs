@@ -1,7 +1,9 @@
 // A player finishes a template, looks up her rank, sees the board close, and saves her card. A projector shows the ending too.
 
 import assert from "node:assert/strict";
-import { api, check, dismissEnding, followLink, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE } from "./harness.mjs";
+import {
+  adminApi, api, check, dismissEnding, followLink, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE,
+} from "./harness.mjs";
 import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
 
@@ -93,4 +95,13 @@ check("a projector shows the ending by itself, and a pause is no ending", async 
   assert.equal(await middleOf("The finished board"), RED);
   await settings({ frozen: true, paused: true });
   await page.waitForSelector("#ending", { state: "detached" });
+});
+
+check("after a dismissed ending, the next event brings the player's template back", async () => {
+  await page.goto(process.env.PLACED_URL);
+  await settings({ frozen: true, paused: false });
+  await dismissEnding(page);
+  await page.waitForSelector("#template-bar[hidden]", { state: "attached" });
+  await adminApi("next-event", "POST", { ends: 1 });
+  await waitText(page, "#template-progress", "4 to go");
 });

@@ -9,7 +9,7 @@ import { sentWhole } from "../../protocol/settings.ts";
 import { fetchOK, fetchRankings } from "../rankings/server.ts";
 import { Finale } from "./finale.ts";
 import { archiveURL } from "./images.ts";
-import { findOutcome, survey, type Outcome } from "./outcome.ts";
+import { findOutcome, isBlank, survey, type Outcome } from "./outcome.ts";
 import { Pace } from "./pace.ts";
 import texts from "./texts.json";
 
@@ -54,11 +54,14 @@ export class Ending {
     this.#finale?.remove();
   }
 
-  /** Notices a rollback or the start of the next event, and asks the node when that is due. A dismissed ending costs nothing. */
+  /** Notices a rollback or the start of the next event, and asks the node when that is due. A dismissed ending sends no request. */
   async #tick(): Promise<void> {
     const { session } = this.#page;
     const dismissed = this.#outcome !== null && this.#finale === null;
-    if (document.hidden || dismissed || this.#asking || session.state.kind !== "live") return;
+    if (session.state.kind !== "live") return;
+    const { dataset } = document.documentElement;
+    if (dismissed && "ended" in dataset && isBlank(session.board)) delete dataset["ended"]; // the next event has cleared the board
+    if (document.hidden || dismissed || this.#asking) return;
     const settings = session.settings!;
     const { painted, hash } = survey(session.board, settings);
     const whole = sentWhole(settings);

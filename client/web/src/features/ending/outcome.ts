@@ -59,6 +59,12 @@ async function archivedOutcome(sources: Sources, archived: number): Promise<Outc
   return file.placements === 0 ? null : { archived, title: file.title, totals, winners: [], complete: true };
 }
 
+/** Reports whether the page has some of the board's tiles, and all of them are blank. It stops at the first that is not. */
+export function isBlank(board: BoardView): boolean {
+  const chunks = [...rectChunks(board.scope)];
+  return chunks.length > 0 && !chunks.some((chunk) => board.tilesOf(chunk)?.some((colour) => colour !== 0));
+}
+
 /** Counts the tiles that are not blank, and returns a hash that changes with them. */
 export function survey(board: BoardView, { width, height }: Size): { painted: number; hash: number } {
   let [painted, hash] = [0, 0];
