@@ -4,6 +4,7 @@ import { seeded } from "../e2e/seeded.mjs";
 import { Viewport } from "../src/engine/viewport.ts";
 import { Gif } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
+import { closeUp } from "../src/features/stream/close-up.ts";
 import { invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
 
 /** Decodes the first frame of a GIF with 256 colours, a loop block and a timing block. */
@@ -65,4 +66,11 @@ test("the projector invites to an address that guests can open, and its link hid
   assert.deepEqual(invitationOf(projectorLink(local, local, ""), local), { address: "", code: "" });
   assert.equal(invitationOf(projectorLink(local, local, ""), named).address, named);
   assert.deepEqual(invitationOf(projectorLink(named, "https://other.example/", "Rude"), named), { address: named, code: "" });
+});
+
+test("the projector's close-up stays on the board, or centres a board that is narrower than the screen", () => {
+  const [board, screen] = [{ x: 100, y: 200, width: 300, height: 300 }, { width: 1000, height: 600 }];
+  assert.deepEqual(closeUp({ x: 240, y: 360 }, 10, board, screen), { x: 240, y: 360, zoom: 10 });
+  assert.deepEqual(closeUp({ x: 100, y: 499 }, 10, board, screen), { x: 150, y: 470, zoom: 10 });
+  assert.deepEqual(closeUp({ x: 100, y: 200 }, 10, { ...board, width: 40 }, screen), { x: 120, y: 230, zoom: 10 });
 });

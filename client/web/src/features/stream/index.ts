@@ -2,12 +2,10 @@
 // sidebar.ts shows how to join.
 
 import { addTexts, h, t } from "../../app.js";
-import type { View } from "../../engine/viewport.ts";
 import { randomTile, viewOfLink } from "../../page/board/address.ts";
-import type { Stage } from "../../page/board/stage.ts";
 import type { PageParts } from "../../page/features.ts";
-import { clamp, type Point } from "../../protocol/grid.ts";
 import { shownArea } from "../../protocol/settings.ts";
+import { closeUp } from "./close-up.ts";
 import { Sidebar } from "./sidebar.ts";
 import texts from "./texts.json";
 
@@ -69,18 +67,8 @@ async function nextShot(page: PageParts, closeUps: number): Promise<void> {
   const spot = closeUps < CLOSE_UPS && zoom > camera.fitZoom ? await session.hottest(anywhere) : null;
   const flightMs = stage.flightMs === 0 ? 0 : FLIGHT_MS;
   const waiting = spot === null && camera.fitted;
-  if (spot !== null) camera.flyTo(closeUp(stage, spot, zoom), performance.now(), flightMs);
+  if (spot !== null) camera.flyTo(closeUp(spot, zoom, shownArea(settings), camera), performance.now(), flightMs);
   else if (!waiting) camera.flyToFit(performance.now(), flightMs);
   stage.moved();
   setTimeout(() => void nextShot(page, spot === null ? 0 : closeUps + 1), waiting ? WAIT_MS : SHOT_MS);
-}
-
-/** Returns a view of a spot that shows as little as possible beyond the board's edges. */
-function closeUp({ camera, renderer }: Stage, spot: Point, zoom: number): View {
-  const within = (at: number, first: number, side: number, px: number) => {
-    const reach = Math.min(side, px / zoom) / 2;
-    return clamp(at, first + reach, first + side - reach);
-  };
-  const { x, y, width, height } = shownArea(renderer.settings!);
-  return { x: within(spot.x, x, width, camera.width), y: within(spot.y, y, height, camera.height), zoom };
 }
