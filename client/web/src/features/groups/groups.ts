@@ -53,6 +53,7 @@ export class Groups {
   readonly #blocked = new BlockedTiles();
   readonly #damage = new DamageWatch();
   readonly #offer = { picture: h("span", { class: "template-preview", "aria-hidden": "true" }), name: h("strong"), note: h("span") };
+  #offeredPixels: Entry["pixels"] | undefined;
   #hidden = loadObject(HIDDEN_KEY, { id: "" }).id;
   #onArrival: (() => void) | null = null; // runs when the linked group has arrived
   #choosing: Promise<unknown> = Promise.resolve(); // see #choose
@@ -118,7 +119,8 @@ export class Groups {
       const arrived = this.#onArrival;
       this.#onArrival = null;
       const pixels = this.#newestOf(linked.id)?.pixels;
-      this.#offer.picture.replaceChildren(...(pixels ? [canvasOf(pixels)] : []));
+      if (pixels !== this.#offeredPixels) this.#offer.picture.replaceChildren(...(pixels ? [canvasOf(pixels)] : []));
+      this.#offeredPixels = pixels;
       setText(this.#offer.name, linked.name);
       setText(this.#offer.note, followed === undefined ? this.#introduce(linked) : t("group.wouldLeave", { name: followed.name }));
       arrived?.();
