@@ -18,7 +18,7 @@ const FILL = 0.7;
 
 export class MyTiles {
   readonly #host: MyTilesHost;
-  readonly #card = h("section", { class: "card", id: "mine", "aria-labelledby": "mine-title", tabindex: -1, hidden: true });
+  readonly #card = h("section", { class: "card below-board", id: "mine", "aria-labelledby": "mine-title", tabindex: -1, hidden: true });
   readonly #countRequests = new AnswerOrder();
   #view: "welcome" | "list" = "list";
   #loader: Loader | null = null; // null while the card is closed

@@ -16,7 +16,7 @@ const FLIGHT_MS = 220;
 export const ZOOM_INSPECT = 3;
 /** The space that uncover leaves between a tile and a panel, px. */
 const CLEARANCE_PX = 16;
-/** Up to this width, "My tiles" is as wide as the screen, so a fitted board moves above it. */
+/** Up to this width, a card is as wide as the screen. A fitted board moves above one with the class "below-board". */
 const PHONE_PX_MAX = 640;
 
 export interface StageEvents {
@@ -220,7 +220,7 @@ export class Stage {
   measure(estimateSize = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
-    const bars = [...this.#dock.querySelectorAll(width > PHONE_PX_MAX ? ".row, .palette" : ".row, .palette, #mine")];
+    const bars = [...this.#dock.querySelectorAll(width > PHONE_PX_MAX ? ".row, .palette" : ".row, .palette, .below-board")];
     const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
     this.camera.fills &&= !document.documentElement.matches("[data-desk], [data-stream]"); // these need the whole board
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
