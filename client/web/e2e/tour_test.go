@@ -11,7 +11,7 @@ func TestTour(t *testing.T) {
 	for _, tour := range []string{
 		"320x568-en", "390x664-en", "1440x900-en",
 		"320x568-de", "320x568-es", "320x568-fr", "320x568-pl",
-		"844x390-fr", "1280x640-de",
+		"568x320-pl", "844x390-fr", "1280x640-de",
 	} {
 		t.Run(tour, func(t *testing.T) {
 			t.Parallel()

@@ -1,8 +1,9 @@
 // Leads the player through a template: it rings a wrong tile, selects its colour, places it on request and moves on.
 
-import { t } from "../../app.js";
+import { element, t } from "../../app.js";
 import { unsettledOf } from "../../engine/pending.ts";
 import type { Mark } from "../../engine/scene.ts";
+import { keepInSight } from "../../page/board/clearance.ts";
 import type { Guide } from "../../page/board/placing.ts";
 import type { PageParts } from "../../page/features.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
@@ -33,6 +34,7 @@ export class TemplateGuide implements Guide {
   readonly #list: TemplateList;
   readonly #groups: Groups;
   readonly #queuedForGroup = new Map<string, number>(); // the colours of the player's tiles that a group wanted
+  readonly #queuedForOwn = new Map<string, Visible>(); // the player's own templates that wanted the queued tiles
   readonly #own = new Map<string, number>(); // when each of the player's tiles was last seen on its way
   #presented = false; // the player was led to the target
   #aimed = "";
@@ -44,6 +46,12 @@ export class TemplateGuide implements Guide {
     this.#page = page;
     this.#list = list;
     for (const type of ["pointermove", "pointerdown", "keydown"]) document.addEventListener(type, () => (this.#aiming = true), true);
+    // The palette may open over the ring. When it closes, the banners of a small screen return.
+    let toggled = false; // a palette that folds by itself must not move the view of a link
+    document.getElementById("palette-fold")?.addEventListener("click", () => (toggled = true));
+    new ResizeObserver(() => {
+      if ((toggled || this.#presented) && this.ready && page.placing.selected === null) keepInSight(page.stage, this.target!);
+    }).observe(element("palette", HTMLElement));
   }
 
   /** Whether the player can see the target, so that a press places it. */
@@ -63,6 +71,7 @@ export class TemplateGuide implements Guide {
       if (this.#groupEntryOf(tile) !== undefined) this.#queuedForGroup.set(keyOf(tile), tile.colour);
     }
     for (const [key, ms] of this.#own) if (now - ms > OWN_TILE_MS) for (const map of [this.#own, this.#queuedForGroup]) map.delete(key);
+    this.#cancelOutdated(queue);
 
     const entry = this.#list.current;
     if (entry === null) return this.#setTarget(null);
@@ -79,6 +88,26 @@ export class TemplateGuide implements Guide {
     } else if (!template.needs(this.#list.boardFor(entry), target)) {
       this.#setTarget(this.#find(entry, null)); // somebody else is painting here
     }
+  }
+
+  /** Cancels the queued tiles of the player's own template, if a move or a correction has made them wrong. */
+  #cancelOutdated(queue: readonly Mark[]): void {
+    const { session, ui } = this.#page;
+    const idOf = (tile: Mark) => `${keyOf(tile)},${tile.colour}`;
+    const wants = (entry: Visible, { x, y, colour }: Mark) => entry.template.colourAt(x, y) === colour;
+    const kept = queue.filter((tile) => {
+      const entry = this.#queuedForOwn.get(idOf(tile));
+      return entry === undefined || wants(entry, tile);
+    });
+    this.#queuedForOwn.clear();
+    for (const tile of kept) {
+      const entry = this.#list.entryAt(tile);
+      if (entry !== undefined && entry.shared === undefined && wants(entry, tile)) this.#queuedForOwn.set(idOf(tile), entry);
+    }
+    if (kept.length === queue.length) return;
+    queue.forEach(() => session.disarm()); // the session can cancel only its newest tile
+    for (const { x, y, colour } of kept) void session.place(x, y, colour);
+    ui.toast(t("template.unqueued"));
   }
 
   /** Leads to the ringed tile, or skips it if the player is there already. */

@@ -136,7 +136,8 @@ export class Placing {
 
   /** Call this before each frame. */
   frame(): void {
-    this.#clearance.frame(this.#selected ?? this.#stage.renderer.scene.overlay?.target ?? this.#session.armed);
+    const next = this.#selected ?? this.#stage.renderer.scene.overlay?.target;
+    this.#clearance.frame([...this.#marks, ...this.#session.queue, ...(next ? [next] : [])]);
   }
 
   /** Handles a tap or click on the board. */
