@@ -16,7 +16,6 @@ const COLUMNS_NARROW_MAX = 9;
 const COLUMNS_PHONE_MAX = 7; // of 44 px each on a screen of 360
 /** A screen without room for both the board and the palette. style.css has the same query. */
 const SMALL = "(max-width: 640px), (max-height: 480px)";
-const EYE = "M2 12s3.6-7 10-7 10 7 10 7-3.6 7-10 7-10-7-10-7z";
 
 export class Palette {
   /** While it is set, no colour counts as selected, so nothing can be placed. */
@@ -161,7 +160,7 @@ export class Palette {
     const input = h("input", { type: "radio", name: "colour", value, checked, "aria-label": name });
     const chip = h("span", { class: css === null ? "chip look" : "chip" });
     if (css !== null) chip.style.backgroundColor = css;
-    else chip.append(eye());
+    else chip.append(element("eye", HTMLTemplateElement).content.cloneNode(true));
     if (this.#symbols && css !== null) chip.dataset["symbol"] = symbolOf(Number(value));
     const key = value === LOOK ? undefined : COLOUR_KEYS[Number(value)];
     if (key !== undefined) input.setAttribute("aria-keyshortcuts", key);
@@ -174,17 +173,4 @@ export class Palette {
     this.#swatch.style.background = colour === null ? "" : this.css(colour);
     this.onChange();
   }
-}
-
-function eye(): SVGElement {
-  const ns = "http://www.w3.org/2000/svg";
-  const svg = document.createElementNS(ns, "svg");
-  svg.setAttribute("viewBox", "0 0 24 24");
-  svg.setAttribute("aria-hidden", "true");
-  const path = document.createElementNS(ns, "path");
-  path.setAttribute("d", EYE);
-  const pupil = document.createElementNS(ns, "circle");
-  for (const [name, value] of [["cx", "12"], ["cy", "12"], ["r", "3"]] as const) pupil.setAttribute(name, value);
-  svg.append(path, pupil);
-  return svg;
 }
