@@ -116,6 +116,15 @@ test("queued tiles are sent in order, one at a time, as turns allow", async () =
   assert.deepEqual([queued(f), f.refused], [[], [Code.banned]]);
 });
 
+test("one queued tile can be cancelled without a connection, and the others keep their order", async () => {
+  const f = await saver(3, 0);
+  for (const x of [60, 61, 62]) f.placements.place(x, 60, 4, 3000);
+  f.close();
+  f.placements.disarmAt(61, 60);
+  f.placements.disarmAt(62, 61);
+  assert.deepEqual(queued(f), [60, 62]);
+});
+
 test("the newest queued tile is the one to be replaced or cancelled", async () => {
   const f = await saver(3, 0);
   for (const x of [60, 61, 62, 63, 60]) f.placements.place(x, 60, 4, 3000);

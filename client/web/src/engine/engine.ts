@@ -160,6 +160,8 @@ export class Engine {
         return void (s.placements.reserving = c.on);
       case "release":
         return this.#answer(c.id, s.placements.release(c.from, c.to));
+      case "disarmAt":
+        return s.placements.disarmAt(c.x, c.y);
       case "disarmAll":
         return s.placements.disarm(Infinity);
       case "sync":

@@ -115,6 +115,13 @@ export class Placements {
     this.#events.pending();
   }
 
+  /** Cancels the armed placement on one tile, if there is one. */
+  disarmAt(x: number, y: number): void {
+    this.#queue = this.#queue.filter((other) => other.tile.x !== x || other.tile.y !== y);
+    this.#scheduleArmed();
+    this.#events.pending();
+  }
+
   /** The remaining undo delay of the first armed tile. */
   get undoLeftMs(): number {
     return Math.max(0, (this.#queue[0]?.undoUntilMs ?? 0) - this.#deps.clock.now());

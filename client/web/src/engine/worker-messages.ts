@@ -40,6 +40,7 @@ export type Call =
   | { readonly name: "start"; readonly poll: boolean; readonly mayBeSignedIn: boolean }
   | { readonly name: "connect" | "checkUser" | "expectRename" | "reconnect" | "retryNow" | "park" | "disarm" | "disarmAll" }
   | { readonly name: "wake"; readonly sleptMs: number }
+  | { readonly name: "disarmAt"; readonly x: number; readonly y: number }
   | { readonly name: "setReserving"; readonly on: boolean }
   | { readonly name: "release"; readonly id: number; readonly from: Mark; readonly to: Mark | null }
   | { readonly name: "sync"; readonly id: number }

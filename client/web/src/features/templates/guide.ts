@@ -92,21 +92,22 @@ export class TemplateGuide implements Guide {
 
   /** Cancels the queued tiles of the player's own template, if a move or a correction has made them wrong. */
   #cancelOutdated(queue: readonly Mark[]): void {
-    const { session, ui } = this.#page;
+    const { session, placing, ui } = this.#page;
+    if (session.disarmAt === undefined) return; // a page from before an upgrade lacks it
     const idOf = (tile: Mark) => `${keyOf(tile)},${tile.colour}`;
     const wants = (entry: Visible, { x, y, colour }: Mark) => entry.template.colourAt(x, y) === colour;
-    const kept = queue.filter((tile) => {
+    const outdated = queue.filter((tile) => {
       const entry = this.#queuedForOwn.get(idOf(tile));
-      return entry === undefined || wants(entry, tile);
+      return entry !== undefined && !wants(entry, tile);
     });
     this.#queuedForOwn.clear();
-    for (const tile of kept) {
+    for (const tile of queue) {
       const entry = this.#list.entryAt(tile);
       if (entry !== undefined && entry.shared === undefined && wants(entry, tile)) this.#queuedForOwn.set(idOf(tile), entry);
     }
-    if (kept.length === queue.length) return;
-    queue.forEach(() => session.disarm()); // the session can cancel only its newest tile
-    for (const { x, y, colour } of kept) void session.place(x, y, colour);
+    if (outdated.length === 0) return;
+    for (const { x, y } of outdated) session.disarmAt(x, y);
+    placing.sender.lastCount = 1; // or Cancel would take older tiles in their place
     ui.toast(t("template.unqueued"));
   }
 

@@ -188,6 +188,11 @@ export class RemoteSession {
     this.#send({ name: "disarm" });
   }
 
+  /** Cancels the armed placement on one tile. */
+  disarmAt(x: number, y: number): void {
+    this.#send({ name: "disarmAt", x, y });
+  }
+
   disarmAll(): void {
     this.#send({ name: "disarmAll" });
   }
