@@ -36,6 +36,8 @@ async function assertInSight(what, ...tiles) {
       .filter((e) => e.checkVisibility({ visibilityProperty: true }) && covers(e.getBoundingClientRect()))
       .map((e) => `${e.id || e.className} covers ${x},${y}`);
   }), tiles);
+  const toasts = await page.locator("#toasts").boundingBox();
+  if (toasts.y < 0 || toasts.y + toasts.height > page.viewportSize().height) found.push("a message is off the screen");
   faults.push(...found.map((fault) => `${what}: ${fault}`));
 }
 
@@ -53,6 +55,11 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
     page = suite.pages.page = await open({ viewport: { width, height }, hasTouch: true }, `player${y}`, observed);
     await placeAs(`player${y}`, 0, y, 5);
     await waitText(page, "#timer", "Next tile in");
+    await lookAt(page, 40, y, 24);
+    await page.press("#board", "i");
+    await page.waitForSelector("#tile");
+    await assertInSight("card-by-key", [40, y]);
+    await page.tap("#tile-close");
     await tapTile(50, y);
     await page.waitForSelector("#tile");
     await assertInSight("card", [50, y]);
@@ -82,8 +89,10 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
     await page.tap("#template-next");
     await waitText(page, "#timer", "2 queued");
     await assertInSight("ring-and-queue", [100, y], [101, y]);
-    await page.tap("#palette-fold");
+    await page.keyboard.press("c");
     await assertInSight("ring-and-palette", [101, y]);
+    await page.$eval(".toast", (toast) => toast.before(toast.cloneNode(true)));
+    await assertInSight("two-messages", [101, y]);
     await page.tap("#palette-fold");
     await assertInSight("ring-again", [101, y]);
     await page.evaluate(() => document.getElementById("toasts").replaceChildren());

@@ -46,12 +46,21 @@ export class TemplateGuide implements Guide {
     this.#page = page;
     this.#list = list;
     for (const type of ["pointermove", "pointerdown", "keydown"]) document.addEventListener(type, () => (this.#aiming = true), true);
-    // The palette may open over the ring. When it closes, the banners of a small screen return.
-    let toggled = false; // a palette that folds by itself must not move the view of a link
-    document.getElementById("palette-fold")?.addEventListener("click", () => (toggled = true));
+    this.#watchPalette();
+  }
+
+  /** Keeps the ring in sight when the palette opens. It does so again when it closes, because a small screen's banners then return. */
+  #watchPalette(): void {
+    const { stage, placing } = this.#page;
+    const palette = element("palette", HTMLElement);
+    let wasOpen = palette.offsetHeight > 0;
+    let openedWithRing = false;
     new ResizeObserver(() => {
-      if ((toggled || this.#presented) && this.ready && page.placing.selected === null) keepInSight(page.stage, this.target!);
-    }).observe(element("palette", HTMLElement));
+      const open = palette.offsetHeight > 0;
+      if (open && !wasOpen) openedWithRing = this.ready;
+      wasOpen = open;
+      if (openedWithRing && this.ready && placing.selected === null) keepInSight(stage, this.target!);
+    }).observe(palette);
   }
 
   /** Whether the player can see the target, so that a press places it. */

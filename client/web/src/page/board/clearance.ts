@@ -12,7 +12,7 @@ const CONTROLS = ".top > :not(.gap), .banner, .sides > *, .panel:not(:modal)";
 /** The space between a tile and a message, px. A template's ring fits into it. */
 const GAP_PX = 12;
 
-/** Moves a tile off the panels, from the highest down. So if there is no room between them, the tile stays clear of the dock. */
+/** Pans the view until no panel covers a tile. The dock comes last, so it wins if room is short. */
 export function keepInSight(stage: Stage, tile: Point): void {
   for (const panel of [...document.querySelectorAll(PANELS)].sort((a, b) => boxOf(a).top - boxOf(b).top)) stage.uncover(tile, panel);
 }
@@ -42,27 +42,29 @@ export class Clearance {
     const { sight, ratio } = this.#stage.camera;
     const side = sight.view.zoom + 2 * GAP_PX;
     const rooms = tiles.map(({ x, y }) => new DOMRect(sight.deviceX(x) / ratio - GAP_PX, sight.deviceY(y) / ratio - GAP_PX, side, side));
-    if (coveredBy(boxOf(this.#hints), rooms).length > 0) this.#hints.style.visibility = "hidden";
+    if (covers(boxOf(this.#hints), rooms)) this.#hints.style.visibility = "hidden";
     this.#liftToasts([...rooms, boxOf(this.#cancel)]);
   }
 
   /**
    * If the toasts cover one of these boxes, it moves them up to the nearest free place.
-   * Without one, they lie over the header. Taps pass through them.
+   * Without one, they lie over the header, or else over the panels below the boxes. Taps pass through them.
    */
   #liftToasts(boxes: readonly DOMRect[]): void {
     const toasts = boxOf(this.#toasts);
     const { top } = toasts;
-    const covered = coveredBy(toasts, boxes);
-    if (covered.length === 0) return;
+    if (!covers(toasts, boxes)) return;
     const obstacles = [...boxes, ...[...document.querySelectorAll(CONTROLS)].map(boxOf)];
     for (const obstacle of obstacles.sort((a, b) => b.bottom - a.bottom)) {
       if (overlap(obstacle, toasts)) toasts.y = obstacle.top - toasts.height - 1;
     }
-    if (toasts.y < 0) toasts.y = Math.min(GAP_PX, ...covered.map((box) => box.top - toasts.height));
+    if (toasts.y < 0) {
+      toasts.y = GAP_PX;
+      for (const box of [...boxes].sort((a, b) => a.top - b.top)) if (overlap(box, toasts)) toasts.y = box.bottom;
+    }
     this.#toasts.style.translate = `0 ${toasts.y - top}px`;
   }
 }
 
 const boxOf = (e: Element) => e.getBoundingClientRect();
-const coveredBy = (message: DOMRect, boxes: readonly DOMRect[]) => boxes.filter((box) => overlap(box, message));
+const covers = (message: DOMRect, boxes: readonly DOMRect[]) => boxes.some((box) => overlap(box, message));

@@ -52,7 +52,7 @@ export class Placing {
   #disabled = false; // a past or saved board is shown
   #selected: Point | null = null;
   #forPlacing = false; // the tile was selected for placing, so it has no card
-  #touched = false; // it was selected by touch
+  #withoutMouse = false; // it was selected by touch, or inspected by a key
   #marks: readonly Mark[] = []; // oldest first; only on boards with saved turns
   #dragExplained = false;
   #cursor: Point | null = null;
@@ -76,7 +76,7 @@ export class Placing {
       },
     });
     // The board must not move under a mouse that inspects, because its next click may place.
-    this.#clearance = new Clearance(stage, () => (this.#touched || this.#forPlacing ? this.#selected : null));
+    this.#clearance = new Clearance(stage, () => (this.#withoutMouse || this.#forPlacing ? this.#selected : null));
     this.#placeButton.addEventListener("click", () => this.press());
     this.#unmarkButton.addEventListener("click", () => this.#setMarks([]));
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
@@ -258,7 +258,7 @@ export class Placing {
   /** Opens the card of the cursor's tile, or else of the selected or the middle one. */
   inspect(): void {
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
-    if (tile !== null && !this.#disabled) this.select(tile);
+    if (tile !== null && !this.#disabled) this.select(tile, false, true);
   }
 
   /** Escape: drops the marks, or else a tile's card, or else the newest waiting tiles, or else the selection, or else the colour. */
@@ -299,7 +299,7 @@ export class Placing {
     const colour = this.#brush;
     if (colour === null) return false;
     if (!(await this.mayPlace())) {
-      this.select(tile, true, this.#touched);
+      this.select(tile, true, this.#withoutMouse);
       return false;
     }
     const selected = this.#selected;
@@ -342,10 +342,10 @@ export class Placing {
   // ---- the selected tile ----
 
   /** Selects a tile, or none. Unless it is selected for placing, its card opens. */
-  select(tile: Point | null, forPlacing = false, touched = false): void {
+  select(tile: Point | null, forPlacing = false, withoutMouse = false): void {
     this.#selected = tile;
     this.#forPlacing = forPlacing && tile !== null;
-    this.#touched = touched;
+    this.#withoutMouse = withoutMouse;
     this.#stage.renderer.scene.selected = tile;
     if (tile === null && this.#card.element.contains(document.activeElement)) this.#stage.canvas.focus();
     this.#card.setTile(forPlacing ? null : tile);
@@ -378,7 +378,7 @@ export class Placing {
     const focused = document.activeElement;
     this.#placeButton.hidden = button === null;
     // On a phone, Place takes the room of a template and of the queue. A finger needs a way back to them.
-    const hidesOthers = this.#touched && this.#forPlacing && (this.#stage.renderer.scene.overlay?.target ?? this.#session.armed) !== null;
+    const hidesOthers = this.#withoutMouse && this.#forPlacing && (this.#stage.renderer.scene.overlay?.target ?? this.#session.armed) !== null;
     this.#unmarkButton.hidden = !this.marking && !hidesOthers;
     if ([this.#placeButton, this.#unmarkButton].some((e) => e === focused && e.hidden)) this.#stage.canvas.focus();
     this.#explainDrag();
