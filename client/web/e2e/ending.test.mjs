@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, check, dismissEnding, followLink, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE,
+  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE,
 } from "./harness.mjs";
 import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
@@ -104,4 +104,6 @@ check("after a dismissed ending, the next event brings the player's template bac
   await page.waitForSelector("#template-bar[hidden]", { state: "attached" });
   await adminApi("next-event", "POST", { ends: 1 });
   await waitText(page, "#template-progress", "4 to go");
+  assert.equal(await page.locator("#ending").count(), 0, "the ending has opened again");
+  ignoreFaults(/503/); // the node was still making the event's files
 });

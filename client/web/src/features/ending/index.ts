@@ -31,6 +31,7 @@ export class Ending {
   #hash: number | null = null; // of the board, at the last tick
   #imagesAreOld = false;
   #asking = false;
+  #wasBlank = false;
 
   /** people is the size of the crowd that saw the board close. */
   constructor(page: PageParts, people: number) {
@@ -54,14 +55,11 @@ export class Ending {
     this.#finale?.remove();
   }
 
-  /** Notices a rollback or the start of the next event, and asks the node when that is due. A dismissed ending sends no request. */
+  /** Notices a rollback or the start of the next event, and asks the node when that is due. */
   async #tick(): Promise<void> {
     const { session } = this.#page;
-    const dismissed = this.#outcome !== null && this.#finale === null;
-    if (session.state.kind !== "live") return;
-    const { dataset } = document.documentElement;
-    if (dismissed && "ended" in dataset && isBlank(session.board)) delete dataset["ended"]; // the next event has cleared the board
-    if (document.hidden || dismissed || this.#asking) return;
+    if (session.state.kind !== "live" || (this.#dismissed && !this.#nextEventMayHaveBegun())) return;
+    if (document.hidden || this.#asking) return;
     const settings = session.settings!;
     const { painted, hash } = survey(session.board, settings);
     const whole = sentWhole(settings);
@@ -82,9 +80,22 @@ export class Ending {
     if (outcome !== undefined && this.#button.isConnected) this.#setOutcome(outcome, !whole && outcome?.archived === 0);
   }
 
+  get #dismissed(): boolean {
+    return this.#outcome !== null && this.#finale === null;
+  }
+
+  /** Reports whether a dismissed ending should ask the node. New settings make that due, and so does a board that turns blank. */
+  #nextEventMayHaveBegun(): boolean {
+    if (this.#outcome?.archived !== 0) return false; // it is known to have begun
+    const blank = isBlank(this.#page.session.board);
+    if (blank && !this.#wasBlank) this.refresh();
+    this.#wasBlank = blank;
+    return this.#pace.isDue(performance.now());
+  }
+
   /** The overview, which is the picture of a huge board, may have changed without notice. */
   #setOutcome(outcome: Outcome | null, showsOverview: boolean): void {
-    const before = this.#outcome;
+    const [before, dismissed] = [this.#outcome, this.#dismissed];
     const imagesAreOld = this.#imagesAreOld || showsOverview || before?.complete !== outcome?.complete;
     this.#imagesAreOld = false;
     this.#outcome = outcome;
@@ -93,7 +104,7 @@ export class Ending {
     if (outcome !== null && outcome.archived === before?.archived) return this.#finale?.update(outcome, imagesAreOld);
     this.#finale?.remove();
     this.#finale = null;
-    if (outcome !== null && (this.#stream || this.#claimFirstShowing(outcome))) this.#open();
+    if (outcome !== null && (this.#stream || (!dismissed && this.#claimFirstShowing(outcome)))) this.#open();
   }
 
   /** Returns true once for each ending, but not while the staff work on the desk. The next ending has other settings. */
