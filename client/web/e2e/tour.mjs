@@ -2,9 +2,9 @@
 // So it finds controls by their IDs, never by their texts.
 
 import { lookAt, tab, touch } from "./desk.mjs";
-import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, settings, suite, tokenOf, tokens, until, waitReady } from "./harness.mjs";
+import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, settings, suite, tokenOf, tokens, until, waitIdle, waitReady } from "./harness.mjs";
 import { photo, pixelArt } from "./panels.mjs";
-import { waitText } from "./screens.mjs";
+import { resize, waitText } from "./screens.mjs";
 import { chapter, DEVICE, IS_PHONE, stop } from "./tour-stop.mjs";
 
 const { PLACED_URL, PLACED_ADMIN_URL, PLACED_ADMIN_TOKEN } = process.env;
@@ -222,6 +222,8 @@ chapter("the host's desk", async () => {
   await host.waitForSelector("#template-bar");
   await touch(host, host.locator("#desk-open"));
   await host.waitForSelector("#template-bar", { state: "hidden" });
+  await resize(host, 320, 300); // as above a phone's keyboard: the board has no height, and drawing it must not throw
+  await waitIdle(host);
   await host.goto("about:blank");
 });
 

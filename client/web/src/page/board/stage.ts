@@ -16,7 +16,7 @@ const FLIGHT_MS = 220;
 export const ZOOM_INSPECT = 3;
 /** The space that uncover leaves between a tile and a panel, px. */
 const CLEARANCE_PX = 16;
-/** Up to this width, a card is as wide as the screen. A fitted board moves above one with the class "below-board". */
+/** Up to this width, a card is as wide as an upright screen. A fitted board moves above one with the class "below-board". */
 const PHONE_PX_MAX = 640;
 
 export interface StageEvents {
@@ -213,6 +213,7 @@ export class Stage {
   /** Gives the canvas its size in device pixels. */
   #resize(width: number, height: number): void {
     const { scene } = this.renderer;
+    if (height === 0) return; // above a phone's keyboard, the desk takes the whole screen. Drawing an empty canvas would throw
     if (scene.device.width !== width || scene.device.height !== height) scene.device = { width, height };
   }
 
@@ -220,7 +221,7 @@ export class Stage {
   measure(estimateSize = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
-    const bars = [...this.#dock.querySelectorAll(width > PHONE_PX_MAX ? ".row, .palette" : ".row, .palette, .below-board")];
+    const bars = [...this.#dock.querySelectorAll(width > Math.min(height, PHONE_PX_MAX) ? ".row, .palette" : ".row, .palette, .below-board")];
     const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
     this.camera.fills &&= !document.documentElement.matches("[data-desk], [data-stream]"); // these need the whole board
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
