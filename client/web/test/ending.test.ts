@@ -116,6 +116,7 @@ test("a template is celebrated once, and only if the page saw it unfinished", ()
   assert.deepEqual([sees(1, 1), sees(2, 0), sees(1, 0, 0, 3)], [false, false, false], "moved, or cut to what is right");
   assert.deepEqual([sees(1, 0, 1), sees(1, 0), sees(1, 0)], [false, true, false]);
   assert.deepEqual([sees(1, 1), sees(1, 0)], [false, false], "repaired");
+  assert.deepEqual([sees(3, 0), sees(3, 1), sees(3, 0)], [false, false, false], "copied from the board, and then repaired");
 });
 
 test("a card's map has the card's shape, stays on the board, and skips tiles if it is small", () => {

@@ -15,13 +15,15 @@ interface Counted extends Area {
 export class FinishWatcher {
   #celebrated = loadObject(KEY, { ids: "" }).ids.split(" ");
   readonly #unfinished = new Set<string>();
+  readonly #finished = new Set<string>();
 
-  /** Returns true once for a template, when it is finished after this page has seen a wrong tile in it. A repair does not count again. */
+  /** Returns true once for a template, when it is finished after this page has seen a wrong tile in it. A repair does not count. */
   hasJustFinished({ x, y, width, height, progress }: Counted): boolean {
     if (progress === null) return false;
     // Moving a template, or cutting its wrong tiles away, makes it another one.
     const id = [x, y, width, height, progress.right + progress.wrong + progress.unseen].join();
-    if (progress.wrong > 0) this.#unfinished.add(id);
+    if (progress.wrong + progress.unseen === 0) this.#finished.add(id);
+    if (progress.wrong > 0 && !this.#finished.has(id)) this.#unfinished.add(id);
     if (progress.wrong + progress.unseen > 0 || !this.#unfinished.delete(id) || this.#celebrated.includes(id)) return false;
     this.#celebrated = [...this.#celebrated, id].slice(-REMEMBERED_MAX);
     saveObject(KEY, { ids: this.#celebrated.join(" ") });

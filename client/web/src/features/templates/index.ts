@@ -251,6 +251,7 @@ export class Templates {
   #paint(entry: Entry): void {
     this.#tool?.end();
     this.#dialog.makeRoom(entry);
+    document.getElementById("celebration")?.remove(); // the player has moved on
     const { placing, palette } = this.#page;
     placing.select(null);
     if (this.list.options.pick && !placing.marking) palette.drop(); // or the bar would show another colour than Place
