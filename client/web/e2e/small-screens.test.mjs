@@ -80,12 +80,22 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
     await page.tap("#place");
     await page.waitForSelector("#disarm");
     await assertInSight("queued", [60, y]);
+    await settings({ announcement: "" });
+    await page.waitForSelector("#announcement", { state: "hidden" });
+    await lookAt(page, 60, y + 3, 24);
+    await settings({ announcement: ANNOUNCEMENT });
+    await page.waitForSelector("#announcement");
+    await assertInSight("late-banner", [60, y]);
   });
 
   check(`nothing covers a template's ring or its queued tile at ${width}x${height}`, async () => {
     await followLink(page, `#template=${encodeURIComponent(await pixelArt(page, "rrrr"))}&ox=100&oy=${y}`);
     await waitText(page, "#template-next", "Place");
     await assertInSight("ring", [100, y]);
+    await lookAt(page, 100, y - Math.round((height / 2 - 50) / 24), 24); // the bar hides the ring
+    await page.locator("#template-next", { hasText: "Next" }).tap();
+    await waitText(page, "#template-next", "Place");
+    await assertInSight("ring-after-next", [100, y]);
     await page.tap("#template-next");
     await waitText(page, "#timer", "2 queued");
     await assertInSight("ring-and-queue", [100, y], [101, y]);
@@ -102,6 +112,8 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
 
 check("moving a template cancels its queued tile, but not one that was chosen by hand", async () => {
   for (const button of ["#template-list", "#template-move"]) await page.tap(button);
+  await waitIdle(page);
+  for (const selector of ["#undo button", "#announcement"]) assert.ok(await page.isHidden(selector), `${selector} is in the tool's way`);
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
   await waitText(page, ".toast", "no longer match the template");
   await settings({ cooldown_ms: 0 });

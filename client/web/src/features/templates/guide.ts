@@ -1,9 +1,10 @@
 // Leads the player through a template: it rings a wrong tile, selects its colour, places it on request and moves on.
 
-import { element, t } from "../../app.js";
+import { t } from "../../app.js";
 import { unsettledOf } from "../../engine/pending.ts";
 import type { Mark } from "../../engine/scene.ts";
 import { keepInSight } from "../../page/board/clearance.ts";
+import { usesTouch } from "../../page/board/input.ts";
 import type { Guide } from "../../page/board/placing.ts";
 import type { PageParts } from "../../page/features.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
@@ -12,7 +13,7 @@ import { candidatesOf } from "../groups/candidates.ts";
 import type { Groups } from "../groups/groups.ts";
 import type { TemplateList, Visible } from "./list.ts";
 import { NO_COLOUR } from "./template.ts";
-import { isInView, showTile } from "./view.ts";
+import { isInView, isUnderPanel, showTile } from "./view.ts";
 
 /** The page's copy of the board lags by up to a second. The player's own tiles are skipped for this long. */
 const OWN_TILE_MS = 2500;
@@ -46,21 +47,16 @@ export class TemplateGuide implements Guide {
     this.#page = page;
     this.#list = list;
     for (const type of ["pointermove", "pointerdown", "keydown"]) document.addEventListener(type, () => (this.#aiming = true), true);
-    this.#watchPalette();
+    const panels = new ResizeObserver(() => this.#keepRingInSight());
+    for (const panel of document.querySelectorAll(".banners, .dock")) panels.observe(panel);
   }
 
-  /** Keeps the ring in sight when the palette opens. It does so again when it closes, because a small screen's banners then return. */
-  #watchPalette(): void {
+  /** Moves the view if a panel covers the ring that the player was led to. The board must not move under a mouse, whose click may place. */
+  #keepRingInSight(): void {
     const { stage, placing } = this.#page;
-    const palette = element("palette", HTMLElement);
-    let wasOpen = palette.offsetHeight > 0;
-    let openedWithRing = false;
-    new ResizeObserver(() => {
-      const open = palette.offsetHeight > 0;
-      if (open && !wasOpen) openedWithRing = this.ready;
-      wasOpen = open;
-      if (openedWithRing && this.ready && placing.selected === null) keepInSight(stage, this.target!);
-    }).observe(palette);
+    const ring = stage.renderer.scene.overlay?.target;
+    if (!ring || !this.#presented || !this.ready || placing.selected !== null) return;
+    if (usesTouch() || !stage.canvas.matches(":hover")) keepInSight(stage, ring);
   }
 
   /** Whether the player can see the target, so that a press places it. */
@@ -68,7 +64,8 @@ export class TemplateGuide implements Guide {
     const { stage, session } = this.#page;
     if (this.target === null || !session.knows(chunkOf(this.target.x, this.target.y))) return false;
     if (this.#presented && stage.camera.flying) return true;
-    return stage.closeEnough && isInView(stage, this.target.x + 0.5, this.target.y + 0.5);
+    const [x, y] = [this.target.x + 0.5, this.target.y + 0.5];
+    return stage.closeEnough && isInView(stage, x, y) && (this.#presented || !isUnderPanel(stage, x, y));
   }
 
   /** Moves the ring if its tile no longer needs painting. */

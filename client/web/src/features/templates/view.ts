@@ -19,6 +19,12 @@ export function isInView(stage: Stage, x: number, y: number): boolean {
   return at.x > 0 && at.y > 0 && at.x < stage.camera.width && at.y < stage.camera.height;
 }
 
+/** Reports whether a panel hides a point of the board. */
+export function isUnderPanel(stage: Stage, x: number, y: number): boolean {
+  const at = onScreen(stage, x, y);
+  return Boolean(document.elementFromPoint(at.x, at.y)?.closest(".upper, .dock"));
+}
+
 /** Returns the area between the banners and the dock, in CSS pixels. */
 function freeArea(): { top: number; bottom: number } {
   const box = (selector: string) => document.querySelector(selector)!.getBoundingClientRect();

@@ -75,8 +75,7 @@ export class Placing {
         if (this.#cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
       },
     });
-    // The board must not move under a mouse that inspects, because its next click may place.
-    this.#clearance = new Clearance(stage, () => (this.#withoutMouse || this.#forPlacing ? this.#selected : null));
+    this.#clearance = new Clearance(stage, () => this.#tileToUncover());
     this.#placeButton.addEventListener("click", () => this.press());
     this.#unmarkButton.addEventListener("click", () => this.#setMarks([]));
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
@@ -132,6 +131,12 @@ export class Placing {
 
   get cursor(): Point | null {
     return this.#cursor;
+  }
+
+  /** The board must not move under a mouse that inspects or queues, because its next click may place. A template looks after its ring. */
+  #tileToUncover(): Point | null {
+    if (this.#selected !== null) return this.#withoutMouse || this.#forPlacing ? this.#selected : null;
+    return usesTouch() && this.#stage.closeEnough && !this.#stage.renderer.scene.overlay?.target ? this.#session.armed : null;
   }
 
   /** Call this before each frame. */
