@@ -3,7 +3,7 @@
 
 import { lookAt, tab, touch } from "./desk.mjs";
 import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, settings, suite, tokenOf, tokens, until, waitIdle, waitReady } from "./harness.mjs";
-import { photo, pixelArt } from "./panels.mjs";
+import { assertFits, photo, pixelArt } from "./panels.mjs";
 import { resize, waitText } from "./screens.mjs";
 import { chapter, DEVICE, IS_PHONE, stop } from "./tour-stop.mjs";
 
@@ -116,6 +116,7 @@ chapter("saved turns, and a tile's card", async () => {
   await stop(page, "tile-card", "#tile");
   await press("#tile-report");
   await stop(page, "report", "#report");
+  await assertFits(page, "#report .actions");
   await back();
   await press("#tile-whose");
   await page.waitForSelector("#trail li");

@@ -21,7 +21,6 @@ export function openReportDialog(title: string, path: string, subject: object, u
     const failure = await post(path, { ...subject, ...Object.fromEntries(new FormData(form)) });
     send.disabled = false;
     setText(error, failure);
-    error.scrollIntoView({ block: "nearest" }); // or it could lie under the buttons
     if (failure !== "") return send.focus();
     dialog.close();
     ui.toast(t("report.sent"));
