@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { ask, checkDialog, signedInAs, SMALL_PHONE, submit, THAI, waitDialogText } from "./account.mjs";
 import {
-  adminApi, api, assertNoOverlap, check, coords, COOLDOWN_MS, DESKTOP, ignoreFaults, open, PHONE, settings, shot, suite, text, until,
+  adminApi, api, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, goTo, ignoreFaults, open, PHONE, settings, shot, suite, text, until,
   WAIT, waitLive, waitReady, WIFI,
 } from "./harness.mjs";
 import { assertFits, fromMenu, setLanguage, waitExactText } from "./panels.mjs";
@@ -92,12 +92,8 @@ check("a renamed player is told, and keeps the waiting tile", async () => {
   await waitLive(player);
   assert.match(await text(player, "#timer-text"), /^Places in/);
   await player.click("#disarm");
-  await player.locator("#board").press("ArrowLeft"); // shows the cursor in the middle of the view, wherever that is by now
-  const { x, y } = await coords(player);
-  for (const [steps, key] of [[301 - x, "ArrowRight"], [x - 301, "ArrowLeft"], [300 - y, "ArrowDown"], [y - 300, "ArrowUp"]]) {
-    for (let i = 0; i < steps; i++) await player.keyboard.press(key);
-  }
-  await player.keyboard.press("i");
+  await goTo(player, 301, 300, 32);
+  await player.press("#board", "i");
   await waitText(player, "#tile-who", name);
   await assertNoOverlap(player, "a long name on a card");
   await shot(player, "long-name-card");

@@ -211,6 +211,11 @@ chapter("the host's desk", async () => {
     await tab(host, name);
     await stop(host, `desk-${name}`, "#desk");
   }
+  await tab(host, "reports");
+  await touch(host, host.locator("#desk li .desk-button:visible").nth(2)); // Roll back
+  await stop(host, "desk-rollback", ".desk-foot");
+  await touch(host, host.locator(".desk-foot button").first());
+  await tab(host, "event");
   await touch(host, host.locator("#setup-open"));
   for (const name of ["identity", "size", "colours", "stamp", "times", "moderators", "guests"]) {
     await stop(host, `guide-${name}`, "#desk");
