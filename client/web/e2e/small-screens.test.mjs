@@ -75,6 +75,8 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
     await page.keyboard.press("g");
     await waitText(page, ".toast", "Grid");
     await assertInSight("palette", [60, y]);
+    await page.$eval(".toast", (toast) => toast.before(toast.cloneNode(true)));
+    await assertInSight("two-messages", [60, y]);
     await pickColour(page, "blue");
     await assertInSight("marked", [60, y]);
     await page.tap("#place");
@@ -101,8 +103,6 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
     await assertInSight("ring-and-queue", [100, y], [101, y]);
     await page.keyboard.press("c");
     await assertInSight("ring-and-palette", [101, y]);
-    await page.$eval(".toast", (toast) => toast.before(toast.cloneNode(true)));
-    await assertInSight("two-messages", [101, y]);
     await page.tap("#palette-fold");
     await assertInSight("ring-again", [101, y]);
     await page.evaluate(() => document.getElementById("toasts").replaceChildren());

@@ -213,6 +213,8 @@ chapter("the host's desk", async () => {
   }
   await tab(host, "reports");
   await touch(host, host.locator("#desk li .desk-button:visible").nth(2)); // Roll back
+  await touch(host, host.locator(".desk-foot button").last());
+  await host.waitForSelector(".desk-foot .danger");
   await stop(host, "desk-rollback", ".desk-foot");
   await touch(host, host.locator(".desk-foot button").first());
   await tab(host, "event");
