@@ -6,7 +6,7 @@ import {
   api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, placeAs, settings, shot, suite, until, WAIT,
   waitPixel, WHITE,
 } from "./harness.mjs";
-import { assertLayout, boardShare, onEveryScreen, quickTap, resize, waitText } from "./screens.mjs";
+import { assertLayout, boardShare, onEveryScreen, quickTap, resize, waitText, withDeepColours } from "./screens.mjs";
 
 const [RED, BLUE] = [5, 13];
 let page;
@@ -35,9 +35,8 @@ async function refillTurns() {
 
 check("on a phone, six tiles cost seven taps, and the board keeps three quarters of the screen", async () => {
   const { palette } = (await api("/api/v1/config")).settings;
-  const deep = palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f }));
   const closing = { at_ms: Date.now() + 7_200_000, patch: { frozen: true } };
-  await settings({ title: "Harbour Pixels Winter Jam", palette: [...palette, ...deep], saved_turns: 6 }, { plan_add: [closing] });
+  await settings({ title: "Harbour Pixels Winter Jam", palette: withDeepColours(palette), saved_turns: 6 }, { plan_add: [closing] });
   page = suite.pages.page = await open({ viewport: { width: 390, height: 664 }, hasTouch: true }, "Priya", withoutUndo);
   await placeAs("Priya", 0, 0, RED); // turns add up from the first tile on
   await waitText(page, "#timer", "Next tile in");

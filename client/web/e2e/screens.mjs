@@ -9,6 +9,12 @@ export const MOUSE = { viewport: { width: 1280, height: 640 } };
 
 const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [844, 390, "dark"], [568, 320, "light"], [390, 844, "light"], [320, 568, "dark"]];
 
+/** Returns a palette with a darker copy of each colour, so that 16 colours become 32. */
+export const withDeepColours = (palette) => [
+  ...palette,
+  ...palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f })),
+];
+
 /** Waits until an element is visible and contains the text. */
 export const waitText = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor(WAIT);
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { lookAt } from "./desk.mjs";
 import { api, check, faults, followLink, open, pickColour, placeAs, settings, shot, suite, waitIdle } from "./harness.mjs";
 import { inEveryLanguage, pixelArt } from "./panels.mjs";
-import { assertLayout, waitText } from "./screens.mjs";
+import { assertLayout, waitText, withDeepColours } from "./screens.mjs";
 
 const ANNOUNCEMENT = "Welcome to the Harbour Pixel Jam! Pizza arrives at eight in the hall. Please leave the logo alone, and ask before you paint over a picture.";
 let page;
@@ -50,8 +50,7 @@ async function tapTile(x, y, left = 0, above = 0) {
 for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
   check(`nothing covers the chosen tile at ${width}x${height}`, async () => {
     const palette = (await api("/api/v1/config")).settings.palette.slice(0, 16);
-    const deep = palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f }));
-    await settings({ title: "Harbour Pixel Jam", announcement: ANNOUNCEMENT, palette: [...palette, ...deep], saved_turns: 3 });
+    await settings({ title: "Harbour Pixel Jam", announcement: ANNOUNCEMENT, palette: withDeepColours(palette), saved_turns: 3 });
     page = suite.pages.page = await open({ viewport: { width, height }, hasTouch: true }, `player${y}`, observed);
     await placeAs(`player${y}`, 0, y, 5);
     await waitText(page, "#timer", "Next tile in");

@@ -4,7 +4,7 @@
 import { lookAt, tab, touch } from "./desk.mjs";
 import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, settings, suite, tokenOf, tokens, until, waitIdle, waitReady } from "./harness.mjs";
 import { assertFits, photo, pixelArt } from "./panels.mjs";
-import { resize, waitText } from "./screens.mjs";
+import { resize, waitText, withDeepColours } from "./screens.mjs";
 import { chapter, DEVICE, IS_PHONE, stop } from "./tour-stop.mjs";
 
 const { PLACED_URL, PLACED_ADMIN_URL, PLACED_ADMIN_TOKEN } = process.env;
@@ -60,10 +60,9 @@ async function stopAtProjector(name, selector, ready) {
 chapter("before the opening", async () => {
   await until(async () => (await adminApi("reports", "GET")).length > 0, "the demo's pictures, its troll and the report");
   const { palette } = await adminApi("settings", "GET");
-  const deep = palette.map(({ name, rgb }) => ({ name: `deep ${name}`, rgb: (rgb >> 1) & 0x7f7f7f }));
   await replan({
     title: "Harbour Pixel Jam", announcement: "", frozen: true,
-    palette: [...palette, ...deep], saved_turns: 6, cooldown_ms: COOLDOWN_MS,
+    palette: withDeepColours(palette), saved_turns: 6, cooldown_ms: COOLDOWN_MS,
     rules_id: await attach("rules", "1. Be kind.\n2. Ask before you paint over a picture.\n3. No bots."),
   }, { frozen: false });
   page = suite.pages.player = await open(DEVICE, "");
