@@ -24,7 +24,7 @@ func (unreadyArchive) OpenEvent(ctx context.Context, number int, _ bool) (*os.Fi
 	return nil, os.ErrNotExist
 }
 
-// A visitor must get a sentence and a program its JSON. Caches must store neither.
+// A browser must get HTML, and a program must get JSON. Caches must store neither.
 func TestEventWithoutAPage(t *testing.T) {
 	const html, json = "text/html", "application/problem+json"
 	bubbleHTTP(t, func(*Config) {}, func(t *testing.T, h *harness) {

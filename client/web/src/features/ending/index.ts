@@ -58,7 +58,7 @@ export class Ending {
   /** Notices a rollback or the start of the next event, and asks the node when that is due. */
   async #tick(): Promise<void> {
     const { session } = this.#page;
-    if (session.state.kind !== "live" || (this.#dismissed && !this.#nextEventMayHaveBegun())) return;
+    if (session.state.kind !== "live" || (this.#dismissed && !this.#shouldAskAgain())) return;
     if (document.hidden || this.#asking) return;
     const settings = session.settings!;
     const { painted, hash } = survey(session.board, settings);
@@ -85,8 +85,8 @@ export class Ending {
   }
 
   /** Reports whether a dismissed ending should ask the node. New settings make that due, and so does a board that turns blank. */
-  #nextEventMayHaveBegun(): boolean {
-    if (this.#outcome?.archived !== 0) return false; // it is known to have begun
+  #shouldAskAgain(): boolean {
+    if (this.#outcome?.archived !== 0) return false; // the page already knows that the next event has begun
     const blank = isBlank(this.#page.session.board);
     if (blank && !this.#wasBlank) this.refresh();
     this.#wasBlank = blank;

@@ -5,9 +5,9 @@ import { element } from "../base/dom.ts";
 import { overlap } from "./callout.ts";
 import type { Stage } from "./stage.ts";
 
-/** What the view moves away from. */
+/** The panels that must not cover the chosen tile. */
 const PANELS = ".banner, .sides > *, .dock > :not(#toasts, #hints)";
-/** What a toast that moves up avoids, if there is room. */
+/** Toasts stay off these controls if there is room. */
 const CONTROLS = ".top > :not(.gap), .banner, .sides > *, .panel:not(:modal)";
 /** The space between a tile and a message, px. A template's ring fits into it. */
 const GAP_PX = 12;

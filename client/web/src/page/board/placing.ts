@@ -133,7 +133,10 @@ export class Placing {
     return this.#cursor;
   }
 
-  /** The board must not move under a mouse that inspects or queues, because its next click may place. A template looks after its ring. */
+  /**
+   * Returns the tile that the view keeps clear of the panels, or null. TemplateGuide does the same for its ring.
+   * The board must not move under a mouse that inspects or queues, because its next click may place.
+   */
   #tileToUncover(): Point | null {
     if (this.#selected !== null) return this.#withoutMouse || this.#forPlacing ? this.#selected : null;
     return usesTouch() && this.#stage.closeEnough && !this.#stage.renderer.scene.overlay?.target ? this.#session.armed : null;
