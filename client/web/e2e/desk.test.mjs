@@ -82,7 +82,7 @@ check("a player reports a tile, and a moderator finds it", async () => {
   await press(page, "Preview");
   await waitVisible(page, `Ban ${trolls[1]}`);
   await press(page, "Cancel", page.locator("#desk"));
-  await page.waitForFunction(() => document.querySelector(".desk-spot img").naturalWidth > 0);
+  await page.waitForFunction(() => document.querySelector(".desk-spot img")?.naturalWidth > 0); // the list reloads after a preview
   await timed("settle a report", () => press(page, "Settled"), () => waitVisible(page, "No open reports"));
 });
 
