@@ -1,4 +1,4 @@
-// How the browser tests launch Chromium. runScript (page_test.go) passes its path in the environment.
+// How the browser tests set up Chromium. runScript (page_test.go) passes its path in the environment.
 
 /** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
 const BLOCKING_FEATURES = ["LocalNetworkAccessChecks"];
@@ -17,3 +17,10 @@ export const launchOptions = (...args) => ({
     `--disable-features=${[...BLOCKING_FEATURES, ...COSTLY_FEATURES]}`, ...args,
   ],
 });
+
+/** Delays a page's HTTP responses by ms. That exposes a test that reads the page without waiting for an answer. */
+export async function addLatency(page, ms) {
+  const cdp = await page.context().newCDPSession(page);
+  await cdp.send("Network.enable");
+  await cdp.send("Network.emulateNetworkConditions", { offline: false, latency: ms, downloadThroughput: -1, uploadThroughput: -1 });
+}

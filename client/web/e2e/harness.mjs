@@ -8,14 +8,14 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
-import { launchOptions } from "./chromium.mjs";
+import { addLatency, launchOptions } from "./chromium.mjs";
 import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
 import { settings, tokens, until, WAIT } from "./server.mjs";
 
 export { pixel };
 export * from "./server.mjs";
 
-const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
+const { PLACED_URL, PLACED_ARTIFACTS, TEST_PAGE_LATENCY_MS } = process.env;
 export const COOLDOWN_MS = Number(process.env.PLACED_COOLDOWN_MS);
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 412, height: 915 }, isMobile: true, hasTouch: true };
@@ -77,6 +77,7 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
     });
     document.addEventListener("securitypolicyviolation", (e) => console.error(`policy: ${e.violatedDirective} ${e.blockedURI}`));
   });
+  if (TEST_PAGE_LATENCY_MS) await addLatency(page, Number(TEST_PAGE_LATENCY_MS));
   await prepare?.(page);
   await page.goto(`${url}/${hash}`, WAIT);
   await waitLive(page);
