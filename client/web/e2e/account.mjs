@@ -9,6 +9,11 @@ export const SMALL_PHONE = { ...PHONE, viewport: { width: 320, height: 568 } };
 export const signedInAs = (page, prefix) => page.waitForSelector(`#account[data-user^="${prefix}"]`, WAIT);
 export const waitDialogText = (page, words) => page.locator("#account-dialog[open]").getByText(words).waitFor(WAIT);
 
+/** Waits until the page has fetched the config. It offers a name only after that. */
+export const waitConfig = (page) => page.waitForFunction(
+  () => performance.getEntriesByType("resource").some(({ name }) => name.endsWith("/api/v1/config")), null, WAIT,
+);
+
 export async function submit(page, selector, value) {
   await page.fill(selector, value);
   await page.click("#sign-in-submit");

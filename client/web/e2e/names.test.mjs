@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { ask, checkDialog, signedInAs, SMALL_PHONE, submit, THAI, waitDialogText } from "./account.mjs";
+import { ask, checkDialog, signedInAs, SMALL_PHONE, submit, THAI, waitConfig, waitDialogText } from "./account.mjs";
 import {
   adminApi, api, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, goTo, ignoreFaults, open, PHONE, settings, shot, suite, text, until,
   WAIT, waitLive, waitReady, WIFI,
@@ -53,6 +53,7 @@ check("after three tiles a name is offered, and it keeps the tiles, the cooldown
   await settings({ cooldown_ms: 0 });
   player = suite.pages.player = await open({ ...SMALL_PHONE, ...WIFI }, "", undefined, "#300,300,24");
   await waitReady(player);
+  await waitConfig(player);
   await player.locator("#board").press("6");
   const placeNext = async () => {
     await player.locator("#board").press("ArrowRight");

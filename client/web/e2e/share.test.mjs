@@ -2,6 +2,7 @@
 // share sheet, permission prompt or install prompt, so the tests record the page's calls to them.
 
 import assert from "node:assert/strict";
+import { waitConfig } from "./account.mjs";
 import {
   adminApi, assertNoOverlap, BLUE, check, followLink, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel,
   waitReady, WHITE, WIFI,
@@ -122,6 +123,7 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
 
 check("a name is offered after three tiles, installing after the next, and notifications before a long wait, but not on a phone", async () => {
   await visit("?at=600,600,24");
+  await waitConfig(page);
   await page.evaluate(() => window.dispatchEvent(Object.assign(new Event("beforeinstallprompt"), { prompt: () => (window.prompted_ = true) })));
   await page.keyboard.press("6");
   const place = async (i) => {
