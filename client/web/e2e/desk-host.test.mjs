@@ -296,7 +296,7 @@ check("the desk fits the smallest phone in every language", async () => {
   });
   await checkDesk(page, "card-on-small-phone");
   await inEveryLanguage(page, async (language) => {
-    await page.reload(); // the desk keeps the language that it started in
+    await page.reload(); // closes the tile's card and the sections
     await page.dispatchEvent("#desk-open", "click");
     for (const name of ["overview", "area", "reports", "people", "event", "log"]) {
       await page.dispatchEvent(`#desk-${name}`, "click");

@@ -203,6 +203,17 @@ check("the visitors of a CDN come with a warning, in the list and in the preview
   await host.unrouteAll({ behavior: "wait" });
 });
 
+check("the desk changes its language without waiting for the server", async () => {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await host.route("**/api/v1/desk/", (route) => released.then(() => route.continue()));
+  await setLanguage(host, "pl");
+  const label = await host.innerText("#desk-area");
+  release();
+  await host.unrouteAll({ behavior: "wait" });
+  assert.equal(label, texts.pl["desk.tab.area"]);
+});
+
 check("of a school, only chosen names are banned", async () => {
   const { pl } = texts;
   await setLanguage(host, "pl");
@@ -306,9 +317,10 @@ check("the overview and the filters find an audience from 120 networks, and it i
   await checkDesk(host, "filters");
   await report(guests[147], FLAG.x + 5, FLAG.y + 5);
   await tab(host, "overview");
-  await entry(host, /\d+ new names began to paint here/).waitFor();
+  const burst = entry(host, /12\d new names began to paint here/); // until the server answers, the tab lists an older burst
+  await burst.waitFor();
   await checkDesk(host, "overview");
-  await press(host, "Look…", entry(host, /new names began/));
+  await press(host, "Look…", burst);
   await press(host, "Remove…", entry(host, /120 names painted here/));
   await press(host, "Check the names…");
   await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();
@@ -327,5 +339,5 @@ check("the overview and the filters find an audience from 120 networks, and it i
   await waitBoard(whole);
   assert.deepEqual(await bannedUsers(), [...bannedBefore, ...audience].sort());
   await tab(host, "overview");
-  await entry(host, "120 new names").waitFor({ state: "detached" });
+  await burst.waitFor({ state: "detached" });
 });

@@ -20,7 +20,7 @@ export function addDesk(page: DeskPage): DeskHandle {
   const desk = new Desk(page, server, (overlay ??= new Overlay(page.stage)));
   let panel: Panel | undefined;
   let builtFor = "";
-  server.onSummary = () => {
+  const render = () => {
     const wanted = `${server.summary.role} ${spoken()}`;
     if (wanted === builtFor) return panel?.update();
     builtFor = wanted;
@@ -30,9 +30,10 @@ export function addDesk(page: DeskPage): DeskHandle {
     if (open) panel.setOpen(true);
     followLink(panel);
   };
+  server.onSummary = render;
   const poll = () => void (document.hidden || server.refresh());
   const timer = setInterval(poll, POLL_MS);
-  const language = new MutationObserver(poll);
+  const language = new MutationObserver(() => panel && render());
   language.observe(document.documentElement, { attributeFilter: ["lang"] });
   document.addEventListener("visibilitychange", poll);
   const remove = () => {
