@@ -169,7 +169,7 @@ func checkPrivateAnswers(t *testing.T, polling bool) {
 		{"Origin: " + h.url},
 		{"Origin: https://elsewhere.example"},
 	}
-	moment := regexp.MustCompile(`\d{13}`) // in Unix milliseconds
+	moment := regexp.MustCompile(`\d{13}|Placed-Second:\[\d+\]`) // the clock, in Unix milliseconds or seconds
 	for _, r := range h.publicMux.Routes {
 		pattern, method, path, body := r.Pattern(), r.Method, r.Path, ""
 		if i := slices.IndexFunc(scenarios, func(s scenario) bool { return h.routeOf(h.publicMux, s.request) == pattern }); i >= 0 {
