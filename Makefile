@@ -128,17 +128,17 @@ test-race: ## run the tests that need only Go under the race detector
 		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
-system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
-	@if [ -z '$(SCENARIO)' ]; then $(GO) test -tags integration,campaign -count=1 -v -p 1 -timeout 30m -run '^Test(Ring|StreamThroughTenKills)' ./store/cassandra/... ./system_test; fi
-	@if [ -z '$(SCENARIO)' ]; then $(GO) test -tags integration,campaign -count=1 -timeout 1h -run '^Test(KillDuringActions|ErasedNameIsInNoDownload)$$' ./system_test; fi
-	@if [ -z '$(SCENARIO)' ]; then .ci/deps s3; $(GO) test -tags integration,campaign -count=1 -p 1 -timeout 30m -run SeaweedFS ./store/backup/bucket ./system_test; fi
-	@if [ -z '$(SCENARIO)' ]; then $(MAKE) model-test; fi
-	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test$(if $(SCENARIO),-$(subst $() ,-,$(SCENARIO))).md' \
+system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario
+ifeq ($(SCENARIO),)
+	@SEEDS=$(SEEDS) .ci/system-test $(PART)
+else
+	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test-$(subst $() ,-,$(SCENARIO)).md' \
 		$(GO) test -tags integration -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
+endif
 
 .PHONY: model-test
-model-test: ## the model test over SEEDS (2000) seeds, and some on Cassandra and through an edge; system-test runs it too
-	$(GO) test -tags integration,campaign -count=1 -timeout 2h -run '^TestModel' ./cmd/placed -seeds $(SEEDS)
+model-test: ## the parts of system-test that play the model test: SEEDS (2000) seeds, and some on Cassandra and through an edge
+	@SEEDS=$(SEEDS) .ci/system-test model-1 model-2 model-live
 
 .PHONY: system-mutants
 system-mutants: ## check that the fault campaign catches deliberate bugs

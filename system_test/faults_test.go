@@ -3,7 +3,9 @@
 package system_test
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -21,11 +23,17 @@ type scenario struct {
 	run   func(*trial)
 }
 
-// scenarios lists all scenarios: faults of processes, the network, edges and the store, overload, and upgrades.
-var scenarios = slices.Concat(ownerScenarios, processScenarios, networkScenarios, edgeScenarios, storeScenarios, overloadScenarios, upgradeScenarios)
+// scenariosByPart has all scenarios, under the part of `make system-test` that runs them.
+var scenariosByPart = map[string][]scenario{
+	"processes": slices.Concat(ownerScenarios, processScenarios),
+	"network":   slices.Concat(networkScenarios, edgeScenarios, overloadScenarios),
+	"cassandra": storeScenarios,
+	"upgrades":  upgradeScenarios,
+}
 
 var (
 	long         = os.Getenv("PLACED_SYSTEM_LONG") != ""
+	onlyPart     = os.Getenv("PLACED_SYSTEM_PART")
 	onlyScenario = os.Getenv("PLACED_SYSTEM_SCENARIO")
 )
 
@@ -157,22 +165,34 @@ func (tr *trial) checkLinearizable(j *journals) {
 		len(h.users), len(h.tiles), operations, tr.storm.recorder.failedReads, time.Since(begin).Round(time.Millisecond), len(wrong))
 }
 
+// chooseScenarios returns the scenarios that the environment asks for. By default, those are the short ones.
+func chooseScenarios(t *testing.T) (chosen []scenario) {
+	var names []string
+	for _, part := range slices.Sorted(maps.Keys(scenariosByPart)) {
+		for _, s := range scenariosByPart[part] {
+			names = append(names, s.name)
+			wanted := s.short || long
+			switch {
+			case onlyScenario != "":
+				wanted = s.name == onlyScenario
+			case onlyPart != "":
+				wanted = part == onlyPart
+			}
+			if wanted {
+				chosen = append(chosen, s)
+			}
+		}
+	}
+	if len(chosen) == 0 {
+		t.Fatalf("no scenario fits %q; there are: %s", cmp.Or(onlyScenario, onlyPart), strings.Join(names, ", "))
+	}
+	return chosen
+}
+
 // TestFaults is the campaign.
 func TestFaults(t *testing.T) {
 	t.Parallel()
-	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
-		if onlyScenario != "" {
-			return s.name != onlyScenario
-		}
-		return !s.short && !long
-	})
-	if onlyScenario != "" && len(chosen) == 0 {
-		var names []string
-		for _, s := range scenarios {
-			names = append(names, s.name)
-		}
-		t.Fatalf("no scenario %q; there are: %s", onlyScenario, strings.Join(names, ", "))
-	}
+	chosen := chooseScenarios(t)
 	report := newCampaignReport(t)
 	for i, s := range chosen {
 		t.Run(s.name, func(t *testing.T) {
