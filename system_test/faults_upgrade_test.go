@@ -30,20 +30,23 @@ import (
 var upgradeScenarios = []scenario{
 	{name: "rolling upgrade", run: fromPreviousRelease.onCassandra},
 	{name: "rolling upgrade with edges", run: fromPreviousRelease.withEdges},
-	{name: "rolling upgrade from 0.2.0", run: fromLowerLevel.onCassandra},
-	{name: "rolling upgrade from 0.2.0 with edges", run: fromLowerLevel.withEdges},
+	{name: "rolling upgrade from 0.3.0", run: fromRelease030.onCassandra},
+	{name: "rolling upgrade from 0.3.0 with edges", run: fromRelease030.withEdges},
+	{name: "rolling upgrade from 0.2.0", run: fromRelease020.onCassandra},
+	{name: "rolling upgrade from 0.2.0 with edges", run: fromRelease020.withEdges},
 }
 
 // upgrade is a rolling upgrade from a release to this build.
 type upgrade struct {
 	from string // the release's number
-	// featuresWait is set if the release has a lower feature level. It cannot come back once a feature was used.
+	// featuresWait is set if the release lacks renames and saved turns, which the scenario uses. It cannot come back afterwards.
 	featuresWait bool
 }
 
 var (
-	fromPreviousRelease = upgrade{from: "0.3.0"}
-	fromLowerLevel      = upgrade{from: "0.2.0", featuresWait: true}
+	fromPreviousRelease = upgrade{from: "0.4.0"}
+	fromRelease030      = upgrade{from: "0.3.0"}
+	fromRelease020      = upgrade{from: "0.2.0", featuresWait: true}
 )
 
 const (
