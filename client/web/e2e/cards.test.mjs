@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import {
   adminApi, ANIMATED, api, assertControlsApart, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pickColour, placeAs, RED,
-  settings, shot, tapUntil, text, WAIT, waitDelivered, waitIdle, waitPixel, waitReady,
+  settings, shot, text, WAIT, waitDelivered, waitIdle, waitPixel, waitReady,
 } from "./harness.mjs";
 import { assertFits, fromMenu, inEveryLanguage, pixelArt } from "./panels.mjs";
-import { resize, waitText } from "./screens.mjs";
+import { resize, tapAndWait, waitText } from "./screens.mjs";
 
 /** Records all announcements for screen readers from now on. */
 const recordAnnouncements = (page) => page.evaluate(() => {
@@ -74,7 +74,7 @@ check("a queued tile can be replaced and cancelled", async () => {
   await pickColour(page, "Rot");
   const canQueue = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent);
   const choose = async (x, y) => {
-    await tapUntil(page, x, y, () => !document.getElementById("place").hidden);
+    await tapAndWait(page, x, y, () => !document.getElementById("place").hidden);
     await page.waitForFunction(canQueue, null, WAIT);
     const at = await page.locator("#place").getAttribute("data-at");
     await page.locator("#place").tap();
@@ -138,7 +138,7 @@ check("a phone says in full why a tile cannot be placed", async () => {
   const page = await open({ ...PHONE, locale: "fr-FR" }, "tôt");
   await goTo(page, 260, 720);
   await pickColour(page, "rouge");
-  await tapUntil(page, 200, 300, () => !document.getElementById("place").hidden);
+  await tapAndWait(page, 200, 300, () => !document.getElementById("place").hidden);
   const waitDisabledButton = (words) => page.waitForFunction((w) => new RegExp(w).test(document.getElementById("place").textContent) && document.getElementById("place").disabled, words, WAIT);
   await settings({ frozen: true });
   await waitDisabledButton("^Fermé");
@@ -257,7 +257,7 @@ check("all touch targets are at least 44 px wide and high", async () => {
   await placeAs("thumbs", 250, 750, 5);
   await goTo(page, 250, 750);
   const [x, y] = await page.evaluate(() => [innerWidth / 2, document.getElementById("board").clientHeight / 2]);
-  await tapUntil(page, x, y, () => !document.getElementById("tile-whose").hidden && !document.getElementById("tile").hidden);
+  await tapAndWait(page, x, y, () => !document.getElementById("tile-whose").hidden && !document.getElementById("tile").hidden);
   await page.tap("#palette-fold");
   for (const width of [360, 412]) {
     await page.setViewportSize({ width, height: 740 });

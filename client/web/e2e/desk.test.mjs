@@ -6,7 +6,8 @@ import {
   checkDesk, closePages, coloursOf, confirmStep, drag, entry, fetchSettings, isPhone, lookAt, openWithRole, press, section, tab,
   tilesOf, touch, waitVisible,
 } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, tapUntil, until } from "./harness.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, until } from "./harness.mjs";
+import { tapAndWait } from "./screens.mjs";
 
 const REASON = "Leave <b>other</b> pictures alone";
 
@@ -20,7 +21,7 @@ async function timed(tool, ...steps) {
 /** Opens a tile's card. */
 async function openCard(page, x, y) {
   const at = (await lookAt(page, x, y, 24))(x, y);
-  if (isPhone(page)) await tapUntil(page, at.x, at.y, () => !document.getElementById("tile").hidden);
+  if (isPhone(page)) await tapAndWait(page, at.x, at.y, () => !document.getElementById("tile").hidden);
   else await page.mouse.click(at.x, at.y);
 }
 

@@ -1,8 +1,8 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, goTo, open, settings, shot, suite, tapUntil, WAIT, waitIdle, waitPixel, waitReady, WHITE } from "./harness.mjs";
-import { MOUSE, onEveryScreen, resize, TOUCH, waitText } from "./screens.mjs";
+import { api, check, goTo, open, settings, shot, suite, WAIT, waitIdle, waitPixel, waitReady, WHITE } from "./harness.mjs";
+import { MOUSE, onEveryScreen, resize, tapAndWait, TOUCH, waitText } from "./screens.mjs";
 
 const MAIN = "#step:visible, #place:visible";
 let phone;
@@ -27,7 +27,7 @@ check("a newcomer sees the whole empty board, where to begin, and the hint", asy
 check("on the smallest phone, a newcomer who taps the board first still sees the next step", async () => {
   await resize(phone, 320, 568);
   await goTo(phone, 500, 500, 12);
-  await tapUntil(phone, 160, 284, () => !document.getElementById("tile").hidden);
+  await tapAndWait(phone, 160, 284, () => !document.getElementById("tile").hidden);
   await waitText(phone, "#step", "Pick a colour");
   await shot(phone, "first-card-320x568");
   await phone.click("#tile-close");

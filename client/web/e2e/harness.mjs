@@ -188,18 +188,6 @@ export async function waitCanvasSize(page) {
   });
 }
 
-/** Taps until a condition holds in the page. On a busy machine, a tap can turn into a long press. */
-export async function tapUntil(page, x, y, condition) {
-  for (let i = 0; ; i++) {
-    await page.touchscreen.tap(x, y);
-    try {
-      return await page.waitForFunction(condition, null, { timeout: 2500 });
-    } catch (err) {
-      if (i === 4) throw err;
-    }
-  }
-}
-
 /** Clicks or taps a point until the zoom is high enough to hit single tiles. */
 export async function zoomInAt(page, x, y, touch = false) {
   for (let zoom; (zoom = await zoomOf(page)) < 20; await coords(page)) {

@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import {
   adminApi, ANIMATED, api, assertNoOverlap, BLUE, check, control, COOLDOWN_MS, coords, DESKTOP, dismissEnding, goTo, open, PHONE, pickColour, pixel, placeAs, RED, settings, shot,
-  suite, tapUntil, text, WAIT, waitCanvasSize, waitIdle, waitLive, waitPixel, waitReady, WHITE, zoomInAt, zoomOf,
+  suite, text, WAIT, waitCanvasSize, waitIdle, waitLive, waitPixel, waitReady, WHITE, zoomInAt, zoomOf,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
+import { tapAndWait } from "./screens.mjs";
 
 let desktop;
 let phone;
@@ -157,7 +158,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   assert.equal((await coords(phone)).x - before.x, 4, "one finger pans: 96 px of 24 px tiles");
   assert.ok(await phone.locator("#place").isHidden(), "panning does not select a tile");
 
-  await tapUntil(phone, 210, 420, () => !document.getElementById("place").hidden);
+  await tapAndWait(phone, 210, 420, () => !document.getElementById("place").hidden);
   assert.deepEqual(await phone.evaluate(() => window.pending_), [], "a tap alone places nothing");
   await shot(phone, "phone-chosen");
   assert.equal(await text(phone, "#place"), "Place blue");

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
-  adminApi, api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, dismissEnding, goTo, open, PHONE, pickColour, placeAs, RED, settings, shot, tapUntil, until,
+  adminApi, api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, dismissEnding, goTo, open, PHONE, pickColour, placeAs, RED, settings, shot, until,
   text, WAIT, waitAsync, waitIdle, waitLive, waitPixel, waitReady, WIFI,
 } from "./harness.mjs";
 import { fromMenu } from "./panels.mjs";
 import { injectScript } from "./picture.mjs";
-import { waitText } from "./screens.mjs";
+import { tapAndWait, waitText } from "./screens.mjs";
 
 const spoken = (page, pattern) => page.waitForFunction((p) => new RegExp(p).test(document.getElementById("spoken").textContent), pattern, WAIT);
 
@@ -115,9 +115,9 @@ check("a tap on a small tile zooms in, and a second tap corrects the choice", as
   const page = await open(PHONE, "thumb");
   await goTo(page, 200, 200, 8);
   await pickColour(page, "red");
-  await tapUntil(page, 206, 457, () => !document.getElementById("place").hidden);
+  await tapAndWait(page, 206, 457, () => !document.getElementById("place").hidden);
   await waitText(page, "#coords", "(200, 200) 24×");
-  await tapUntil(page, 206 + 48, 457 - 24, () => document.getElementById("place").dataset.at === "202,199");
+  await tapAndWait(page, 206 + 48, 457 - 24, () => document.getElementById("place").dataset.at === "202,199");
   await page.locator("#place").tap();
   await page.waitForFunction(() => document.getElementById("timer").dataset.state === "waiting", null, WAIT);
   assert.equal((await api("/api/v1/tiles/202/199")).user, "thumb");

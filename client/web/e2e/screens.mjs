@@ -47,6 +47,12 @@ export async function quickTap(page, x, y, times = 1) {
   await session.detach();
 }
 
+/** Taps a point once, and waits until a condition holds in the page. */
+export async function tapAndWait(page, x, y, condition) {
+  await quickTap(page, x, y);
+  await page.waitForFunction(condition, null, WAIT);
+}
+
 /** Fails if panels overlap, or if a text or a colour is cut off. */
 export async function assertLayout(page, what) {
   await assertNoOverlap(page, what);

@@ -1,9 +1,9 @@
 // Zooming, protected areas, the heat map and small screens. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, coords, goTo, open, pickColour, placeAs, settings, shot, tapUntil, WAIT, waitIdle, waitReady, WHITE, zoomOf } from "./harness.mjs";
+import { api, check, coords, goTo, open, pickColour, placeAs, settings, shot, WAIT, waitIdle, waitReady, WHITE, zoomOf } from "./harness.mjs";
 import { assertFits, setLanguage } from "./panels.mjs";
-import { assertLayout, MOUSE, onEveryScreen, resize, waitText } from "./screens.mjs";
+import { assertLayout, MOUSE, onEveryScreen, resize, tapAndWait, waitText } from "./screens.mjs";
 
 let page;
 const zoom = () => coords(page).then(() => zoomOf(page));
@@ -85,7 +85,7 @@ check("on a small phone the board moves the inspected tile out from under its ca
   await page.click('label[title="Look at tiles"]');
   await resize(page, 320, 568);
   await goTo(page, 300, 293);
-  await tapUntil(page, 160, 452, () => !document.getElementById("tile").hidden);
+  await tapAndWait(page, 160, 452, () => !document.getElementById("tile").hidden);
   await waitText(page, "#tile-who", "WWW");
   await waitIdle(page);
   const card = await page.locator("#tile").boundingBox();
