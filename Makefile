@@ -26,8 +26,11 @@ PAGE_SHOTS := $(CURDIR)/results/page
 TEST_MINUTES := 20
 TEST_MINUTES_MAX := 60
 
-# More flags for go test in test-go and test-race, such as -json to see how long each test takes.
+# More flags for go test in test-go and test-race.
 TESTFLAGS ?=
+# go test holds a package's result back until all packages before it have ended. gotestsum prints it at once, and the failures at the end.
+# It also keeps the output and the time of each test in results/test.
+GOTESTSUM = $(TOOL) gotestsum --format pkgname --format-hide-empty-pkg --format-icons text --jsonfile results/test/$@.json --
 
 STORM ?= --duration 10s
 SEEDS ?= 2000
@@ -103,7 +106,7 @@ test-go: ## all Go tests but the simulation (make sim), with the tag integration
 	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
 	bin/test/run $(MAKE) --keep-going test-heavy test-light
 
-GO_TEST = $(GO) test -tags integration -skip '^TestSim' -count=1 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS)
+GO_TEST = $(GOTESTSUM) -tags integration -skip '^TestSim' -count=1 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS)
 
 .PHONY: test-heavy
 test-heavy:
@@ -125,7 +128,7 @@ race-build:
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GO) test -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(FIRST) $(racing)
+		$(GOTESTSUM) -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario
@@ -225,4 +228,4 @@ deps: ## install what the tests need: JDK 17, Maven, Chromium, Firefox, Node.js,
 
 .PHONY: clean
 clean: ## remove what was built, and .cache with the data of `make cassandra`
-	rm -rf bin .cache results*.json results/page
+	rm -rf bin .cache results*.json results/page results/test
