@@ -28,6 +28,8 @@ type Status struct {
 	Warnings        []string         `json:"warnings"` // what an operator should look at, a sentence each
 
 	Backup *BackupStatus `json:"backup,omitempty"` // nil for a board without a continuous backup
+
+	Upgrade UpgradeReport `json:"upgrade"`
 }
 
 // BackupStatus says how current the continuous backup of a board is.
@@ -64,11 +66,16 @@ type ClusterReport struct {
 	Upgrade UpgradeReport `json:"upgrade"`
 }
 
-// UpgradeReport says how far a rolling upgrade has come.
+// UpgradeReport says how far an upgrade has come.
 type UpgradeReport struct {
 	Level   int      `json:"level"`             // the highest feature level that was used on the board. Older releases cannot open it
-	Waiting []string `json:"waiting,omitempty"` // the features that are refused because of older nodes
-	Reason  string   `json:"reason,omitempty"`  // which nodes they wait for, and what to do
+	Waiting []string `json:"waiting,omitempty"` // the features that are refused because of older nodes or a hold
+	Reason  string   `json:"reason,omitempty"`  // what they wait for, and what to do
+
+	// OldestRelease is the oldest release that can open the board, such as 0.3.0. Nodes up to 0.4.0 leave it empty.
+	OldestRelease string `json:"oldest_release,omitempty"`
+	// HeldFor is the release at whose level the operator holds the board, or "".
+	HeldFor string `json:"held_for,omitempty"`
 }
 
 // NodeReport describes one node of the cluster.

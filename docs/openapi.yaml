@@ -2237,6 +2237,24 @@ paths:
           content:
             application/json: {schema: {type: object, required: [draining], additionalProperties: false, properties: {draining: {type: boolean}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/upgrade/finish:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminFinishUpgrade
+      summary: End the hold of --hold-level
+      description: All features then work, and the earlier release can no longer open the board. Without a hold, nothing changes.
+      security: [{admin: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/UpgradeFinish"}}
+      responses:
+        "200":
+          description: The state afterwards.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/UpgradeReport"}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/regions/map:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -4360,14 +4378,23 @@ components:
       properties:
         node: {type: string, description: Address of the node that answers.}
         members: {type: array, items: {$ref: "#/components/schemas/NodeReport"}}
-        upgrade:
-          type: object
-          required: [level]
-          additionalProperties: false
-          properties:
-            level: {type: integer, description: "The highest feature level that was used on the board. At 0, release 0.2.0 can still open it."}
-            waiting: {type: array, items: {type: string}, description: The features that are refused because of older nodes. Absent if there are none.}
-            reason: {type: string, description: "Which nodes they wait for, and what to do."}
+        upgrade: {$ref: "#/components/schemas/UpgradeReport"}
+    UpgradeFinish:
+      type: object
+      additionalProperties: false
+      properties:
+        by: {type: string}
+        why: {$ref: "#/components/schemas/Why"}
+    UpgradeReport:
+      type: object
+      required: [level]
+      additionalProperties: false
+      properties:
+        level: {type: integer, description: The highest feature level that was used on the board.}
+        oldest_release: {type: string, description: "The oldest release that can open the board, such as 0.3.0."}
+        held_for: {type: string, description: The release at whose level the operator holds the board. Absent without a hold.}
+        waiting: {type: array, items: {type: string}, description: The features that are refused because of older nodes or a hold. Absent if there are none.}
+        reason: {type: string, description: "What they wait for, and what to do."}
     NodeReport:
       type: object
       required: [address, incarnation, serving, heard, ready, skew_ms, sessions, online, shards, regions, blocks, users, settings_version]
@@ -4425,6 +4452,7 @@ components:
         counters: {type: [object, "null"], additionalProperties: {type: integer}}
         warnings: {type: array, description: "What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors.", items: {type: string}}
         backup: {$ref: "#/components/schemas/BackupStatus"}
+        upgrade: {$ref: "#/components/schemas/UpgradeReport"}
     BackupStatus:
       type: object
       description: How current the continuous backup is. Absent for a board without one.
@@ -4484,6 +4512,7 @@ components:
           $ref: "#/components/schemas/SettingsRecord"
           description: The newest settings after a conflict.
         closed_until_ms: {type: integer, format: int64, description: "With network: when newcomers may join from it again."}
+        upgrading: {type: boolean, description: "With refused: the request needs a feature that waits until an upgrade is finished."}
         similar: {type: boolean, description: "With name_taken: the name only looks like somebody else's."}
         role: {type: string, enum: [host], description: "With invite_name: the link makes its first user the host."}
         faults: {type: array, description: One message for each invalid setting., items: {type: string}}

@@ -37,24 +37,54 @@ func StoredLevel(ctx context.Context, st store.Store) (int, error) {
 	return s.level(), err
 }
 
-// CheckFeature returns an error that wraps feature.ErrWaiting while an older node may be running.
-func (s *Service) CheckFeature(f feature.Feature) error { return s.cfg.Gate.Check(f, s.level()) }
+// CheckFeature returns an error that wraps feature.ErrWaiting while an older node may be running,
+// or while the operator holds the board at a lower level.
+func (s *Service) CheckFeature(f feature.Feature) error {
+	level := s.level()
+	if err := s.hold().Check(f, level); err != nil {
+		return err
+	}
+	return s.cfg.Gate.Check(f, level)
+}
 
 // UseFeature is CheckFeature, and then raises the board's level to the feature's. Call it before the feature stores anything.
 // From then on, older releases cannot open the board.
 func (s *Service) UseFeature(ctx context.Context, f feature.Feature) error {
-	if err := s.CheckFeature(f); err != nil || s.level() >= f.Level {
+	if s.level() >= f.Level {
+		return s.CheckFeature(f)
+	}
+	if err := s.readHold(ctx); err != nil { // another node may have just stored one
 		return err
 	}
+	if err := s.CheckFeature(f); err != nil {
+		return err
+	}
+	return s.raiseLevel(ctx, f.Level, "", "first use of "+f.Name)
+}
+
+// raiseLevel stores a higher level of the board. by and why are for the log.
+func (s *Service) raiseLevel(ctx context.Context, level int, by, why string) error {
 	if err := s.excludeOldReleases(ctx); err != nil {
 		return err
 	}
 	return s.submitPublic(ctx, func(reg *Registry, nowMs int64) (*event, error) {
-		if reg.level >= f.Level {
+		if reg.level >= level {
 			return nil, nil
 		}
-		return &event{Kind: kindUpgraded, AtMs: nowMs, Level: f.Level}, nil
+		return &event{Kind: kindUpgraded, AtMs: nowMs, Level: level, By: by, Why: why}, nil
 	})
+}
+
+// logLevelRise tells the operator that an event has ended the way back to a release. Every running node does that.
+func (s *Service) logLevelRise(e *event) {
+	log := s.cfg.Log.With("oldest_release", feature.OldestRelease(s.level()))
+	if e.By != "" {
+		log = log.With("by", e.By)
+	}
+	if e.Why != "" { // 0.4.0 and older store none
+		log = log.With("why", e.Why)
+	}
+	log.Info("the board's level has risen, so older releases can no longer open it")
 }
 
 func (s *Service) excludeOldReleases(ctx context.Context) error {
@@ -64,10 +94,17 @@ func (s *Service) excludeOldReleases(ctx context.Context) error {
 	return s.cfg.ExcludeOldReleases(ctx)
 }
 
-// Upgrade returns the board's level and the features that wait.
+// Upgrade returns the board's level, the oldest release that can open it, and the features that wait.
 func (s *Service) Upgrade() board.UpgradeReport {
-	report := board.UpgradeReport{Level: s.level()}
-	report.Waiting, report.Reason = s.cfg.Gate.Waiting(report.Level)
+	level, hold := s.level(), s.hold()
+	report := board.UpgradeReport{Level: level, OldestRelease: feature.OldestRelease(level)}
+	if hold.Active(level) {
+		report.HeldFor = hold.For.Number
+	}
+	report.Waiting, report.Reason = s.cfg.Gate.Waiting(level)
+	if len(report.Waiting) == 0 { // older nodes come first, because the hold cannot end while they run
+		report.Waiting, report.Reason = hold.Waiting(level)
+	}
 	return report
 }
 
@@ -82,7 +119,7 @@ func (s *Service) useRows(ctx context.Context) error {
 	return s.UseFeature(ctx, feature.NameRows)
 }
 
-// NamesAreIDs reports whether new names are stored as 0.2.0 stores them, because such a node may be running.
+// NamesAreIDs reports whether new names are stored as 0.2.0 stores them, because such a node may be running or come back.
 // A new name then has to be its user's ID.
 func (s *Service) NamesAreIDs() bool { return !s.hasRows() && s.CheckFeature(feature.NameRows) != nil }
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/store"
 )
@@ -84,7 +85,7 @@ func linkKey(id string) (store.ClaimKey, bool) {
 	return store.ClaimKey{Partition: store.Claims(raw[0]), Key: store.LinkPrefix + id}, true
 }
 
-func encodeRecord[R claimRecord | holder](record R) []byte {
+func encodeRecord[R claimRecord | holder | feature.Hold](record R) []byte {
 	value, err := json.Marshal(record)
 	if err != nil {
 		panic(err) // records hold only strings and numbers
@@ -93,7 +94,7 @@ func encodeRecord[R claimRecord | holder](record R) []byte {
 }
 
 // decodeRecord takes the results of a read. It returns nil for a row that does not exist.
-func decodeRecord[R claimRecord | holder](value []byte, err error) (*R, error) {
+func decodeRecord[R claimRecord | holder | feature.Hold](value []byte, err error) (*R, error) {
 	if value == nil || err != nil {
 		return nil, err
 	}

@@ -62,8 +62,11 @@ type Service struct {
 	// How many erased users have lost their name, and how many their network. Only the worker for erasures uses these.
 	blanked, networksErased int
 
+	started bool // Open has read the journal, so further events are new
+
 	mu        sync.RWMutex // guards the fields below. The journal's goroutine reads registry without it
 	registry  *Registry
+	knownHold feature.Hold
 	onRevoked func([]board.UserID) // may be nil
 	onChanged func([]board.UserID) // may be nil
 }
@@ -77,6 +80,10 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := s.readHold(ctx); err != nil {
+		return nil, err
+	}
+	s.started = true
 	s.journal.Start()
 	workers := []worker.Worker{{
 		Name: "erasures", Round: s.finishErasures, Wake: s.erasures, Every: erasureRetryEvery,
@@ -86,6 +93,9 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 		workers = append(workers, worker.Worker{
 			Name: "people", Round: s.poll, Delay: journal.PollEvery, Every: journal.PollEvery,
 			Outage: "cannot read the names and roles that other nodes change",
+		}, worker.Worker{
+			Name: "hold", Round: s.readHold, Delay: holdPollEvery, Every: holdPollEvery,
+			Outage: "cannot read whether the operator holds the board for an earlier release",
 		})
 	}
 	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(workers...)
@@ -189,11 +199,15 @@ func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
 	if err != nil {
 		return err
 	}
+	levelBefore := s.registry.level
 	s.mu.Lock()
 	signedOut, err := s.registry.apply(stored.Version, e)
 	s.mu.Unlock()
 	if err != nil {
 		return err
+	}
+	if s.started && s.registry.level > levelBefore {
+		s.logLevelRise(e)
 	}
 	var changed []board.UserID
 	switch {

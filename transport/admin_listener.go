@@ -119,6 +119,7 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status := s.deps.Admin.Status(ctx)
 	status.Sessions, status.Watchers = s.sessions.Count(), s.live.Watchers()
 	status.Readiness = s.withDraining(status.Readiness)
+	status.Upgrade = s.deps.Names.Upgrade()
 	status.Warnings = append([]string{}, s.Warnings()...) // clients expect a list, never null
 	if s.deps.OtherWarnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.OtherWarnings(status.Warnings)...)

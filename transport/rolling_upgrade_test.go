@@ -56,7 +56,11 @@ func TestFeaturesWaitForOlderNodes(t *testing.T) {
 		wantStatus(t, "a role", h.admin("POST", "/admin/v1/moderators", `{"name":"Mo","role":"moderator"}`), 200)
 		version, dryRun := h.settings().Version, strings.Replace(c.body, `"dry_run":false`, `"dry_run":true`, 1)
 		for _, body := range []string{dryRun, c.body} {
-			wantContain(t, wantProblem(t, c.path, h.admin("POST", "/admin/v1"+c.path, body), 409, problem.Refused).Detail, "Upgrade or stop "+olderAddress)
+			refusal := wantProblem(t, c.path, h.admin("POST", "/admin/v1"+c.path, body), 409, problem.Refused)
+			wantContain(t, refusal.Detail, "Upgrade or stop "+olderAddress)
+			if !refusal.Upgrading {
+				t.Errorf("%s: the page cannot tell this refusal from others: %+v", c.path, refusal)
+			}
 		}
 		if report := h.upgradeReport(); report.Level != 0 || len(report.Waiting) == 0 || h.settings().Version != version {
 			t.Errorf("%s was refused, but the report is %+v, or the settings have changed", c.path, report)
@@ -116,6 +120,9 @@ func TestNewcomersGetNamesDuringAnUpgrade(t *testing.T) {
 		if p := wantProblem(t, res.Request.URL.Path, res, 409, problem.Refused); strings.Contains(p.Detail, olderAddress) {
 			t.Errorf("a player learns a node's address: %s", p.Detail)
 		}
+	}
+	if p := wantProblem(t, "a mistake", h.admin("POST", "/admin/v1/bans", `{"user":"nobody"}`), 409, problem.Refused); p.Upgrading {
+		t.Errorf("a mistake is blamed on the upgrade: %+v", p)
 	}
 	finish()
 	h.wantMe(h.join("Bob"), "Bob/")

@@ -73,6 +73,7 @@ type modelNode struct {
 	emptyStore func() []string // returns the flags of a new store; nil for the embedded one
 	storeFlags []string
 	backupTo   string // the folder of the continuous backup; empty for none
+	holdLevel  string // the flag for the next start; empty for none
 
 	node      *node // nil while it is stopped
 	edge      *testNode
@@ -94,6 +95,10 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	defer release()
 	args := slices.Concat(freePorts, m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s", "--backup-to=" + m.backupTo})
 	args = append(args, "--width", strconv.Itoa(model.FirstSize.Width), "--height", strconv.Itoa(model.FirstSize.Height))
+	if m.holdLevel != "" {
+		args = append(args, "--hold-level", m.holdLevel)
+		m.holdLevel = ""
+	}
 	if m.withEdge {
 		args = append(args, "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
 	}
@@ -108,7 +113,7 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 		return "", nil, err
 	}
 	m.fuse.Store, n.store = n.store, m.fuse
-	err = n.start(m.t.Context(), n.startActors, n.resolveAuth, n.openServices)
+	err = n.start(m.t.Context(), n.startActors, n.storeHold, n.resolveAuth, n.openServices)
 	n.store = m.fuse.Store // a backup and a reset need the store itself
 	if err == nil {
 		err = n.start(m.t.Context(), n.listen, n.startContinuousBackup, n.startWorkers, m.serve)
@@ -167,6 +172,8 @@ func (m *modelNode) stop() error {
 	}
 	return n.close()
 }
+
+func (m *modelNode) HoldLevel(release string) { m.holdLevel = release }
 
 func (m *modelNode) HasContinuousBackup() bool { return m.backupTo != "" }
 

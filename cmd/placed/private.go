@@ -30,7 +30,8 @@ func (n *node) applyPrivate(ctx context.Context) error {
 	defer cancel()
 	for settings := n.system.Reader.Settings(); settings.Private != *n.Private; settings = n.system.Reader.Settings() {
 		err := n.storePrivate(ctx, settings.Settings)
-		again := err == nil || errors.Is(err, board.ErrConflict) || errors.Is(err, feature.ErrWaiting) // a node applies a change a little later
+		waitsForNodes := errors.Is(err, feature.ErrWaiting) && !errors.Is(err, feature.ErrHeld)
+		again := err == nil || errors.Is(err, board.ErrConflict) || waitsForNodes // a node applies a change a little later
 		if !again || !worker.Sleep(ctx, privateRetryEvery) {
 			return fmt.Errorf("store --private=%v: %w", *n.Private, cmp.Or(err, ctx.Err()))
 		}

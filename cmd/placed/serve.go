@@ -63,6 +63,8 @@ type serveCommand struct {
 	SecureCookies  bool     `help:"Mark cookies Secure. Set this behind a TLS proxy."`
 	PublicMetrics  bool     `help:"Serve /metrics on the public listener too."`
 
+	HoldLevel releaseFlag `placeholder:"RELEASE" help:"After an upgrade, keep the board readable for this earlier release, such as 0.3.0. Newer features wait until placed ctl upgrade finish."`
+
 	ForgetSessionKey string `placeholder:"ID" help:"Make this node's session key the board's, which ends the warning about it. The warning gives the ID."`
 
 	logFlags `embed:""`

@@ -31,7 +31,8 @@ func newUsedBoard(t *testing.T) *usedBoard {
 	}
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	t.Setenv("PLACED_WEBHOOKS", b.hooks.list("gone"))
-	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir())
+	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir(), "--hold-level=0.3.0")
+	b.do("upgrade finish --yes")
 	return b
 }
 

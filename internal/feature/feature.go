@@ -1,17 +1,20 @@
-// Package feature lists what older releases would misread, and holds it back until a rolling upgrade is over (ADR 0030).
+// Package feature lists what older releases would misread, and makes it wait until an upgrade is finished (ADR 0030).
 //
 // Each feature needs a level. A node's level is the highest that its release knows, and the nodes gossip it.
-// A board's level is the highest that was ever used on it, and package people stores it. Begin with the table below, then read Gate.
+// A board's level is the highest that was ever used on it, and package people stores it.
+// Begin with the table below. Then read Gate, which waits for older nodes, and Hold, which waits for the operator.
 package feature
 
 // Feature is something whose stored form older releases would misread.
 type Feature struct {
 	Name  string // a plural noun, for messages
 	Level int
+
+	// storesNothingNew marks a feature that never raises the board's level. It waits for older nodes, but not for a Hold.
+	storesNothingNew bool
 }
 
 // The features. Those that are new in a release get the level after that of the release before.
-// Version 0.2.0 has level 0, and 0.3.0 has level 1.
 var (
 	// NameRows stores players' names as rows. While it waits, names go into the journal, where only long ones do not fit.
 	NameRows       = add(1, "names of more than 48 bytes")
@@ -37,16 +40,21 @@ var (
 	OpenAreas = add(2, "open areas")
 
 	EventCorrections = add(2, "corrections of finished events")
-	// RollbacksAcrossEvents never raises the board's level. An older node reads such a job correctly, but would not start one.
-	RollbacksAcrossEvents = add(2, "rollbacks across events")
+	// RollbacksAcrossEvents waits because an older node would not start such a job, although it reads one correctly.
+	RollbacksAcrossEvents = addFeature(Feature{Name: "rollbacks across events", Level: 2, storesNothingNew: true})
 )
 
 var all []Feature
 
-func add(level int, name string) Feature {
-	all = append(all, Feature{name, level})
-	return all[len(all)-1]
+func add(level int, name string) Feature { return addFeature(Feature{Name: name, Level: level}) }
+
+func addFeature(f Feature) Feature {
+	all = append(all, f)
+	return f
 }
+
+// Newest stands for all features of this release together.
+func Newest() Feature { return Feature{Name: "the newest features", Level: Level()} }
 
 // Level returns the level of this release.
 func Level() (level int) {

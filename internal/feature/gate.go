@@ -20,8 +20,8 @@ const (
 	discoverFor = 10 * time.Second
 )
 
-// ErrWaiting means that a feature waits for older nodes to go. Errors that wrap it also wrap board.ErrRefused.
-var ErrWaiting = errors.New("must wait until all nodes are upgraded")
+// ErrWaiting means that a feature waits for older nodes to go, or for the operator. Errors that wrap it also wrap board.ErrRefused.
+var ErrWaiting = errors.New("must wait")
 
 // Node is a member of the cluster.
 type Node struct {
@@ -72,7 +72,7 @@ func (g *Gate) ExpectOthers() {
 // Check returns an error that wraps ErrWaiting if a feature has to wait on a board of that level. The error says what to do.
 func (g *Gate) Check(f Feature, boardLevel int) error {
 	if reason := g.reason(f, boardLevel); reason != "" {
-		return fmt.Errorf("%w: %s %w. %s", board.ErrRefused, f.Name, ErrWaiting, reason)
+		return fmt.Errorf("%w: %s %w until all nodes are upgraded. %s", board.ErrRefused, f.Name, ErrWaiting, reason)
 	}
 	return nil
 }

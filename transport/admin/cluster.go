@@ -24,6 +24,7 @@ func (a *API) clusterRoutes() []route.Route {
 		{Method: "GET", Path: "/status", Role: route.Operator, Handle: a.getStatus},
 		{Method: "GET", Path: "/cluster", Role: route.Operator, Handle: a.getCluster},
 		{Method: "POST", Path: "/cluster/drain", Role: route.Operator, Handle: a.postDrain},
+		{Method: "POST", Path: "/upgrade/finish", Role: route.Operator, Handle: a.postFinishUpgrade},
 		{Method: "GET", Path: "/regions", Role: route.Operator, Handle: a.getRegions},
 		{Method: "GET", Path: regionMapPath, Role: route.Operator, Handle: a.getRegionMap},
 	}
@@ -32,6 +33,19 @@ func (a *API) clusterRoutes() []route.Route {
 func (a *API) getCluster(w http.ResponseWriter, r *http.Request) error {
 	report := a.deps.ClusterInfo.Cluster(r.Context())
 	report.Upgrade = a.deps.Registry.Upgrade()
+	return httpjson.Write(w, http.StatusOK, report)
+}
+
+// postFinishUpgrade ends the operator's hold on the board's level.
+func (a *API) postFinishUpgrade(w http.ResponseWriter, r *http.Request) error {
+	var body authorship
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
+		return err
+	}
+	report, err := a.deps.Registry.FinishUpgrade(r.Context(), body.By, body.Why)
+	if err != nil {
+		return a.deps.Auth.RegistryError(err)
+	}
 	return httpjson.Write(w, http.StatusOK, report)
 }
 

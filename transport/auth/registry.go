@@ -68,7 +68,7 @@ func (a *Authenticator) refusal(err error) error {
 	case errors.Is(err, board.ErrRegistryBusy):
 		return problem.Refusal(board.CodeBusy, 0)
 	case errors.Is(err, board.ErrRefused):
-		return problem.New(problem.Refused, problem.DetailOf(err, board.ErrRefused))
+		return problem.From(err)
 	}
 	return nil
 }

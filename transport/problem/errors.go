@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
 )
 
 // From returns the problem that answers an error. An error that is no Problem comes from the board: a change was refused, its outcome is
@@ -15,7 +16,9 @@ func From(err error) *Problem {
 	}
 	switch {
 	case errors.Is(err, board.ErrRefused):
-		return New(Refused, DetailOf(err, board.ErrRefused))
+		p := New(Refused, DetailOf(err, board.ErrRefused))
+		p.Upgrading = errors.Is(err, feature.ErrWaiting)
+		return p
 	case errors.Is(err, board.ErrNotAllowed):
 		return New(Forbidden, DetailOf(err, board.ErrNotAllowed))
 	case errors.Is(err, board.ErrUnknown):
@@ -50,8 +53,12 @@ func NoRankings(cause error) *Problem {
 	return p
 }
 
-// Upgrading returns what a player is told while a feature waits for older nodes. Unlike the error, it names no node.
-func Upgrading() *Problem { return New(Refused, "the board is being upgraded. Try again later") }
+// Upgrading returns what a player is told while a feature waits for an upgrade. Unlike the error, it names no node.
+func Upgrading() *Problem {
+	p := New(Refused, "this feature waits until the board's upgrade is finished. Try again later")
+	p.Upgrading = true
+	return p
+}
 
 // Faults returns the problem for invalid settings. Each line of the error is one fault.
 func Faults(err error) *Problem {

@@ -28,6 +28,8 @@ type Problem struct {
 	ClosedUntilMs int64 `json:"closed_until_ms,omitempty"`
 	// For a name that is taken: it is not somebody else's, but looks like it.
 	Similar bool `json:"similar,omitempty"`
+	// For a refused request: it needs a feature that waits until an upgrade is finished.
+	Upgrading bool `json:"upgrading,omitempty"`
 	// For the first host's link, which needs a name: the role that the link gives.
 	Role board.Role `json:"role,omitempty"`
 	// For a conflict: the newest settings.

@@ -1,9 +1,9 @@
-// Histories whose pages are empty because of rollbacks, and nodes that are busy.
+// Histories whose pages are empty because of rollbacks, nodes that are busy, and features that wait for an upgrade.
 
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { setBaseURL } from "../src/engine/http.ts";
-import { fetchUserHistory } from "../src/page/base/api.ts";
+import { fetchUserHistory, problem } from "../src/page/base/api.ts";
 
 setBaseURL("http://board.test/");
 
@@ -31,4 +31,10 @@ test("after many empty pages, a history returns its cursor", async (t) => {
 test("a history gives up on a node that stays busy", async (t) => {
   serve(t, busy);
   await assert.rejects(fetchUserHistory("ann", ""), { code: "busy" });
+});
+
+test("a feature that waits for an upgrade is not explained as another refusal", async () => {
+  const refusal = (upgrading?: boolean) => problem(Response.json({ code: "refused", title: "Wait.", upgrading }, { status: 409 }));
+  assert.equal((await refusal(true)).code, "upgrading");
+  assert.equal((await refusal()).code, "refused");
 });

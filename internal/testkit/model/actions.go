@@ -66,6 +66,8 @@ var actions = []action{
 	{"move", 1, (*game).move},
 	{"reset", 1, (*game).reset},
 	{"crash", 3, (*game).crash},
+	{"hold the level", 1, (*game).holdLevel},
+	{"finish the upgrade", 2, (*game).finishUpgrade},
 }
 
 // colours is how many colours of the palette are used. Few, so that they repeat.
@@ -128,11 +130,13 @@ func (g *game) placeAs(p *player, tile board.Point, colour board.Colour) {
 	}
 }
 
-// change changes the settings of the node and of the model, unless the open area would not fit on the board.
+// change changes the settings of the node and of the model, unless the open area would not fit on the board, or has to wait.
 func (g *game) change(patch client.SettingsPatch, apply func(*settings)) {
 	next := g.current()
 	apply(&next)
-	_, done := send(g, next.size.Union(next.area) == next.size, func() (board.SettingsRecord, error) {
+	fits := next.size.Union(next.area) == next.size
+	waits := g.held && next.area != board.Rect{}
+	_, done := send(g, fits && !waits, func() (board.SettingsRecord, error) {
 		return g.admin.ChangeSettings(g.ctx, must(g.admin.Settings(g.ctx)).Version, patch, "")
 	})
 	if done {
@@ -205,14 +209,15 @@ func (g *game) correctEvent() {
 		return
 	}
 	number := slices.Index(g.finished, e) + 1
-	e.title, e.hidden = fmt.Sprint("Title ", g.number(g.now)), g.roll(2) == 1
-	g.tell("call event %d %q (hidden: %t)", number, e.title, e.hidden)
-	g.asStaff("POST", fmt.Sprint("/finished-events/", number), map[string]any{"title": e.title, "hidden": e.hidden})
-}
-
-// asStaff sends a request to the operators' listener.
-func (g *game) asStaff(method, path string, body any) {
-	send(g, true, func() ([]byte, error) { return g.call(g.admin.Token, method, g.admin.URL+"/admin/v1"+path, body) })
+	title, hidden := fmt.Sprint("Title ", g.number(g.now)), g.roll(2) == 1
+	g.tell("call event %d %q (hidden: %t)", number, title, hidden)
+	address := fmt.Sprint(g.admin.URL, "/admin/v1/finished-events/", number)
+	correct := func() ([]byte, error) {
+		return g.call(g.admin.Token, "POST", address, map[string]any{"title": title, "hidden": hidden})
+	}
+	if _, done := send(g, !g.held, correct); done {
+		e.title, e.hidden = title, hidden
+	}
 }
 
 // area returns a rectangle on the board: from one of its tiles to the right edge, or only that tile.

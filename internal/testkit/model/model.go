@@ -41,6 +41,7 @@ type model struct {
 	bans     []ban
 	removals []*removal
 	reports  []*report
+	held     bool // the operator holds the board for heldRelease, so newer features must be refused
 }
 
 // history is the part of the model that a restore takes from the backup. Its lists only grow.

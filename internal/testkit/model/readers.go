@@ -38,6 +38,7 @@ var readers = []reader{
 	{"atlases", (*game).readAtlases},
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},
+	{"upgrade", (*game).readUpgrade},
 }
 
 // lines are facts in words. Their order does not matter.

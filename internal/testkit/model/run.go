@@ -33,6 +33,8 @@ type Node interface {
 	Restore(archive []byte, overBoard bool) error
 	// HasContinuousBackup reports whether Restore can do without an archive.
 	HasContinuousBackup() bool
+	// HoldLevel gives the next Start, and no later one, the flag --hold-level.
+	HoldLevel(release string)
 	// CrashAfter lets the store take this many more writes. It loses all later ones, until the next Start.
 	CrashAfter(writes int)
 	// Crashed reports whether the store has lost a write.

@@ -958,14 +958,23 @@ export type ClusterReport = {
     /** @description Address of the node that answers. */
     readonly node: string;
     readonly members: readonly NodeReport[];
-    readonly upgrade?: {
-        /** @description The highest feature level that was used on the board. At 0, release 0.2.0 can still open it. */
-        readonly level: number;
-        /** @description The features that are refused because of older nodes. Absent if there are none. */
-        readonly waiting?: readonly string[];
-        /** @description Which nodes they wait for, and what to do. */
-        readonly reason?: string;
-    };
+    readonly upgrade?: UpgradeReport;
+};
+export type UpgradeFinish = {
+    readonly by?: string;
+    readonly why?: Why;
+};
+export type UpgradeReport = {
+    /** @description The highest feature level that was used on the board. */
+    readonly level: number;
+    /** @description The oldest release that can open the board, such as 0.3.0. */
+    readonly oldest_release?: string;
+    /** @description The release at whose level the operator holds the board. Absent without a hold. */
+    readonly held_for?: string;
+    /** @description The features that are refused because of older nodes or a hold. Absent if there are none. */
+    readonly waiting?: readonly string[];
+    /** @description What they wait for, and what to do. */
+    readonly reason?: string;
 };
 export type NodeReport = {
     /** @description Where other nodes reach it. */
@@ -1030,6 +1039,7 @@ export type Status = {
     /** @description What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors. */
     readonly warnings: readonly string[];
     readonly backup?: BackupStatus;
+    readonly upgrade?: UpgradeReport;
 };
 export type BackupStatus = {
     /** @description The node has completed a copy since it started. */
@@ -1083,6 +1093,8 @@ export type Problem = {
     readonly newest?: SettingsRecord;
     /** @description With network: when newcomers may join from it again. */
     readonly closed_until_ms?: number;
+    /** @description With refused: the request needs a feature that waits until an upgrade is finished. */
+    readonly upgrading?: boolean;
     /** @description With name_taken: the name only looks like somebody else's. */
     readonly similar?: boolean;
     /**

@@ -43,7 +43,7 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 	}
 	fmt.Fprintf(w, "* the node that answered; this is its view\n")
 	if u := r.Upgrade; len(u.Waiting) > 0 {
-		fmt.Fprintf(w, "These features wait until all nodes are upgraded: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
+		fmt.Fprintf(w, "These features wait until the upgrade is finished: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
 	}
 }
 

@@ -35,6 +35,7 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 			if st.Backup != nil {
 				fmt.Fprintf(w, "backup\t%s\n", describeBackup(st.Backup))
 			}
+			printUpgrade(w, st.Upgrade)
 			for _, warning := range st.Warnings {
 				fmt.Fprintf(w, "warning\t%s\n", warning)
 			}

@@ -192,6 +192,7 @@ export interface ProblemDocument {
   readonly code?: unknown;
   readonly retry_after_ms?: unknown;
   readonly similar?: unknown;
+  readonly upgrading?: unknown;
 }
 
 /**

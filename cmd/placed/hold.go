@@ -1,0 +1,54 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people"
+)
+
+// holdTimeout bounds how long a starting node tries to store --hold-level. Then the start fails,
+// so that no player can end the way back.
+const holdTimeout = time.Minute
+
+// releaseFlag is a flag that names a release. It is the zero Release if the flag is not given.
+type releaseFlag feature.Release
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (f *releaseFlag) UnmarshalText(text []byte) error {
+	release, err := feature.ParseRelease(string(text))
+	*f = releaseFlag(release)
+	return err
+}
+
+// storeHold stores --hold-level. It runs before the services that could raise the board's level.
+func (n *node) storeHold(ctx context.Context) error {
+	if n.HoldLevel.Number == "" {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, holdTimeout)
+	defer cancel()
+	if err := people.StoreHold(ctx, n.store, feature.Release(n.HoldLevel)); err != nil {
+		return fmt.Errorf("store --hold-level %s: %w", n.HoldLevel.Number, err)
+	}
+	return nil
+}
+
+// logHold says whether the board is held, and why --hold-level has no effect.
+func (n *node) logHold(context.Context) error {
+	upgrade, asked := n.services.People.Upgrade(), n.HoldLevel
+	switch {
+	case upgrade.HeldFor != "":
+		n.log.Info("the board is held for an earlier release, so newer features wait. To end that, run: placed ctl upgrade finish",
+			"release", upgrade.HeldFor)
+	case asked.Number == "":
+	case upgrade.Level > asked.Level:
+		n.log.Warn("--hold-level has no effect, because that release can no longer open this board. Remove the flag",
+			"release", asked.Number, "oldest_release", upgrade.OldestRelease)
+	default:
+		n.log.Info("--hold-level makes no feature wait, because that release knows them all", "release", asked.Number)
+	}
+	return nil
+}
