@@ -7,11 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/contract"
 )
 
-// TestReleasedJSON: scripts that read what placed ctl prints with -o json still find their fields. It runs every command.
+// TestReleasedJSON: scripts that read what placed prints with -o json still find their fields.
+// It runs every command that has this flag.
 func TestReleasedJSON(t *testing.T) {
 	s := serve(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--auth", "invite")
 	r := &recorder{s: s}
@@ -24,7 +27,8 @@ func TestReleasedJSON(t *testing.T) {
 		place(t, guest, client.PostRequest{X: i, Y: 1, Colour: 3})
 	}
 	r.run("settings set", "--announcement", "Hello", "--announcement-until", "+1h", "--protect", "9,9,9,9", "--why", "a test",
-		"--newcomer-wait", "1s", "--connections-per-address", "500", "--requests-per-second", "5000", "--sign-ins-per-hour", "5000")
+		"--newcomer-wait", "1s", "--connections-per-address", "500", "--requests-per-second", "5000", "--sign-ins-per-hour", "5000",
+		"--open-area", "0,0,150,150", "--private")
 	plan := r.run("settings plan add", "--at", "+1h", "--frozen", "--why", "a test").(map[string]any)["plan"].([]any)
 	r.run("settings get")
 	r.run("settings history")
@@ -87,6 +91,8 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("room new", "--why", "a test")
 	r.run("room show")
 	r.run("room off", "--why", "a test")
+
+	r.runContinuousBackup()
 	contract.Check(t, contractDir+"json.txt", r.lines)
 	r.checkEveryCommandRan()
 }
@@ -103,15 +109,39 @@ func (r *recorder) runReports(reporter visitor) {
 	r.run("reports --settle", open[0].(map[string]any)["id"].(string))
 }
 
-// checkEveryCommandRan fails for a command of placed ctl whose fields the list cannot hold, because the test does not run it.
+// runContinuousBackup reads the status of a node with a continuous backup, and tests that backup.
+func (r *recorder) runContinuousBackup() {
+	t := r.s.t
+	t.Helper()
+	folder := filepath.Join(t.TempDir(), "copy")
+	r.s = serve(t, "--width", "20", "--height", "20", "--backup-to", folder)
+	eventually(t, "the end of the first round", func() bool {
+		return strings.Contains(r.s.mustCtl("status").stdout, sameDiskWarning)
+	})
+	r.run("status")
+	place(t, r.s.login("Ann"), client.PostRequest{X: 1, Y: 1, Colour: 3})
+	r.s.stop() // this sends the tile
+	var report any
+	decode(t, runPlaced(t.Context(), "test-backup", folder, "-o", "json", "--quiet"), &report)
+	r.add("test-backup:", "", report)
+}
+
+// checkEveryCommandRan fails for a command whose fields the list cannot hold, because the test does not run it.
 func (r *recorder) checkEveryCommandRan() {
 	r.s.t.Helper()
 	for _, command := range commandModel(r.s.t).Leaves(true) {
 		prefix := strings.TrimPrefix(command.FullPath(), "placed ") + ":"
-		if strings.HasPrefix(prefix, "ctl ") && !slices.ContainsFunc(r.lines, func(line string) bool { return strings.HasPrefix(line, prefix) }) {
+		ran := slices.ContainsFunc(r.lines, func(line string) bool { return strings.HasPrefix(line, prefix) })
+		if printsJSON(command) && !ran {
 			r.s.t.Errorf("TestReleasedJSON does not run %s: add it", command.FullPath())
 		}
 	}
+}
+
+// printsJSON reports whether a command takes -o json.
+func printsJSON(command *kong.Node) bool {
+	flags := slices.Concat(command.AllFlags(false)...)
+	return slices.ContainsFunc(flags, func(flag *kong.Flag) bool { return flag.Short == 'o' && flag.EnumMap()["json"] })
 }
 
 // recorder runs commands and collects the fields that they print.

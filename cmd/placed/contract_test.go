@@ -32,7 +32,7 @@ const contractDir = "../../internal/contract/testdata/"
 func TestReleasedFlags(t *testing.T) {
 	flags, variables := commandLines(commandModel(t))
 	contract.Check(t, contractDir+"flags.txt", flags)
-	contract.Check(t, contractDir+"variables.txt", append(variables, secretVariables(t)...))
+	contract.Check(t, contractDir+"variables.txt", slices.Concat(variables, secretVariables(t), bucketVariables(t)))
 }
 
 // commandModel returns the tree of all commands with their flags.
@@ -114,13 +114,24 @@ func secretVariables(t *testing.T) []string {
 	return names
 }
 
+// bucketVariables finds the variables that configure a bucket by scanning the source file that reads them.
+func bucketVariables(t *testing.T) (names []string) {
+	t.Helper()
+	text := readText(t, "../../store/backup/bucket/s3.go")
+	for _, match := range regexp.MustCompile(`Getenv\("(\w+)"\)`).FindAllStringSubmatch(text, -1) {
+		names = append(names, match[1])
+	}
+	return names
+}
+
 // TestReleasedMetrics: dashboards and alerts still find their metrics, with the same labels.
 func TestReleasedMetrics(t *testing.T) {
 	remote := testport.Command.Free(t)
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(receiver.Close)
 	t.Setenv("PLACED_WEBHOOKS", `[{"url": "`+receiver.URL+`", "service": "slack"}]`)
-	s := serve(t, "--public-metrics", "--backup-every", "24h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	s := serve(t, "--public-metrics", "--backup-every", "24h", "--backup-to", t.TempDir(),
+		"--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	t.Setenv("PLACED_DATA_DIR", s.dir) // the edge needs the owner's session key
 	edge := serve(t, "--public-metrics", "--edge-of", remote)
 	player := s.login("ann")
