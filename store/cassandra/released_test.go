@@ -18,6 +18,7 @@ func TestReleasedKeyspaceOpens(t *testing.T) {
 	for _, release := range []releasedKeyspace{
 		{version: "0.2.0", placements: 509, users: 6},
 		{version: "0.3.0", placements: 211, users: 7},
+		{version: "0.4.0", placements: 2490, users: 7},
 	} {
 		t.Run(release.version, release.check)
 	}
