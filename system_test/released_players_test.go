@@ -53,7 +53,18 @@ func checkNamesAreOwned(n *node, dir string, _ bool) {
 // checkPublicAnswers repeats the recorded requests of players, resumes the event stream, and checks saved turns.
 func checkPublicAnswers(n *node, dir string, restored bool) {
 	n.t.Helper()
+	checkRequests(n, dir, restored)
+	checkStreamResumes(n, filepath.Join(dir, "public/stream.json"), restored)
+	checkSavedTurns(n, filepath.Join(dir, "public/turns.json"))
+}
+
+// checkRequests repeats the recorded requests of players in their order.
+func checkRequests(n *node, dir string, _ bool) {
+	n.t.Helper()
 	for _, r := range readJSON[[]recordedRequest](n.t, filepath.Join(dir, "public/requests.json")) {
+		if strings.Contains(r.Path, "{epoch}") {
+			r.Path = strings.ReplaceAll(r.Path, "{epoch}", fmt.Sprintf("%016x", n.board().Epoch))
+		}
 		why := r.diff(n)
 		if why != "" && r.Method == http.MethodGet { // groups, rankings and finished events load in the background
 			why = poll(waitTimeout, func() string {
@@ -65,20 +76,19 @@ func checkPublicAnswers(n *node, dir string, restored bool) {
 			n.t.Fatalf("%s (%s %s): %s", r.What, r.Method, r.Path, why)
 		}
 	}
-	checkStreamResumes(n, filepath.Join(dir, "public/stream.json"), restored)
-	checkSavedTurns(n, filepath.Join(dir, "public/turns.json"))
 }
 
 // recordedRequest is a request of a page, and what a release answered.
 type recordedRequest struct {
 	What         string // for messages
-	Method, Path string
+	Method, Path string // {epoch} stands for the board's epoch, which a restore changes
 	Body         json.RawMessage
 	Token        string // empty for a stranger
 
 	Status int
 	Answer any    // the fields of a JSON answer that do not change with time; nil for other answers
 	SHA256 string // of another answer; empty if its bytes may change
+	Skip   int    // how many bytes at the start of the answer SHA256 leaves out
 }
 
 // diff sends the request, and says how the answer differs from the recorded one. It returns "" if they agree.
@@ -92,7 +102,8 @@ func (r recordedRequest) diff(n *node) string {
 	if a.status != r.Status {
 		return fmt.Sprintf("the status is %d, it was %d: %s", a.status, r.Status, a.body)
 	}
-	if r.SHA256 != "" && fmt.Sprintf("%x", sha256.Sum256(a.body)) != r.SHA256 {
+	hashed := a.body[min(r.Skip, len(a.body)):]
+	if r.SHA256 != "" && fmt.Sprintf("%x", sha256.Sum256(hashed)) != r.SHA256 {
 		return "the answer has other bytes"
 	}
 	if r.Answer == nil {

@@ -3,7 +3,6 @@
 package system_test
 
 import (
-	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
@@ -11,35 +10,88 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/wire"
 )
 
-// release describes the boards that a release wrote, and what it answered about them. See testdata/README.md.
+// release describes a board that a release wrote, and what it answered about it. See testdata/README.md.
 type release struct {
-	version     string
-	flags       []string // of placed serve
-	env         []string
-	afterKill   string // the folder of answers about the killed node, if they differ from those in "embedded"
-	hasKeyspace bool
+	name      string   // the version, with a suffix for its further boards
+	sources   []source // the forms in which the board is stored
+	flags     []string // of placed serve
+	env       []string
+	afterKill string // the folder of answers about the killed node, if they differ from those in "embedded"
 	// restoreChangesLinks is set if the board's session key is only in its data directory. Backups omit that key.
 	restoreChangesLinks bool
+	passphrase          string // of the continuous backup; empty if that is not encrypted
+	private             bool   // the board is read with the token in member-token.txt
 	// checkPlayers checks what players see. It gets the folder of answers, and may be nil.
 	checkPlayers func(n *node, dir string, restored bool)
 }
 
+// source is one form of a stored board. open serves the board from it, and checks the answers.
+type source struct {
+	name string
+	open func(release, *testing.T)
+}
+
+var (
+	fromStopped     = source{"stopped node", release.openStopped}
+	fromKilled      = source{"killed node", release.openKilled}
+	fromBackup      = source{"backup", release.openBackup}
+	intoCassandra   = source{"backup into Cassandra", release.openBackupInCassandra}
+	fromKeyspace    = source{"keyspace", release.openKeyspace}
+	fromCopy        = source{"continuous backup", release.openCopy}
+	fromEarlierCopy = source{"continuous backup at an earlier time", release.openEarlierCopy}
+)
+
 var releases = []release{
-	{version: "0.1.0", flags: []string{"--auth", "invite"}, afterKill: "after-kill", restoreChangesLinks: true},
-	{version: "0.2.0", env: []string{sharedSessionKey}, hasKeyspace: true, checkPlayers: checkNamesAreOwned},
-	{version: "0.3.0", env: []string{sharedSessionKey}, hasKeyspace: true, checkPlayers: checkPublicAnswers},
+	{
+		name:                "0.1.0",
+		sources:             []source{fromStopped, fromKilled, fromBackup, intoCassandra},
+		flags:               []string{"--auth", "invite"},
+		afterKill:           "after-kill",
+		restoreChangesLinks: true,
+	},
+	{
+		name:         "0.2.0",
+		sources:      []source{fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkNamesAreOwned,
+	},
+	{
+		name:         "0.3.0",
+		sources:      []source{fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkPublicAnswers,
+	},
+	{
+		name:         "0.4.0",
+		sources:      []source{fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace, fromCopy, fromEarlierCopy},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkPublicAnswers,
+	},
+	{
+		name:         "0.4.0-private",
+		sources:      []source{fromStopped, fromCopy},
+		passphrase:   "Schl\u00fcssel zum Brett",
+		private:      true,
+		checkPlayers: checkRequests,
+	},
+	{
+		name:    "0.4.0-growing",
+		sources: []source{fromStopped, fromCopy},
+		// The letters are decomposed (NFD). A release that normalises passphrases must still accept these bytes.
+		passphrase:   "Schlu\u0308ssel zum Cafe\u0301",
+		checkPlayers: checkRequests,
+	},
 }
 
 // path returns the path of a file or folder of the release.
-func (r release) path(name string) string { return filepath.Join("testdata", "board-"+r.version, name) }
+func (r release) path(name string) string { return filepath.Join("testdata", "board-"+r.name, name) }
 
 // recordedCommands names the command of placed ctl whose output each recorded JSON file holds.
 var recordedCommands = map[string]string{
@@ -62,18 +114,13 @@ var recordedCommands = map[string]string{
 func TestReleasedBoardsOpen(t *testing.T) {
 	t.Parallel()
 	for _, r := range releases {
-		t.Run(r.version, func(t *testing.T) {
+		t.Run(r.name, func(t *testing.T) {
 			t.Parallel()
-			t.Run("stopped node", func(t *testing.T) { r.openDataDir(t, "data-stopped.tar.gz", "embedded") })
-			t.Run("killed node", func(t *testing.T) {
-				r.openDataDir(t, "data-killed.tar.gz", cmp.Or(r.afterKill, "embedded"))
-			})
-			t.Run("backup", func(t *testing.T) { r.restore(t) })
-			t.Run("backup into Cassandra", func(t *testing.T) {
-				r.restore(t, append(keyspaceFlags(t, cassandratest.NewKeyspace()), "--create-schema")...)
-			})
-			if r.hasKeyspace {
-				t.Run("keyspace", r.openKeyspace)
+			for _, from := range r.sources {
+				t.Run(from.name, func(t *testing.T) {
+					t.Parallel()
+					from.open(r, t)
+				})
 			}
 		})
 	}
@@ -92,31 +139,6 @@ func TestReleasedHistory(t *testing.T) {
 	n.run("import", history, "--width", "130", "--height", "80", "--data-dir", dir)
 	n.run("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
 	checkSameFile(t, filepath.Join(dir, "board.png"), r.path("board.png"))
-}
-
-// keyspaceFlags returns the flags that select a keyspace of the shared Cassandra.
-func keyspaceFlags(t *testing.T, keyspace string) []string {
-	return []string{
-		"--store", "cassandra", "--cassandra-hosts", cassandratest.SharedAddr(t), "--cassandra-keyspace", keyspace,
-	}
-}
-
-func (r release) openDataDir(t *testing.T, archive, answers string) {
-	n := newNode(t, r.flags...)
-	unpack(t, r.path(archive), n.dir)
-	r.check(n, answers, false)
-}
-
-func (r release) openKeyspace(t *testing.T) {
-	keyspace := cassandratest.LoadKeyspace(t, "../store/cassandra/testdata/keyspace-"+r.version+".cql.gz")
-	r.check(newNode(t, slices.Concat(r.flags, keyspaceFlags(t, keyspace))...), "cassandra", false)
-}
-
-// restore restores the release's backup into the store that the flags select, and checks the board.
-func (r release) restore(t *testing.T, storeFlags ...string) {
-	n := newNode(t, slices.Concat(r.flags, storeFlags)...)
-	n.run(append([]string{"restore", gunzipped(t, r.path("backup.tar.gz")), "--data-dir", n.dir}, storeFlags...)...)
-	r.check(n, "embedded", true)
 }
 
 // check starts a node, and compares its answers with those in a folder of the release. New fields are allowed.
@@ -141,7 +163,11 @@ func (r release) check(n *node, answers string, restored bool) {
 			n.t.Errorf("placed ctl %s%s", recordedCommands[file], why)
 		}
 	}
-	n.checkTiles(filepath.Join(dir, "board.bin"))
+	api := n.api()
+	if r.private {
+		api.SetToken(strings.TrimSpace(readFile(n.t, r.path("member-token.txt"))))
+	}
+	checkTiles(n.t, api, filepath.Join(dir, "board.bin"))
 	if r.checkPlayers != nil {
 		r.checkPlayers(n, dir, restored)
 	}
@@ -217,16 +243,18 @@ func stripLinkHost(value any) any {
 }
 
 // checkTiles compares the board with a recorded body, skipping the first 32 bytes, which change with each start.
-func (n *node) checkTiles(path string) {
-	n.t.Helper()
-	want := readFile(n.t, path)
-	body := n.board()
-	if string(wire.AppendBoard(nil, body)[32:]) != want {
-		n.t.Error("the board differs from the recorded one")
+func checkTiles(t testing.TB, api *client.API, path string) {
+	t.Helper()
+	body, err := api.Board(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if string(wire.AppendBoard(nil, body)[32:]) != readFile(t, path) {
+		t.Error("the board differs from the recorded one")
 	}
 }
 
-// unpack unpacks a data directory.
+// unpack unpacks a data directory, or the folder of a continuous backup.
 func unpack(t *testing.T, archive, dir string) {
 	t.Helper()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
