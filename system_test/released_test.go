@@ -69,8 +69,10 @@ var releases = []release{
 		checkPlayers: checkPublicAnswers,
 	},
 	{
-		name:         "0.4.0",
-		sources:      []source{fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace, fromCopy, fromEarlierCopy},
+		name: "0.4.0",
+		sources: []source{
+			fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace, fromCopy, fromEarlierCopy,
+		},
 		env:          []string{sharedSessionKey},
 		checkPlayers: checkPublicAnswers,
 	},

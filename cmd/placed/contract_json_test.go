@@ -27,8 +27,8 @@ func TestReleasedJSON(t *testing.T) {
 		place(t, guest, client.PostRequest{X: i, Y: 1, Colour: 3})
 	}
 	r.run("settings set", "--announcement", "Hello", "--announcement-until", "+1h", "--protect", "9,9,9,9", "--why", "a test",
-		"--newcomer-wait", "1s", "--connections-per-address", "500", "--requests-per-second", "5000", "--sign-ins-per-hour", "5000",
-		"--open-area", "0,0,150,150", "--private")
+		"--newcomer-wait", "1s", "--connections-per-address", "500", "--requests-per-second", "5000",
+		"--sign-ins-per-hour", "5000", "--open-area", "0,0,150,150", "--private")
 	plan := r.run("settings plan add", "--at", "+1h", "--frozen", "--why", "a test").(map[string]any)["plan"].([]any)
 	r.run("settings get")
 	r.run("settings history")
