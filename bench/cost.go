@@ -4,34 +4,98 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// costIdleMax limits the CPU time of an idle node, as a multiple of that of release 0.2.0.
-const costIdleMax = 0.4
-
-// costPaintTime is the longest that a storm paints each board.
-const costPaintTime = 5 * time.Second
+// Limits for this build, as multiples of the figures of release 0.2.0.
+const (
+	costIdleMax = 0.4 // CPU time of an idle node
+	costRateMin = 1.3 // placements per second in a closed loop
+)
 
 type costCommand struct {
 	binaryFlag
 	resultsFlag
+	loadFlags
 	AgainstPlaced string        `help:"The older placed binary to compare with." placeholder:"FILE" required:""`
+	Pairs         int           `help:"Pairs of storms (new, then old), each on a new board." default:"5"`
+	Users         int           `help:"Users who place tiles." default:"2000"`
 	Idle          time.Duration `help:"Time over which the idle nodes are measured. They first rest for half as long." default:"30s"`
 }
 
-func (c *costCommand) Run(ctx context.Context, out *output) error {
-	if c.Idle <= 0 {
-		return usageError(errors.New("--idle must be above 0"))
+func (c *costCommand) Run(ctx context.Context, out *output, parsed *kong.Context) error {
+	flags := stormFlags{
+		loadFlags: c.loadFlags, Users: c.Users, Listeners: 1, Seed: 1, ClosedLoop: true,
+		HotShare: 0.8, HotArea: 0.1, Doublers: -1, Connections: 3, RetryShare: 0.05,
+	}
+	if err := flags.validate(); err != nil {
+		return err
+	}
+	if min(c.Pairs, c.Users) < 1 || c.Idle <= 0 {
+		return usageError(errors.New("--pairs, --users and --idle must be above 0"))
 	}
 	out.results = c.Results
-	report := out.start()
+	report := out.start(flags.describe())
+	out.logf("idle nodes")
 	if err := c.compareIdle(ctx, report); err != nil {
 		return err
 	}
+	ratio, err := c.compareRates(ctx, &flags, report, out)
+	if err != nil {
+		return err
+	}
+	report.Figures["rateRatio"] = ratio
+	if asksForRate(parsed) {
+		name := fmt.Sprintf("placements/s: new / old, median of %d pairs", c.Pairs)
+		report.AddChecks(measure.AtLeast(name, ratio, costRateMin, "%.3f"))
+	}
 	return out.finish(report)
+}
+
+// asksForRate reports whether the command line has a flag of the storms. Only then does the rate have a limit:
+// scripts for release 0.4.0 pass none of these flags, and expect the exit code to describe the idle node.
+func asksForRate(parsed *kong.Context) bool {
+	names := []string{"duration", "warmup", "pairs", "users"}
+	return slices.ContainsFunc(parsed.Path, func(part *kong.Path) bool {
+		return part.Flag != nil && slices.Contains(names, part.Flag.Name)
+	})
+}
+
+// compareRates runs the pairs of storms. It returns the median ratio of their rates, new / old.
+func (c *costCommand) compareRates(
+	ctx context.Context, flags *stormFlags, report *measure.Report, out *output,
+) (float64, error) {
+	columns := []string{"pair", "binary", "placements/s", "node, us per placement", "generator, us per placement"}
+	table := report.AddTable("storms", columns)
+	var ratios []float64
+	var checks [][]measure.Check
+	for pair := range c.Pairs {
+		out.logf("pair %d of %d", pair+1, c.Pairs)
+		var rates [2]float64
+		for i, binary := range c.binaries() {
+			srv, err := binary.open(ctx, boardSide, boardSide, crowdCooldown)
+			if err != nil {
+				return 0, err
+			}
+			run, err := flags.storm(ctx, srv, stormOptions{})
+			if err := errors.Join(err, srv.close()); err != nil {
+				return 0, err
+			}
+			rates[i] = run.result.PerSecond
+			checks = append(checks, run.checks)
+			placed := time.Duration(max(1, run.result.InWindow))
+			table.Add(pair+1, binaryNames[i], fmt.Sprintf("%.0f", rates[i]),
+				micros(run.serverCPU/placed), micros(run.clientCPU/placed))
+		}
+		ratios = append(ratios, quotient(rates[0], rates[1]))
+	}
+	report.AddChecks(mergeChecks(checks)...)
+	return measure.Median(ratios), nil
 }
 
 // binaryNames label the results of costCommand.binaries.
@@ -49,7 +113,7 @@ func (c *costCommand) compareIdle(ctx context.Context, report *measure.Report) (
 			return err
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
-		paint := lightStorm(1, min(costPaintTime, c.Idle))
+		paint := lightStorm(1, c.Duration/2)
 		paint.Warmup, paint.HotShare, paint.Listeners = 0, 0, 1
 		if _, err := paint.storm(ctx, servers[i], stormOptions{}); err != nil {
 			return err

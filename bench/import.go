@@ -67,6 +67,19 @@ func (b *importedBoard) serve(ctx context.Context) (*server, error) {
 	return (&targetFlags{Placed: b.binary, DataDir: b.data, Width: boardSide, Height: boardSide}).open(ctx)
 }
 
+// withRecentBoard imports a sorted history that ends at endMs, starts a node on it, and calls use.
+func (f *historyFlags) withRecentBoard(ctx context.Context, out *output, endMs int64, use func(*server) error) error {
+	generator := generateCommand{Sorted: true, beginMs: endMs - historyMs}
+	return f.withBoard(ctx, out, generator, func(b importedBoard) error {
+		srv, err := b.serve(ctx)
+		if err != nil {
+			return err
+		}
+		err = use(srv)
+		return errors.Join(err, srv.close())
+	})
+}
+
 type importCommand struct {
 	historyFlags
 	resultsFlag

@@ -1,5 +1,5 @@
 // Command bench measures placed from outside, compares it with baselines, and prints PASS or FAIL. Each command has its own file; start
-// with rehearsal.go or storm.go. README.md in this folder lists the commands.
+// with storm.go. README.md in this folder lists the commands.
 //
 // A storm is a load test in which many users place tiles. A listener is a session that mirrors the board and checks it. A sink is a
 // helper process whose sessions only count what they receive. A pair is two consecutive runs whose figures are compared.
@@ -31,7 +31,7 @@ type commands struct {
 	Storm       stormCommand       `cmd:"" help:"Run a storm (many users placing tiles): measure rate and latency, and verify the board."`
 	Crowd       crowdCommand       `cmd:"" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
 	Edge        edgeCommand        `cmd:"" help:"Compare the time to an acknowledgement through an edge and directly."`
-	Cost        costCommand        `cmd:"" help:"Compare the CPU time of an idle node with that of another binary."`
+	Cost        costCommand        `cmd:"" help:"Compare two binaries: the CPU time of an idle node, and the highest rate of placements."`
 	Watchers    watchersCommand    `cmd:"" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
 	Replay      replayCommand      `cmd:"" help:"Replay a recorded history through real sessions, sped up."`
 	Board       boardCommand       `cmd:"" help:"Measure full-board requests, against nginx and during a storm."`
@@ -47,15 +47,19 @@ type commands struct {
 	Events      eventsCommand      `cmd:"" help:"Measure how soon the event stream reaches many listeners, and how much they delay placements."`
 	Groups      groupsCommand      `cmd:"" help:"Measure how soon edits reach many followers of a group, and how much they and the rankings delay placements."`
 	Settings    settingsCommand    `cmd:"" help:"Measure how soon changed settings reach every session during a storm."`
-	People      peopleCommand      `cmd:"" help:"Measure claims of names: their rate, and restarts with a million names."`
+	People      peopleCommand      `cmd:"" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
 	Import      importCommand      `cmd:"" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
 	Move        moveCommand        `cmd:"" help:"Measure the move of a board to Cassandra and back, and compare it with the original. Needs a running Cassandra."`
+	Past        pastCommand        `cmd:"" help:"Measure how soon past boards are served again after a rollback, with a history as large as that of 2017."`
+	Rankings    rankingsCommand    `cmd:"" help:"Measure the time and the memory to count rankings, with a history as large as that of 2017."`
 	Generate    generateCommand    `cmd:"" help:"Write a history in the 2017 format, for import."`
+	Echo        echoCommand        `cmd:"" help:"Baseline: round trips of a bare websocket echo."`
 	Cassandra   cassandraCommand   `cmd:"" help:"Baseline: plain conditional inserts into a running Cassandra."`
 	Fanout      fanoutCommand      `cmd:"" help:"Baseline: send one frame to many raw sockets. --against-placed compares a node with it."`
 
-	Visitors visitorsCommand `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`
-	Sink     sinkCommand     `cmd:"" hidden:"" help:"A process that reads many sockets; started by bench itself."`
+	EchoServer echoServerCommand `cmd:"" hidden:"" help:"The echo baseline's server; started by bench itself."`
+	Visitors   visitorsCommand   `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`
+	Sink       sinkCommand       `cmd:"" hidden:"" help:"A process that reads many sockets; started by bench itself."`
 }
 
 // errUsage marks invalid flag values.
@@ -105,9 +109,24 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 // Arguments that start this binary as a helper process.
 var (
+	echoArgs     = []string{"echo-server"}
+	acceptArgs   = []string{"echo-server", "--accept"}
 	visitorsArgs = []string{"visitors"}
 	sinkArgs     = []string{"sink"}
 )
+
+type echoServerCommand struct {
+	AnswerBytes int  `default:"24"`
+	Accept      bool // answers placements as accepted
+}
+
+func (c *echoServerCommand) Run() error {
+	protocol := baseline.FixedAnswer(c.AnswerBytes)
+	if c.Accept {
+		protocol = acceptAll()
+	}
+	return baseline.ServeEcho(os.Stdin, os.Stdout, protocol)
+}
 
 type sinkCommand struct{}
 

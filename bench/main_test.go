@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
@@ -20,7 +22,8 @@ import (
 
 // TestMain lets the test binary act as the helper processes that commands start.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && (os.Args[1] == sinkArgs[0] || os.Args[1] == visitorsArgs[0]) {
+	helpers := []string{echoArgs[0], sinkArgs[0], visitorsArgs[0]}
+	if len(os.Args) > 1 && slices.Contains(helpers, os.Args[1]) {
 		main()
 	}
 	os.Exit(m.Run())
@@ -51,6 +54,16 @@ func benchReport(t *testing.T, args ...string) (report measure.Report, stdout, s
 	return report, stdout, stderr
 }
 
+// wantChecks checks that the report has a check with each name.
+func wantChecks(t *testing.T, report measure.Report, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if !slices.ContainsFunc(report.Checks, func(c measure.Check) bool { return c.Name == name }) {
+			t.Errorf("the report lacks the check %q", name)
+		}
+	}
+}
+
 // wantFigures checks that the report has a positive value for each key.
 func wantFigures(t *testing.T, report measure.Report, keys ...string) {
 	t.Helper()
@@ -79,7 +92,15 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"rehearsal", "--side", "150"},
 		{"rehearsal", "--rate", "1640"},
 		{"rehearsal", "--parts", "all"},
-		{"storm", "--pairs", "2"},
+		{"echo", "--sessions", "0"},
+		{"cost", "--against-placed", "old", "--pairs", "0"},
+		{"cost", "--against-placed", "old", "--users", "0"},
+		{"cost", "--against-placed", "old", "--duration", "0s"},
+		{"cost", "--against-placed", "old", "--warmup=-1s"},
+		{"past", "--rows", "0"},
+		{"rankings", "--rows", "0"},
+		{"memory", "--users=-1"},
+		{"people", "--claim-rate", "0"},
 		{"cassandra", "--concurrencies", "0"},
 		{"scaling", "--parts", "past"},
 		{"fanout", "--connections", "0"},
@@ -143,6 +164,30 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 	code, _, stderr := bench(t, "storm", "--url", "http://127.0.0.1:1", "--results", "")
 	if code != measure.ExitFail || !strings.Contains(stderr, "http://127.0.0.1:1") {
 		t.Errorf("exit code %d, message %q; want 1 and the address", code, stderr)
+	}
+}
+
+func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
+	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--answer-bytes", "7",
+		"--duration", "100ms", "--warmup", "0s")
+	wantFigures(t, report, "echoRoundTripsPerSecond")
+	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
+		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
+	}
+}
+
+// A script for release 0.4.0 must not fail because of a limit that this release did not have.
+func TestCostLimitsTheRateOnlyWithAFlagOfTheStorms(t *testing.T) {
+	for flag, want := range map[string]bool{
+		"--idle=1s": false, "--duration=10s": true, "--warmup=2s": true, "--pairs=5": true, "--users=2000": true,
+	} {
+		parsed, err := kong.Must(&commands{}).Parse([]string{"cost", "--against-placed=old", flag})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := asksForRate(parsed); got != want {
+			t.Errorf("%s: got %v, want %v", flag, got, want)
+		}
 	}
 }
 

@@ -17,18 +17,22 @@ const sessionMemoryMax = 6.0
 // reclaimDelay is how long to wait for the OS to reclaim freed memory.
 const reclaimDelay = 5 * time.Second
 
+// peakMemoryMax limits a node's peak resident memory with up to 100,000 users, in MiB.
+const peakMemoryMax = 1024.0
+
 type memoryCommand struct {
 	binaryFlag
 	resultsFlag
 	storeFlags
 	Sessions   int           `help:"Idle sessions." default:"10000"`
+	Users      int           `help:"Users who first sign in and place one tile each. If set, peak memory is checked too." default:"0"`
 	Idle       time.Duration `help:"How long the sessions do nothing before they count as idle." default:"45s"`
 	Spectators bool          `help:"Do not sign the sessions in. By default, each one is a different user."`
 }
 
 func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
-	if c.Sessions < 1 || c.Idle < 0 {
-		return usageError(fmt.Errorf("sessions %d must be above 0, and idle time %v must not be negative", c.Sessions, c.Idle))
+	if c.Sessions < 1 || c.Users < 0 || c.Idle < 0 {
+		return usageError(errors.New("--sessions must be above 0; --users and --idle must not be negative"))
 	}
 	out.results = c.Results
 	flags := targetFlags{Placed: c.Placed, storeFlags: c.storeFlags, Width: boardSide, Height: boardSide, Cooldown: time.Second}
@@ -38,6 +42,9 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	defer func() { err = errors.Join(err, srv.close()) }()
 	report := out.start(srv.describe(), fmt.Sprintf("resident memory of the server's process after %v of idling and a garbage collection, whole-board sessions without traffic", c.Idle))
+	if err := createUsers(ctx, srv, c.Users, out); err != nil {
+		return err
+	}
 	before, err := srv.memory(ctx, reclaimDelay)
 	if err != nil {
 		return err
@@ -81,11 +88,31 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	addCost("sessions, right after they connected", busy-before)
 	addCost("kernel, both ends of the sockets", slabAfter-slabBefore)
 	report.Figures["residentKiBPerSession"] = perSession(after - before)
+	if err := c.peak(srv, report, table); err != nil {
+		return err
+	}
 	report.Figures["kernelKiBPerConnectionBothEnds"] = perSession(slabAfter - slabBefore)
 	report.AddChecks(
 		measure.Zero("disconnected sessions", c.Sessions-stats.Connected, ""),
 		measure.AtMost("resident KiB per idle session", perSession(after-before), sessionMemoryMax, "%.2f"))
 	return out.finish(report)
+}
+
+// peak checks the peak resident memory against its limit, if the run has users.
+func (c *memoryCommand) peak(srv *server, report *measure.Report, table *measure.Table) error {
+	if c.Users == 0 {
+		return nil
+	}
+	peak, err := measure.ProcessPeakRSS(srv.node.PID())
+	if err != nil {
+		return err
+	}
+	mib := float64(peak) / (1 << 20)
+	table.Add("peak", formatMiB(peak), "")
+	report.Figures["residentPeakMiB"] = mib
+	name := fmt.Sprintf("peak resident MiB, %d users and %d sessions", c.Users, c.Sessions)
+	report.AddChecks(measure.AtMost(name, mib, peakMemoryMax, "%.0f"))
+	return nil
 }
 
 // memory returns the resident bytes of all nodes after a garbage collection and a wait of settle.

@@ -20,7 +20,7 @@ type peopleCommand struct {
 	resultsFlag
 	binaryFlag
 	loadFlags
-	Parts          []string      `help:"Run only these parts: names, embedded, cassandra." enum:"names,embedded,cassandra" placeholder:"PART"`
+	Parts          []string      `help:"Run only these parts: names, embedded, cassandra, storm." enum:"names,embedded,cassandra,storm" placeholder:"PART"`
 	Connections    int           `help:"Claims in flight at once." default:"64"`
 	Names          int           `help:"Part names: names to claim on one embedded node." default:"1000000"`
 	DataDir        string        `help:"Part names: an empty data folder for that node. The default is a temporary one." placeholder:"DIR"`
@@ -29,8 +29,9 @@ type peopleCommand struct {
 	AgainstPlaced  string        `help:"Parts embedded and cassandra: a binary of release 0.2.0, to compare with." placeholder:"FILE"`
 	CassandraHosts []string      `help:"Part cassandra: running Cassandra nodes, as host or host:port." placeholder:"HOST"`
 	Keyspace       string        `help:"Part cassandra: prefix of the keyspaces. Each round leaves a new one behind." default:"placed_bench"`
-	Pairs          int           `help:"Pairs of rounds in the parts embedded and cassandra." default:"5"`
-	Seed           uint64        `help:"Seed of the sample of names." default:"1"`
+	Pairs          int           `help:"Pairs of rounds in the parts embedded, cassandra and storm." default:"5"`
+	ClaimRate      float64       `help:"Part storm: claims per second." default:"500"`
+	Seed           uint64        `help:"Seed of the placements and of the sample of names." default:"1"`
 }
 
 // peoplePart is a measurement that starts its own nodes.
@@ -53,6 +54,7 @@ func (c *peopleCommand) parts() []peoplePart {
 		{"names", "", c.runNames},
 		{"embedded", binary, c.compareEmbedded},
 		{"cassandra", binary + cassandra, c.compareCassandra},
+		{"storm", "", c.runStorms},
 	}
 	return slices.DeleteFunc(parts, func(p peoplePart) bool { return len(c.Parts) > 0 && !slices.Contains(c.Parts, p.name) })
 }
@@ -61,8 +63,8 @@ func (c *peopleCommand) validate() error {
 	if c.Names < windowsMin || c.Names > load.NamesMax {
 		return usageError(fmt.Errorf("names %d must be from %d to %d", c.Names, windowsMin, load.NamesMax))
 	}
-	if c.Connections < 1 || c.Repeats < 1 || c.Pairs < 1 {
-		return usageError(fmt.Errorf("connections %d, repeats %d and pairs %d must be above 0", c.Connections, c.Repeats, c.Pairs))
+	if c.Connections < 1 || c.Repeats < 1 || c.Pairs < 1 || c.ClaimRate <= 0 {
+		return usageError(errors.New("--connections, --repeats, --pairs and --claim-rate must be above 0"))
 	}
 	if _, err := os.Stat(c.AgainstPlaced); c.AgainstPlaced != "" && err != nil {
 		return usageError(fmt.Errorf("--against-placed: %w", err))

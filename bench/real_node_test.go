@@ -82,6 +82,43 @@ func TestImport(t *testing.T) {
 	}
 }
 
+// benchReport fails if a past board differs from the live one after a rollback.
+func TestPast(t *testing.T) {
+	t.Parallel()
+	report, _, _ := benchReport(t, "past", "--rows", "2000")
+	wantChecks(t, report, "past board after a rollback of the last hour",
+		"tiles that differ from the live board after a rollback of all time")
+}
+
+// benchReport fails if the rankings miss a placement. The command ends only when they have dropped the best player.
+func TestRankings(t *testing.T) {
+	t.Parallel()
+	report, stdout, _ := benchReport(t, "rankings", "--rows", "2000")
+	wantChecks(t, report, "placements that the rebuild has missed")
+	if !regexp.MustCompile(`recount after the rollback of a player with [1-9]`).MatchString(stdout) {
+		t.Error("the output lacks the recount")
+	}
+}
+
+// The command mostly waits for the node to free its memory.
+func TestMemoryWithUsers(t *testing.T) {
+	t.Parallel()
+	report, _, progress := benchReport(t, "memory", "--users", "7", "--sessions", "2", "--idle", "0s")
+	wantFigures(t, report, "residentPeakMiB")
+	wantChecks(t, report, "peak resident MiB, 7 users and 2 sessions")
+	if want := "7 of 7 users have placed a tile"; !strings.Contains(progress, want) {
+		t.Errorf("the progress lines lack %q", want)
+	}
+}
+
+// Without Cassandra, the baseline of --pairs is the echo server.
+func TestStormPairsWithEcho(t *testing.T) {
+	t.Parallel()
+	report, _, _ := benchReport(t, "storm", "--pairs", "1", "--users", "10", "--warmup", "0s", "--duration", "1s")
+	wantFigures(t, report, "echoOfSessionsPerSecond", "echoRoundTripsPerSecond")
+	wantChecks(t, report, "ratio of placements/s to echo/s of the same sessions, median of 1 pairs")
+}
+
 // TestReplayThroughRealSessions replays a small history and writes the HTML report.
 func TestReplayThroughRealSessions(t *testing.T) {
 	lines := []string{"1490918688000,ann,1,1,1", "1490918689000,ann,2,2,2"} // the second is too early
@@ -133,8 +170,15 @@ func TestPeople(t *testing.T) {
 		t.Fatal(err)
 	}
 	report, stdout, _ := benchReport(t, "people", "--placed", placed, "--against-placed", placed, "--names", "105", "--connections", "4",
-		"--repeats", "1", "--idle", "0s", "--pairs", "1", "--warmup", "0s", "--duration", "300ms")
+		"--repeats", "1", "--idle", "0s", "--pairs", "1", "--warmup", "0s", "--duration", "300ms", "--claim-rate", "50")
 	wantFigures(t, report, "lastClaimsRatio", "namesReadyRatio", "namesResidentRatio", "claimsEmbeddedRatio")
+	wantFigures(t, report, "claimsStormRatio")
+	if _, ok := report.Figures["claimsInStormPerSecond"]; !ok { // on a busy machine, so short a run may reach 0
+		t.Error("the report lacks claimsInStormPerSecond")
+	}
+	if !strings.Contains(stdout, "claims during those storms, 50/s offered") {
+		t.Error("the output lacks the rate of --claim-rate")
+	}
 	if got := report.Figures["names"]; got != 105 {
 		t.Errorf("got %v names, want 105", got)
 	}
@@ -166,8 +210,16 @@ func TestEdgeAndCost(t *testing.T) {
 	brief := []string{"--placed", placed, "--pairs", "1", "--warmup", "0s", "--duration", "300ms"}
 	report, _, _ := benchReport(t, append([]string{"edge"}, brief...)...)
 	wantFigures(t, report, "edgeAckRatio")
-	report, _, _ = benchReport(t, "cost", "--placed", placed, "--against-placed", placed, "--idle", "200ms")
+	cost := []string{"cost", "--against-placed", placed, "--users", "10", "--idle", "200ms"}
+	report, stdout, _ := benchReport(t, append(cost, brief...)...)
+	if want := "closed loop, 10 users, 1 listeners, seed 1, 300ms after a warm-up of 0s"; !strings.Contains(stdout, want) {
+		t.Errorf("the output lacks %q", want)
+	}
+	wantChecks(t, report, "placements/s: new / old, median of 1 pairs")
 	wantFigures(t, report, "idleRatio")
+	if _, ok := report.Figures["rateRatio"]; !ok { // on a busy machine, so short a storm may reach 0
+		t.Error("the report lacks rateRatio")
+	}
 }
 
 // benchReport fails if the journals and the answers disagree. The second run starts from the board that the first has kept.

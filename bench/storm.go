@@ -18,7 +18,7 @@ type stormFlags struct {
 	loadFlags
 	Rate          float64 `help:"Placements per second to offer, all users together." default:"333"`
 	Users         int     `help:"Users who place tiles." default:"2000"`
-	Listeners     int     `help:"Sessions that mirror the whole board." default:"100"`
+	Listeners     int     `help:"Sessions that mirror the whole board. Pairs with the echo server use at most one, because the echo has none." default:"100"`
 	Seed          uint64  `help:"Random seed." default:"1"`
 	CooldownAware bool    `help:"Schedule users only after their cooldown. Otherwise some place too early and must be refused."`
 	ClosedLoop    bool    `help:"Every user places as soon as it may; --rate is ignored."`
@@ -36,7 +36,7 @@ type stormCommand struct {
 	reportFlag
 	LatencyLimits bool   `help:"Check acknowledgement latency: p50 within two fsyncs plus 1 ms, p99 within 20 ms. With --store=cassandra: p99 within three times that of two conditional inserts, over --pairs runs."`
 	CPUProfile    string `help:"File for a CPU profile of bench itself, to see what the load generator costs." placeholder:"FILE"`
-	Pairs         int    `help:"With --store=cassandra: alternate plain conditional inserts with a closed-loop storm this many times, and check the median ratio." default:"0"`
+	Pairs         int    `help:"Alternate a baseline (echo server or conditional inserts) with a closed-loop storm this many times, and check the median ratio." default:"0"`
 }
 
 const doublersDefaultMax = 20
@@ -95,7 +95,7 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	ackPairs := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
 	c.ClosedLoop = c.ClosedLoop || (c.Pairs > 0 && !ackPairs)
 	if c.Pairs > 0 && (c.Store != storeCassandra || c.URL != "") {
-		return usageError(errors.New("--pairs compares with Cassandra: add --store cassandra, and leave out --url"))
+		c.Listeners = min(c.Listeners, 1) // the checks need one
 	}
 	if c.LatencyLimits && c.ClosedLoop {
 		return usageError(errors.New("--latency-limits needs an open loop: leave out --closed-loop, and --pairs unless bench starts the nodes on Cassandra"))

@@ -48,6 +48,7 @@ const catchUpTimeout = 15 * time.Second
 type stormOptions struct {
 	events     *history                                       // replaces the plan's placements
 	name       string                                         // tells the users of several storms on one board apart
+	tokens     []string                                       // of users who own their names
 	dial       func(listener int) load.DialFunc               // opens a listener's connection
 	balancer   load.Balancer                                  // moves sessions away from a dead node
 	healthy    func(listener int) bool                        // selects the listeners whose latency counts
@@ -76,7 +77,8 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
 	prefix := fmt.Sprintf("bench%s-%x", options.name, time.Now().UnixNano())
-	sessions, err := load.OpenSessions(ctx, s, srv.urls(), load.SessionOptions{Prefix: prefix, Balancer: options.balancer})
+	sessionOptions := load.SessionOptions{Prefix: prefix, Tokens: options.tokens, Balancer: options.balancer}
+	sessions, err := load.OpenSessions(ctx, s, srv.urls(), sessionOptions)
 	if err != nil {
 		return nil, err
 	}

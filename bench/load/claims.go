@@ -52,6 +52,7 @@ type Claims struct {
 	First       int           // number of the first player; see PlayerName
 	Count       int           // the run ends after so many players
 	Duration    time.Duration // if above 0, no claim begins later
+	Rate        float64       // claims per second; 0 for as many as possible
 	// OnClaimed, if set, gets each player's number and token. Several goroutines call it.
 	OnClaimed func(player int, token string)
 }
@@ -102,6 +103,12 @@ func (r *claimsRun) work(ctx context.Context, address string) error {
 		n := int(r.begun.Add(1)) - 1
 		if n >= r.Count {
 			break
+		}
+		if r.Rate > 0 {
+			due := r.start.Add(time.Duration(float64(n) / r.Rate * float64(time.Second)))
+			if err := measure.TimerWait(ctx, due); err != nil {
+				return err
+			}
 		}
 		token, err := b.claim(ctx, PlayerName(r.First+n))
 		if err != nil {

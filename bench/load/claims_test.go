@@ -1,11 +1,14 @@
 package load
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 )
 
 // TestClaimsRetryOnlyBusy: a rate that counted refusals as names would be wrong, and so would a check that accepted any refusal.
@@ -38,5 +41,22 @@ func TestClaimsRetryOnlyBusy(t *testing.T) {
 	refusals <- "store"
 	if CheckTaken(t.Context(), address, "ada") == nil {
 		t.Error("a store that is down counts as a taken name")
+	}
+}
+
+// At one claim an hour, a run that lasts a moment makes only its first claim.
+func TestClaimsKeepTheirRate(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"user":%q,"token":"t"}`, strings.TrimPrefix(r.URL.Path, "/api/login/"))
+	}))
+	defer node.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	claims := Claims{
+		Addresses: []string{node.Listener.Addr().String()}, Connections: 1, Count: 3, Rate: 1 / time.Hour.Seconds(),
+		OnClaimed: func(int, string) { time.AfterFunc(100*time.Millisecond, cancel) },
+	}
+	if got, err := claims.Run(ctx); !errors.Is(err, context.Canceled) || got.Names != 1 {
+		t.Errorf("got %d names and error %v, want 1 name and a cancelled run", got.Names, err)
 	}
 }

@@ -41,6 +41,10 @@ type doubler struct {
 type SessionOptions struct {
 	// Prefix starts every user's name. Storms on one board need different prefixes, or users inherit earlier turns.
 	Prefix string
+	// Token, if set, is used for all sessions instead of signing in.
+	Token string
+	// Tokens, if set, has the token of each user, who then does not sign in.
+	Tokens []string
 	// Balancer moves the sessions of a dead node to the others.
 	Balancer Balancer
 }
@@ -58,6 +62,12 @@ func OpenSessions(ctx context.Context, s *Storm, urls []string, o SessionOptions
 		}
 		for i := range connections {
 			options := client.Options{Name: fmt.Sprintf("%s-%d", o.Prefix, user), ReadBufferBytes: sessionReadSize, Backoff: quickBackoff}
+			if o.Token != "" {
+				options.Name, options.Token = "", o.Token
+			}
+			if o.Tokens != nil {
+				options.Name, options.Token = "", o.Tokens[user]
+			}
 			if len(sessions[user]) > 0 {
 				options.Name, options.Token = "", sessions[user][0].Token()
 			}
