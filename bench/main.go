@@ -54,6 +54,7 @@ type commands struct {
 	Rankings    rankingsCommand    `cmd:"" help:"Measure the time and the memory to count rankings, with a history as large as that of 2017."`
 	Generate    generateCommand    `cmd:"" help:"Write a history in the 2017 format, for import."`
 	Echo        echoCommand        `cmd:"" help:"Baseline: round trips of a bare websocket echo."`
+	Pebble      pebbleCommand      `cmd:"" help:"Baseline: Pebble alone, with two durable commits for each placement."`
 	Cassandra   cassandraCommand   `cmd:"" help:"Baseline: plain conditional inserts into a running Cassandra."`
 	Fanout      fanoutCommand      `cmd:"" help:"Baseline: send one frame to many raw sockets. --against-placed compares a node with it."`
 

@@ -97,6 +97,8 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"cost", "--against-placed", "old", "--users", "0"},
 		{"cost", "--against-placed", "old", "--duration", "0s"},
 		{"cost", "--against-placed", "old", "--warmup=-1s"},
+		{"pebble", "--in-flight", "8,0"},
+		{"pebble", "--slots", "0"},
 		{"past", "--rows", "0"},
 		{"rankings", "--rows", "0"},
 		{"memory", "--users=-1"},
@@ -173,6 +175,16 @@ func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
 	wantFigures(t, report, "echoRoundTripsPerSecond")
 	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
 		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
+	}
+}
+
+func TestPebbleRunsEachNumberInFlight(t *testing.T) {
+	report, stdout, _ := benchReport(t, "pebble", "--in-flight", "1,8", "--slots", "3", "--dir", t.TempDir(),
+		"--duration", "10ms", "--warmup", "0s")
+	wantFigures(t, report, "pebblePlacementsPerSecondAt1", "pebblePlacementsPerSecondAt8")
+	wantChecks(t, report, "placements with 8 in flight", "store is on a disk")
+	if !strings.Contains(stdout, "pebble, 3 slots") {
+		t.Error("the output lacks the number of slots")
 	}
 }
 

@@ -207,7 +207,7 @@ func checkOnDisk(dir string) (measure.Check, error) {
 	memory, err := baseline.InMemory(dir)
 	check := measure.Check{Name: "store is on a disk", Outcome: measure.Pass, Value: dir, Limit: "no memory file system"}
 	if memory {
-		check.Outcome, check.Detail = measure.Invalid, "a sync costs nothing there; choose another directory with --data-dir"
+		check.Outcome, check.Detail = measure.Invalid, "a sync costs nothing there; choose a directory on a disk"
 	}
 	return check, err
 }
