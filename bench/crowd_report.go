@@ -56,6 +56,9 @@ func (r *crowdRun) reportPlacements() {
 	r.total("bytesPerSessionSecond", "bytes/s to a session", float64(r.received.bytes)/sessionSeconds)
 	r.total("quietCores", "cores used by all nodes, no crowd", quotient(r.quiet.serverCPU, r.Window))
 	r.total("crowdCores", "cores used by all nodes, crowd", quotient(r.crowded.serverCPU, r.Duration))
+	quiet, crowded := r.quiet.latencies.Response.Summary(), r.crowded.latencies.Response.Summary()
+	r.total("ackP50Ratio", "acknowledgement p50: crowd / no crowd", quotient(crowded.P50, quiet.P50))
+	r.total("ackP99Ratio", "acknowledgement p99: crowd / no crowd", quotient(crowded.P99, quiet.P99))
 	r.report.AddChecks(measure.Schedule(r.crowded.latencies))
 	r.atLeast("acceptedRatio", "accepted / planned placements", r.crowded.result.PerSecond/r.Rate, crowdAcceptedMin)
 }
