@@ -198,7 +198,7 @@ generate: ## rewrite the desk's paths in docs/openapi.yaml, the page's types, do
 
 .PHONY: contract
 contract: ## add what the program offers now to the lists of the released interface; run it for a release
-	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./archive/site -run '^Test(Packages|Released)' -update
+	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./archive/site ./bench -run '^Test(Packages|Released)' -update
 
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium

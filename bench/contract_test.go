@@ -1,0 +1,16 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/placed-board/placed/internal/contract"
+)
+
+// TestReleasedFlags: scripts that run bench still work.
+func TestReleasedFlags(t *testing.T) {
+	parser := kong.Must(&commands{}, kong.Name("bench"))
+	flags, variables := contract.CommandLines(parser.Model.Node)
+	contract.Check(t, "../internal/contract/testdata/bench.txt", append(flags, variables...))
+}
