@@ -27,40 +27,47 @@ import (
 
 // commands is the command line. Kong makes the names of commands and flags from those of the fields.
 type commands struct {
-	Rehearsal   rehearsalCommand   `cmd:"" help:"Play the busiest hour of an event with every feature in use, and say whether this machine will do."`
-	Storm       stormCommand       `cmd:"" help:"Run a storm (many users placing tiles): measure rate and latency, and verify the board."`
-	Crowd       crowdCommand       `cmd:"" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
-	Edge        edgeCommand        `cmd:"" help:"Compare the time to an acknowledgement through an edge and directly."`
-	Cost        costCommand        `cmd:"" help:"Compare two binaries: the CPU time of an idle node, and the highest rate of placements."`
-	Watchers    watchersCommand    `cmd:"" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
-	Replay      replayCommand      `cmd:"" help:"Replay a recorded history through real sessions, sped up."`
-	Board       boardCommand       `cmd:"" help:"Measure full-board requests, against nginx and during a storm."`
-	TileDetails tileDetailsCommand `cmd:"" help:"Measure tile-detail requests during a storm, and how much they delay placements."`
-	Memory      memoryCommand      `cmd:"" help:"Measure resident memory per idle session."`
-	BigBoard    bigBoardCommand    `cmd:"" help:"Measure resident memory of a large board that is hardly used."`
-	Bytes       bytesCommand       `cmd:"" help:"Measure bytes on the wire per placement and session."`
-	Restart     restartCommand     `cmd:"" help:"Measure startup time with long journals, after a clean stop and after kill -9."`
-	Loss        lossCommand        `cmd:"" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
-	Cluster     clusterCommand     `cmd:"" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
-	Scaling     scalingCommand     `cmd:"" help:"Count the requests to Cassandra for a placement, with one node and with six, and time past boards and names. Needs a running Cassandra."`
-	SlowReaders slowReadersCommand `cmd:"" help:"Measure how much stalled readers delay the others."`
-	Events      eventsCommand      `cmd:"" help:"Measure how soon the event stream reaches many listeners, and how much they delay placements."`
-	Groups      groupsCommand      `cmd:"" help:"Measure how soon edits reach many followers of a group, and how much they and the rankings delay placements."`
-	Settings    settingsCommand    `cmd:"" help:"Measure how soon changed settings reach every session during a storm."`
-	People      peopleCommand      `cmd:"" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
-	Import      importCommand      `cmd:"" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
-	Move        moveCommand        `cmd:"" help:"Measure the move of a board to Cassandra and back, and compare it with the original. Needs a running Cassandra."`
-	Past        pastCommand        `cmd:"" help:"Measure how soon past boards are served again after a rollback, with a history as large as that of 2017."`
-	Rankings    rankingsCommand    `cmd:"" help:"Measure the time and the memory to count rankings, with a history as large as that of 2017."`
-	Generate    generateCommand    `cmd:"" help:"Write a history in the 2017 format, for import."`
-	Echo        echoCommand        `cmd:"" help:"Baseline: round trips of a bare websocket echo."`
-	Pebble      pebbleCommand      `cmd:"" help:"Baseline: Pebble alone, with two durable commits for each placement."`
-	Cassandra   cassandraCommand   `cmd:"" help:"Baseline: plain conditional inserts into a running Cassandra."`
-	Fanout      fanoutCommand      `cmd:"" help:"Baseline: send one frame to many raw sockets. --against-placed compares a node with it."`
+	Rehearsal rehearsalCommand `cmd:"" group:"operators" help:"Play the busiest hour of an event with every feature in use, and say whether this machine will do."`
+	Storm     stormCommand     `cmd:"" group:"operators" help:"Run a storm (many users placing tiles): measure rate and latency, and verify the board."`
+	Crowd     crowdCommand     `cmd:"" group:"operators" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
+	Watchers  watchersCommand  `cmd:"" group:"operators" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
+
+	Edge        edgeCommand        `cmd:"" group:"developers" help:"Compare the time to an acknowledgement through an edge and directly."`
+	Cost        costCommand        `cmd:"" group:"developers" help:"Compare two binaries: the CPU time of an idle node, and the highest rate of placements."`
+	Replay      replayCommand      `cmd:"" group:"developers" help:"Replay a recorded history through real sessions, sped up."`
+	Board       boardCommand       `cmd:"" group:"developers" help:"Measure full-board requests, against nginx and during a storm."`
+	TileDetails tileDetailsCommand `cmd:"" group:"developers" help:"Measure tile-detail requests during a storm, and how much they delay placements."`
+	Memory      memoryCommand      `cmd:"" group:"developers" help:"Measure resident memory per idle session."`
+	BigBoard    bigBoardCommand    `cmd:"" group:"developers" help:"Measure resident memory of a large board that is hardly used."`
+	Bytes       bytesCommand       `cmd:"" group:"developers" help:"Measure bytes on the wire per placement and session."`
+	Restart     restartCommand     `cmd:"" group:"developers" help:"Measure startup time with long journals, after a clean stop and after kill -9."`
+	Loss        lossCommand        `cmd:"" group:"developers" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
+	Cluster     clusterCommand     `cmd:"" group:"developers" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
+	Scaling     scalingCommand     `cmd:"" group:"developers" help:"Count the requests to Cassandra for a placement, with one node and with six, and time past boards and names. Needs a running Cassandra."`
+	SlowReaders slowReadersCommand `cmd:"" group:"developers" help:"Measure how much stalled readers delay the others."`
+	Events      eventsCommand      `cmd:"" group:"developers" help:"Measure how soon the event stream reaches many listeners, and how much they delay placements."`
+	Groups      groupsCommand      `cmd:"" group:"developers" help:"Measure how soon edits reach many followers of a group, and how much they and the rankings delay placements."`
+	Settings    settingsCommand    `cmd:"" group:"developers" help:"Measure how soon changed settings reach every session during a storm."`
+	People      peopleCommand      `cmd:"" group:"developers" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
+	Import      importCommand      `cmd:"" group:"developers" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
+	Move        moveCommand        `cmd:"" group:"developers" help:"Measure the move of a board to Cassandra and back, and compare it with the original. Needs a running Cassandra."`
+	Past        pastCommand        `cmd:"" group:"developers" help:"Measure how soon past boards are served again after a rollback, with a history as large as that of 2017."`
+	Rankings    rankingsCommand    `cmd:"" group:"developers" help:"Measure the time and the memory to count rankings, with a history as large as that of 2017."`
+	Generate    generateCommand    `cmd:"" group:"developers" help:"Write a history in the 2017 format, for import."`
+	Echo        echoCommand        `cmd:"" group:"developers" help:"Baseline: round trips of a bare websocket echo."`
+	Pebble      pebbleCommand      `cmd:"" group:"developers" help:"Baseline: Pebble alone, with two durable commits for each placement."`
+	Cassandra   cassandraCommand   `cmd:"" group:"developers" help:"Baseline: plain conditional inserts into a running Cassandra."`
+	Fanout      fanoutCommand      `cmd:"" group:"developers" help:"Baseline: send one frame to many raw sockets. --against-placed compares a node with it."`
 
 	EchoServer echoServerCommand `cmd:"" hidden:"" help:"The echo baseline's server; started by bench itself."`
 	Visitors   visitorsCommand   `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`
 	Sink       sinkCommand       `cmd:"" hidden:"" help:"A process that reads many sockets; started by bench itself."`
+}
+
+// commandGroups are the headings of --help.
+var commandGroups = kong.Groups{
+	"operators":  "Commands for operators, to size a server:",
+	"developers": "Commands for developers of placed:",
 }
 
 // errUsage marks invalid flag values.
@@ -80,7 +87,7 @@ func main() {
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var cli commands
 	exit := -1
-	parser, err := kong.New(&cli, kong.Name("bench"), kong.Writers(stdout, stderr),
+	parser, err := kong.New(&cli, kong.Name("bench"), kong.Writers(stdout, stderr), commandGroups,
 		kong.Description("Measures placed from outside, and compares it with baselines."),
 		kong.Exit(func(code int) { exit = code }), kong.UsageOnError())
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -147,18 +148,21 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 	}
 }
 
-func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
+func TestHelpListsTheOperatorsCommandsFirstAndNoHelpers(t *testing.T) {
 	code, stdout, _ := bench(t, "--help")
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "crowd", "edge", "cost", "watchers", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "scaling", "slow-readers", "events", "groups", "settings", "people", "rehearsal", "loss", "move", "cassandra", "fanout"} {
-		if !strings.Contains(stdout, "\n  "+command+" ") {
-			t.Errorf("help does not name %s", command)
-		}
+	var got []string
+	headingOrCommand := regexp.MustCompile(`(?m)^(?:Commands for| ) ([a-z][a-z-]*)`)
+	for _, match := range headingOrCommand.FindAllStringSubmatch(stdout, -1) {
+		got = append(got, match[1])
 	}
-	if strings.Contains(stdout, "\n  sink") {
-		t.Error("help names a helper")
+	want := strings.Fields(`operators rehearsal storm crowd watchers
+		developers edge cost replay board tile-details memory big-board bytes restart loss cluster scaling slow-readers
+		events groups settings people import move past rankings generate echo pebble cassandra fanout`)
+	if !slices.Equal(got, want) {
+		t.Errorf("got the headings and commands %q, want %q", got, want)
 	}
 }
 
