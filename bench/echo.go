@@ -22,7 +22,7 @@ func (c *echoCommand) Run(ctx context.Context, out *output) error {
 		return err
 	}
 	if c.Sessions < 1 || c.PlaceBytes < 0 || c.AnswerBytes < 1 {
-		return usageError(errors.New("--sessions and --answer-bytes must be above 0; --place-bytes must not be negative"))
+		return usageError(errors.New("--sessions and --answer-bytes must be above 0, and --place-bytes at least 0"))
 	}
 	out.results = c.Results
 	report := out.start("closed loop over a bare gorilla server in a separate process")

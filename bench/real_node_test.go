@@ -212,7 +212,8 @@ func TestEdgeAndCost(t *testing.T) {
 	wantFigures(t, report, "edgeAckRatio")
 	cost := []string{"cost", "--against-placed", placed, "--users", "10", "--idle", "200ms"}
 	report, stdout, _ := benchReport(t, append(cost, brief...)...)
-	if want := "closed loop, 10 users, 1 listeners, seed 1, 300ms after a warm-up of 0s"; !strings.Contains(stdout, want) {
+	const want = "closed loop, 10 users, 1 listeners, seed 1, 300ms after a warm-up of 0s"
+	if !strings.Contains(stdout, want) {
 		t.Errorf("the output lacks %q", want)
 	}
 	wantChecks(t, report, "placements/s: new / old, median of 1 pairs")
