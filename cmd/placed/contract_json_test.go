@@ -92,6 +92,10 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("room show")
 	r.run("room off", "--why", "a test")
 
+	r.s = serve(t, "--store", "mem", "--hold-level", "0.3.0")
+	r.run("status")
+	r.run("upgrade finish", "--yes")
+
 	r.runContinuousBackup()
 	contract.Check(t, contractDir+"json.txt", r.lines)
 	r.checkEveryCommandRan()
