@@ -34,7 +34,7 @@ func TestHeldBoardGoesBack(t *testing.T) {
 	})
 	t.Run("edge", func(t *testing.T) {
 		o := newOwner(t, heldBoardFlags...)
-		edge := newEdge(t, o.remote, "--remote-listen", testport.System.Free(t))
+		edge := newEdge(t, o.remote, "--remote-listen", testport.System.Free(t), "--gossip-listen", testport.System.Free(t))
 		o.binary, edge.binary = earlier, earlier
 		o.start()
 		edge.start()
