@@ -119,16 +119,19 @@ test-light:
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
 SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel)$$
 
+# The race detector needs cgo. With this tag, Pebble still uses the zstd of a release, and not a C library that is slow to compile.
+RACE := -race -tags pebblegozstd
+
 # race-build fills the build cache for test-race.
 .PHONY: race-build
 race-build:
-	CGO_ENABLED=1 $(GO) list -race -test -export $(racing) >/dev/null
+	CGO_ENABLED=1 $(GO) list $(RACE) -test -export $(racing) >/dev/null
 
 # The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GOTESTSUM) -race -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(FIRST) $(racing)
+		$(GOTESTSUM) $(RACE) -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 15m $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario
