@@ -46,6 +46,7 @@ type Config struct {
 	Logger           *slog.Logger
 	Metrics          prometheus.Registerer
 	Version          string // the program's version, shown in the status
+	Commit           string // the program's commit, shown in the status; empty if unknown
 	SubscriberActors int    // 1 to 1024
 	// PaceAboveViewers is how many viewers one subscriber actor may have before feed.Fanout paces its socket writes.
 	PaceAboveViewers int

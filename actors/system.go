@@ -80,7 +80,7 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 	n := &node.State{
 		Self: config.Node, Role: config.Role, Version: config.Version, Store: config.Store, Network: config.Network, Env: env,
 		Clock: node.NewGuardedClock(config.Clock), Log: config.Logger, Metrics: metrics, Ctx: ctx,
-		Subscribers: make(node.SubscriberCounters, config.SubscriberActors),
+		Subscribers: make(node.SubscriberCounters, config.SubscriberActors), Commit: config.Commit,
 	}
 	calls := storeio.New(n, config.CrashPoint)
 	r := router.New(n)

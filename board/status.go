@@ -9,7 +9,8 @@ type Readiness struct {
 // Status is an operator's view of one node.
 type Status struct {
 	Version         string           `json:"version"`
-	Epoch           string           `json:"epoch"` // hexadecimal
+	Commit          string           `json:"commit,omitempty"` // of the program, if its build knows it
+	Epoch           string           `json:"epoch"`            // hexadecimal
 	Incarnation     string           `json:"incarnation"`
 	Store           string           `json:"store"`
 	Readiness       Readiness        `json:"readiness"`

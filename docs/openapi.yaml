@@ -4434,6 +4434,7 @@ components:
       additionalProperties: false
       properties:
         version: {type: string}
+        commit: {type: string, description: 'The first 12 digits of the program''s commit, with "-modified" after uncommitted changes. Missing if unknown.'}
         epoch: {type: string}
         incarnation: {type: string}
         store: {type: string}

@@ -57,6 +57,9 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 	if a := server.AdminAddr(); a != nil {
 		c.announceAdmin(s, a)
 	}
+	if commit() != "" {
+		fmt.Fprintf(s.Out, "  commit     %s\n", commit())
+	}
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	fmt.Fprintf(s.Out, "  memory     %s\n", c.describeMemoryLimit())
 	if c.BackupTo != "" && c.BackupTo != noBackup {

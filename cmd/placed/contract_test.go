@@ -116,7 +116,7 @@ var (
 	// histogramPart ends the names of the series that make up a histogram.
 	histogramPart = regexp.MustCompile(`_(bucket|sum|count)$`)
 	// freeFormLabels have any value: they name versions, places, histogram buckets and webhooks.
-	freeFormLabels = []string{"version", "col", "row", "le", "webhook"}
+	freeFormLabels = []string{"version", "commit", "col", "row", "le", "webhook"}
 )
 
 // metricLines returns placed's metrics out of the text format of Prometheus, with their types, labels and the values of labels.

@@ -7,7 +7,7 @@
 //	placed export         write a board's history, pictures of it, or a film
 //	placed backup         write the board to one archive
 //	placed restore        replace the board by an archive or a continuous backup
-//	placed version        print the program's version
+//	placed version        print the program's version and commit
 //	placed test-backup    restore a backup into a temporary folder, and check it
 //	placed test-webhooks  send a test message to each webhook
 //	placed completion     print a shell's completion script
@@ -59,7 +59,7 @@ type commands struct {
 	TestWebhooks testWebhooksCommand        `cmd:"" help:"Send a test message to each webhook."`
 	Completion   cmdline.CompletionCommand  `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 
-	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
+	ShowVersion versionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }
 
 // overview selects what placed --help describes. It has to fit one screen.
@@ -95,7 +95,6 @@ func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
 		kong.Description("A shared pixel board. For a party, run: placed --listen :8080 --cooldown 30s"),
 		kong.Help(overview.PrintHelp),
 		kong.DefaultEnvars("PLACED"),
-		kong.Vars{"version": "placed " + version()},
 		kong.Writers(s.Out, s.Err),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(cmdline.DecodeDuration)),
 		kong.BindTo(ctx, (*context.Context)(nil)),
@@ -148,12 +147,4 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 		return 1
 	}
 	return 0
-}
-
-type versionCommand struct{}
-
-// Run prints the version.
-func (versionCommand) Run(s *terminal.Streams) error {
-	_, err := fmt.Fprintln(s.Out, "placed", version())
-	return err
 }

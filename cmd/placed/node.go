@@ -233,6 +233,7 @@ func (n *node) actorsConfig() actors.Config {
 	}
 	config.Store, config.Logger, config.Metrics = n.store, n.log, n.metrics
 	config.Board, config.Version, config.CrashPoint = n.initial, version(), crashPoint()
+	config.Commit = commit()
 	if clock := testClock(); clock != nil {
 		config.Clock = clock
 	}

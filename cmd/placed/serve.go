@@ -134,7 +134,8 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 }
 
 func buildInfo() prometheus.Collector {
-	g := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "placed_build_info", Help: "Always 1."}, []string{"version"})
-	g.WithLabelValues(version()).Set(1)
+	labels := []string{"version", "commit"}
+	g := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "placed_build_info", Help: "Always 1."}, labels)
+	g.WithLabelValues(version(), commit()).Set(1)
 	return g
 }

@@ -156,8 +156,6 @@ func TestHelpAndVersion(t *testing.T) {
 		"serve --help":        {"--listen", "--admin-listen", "--store", "--width", "--cooldown", "--region-size", "--cassandra-hosts", "--data-dir", "PLACED_DATA_DIR"},
 		"ctl --help":          {"settings", "ban", "unban", "clear", "status", "verify"},
 		"ctl settings --help": {"get", "set", "history"},
-		"version":             {"placed "},
-		"--version":           {"placed "},
 	} {
 		r := runPlaced(t.Context(), strings.Fields(args)...)
 		if r.code != 0 || r.stderr != "" {
@@ -165,8 +163,15 @@ func TestHelpAndVersion(t *testing.T) {
 		}
 		wantContains(t, r.stdout, words...)
 	}
-	if r := runPlaced(t.Context(), "version"); !isOneLine(r.stdout) {
-		t.Errorf("version prints %q", r.stdout)
+	wantStderr := "" // a test knows its commit only in a source archive
+	if commit() != "" {
+		wantStderr = "commit " + commit() + "\n"
+	}
+	for _, args := range []string{"version", "--version", "restore --version"} {
+		r := runPlaced(t.Context(), strings.Fields(args)...)
+		if r.code != 0 || r.stdout != "placed "+version()+"\n" || r.stderr != wantStderr {
+			t.Errorf("%s: code %d, stdout %q, stderr %q", args, r.code, r.stdout, r.stderr)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,4 +55,44 @@ func versionNumbers(text string) (numbers []int) {
 		numbers = append(numbers, n)
 	}
 	return numbers
+}
+
+// TestCommitOf: a build names its commit if it knows it. A wrong one would send a bug report to the wrong code.
+func TestCommitOf(t *testing.T) {
+	const (
+		short       = "0123456789ab"
+		full        = short + "cdef0123456789abcdef01234567"
+		other       = "fedcba9876543210fedcba9876543210fedcba98"
+		pseudo      = "v0.0.0-20260101000000-" + short
+		placeholder = "$Format:%H$\n"
+	)
+	built := func(version, revision, modified string) debug.BuildInfo {
+		settings := []debug.BuildSetting{{Key: "vcs.revision", Value: revision}, {Key: "vcs.modified", Value: modified}}
+		return debug.BuildInfo{Main: debug.Module{Version: version}, Settings: settings}
+	}
+	installed := func(version string) debug.BuildInfo {
+		return debug.BuildInfo{Main: debug.Module{Version: version, Sum: "h1:sum"}}
+	}
+	replaced := debug.BuildInfo{Main: debug.Module{Version: pseudo, Replace: &debug.Module{Path: "../fork"}}}
+	for name, c := range map[string]struct {
+		info       debug.BuildInfo
+		file, want string
+	}{
+		"a clone":                          {built(pseudo, full, "false"), placeholder, short},
+		"a clone at a tag":                 {built("v0.4.0", full, "false"), placeholder, short},
+		"a modified clone":                 {built(pseudo+"+dirty", full, "true"), placeholder, short + "-modified"},
+		"a copy without git":               {built("(devel)", "", ""), placeholder, ""},
+		"a copy in another repository":     {built("(devel)", other, "true"), placeholder, ""},
+		"an archive":                       {built("(devel)", "", ""), full + "\n", short},
+		"an archive in another repository": {built("(devel)", other, "true"), full + "\n", short},
+		"an archive in a clone":            {built(pseudo, full, "false"), other + "\n", ""},
+		"go install of a commit":           {installed(pseudo), placeholder, short},
+		"go install after a tag":           {installed("v0.4.1-0.20260101000000-" + short), placeholder, short},
+		"go install of a tag":              {installed("v0.4.0"), placeholder, ""},
+		"a replaced module":                {replaced, placeholder, ""},
+	} {
+		if got := commitOf(&c.info, c.file); got != c.want {
+			t.Errorf("%s: got the commit %q, want %q", name, got, c.want)
+		}
+	}
 }

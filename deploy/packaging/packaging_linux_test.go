@@ -28,6 +28,7 @@ const (
 	module       = "github.com/placed-board/placed"
 	commitDate   = "2026-01-01T00:00:00Z" // fixed, so the same source gets the same commit, and builds come from the cache
 	readyTimeout = time.Minute            // for a new board to answer, on a busy machine
+	commitDigits = 12                     // as many as the program prints
 )
 
 // run runs a command in dir, and returns what it printed.
@@ -67,7 +68,7 @@ func versionNumber(t *testing.T) string {
 // TestPackages builds the packages of this machine, or all with PLACED_ALL_PACKAGES, and checks what is in them. Those that this
 // machine can run have to serve a board.
 func TestPackages(t *testing.T) {
-	repo, _ := repository(t)
+	repo, commit := repository(t)
 	number := versionNumber(t)
 	source, out := filepath.Join(t.TempDir(), "source"), t.TempDir()
 	run(t, out, nil, "git", "clone", "-q", repo, source)
@@ -94,6 +95,7 @@ func TestPackages(t *testing.T) {
 		checkProgram(t, program, system, arch)
 		globOne(t, filepath.Join(dir, "LICENSE"))
 		if platform == "linux/"+runtime.GOARCH {
+			checkVersion(t, program, commit[:commitDigits])
 			serveBoard(t, program)
 		}
 		if system != "linux" {
@@ -101,7 +103,7 @@ func TestPackages(t *testing.T) {
 		}
 		debian := globOne(t, filepath.Join(out, "placed_"+strings.ReplaceAll(number, "-", "~")+"_"+arch+".deb"))
 		files = append(files, filepath.Base(debian))
-		checkDebian(t, debian, arch)
+		checkDebian(t, debian, arch, commit)
 	}
 	sums := run(t, out, nil, "sha256sum", "--strict", "-c", "SHA256SUMS")
 	slices.Sort(files)
@@ -137,7 +139,7 @@ func checkProgram(t *testing.T, program, system, arch string) {
 }
 
 // checkDebian installs a Debian package below a folder, checks it, and removes it. If this machine can run the program, it serves a board.
-func checkDebian(t *testing.T, debian, arch string) {
+func checkDebian(t *testing.T, debian, arch, commit string) {
 	t.Helper()
 	root := t.TempDir()
 	dpkg := func(action, what string) {
@@ -167,6 +169,7 @@ func checkDebian(t *testing.T, debian, arch string) {
 		}
 	}
 	if arch == runtime.GOARCH {
+		checkVersion(t, program, commit[:commitDigits])
 		serveBoard(t, program)
 	}
 	dpkg("--remove", "placed:"+arch)
@@ -196,16 +199,33 @@ func TestGoInstall(t *testing.T) {
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + repo + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module,
 	}
 	run(t, dir, env, "go", "install", module+"/cmd/placed@"+commit)
+	checkVersion(t, filepath.Join(dir, "placed"), commit[:commitDigits])
 	serveBoard(t, filepath.Join(dir, "placed"))
+}
+
+// checkVersion checks that a program prints only its version to standard output, and the commit, if any, to standard error.
+func checkVersion(t *testing.T, program, commit string) {
+	t.Helper()
+	var stderr strings.Builder
+	command := exec.CommandContext(t.Context(), program, "version")
+	command.Stderr = &stderr
+	stdout, err := command.Output()
+	if err != nil || string(stdout) != "placed v"+versionNumber(t)+"\n" {
+		t.Errorf("%s is %q, %v; want the version %s", program, stdout, err, versionNumber(t))
+	}
+	want := ""
+	if commit != "" {
+		want = "commit " + commit + "\n"
+	}
+	if stderr.String() != want {
+		t.Errorf("%s prints %q to standard error, want %q", program, stderr.String(), want)
+	}
 }
 
 // serveBoard starts an installed program on an empty folder. It opens the page, places a tile, and stops the program.
 func serveBoard(t *testing.T, program string) {
 	t.Helper()
 	dir := t.TempDir()
-	if got := run(t, dir, nil, program, "version"); got != "placed v"+versionNumber(t) {
-		t.Errorf("%s is %q, want the version %s", program, got, versionNumber(t))
-	}
 	ctx, cancel := context.WithTimeout(t.Context(), readyTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, program, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data"))

@@ -19,6 +19,7 @@ type State struct {
 	Self    partition.Node
 	Role    Role
 	Version string // of the program
+	Commit  string // of the program; empty if unknown
 	Meta    store.Meta
 	Store   store.Store
 	Network Network // nil: no other nodes

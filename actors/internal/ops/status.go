@@ -22,7 +22,8 @@ const ShardCountTimeout = time.Second
 func (o *Operator) Status(context.Context) board.Status {
 	rules := o.node.Rules()
 	st := board.Status{
-		Version: o.node.Version, Epoch: fmt.Sprintf("%016x", o.node.Meta.Epoch), Incarnation: fmt.Sprintf("%016x", o.node.Self.Incarnation),
+		Version: o.node.Version, Commit: o.node.Commit,
+		Epoch: fmt.Sprintf("%016x", o.node.Meta.Epoch), Incarnation: fmt.Sprintf("%016x", o.node.Self.Incarnation),
 		Store: o.node.Store.Capabilities().Name, Readiness: o.readiness(), Sessions: o.node.Online.Sessions(), Online: o.reader.Online(),
 		SettingsVersion: rules.Version(), InForce: true, OpenCharges: o.Unfinished(), Regions: len(o.router.AllRegions()),
 		Blocks: int(o.node.Blocks.Load()), Users: int(o.node.Users.Load()), Counters: map[string]int64{},

@@ -1015,6 +1015,8 @@ export type RegionReport = {
 };
 export type Status = {
     readonly version: string;
+    /** @description The first 12 digits of the program's commit, with "-modified" after uncommitted changes. Missing if unknown. */
+    readonly commit?: string;
     readonly epoch: string;
     readonly incarnation: string;
     readonly store: string;

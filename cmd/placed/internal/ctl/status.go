@@ -29,8 +29,12 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 			case st.FrozenFully:
 				settingsState = "frozen"
 			}
-			fmt.Fprintf(w, "state\t%s\nversion\t%s\nstore\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nwatchers\t%d\nsettings\tversion %d, %s\n",
-				ready, st.Version, st.Store, st.Epoch, st.Sessions, st.Online, st.Watchers, st.SettingsVersion, settingsState)
+			fmt.Fprintf(w, "state\t%s\nversion\t%s\n", ready, st.Version)
+			if st.Commit != "" {
+				fmt.Fprintf(w, "commit\t%s\n", st.Commit)
+			}
+			fmt.Fprintf(w, "store\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nwatchers\t%d\nsettings\tversion %d, %s\n",
+				st.Store, st.Epoch, st.Sessions, st.Online, st.Watchers, st.SettingsVersion, settingsState)
 			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
 			if st.Backup != nil {
 				fmt.Fprintf(w, "backup\t%s\n", describeBackup(st.Backup))
