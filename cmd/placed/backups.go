@@ -46,7 +46,7 @@ func (n *node) scheduleBackups(context.Context) error {
 		Every: n.BackupEvery, Keep: n.BackupKeep, Log: n.log, Metrics: n.metrics,
 	})
 	if err != nil {
-		return fmt.Errorf("%w. Choose a --backup-dir that this user can write to", err)
+		return fmt.Errorf("%w. You can also choose another --backup-dir", err)
 	}
 	n.services.Workers.Start(worker.Worker{
 		Name: "backups", Outage: "The last scheduled backup failed, and the older ones are kept", Round: schedule.BackUpWhenDue,

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/internal/fileerr"
 )
 
 const (
@@ -178,6 +180,7 @@ func (g *Group) recoverFrom(r *running, err error) {
 
 // record keeps the outcome of a round. It logs the beginning and the end of an outage.
 func (g *Group) record(r *running, err error) {
+	err = fileerr.Explain(err)
 	g.mu.Lock()
 	wasFailing := r.failure != nil
 	r.failure = err

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/placed-board/placed/internal/fileerr"
 )
 
 const (
@@ -170,7 +172,7 @@ func (f *folder) explain(err error) error {
 	case errors.Is(err, syscall.EROFS):
 		return fmt.Errorf("%s is read-only. Mount it for writing; under systemd, add it to ReadWritePaths (%w)", f, err)
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("this user may not use %s. Make the user who runs placed its owner (%w)", f, err)
+		return fileerr.Explain(err)
 	case errors.Is(err, syscall.ENOTDIR):
 		return fmt.Errorf("%s is not a folder. Name a folder, or s3://BUCKET/PREFIX (%w)", f, err)
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/fileerr"
 	"github.com/placed-board/placed/internal/neterr"
 )
 
@@ -30,7 +31,7 @@ var (
 
 // ErrorText returns an error in one line for people: what happened, then what to do.
 func ErrorText(err error) string {
-	text := err.Error()
+	text := fileerr.Explain(err).Error()
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
 		if problem.Newest != nil {
 			return fmt.Sprintf("nothing has changed: the settings are now at version %d. Check them (placed ctl settings get), then try again", problem.Newest.Version)
@@ -105,8 +106,6 @@ func fileText(e *fs.PathError) string {
 		return fmt.Sprintf("%s: there is no folder %s", e.Path, folder)
 	case errors.Is(e, fs.ErrNotExist):
 		return e.Path + " does not exist"
-	case errors.Is(e, fs.ErrPermission):
-		return "no permission for " + e.Path
 	}
 	return fmt.Sprintf("%s: %v", e.Path, e.Err)
 }
