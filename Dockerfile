@@ -2,10 +2,14 @@
 FROM golang:1.26-alpine AS build
 # The image ignores the toolchain in go.mod by default. With this, an older image fetches that patch release of Go.
 ENV GOTOOLCHAIN=auto
+# Go asks git for the commit, which placed version prints.
+RUN apk add --no-cache git
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
+# A clone that borrows objects from another one is unreadable here, which would fail the build.
+RUN git status >/dev/null 2>&1 || rm -rf .git
 RUN CGO_ENABLED=0 go build -trimpath -ldflags="-s -w -X main.containerListen=:8080" -o /placed ./cmd/placed
 
 FROM alpine:3.22
@@ -16,6 +20,8 @@ USER 10001:10001
 # The public listener is on every interface (see the build), so that a published port reaches it. The operators' one stays inside.
 ENV PLACED_ADMIN_LISTEN=localhost:8081 PLACED_DATA_DIR=/var/lib/placed
 VOLUME /var/lib/placed
+# Commands such as placed backup write into the current folder.
+WORKDIR /var/lib/placed
 EXPOSE 8080
 # Whether the process answers. Whether it may get people is /readyz: a node that waits for its store must not be killed for it.
 # The check cannot see flags, so it tries both schemes, and takes the port from PLACED_LISTEN. The certificate is for another name.
