@@ -117,6 +117,9 @@ func (f *folder) Get(_ context.Context, name string) (io.ReadCloser, error) {
 func (f *folder) List(_ context.Context, prefix string) ([]Object, error) {
 	var objects []Object
 	err := fs.WalkDir(os.DirFS(f.root), ".", func(name string, entry fs.DirEntry, err error) error {
+		if failed, ok := errors.AsType[*fs.PathError](err); ok {
+			failed.Path = filepath.Join(f.root, name) // DirFS names it relative to the root
+		}
 		switch {
 		case err != nil || name == ".":
 		case entry.IsDir():

@@ -31,8 +31,12 @@ func SaveBackup(path string, write func(io.Writer) error) (string, backup.Manife
 	dir := "."
 	if path != "" {
 		dir = filepath.Dir(path)
-		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-			return path, backup.Manifest{}, errors.Join(err, fmt.Errorf("%s exists: choose another name", path))
+		_, err := os.Stat(path)
+		if err == nil {
+			err = fmt.Errorf("%s exists: choose another name", path)
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			return path, backup.Manifest{}, err
 		}
 	}
 	f, err := os.CreateTemp(dir, ".placed-backup-*") // readable by its owner alone
