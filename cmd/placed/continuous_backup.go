@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
+	"github.com/placed-board/placed/internal/fileerr"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/backup/replica"
@@ -171,7 +172,7 @@ func (n *node) ownBackupStatus() *board.BackupStatus {
 		status.AgeMs = time.Since(s.Newest).Milliseconds()
 	}
 	if s.Err != nil {
-		status.Error = s.Err.Error()
+		status.Error = fileerr.Explain(s.Err).Error()
 	}
 	// The first copy of a large board may take long without any fault.
 	status.Failing = s.Behind > n.BackupToEvery+backupGrace && (status.Copied || s.Err != nil)

@@ -14,8 +14,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"github.com/placed-board/placed/internal/fileerr"
 )
 
 const (
@@ -165,7 +163,7 @@ func (f *folder) Delete(_ context.Context, name string) error {
 	return f.explain(syncDir(dir))
 }
 
-// explain adds the cause and the remedy to the errors that an operator can fix.
+// explain adds the cause and the remedy to the errors that an operator can fix. Callers explain missing permissions.
 func (f *folder) explain(err error) error {
 	switch {
 	case err == nil:
@@ -174,8 +172,6 @@ func (f *folder) explain(err error) error {
 		return fmt.Errorf("the disk of %s is full. Free some space, or choose a larger disk (%w)", f, err)
 	case errors.Is(err, syscall.EROFS):
 		return fmt.Errorf("%s is read-only. Mount it for writing; under systemd, add it to ReadWritePaths (%w)", f, err)
-	case errors.Is(err, fs.ErrPermission):
-		return fileerr.Explain(err)
 	case errors.Is(err, syscall.ENOTDIR):
 		return fmt.Errorf("%s is not a folder. Name a folder, or s3://BUCKET/PREFIX (%w)", f, err)
 	}
