@@ -59,7 +59,7 @@ type commands struct {
 	TestWebhooks testWebhooksCommand        `cmd:"" help:"Send a test message to each webhook."`
 	Completion   cmdline.CompletionCommand  `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 
-	ShowVersion versionFlag `name:"version" env:"-" help:"Print the version and exit."`
+	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }
 
 // overview selects what placed --help describes. It has to fit one screen.
@@ -95,6 +95,7 @@ func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
 		kong.Description("A shared pixel board. For a party, run: placed --listen :8080 --cooldown 30s"),
 		kong.Help(overview.PrintHelp),
 		kong.DefaultEnvars("PLACED"),
+		kong.Vars{"version": versionLine()},
 		kong.Writers(s.Out, s.Err),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(cmdline.DecodeDuration)),
 		kong.BindTo(ctx, (*context.Context)(nil)),

@@ -163,13 +163,13 @@ func TestHelpAndVersion(t *testing.T) {
 		}
 		wantContains(t, r.stdout, words...)
 	}
-	wantStderr := "" // a test knows its commit only in a source archive
-	if commit() != "" {
-		wantStderr = "commit " + commit() + "\n"
+	want := "placed " + version()
+	if commit() != "" { // a test knows its commit only in a source archive
+		want += "+" + commit()
 	}
 	for _, args := range []string{"version", "--version", "restore --version"} {
 		r := runPlaced(t.Context(), strings.Fields(args)...)
-		if r.code != 0 || r.stdout != "placed "+version()+"\n" || r.stderr != wantStderr {
+		if r.code != 0 || r.stdout != want+"\n" || r.stderr != "" {
 			t.Errorf("%s: code %d, stdout %q, stderr %q", args, r.code, r.stdout, r.stderr)
 		}
 	}

@@ -7,8 +7,6 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"github.com/alecthomas/kong"
-
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
@@ -82,25 +80,19 @@ func findCommit(pattern *regexp.Regexp, text string) string {
 	return match[1]
 }
 
-type versionCommand struct{}
-
-// Run prints the version. The commit goes to standard error, because scripts take all of standard output as the version.
-func (versionCommand) Run(s *terminal.Streams) error {
-	_, err := fmt.Fprintln(s.Out, "placed", version())
-	if commit() != "" {
-		fmt.Fprintln(s.Err, "commit", commit())
+// versionLine returns what placed version prints. The commit is build metadata in the sense of Semantic Versioning,
+// so scripts still find one word after "placed".
+func versionLine() string {
+	if commit() == "" {
+		return "placed " + version()
 	}
-	return err
+	return "placed " + version() + "+" + commit()
 }
 
-// versionFlag is --version, which does the same as placed version.
-type versionFlag bool
+type versionCommand struct{}
 
-// BeforeReset prints the version and exits, before the parser checks the rest of the command line.
-func (versionFlag) BeforeReset(parser *kong.Kong, s *terminal.Streams) error {
-	if err := (versionCommand{}).Run(s); err != nil {
-		return err
-	}
-	parser.Exit(0)
-	return nil
+// Run prints the version and the commit.
+func (versionCommand) Run(s *terminal.Streams) error {
+	_, err := fmt.Fprintln(s.Out, versionLine())
+	return err
 }

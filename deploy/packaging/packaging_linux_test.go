@@ -203,22 +203,15 @@ func TestGoInstall(t *testing.T) {
 	serveBoard(t, filepath.Join(dir, "placed"))
 }
 
-// checkVersion checks that a program prints only its version to standard output, and the commit, if any, to standard error.
+// checkVersion checks that a program prints its version, with the commit unless that is "".
 func checkVersion(t *testing.T, program, commit string) {
 	t.Helper()
-	var stderr strings.Builder
-	command := exec.CommandContext(t.Context(), program, "version")
-	command.Stderr = &stderr
-	stdout, err := command.Output()
-	if err != nil || string(stdout) != "placed v"+versionNumber(t)+"\n" {
-		t.Errorf("%s is %q, %v; want the version %s", program, stdout, err, versionNumber(t))
-	}
-	want := ""
+	want := "placed v" + versionNumber(t)
 	if commit != "" {
-		want = "commit " + commit + "\n"
+		want += "+" + commit
 	}
-	if stderr.String() != want {
-		t.Errorf("%s prints %q to standard error, want %q", program, stderr.String(), want)
+	if got := run(t, ".", nil, program, "version"); got != want {
+		t.Errorf("%s is %q, want %q", program, got, want)
 	}
 }
 
