@@ -47,12 +47,17 @@ func crowdSettings(context.Context) ([]board.SettingsRecord, error) {
 }
 
 // Board runs in a serving node. More placements and more users must not cost it more memory, or more passes over the journals.
+//
+// The long history takes 41 KB more than the short one, and that varies by about 2 KB. It takes 250 KB more if the
+// spool stays in memory, and 1 MB more if all users or whole journals do. The samples would also count a parallel test.
 func TestVerifyOfALongHistory(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	memory := func(placements, users int) (kept uint64) {
 		st := &storetest.CountingStore{Store: newCrowd(t, placements, users).Store}
 		var begin, now runtime.MemStats
+		// It takes two collections to empty a sync.Pool. Its leftovers would hide some of Board's memory.
+		runtime.GC()
 		runtime.GC()
 		runtime.ReadMemStats(&begin)
 		measured := 0
@@ -72,9 +77,7 @@ func TestVerifyOfALongHistory(t *testing.T) {
 		return kept
 	}
 	short, long := memory(2000, crowdUsers), memory(10_000, 5000)
-	for try := 0; try < 3 && long > short+100_000; try++ { // a sample also counts garbage that arises during the collection
-		long = memory(10_000, 5000)
-	}
+	t.Logf("a short history takes %d bytes, a long one %d", short, long)
 	if long > short+100_000 {
 		t.Errorf("a short history takes %d bytes, a long one %d", short, long)
 	}
