@@ -2,7 +2,7 @@ package store_test
 
 import (
 	"maps"
-	"runtime"
+	"reflect"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -40,30 +40,40 @@ func TestTileVersions(t *testing.T) {
 	})
 }
 
-// The largest board has 40,000 chunks, and must fit into memory. The limits allow for the allocator, which rounds 5,000 bytes up to 5,376.
+// The largest board has 40,000 chunks, and must fit into memory.
 func TestTileVersionsAreSmall(t *testing.T) {
-	const chunks = 400
 	for _, c := range []struct{ tiles, commits, bytesMax int }{
-		{25, 100, 600},
-		{256, 1 << 30, 3000},
-		{600, 2400, 4400},
-		{board.ChunkTiles, 65_535, 5600},
-		{board.ChunkTiles, 1_000_000, 6800},
+		{25, 100, 500},
+		{256, 1 << 30, 2700},
+		{600, 2400, 3900},
+		{board.ChunkTiles, 65_535, 5100},
+		{board.ChunkTiles, 1_000_000, 6400},
 	} {
-		var before, after runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&before)
-		versions := make([]store.TileVersions, chunks)
-		for i := range versions {
-			for n := range c.tiles {
-				versions[i].Set(n*7%board.ChunkTiles, uint64(c.commits-n))
-			}
+		var versions store.TileVersions
+		for n := range c.tiles {
+			versions.Set(n*7%board.ChunkTiles, uint64(c.commits-n))
 		}
-		runtime.GC()
-		runtime.ReadMemStats(&after)
-		if each := (int(after.HeapAlloc) - int(before.HeapAlloc)) / chunks; each > c.bytesMax {
-			t.Errorf("%d placed tiles after %d commits take %d bytes, want at most %d", c.tiles, c.commits, each, c.bytesMax)
+		value := reflect.ValueOf(versions)
+		if got := int(value.Type().Size()) + sliceBytes(t, value); got > c.bytesMax {
+			t.Errorf("%d tiles after %d commits take %d bytes, want at most %d", c.tiles, c.commits, got, c.bytesMax)
 		}
-		runtime.KeepAlive(versions)
 	}
+}
+
+// sliceBytes returns the capacity of all slices in v, in bytes. It fails the test if v can hold memory in another way.
+func sliceBytes(t *testing.T, v reflect.Value) (bytes int) {
+	switch {
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			bytes += sliceBytes(t, v.Field(i))
+		}
+	case v.Kind() == reflect.Slice:
+		bytes = v.Cap() * int(v.Type().Elem().Size())
+		for i := range v.Len() {
+			bytes += sliceBytes(t, v.Index(i))
+		}
+	case !v.CanInt() && !v.CanUint():
+		t.Fatalf("cannot measure a %v", v.Type())
+	}
+	return bytes
 }
