@@ -40,13 +40,10 @@ const (
 // Pace adjusts the collector's percentage (debug.SetGCPercent) until ctx ends, and then restores it. It does nothing if
 // GOGC is set in the environment. GOMEMLIMIT still applies.
 func Pace(ctx context.Context, cfg Config) {
-	if os.Getenv("GOGC") == "" {
-		pace(ctx, cfg, sampleEvery)
+	if os.Getenv("GOGC") != "" {
+		return
 	}
-}
-
-func pace(ctx context.Context, cfg Config, every time.Duration) {
-	ticker := time.NewTicker(every)
+	ticker := time.NewTicker(sampleEvery)
 	defer ticker.Stop()
 	defer debug.SetGCPercent(debug.SetGCPercent(percentMin))
 	samples := []metrics.Sample{{Name: metricLive}, {Name: metricAllocated}}

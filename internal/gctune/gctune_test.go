@@ -1,16 +1,12 @@
 package gctune
 
 import (
-	"context"
+	"runtime"
 	"runtime/metrics"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/placed-board/placed/internal/testkit/testwait"
 )
-
-// waitTimeout bounds the waits of these tests on a busy machine.
-const waitTimeout = 30 * time.Second
 
 func TestPercent(t *testing.T) {
 	for _, c := range []struct {
@@ -84,29 +80,38 @@ func (p *testPacer) observe(times int, live, newMiB uint64) (changed bool) {
 var sink []byte
 
 // TestPace checks that the runtime's GOGC rises under real allocation, and falls afterwards.
+//
+// Time is virtual, so each sample sees a known allocation. The rest of the process has a live heap of less than 1 MiB.
+// It would need 16 MiB to cross a limit of this test.
 func TestPace(t *testing.T) {
+	const liveBytes, bytesPerSecond = 16 << 20, 32 << 20
 	t.Setenv("GOGC", "")
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		pace(ctx, DefaultConfig(), 10*time.Millisecond)
-	}()
-	percent := func() uint64 {
-		sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
-		metrics.Read(sample)
-		return sample[0].Value.Uint64()
-	}
-	eventually(t, "the percentage to rise in a storm", func() bool {
-		for range 16 {
-			sink = make([]byte, 1<<20)
+	synctest.Test(t, func(t *testing.T) {
+		live := make([]byte, liveBytes)
+		go Pace(t.Context(), DefaultConfig())
+		synctest.Wait()
+		for range windowSamples {
+			sink = make([]byte, bytesPerSecond)
+			sink = nil
+			runtime.GC() // updates the figure of the live heap
+			time.Sleep(sampleEvery)
+			synctest.Wait()
 		}
-		return percent() > 2*percentMin
+		if got := gogc(); got < 500 || got > 1010 {
+			t.Errorf("in a storm: got %d%%, want nearly 1000%%: 160 MiB of garbage for 16 MiB in use", got)
+		}
+		time.Sleep(windowSamples * sampleEvery)
+		synctest.Wait()
+		if got := gogc(); got != percentMin {
+			t.Errorf("when all is quiet: got %d%%, want %d%%", got, percentMin)
+		}
+		runtime.KeepAlive(live)
 	})
-	sink = nil
-	eventually(t, "the percentage to fall when all is quiet", func() bool { return percent() == percentMin })
-	cancel()
-	<-ended
 }
 
-var eventually = testwait.Within(waitTimeout)
+// gogc returns the runtime's GOGC.
+func gogc() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}
