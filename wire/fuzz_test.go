@@ -136,6 +136,9 @@ func drawMessage(t *rapid.T, direction string) any {
 }
 
 // TestHugeCountsAllocateLittle sends short messages that claim huge counts.
+//
+// A decoder that trusts a count allocates megabytes in each call, or panics.
+// Other goroutines would need 200 KB to cross the limit.
 func TestHugeCountsAllocateLittle(t *testing.T) {
 	huge := "ffffffffffffffff7f"
 	for _, b := range [][]byte{
