@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
@@ -23,6 +24,7 @@ func TestAdminToken(t *testing.T) {
 		"GET /debug/pprof/heap", "POST /debug/free-memory", "GET /nothing",
 	}
 	denied, limited := 0, 0
+	began := time.Now()
 	for _, path := range paths {
 		method, path, _ := strings.Cut(path, " ")
 		for _, header := range []string{
@@ -43,7 +45,9 @@ func TestAdminToken(t *testing.T) {
 			}
 		}
 	}
-	if denied < limit.AdminFailuresPerMinute || denied > limit.AdminFailuresPerMinute+1 || denied+limited != 7*len(paths) {
+	refilled := int(time.Since(began).Minutes() * limit.AdminFailuresPerMinute)
+	deniedMax := limit.AdminFailuresPerMinute + refilled
+	if denied < limit.AdminFailuresPerMinute || denied > deniedMax || denied+limited != 7*len(paths) {
 		t.Errorf("%d denied, %d limited of %d", denied, limited, 7*len(paths))
 	}
 	h.wantCount(float64(denied+limited), "placed_admin_requests_total", adminDenied)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/placed-board/placed/wire"
 )
@@ -84,10 +85,12 @@ func TestBoardUnderChange(t *testing.T) {
 	var mu sync.Mutex // guards bodies
 	bodies := map[string][]byte{}
 	stop := make(chan struct{})
+	changed := make(chan struct{}) // each read waits for a change, so that the readers cannot finish before the first
 	for reader := range 8 {
 		readers.Go(func() {
 			tick := uint64(0)
 			for range 50 {
+				<-changed
 				r := httptest.NewRequest("GET", boardPath, nil)
 				if reader%2 == 1 {
 					r.Header.Set("Accept-Encoding", "gzip")
@@ -118,19 +121,20 @@ func TestBoardUnderChange(t *testing.T) {
 	go func() {
 		defer close(done)
 		for sequence := uint64(2); ; sequence++ {
+			h.fake.publish(sequence)
 			select {
 			case <-stop:
 				return
+			case changed <- struct{}{}:
 			default:
-				h.fake.publish(sequence)
 			}
 		}
 	}()
 	readers.Wait()
 	close(stop)
 	<-done
-	if len(bodies) < 2 {
-		t.Errorf("%d boards seen", len(bodies))
+	if len(bodies) <= 2 { // one board has two tags: plain and gzip
+		t.Errorf("got %d tags, want those of several boards", len(bodies))
 	}
 }
 
@@ -142,19 +146,24 @@ func (w *discardWriter) Write(p []byte) (int, error) { return len(p), nil }
 func (w *discardWriter) WriteHeader(int)             {}
 
 // TestBoardAllocatesNothing checks that serving a cached board does not allocate.
+//
+// AllocsPerRun counts the whole process, and rounds the average down. The server's goroutines are idle in the bubble.
+// Those of earlier tests would have to allocate once for each response to show, as a bug does.
 func TestBoardAllocatesNothing(t *testing.T) {
-	s := newHarness(t, nil, nil)
-	w := &discardWriter{http.Header{}}
-	plain := httptest.NewRequest("GET", boardPath, nil)
-	zipped := httptest.NewRequest("GET", boardPath, nil)
-	zipped.Header.Set("Accept-Encoding", "gzip, deflate, br")
-	s.getBoard(w, zipped)
-	known := zipped.Clone(t.Context())
-	known.Header.Set("If-None-Match", w.header.Get("ETag"))
-	for name, r := range map[string]*http.Request{"plain": plain, "gzip": zipped, "304": known} {
-		// The count includes other goroutines, so it waits until the node has finished starting.
-		eventually(t, name+": 100 responses without an allocation", func() bool {
-			return testing.AllocsPerRun(100, func() { s.getBoard(w, r) }) == 0
-		})
-	}
+	const responses = 1000
+	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		w := &discardWriter{http.Header{}}
+		plain := httptest.NewRequest("GET", boardPath, nil)
+		zipped := httptest.NewRequest("GET", boardPath, nil)
+		zipped.Header.Set("Accept-Encoding", "gzip, deflate, br")
+		b.getBoard(w, zipped)
+		known := zipped.Clone(t.Context())
+		known.Header.Set("If-None-Match", w.header.Get("ETag"))
+		synctest.Wait()
+		for name, r := range map[string]*http.Request{"plain": plain, "gzip": zipped, "304": known} {
+			if n := testing.AllocsPerRun(responses, func() { b.getBoard(w, r) }); n != 0 {
+				t.Errorf("%s: %v allocations per response, want 0", name, n)
+			}
+		}
+	})
 }

@@ -203,33 +203,33 @@ func TestBadFrames2017(t *testing.T) {
 
 // TestLimits2017 answers requests above the limits so that programs of 2017 know how long to wait.
 func TestLimits2017(t *testing.T) {
-	h := start(t, func(cfg *Config) { limited(cfg); cfg.RequestsPerSecond = 1; cfg.SessionsMax = 1 })
-	for {
+	few := func(cfg *Config) { limited(cfg); cfg.RequestsPerSecond = 1; cfg.SessionsMax = 1 }
+	bubbleHTTP(t, few, func(t *testing.T, h *harness) {
+		wantStatus(t, "the first request", h.do("GET", "/api/place/time.json", ""), 200)
 		res := h.do("GET", "/api/place/time.json", "")
-		if res.StatusCode == http.StatusOK {
-			continue
-		}
 		var got struct {
 			Error int
 			Wait  float64 `json:"wait_seconds"`
 		}
-		if err := json.Unmarshal(res.body, &got); err != nil || res.StatusCode != 429 || got.Error != 429 || got.Wait <= 0 {
+		err := json.Unmarshal(res.body, &got)
+		if err != nil || res.StatusCode != 429 || got.Error != 429 || got.Wait != 1 {
 			t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 		}
-		break
-	}
+	})
 }
 
 // TestOperator2017 checks that wrong admin tokens are rate-limited.
 func TestOperator2017(t *testing.T) {
-	h := start(t, nil)
-	statuses := map[int]int{}
-	for range 3 * limit.AdminFailuresPerMinute {
-		statuses[h.do("POST", "/api/place/drawrect.json", "x=1&y=1", contentForm, "Authorization: Bearer guess").StatusCode]++
-	}
-	if statuses[200] != limit.AdminFailuresPerMinute || statuses[429] != 2*limit.AdminFailuresPerMinute {
-		t.Errorf("got %v", statuses)
-	}
+	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
+		statuses := map[int]int{}
+		for range 3 * limit.AdminFailuresPerMinute {
+			res := h.do("POST", "/api/place/drawrect.json", "x=1&y=1", contentForm, "Authorization: Bearer guess")
+			statuses[res.StatusCode]++
+		}
+		if statuses[200] != limit.AdminFailuresPerMinute || statuses[429] != 2*limit.AdminFailuresPerMinute {
+			t.Errorf("got %v", statuses)
+		}
+	})
 }
 
 // TestBasePath2017 names addresses below the base path.

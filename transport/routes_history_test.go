@@ -88,17 +88,19 @@ func TestInvalidHistoryQueries(t *testing.T) {
 
 // TestHistoryIsLimited asks for more pages than an address may have in a second.
 func TestHistoryIsLimited(t *testing.T) {
-	h := start(t, func(cfg *Config) {
+	twoPages := func(cfg *Config) {
 		limited(cfg)
 		cfg.RequestsPerSecond = 2 * historyCost
+	}
+	bubbleHTTP(t, twoPages, func(t *testing.T, h *harness) {
+		codes := map[int]int{}
+		for range 8 {
+			codes[h.do("GET", "/api/v1/tiles/1/1/history", "").StatusCode]++
+		}
+		if codes[200] != 2 || codes[429] != 6 {
+			t.Errorf("answers by status: %v, want 2 pages and 6 refusals", codes)
+		}
 	})
-	codes := map[int]int{}
-	for range 8 {
-		codes[h.do("GET", "/api/v1/tiles/1/1/history", "").StatusCode]++
-	}
-	if codes[200] < 2 || codes[429] < 1 || codes[200]+codes[429] != 8 {
-		t.Errorf("answers by status: %v", codes)
-	}
 }
 
 // A limit below the cost of a route slows that route down, but does not close it.

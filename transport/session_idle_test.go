@@ -3,7 +3,6 @@ package transport
 import (
 	"encoding/binary"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -127,46 +126,50 @@ func TestLinger(t *testing.T) {
 }
 
 // TestIdleSessions measures the goroutines, heap and stacks of 1,000 sessions that are idle after exchanging messages.
+//
+// A session takes 4.5 to 5.2 KB, depending on how many records of ended goroutines the runtime can reuse.
+// A grown stack or a buffer adds at least 2 KB. Other goroutines count too, but would need 0.9 MB to cross the limit.
 func TestIdleSessions(t *testing.T) {
-	// Collections shrink stacks and set the size of new ones, so undo the setting of TestMain.
-	defer debug.SetGCPercent(debug.SetGCPercent(100))
-	const sessions = 1000
+	const sessions, othersMax, bytesMax = 1000, 20, 6 << 10
+	// Each processor keeps spare stacks. With one, the figures do not depend on the machine.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	h := start(t, nil)
 	clients := make([]*rawConn, sessions)
 	before := measure()
+	oneGoroutineEach := func() bool { return runtime.NumGoroutine() < before.goroutines+sessions+othersMax }
 	for i := range clients {
-		r := h.rawDial()
-		r.br = nil // the peer's memory is not the point
+		clients[i] = h.rawDial()
+		clients[i].br = nil // the peer's memory is not the point
+	}
+	eventually(t, "the upgrades' goroutines to end", oneGoroutineEach)
+	// A collection sets the size of new stacks to the average in use. Without this one, earlier tests would set it.
+	runtime.GC()
+	for _, r := range clients {
 		r.Write(frame(0x82, []byte{1, 1}))
-		clients[i] = r
 	}
 	h.awaitMessages(sessions)
-	eventually(t, "the upgrades' goroutines are gone", func() bool { return runtime.NumGoroutine() < before.goroutines+sessions+20 })
-	after := measure()
-	goroutines := float64(after.goroutines-before.goroutines) / sessions
-	heap, stack := float64(after.heap)-float64(before.heap), float64(after.stack)-float64(before.stack)
-	t.Logf("per session: %.2f goroutines, %.0f bytes of heap (both ends), %.0f of stack", goroutines, heap/sessions, stack/sessions)
-	if goroutines > 1.05 {
-		t.Errorf("%.2f goroutines per session", goroutines)
-	}
+	eventually(t, "each session to be back at one goroutine", oneGoroutineEach)
 	if raceEnabled {
 		return // the detector's own memory is in the figures
 	}
-	if total := (heap + stack) / sessions; total > 6*1024 {
-		t.Errorf("%.0f bytes of heap and stack per session", total)
+	after := measure()
+	heap, stack := (after.heap-before.heap)/sessions, (after.stack-before.stack)/sessions
+	t.Logf("per session: %d bytes of heap (both ends), %d of stack", heap, stack)
+	if heap+stack > bytesMax {
+		t.Errorf("%d bytes of heap and stack per session, want at most %d", heap+stack, bytesMax)
 	}
 	runtime.KeepAlive(clients)
 }
 
 type memory struct {
 	goroutines  int
-	heap, stack uint64
+	heap, stack int // bytes
 }
 
 func measure() memory {
 	runtime.GC()
-	runtime.GC() // stacks shrink in the first
+	runtime.GC() // stacks shrink in the first, and it takes two to empty a sync.Pool
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	return memory{runtime.NumGoroutine(), m.HeapAlloc, m.StackInuse}
+	return memory{runtime.NumGoroutine(), int(m.HeapAlloc), int(m.StackInuse)}
 }

@@ -69,7 +69,6 @@ func TestSession(t *testing.T) {
 func TestMalformedFrames(t *testing.T) {
 	large := bytes.Repeat([]byte{1}, wire.ClientMessageBytesMax+1)
 	unmasked := append([]byte{0x82, byte(len(placeMessage))}, placeMessage...)
-	endless := append(frame(0x02, nil), bytes.Repeat(frame(0x00, nil), 100_000)...)
 	for _, c := range []struct {
 		name   string
 		bytes  []byte
@@ -93,28 +92,44 @@ func TestMalformedFrames(t *testing.T) {
 		{"a close with an impossible code", frame(0x88, []byte{0x03, 0xed}), wire.CloseProtocol, "websocket"},
 		{"a close with a reason that is not UTF-8", frame(0x88, []byte{0x03, 0xe8, 0xff}), wire.CloseProtocol, "websocket"},
 		{"a close with a code of one byte", frame(0x88, []byte{0x03}), 0, ""},
-		{"endless empty fragments", endless, wire.CloseFlood, "flood"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := start(t, limited)
 			r := h.rawDial(h.bearer("ann"))
 			go r.Write(c.bytes)
-			if code := r.closeCode(); code != c.code {
-				t.Errorf("closed with %d, want %d", code, c.code)
-			}
-			if op, _, err := r.readFrame(); err == nil {
-				t.Errorf("a frame %x follows the close", op)
-			}
-			r.Close()
-			h.awaitSessions(0)
-			if c.reason != "" {
-				h.wantCount(1, "placed_ws_bad_messages_total", c.reason)
-			}
-			h.wantNothingReceived()
-			if len(h.fake.disconnected) != 1 {
-				t.Errorf("disconnected %d times", len(h.fake.disconnected))
-			}
+			h.wantClosed(r, c.code, c.reason)
 		})
+	}
+}
+
+// TestEndlessFragments sends more empty fragments than the byte rate allows.
+// Time stands still, so any machine reads them too fast.
+func TestEndlessFragments(t *testing.T) {
+	bubble(t, limited, func(t *testing.T, b *bubbleServer) {
+		r := b.dial(t, b.bearer("ann"))
+		go r.Write(append(frame(0x02, nil), bytes.Repeat(frame(0x00, nil), 50_000)...))
+		b.wantClosed(r, wire.CloseFlood, "flood")
+	})
+}
+
+// wantClosed checks that the only session is closed with a code, and that none of its messages has reached the actors.
+// reason is the label under which the bad message is counted, or "" if there is none.
+func (h *harness) wantClosed(r *rawConn, code int, reason string) {
+	h.t.Helper()
+	if got := r.closeCode(); got != code {
+		h.t.Errorf("closed with %d, want %d", got, code)
+	}
+	if op, _, err := r.readFrame(); err == nil {
+		h.t.Errorf("a frame %x follows the close", op)
+	}
+	r.Close()
+	h.awaitSessions(0)
+	if reason != "" {
+		h.wantCount(1, "placed_ws_bad_messages_total", reason)
+	}
+	h.wantNothingReceived()
+	if len(h.fake.disconnected) != 1 {
+		h.t.Errorf("disconnected %d times", len(h.fake.disconnected))
 	}
 }
 
