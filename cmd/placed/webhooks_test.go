@@ -82,7 +82,8 @@ func TestWebhooksOfTwoNodes(t *testing.T) {
 	eventually(t, "the edge to know the tile", func() bool {
 		return ann.send("POST", "/api/v1/reports", `{"x":1,"y":1,"reason":"picture"}`).status == http.StatusAccepted
 	})
-	edge.mustCtl("settings", "set", "--title", "Spring", "--frozen-from", "2s")
+	edge.mustCtl("settings", "set", "--title", "Spring")
+	edge.planSoon("--frozen")
 	eventually(t, "two messages", func() bool { types, _ := hooks.received(); return len(types) >= 2 })
 	eventually(t, "the warning about the deleted webhook", func() bool {
 		return strings.Contains(owner.mustCtl("status").stdout+edge.mustCtl("status").stdout, "the webhook mods failed: it answered 404")
