@@ -19,6 +19,8 @@ const (
 	slowReaders = 2                // 1%
 	slowRounds  = 10               // placements of each user while the sockets are full
 	slowTimeout = 30 * time.Second // until the node notices full sockets
+	// fillChangesMax limits the changes of the palette that are sent to fill a socket. It takes 7 to 9, of 14 KB each.
+	fillChangesMax = 30
 )
 
 // addSlowReaders adds n mirrors, and returns the Stall that stops and resumes their reading.
@@ -44,14 +46,20 @@ func fillSockets(t *testing.T, nodes ...*node) {
 	for i := len(palette); i < board.PaletteMax; i++ {
 		palette = append(palette, board.PaletteEntry{Name: fmt.Sprintf("colour with a rather long name %d", i)[:board.PaletteNameBytesMax], RGB: uint32(i)})
 	}
-	eventually(t, slowTimeout, "the slow readers' sockets to be full", func() bool {
-		record, err := admin.ChangeSettings(t.Context(), settings.Version, client.SettingsPatch{Palette: palette}, "fill sockets")
+	full := func() bool {
+		return !slices.ContainsFunc(nodes, func(n *node) bool {
+			return n.metrics()["placed_ws_lagging_sessions"] < slowReaders
+		})
+	}
+	patch := client.SettingsPatch{Palette: palette}
+	for changes := 0; changes < fillChangesMax && !full(); changes++ {
+		record, err := admin.ChangeSettings(t.Context(), settings.Version, patch, "fill sockets")
 		if err != nil {
 			t.Fatal(err)
 		}
 		settings = record
-		return !slices.ContainsFunc(nodes, func(n *node) bool { return n.metrics()["placed_ws_lagging_sessions"] < slowReaders })
-	})
+	}
+	eventually(t, slowTimeout, "the slow readers' sockets to be full", full)
 }
 
 // TestSlowReaders stops 1% of the readers until the node finds their sockets full. While they are stopped, the others must place and
