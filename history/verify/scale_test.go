@@ -48,7 +48,7 @@ func crowdSettings(context.Context) ([]board.SettingsRecord, error) {
 
 // Board runs in a serving node. More placements and more users must not cost it more memory, or more passes over the journals.
 //
-// The long history takes 41 KB more than the short one, and that varies by about 2 KB. It takes 250 KB more if the
+// The long history takes about 40 KB more than the short one, give or take 7 KB. It takes 250 KB more if the
 // spool stays in memory, and 1 MB more if all users or whole journals do. The samples would also count a parallel test.
 func TestVerifyOfALongHistory(t *testing.T) {
 	temporary := t.TempDir()
