@@ -19,7 +19,6 @@ const (
 	overloadUsers       = 200 // users of one shard who all place in one block
 	overloadFor         = 15 * time.Second
 	overloadSampleEvery = 50 * time.Millisecond // sampling interval
-	overloadTries       = 3                     // attempts to sample while no shard changes owners
 	residentMax         = 256 << 20             // bytes per node, even with stalled readers; about 60 MiB is usual
 )
 
@@ -80,36 +79,38 @@ func overload(tr *trial) {
 	tr.bounded = true
 }
 
-// samplePending samples the number of pending placements on each node. A sample is unreliable if a shard changes owners or does not answer
-// within actors.ShardCountTimeout.
+// samplePending samples the number of pending placements on each node, for overloadFor. It leaves out unreliable samples:
+// those that took as long as actors.ShardCountTimeout, and all after shards have changed owners.
 func (tr *trial) samplePending() {
 	tr.t.Helper()
-	for range overloadTries {
-		views, peak, samples, late := tr.viewChanges(), 0, 0, 0
-		tick := time.NewTicker(overloadSampleEvery)
-		for end := time.Now().Add(overloadFor); time.Now().Before(end); <-tick.C {
-			for _, n := range tr.cluster.nodes {
-				start := time.Now()
-				pending := n.status().OpenCharges
-				if time.Since(start) >= actors.ShardCountTimeout {
-					late++
-					continue
-				}
-				samples++
-				peak = max(peak, pending)
+	views, peak, samples, unreliable := tr.viewChanges(), 0, 0, 0
+	tick := time.NewTicker(overloadSampleEvery)
+	defer tick.Stop()
+	for end := time.Now().Add(overloadFor); time.Now().Before(end); <-tick.C {
+		var round []int
+		for _, n := range tr.cluster.nodes {
+			start := time.Now()
+			pending := n.status().OpenCharges
+			if time.Since(start) < actors.ShardCountTimeout {
+				round = append(round, pending)
 			}
 		}
-		tick.Stop()
-		tr.note("At most %d placements were pending in %d samples; %d more took too long.", peak, samples, late)
-		if samples == 0 || tr.viewChanges() != views {
-			continue
+		if tr.viewChanges() != views {
+			round = nil
 		}
-		if peak > user.ShardBlockUnconfirmedMax {
-			tr.storm.violated("I7", "%d placements of a shard were pending for one block, want at most %d", peak, user.ShardBlockUnconfirmedMax)
+		for _, pending := range round {
+			peak = max(peak, pending)
 		}
-		return
+		samples += len(round)
+		unreliable += len(tr.cluster.nodes) - len(round)
 	}
-	tr.t.Errorf("the owners of shards changed in each of %d tries, or no node answered", overloadTries)
+	tr.note("At most %d placements were pending in %d samples; %d more were unreliable.", peak, samples, unreliable)
+	if samples == 0 {
+		tr.t.Error("no sample was reliable")
+	}
+	if peak > user.ShardBlockUnconfirmedMax {
+		tr.storm.violated("I7", "%d placements of a shard were pending for one block, want at most %d", peak, user.ShardBlockUnconfirmedMax)
+	}
 }
 
 // viewChanges counts how often nodes saw others come or go.

@@ -63,15 +63,15 @@ check("the second of two edits is not lost, and both reach the follower", async 
 
 check("the follower's turn goes elsewhere if their tile is reserved", async () => {
   await waitExactText(follower, "#template-next span", "Place");
-  // The page does not wait for a slow answer, so a busy machine may need several tiles.
-  for (let left = 7, redirected = false; !redirected; left--) {
-    assert.ok(left > 1, "no tile was redirected");
-    const [x, y] = await ringOf(follower);
-    await sendAs(tokens.get("Ann"), "POST", `groups/${id}/reservations`, { tiles: [{ x, y }] });
-    await follower.tap("#template-next");
-    await waitExactText(follower, "#template-progress", new RegExp(` ${left} to go`));
-    redirected = !(await api(`/api/v1/tiles/${x}/${y}`)).placed;
-  }
+  await follower.evaluate((ms) => { // the page would give up on a slow answer, and paint the reserved tile
+    const timeout = AbortSignal.timeout.bind(AbortSignal);
+    AbortSignal.timeout = () => timeout(ms);
+  }, WAIT.timeout);
+  const [x, y] = await ringOf(follower);
+  await sendAs(tokens.get("Ann"), "POST", `groups/${id}/reservations`, { tiles: [{ x, y }] });
+  await follower.tap("#template-next");
+  await waitExactText(follower, "#template-progress", / 7 to go/);
+  assert.ok(!(await api(`/api/v1/tiles/${x}/${y}`)).placed, "the follower has painted the reserved tile");
   await waitExactText(follower, "#template-group", "2 helping · Night owls");
 });
 

@@ -292,9 +292,7 @@ check("two pages converge under load", async () => {
     await waitIdle(page);
     return page.evaluate(() => document.getElementById("board").toDataURL());
   };
-  let same = false;
-  for (let i = 0; !same && i < 20; i++) same = (await seen(pages[0])) === (await seen(pages[1]));
-  assert.ok(same, "both show the same");
+  await until(async () => (await seen(pages[0])) === (await seen(pages[1])), "both pages show the same");
   for (const page of pages) {
     await page.waitForFunction(() => document.documentElement.dataset.divergences !== undefined, null, WAIT);
     assert.equal(await page.evaluate(() => document.documentElement.dataset.divergences), "0");
