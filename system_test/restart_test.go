@@ -9,13 +9,13 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/pebble"
 )
@@ -24,6 +24,7 @@ import (
 const (
 	manyPlacements = 40_000
 	manyUsers      = 3_000
+	fillersAtOnce  = 1_000 // it divides manyUsers, so no user has two placements under way
 	fillTimeout    = 2 * time.Minute
 )
 
@@ -69,26 +70,30 @@ func fill(t *testing.T, dir string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), fillTimeout)
 	defer cancel()
-	var left atomic.Int64
-	left.Store(manyPlacements)
-	var users sync.WaitGroup
-	for i := range manyUsers {
-		random := rand.New(rand.NewPCG(seed, uint64(i)))
-		users.Go(func() {
-			user := board.UserID(fmt.Sprintf("filler %d", i))
-			for ctx.Err() == nil && left.Add(-1) >= 0 {
-				o := system.Sessions.Place(ctx, board.PlaceRequest{
-					User: user, Nonce: random.Uint64(), At: board.Point{X: random.IntN(1000), Y: random.IntN(1000)}, Colour: board.Colour(random.IntN(16)),
+	var fillers sync.WaitGroup
+	for filler := range fillersAtOnce {
+		random := rand.New(rand.NewPCG(seed, uint64(filler)))
+		fillers.Go(func() {
+			for i := filler; i < manyPlacements; i += fillersAtOnce {
+				placeUntilAccepted(ctx, system, board.PlaceRequest{
+					User:   board.UserID(fmt.Sprint("filler ", i%manyUsers)),
+					Nonce:  random.Uint64(),
+					At:     board.Point{X: random.IntN(1000), Y: random.IntN(1000)},
+					Colour: board.Colour(random.IntN(16)),
 				})
-				if o.Verdict != board.VerdictAccepted { // charged ones will be there as well
-					left.Add(1)
-				}
 			}
 		})
 	}
-	users.Wait()
+	fillers.Wait()
 	system.Stop(ctx)
 	if err := st.Close(); err != nil || ctx.Err() != nil {
 		t.Fatalf("fill the journals: %v, %v", err, ctx.Err())
+	}
+}
+
+// placeUntilAccepted sends a placement again after each other answer, as a client does, until ctx ends.
+func placeUntilAccepted(ctx context.Context, system *actors.System, request board.PlaceRequest) {
+	for ctx.Err() == nil && system.Sessions.Place(ctx, request).Verdict != board.VerdictAccepted {
+		load.Sleep(ctx, refusedPause)
 	}
 }
