@@ -63,8 +63,8 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 	t.Helper()
 	node := findProgram(t, "Node.js", "node")
 	chromium := os.Getenv("PLACED_CHROMIUM")
-	if chromium == "" { // the headless shell is the same engine without a browser's windows, so it needs less CPU time
-		chromium = findProgram(t, "Chromium", "chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
+	if chromium == "" {
+		chromium = findProgram(t, "Chromium", "chromium", "chromium-browser", "google-chrome")
 	}
 	if _, err := os.Stat(filepath.Join("..", "node_modules", "playwright-core", "package.json")); err != nil {
 		t.Fatalf("playwright-core is needed and not installed (%v): run `make deps`, or `npm ci` in client/web", err)
