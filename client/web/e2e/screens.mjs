@@ -27,13 +27,8 @@ export async function resize(page, width, height) {
 /** How long a finger touches, and how long it pauses before the second tap of a double tap, in seconds. */
 const [TOUCH_S, PAUSE_S] = [0.05, 0.1];
 
-/** Taps a point once or twice, and waits for the clicks. Explicit timestamps keep a tap quick on a busy machine. */
-export async function quickTap(page, x, y, times = 1) {
-  await page.evaluate(() => {
-    // The browser sends a click after a tap.
-    if (window.clicks_ === undefined) window.addEventListener("click", () => window.clicks_++, true);
-    window.clicks_ = 0;
-  });
+/** Taps a point once or twice, and waits until done() resolves. Explicit timestamps keep a tap quick on a busy machine. */
+async function sendTaps(page, x, y, times, done) {
   const session = await page.context().newCDPSession(page);
   let timestamp = Date.now() / 1000;
   for (let n = 0; n < times; n++) {
@@ -43,15 +38,22 @@ export async function quickTap(page, x, y, times = 1) {
     ]);
     timestamp += PAUSE_S;
   }
-  await page.waitForFunction((n) => window.clicks_ >= n, times, WAIT);
+  await done();
   await session.detach();
 }
 
-/** Taps a point once, and waits until a condition holds in the page. */
-export async function tapAndWait(page, x, y, condition) {
-  await quickTap(page, x, y);
-  await page.waitForFunction(condition, null, WAIT);
+/** Taps a point once or twice, and waits for the clicks. */
+export async function quickTap(page, x, y, times = 1) {
+  await page.evaluate(() => {
+    // The browser sends a click after a tap.
+    if (window.clicks_ === undefined) window.addEventListener("click", () => window.clicks_++, true);
+    window.clicks_ = 0;
+  });
+  await sendTaps(page, x, y, times, () => page.waitForFunction((n) => window.clicks_ >= n, times, WAIT));
 }
+
+/** Taps a point once, and waits until a condition holds in the page. The page may swallow the click if the tap opens a card. */
+export const tapAndWait = (page, x, y, condition) => sendTaps(page, x, y, 1, () => page.waitForFunction(condition, null, WAIT));
 
 /** Fails if panels overlap, or if a text or a colour is cut off. */
 export async function assertLayout(page, what) {
