@@ -50,6 +50,11 @@ func (s *Service) CheckFeature(f feature.Feature) error {
 // UseFeature is CheckFeature, and then raises the board's level to the feature's. Call it before the feature stores anything.
 // From then on, older releases cannot open the board.
 func (s *Service) UseFeature(ctx context.Context, f feature.Feature) error {
+	return s.useFeature(ctx, f, "first use of "+f.Name)
+}
+
+// useFeature is UseFeature with a reason for the log.
+func (s *Service) useFeature(ctx context.Context, f feature.Feature, why string) error {
 	if s.level() >= f.Level {
 		return s.CheckFeature(f)
 	}
@@ -59,7 +64,7 @@ func (s *Service) UseFeature(ctx context.Context, f feature.Feature) error {
 	if err := s.CheckFeature(f); err != nil {
 		return err
 	}
-	return s.raiseLevel(ctx, f.Level, "", "first use of "+f.Name)
+	return s.raiseLevel(ctx, f.Level, "", why)
 }
 
 // raiseLevel stores a higher level of the board. by and why are for the log.
@@ -116,7 +121,7 @@ func (s *Service) useRows(ctx context.Context) error {
 	if s.hasRows() {
 		return nil
 	}
-	return s.UseFeature(ctx, feature.NameRows)
+	return s.useFeature(ctx, feature.NameRows, "a new name")
 }
 
 // NamesAreIDs reports whether new names are stored as 0.2.0 stores them, because such a node may be running or come back.
