@@ -178,8 +178,10 @@ func TestClaimsCostNothingAtStartup(t *testing.T) {
 		claim(t, s, visitor(i, board.UserID(fmt.Sprint("player ", i))), nil)
 	}
 	st := mem.NewShared(core)
+	var readHold atomic.Bool // the only row that it may read
 	st.SetScript(func(c mem.Call) mem.Outcome {
-		if c.Partition.Class == store.ClassClaims {
+		isHold := c.Op == mem.OpRow && c.Partition == holdRow.Partition && readHold.CompareAndSwap(false, true)
+		if c.Partition.Class == store.ClassClaims && !isHold {
 			t.Errorf("a starting node reads %s", c.Partition)
 		}
 		return mem.Normal()
@@ -246,6 +248,7 @@ func TestNewUsersClaimReadsOnlyTheName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st := mem.New()
 		s, c := openWith(t, Config{Store: st, SignIn: "open"}), visitor(1, "Ann")
+		claim(t, s, visitor(2, "Bob"), nil) // a board's first name also raises its level
 		var reads atomic.Int64
 		st.SetScript(func(call mem.Call) mem.Outcome {
 			if call.Op == mem.OpRow {

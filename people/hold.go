@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
@@ -14,10 +13,6 @@ import (
 // The operator's hold (feature.Hold) is a row, and not an event, because the earlier release must be able to ignore it.
 
 var holdRow = store.ClaimKey{Partition: store.Claims(0), Key: store.LevelPrefix + "hold"}
-
-// holdPollEvery is how often a node looks for a hold that another node has stored. Only its status and its previews
-// lag that long, because UseFeature reads the row itself.
-const holdPollEvery = 5 * time.Second
 
 // StoreHold holds the board at the level of a release, for all nodes and later starts, until Service.FinishUpgrade.
 // It stores nothing if that would make no feature wait. Call it before Open.
@@ -56,7 +51,8 @@ func (s *Service) readHold(ctx context.Context) error {
 	if s.level() >= feature.Level() {
 		return nil
 	}
-	hold, err := decodeRecord[feature.Hold](holdRow.Read(ctx, s.cfg.Store))
+	// The cheaper read is enough, because a node does not start until its hold is confirmed.
+	hold, err := decodeRecord[feature.Hold](holdRow.ReadConfirmed(ctx, s.cfg.Store))
 	if err != nil {
 		return fmt.Errorf("people: read the hold on the board's level: %w", err)
 	}

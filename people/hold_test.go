@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -32,7 +33,7 @@ func TestHoldBindsNodesThatRunAlready(t *testing.T) {
 		if err := asked.UseFeature(t.Context(), feature.ListedGroups); !errors.Is(err, feature.ErrHeld) {
 			t.Errorf("got %v, want ErrHeld", err)
 		}
-		time.Sleep(2 * holdPollEvery)
+		time.Sleep(2 * journal.PollEvery)
 		if got := idle.Upgrade(); got.HeldFor != "0.3.0" || got.OldestRelease != "0.2.0" {
 			t.Errorf("the idle node reports %+v", got)
 		}
@@ -40,7 +41,7 @@ func TestHoldBindsNodesThatRunAlready(t *testing.T) {
 		if _, err := asked.FinishUpgrade(t.Context(), "zoe", ""); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(2 * holdPollEvery)
+		time.Sleep(2 * journal.PollEvery)
 		if got := idle.Upgrade(); got.HeldFor != "" || got.OldestRelease != "0.4.0" || len(got.Waiting) > 0 {
 			t.Errorf("after the upgrade, the idle node reports %+v", got)
 		}

@@ -93,9 +93,6 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 		workers = append(workers, worker.Worker{
 			Name: "people", Round: s.poll, Delay: journal.PollEvery, Every: journal.PollEvery,
 			Outage: "cannot read the names and roles that other nodes change",
-		}, worker.Worker{
-			Name: "hold", Round: s.readHold, Delay: holdPollEvery, Every: holdPollEvery,
-			Outage: "cannot read whether the operator holds the board for an earlier release",
 		})
 	}
 	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(workers...)
@@ -122,13 +119,16 @@ func (s *Service) Close() {
 	s.journal.Close()
 }
 
-// poll reads the records of other nodes.
+// poll reads the records of other nodes, and a hold that one of them may have stored.
 func (s *Service) poll(ctx context.Context) error {
 	err := s.journal.Poll(ctx)
 	if errors.Is(err, store.ErrFormat) && s.cfg.Outdated != nil {
 		s.cfg.Outdated()
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.readHold(ctx)
 }
 
 // submit queues a change by a host or an operator, and waits for its outcome.
