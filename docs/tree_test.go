@@ -246,7 +246,8 @@ func (x *tree) unknown(name string) string {
 	case x.literals[name] || outside[name]:
 		return ""
 	case strings.HasPrefix(name, "make "):
-		return missing(x.targets[strings.TrimPrefix(name, "make ")], "no such target in the Makefile")
+		target := strings.Fields(name)[1] // variables may follow
+		return missing(x.targets[target], "no such target in the Makefile")
 	case verb.MatchString(name):
 		return missing(x.routes[verb.FindStringSubmatch(name)[2]], "no such route")
 	case strings.HasPrefix(name, "/"):
