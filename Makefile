@@ -11,12 +11,10 @@ TOOL := $(GO) tool -modfile=tools.mod
 
 # Tests that need more than Go have the tag integration. Those that take too long for `make test` also have the tag campaign.
 ALL_TAGS := integration,campaign,crashpoints,figures
-# The tests of these packages keep many processes busy, so only two packages run at a time. The slowest start first.
-HEAVY := ./client/web/e2e ./system_test ./store/cassandra ./deploy/packaging ./bench
-# The tests of the other packages wait more, so three packages run at a time.
-light = $$($(GO) list -tags integration ./... | grep -vxF "$$($(GO) list -tags integration $(HEAVY))")
-# These take longest of the other packages, with and without the race detector, so they start first.
+# These packages take longest, so they start first. Only the second list matters under the race detector.
+FIRST_INTEGRATION := ./system_test ./store/cassandra ./deploy/packaging ./bench
 FIRST := ./cmd/placed ./transport
+without_browser = $$($(GO) list -tags integration ./... | grep -v /client/web/e2e)
 # The race detector leaves out what has no concurrency to check (documents, configurations, types, the cores of the actors), and the benchmarks.
 racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actors/(crashpoint|envelope|feed|partition|region|settings|user)|bench|client/web|system_test)(/|$$)')
 # Where the browser tests leave screenshots: of each failure, and those of `make page-shots`. Only the last run's are kept.
@@ -26,11 +24,12 @@ PAGE_SHOTS := $(CURDIR)/results/page
 TEST_MINUTES := 20
 TEST_MINUTES_MAX := 60
 
-# More flags for go test in test-go and test-race.
+# More flags for go test in test-go, test-race and test-browser.
 TESTFLAGS ?=
 # go test holds a package's result back until all packages before it have ended. gotestsum prints it at once, and the failures at the end.
 # It also keeps the output and the time of each test in results/test.
-GOTESTSUM = $(TOOL) gotestsum --format pkgname --format-hide-empty-pkg --format-icons text --jsonfile results/test/$@.json --
+GOTESTSUM_FORMAT = pkgname
+GOTESTSUM = $(TOOL) gotestsum --format $(GOTESTSUM_FORMAT) --format-hide-empty-pkg --format-icons text --jsonfile results/test/$@.json --
 
 STORM ?= --duration 10s
 SEEDS ?= 2000
@@ -71,7 +70,7 @@ test-steps:
 	}; \
 	step deps $(MAKE) deps; \
 	nice -n 19 $(MAKE) test-background & \
-	code=0; step test-go $(MAKE) test-go && step test-race $(MAKE) test-race || code=$$?; \
+	code=0; for tests in test-go test-race test-browser; do step $$tests $(MAKE) $$tests || code=$$?; done; \
 	step 'waiting for test-background' wait $$!; [ $$code -eq 0 ] || exit $$code; \
 	printf '\n=== all passed in %d s:%s\n' "$$SECONDS" "$$(printf ' %s;' "$${took[@]}")"; \
 	if [ $$SECONDS -gt $$(($(TEST_MINUTES) * 60)) ]; then echo 'that is over $(TEST_MINUTES) minutes: too slow for two cores'; fi
@@ -98,25 +97,27 @@ check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go
 	client/web/node_modules/.bin/oxlint .
 	.cache/venv/bin/ruff check .
 
-# All packages share one build of placed and one Cassandra.
-.PHONY: test-go
-test-go: export TEST_PLACED := $(CURDIR)/bin/test/placed
+# All packages share one build of placed.
+.PHONY: test-program
+test-program:
+	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
+
+test-go test-browser: export TEST_PLACED := $(CURDIR)/bin/test/placed
 test-go: export BENCH_PLACED := $(CURDIR)/bin/test/placed
-test-go: ## all Go tests but the simulation (make sim), with the tag integration
+
+# bin/test/run starts one Cassandra for all packages.
+.PHONY: test-go
+test-go: test-program ## all Go tests with the tag integration, but for the browser tests and the simulation
+	bin/test/run $(GOTESTSUM) -tags integration -skip '^TestSim' -count=1 -p 3 -timeout 30m $(TESTFLAGS) $(FIRST_INTEGRATION) $(FIRST) $(without_browser)
+
+# These run by themselves. Linux gives each browser as much CPU time as all other tests together, which would starve their servers.
+# They are one package, so each test is printed when it ends.
+.PHONY: test-browser
+test-browser: GOTESTSUM_FORMAT = testname
+test-browser: test-program ## the tests of the page in real browsers
 	rm -rf '$(PAGE_SHOTS)'
 	mkdir -p '$(PAGE_SHOTS)'
-	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
-	bin/test/run $(MAKE) --keep-going test-heavy test-light
-
-GO_TEST = $(GOTESTSUM) -tags integration -skip '^TestSim' -count=1 -timeout 30m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS)
-
-.PHONY: test-heavy
-test-heavy:
-	$(GO_TEST) -p 2 $(HEAVY)
-
-.PHONY: test-light
-test-light:
-	$(GO_TEST) -p 3 $(FIRST) $(light)
+	$(GOTESTSUM) -tags integration -count=1 -parallel 3 -timeout 45m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS) ./client/web/e2e
 
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
 SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel)$$
