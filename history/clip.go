@@ -35,6 +35,7 @@ type clip struct {
 
 // newClip returns a clip that starts from a checkpoint, and has no placements yet.
 func newClip(start *store.Checkpoint) clip {
+	//lint:ignore SA1019 The files of past boards hold S2, and 0.4.0 reads them too.
 	compressed := s2.Encode(nil, start.AppendTo(nil))
 	return clip{bytes: append(binary.LittleEndian.AppendUint32(nil, uint32(len(compressed))), compressed...)}
 }

@@ -214,6 +214,7 @@ func (e *encrypted) storeKey(ctx context.Context) (*age.X25519Identity, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if len(e.keys) == 0 {
+		//lint:ignore SA1019 Release 0.4.0 could not restore copies that have a post-quantum key.
 		key, err := age.GenerateX25519Identity()
 		if err != nil {
 			return nil, err

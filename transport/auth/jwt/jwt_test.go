@@ -227,7 +227,7 @@ func TestInvalidTokens(t *testing.T) {
 		"a name too long":          {withHS, hs(jwt.MapClaims{"sub": strings.Repeat("x", 49)}), ReasonUser},
 		"a name with a line break": {withHS, hs(jwt.MapClaims{"sub": "a\nb"}), ReasonUser},
 		"forged and expired":       {withHS, sign(t, jwt.SigningMethodHS256, []byte(strings.Repeat("y", 32)), claimsWith(jwt.MapClaims{"exp": 1})), ReasonForged},
-		"an expiry of zero":        {withHS, hs(jwt.MapClaims{"exp": 0}), ReasonClaims},
+		"an expiry of zero":        {withHS, hs(jwt.MapClaims{"exp": 0}), ReasonExpired},
 		"huge negative expiry":     {withHS, hs(jwt.MapClaims{"exp": -1e300}), ReasonExpired},
 	} {
 		person, err := verifier(t, c.cfg).Verify(c.token, testNow)
