@@ -53,7 +53,7 @@ func TestStatusAndLogSayWhenTheWayBackEnds(t *testing.T) {
 	wantContains(t, s.mustCtl("status").stdout, "0.2.0 is the oldest release")
 	wantLacks(t, s.stderr.String(), levelRiseLog)
 	ann, group := s.foundGroupAs("Ann")
-	wantContains(t, s.stderr.String(), levelRiseLog+`" oldest_release=0.3.0 why="a new name"`)
+	wantContains(t, s.stderr.String(), levelRiseLog+`" oldest_release=0.3.0 why="first use of groups"`)
 	wantContains(t, s.mustCtl("upgrade", "finish", "--yes").stdout, "not held", "0.3.0 is the oldest release")
 
 	if _, err := ann.SetGroupListed(t.Context(), group, true); err != nil {
