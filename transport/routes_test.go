@@ -189,7 +189,11 @@ func checkPrivateAnswers(t *testing.T, polling bool) {
 				res.body = res.body[4:] // skip the timestamp
 			}
 			res.Header.Del("Date")
-			answer := moment.ReplaceAllString(fmt.Sprintf("%d %v %s", res.StatusCode, res.Header, res.body), "T")
+			content := res.body
+			if !bytes.Contains(content, []byte{0}) { // it is text. Searching whole boards would take most of the test's time
+				content = moment.ReplaceAll(content, []byte("T"))
+			}
+			answer := moment.ReplaceAllString(fmt.Sprintf("%d %v ", res.StatusCode, res.Header), "T") + string(content)
 			if public++; public == 1 {
 				first = answer
 			} else if answer != first {
