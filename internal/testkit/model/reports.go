@@ -55,8 +55,13 @@ func (m *model) waits(r *report) bool {
 
 // namesAreRemoved reports whether removals hide all names that the accused has given to the group.
 func (m *model) namesAreRemoved(s subject) bool {
-	return !slices.ContainsFunc(m.groupChanges, func(c groupChange) bool {
-		return c.group == s.group && c.by == s.accused && (c.verb == founds || c.verb == renames) && !m.removed(c.by, c.at)
+	return !slices.ContainsFunc(m.namesBy(s), func(c groupChange) bool { return !m.removed(c.by, c.at) })
+}
+
+// namesBy returns the changes in which the accused has given the group a name.
+func (m *model) namesBy(s subject) []groupChange {
+	return filter(m.groupChanges, func(c groupChange) bool {
+		return c.group == s.group && c.by == s.accused && (c.verb == founds || c.verb == renames)
 	})
 }
 
@@ -184,6 +189,7 @@ func (g *game) readReports(got, want *lines) {
 // loseReports marks the reports whose subject a restore or a reset has lost.
 func (m *model) loseReports() {
 	for _, r := range m.reports {
-		r.lost = r.lost || !slices.Contains(m.writes, r.about) && !slices.Contains(m.groupIDs(), r.group)
+		hasSubject := slices.Contains(m.writes, r.about) || len(m.namesBy(r.subject)) > 0
+		r.lost = r.lost || !hasSubject
 	}
 }
