@@ -52,10 +52,11 @@ async function storm(hash, before = async () => {}, after = async () => {}) {
 }
 
 /** Fails if a frame exceeds the limit. After a busy frame that is allowed, because overdue work ignores the budget. */
-function assertWithinBudget(frames, of, limit) {
+function assertWithinBudget(frames, of, limit, isBusy = (f) => of(f) >= limit / 2) {
   frames.forEach((f, i) => {
-    const before = i === 0 ? 0 : of(frames[i - 1]);
-    assert.ok(of(f) <= limit || before >= limit / 2, `frame ${i} after ${before}: ${JSON.stringify(f)}`);
+    const before = frames[i - 1];
+    const mayBeOverdue = before !== undefined && isBusy(before);
+    assert.ok(of(f) <= limit || mayBeOverdue, `frame ${i}: ${JSON.stringify(f)}, after ${JSON.stringify(before)}`);
   });
 }
 
@@ -64,7 +65,8 @@ check("a storm is painted a little in each frame, and every tile once", async ()
   const sum = (of) => frames.reduce((n, f) => n + of(f), 0);
   assert.ok(sum((f) => f.tiles) > 0, "nothing was painted");
   assert.ok(sum((f) => f.tiles) <= (RATE / 10) * TICKS, `${sum((f) => f.tiles)} tiles painted of ${(RATE / 10) * TICKS}`);
-  assertWithinBudget(frames, (f) => f.tiles, FRAME_TILES_MAX);
+  const isBusy = (f) => f.tiles >= FRAME_TILES_MAX / 2 || f.puts > 0; // a slow machine spends some budgets on whole chunks
+  assertWithinBudget(frames, (f) => f.tiles, FRAME_TILES_MAX, isBusy);
 });
 
 check("zoomed out, a storm costs only a few image copies per frame", async () => {
