@@ -64,8 +64,8 @@ func TestTileVersionsAreSmall(t *testing.T) {
 func sliceBytes(t *testing.T, v reflect.Value) (bytes int) {
 	switch {
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			bytes += sliceBytes(t, v.Field(i))
+		for _, field := range v.Fields() {
+			bytes += sliceBytes(t, field)
 		}
 	case v.Kind() == reflect.Slice:
 		bytes = v.Cap() * int(v.Type().Elem().Size())
