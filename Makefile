@@ -147,7 +147,7 @@ endif
 
 .PHONY: model-test
 model-test: ## the parts of system-test that play the model test: SEEDS (2000) seeds, and some on Cassandra and through an edge
-	@SEEDS=$(SEEDS) .ci/system-test model-1 model-2 model-live
+	@SEEDS=$(SEEDS) .ci/system-test model-1 model-2 model-cassandra model-edge
 
 .PHONY: system-mutants
 system-mutants: ## check that the fault campaign catches deliberate bugs
