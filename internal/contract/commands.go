@@ -23,7 +23,8 @@ func CommandLines(command *kong.Node) (flags, variables []string) {
 	flags = append(flags, path)
 	for i, argument := range command.Positional {
 		line := fmt.Sprintf("%s ARGUMENT%d", path, i+1)
-		if flags = append(flags, line); !argument.Required {
+		flags = append(flags, line)
+		if !argument.Required {
 			flags = append(flags, line+", optional")
 		}
 	}
