@@ -108,7 +108,7 @@ func (a *shardActor) sweepIdle(ctx actor.Context, wallMs int64) {
 	a.sweptMs = wallMs
 	for _, c := range a.users {
 		if wallMs-c.usedMs >= userIdleMs {
-			ctx.Send(c.pid, user.CheckIdle{MessageCount: c.messages, Rules: a.node.Rules()})
+			ctx.Send(c.pid, user.CheckIdle{MessageCount: c.messages})
 		}
 	}
 }

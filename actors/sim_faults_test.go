@@ -261,7 +261,7 @@ func (w *world) stopIdleUsers(n *simNode) {
 		for _, u := range s.children {
 			if w.chance(0.5) {
 				c := s.shell.(*shardActor).users[u.shell.(*userActor).core.ID()]
-				u.mailbox.put(user.CheckIdle{MessageCount: c.messages, Rules: n.rules()})
+				u.mailbox.put(user.CheckIdle{MessageCount: c.messages})
 			}
 		}
 	}

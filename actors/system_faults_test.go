@@ -29,7 +29,7 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 			kind string
 			do   func()
 		}{
-			{"user", func() { n.router.ToUser("alice", user.CheckIdle{}) }},
+			{"user", func() { n.router.ToUser("alice", user.SettingsChanged{}) }},
 			{"shard", func() { n.router.ToShard(shard, router.GetUnfinished{}) }},
 			{"region", func() { n.router.ToBlock(block, region.GetTile{}) }},
 			{"feed", func() { n.router.ToFeed(feed.GetBody{}) }},

@@ -144,6 +144,29 @@ func TestWaitingUsersWithoutActorsHearOfNewSettings(t *testing.T) {
 	})
 }
 
+// A shard tells its users of new settings only after it has committed them. An actor may be stopped in between.
+func TestUserStoppedDuringAChangeHearsOfNewSettings(t *testing.T) {
+	st := mem.New()
+	withNode(t, st, nil, func(n *testNode) {
+		conn := &recordingConn{}
+		n.Connect(conn, "alice", "alice")
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+		<-time.After(userIdleMs*time.Millisecond - time.Second)
+		st.SetScript(func(c mem.Call) mem.Outcome {
+			if c.Op == mem.OpCommit && c.Partition == store.Shard(board.UserID("alice").Shard()) {
+				return mem.UnknownDropped()
+			}
+			return mem.Normal()
+		})
+		n.change(func(s *board.Settings) { s.CooldownMs = 0 })
+		eventually(t, "the idle user's actor is stopped", func() bool { return n.node.Users.Load() == 0 })
+		st.SetScript(nil)
+		eventually(t, "the session hears that the wait is over", func() bool {
+			return conn.has(func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 2 && me.WaitMs == 0 })
+		})
+	})
+}
+
 // hangingRows is a store whose reads of rows wait for a channel.
 type hangingRows struct {
 	store.Store
@@ -221,7 +244,7 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 		eventually(t, "the session receives the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
-		n.router.ToUser("alice", user.CheckIdle{}) // panics: no rules
+		n.router.ToUser("alice", user.SettingsChanged{}) // panics: no rules
 		eventually(t, "the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
 		<-time.After(time.Minute)
 		n.wantAccepted(n.place("alice", 2, 6, 3, 4))

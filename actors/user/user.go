@@ -42,6 +42,7 @@ type User struct {
 	placing           *placing  // nil if no placement is unfinished
 	awaitingRow       []Message // requests that wait until the row is loaded, or its placement is confirmed
 	sessions          []SessionRef
+	waitEndsMs        int64       // when the wait ends that the sessions count down
 	bans              []banWaiter // bans that wait for BanWritten, in order
 	out               []Effect
 }
@@ -123,7 +124,7 @@ func (u *User) emit(e Effect) { u.out = append(u.out, e) }
 // checkIdle tells the shard whether it may stop the actor. A running cooldown is no reason to stay, because the stored row holds it.
 func (u *User) checkIdle(wallMs int64, m CheckIdle) {
 	reply := IdleReply{User: u.id, MessageCount: m.MessageCount, Idle: !u.Busy() && !u.rowRequested, Sessions: slices.Clone(u.sessions)}
-	if u.loaded && u.waitMs(wallMs, m.Rules) > 0 && len(u.sessions) > 0 {
+	if u.loaded && u.waitEndsMs > wallMs && len(u.sessions) > 0 {
 		reply.WaitingRow = new(u.row)
 	}
 	u.emit(reply)
@@ -306,6 +307,7 @@ func (u *User) placementApplied(wallMs int64, m PlacementApplied) {
 		return
 	}
 	outcome := u.acceptedOutcome(wallMs, m.Rules)
+	u.waitEndsMs = wallMs + outcome.WaitMs
 	u.answerAll(outcome)
 	for _, s := range u.sessions { // the user's other sessions are told too
 		if !slices.Contains(p.waiters, s) {

@@ -79,6 +79,7 @@ func Status(wallMs int64, id board.UserID, row *store.UserRow, rules *partition.
 
 func (u *User) sendStatusToAll(wallMs int64, rules *partition.Rules) {
 	status := u.status(wallMs, rules)
+	u.waitEndsMs = wallMs + status.WaitMs
 	for _, s := range u.sessions {
 		u.emit(TellStatus{To: s, Status: status})
 	}

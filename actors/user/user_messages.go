@@ -113,7 +113,6 @@ type Reload struct{ Generation uint64 }
 // CheckIdle asks whether the user actor could be stopped. Answer: IdleReply.
 type CheckIdle struct {
 	MessageCount uint64 // how many messages the shard has sent to this user actor
-	Rules        *partition.Rules
 }
 
 func (PlaceTile) userMessage()         {}

@@ -382,7 +382,7 @@ func TestUserIdle(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			f := newUserFixture(t)
 			c.setUp(f)
-			if got := coretest.One[IdleReply](t, f.send(CheckIdle{MessageCount: 4, Rules: f.rules})); got.Idle != c.want || got.MessageCount != 4 {
+			if got := coretest.One[IdleReply](t, f.send(CheckIdle{MessageCount: 4})); got.Idle != c.want || got.MessageCount != 4 {
 				t.Errorf("idle %+v, want %v", got, c.want)
 			}
 		})
