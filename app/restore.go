@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/networks"
@@ -34,6 +35,7 @@ func CarryOver(ctx context.Context, from, to store.Store, c *backup.Carried, log
 		return err
 	}
 	c.People += claims
+	c.OldestRelease = newlyNeededRelease(ctx, from, to)
 
 	config := actors.DefaultConfig()
 	config.Node = actors.Node{ID: 1, Address: "restore", Incarnation: rand.Uint64()}
@@ -53,6 +55,17 @@ func CarryOver(ctx context.Context, from, to store.Store, c *backup.Carried, log
 		Owner: store.Owner{Address: config.Node.Address, Incarnation: config.Node.Incarnation},
 	}
 	return applyModeration(ctx, from, cfg, c)
+}
+
+// newlyNeededRelease returns the oldest release that can open the new board, if its level is above that of the replaced board.
+// It returns "" otherwise, and if a level cannot be read, because damage may be the reason for the restore.
+func newlyNeededRelease(ctx context.Context, from, to store.Store) string {
+	before, beforeErr := people.StoredLevel(ctx, from)
+	after, afterErr := people.StoredLevel(ctx, to)
+	if beforeErr != nil || afterErr != nil || after <= before {
+		return ""
+	}
+	return feature.OldestRelease(after)
 }
 
 // applyModeration runs the services that moderation needs on a restored board.

@@ -1053,7 +1053,7 @@ paths:
       tags: [groups]
       operationId: putGroupListed
       summary: Put a group into the directory, or take it out (its founder)
-      description: A new group is not listed. The answer is 409 refused while a node of version 0.3.0 runs.
+      description: A new group is not listed. The answer is 409 refused while a node of version 0.3.0 runs, or the board is held for that version.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true

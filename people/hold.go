@@ -39,6 +39,18 @@ func StoreHold(ctx context.Context, st store.Store, release feature.Release) err
 	return err
 }
 
+// CheckStoredHold returns an error that wraps feature.ErrHeld if a feature has to wait on a board that no Service has opened.
+func CheckStoredHold(ctx context.Context, st store.Store, f feature.Feature) error {
+	s, err := load(ctx, Config{Store: st})
+	if err != nil {
+		return err
+	}
+	if err := s.readHold(ctx); err != nil {
+		return err
+	}
+	return s.hold().Check(f, s.level())
+}
+
 // hold returns the hold as this node has last read it.
 func (s *Service) hold() feature.Hold {
 	s.mu.RLock()

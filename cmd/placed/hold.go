@@ -44,6 +44,9 @@ func (n *node) logHold(context.Context) error {
 		n.log.Info("the board is held for an earlier release, so newer features wait. To end that, run: placed ctl upgrade finish",
 			"release", upgrade.HeldFor)
 	case asked.Number == "":
+	case upgrade.Level > asked.Level && upgrade.Level < feature.Level():
+		n.log.Warn("--hold-level holds nothing, because that release can no longer open this board. Name the oldest release instead",
+			"release", asked.Number, "oldest_release", upgrade.OldestRelease)
 	case upgrade.Level > asked.Level:
 		n.log.Warn("--hold-level has no effect, because that release can no longer open this board. Remove the flag",
 			"release", asked.Number, "oldest_release", upgrade.OldestRelease)

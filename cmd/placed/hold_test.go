@@ -2,6 +2,9 @@ package main
 
 import (
 	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -74,10 +77,11 @@ func TestHoldLastsUntilTheOperatorEndsIt(t *testing.T) {
 	wantContains(t, s.stderr.String(), "the board is held")
 	wantLacks(t, s.stderr.String(), "no effect")
 	s.stop()
-	wantExit(t, runPlaced(t.Context(), slices.Concat(freePorts, []string{"--private", "--log-level=error"})...), 1, "placed ctl upgrade finish")
+	wantExit(t, runPlaced(t.Context(), slices.Concat(freePorts, []string{"--private", "--auth=invite", "--log-level=error"})...), 1,
+		"start without --private", "placed ctl upgrade finish")
 
 	s = serve(t)
-	ann, group := s.foundGroupAs("Ann")
+	ann, group := s.foundGroupAs("Ann") // she needs no invite, because the refused start has stored nothing
 	_, err := ann.SetGroupListed(t.Context(), group, true)
 	if p, ok := errors.AsType[*client.Problem](err); !ok || !strings.Contains(p.Detail, "until the board's upgrade is finished") {
 		t.Errorf("a player lists her group: got %v", err)
@@ -94,6 +98,49 @@ func TestHoldLastsUntilTheOperatorEndsIt(t *testing.T) {
 	s = serve(t, "--hold-level", "0.3.0")
 	wantContains(t, s.stderr.String(), "--hold-level has no effect")
 	s.mustCtl("settings", "set", "--private")
+}
+
+func TestHoldForAReleaseOfTheSameLevelHoldsNothing(t *testing.T) {
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	s := serve(t, "--width=50", "--height=50", "--hold-level", "0.4.0")
+	wantContains(t, s.stderr.String(), "--hold-level makes no feature wait")
+	wantLacks(t, s.stderr.String(), "the board is held", "no effect")
+	s.mustCtl("settings", "set", "--private")
+}
+
+func TestHoldForTooOldAReleaseNamesTheRightOne(t *testing.T) {
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	s := serve(t, "--width=50", "--height=50", "--cooldown=0s")
+	s.foundGroupAs("Ann")
+	s.stop()
+	log := serve(t, "--hold-level", "0.2.0").stderr.String()
+	wantContains(t, log, `Name the oldest release instead" release=0.2.0 oldest_release=0.3.0`)
+	wantLacks(t, log, "Remove the flag")
+}
+
+func TestRestoreSaysIfItEndsTheWayBack(t *testing.T) {
+	early, late := filepath.Join(t.TempDir(), "early.tar"), filepath.Join(t.TempDir(), "late.tar")
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	s := serve(t, "--width=50", "--height=50", "--hold-level", "0.3.0")
+	mustRun(t, "backup", early, "--admin", s.admin)
+	s.mustCtl("upgrade", "finish", "--yes")
+	mustRun(t, "backup", late, "--admin", s.admin)
+	s.stop()
+
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	mustRun(t, "restore", early)
+	restore := func(archive string) string { return runPlaced(t.Context(), "restore", archive, "--yes").stdout }
+	wantLacks(t, restore(early), "The backup needs")
+	wantContains(t, restore(late), "The backup needs 0.4.0 or later")
+	wantLacks(t, restore(late), "The backup needs")
+}
+
+// 0.4.0 ignores a stored hold, so its answer does not show that the board has none.
+func TestOlderNodeCannotFinishAnUpgrade(t *testing.T) {
+	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer older.Close()
+	t.Setenv("PLACED_ADMIN_TOKEN", "a token that the older node accepts")
+	wantExit(t, runPlaced(t.Context(), "ctl", "--admin", older.URL, "upgrade", "finish", "--yes"), 1, "upgrade it first")
 }
 
 func TestHoldLevelNeedsAnEarlierRelease(t *testing.T) {

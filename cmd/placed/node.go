@@ -52,6 +52,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		n.planLastCopy,
 		n.startActors,
 		n.storeHold,
+		n.checkPrivate,
 		n.checkSessionKey,
 		n.resolveAuth,
 		n.openServices,

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/people"
 )
 
 const (
@@ -20,6 +21,18 @@ const (
 	// privateRetryEvery is how often it tries.
 	privateRetryEvery = 250 * time.Millisecond
 )
+
+// checkPrivate refuses --private on a held board. It runs before the node stores other flags, such as --auth.
+func (n *node) checkPrivate(ctx context.Context) error {
+	if n.Private == nil || !*n.Private || n.system.Reader.Settings().Private {
+		return nil
+	}
+	err := people.CheckStoredHold(ctx, n.store, feature.PrivateBoards)
+	if errors.Is(err, feature.ErrHeld) {
+		return fmt.Errorf("start without --private first: %w", err)
+	}
+	return nil // applyPrivate reports a store that fails
+}
 
 // applyPrivate stores --private in the settings, for other nodes and later starts. It runs before the node listens.
 func (n *node) applyPrivate(ctx context.Context) error {

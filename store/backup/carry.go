@@ -21,6 +21,8 @@ type Carried struct {
 	SignIn  string // the sign-in mode, if it differs from the new board's own
 	Private bool   // the new board is private only because the replaced one was
 
+	OldestRelease string // that can open the new board, if an older one could open the replaced board; otherwise ""
+
 	Removals, Rollbacks int
 	Undos               int // of jobs, removals and moderators
 	Groups, Reports     int // decisions of the staff

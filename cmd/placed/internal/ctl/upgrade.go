@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"text/tabwriter"
@@ -27,6 +28,9 @@ func (c *upgradeFinish) Run(ctx context.Context, root *Command, s *terminal.Stre
 		return err
 	}
 	before := status.Upgrade
+	if before.OldestRelease == "" {
+		return errors.New("this node runs 0.4.0 or an older release, which cannot end a hold: upgrade it first")
+	}
 	if before.HeldFor == "" {
 		return root.print(s, before, func(w *tabwriter.Writer) {
 			fmt.Fprintln(w, "The board is not held, so nothing has changed.")

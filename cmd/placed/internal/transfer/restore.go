@@ -171,4 +171,7 @@ func printCarried(w io.Writer, c *backup.Carried) {
 	if c.Private {
 		fmt.Fprintln(w, "The backup is from a time when everybody could see the board. The board stays private.")
 	}
+	if c.OldestRelease != "" {
+		fmt.Fprintf(w, "The backup needs %s or later. Older releases can no longer open the board, even if it was held for one.\n", c.OldestRelease)
+	}
 }
