@@ -105,8 +105,8 @@ func (tr *trial) samplePending() {
 		unreliable += len(tr.cluster.nodes) - len(round)
 	}
 	tr.note("At most %d placements were pending in %d samples; %d more were unreliable.", peak, samples, unreliable)
-	if samples == 0 {
-		tr.t.Error("no sample was reliable")
+	if peak == 0 {
+		tr.t.Error("no reliable sample saw a pending placement")
 	}
 	if peak > user.ShardBlockUnconfirmedMax {
 		tr.storm.violated("I7", "%d placements of a shard were pending for one block, want at most %d", peak, user.ShardBlockUnconfirmedMax)

@@ -39,14 +39,14 @@ var upgradeScenarios = []scenario{
 // upgrade is a rolling upgrade from a release to this build.
 type upgrade struct {
 	from string // the release's number
-	// featuresWait is set if the release lacks renames and saved turns, which the scenario uses. It cannot come back afterwards.
-	featuresWait bool
+	// lacksRenames is set if the release lacks renames and saved turns, which the scenario uses. It cannot come back afterwards.
+	lacksRenames bool
 }
 
 var (
 	fromPreviousRelease = upgrade{from: "0.4.0"}
 	fromRelease030      = upgrade{from: "0.3.0"}
-	fromRelease020      = upgrade{from: "0.2.0", featuresWait: true}
+	fromRelease020      = upgrade{from: "0.2.0", lacksRenames: true}
 )
 
 const (
@@ -114,7 +114,7 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 	began, accepted := time.Now(), tr.storm.recorder.acceptances()
 
 	tr.replace(first, placedBinary, crowd)
-	if u.featuresWait {
+	if u.lacksRenames {
 		tr.checkFeaturesWait(first, u.from)
 	} else {
 		tr.checkOldFeaturesWork(first, last)
@@ -136,7 +136,7 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 	})
 	last.stop()
 	last.binary = previous
-	if u.featuresWait {
+	if u.lacksRenames {
 		last.checkStartFails(refusal)
 		last.binary = placedBinary
 	}

@@ -62,12 +62,12 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 
 	b.upgrade("--hold-level", heldRelease)
 	features := b.waitingFeatures()
+	b.awaitWaiting(slices.Collect(maps.Keys(features))) // from now on, they wait for the hold and not for older nodes
 	for name, try := range features {
 		if refusal := try(); !strings.Contains(refusal, "upgrade") {
 			t.Errorf("%s must say that they wait, got %q", name, refusal)
 		}
 	}
-	b.awaitWaiting(slices.Collect(maps.Keys(features)))
 	b.useWhatDoesNotWait()
 	want := b.describe()
 
@@ -123,6 +123,9 @@ func (b *heldBoard) foundGroup(player, name string, row int) (*client.API, board
 	eventually(b.t, waitTimeout, "a new group", func() bool { // the node counts the tiles a moment later
 		var err error
 		group, err = api.FoundGroup(b.t.Context(), name)
+		if err != nil && !strings.Contains(err.Error(), "placed tiles") {
+			b.t.Fatal(err)
+		}
 		return err == nil
 	})
 	return api, group.ID
