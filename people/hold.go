@@ -1,7 +1,6 @@
 package people
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 
@@ -15,7 +14,7 @@ import (
 var holdRow = store.ClaimKey{Partition: store.Claims(0), Key: store.LevelPrefix + "hold"}
 
 // StoreHold holds the board at the level of a release, for all nodes and later starts, until Service.FinishUpgrade.
-// It stores nothing if that would make no feature wait. Call it before Open.
+// It stores nothing if that would make no feature wait, or if the board is held for an older release. Call it before Open.
 func StoreHold(ctx context.Context, st store.Store, release feature.Release) error {
 	level, err := StoredLevel(ctx, st)
 	if err != nil {
@@ -31,7 +30,8 @@ func StoreHold(ctx context.Context, st store.Store, release feature.Release) err
 		return err
 	}
 	_, err = holdRow.Update(ctx, st, stored, func(current []byte) []byte {
-		if bytes.Equal(current, value) {
+		earlier, _ := decodeRecord[feature.Hold](current, nil) // a damaged row is replaced
+		if earlier != nil && earlier.Active(level) && earlier.For.Level <= release.Level {
 			return nil
 		}
 		return value
@@ -63,7 +63,7 @@ func (s *Service) readHold(ctx context.Context) error {
 	if s.level() >= feature.Level() {
 		return nil
 	}
-	// The cheaper read is enough, because a node does not start until its hold is confirmed.
+	// ReadConfirmed may miss a write that is under way. That is safe, because the node that writes a hold starts only afterwards.
 	hold, err := decodeRecord[feature.Hold](holdRow.ReadConfirmed(ctx, s.cfg.Store))
 	if err != nil {
 		return fmt.Errorf("people: read the hold on the board's level: %w", err)
@@ -88,7 +88,7 @@ func (s *Service) FinishUpgrade(ctx context.Context, by, why string) (board.Upgr
 	if err := s.cfg.Gate.Check(feature.Newest(), s.level()); err != nil {
 		return board.UpgradeReport{}, err
 	}
-	if err := s.raiseLevel(ctx, feature.Level(), by, why); err != nil {
+	if err := s.raiseLevel(ctx, s.submit, feature.Level(), by, why); err != nil {
 		return board.UpgradeReport{}, err
 	}
 	return s.Upgrade(), nil

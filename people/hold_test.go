@@ -48,6 +48,18 @@ func TestHoldBindsNodesThatRunAlready(t *testing.T) {
 	})
 }
 
+func TestHoldForTheOldestReleaseCounts(t *testing.T) {
+	for _, order := range [][]string{{"0.2.0", "0.3.0"}, {"0.3.0", "0.2.0"}} {
+		data := mem.NewData()
+		for _, number := range order {
+			storeHold(t, data, number)
+		}
+		if got := openInMode(t, data, "open").Upgrade().HeldFor; got != "0.2.0" {
+			t.Errorf("after %v, the board is held for %q", order, got)
+		}
+	}
+}
+
 // An unreadable row may be a hold.
 func TestLevelStaysIfTheHoldCannotBeRead(t *testing.T) {
 	st := mem.New()

@@ -64,15 +64,15 @@ func (s *Service) useFeature(ctx context.Context, f feature.Feature, why string)
 	if err := s.CheckFeature(f); err != nil {
 		return err
 	}
-	return s.raiseLevel(ctx, f.Level, "", why)
+	return s.raiseLevel(ctx, s.submitPublic, f.Level, "", why)
 }
 
 // raiseLevel stores a higher level of the board. by and why are for the log.
-func (s *Service) raiseLevel(ctx context.Context, level int, by, why string) error {
+func (s *Service) raiseLevel(ctx context.Context, submit func(context.Context, decision) error, level int, by, why string) error {
 	if err := s.excludeOldReleases(ctx); err != nil {
 		return err
 	}
-	return s.submitPublic(ctx, func(reg *Registry, nowMs int64) (*event, error) {
+	return submit(ctx, func(reg *Registry, nowMs int64) (*event, error) {
 		if reg.level >= level {
 			return nil, nil
 		}
