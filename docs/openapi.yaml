@@ -4125,6 +4125,7 @@ components:
         unbans: {type: integer, description: Lifted or shortened bans that return.}
         reports: {type: integer, description: Closed reports that open again.}
         groups: {type: integer, description: Decisions about groups.}
+        groups_waiting: {type: integer, description: "Decisions about groups that stay, because their undo waits until an upgrade is finished."}
         tiles: {type: integer, description: "In a preview, the tiles that would change."}
         events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}

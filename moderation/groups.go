@@ -90,21 +90,22 @@ func (s *Service) planGroups(ctx context.Context, removal *board.BulkAction) (bo
 	})
 }
 
-// countGroupDecisions returns how many decisions about groups the undo of a moderator would reverse. While older nodes
-// run, the undo leaves groups alone, so that the rest of it need not wait.
-func (s *Service) countGroupDecisions(ctx context.Context, undo *board.BulkAction) (count int, _ error) {
-	if s.cfg.People.CheckFeature(feature.GroupUndos) != nil {
-		return 0, nil
-	}
+// countGroupDecisions returns how many decisions about groups the undo of a moderator would reverse. While that feature
+// waits for an upgrade, they count as waiting instead. The undo then leaves groups alone, so that the rest of it need not wait.
+func (s *Service) countGroupDecisions(ctx context.Context, undo *board.BulkAction) (reversed, waiting int, _ error) {
 	if err := s.cfg.Groups.Refresh(ctx); err != nil {
-		return 0, err
+		return 0, 0, err
 	}
+	count := 0
 	for _, d := range s.cfg.Groups.Decisions() {
 		if d.By == string(undo.Moderator) && d.AtMs >= undo.SinceMs && !s.cfg.People.Reversed(d.By, d.AtMs) {
 			count++
 		}
 	}
-	return count, nil
+	if s.cfg.People.CheckFeature(feature.GroupUndos) != nil {
+		return 0, count, nil
+	}
+	return count, 0, nil
 }
 
 func groupEntries(decisions []board.GroupDecision) []LogEntry {

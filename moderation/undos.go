@@ -44,16 +44,19 @@ func (s *Service) UndoRemoval(ctx context.Context, id, by, why string) (board.Re
 
 // PlanModeratorUndo returns what UndoModerator would reverse now, and what its jobs would do.
 func (s *Service) PlanModeratorUndo(ctx context.Context, undo board.BulkAction) (board.ModeratorUndo, board.RollbackPlan, error) {
+	var groupsWaiting int
 	jobs, bans, err := s.jobsAndBans(ctx)
 	if err == nil {
-		undo.Reversed.Groups, err = s.countGroupDecisions(ctx, &undo)
+		undo.Reversed.Groups, groupsWaiting, err = s.countGroupDecisions(ctx, &undo)
 	}
 	if err != nil {
 		return board.ModeratorUndo{}, board.RollbackPlan{}, err
 	}
 	undo = s.cfg.People.PlanModeratorUndo(undo, jobs, bans)
 	plan, err := s.planJobs(ctx, feature.ModeratorUndos, jobsOf(&undo, jobs))
-	return describeModeratorUndo(&undo), plan, err
+	described := describeModeratorUndo(&undo)
+	described.GroupsWaiting = groupsWaiting
+	return described, plan, err
 }
 
 // UndoModerator stores the undo of all that undo.Moderator has done since undo.SinceMs. The caller also sets By and Why.
@@ -61,9 +64,10 @@ func (s *Service) UndoModerator(ctx context.Context, undo board.BulkAction) (boa
 	if err := s.cfg.People.UseFeature(ctx, feature.ModeratorUndos); err != nil {
 		return board.ModeratorUndo{}, err
 	}
+	var groupsWaiting int
 	jobs, bans, err := s.jobsAndBans(ctx)
 	if err == nil {
-		undo.Reversed.Groups, err = s.countGroupDecisions(ctx, &undo)
+		undo.Reversed.Groups, groupsWaiting, err = s.countGroupDecisions(ctx, &undo)
 	}
 	if err == nil && undo.Reversed.Groups > 0 {
 		err = s.cfg.People.UseFeature(ctx, feature.GroupUndos)
@@ -78,7 +82,9 @@ func (s *Service) UndoModerator(ctx context.Context, undo board.BulkAction) (boa
 		return board.ModeratorUndo{}, err
 	}
 	s.cfg.Log.Info("undoing a moderator", "user", undo.Moderator, "since_ms", undo.SinceMs, "by", undo.By, "why", undo.Why)
-	return describeModeratorUndo(&undo), nil
+	described := describeModeratorUndo(&undo)
+	described.GroupsWaiting = groupsWaiting
+	return described, nil
 }
 
 func (s *Service) jobsAndBans(ctx context.Context) ([]board.Job, []board.Ban, error) {

@@ -135,6 +135,20 @@ func TestRestoreSaysIfItEndsTheWayBack(t *testing.T) {
 	wantLacks(t, restore(late), "The backup needs")
 }
 
+func TestUndoOfAModeratorSaysThatGroupsWait(t *testing.T) {
+	s := serve(t, "--width=50", "--height=50", "--cooldown=0s", "--hold-level", "0.3.0")
+	_, group := s.foundGroupAs("Ann")
+	s.mustCtl("moderator", "add", "Mal")
+	s.mustCtl("--by=Mal", "groups", "remove", string(group), "--yes")
+
+	undo := []string{"moderator", "undo", "Mal", "--since=1h", "--yes"}
+	wantContains(t, s.mustCtl(undo...).stdout, "That leaves out 1 decision about groups")
+	wantContains(t, s.mustCtl("groups", "list").stdout, "No group")
+	s.mustCtl("upgrade", "finish", "--yes")
+	wantLacks(t, s.mustCtl(undo...).stdout, "leaves out")
+	eventually(t, "the group to be back", func() bool { return strings.Contains(s.mustCtl("groups", "list").stdout, "Owls") })
+}
+
 // 0.4.0 ignores a stored hold, so its answer does not show that the board has none.
 func TestOlderNodeCannotFinishAnUpgrade(t *testing.T) {
 	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))

@@ -707,6 +707,8 @@ export type ModeratorUndo = {
     readonly reports: number;
     /** @description Decisions about groups. */
     readonly groups?: number;
+    /** @description Decisions about groups that stay, because their undo waits until an upgrade is finished. */
+    readonly groups_waiting?: number;
     /** @description In a preview, the tiles that would change. */
     readonly tiles: number;
     /** @description In a preview, the finished events that would change or are left out. */

@@ -40,8 +40,10 @@ export function confirmUndoModerator(desk: Desk, user: string, atMs = desk.nowMs
       desk.showNotice("good", `${t("desk.reversedAll", { what: reversedText(reversed) || reversedText(plan) })}${demoted}`);
     };
     const what = reversedText(plan);
-    if (!what) return { ...plan, area: wholeBoard(desk), summary: [h("p", {}, t("desk.didNothing", { user: userWords(user) }))], run: null };
+    const waiting = plan.groups_waiting ? h("p", {}, t("desk.groupsWaiting", { n: plan.groups_waiting })) : null;
+    if (!what) return { ...plan, area: wholeBoard(desk), summary: [waiting ?? h("p", {}, t("desk.didNothing", { user: userWords(user) }))], run: null };
     const summary = [h("p", {}, h("strong", {}, what)), hint(changesText(plan.tiles))];
+    if (waiting !== null) summary.push(waiting);
     return { ...plan, area: wholeBoard(desk), summary, run };
   };
   return openPreview(desk, {

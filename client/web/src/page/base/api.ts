@@ -45,7 +45,7 @@ export async function problem(r: Response): Promise<Refused> {
   } catch {
     // The body is not JSON, so use the status.
   }
-  if (p.upgrading === true) p = { ...p, code: "upgrading" }; // pages would explain its code, "refused", with another cause
+  if (p.upgrading === true) p = { ...p, code: "upgrading" }; // callers give "refused" their own reasons, such as too many groups
   const message = problemWords(p) || t("error.status", { status: String(r.status) });
   return new Refused(message, typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0), p.similar === true);
 }
