@@ -23,7 +23,7 @@ type costCommand struct {
 	resultsFlag
 	loadFlags
 	AgainstPlaced string        `help:"The older placed binary to compare with." placeholder:"FILE" required:""`
-	Pairs         int           `help:"Pairs of storms (new, then old), each on a new board." default:"5"`
+	Pairs         int           `help:"Pairs of storms (new, then old), each on a new board. With this flag, --users, --duration or --warmup, the rate has a limit too." default:"5"`
 	Users         int           `help:"Users who place tiles." default:"2000"`
 	Idle          time.Duration `help:"Time over which the idle nodes are measured. They first rest for half as long." default:"30s"`
 }
@@ -113,7 +113,7 @@ func (c *costCommand) compareIdle(ctx context.Context, report *measure.Report) (
 			return err
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
-		paint := lightStorm(1, c.Duration/2)
+		paint := lightStorm(1, c.Duration/2) // a short storm paints the board
 		paint.Warmup, paint.HotShare, paint.Listeners = 0, 0, 1
 		if _, err := paint.storm(ctx, servers[i], stormOptions{}); err != nil {
 			return err

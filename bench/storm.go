@@ -92,9 +92,9 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Pairs > 0 && c.Report != "" {
 		return usageError(errors.New("--report describes a single storm: leave out --pairs"))
 	}
-	ackPairs := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
+	ackPairs := c.LatencyLimits && c.startsOnCassandra()
 	c.ClosedLoop = c.ClosedLoop || (c.Pairs > 0 && !ackPairs)
-	if c.Pairs > 0 && (c.Store != storeCassandra || c.URL != "") {
+	if c.Pairs > 0 && !c.startsOnCassandra() {
 		c.Listeners = min(c.Listeners, 1) // the checks need one
 	}
 	if c.LatencyLimits && c.ClosedLoop {

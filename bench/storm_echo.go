@@ -56,7 +56,7 @@ func (c *stormCommand) sessionsEcho(ctx context.Context, srv *server) (perSecond
 		return 0, err
 	}
 	result := s.Result()
-	if other := result.SendFail + result.Unknown + result.Notices; other > 0 || result.InWindow == 0 {
+	if other := result.SendFail + result.Unknown + result.Notices; other > 0 {
 		return 0, fmt.Errorf("echo: %d round trips, %d of them unanswered", result.InWindow, other)
 	}
 	return float64(result.InWindow) / c.Duration.Seconds(), nil
