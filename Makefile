@@ -110,7 +110,7 @@ test-go: export BENCH_PLACED := $(CURDIR)/bin/test/placed
 test-go: test-program ## all Go tests with the tag integration, but for the browser tests and the simulation
 	bin/test/run $(GOTESTSUM) -tags integration -skip '^TestSim' -count=1 -p 3 -timeout 30m $(TESTFLAGS) $(FIRST_INTEGRATION) $(FIRST) $(without_browser)
 
-# These run by themselves. Linux gives each browser as much CPU time as all other tests together, which would starve their servers.
+# These run by themselves, because the browsers would starve the servers of other tests of CPU time.
 # They are one package, so each test is printed when it ends.
 .PHONY: test-browser
 test-browser: GOTESTSUM_FORMAT = testname

@@ -42,7 +42,7 @@ type User struct {
 	placing           *placing  // nil if no placement is unfinished
 	awaitingRow       []Message // requests that wait until the row is loaded, or its placement is confirmed
 	sessions          []SessionRef
-	waitEndsMs        int64       // when the wait ends that the sessions count down
+	waitEndsMs        int64       // the end of the wait that the sessions were last told of
 	bans              []banWaiter // bans that wait for BanWritten, in order
 	out               []Effect
 }
