@@ -99,8 +99,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		}
 	case StatusChanged:
 		if sess := s.sessions[m.Session]; sess != nil {
-			sess.registration.sentMs, sess.registration.answered = 0, true
-			s.reply(sess, wire.Prepare(&wire.Me{Turn: m.Status.Turn, WaitMs: m.Status.WaitMs, BannedUntilMs: m.Status.BannedUntil}))
+			s.sendStatus(sess, m.Status)
 		}
 	case RegisterAgain:
 		s.registerAgain(wallMs, m.Shard)
@@ -160,7 +159,20 @@ func (s *Subscriber) sendAnswer(sess *session, m Answered) {
 		s.emit(ToFeed{GetColour{Subscriber: s.index, Answered: m}})
 		return
 	}
+	if o.Verdict == board.VerdictAccepted || o.Verdict == board.VerdictCharged {
+		sess.nextTurn = max(sess.nextTurn, o.NextTurn)
+	}
 	s.reply(sess, wire.Prepare(&wire.Placed{PlaceOutcome: *o}))
+}
+
+// sendStatus sends a user's status to a session, unless it is older than the session's last placement. That happens
+// while a shard has two owners. The client would use its turn again, and be refused. A registration then stays unanswered, and is repeated.
+func (s *Subscriber) sendStatus(sess *session, status board.UserStatus) {
+	if status.Turn < sess.nextTurn {
+		return
+	}
+	sess.registration.sentMs, sess.registration.answered = 0, true
+	s.reply(sess, wire.Prepare(&wire.Me{Turn: status.Turn, WaitMs: status.WaitMs, BannedUntilMs: status.BannedUntil}))
 }
 
 func (s *Subscriber) ref(sess *session) user.SessionRef {

@@ -38,6 +38,27 @@ func TestSubscriberRegistersAgain(t *testing.T) {
 	want("without an answer from the new owner", 1, f.toSubscriber(SubscriberTick{}))
 }
 
+// A shard's new owner may read the user's row just before the old owner records a placement.
+func TestSubscriberDropsAStatusFromBeforeAPlacement(t *testing.T) {
+	f := newSubscriberFixture(t)
+	c := f.open(3, alice)
+	f.toSubscriber(Answered{Session: 3, Outcome: board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 4, NextTurn: 5}})
+	c.take(t)
+	f.toSubscriber(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 4}})
+	if got := c.take(t); len(got) != 0 {
+		t.Errorf("got %+v, want nothing", got)
+	}
+	f.nowMs += HeartbeatMs
+	if sent := f.toSubscriber(SubscriberTick{}); len(sent) != 1 {
+		t.Errorf("got %+v, want another registration", sent)
+	}
+	c.take(t)
+	f.toSubscriber(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 5, WaitMs: 7}})
+	if me := onlyMessage[*wire.Me](t, c.take(t)); me.Turn != 5 || me.WaitMs != 7 {
+		t.Errorf("got %+v, want turn 5 in 7 ms", me)
+	}
+}
+
 // If a crowd registered all at once, a restarted owner would answer no placement until it had read every user.
 func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 	const crowd = 500

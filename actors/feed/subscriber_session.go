@@ -16,6 +16,7 @@ type session struct {
 	id             wire.SessionID
 	conn           wire.Conn
 	user           board.UserID
+	nextTurn       uint64         // the user's turn after the newest recorded placement that the session has heard of
 	orderIndex     int            // index in Subscriber.order
 	chunks         wire.ChunkRect // the subscribed chunks, unless whole is set
 	state          sessionState
