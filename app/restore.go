@@ -83,10 +83,10 @@ func applyModeration(ctx context.Context, from store.Store, cfg *Config, c *back
 	if c.Groups, err = s.Groups.CarryDecisions(ctx, from); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, restoreTimeout)
+	limited, cancel := context.WithTimeout(ctx, restoreTimeout)
 	defer cancel()
-	if err := s.newModeration(cfg).FinishRestore(ctx); err != nil {
+	if err := s.newModeration(cfg).FinishRestore(limited); err != nil {
 		cfg.Log.Warn("the newer moderation is not finished, so the node continues it: check placed ctl jobs", "err", err)
 	}
-	return nil
+	return s.People.CarryRemovalEnds(ctx, from)
 }

@@ -62,6 +62,30 @@ func CarryClaims(ctx context.Context, from, to store.Store, log *slog.Logger) (i
 	return c.claims, nil
 }
 
+// CarryRemovalEnds gives the removals that a restore has carried out again the times at which they ended on the replaced board.
+// Otherwise they would also hide the groups and reports that their users have made since. It can be called again.
+func (s *Service) CarryRemovalEnds(ctx context.Context, from store.Store) error {
+	replaced, err := load(ctx, Config{Store: from})
+	if err != nil { // damage may be the reason for the restore; the events before it still count
+		s.cfg.Log.Warn("cannot read all moderation of the replaced board, so removals may hide newer groups and reports", "err", err)
+	}
+	for _, before := range replaced.registry.bulk.removed.all {
+		endsLater := func(a *hidingAction) bool {
+			return a.AtMs == before.AtMs && a.endMs > before.endMs && a.endMs != unfinishedMs
+		}
+		err := s.submit(ctx, func(reg *Registry, _ int64) (*event, error) {
+			if !slices.ContainsFunc(reg.bulk.removed.all, endsLater) {
+				return nil, nil
+			}
+			return &event{Kind: kindBulkFinished, AtMs: before.endMs, ThroughMs: before.AtMs}, nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // carrier copies rows from one board to another.
 type carrier struct {
 	from   *rows

@@ -35,8 +35,9 @@ func (reg *Registry) indexRemoved(e *event) {
 	switch {
 	case e.Kind == kindBulkFinished:
 		for _, a := range index.all {
-			if a.endMs == unfinishedMs && a.AtMs <= e.ThroughMs {
-				a.endMs = max(a.AtMs, e.AtMs)
+			endMs := max(a.AtMs, e.AtMs)
+			if a.AtMs <= e.ThroughMs && endMs < a.endMs { // the earliest end counts; see CarryRemovalEnds
+				a.endMs = endMs
 				index.count(a)
 			}
 		}

@@ -9,9 +9,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
@@ -73,6 +75,34 @@ func TestRestoreAppliesNewerModeration(t *testing.T) {
 	s.verify()
 	s.stop()
 	wantStoredColours(t, 5, 5, 5)
+}
+
+// A restore carries a newer removal out again. That must not extend it to the time of the restore.
+func TestRestoreKeepsWhatARemovedPlayerMadeLater(t *testing.T) {
+	s, archive := serveWithTrolls(t)
+	troll := s.login("later")
+	place(t, troll, client.PostRequest{X: 3, Colour: 5})
+	report := func(x int) {
+		if err := troll.Report(t.Context(), board.Point{X: x}, "picture", ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+	report(1)
+	s.mustCtl("remove", "later", "--since=1h", "--no-ban", "--yes", "--wait")
+	removedMs := time.Now().UnixMilli()
+	eventually(t, "the next millisecond", func() bool { return time.Now().UnixMilli() > removedMs })
+	report(2)
+	s.stop()
+	for range 2 {
+		mustRun(t, "restore", archive, "--yes")
+		s = serve(t)
+		var reports []board.Report
+		s.ctlJSON(&reports, "reports")
+		if len(reports) != 1 || reports[0].X != 2 {
+			t.Errorf("got %+v, want only the report from after the removal", reports)
+		}
+		s.stop()
+	}
 }
 
 // The process dies before it applies the moderation, and then again before it swaps the boards.
