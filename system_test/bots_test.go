@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -166,9 +167,12 @@ func examples(t *testing.T, name string) map[string][]string {
 	}
 }
 
+// exampleTimeout only ends a program that hangs. On a busy machine, generating the Python client takes over two minutes.
+const exampleTimeout = 10 * time.Minute
+
 // example returns the command of an example. It is killed at the end of the test, or if it hangs.
 func example(t *testing.T, command []string, boardURL, token string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(t.Context(), 2*waitTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), exampleTimeout)
 	t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.SysProcAttr = childAttributes()

@@ -16,7 +16,10 @@ import (
 
 // Settings of the Cassandra baseline.
 const (
-	cassandraTimeout      = 12 * time.Second // of one statement; longer than the server's timeout
+	cassandraConnectTimeout = 12 * time.Second
+	// cassandraTimeout limits one statement. The server ends a slow insert much earlier, but not a slow change of the schema.
+	cassandraTimeout = 2 * time.Minute
+
 	cassandraPayloadBytes = 24
 	replicasMax           = 3
 	cassandraKeyspace     = "placed_bench_baseline"
@@ -73,7 +76,7 @@ func BestStep(steps []CassandraStep) (CassandraStep, bool) {
 func openCassandra(ctx context.Context, hosts []string) (session *gocql.Session, replication int, err error) {
 	cluster := gocql.NewCluster(hosts...)
 	cluster.ProtoVersion = 4
-	cluster.Timeout, cluster.ConnectTimeout = cassandraTimeout, cassandraTimeout
+	cluster.Timeout, cluster.ConnectTimeout = cassandraTimeout, cassandraConnectTimeout
 	cluster.Consistency, cluster.SerialConsistency = gocql.LocalQuorum, gocql.LocalSerial
 	session, err = cluster.CreateSession()
 	if err != nil {
