@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testport"
@@ -50,10 +51,12 @@ var (
 )
 
 const (
-	// upgradeUsers place once per upgradeCooldown, which makes 333 placements a second.
-	upgradeUsers, upgradeCooldown = 333, time.Second
-	newcomerEvery                 = 500 * time.Millisecond
-	healthCheckEvery              = 50 * time.Millisecond
+	// upgradeUsers place once per upgradeCooldown and upgradePause, which makes 333 placements a second.
+	upgradeUsers, upgradeCooldown = 417, time.Second
+	// upgradePause covers the margin that a new owner adds to a cooldown. Within it, 0.4.0 and older may answer "busy" instead of "cooldown".
+	upgradePause     = user.MaxClockSkewMs * time.Millisecond
+	newcomerEvery    = 500 * time.Millisecond
+	healthCheckEvery = 50 * time.Millisecond
 )
 
 var upgradeFlags = []string{"--width", "300", "--height", "250", "--cooldown", upgradeCooldown.String(), "--drain-notice", "500ms"}
@@ -108,7 +111,7 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 	nodes := tr.cluster.nodes
 	first, last, previous := nodes[0], nodes[len(nodes)-1], nodes[0].binary
 	balancer, l := tr.startBalancer(), validLoad()
-	l.users, l.contested = upgradeUsers, 0
+	l.users, l.pause, l.contested = upgradeUsers, upgradePause, 0
 	tr.stormOn([]*node{balancer}, l)
 	crowd := tr.startNewcomers(balancer)
 	began, accepted := time.Now(), tr.storm.recorder.acceptances()
@@ -214,18 +217,18 @@ func (tr *trial) checkSettingsSurvive(upgraded, old *node) {
 	})
 }
 
-// longestRefusal returns the longest time since began that a user went without an accepted placement, apart from their cooldown.
+// longestRefusal returns the longest time since began that a user went without an accepted placement, apart from their cooldown and pause.
 func (tr *trial) longestRefusal(began time.Time) (longest time.Duration) {
 	accepted := map[board.UserID][]time.Duration{}
-	for user, p := range tr.storm.recorder.All {
+	for userID, p := range tr.storm.recorder.All {
 		if p.Accepted() {
-			accepted[user] = append(accepted[user], max(p.AcceptedAt, began.Sub(tr.storm.recorder.began)))
+			accepted[userID] = append(accepted[userID], max(p.AcceptedAt, began.Sub(tr.storm.recorder.began)))
 		}
 	}
 	for _, times := range accepted {
 		slices.Sort(times)
 		for i := range len(times) - 1 {
-			longest = max(longest, times[i+1]-times[i]-upgradeCooldown)
+			longest = max(longest, times[i+1]-times[i]-upgradeCooldown-upgradePause)
 		}
 	}
 	return longest.Round(time.Millisecond)

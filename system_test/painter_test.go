@@ -84,6 +84,7 @@ func (s *storm) place(ctx context.Context, u *painter) {
 			}
 			return
 		}
+		load.Sleep(ctx, s.workload.pause)
 		if attacked {
 			s.attackBefore(u, before)
 		}

@@ -46,6 +46,8 @@ type workload struct {
 	contested int
 	// impatient is the share of placements whose user goes on after impatientTimeout, with or without an answer.
 	impatient float64
+	// pause is how long a user waits after the cooldown has ended.
+	pause time.Duration
 	// answerTimeout limits the wait for the final answer to one placement, outages included. 0 means defaultAnswerTimeout.
 	answerTimeout time.Duration
 	// epochs, if set, allows the board to be replaced. The storm stores the epoch of each accepted attempt in it.

@@ -180,7 +180,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
-	if code == board.CodeBusy && u.holdUntilConfirmed(wallMs, m) || needsFreshRow(code) && u.deferUntilRowIsFresh(m) {
+	if code == board.CodeBusy && u.holdUntilConfirmed(m) || needsFreshRow(code) && u.deferUntilRowIsFresh(m) {
 		return
 	}
 	if code != board.CodeOK {

@@ -66,13 +66,10 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 }
 
 // holdUntilConfirmed keeps a request while an inherited placement waits for its block, and reports whether it did. After a handover, the
-// outbox may still hold a placement that was accepted long ago. Its user should not hear "busy" for the next one.
-func (u *User) holdUntilConfirmed(wallMs int64, m PlaceTile) bool {
+// outbox may still hold a placement that was accepted long ago. Its user should not hear "busy" for the next one, nor instead of "cooldown".
+func (u *User) holdUntilConfirmed(m PlaceTile) bool {
 	if p := u.placing; p == nil || !p.inherited || p.answeredCharged || len(u.awaitingRow) >= awaitingRowMax {
 		return false
-	}
-	if code, _ := checkRow(wallMs, &u.row, m.Rules, u.node); code != board.CodeOK {
-		return false // waiting would not help
 	}
 	u.awaitingRow = append(u.awaitingRow, m)
 	return true

@@ -28,6 +28,7 @@ func TestNextPlacementWaitsForAnInheritedOne(t *testing.T) {
 	f, _ = placeNext(hourMs)
 	wantAnswer(t, f.send(ApplyingIsSlow{Turn: 1, Rules: f.rules}), 1, board.VerdictRefused, board.CodeBusy)
 
-	_, effects = placeNext(0) // the cooldown runs
-	wantAnswer(t, effects, 1, board.VerdictRefused, board.CodeBusy)
+	f, effects = placeNext(0) // the cooldown runs
+	coretest.None[Answer](t, effects)
+	wantAnswer(t, f.send(PlacementApplied{Turn: 1, Sequence: 4, Rules: f.rules}), 1, board.VerdictRefused, board.CodeCooldown)
 }
