@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/internal/worker"
@@ -65,7 +66,7 @@ type Services struct {
 	Networks   *networks.Service
 	Groups     *groups.Service
 	Moderation *moderation.Service
-	Past       *history.Past
+	Past       *past.Past
 	Rankings   *Rankings
 	Archive    *site.Library
 	Warnings   *Warnings
@@ -87,7 +88,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	})
 	s.Groups = s.openGroups(&cfg)
 	s.Rankings = s.startRankings(&cfg)
-	s.Past = history.NewPast(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
+	s.Past = past.New(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
 	s.Archive = site.NewLibrary(cfg.ArchiveDir, cfg.Reader.Epoch(), cfg.Store, s.Past, s.People, siteGroups{s.Groups, cfg.Reader.Settings})
 	s.Archive.Memory = cfg.Memory
 	if cfg.Memory != 0 {

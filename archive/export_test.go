@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -214,7 +215,7 @@ func TestFilmOfPastBoards(t *testing.T) {
 		}
 		return all
 	}
-	got := frames(film.PastDots(t.Context(), history.NewPast(st, nil, "", 0)))
+	got := frames(film.PastDots(t.Context(), past.New(st, nil, "", 0)))
 	if !slices.Equal(got, frames(Dots(t.Context(), st, film.Rect, 0, true))) || slices.Max(got) == 0 {
 		t.Error("the frames differ from those of the replay, or are empty")
 	}
@@ -365,7 +366,7 @@ func every(t *testing.T, fromMs, toMs, stepMs int64) []int64 {
 
 func shortFilm(t *testing.T, st history.Store, r board.Rect, firstMs, lastMs int64) Film {
 	t.Helper()
-	film, err := ShortFilm(t.Context(), history.NewPast(st, nil, "", 0), r, firstMs, lastMs, 1)
+	film, err := ShortFilm(t.Context(), past.New(st, nil, "", 0), r, firstMs, lastMs, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

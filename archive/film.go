@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/past"
 )
 
 // FilmPixelsMax limits the pixels of all frames of a GIF, and so the size of its file.
@@ -103,13 +104,13 @@ const (
 
 // ShortFilm plans a film of about ten seconds, from the board at firstMs to the board at lastMs. Each frame adds about as many placements.
 // A scale above 1 must leave room for two frames.
-func ShortFilm(ctx context.Context, past *history.Past, r board.Rect, firstMs, lastMs int64, scale int) (Film, error) {
+func ShortFilm(ctx context.Context, boards *past.Past, r board.Rect, firstMs, lastMs int64, scale int) (Film, error) {
 	tiles := r.Width * r.Height
 	frames, shrink := min(shortFilmFrames, shortFilmPixelsMax/(tiles*scale*scale)), 1
 	if frames < shortFilmFramesMin && scale == 1 {
 		frames, shrink = shortFilmFrames, int(math.Ceil(math.Sqrt(float64(tiles)/(shortFilmPixelsMax/shortFilmFrames))))
 	}
-	pace, err := past.Pace(ctx, history.Span{FromMs: firstMs, ToMs: lastMs + 1, Rect: r}, frames)
+	pace, err := boards.Pace(ctx, history.Span{FromMs: firstMs, ToMs: lastMs + 1, Rect: r}, frames)
 	times := append(pace.Frames(firstMs, lastMs, frames), slices.Repeat([]int64{lastMs}, shortFilmHold)...)
 	return Film{Rect: r, TimesMs: times, Scale: scale, Shrink: shrink}, err
 }
@@ -133,11 +134,11 @@ func (f *Film) pixels() board.Rect {
 
 // PastDots yields the public changes from each of the film's frames to the next.
 // It draws one past board for each frame, so unlike Dots it does not read the whole history.
-func (f *Film) PastDots(ctx context.Context, past *history.Past) iter.Seq2[Dot, error] {
+func (f *Film) PastDots(ctx context.Context, boards *past.Past) iter.Seq2[Dot, error] {
 	return func(yield func(Dot, error) bool) {
 		times := slices.Compact(slices.Clone(f.TimesMs))
 		shown, frame := history.NewPicture(f.Rect), 0
-		for picture, err := range past.Pictures(ctx, f.Rect, times) {
+		for picture, err := range boards.Pictures(ctx, f.Rect, times) {
 			if err != nil {
 				yield(Dot{}, err)
 				return

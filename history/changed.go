@@ -92,7 +92,7 @@ func changesJobOf(e Event, old, next *Rule, ofAll []*store.Job) bool {
 // inPeriodOf yields the placements in a job's rectangle and period, block by block.
 func inPeriodOf(ctx context.Context, st Reader, j *store.Job) iter.Seq2[*board.Placement, error] {
 	return func(yield func(*board.Placement, error) bool) {
-		blocks, err := blocksOf(ctx, st, j.Rect)
+		blocks, err := BlocksOf(ctx, st, j.Rect)
 		more := true
 		for i := 0; i < len(blocks) && err == nil && more; i++ {
 			var at position

@@ -20,7 +20,7 @@ const changesMax = 500_000
 func Changes(
 	ctx context.Context, st Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64,
 ) ([]board.TileChange, error) {
-	blocks, err := blocksOf(ctx, st, rect)
+	blocks, err := BlocksOf(ctx, st, rect)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func Changes(
 			for i := range commit.Placements {
 				p := &commit.Placements[i]
 				tile := p.Point()
-				if !rect.Contains(tile) || p.Kind == board.KindClear || !rule.Public(p) || rule.cleared(tile, p.AtMs) {
+				if !rect.Contains(tile) || p.Kind == board.KindClear || !rule.Public(p) || rule.Cleared(tile, p.AtMs) {
 					continue
 				}
 				change := board.TileChange{Tile: tile, User: p.User, AtMs: p.AtMs, Colour: p.Colour}

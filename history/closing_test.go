@@ -13,13 +13,13 @@ import (
 
 // set stores the next version of the settings, and returns its time.
 func (c *contest) set(change func(*board.Settings)) int64 {
-	c.nowMs++
+	c.NowMs++
 	next := c.Settings()
-	next.Version, next.AtMs = must(c.Head(c.t.Context(), store.Settings())).Version+1, c.nowMs
+	next.Version, next.AtMs = must(c.Head(c.T.Context(), store.Settings())).Version+1, c.NowMs
 	change(&next.Settings)
 	c.Writer.Commit(store.Settings(), store.Row{Value: must(store.EncodeSettings(next))})
 	c.settings.Store(&next)
-	return c.nowMs
+	return c.NowMs
 }
 
 var hostsSteps = map[string]func(*board.Settings){
@@ -46,7 +46,7 @@ func TestWhenAnEventHasClosed(t *testing.T) {
 			var closing *board.SettingsRecord
 			for step := range strings.FieldsSeq(steps) {
 				if step == "next" {
-					c.run(store.Job{Clears: true, Rect: stage, EndsEvent: 1})
+					c.Run(store.Job{Clears: true, Rect: stage, EndsEvent: 1})
 				} else if atMs := c.set(hostsSteps[strings.ToLower(step)]); step == "CLOSE" {
 					wantMs = atMs
 				}
@@ -78,9 +78,9 @@ func TestOnlyModerationChangesAResult(t *testing.T) {
 		}
 		c.set(hostsSteps["open"])
 		for x, user := range []board.UserID{"ann", "bob", "troll"} {
-			c.paint(user, board.Point{X: 60 + x}, 3)
+			c.Paint(user, board.Point{X: 60 + x}, 3)
 		}
-		c.ban("troll", c.nowMs+hourMs)
+		c.ban("troll", c.NowMs+hourMs)
 		c.show([]ranking.Group{{ID: "reds"}})
 		c.follow("ann", "reds")
 		open := c.settings.Load()
@@ -95,14 +95,14 @@ func TestOnlyModerationChangesAResult(t *testing.T) {
 		}
 
 		c.set(hostsSteps["shrink"])
-		c.nowMs += 2 * hourMs
+		c.NowMs += 2 * hourMs
 		for name, r := range map[string]*Ranker{"running": r, "restarted": c.start(t.Context())} {
 			if got := result(r); !reflect.DeepEqual(got, final) {
 				t.Errorf("%s: two hours later, the result is %+v", name, got)
 			}
 		}
 		c.ban("troll", 0)
-		c.ban("bob", c.nowMs+1)
+		c.ban("bob", c.NowMs+1)
 		if got := usersOf(result(r).Event.Standing); got != "ann troll" {
 			t.Errorf("after an unban and a short ban, the result has %q", got)
 		}

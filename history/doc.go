@@ -2,8 +2,8 @@
 //
 //	OfTile, OfUser     the placements of one tile or one user, newest first
 //	Placements         all placements of an area and a period, in time order; PublicPlacements without the hidden ones
-//	Past               past boards and heat maps, kept fast by checkpoints
-//	BoardAt, BoardNow  one picture, for programs that ask only once
+//	BoardAt, BoardNow  one picture, for programs that ask only once; a node uses package past
+//	HeatMaps           where people have painted in a period
 //	Painters           who has painted in an area
 //	Changes            what players have painted in an area, and over what
 //	Recent             the placements of the last minutes, on the whole board

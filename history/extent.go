@@ -39,3 +39,15 @@ func UnionAfter(records []board.SettingsRecord, afterMs int64, rectOf func(*boar
 	}
 	return union
 }
+
+// SettingsAt returns the settings that were active at a time in Unix milliseconds, or the first ones for an earlier
+// time. records must hold all versions in order, and at least one.
+func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
+	found := &records[0]
+	for i := range records {
+		if records[i].AtMs <= atMs {
+			found = &records[i]
+		}
+	}
+	return found.Settings
+}

@@ -26,7 +26,7 @@ type filter struct {
 
 // newFilter returns a filter for the empty rectangle.
 func newFilter(rule *Rule, rect board.Rect) *filter {
-	f := &filter{rule: rule.within(rect), actual: NewPicture(rect), public: NewPicture(rect)}
+	f := &filter{rule: rule.Within(rect), actual: NewPicture(rect), public: NewPicture(rect)}
 	f.clears = slices.Collect(maps.Values(f.rule.clears))
 	slices.SortFunc(f.clears, func(a, b *store.Job) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	return f

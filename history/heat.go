@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -14,6 +15,17 @@ const heatWindowsMax = 3
 
 // heatGapMaxMs is the longest gap over which a window slides. After a longer one, a new window costs less.
 const heatGapMaxMs = 5 * 60_000
+
+// HeatMaps counts placements for heat maps. Set its exported fields. It is then safe for concurrent use.
+type HeatMaps struct {
+	Store Reader
+	Rules *RuleCache
+	// VersionBefore returns a commit of a block that has only placements before a time, as all earlier commits do. Without one, it returns 0.
+	VersionBefore func(ctx context.Context, b board.BlockID, atMs int64) (uint64, error)
+
+	mu      sync.Mutex    // guards windows
+	windows []*heatWindow // the most recently used one last
+}
 
 // heatWindow counts the placements of a sliding window of time. To move, it reads only the commits that enter or leave.
 type heatWindow struct {
@@ -42,20 +54,20 @@ type position struct {
 // shrink tiles. A placement that reached its journal after a newer one counts at the time of that one.
 // If an earlier call had the same pixels and a recent span of the same length, Heat reads only the difference.
 // After a job, it also recounts the blocks in which that may hide a counted placement, or bring one back.
-func (p *Past) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error) {
+func (h *HeatMaps) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error) {
 	span := Span{FromMs: fromMs, ToMs: toMs, Rect: area}
-	p.heatMu.Lock()
-	defer p.heatMu.Unlock()
-	rule, err := p.rules.Current(ctx)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	rule, err := h.Rules.Current(ctx)
 	if err != nil {
 		return nil, err
 	}
-	w := p.takeWindow(span, shrink, rule)
-	if err = w.setRule(ctx, p.store, rule); err == nil {
-		err = w.moveTo(ctx, p, span) // after an error, the next call continues with the blocks that lag behind
+	w := h.takeWindow(span, shrink, rule)
+	if err = w.setRule(ctx, h.Store, rule); err == nil {
+		err = w.moveTo(ctx, h, span) // after an error, the next call continues with the blocks that lag behind
 	}
-	if p.windows = append(p.windows, w); len(p.windows) > heatWindowsMax {
-		p.windows = slices.Delete(p.windows, 0, 1)
+	if h.windows = append(h.windows, w); len(h.windows) > heatWindowsMax {
+		h.windows = slices.Delete(h.windows, 0, 1)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("history: heat: %w", err)
@@ -64,13 +76,13 @@ func (p *Past) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, sh
 }
 
 // takeWindow removes and returns a window of the current event that can slide forward to the span, or returns a new one.
-func (p *Past) takeWindow(s Span, shrink int, rule *Rule) *heatWindow {
+func (h *HeatMaps) takeWindow(s Span, shrink int, rule *Rule) *heatWindow {
 	ofEarlierEvent := func(w *heatWindow) bool { return rule.lastEnd != nil && !w.rule.known[rule.lastEnd.Number] }
-	p.windows = slices.DeleteFunc(p.windows, ofEarlierEvent)
-	for i, w := range p.windows {
+	h.windows = slices.DeleteFunc(h.windows, ofEarlierEvent)
+	for i, w := range h.windows {
 		shiftMs := s.FromMs - w.span.FromMs
 		if w.span.Rect == s.Rect && w.shrink == shrink && shiftMs >= 0 && shiftMs == s.ToMs-w.span.ToMs && s.FromMs < w.span.ToMs+heatGapMaxMs {
-			p.windows = slices.Delete(p.windows, i, i+1)
+			h.windows = slices.Delete(h.windows, i, i+1)
 			return w
 		}
 	}
@@ -83,7 +95,7 @@ func (p *Past) takeWindow(s Span, shrink int, rule *Rule) *heatWindow {
 
 // setRule adopts a newer rule. The blocks in which it may make a difference keep their old one, until they are recounted.
 func (w *heatWindow) setRule(ctx context.Context, st Reader, rule *Rule) error {
-	var scopes []scope
+	var affected []Affected
 	for i := range rule.jobs {
 		if w.rule.known[rule.jobs[i].Number] {
 			continue
@@ -94,14 +106,14 @@ func (w *heatWindow) setRule(ctx context.Context, st Reader, rule *Rule) error {
 		}
 		recent := *j
 		recent.SinceMs = max(j.SinceMs, w.fromMs-lateMsMax)
-		s, err := scopeOf(ctx, st, &recent)
+		a, err := AffectedBy(ctx, st, &recent)
 		if err != nil {
 			return err
 		}
-		scopes = append(scopes, s)
+		affected = append(affected, a)
 	}
 	for b, c := range w.blocks {
-		if c.rule == w.rule && !slices.ContainsFunc(scopes, func(s scope) bool { return s.includes(b) }) {
+		if c.rule == w.rule && !slices.ContainsFunc(affected, func(a Affected) bool { return a.includes(b) }) {
 			c.rule = rule
 		}
 	}
@@ -135,27 +147,28 @@ func (w *heatWindow) recount(ctx context.Context, j Reader, b board.BlockID, c *
 }
 
 // rangeOf returns a block's range, counted by the window's rule. A new range is empty, and begins at a checkpoint.
-func (w *heatWindow) rangeOf(ctx context.Context, past *Past, b board.BlockID) (*countedRange, error) {
+func (w *heatWindow) rangeOf(ctx context.Context, h *HeatMaps, b board.BlockID) (*countedRange, error) {
 	if c := w.blocks[b]; c != nil {
-		return c, w.recount(ctx, past.store, b, c)
+		return c, w.recount(ctx, h.Store, b, c)
 	}
-	err := past.withTimeline(ctx, b, horizon{}, w.span.FromMs, func(t *timeline) error {
-		start := position{version: t.versionBefore(w.span.FromMs) + 1}
-		w.blocks[b] = &countedRange{start: start, end: start, rule: w.rule}
-		return nil
-	})
-	return w.blocks[b], err
+	before, err := h.VersionBefore(ctx, b, w.span.FromMs)
+	if err != nil {
+		return nil, err
+	}
+	start := position{version: before + 1}
+	w.blocks[b] = &countedRange{start: start, end: start, rule: w.rule}
+	return w.blocks[b], nil
 }
 
-func (w *heatWindow) moveTo(ctx context.Context, past *Past, s Span) error {
+func (w *heatWindow) moveTo(ctx context.Context, h *HeatMaps, s Span) error {
 	w.span = s
-	j := past.store
-	blocks, err := blocksOf(ctx, j, s.Rect)
+	j := h.Store
+	blocks, err := BlocksOf(ctx, j, s.Rect)
 	if err != nil {
 		return err
 	}
 	for _, b := range blocks {
-		c, err := w.rangeOf(ctx, past, b)
+		c, err := w.rangeOf(ctx, h, b)
 		if err != nil {
 			return err
 		}

@@ -7,22 +7,28 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
 
+func newHeatMaps(st Reader) *HeatMaps {
+	fromTheStart := func(context.Context, board.BlockID, int64) (uint64, error) { return 0, nil }
+	return &HeatMaps{Store: st, Rules: NewRuleCache(st), VersionBefore: fromTheStart}
+}
+
 // The window slides, jumps, goes back and changes its length, and the board shrinks at 20,000 ms.
 func TestHeatAgreesWithTheJournals(t *testing.T) {
-	st, placements := mem.New(), randomPlacements(3000)
+	st, placements := mem.New(), historytest.RandomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
-	past := newTestPast(st, 10_000_000)
+	heatMaps := newHeatMaps(st)
 	for _, span := range [][2]int64{{0, 7000}, {5000, 12_000}, {5003, 12_003}, {4000, 11_000}, {6000, 8000}, {12_500, 19_500}, {14_000, 21_000}, {20_000, 27_000}, {26_000, 33_000}, {32_000, 39_000}} {
 		side := 200
 		if span[1] >= 20_000 {
 			side = 150
 		}
-		heat, err := past.Heat(t.Context(), span[0], span[1], board.Rect{Width: side, Height: side}, 1)
+		heat, err := heatMaps.Heat(t.Context(), span[0], span[1], board.Rect{Width: side, Height: side}, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,19 +44,19 @@ func TestHeatAgreesWithTheJournals(t *testing.T) {
 			t.Errorf("wrong counts for %v", span)
 		}
 	}
-	if len(past.windows) > heatWindowsMax {
-		t.Errorf("%d windows are kept", len(past.windows))
+	if len(heatMaps.windows) > heatWindowsMax {
+		t.Errorf("%d windows are kept", len(heatMaps.windows))
 	}
 }
 
 func TestHeatReadsOnlyWhatChanged(t *testing.T) {
 	st := &storetest.CountingStore{Store: mem.New()}
-	storetest.CommitPlacements(t, st, randomPlacements(2000))
-	past := newTestPast(st, 10_000_000)
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(2000))
+	heatMaps := newHeatMaps(st)
 	var reads []int
 	for _, fromMs := range []int64{2000, 2100} {
 		st.Reads = 0
-		if _, err := past.Heat(t.Context(), fromMs, fromMs+17_000, board.Rect{Width: 200, Height: 200}, 1); err != nil {
+		if _, err := heatMaps.Heat(t.Context(), fromMs, fromMs+17_000, board.Rect{Width: 200, Height: 200}, 1); err != nil {
 			t.Fatal(err)
 		}
 		reads = append(reads, st.Reads)
@@ -63,17 +69,17 @@ func TestHeatReadsOnlyWhatChanged(t *testing.T) {
 // TestHeatKeepsItsProgress: on a large board, a heat map may time out or take longer than its span. It must not start again then.
 func TestHeatKeepsItsProgress(t *testing.T) {
 	st := &storetest.CountingStore{Store: mem.New()}
-	storetest.CommitPlacements(t, st, randomPlacements(2000))
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(2000))
 	failing := &failingJournal{Store: st}
-	past, area := newTestPast(failing, 10_000_000), board.Rect{Width: 200, Height: 200}
-	must(past.Heat(t.Context(), 17_000, 18_000, area, 10))
+	heatMaps, area := newHeatMaps(failing), board.Rect{Width: 200, Height: 200}
+	must(heatMaps.Heat(t.Context(), 17_000, 18_000, area, 10))
 	failing.partition = store.Block(board.NewBlockID(1, 1))
-	if _, err := past.Heat(t.Context(), 18_500, 19_500, area, 10); err == nil {
+	if _, err := heatMaps.Heat(t.Context(), 18_500, 19_500, area, 10); err == nil {
 		t.Fatal("the failure went unnoticed")
 	}
 	failing.partition, st.Reads = store.Partition{}, 0
-	got, reads := must(past.Heat(t.Context(), 18_600, 19_600, area, 10)), st.Reads
-	want := must(newTestPast(st, 10_000_000).Heat(t.Context(), 18_600, 19_600, area, 10))
+	got, reads := must(heatMaps.Heat(t.Context(), 18_600, 19_600, area, 10)), st.Reads
+	want := must(newHeatMaps(st).Heat(t.Context(), 18_600, 19_600, area, 10))
 	if !slices.Equal(got.Counts, want.Counts) || slices.Max(got.Counts) == 0 || 4*reads > st.Reads-reads {
 		t.Errorf("the counts differ from those of a new window, or took %d reads against its %d", reads, st.Reads-reads)
 	}
@@ -92,19 +98,4 @@ func (f *failingJournal) Journal(ctx context.Context, p store.Partition, from ui
 		}
 	}
 	return f.Store.Journal(ctx, p, from)
-}
-
-func TestLastHourIsCountedInAdvance(t *testing.T) {
-	const hourMs = 3_600_000
-	st := &storetest.CountingStore{Store: mem.New()}
-	storetest.CommitPlacements(t, st, randomPlacements(2000))
-	past := newTestPast(st, hourMs)
-	if err := past.catchUp(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	st.Reads = 0
-	heat, err := past.Heat(t.Context(), 500, hourMs+500, board.Rect{Width: 150, Height: 150}, 1)
-	if err != nil || slices.Max(heat.Counts) == 0 || st.Reads > 10 {
-		t.Errorf("the first request took %d reads (%v)", st.Reads, err)
-	}
 }

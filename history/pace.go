@@ -7,10 +7,11 @@ import (
 	"sync"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
-// samplesPerFrame is how many commits Past.Pace reads at most for each frame of a film. More would make the film's speed more even.
+// samplesPerFrame is how many commits Sampler.Pace reads at most for each frame of a film. More would make the film's speed more even.
 const samplesPerFrame = 16
 
 // Pace has the times of an even sample of placements, in Unix milliseconds and ascending.
@@ -49,10 +50,17 @@ func strideFor(count, limit int) int {
 	return n
 }
 
+// Sampler finds the pace of a board.
+type Sampler struct {
+	Store   Reader
+	Rules   *RuleCache
+	Readers int // reads at once
+}
+
 // FilmTimes returns up to limit times that divide a period of the whole board into parts with about as many placements.
 // They stay the same while people paint, until the placements have doubled. So caches can keep the boards of these times.
-func (p *Past) FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error) {
-	pace, err := p.Pace(ctx, Span{FromMs: fromMs, ToMs: toMs + 1, Rect: everywhere}, limit)
+func (m Sampler) FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error) {
+	pace, err := m.Pace(ctx, Span{FromMs: fromMs, ToMs: toMs + 1, Rect: everywhere}, limit)
 	return pace.thinned(limit), err
 }
 
@@ -60,19 +68,19 @@ func (p *Past) FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]
 // Stamps and rollbacks do not count.
 //
 // Cost: a few reads for each block, and up to samplesPerFrame for each frame, however long the history is.
-func (p *Past) Pace(ctx context.Context, s Span, frames int) (Pace, error) {
-	rule, err := p.rules.Current(ctx)
+func (m Sampler) Pace(ctx context.Context, s Span, frames int) (Pace, error) {
+	rule, err := m.Rules.Current(ctx)
 	if err != nil {
 		return nil, err
 	}
-	commits, err := p.sampleCommits(ctx, s, frames*samplesPerFrame)
+	commits, err := m.sampleCommits(ctx, s, frames*samplesPerFrame)
 	if err != nil {
 		return nil, fmt.Errorf("history: pace: %w", err)
 	}
 	var pace Pace
 	var mu sync.Mutex // guards pace
-	err = inParallel(p.readers, len(commits), func(i int) error {
-		commit, err := readCommit(ctx, p.store, commits[i])
+	err = worker.InParallel(m.Readers, len(commits), func(i int) error {
+		commit, err := readCommit(ctx, m.Store, commits[i])
 		mu.Lock()
 		defer mu.Unlock()
 		for _, placement := range commit.Placements {
@@ -90,14 +98,14 @@ func (p *Past) Pace(ctx context.Context, s Span, frames int) (Pace, error) {
 }
 
 // sampleCommits returns every nth commit of a span, so that about limit remain at most.
-func (p *Past) sampleCommits(ctx context.Context, s Span, limit int) (sample []board.CommitRef, _ error) {
-	blocks, err := blocksOf(ctx, p.store, s.Rect)
+func (m Sampler) sampleCommits(ctx context.Context, s Span, limit int) (sample []board.CommitRef, _ error) {
+	blocks, err := BlocksOf(ctx, m.Store, s.Rect)
 	if err != nil {
 		return nil, err
 	}
 	firsts, ends := make([]uint64, len(blocks)), make([]uint64, len(blocks))
-	err = inParallel(p.readers, len(blocks), func(i int) (err error) {
-		firsts[i], ends[i], err = commitsOf(ctx, p.store, blocks[i], s)
+	err = worker.InParallel(m.Readers, len(blocks), func(i int) (err error) {
+		firsts[i], ends[i], err = commitsOf(ctx, m.Store, blocks[i], s)
 		return err
 	})
 	if err != nil {

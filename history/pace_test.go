@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -14,11 +15,11 @@ func TestPaceFollowsThePlayers(t *testing.T) {
 	const hourMs = 3_600_000
 	e := newEvent(t, mem.New())
 	paint := func(user board.UserID, count int) (fromMs, toMs int64) {
-		e.nowMs += hourMs
+		e.NowMs += hourMs
 		for i := range count {
-			e.paint(user, tilesOf(stage)[i%12], board.Colour(i%5))
+			e.Paint(user, historytest.TilesOf(stage)[i%12], board.Colour(i%5))
 		}
-		return e.nowMs - int64(count), e.nowMs
+		return e.NowMs - int64(count), e.NowMs
 	}
 	_, beginMs := paint("earlier", 1000)
 	for range 100 {
@@ -26,11 +27,11 @@ func TestPaceFollowsThePlayers(t *testing.T) {
 	}
 	eveningFromMs, eveningToMs := paint("ann", 300)
 	paint("troll", 200)
-	e.run(store.Job{Rect: stage, Users: []board.UserID{"troll"}})
+	e.Run(store.Job{Rect: stage, Users: []board.UserID{"troll"}})
 	morningFromMs, endMs := paint("ann", 100)
-	past := e.startNode(checkpointStep, "")
+	sampler := Sampler{Store: e.Store, Rules: NewRuleCache(e.Store), Readers: 2}
 
-	pace := must(past.Pace(t.Context(), Span{FromMs: beginMs + 1, ToMs: endMs + 1, Rect: everywhere}, 22))
+	pace := must(sampler.Pace(t.Context(), Span{FromMs: beginMs + 1, ToMs: endMs + 1, Rect: everywhere}, 22))
 	frames := pace.Frames(beginMs+1, endMs, 22)
 	var evening, morning int
 	for _, atMs := range frames[1:21] {
@@ -44,9 +45,9 @@ func TestPaceFollowsThePlayers(t *testing.T) {
 		t.Errorf("the evening has %d frames and the morning %d, want about 15 and 5: %v", evening, morning, frames)
 	}
 
-	before := must(past.FilmTimes(t.Context(), beginMs+1, endMs, 16))
+	before := must(sampler.FilmTimes(t.Context(), beginMs+1, endMs, 16))
 	_, endMs = paint("ann", 20)
-	after := must(past.FilmTimes(t.Context(), beginMs+1, endMs, 16))
+	after := must(sampler.FilmTimes(t.Context(), beginMs+1, endMs, 16))
 	if len(before) < 8 || len(after) > 16 || !slices.Equal(before, after[:len(before)]) {
 		t.Errorf("twenty placements have changed the times from %v to %v, so caches lose their boards", before, after)
 	}

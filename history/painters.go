@@ -68,7 +68,7 @@ func (t *painterTally) addBlock(ctx context.Context, st Reader, b board.BlockID)
 				if painter != nil {
 					painter.RolledBack++
 				}
-			case t.rule.cleared(at, p.AtMs):
+			case t.rule.Cleared(at, p.AtMs):
 				shown[at] = nil
 			default:
 				shown[at] = painter

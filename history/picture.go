@@ -34,8 +34,8 @@ func (p *Picture) At(at board.Point) board.Colour {
 	return p.Colours[p.index(at)]
 }
 
-// draw copies the part of a chunk that lies in the picture.
-func (p *Picture) draw(chunk board.ChunkID, tiles *board.Tiles) {
+// Draw copies the part of a chunk that lies in the picture.
+func (p *Picture) Draw(chunk board.ChunkID, tiles *board.Tiles) {
 	part := chunk.Rect().Intersect(p.Rect)
 	for y := part.Y; part.Valid() && y < part.Y+part.Height; y++ {
 		first := board.Point{X: part.X, Y: y}
@@ -51,7 +51,7 @@ func (p *Picture) index(at board.Point) int { return (at.Y-p.Rect.Y)*p.Rect.Widt
 // Cost: it reads the whole journal of each block that overlaps the rectangle, about half a microsecond a placement, one
 // block after the other: 2 MiB of memory beside the picture. Callers should cache the result.
 func BoardAt(ctx context.Context, j Reader, r board.Rect, atMs int64) (*Picture, error) {
-	blocks, err := blocksOf(ctx, j, r)
+	blocks, err := BlocksOf(ctx, j, r)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func BoardAt(ctx context.Context, j Reader, r board.Rect, atMs int64) (*Picture,
 //
 // Cost: it reads the newest snapshot of each block that overlaps the rectangle, and the journal after it, however long the history is.
 func BoardNow(ctx context.Context, j Reader, r board.Rect) (*Picture, error) {
-	blocks, err := blocksOf(ctx, j, r)
+	blocks, err := BlocksOf(ctx, j, r)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func BoardNow(ctx context.Context, j Reader, r board.Rect) (*Picture, error) {
 		}
 		for chunkIndex, c := range state.Chunks {
 			if c != nil {
-				out.draw(b.Chunk(chunkIndex), &c.Tiles)
+				out.Draw(b.Chunk(chunkIndex), &c.Tiles)
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -14,7 +15,7 @@ import (
 func TestPictureOfALongHistory(t *testing.T) {
 	rect := board.Rect{Width: 200, Height: 200}
 	reads := func(placements int) int {
-		list := randomPlacements(placements + 400)
+		list := historytest.RandomPlacements(placements + 400)
 		st := mem.New()
 		storetest.CommitPlacements(t, st, list[:placements])
 		blocks, _ := st.Blocks(t.Context())
@@ -25,7 +26,7 @@ func TestPictureOfALongHistory(t *testing.T) {
 			}
 			st.Data().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 		}
-		commitEach(t, st, list[placements:]) // after the snapshots
+		historytest.CommitEach(t, st, list[placements:]) // after the snapshots
 		c := &storetest.CountingStore{Store: st}
 		got, err := BoardNow(t.Context(), c, rect)
 		want, errWant := BoardAt(t.Context(), st, rect, 1<<60)

@@ -3,43 +3,14 @@ package history
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
-
-// randomPlacements are spread over four blocks, nearly in the order of their times.
-func randomPlacements(n int) []board.Placement {
-	r := rand.New(rand.NewPCG(1, 2))
-	sequences := map[board.ChunkID]uint64{}
-	list := make([]board.Placement, n)
-	for i := range list {
-		at := board.Point{X: r.IntN(200), Y: r.IntN(200)}
-		sequences[at.Chunk()]++
-		list[i] = board.Placement{
-			Chunk: at.Chunk(), Tile: uint16(at.Tile()), Colour: board.Colour(r.IntN(16)), User: "u", Turn: uint64(i),
-			AtMs: 1000 + int64(i)*10 + int64(r.IntN(40)), Sequence: sequences[at.Chunk()],
-		}
-	}
-	return list
-}
-
-// commitEach appends each placement to its block's journal, in a separate commit.
-func commitEach(t *testing.T, st *mem.Store, placements []board.Placement) {
-	t.Helper()
-	for _, p := range placements {
-		block := store.Block(p.Chunk.Block())
-		value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)
-		if applied, err := store.Append(t.Context(), st, block, st.Data().Head(block).Version+1, value); err != nil || !applied {
-			t.Fatalf("commit to %v: applied %v, %v", block, applied, err)
-		}
-	}
-}
 
 func collect(t *testing.T, st Reader, s Span) []board.Placement {
 	t.Helper()
@@ -55,7 +26,7 @@ func collect(t *testing.T, st Reader, s Span) []board.Placement {
 
 func TestPlacementsOfASpanInOrder(t *testing.T) {
 	st := mem.New()
-	placements := randomPlacements(3000)
+	placements := historytest.RandomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
 	for name, s := range map[string]Span{
 		"all": {}, "time": {FromMs: 9_000, ToMs: 20_000}, "open end": {FromMs: 30_000},
@@ -91,7 +62,7 @@ func TestPlacementsOfASpanInOrder(t *testing.T) {
 // A placement that reached its journal hours late is found, and its block keeps journal order.
 func TestLatePlacementIsFound(t *testing.T) {
 	st := mem.New()
-	late := randomPlacements(300)
+	late := historytest.RandomPlacements(300)
 	late[200].AtMs = 5
 	storetest.CommitPlacements(t, st, late)
 	if got := collect(t, st, Span{ToMs: 10}); len(got) != 1 || got[0].AtMs != 5 {
@@ -106,7 +77,7 @@ func TestLatePlacementIsFound(t *testing.T) {
 
 func TestBoardAt(t *testing.T) {
 	st := mem.New()
-	placements := randomPlacements(2000)
+	placements := historytest.RandomPlacements(2000)
 	storetest.CommitPlacements(t, st, placements)
 	rect := board.Rect{X: 30, Y: 10, Width: 120, Height: 140}
 	for _, atMs := range []int64{0, 1500, 9_999, 1e9} {
@@ -128,7 +99,7 @@ func TestBoardAt(t *testing.T) {
 
 func TestReadingEndsWithTheContext(t *testing.T) {
 	st := mem.New()
-	storetest.CommitPlacements(t, st, randomPlacements(100))
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(100))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, err := range Placements(ctx, st, Span{}) {

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/history/ranking"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
@@ -29,7 +30,7 @@ import (
 
 // contest is an event with rankings. It is also the feed, the store and the groups of its Rankers.
 type contest struct {
-	*event
+	*historytest.Event
 	store.Store
 	banned  map[board.UserID]int64
 	follows map[board.UserID]board.GroupID
@@ -49,8 +50,8 @@ type contest struct {
 // newContest must be called in a synctest bubble.
 func newContest(t *testing.T) *contest {
 	st := mem.New()
-	c := &contest{event: newEvent(t, st), Store: st, banned: map[board.UserID]int64{}, midRound: make(chan func(), 1)}
-	c.nowMs, c.follows = time.Now().UnixMilli(), map[board.UserID]board.GroupID{}
+	c := &contest{Event: newEvent(t, st), Store: st, banned: map[board.UserID]int64{}, midRound: make(chan func(), 1)}
+	c.NowMs, c.follows = time.Now().UnixMilli(), map[board.UserID]board.GroupID{}
 	c.settings.Store(&board.SettingsRecord{Settings: board.DefaultSettings()})
 	c.show(nil)
 	return c
@@ -71,7 +72,7 @@ func (c *contest) startIn(dir string) (r *Ranker, stop func()) {
 	log := slog.New(slog.DiscardHandler)
 	r = NewRanker(RankerConfig{Store: c, Feed: c, Groups: c, Epoch: c.epoch, CacheDir: dir, Log: log})
 	stop = worker.NewGroup(log, nil).Start(r.Worker())
-	c.t.Cleanup(stop)
+	c.T.Cleanup(stop)
 	return r, stop
 }
 
@@ -123,9 +124,9 @@ type followRecord struct {
 }
 
 func (c *contest) follow(user board.UserID, id board.GroupID) {
-	c.nowMs++
+	c.NowMs++
 	c.follows[user] = id
-	record := followRecord{c.nowMs, map[board.UserID]board.GroupID{user: id}}
+	record := followRecord{c.NowMs, map[board.UserID]board.GroupID{user: id}}
 	c.Writer.Commit(store.Groups(), store.Row{Value: must(json.Marshal(record))})
 }
 
@@ -154,9 +155,9 @@ func (c *contest) BlockCounts(ctx context.Context) (map[board.BlockID]uint64, er
 }
 
 func (c *contest) ban(user board.UserID, untilMs int64) {
-	ctx := c.t.Context()
+	ctx := c.T.Context()
 	if err := store.IndexBans(ctx, c.Store, user); err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
 	c.banned[user] = untilMs
 	c.writeBan(user)
@@ -164,49 +165,51 @@ func (c *contest) ban(user board.UserID, untilMs int64) {
 
 // writeBan puts a user's ban into their row. storetest.Writer drops it with each placement.
 func (c *contest) writeBan(user board.UserID) {
-	row := must(store.ReadUserRow(c.t.Context(), c.Store, user))
+	row := must(store.ReadUserRow(c.T.Context(), c.Store, user))
 	row.BannedUntilMs = c.banned[user]
 	c.Writer.Commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
 }
 
 // unconfirm makes a user's row look as if their last placement had not reached its block yet. Then no link leads to it.
 func (c *contest) unconfirm(user board.UserID) {
-	row := must(store.ReadUserRow(c.t.Context(), c.Store, user))
-	last := must(readCommit(c.t.Context(), c.Store, row.LastApplied)).Placements[0]
+	row := must(store.ReadUserRow(c.T.Context(), c.Store, user))
+	last := must(readCommit(c.T.Context(), c.Store, row.LastApplied)).Placements[0]
 	row.Sequence, row.LastApplied = 0, last.UserPrevious
 	c.Writer.Commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
 }
 
 // wait lets the event's clock and the real one agree, at a time when the next request starts a round.
 func (c *contest) wait() {
-	time.Sleep(max(time.Until(time.UnixMilli(c.nowMs)), 0) + rankEvery + time.Millisecond)
-	c.nowMs = time.Now().UnixMilli()
+	time.Sleep(max(time.Until(time.UnixMilli(c.NowMs)), 0) + rankEvery + time.Millisecond)
+	c.NowMs = time.Now().UnixMilli()
 }
 
 // naiveCounts recounts the layers after a time.
 func (c *contest) naiveCounts(afterMs int64) (standing, placed map[string]int, tiles map[board.UserID][][2]int) {
 	standing, placed, tiles = map[string]int{}, map[string]int{}, map[board.UserID][][2]int{}
-	startMs := store.EventStartMs(c.jobs, c.nowMs) // an event begins with an empty board
-	public := slices.DeleteFunc(c.public(), func(l layer) bool { return l.atMs < startMs })
+	startMs := store.EventStartMs(c.Jobs, c.NowMs) // an event begins with an empty board
+	public := slices.DeleteFunc(c.Public(), func(l historytest.Layer) bool { return l.AtMs < startMs })
 	for i, l := range public {
-		if l.user == "" || l.atMs <= afterMs || c.banned[l.user] > c.nowMs {
+		if l.User == "" || l.AtMs <= afterMs || c.banned[l.User] > c.NowMs {
 			continue
 		}
-		placed[string(l.user)]++
-		covers := func(later layer) bool { return later.at == l.at && (later.user == "" || later.colour != l.colour) }
-		if colourAfter(public[:i], l.at) != l.colour && !slices.ContainsFunc(public[i+1:], covers) {
-			standing[string(l.user)]++
-			tiles[l.user] = append(tiles[l.user], [2]int{l.at.X, l.at.Y})
+		placed[string(l.User)]++
+		covers := func(later historytest.Layer) bool {
+			return later.At == l.At && (later.User == "" || later.Colour != l.Colour)
+		}
+		if colourAfter(public[:i], l.At) != l.Colour && !slices.ContainsFunc(public[i+1:], covers) {
+			standing[string(l.User)]++
+			tiles[l.User] = append(tiles[l.User], [2]int{l.At.X, l.At.Y})
 		}
 	}
 	return standing, placed, tiles
 }
 
 // colourAfter returns the colour that some layers give a tile.
-func colourAfter(layers []layer, at board.Point) (colour board.Colour) {
+func colourAfter(layers []historytest.Layer, at board.Point) (colour board.Colour) {
 	for _, l := range layers {
-		if l.at == at {
-			colour = l.colour
+		if l.At == at {
+			colour = l.Colour
 		}
 	}
 	return colour
@@ -248,13 +251,13 @@ func (c *contest) naiveLists(players map[string]int) board.TopLists {
 
 // compare checks the top lists and a user's scores against a naive recount.
 func (c *contest) compare(r *Ranker, user board.UserID) error {
-	top, own := must(r.Top(c.t.Context())), must(r.Own(c.t.Context(), board.OwnRanksQuery{User: user, WithTiles: true}))
+	top, own := must(r.Top(c.T.Context())), must(r.Own(c.T.Context(), board.OwnRanksQuery{User: user, WithTiles: true}))
 	group := *cmp.Or(own.Group, &board.GroupRanks{})
 	for _, got := range []struct {
 		afterMs       int64
 		top           board.PeriodRankings
 		player, group board.Scores
-	}{{0, top.Event, own.Event, group.Event}, {c.nowMs - hourMs, top.Hour, own.Hour, group.Hour}} {
+	}{{0, top.Event, own.Event, group.Event}, {c.NowMs - hourMs, top.Hour, own.Hour, group.Hour}} {
 		standing, placed, _ := c.naiveCounts(got.afterMs)
 		want := got
 		want.top = board.PeriodRankings{Players: len(placed), Standing: c.naiveLists(standing), Placed: c.naiveLists(placed)}
@@ -282,20 +285,20 @@ func (c *contest) compare(r *Ranker, user board.UserID) error {
 // playRandomly lets people place and change groups, and moderators work.
 func (c *contest) playRandomly(r *rand.Rand, people []board.UserID) {
 	for range 1 + r.IntN(8) {
-		c.nowMs += []int64{0, 0, 0, 0, hourMs / 7, hourMs / 3}[r.IntN(6)]
+		c.NowMs += []int64{0, 0, 0, 0, hourMs / 7, hourMs / 3}[r.IntN(6)]
 		user := people[r.IntN(len(people))]
-		c.paint(user, tilesOf(stage)[r.IntN(stage.Width*stage.Height)], board.Colour(r.IntN(4)))
+		c.Paint(user, historytest.TilesOf(stage)[r.IntN(stage.Width*stage.Height)], board.Colour(r.IntN(4)))
 		if c.writeBan(user); r.IntN(4) == 0 {
 			c.unconfirm(user)
 		}
 	}
 	if r.IntN(3) == 0 {
-		c.ban(people[r.IntN(len(people))], []int64{0, 0, c.nowMs + hourMs, board.BannedForever}[r.IntN(4)])
+		c.ban(people[r.IntN(len(people))], []int64{0, 0, c.NowMs + hourMs, board.BannedForever}[r.IntN(4)])
 	}
 	c.follow(people[r.IntN(len(people))], []board.GroupID{"reds", "reds", "blues", "greens", ""}[r.IntN(5)])
 	c.show([]ranking.Group{{ID: "reds"}, {ID: "blues"}, {ID: "greens"}}[r.IntN(2):])
 	if r.IntN(30) == 0 {
-		c.run(store.Job{Clears: true, Rect: stage, EndsEvent: 1 + len(NewRule(c.jobs).FinishedEvents())})
+		c.Run(store.Job{Clears: true, Rect: stage, EndsEvent: 1 + len(NewRule(c.Jobs).FinishedEvents())})
 	}
 	for range r.IntN(3) {
 		c.runRandomJob(r, people)
@@ -303,8 +306,8 @@ func (c *contest) playRandomly(r *rand.Rand, people []board.UserID) {
 }
 
 func (c *contest) runRandomJob(r *rand.Rand, people []board.UserID) {
-	if j := c.randomJob(r, people); j.Undoes == 0 || c.jobs[j.Undoes-1].EndsEvent == 0 {
-		c.run(j)
+	if j := c.RandomJob(r, people); j.Undoes == 0 || c.Jobs[j.Undoes-1].EndsEvent == 0 {
+		c.Run(j)
 	}
 }
 
@@ -357,7 +360,7 @@ func TestRankingsAgreeWithANaiveRecount(t *testing.T) {
 				err := errors.Join(c.compare(running, user), c.compare(restarted, user))
 				synctest.Wait() // for the saving
 				if stop(); err != nil {
-					t.Fatalf("seed %d, step %d: %v\njobs: %+v", seed, step, err, c.jobs)
+					t.Fatalf("seed %d, step %d: %v\njobs: %+v", seed, step, err, c.Jobs)
 				}
 			}
 		})
@@ -367,9 +370,9 @@ func TestRankingsAgreeWithANaiveRecount(t *testing.T) {
 // paintMany lets ann place in one block, and troll once in another.
 func (c *contest) paintMany(count int) {
 	for i := range count {
-		c.paint("ann", board.Point{X: i % 100, Y: 500}, 3)
+		c.Paint("ann", board.Point{X: i % 100, Y: 500}, 3)
 	}
-	c.paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
+	c.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
 }
 
 // Rankings must not burden a board on which nobody looks at them, and the usual rollback must not make the node read everybody's work again.
@@ -392,7 +395,7 @@ func TestRankerReadsOnlyWhatItNeeds(t *testing.T) {
 		if unasked, first, second := readsOf(func() { time.Sleep(time.Minute) }), readsOf(ask), readsOf(ask); unasked != 0 || first != 101 || second != 0 {
 			t.Errorf("read %d commits before any request, %d for the first, and %d for the second", unasked, first, second)
 		}
-		c.run(store.Job{Rect: everywhere, SinceMs: 1, Users: []board.UserID{"troll"}})
+		c.Run(store.Job{Rect: everywhere, SinceMs: 1, Users: []board.UserID{"troll"}})
 		if reads := readsOf(ask); reads > 10 {
 			t.Errorf("read %d commits after the rollback of one placement", reads)
 		}
@@ -415,11 +418,11 @@ func TestRankerDoesNotReadTheHistoryAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const old = 4 * commitsPerMark
 		c, dir := newContest(t), t.TempDir()
-		c.paint("troll", board.Point{X: 1, Y: 501}, 15)
-		c.paint("troll", board.Point{X: 2, Y: 501}, 15)
+		c.Paint("troll", board.Point{X: 1, Y: 501}, 15)
+		c.Paint("troll", board.Point{X: 2, Y: 501}, 15)
 		c.paintMany(old)
-		c.nowMs += 2 * clockMarginMs
-		c.paint("bob", board.Point{X: 3, Y: 501}, 15)
+		c.NowMs += 2 * ClockMarginMs
+		c.Paint("bob", board.Point{X: 3, Y: 501}, 15)
 		c.WriteSnapshots()
 		r, stop := c.startIn(dir)
 		restart := func() {
@@ -432,13 +435,13 @@ func TestRankerDoesNotReadTheHistoryAgain(t *testing.T) {
 			do          func()
 			least, most uint64
 		}{
-			{"first count", func() { bobMs = c.nowMs }, old, 2 * old},
+			{"first count", func() { bobMs = c.NowMs }, old, 2 * old},
 			{"restart", restart, 0, 10},
-			{"rollback of a user", func() { c.run(store.Job{Rect: everywhere, SinceMs: 1, Users: []board.UserID{"troll"}}) }, 0, 30},
+			{"rollback of a user", func() { c.Run(store.Job{Rect: everywhere, SinceMs: 1, Users: []board.UserID{"troll"}}) }, 0, 30},
 			{"restart with counts from before the first job", restart, 0, 30},
-			{"undo", func() { c.run(store.Job{Undoes: 1, Rect: everywhere}) }, 0, 30},
-			{"rollback of an area", func() { c.run(store.Job{Rect: board.Rect{X: 50, Y: 500, Width: 1, Height: 2}, SinceMs: 1}) }, 0, 50},
-			{"rollback of a period", func() { c.run(store.Job{Rect: board.Rect{Y: 500, Width: 10, Height: 2}, SinceMs: bobMs}) }, 0, 50},
+			{"undo", func() { c.Run(store.Job{Undoes: 1, Rect: everywhere}) }, 0, 30},
+			{"rollback of an area", func() { c.Run(store.Job{Rect: board.Rect{X: 50, Y: 500, Width: 1, Height: 2}, SinceMs: 1}) }, 0, 50},
+			{"rollback of a period", func() { c.Run(store.Job{Rect: board.Rect{Y: 500, Width: 10, Height: 2}, SinceMs: bobMs}) }, 0, 50},
 			{"restart after the jobs", restart, 0, 100},
 			{"nobody asks for a while", func() { c.paintMany(100); c.wait(); time.Sleep(2 * keepUpEvery) }, 0, 0},
 			{"another epoch", func() { c.epoch++; restart() }, old, 2 * old},
@@ -461,7 +464,7 @@ func TestSavedCountsOfAnotherHistoryAreNotUsed(t *testing.T) {
 	for _, user := range []board.UserID{"ann", "bob"} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newContest(t)
-			c.paint(user, board.Point{}, 3)
+			c.Paint(user, board.Point{}, 3)
 			r, _ := c.startIn(dir)
 			if err := c.compare(r, user); err != nil {
 				t.Error(err)
@@ -477,11 +480,11 @@ func TestRankerFollowsJobsThatAreHardToSee(t *testing.T) {
 		c, at := newContest(t), board.Point{X: stage.X, Y: stage.Y}
 		r := c.start(t.Context())
 		for i, step := range []func(){
-			func() { c.paint("bob", at, 3); c.paint("ann", at, 0); c.nowMs += 2 * clockMarginMs },
-			func() { c.run(store.Job{Clears: true, Rect: stage}) },
-			func() { c.run(store.Job{Rect: stage, SinceMs: c.jobs[0].AtMs}) },
+			func() { c.Paint("bob", at, 3); c.Paint("ann", at, 0); c.NowMs += 2 * ClockMarginMs },
+			func() { c.Run(store.Job{Clears: true, Rect: stage}) },
+			func() { c.Run(store.Job{Rect: stage, SinceMs: c.Jobs[0].AtMs}) },
 			func() {
-				c.midRound <- func() { c.run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{"ann"}}) }
+				c.midRound <- func() { c.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{"ann"}}) }
 			},
 		} {
 			step()
@@ -498,13 +501,13 @@ func TestSavedCountsNeverShowWhatWasRemoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, dir := newContest(t), t.TempDir()
 		for x := range 5 {
-			c.paint("troll", board.Point{X: x * board.BlockSize}, 3)
+			c.Paint("troll", board.Point{X: x * board.BlockSize}, 3)
 		}
 		r, stop := c.startIn(dir)
 		must(r.Top(t.Context()))
 		synctest.Wait()
 		stop()
-		c.run(store.Job{Rect: everywhere, SinceMs: 1, Users: []board.UserID{"troll"}})
+		c.Run(store.Job{Rect: everywhere, SinceMs: 1, Users: []board.UserID{"troll"}})
 		c.readTime.Store(int64(recountSlice / 2))
 		r, _ = c.startIn(dir)
 		top := must(r.Top(t.Context()))
@@ -574,29 +577,29 @@ func TestImportedPicturesAndAreasCountForNobody(t *testing.T) {
 func TestRepeatingAColourTakesNoTile(t *testing.T) {
 	at := board.Point{X: stage.X, Y: stage.Y}
 	rollBack := func(c *contest, user board.UserID) {
-		c.run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{user}})
+		c.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{user}})
 	}
 	for name, test := range map[string]struct {
 		between, after func(*contest)
 		event, hour    string // who has the tile
 	}{
 		"at once":            {event: "artist", hour: "artist"},
-		"hours later":        {between: func(c *contest) { c.nowMs += 2 * hourMs }, event: "artist"},
-		"as a repair":        {between: func(c *contest) { c.paint("troll", at, 1) }, event: "copier", hour: "copier"},
+		"hours later":        {between: func(c *contest) { c.NowMs += 2 * hourMs }, event: "artist"},
+		"as a repair":        {between: func(c *contest) { c.Paint("troll", at, 1) }, event: "copier", hour: "copier"},
 		"artist rolled back": {after: func(c *contest) { rollBack(c, "artist") }, event: "copier", hour: "copier"},
 		"copier rolled back": {after: func(c *contest) { rollBack(c, "copier") }, event: "artist", hour: "artist"},
 		"after a clear that had skipped the tile": {event: "copier", hour: "copier", between: func(c *contest) {
-			c.paint("troll", at, 0)
-			c.run(store.Job{Clears: true, Rect: stage})
+			c.Paint("troll", at, 0)
+			c.Run(store.Job{Clears: true, Rect: stage})
 			rollBack(c, "troll")
 		}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newContest(t)
-			if c.paint("artist", at, 5); test.between != nil {
+			if c.Paint("artist", at, 5); test.between != nil {
 				test.between(c)
 			}
-			if c.paint("copier", at, 5); test.after != nil {
+			if c.Paint("copier", at, 5); test.after != nil {
 				test.after(c)
 			}
 			c.wait()

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
@@ -21,8 +19,16 @@ type Reader interface {
 	Head(ctx context.Context, p store.Partition) (store.Head, error)
 }
 
-// blocksOf returns the blocks that overlap a valid rectangle.
-func blocksOf(ctx context.Context, j Reader, r board.Rect) ([]board.BlockID, error) {
+// Store is the part of a store that is needed to write what is derived from the journals: checkpoints and the event stream.
+type Store interface {
+	Reader
+	store.CommitWriter
+	Health(ctx context.Context) store.Health
+	Capabilities() store.Capabilities
+}
+
+// BlocksOf returns the blocks that overlap a valid rectangle.
+func BlocksOf(ctx context.Context, j Reader, r board.Rect) ([]board.BlockID, error) {
 	if !r.Valid() {
 		return nil, fmt.Errorf("history: the rectangle (%d,%d %dx%d) does not lie within 0..%d", r.X, r.Y, r.Width, r.Height, board.SideMax-1)
 	}
@@ -101,19 +107,5 @@ const (
 
 // forUsers calls read with the numbers from 0 to count-1, in parallel if there are many. It stops after an error.
 func forUsers(count int, read func(i int) error) error {
-	return inParallel(min(1+count/usersPerReader, readersMax), count, read)
-}
-
-// inParallel calls read with the numbers from 0 to count-1, on up to limit goroutines. It stops after an error.
-func inParallel(limit, count int, read func(i int) error) error {
-	readers, failed := errgroup.WithContext(context.Background())
-	readers.SetLimit(limit)
-	for i := 0; i < count && failed.Err() == nil; i++ {
-		if limit > 1 {
-			readers.Go(func() error { return worker.Catch(func() error { return read(i) }) })
-		} else if err := read(i); err != nil { // without a goroutine, so that the simulation stays deterministic
-			return err
-		}
-	}
-	return readers.Wait()
+	return worker.InParallel(min(1+count/usersPerReader, readersMax), count, read)
 }

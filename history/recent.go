@@ -61,7 +61,7 @@ func (r *Recent) Read(ctx context.Context, nowMs int64) (board.RecentChanges, er
 	for _, c := range r.changes {
 		if rule.reverted(c.User, c.Tile, c.AtMs) {
 			recent.RolledBack = append(recent.RolledBack, c)
-		} else if !rule.cleared(c.Tile, c.AtMs) {
+		} else if !rule.Cleared(c.Tile, c.AtMs) {
 			recent.Changes = append(recent.Changes, c)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"container/heap"
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -79,6 +80,30 @@ func (v *versionHeap) readBack(
 	}
 }
 
+// WalkTiles reads the histories of some tiles of a block together, each from its newest placement back. newest has the commit of that
+// placement for each tile, and WalkTiles empties it. visit gets each placement with its commit, and reports whether the tile's previous one is needed.
+func WalkTiles(ctx context.Context, st store.Journals, b board.BlockID, newest map[board.Point]uint64, visit func(*board.Placement, uint64) bool) error {
+	toRead := versionHeap(slices.Collect(maps.Values(newest)))
+	err := toRead.readBack(ctx, st, b, func(commit *store.BlockCommit, version uint64) error {
+		for i := range slices.Backward(commit.Placements) {
+			p := &commit.Placements[i]
+			if newest[p.Point()] != version {
+				continue
+			}
+			delete(newest, p.Point())
+			if visit(p, version) && p.PreviousVersion != 0 {
+				newest[p.Point()] = p.PreviousVersion
+				heap.Push(&toRead, p.PreviousVersion)
+			}
+		}
+		return nil
+	})
+	if err == nil && len(newest) > 0 {
+		return errBrokenLink
+	}
+	return err
+}
+
 // read reads the block's journal until the colours of all tiles are known.
 func (w *tileWalk) read(ctx context.Context, st store.Journals, b board.BlockID) error {
 	for _, t := range w.tiles {
@@ -114,7 +139,7 @@ func (w *tileWalk) readBack(commit *store.BlockCommit, version uint64) {
 				continue
 			}
 			colour = 0
-		} else if t.overwritten && w.rule.cleared(at, p.AtMs) {
+		} else if t.overwritten && w.rule.Cleared(at, p.AtMs) {
 			colour = 0
 		}
 		delete(w.tiles, at)

@@ -76,8 +76,8 @@ func newRule(jobs []store.Job, rect board.Rect) *Rule {
 	return r
 }
 
-// within returns a copy that is valid only for the tiles of a rectangle, and faster there.
-func (r *Rule) within(rect board.Rect) *Rule {
+// Within returns a copy that is valid only for the tiles of a rectangle, and faster there.
+func (r *Rule) Within(rect board.Rect) *Rule {
 	outside := func(j *store.Job) bool { return !j.Rect.Overlaps(rect) }
 	part := *r
 	part.ofAll = slices.DeleteFunc(slices.Clone(r.ofAll), outside)
@@ -85,6 +85,12 @@ func (r *Rule) within(rect board.Rect) *Rule {
 	maps.DeleteFunc(part.clears, func(_ uint64, j *store.Job) bool { return outside(j) })
 	return &part
 }
+
+// Jobs returns all jobs, oldest first. The caller must not change them.
+func (r *Rule) Jobs() []store.Job { return r.jobs }
+
+// Original returns the rollback, clear or stamp at the start of a job's chain of undos, or nil if a job of the chain is missing.
+func (r *Rule) Original(number uint64) *store.Job { return original(r.jobs, number) }
 
 // Version returns a number that grows with each change of the rule. It is the same on all nodes, because jobs are never deleted.
 func (r *Rule) Version() int { return len(r.jobs) }
@@ -108,13 +114,13 @@ func (r *Rule) reverted(user board.UserID, at board.Point, atMs int64) bool {
 	return slices.ContainsFunc(r.ofAll, covers) || slices.ContainsFunc(r.ofUser[user], covers)
 }
 
-// cleared reports whether the tile was cleared at or after atMs, by a clear that was neither undone nor rolled back.
-func (r *Rule) cleared(at board.Point, atMs int64) bool {
-	return r.nextClearMs(at, atMs) != math.MaxInt64
+// Cleared reports whether the tile was cleared at or after atMs, by a clear that was neither undone nor rolled back.
+func (r *Rule) Cleared(at board.Point, atMs int64) bool {
+	return r.NextClearMs(at, atMs) != math.MaxInt64
 }
 
-// nextClearMs returns the time of the first such clear, or math.MaxInt64.
-func (r *Rule) nextClearMs(at board.Point, atMs int64) int64 {
+// NextClearMs returns the time of the first such clear, or math.MaxInt64.
+func (r *Rule) NextClearMs(at board.Point, atMs int64) int64 {
 	first := int64(math.MaxInt64)
 	for _, c := range r.clears {
 		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.reverted("", at, c.AtMs) {

@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// ruleMaxAge is how long a node uses a Rule before it checks for new jobs. So a rollback can take that long to hide anything.
-const ruleMaxAge = 250 * time.Millisecond
+// RuleMaxAge is how long a node uses a Rule before it checks for new jobs. So a rollback can take that long to hide anything.
+const RuleMaxAge = 250 * time.Millisecond
 
 // RuleCache keeps the Rule of a running board current. It reads the store only when somebody asks. It is safe for concurrent use.
 type RuleCache struct {
@@ -25,9 +25,9 @@ type RuleCache struct {
 // NewRuleCache returns the RuleCache of the board in a store.
 func NewRuleCache(st Reader) *RuleCache { return &RuleCache{store: st, lock: make(chan struct{}, 1)} }
 
-// Current returns a rule that includes every job that is older than ruleMaxAge. An error wraps board.ErrRollbacksUnknown.
+// Current returns a rule that includes every job that is older than RuleMaxAge. An error wraps board.ErrRollbacksUnknown.
 func (c *RuleCache) Current(ctx context.Context) (*Rule, error) {
-	return c.checkedAfter(ctx, time.Now().Add(-ruleMaxAge))
+	return c.checkedAfter(ctx, time.Now().Add(-RuleMaxAge))
 }
 
 // Including is like Current. If a job has written the placement, the rule also includes that job.

@@ -59,7 +59,7 @@ func (t *tally) begin(ctx context.Context, rule *Rule) error {
 
 // listBlocks adds the blocks of the store. The feed does not know those outside a board that has shrunk.
 func (t *tally) listBlocks(ctx context.Context) error {
-	ids, err := blocksOf(ctx, t.store, everywhere)
+	ids, err := BlocksOf(ctx, t.store, everywhere)
 	for _, id := range ids {
 		if t.blocks[id] == nil {
 			t.blocks[id] = &tallied{}
@@ -100,7 +100,7 @@ func (t *tally) read(ctx context.Context, id board.BlockID) (err error) {
 		}
 		b.Next = b.First
 	}
-	rule := t.rule.within(id.Rect())
+	rule := t.rule.Within(id.Rect())
 	for commit, err := range store.ScanCommits(ctx, t.store, id, b.Next) {
 		if err == nil {
 			err = t.pause(ctx)
@@ -180,7 +180,7 @@ func (t *tally) follow(ctx context.Context, groups RankerGroups, closedMs int64)
 // judge says how a placement counts in rankings.
 func (r *Rule) judge(p *board.Placement) ranking.Placement {
 	judged := ranking.Placement{At: p.Point(), AtMs: p.AtMs, Colour: p.Colour, Hidden: !r.Public(p)}
-	judged.Cleared = r.cleared(judged.At, p.AtMs)
+	judged.Cleared = r.Cleared(judged.At, p.AtMs)
 	if ByPlayer(p) {
 		judged.User = p.User
 	}

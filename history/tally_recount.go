@@ -71,7 +71,7 @@ func (t *tally) markArea(j *store.Job, rule *Rule) {
 		return other.Clears && other.AtMs >= j.SinceMs && other.AtMs <= j.EndMs()
 	})
 	for id, b := range t.blocks {
-		area := staleArea{j.Rect.Intersect(id.Rect()), b.versionAt(fromMs - clockMarginMs), allTiles}
+		area := staleArea{j.Rect.Intersect(id.Rect()), b.versionAt(fromMs - ClockMarginMs), allTiles}
 		if j.Rect.Overlaps(id.Rect()) && b.Next > b.First && (allTiles || area.from < b.Next) {
 			r := t.staleBlock(id)
 			r.areas = append(r.areas, area)
@@ -122,7 +122,7 @@ func (t *tally) recountOne(ctx context.Context) error {
 	id := t.stale[0]
 	b := t.blocks[id]
 	w := &ownerWalk{
-		block: b, oldRule: b.recount.rule.within(id.Rect()), rule: t.rule.within(id.Rect()),
+		block: b, oldRule: b.recount.rule.Within(id.Rect()), rule: t.rule.Within(id.Rect()),
 		tiles: map[board.Point]*ownerSearch{}, toRead: slices.Clone(b.recount.commits), correction: t.counts.Correct(id),
 	}
 	state, _, err := store.ReplayBlock(ctx, t.store, id)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
@@ -46,7 +47,7 @@ type Library struct {
 	dir    string
 	epoch  uint64
 	store  store.Store
-	past   *history.Past // draws the films
+	past   *past.Past // draws the films
 	rules  *history.RuleCache
 
 	groups      Groups
@@ -88,7 +89,7 @@ type build struct {
 
 // NewLibrary returns the library of the board with this epoch.
 // It deletes the files of boards that a reset or a restore has replaced.
-func NewLibrary(dir string, epoch uint64, st store.Store, past *history.Past, corrections Corrections, groups Groups) *Library {
+func NewLibrary(dir string, epoch uint64, st store.Store, boards *past.Past, corrections Corrections, groups Groups) *Library {
 	files, _ := filepath.Glob(filepath.Join(dir, "event-*-????????????????-*.zip"))
 	for _, file := range files {
 		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", epoch)) {
@@ -98,7 +99,7 @@ func NewLibrary(dir string, epoch uint64, st store.Store, past *history.Past, co
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Library{
 		ctx: ctx, cancel: cancel, dir: dir, epoch: epoch,
-		store: st, past: past, rules: history.NewRuleCache(st), corrections: corrections,
+		store: st, past: boards, rules: history.NewRuleCache(st), corrections: corrections,
 		groups: groups, indexes: map[int]*index{},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
@@ -18,14 +19,14 @@ import (
 // exporter implements admin.Exporter on the node's store.
 type exporter struct {
 	store  store.Store
-	past   *history.Past
+	past   *past.Past
 	names  *people.Service
 	memory memlimit.Limit
 }
 
 // NewExporter returns the exporter for the downloads that a running node serves.
-func NewExporter(st store.Store, past *history.Past, names *people.Service, memory memlimit.Limit) admin.Exporter {
-	return exporter{st, past, names, memory}
+func NewExporter(st store.Store, boards *past.Past, names *people.Service, memory memlimit.Limit) admin.Exporter {
+	return exporter{st, boards, names, memory}
 }
 
 // enlargedSideMax is the longest side of an enlarged picture or film, in pixels. A scale that exceeds it is refused.

@@ -21,7 +21,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -88,7 +88,7 @@ func (c *ImportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	start := time.Now()
 	report, err := archive.Import(ctx, st, config)
 	if err == nil {
-		_ = history.WriteCheckpoints(ctx, st, c.cacheDir()) // the board is complete; a node writes any checkpoints that are missing
+		_ = past.WriteCheckpoints(ctx, st, c.cacheDir()) // the board is complete; a node writes any checkpoints that are missing
 	}
 	bar.clear()
 	if err = errors.Join(err, st.Close()); err != nil {

@@ -1,8 +1,9 @@
-package history
+package past
 
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -10,18 +11,21 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/historytest"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
 
 // newTestPast returns the Past of a 200x200 board that shrinks to 150x150 at 20,000 ms. Its clock is fixed at nowMs.
-func newTestPast(st Store, nowMs int64) *Past {
+func newTestPast(st history.Store, nowMs int64) *Past {
 	first := board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: 500}
 	first.Width, first.Height = 200, 200
 	second := first
 	second.Width, second.Height, second.AtMs = 150, 150, 20_000
-	p := NewPast(st, func(context.Context) ([]board.SettingsRecord, error) {
+	p := New(st, func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{first, second}, nil
 	}, "", 0)
 	p.now = func() time.Time { return time.UnixMilli(nowMs) }
@@ -50,7 +54,7 @@ func publicAt(ctx context.Context, p *Past, atMs int64) (*board.PastBoard, error
 
 // TestPastBoards compares boards at several times with a replay (I6).
 func TestPastBoards(t *testing.T) {
-	st, placements := mem.New(), randomPlacements(3000)
+	st, placements := mem.New(), historytest.RandomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
 	p := newTestPast(st, 10_000_000)
 	for _, atMs := range []int64{0, 999, 1500, 15_000, 25_000, 1e9} {
@@ -62,7 +66,7 @@ func TestPastBoards(t *testing.T) {
 		if atMs >= 20_000 {
 			side = 150
 		}
-		want := NewPicture(board.Rect{Width: side, Height: side})
+		want := history.NewPicture(board.Rect{Width: side, Height: side})
 		sequences := map[board.ChunkID]uint64{}
 		for i := range placements {
 			if q := &placements[i]; q.AtMs <= atMs {
@@ -70,7 +74,7 @@ func TestPastBoards(t *testing.T) {
 				sequences[q.Chunk] = q.Sequence
 			}
 		}
-		have := NewPicture(want.Rect)
+		have := history.NewPicture(want.Rect)
 		for i, c := range got.Chunks {
 			if c.Sequence != sequences[c.Chunk] || i > 0 && got.Chunks[i-1].Chunk >= c.Chunk {
 				t.Errorf("at %d: chunk %d has sequence %d, want %d, in order", atMs, c.Chunk, c.Sequence, sequences[c.Chunk])
@@ -88,7 +92,7 @@ func TestPastBoards(t *testing.T) {
 // TestCheckpointsAgreeWithTheJournals asks for boards in any order while the journals grow, with some placements committed
 // very late, and compares each with a replay (I6). Three nodes answer in turn: one restarts, and one cannot write.
 func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
-	st, all := mem.New(), randomPlacements(6000)
+	st, all := mem.New(), historytest.RandomPlacements(6000)
 	r := rand.New(rand.NewPCG(3, 4))
 	for i := range all {
 		if r.IntN(50) == 0 {
@@ -97,7 +101,7 @@ func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 	}
 	nodes, cacheDir := []*Past{pastWithStep(readOnlyStore{st}, 16), pastWithStep(st, 16), nil}, t.TempDir()
 	for done := 0; done < len(all); done += 1500 {
-		commitEach(t, st, all[done:done+1500])
+		historytest.CommitEach(t, st, all[done:done+1500])
 		nodes[2] = pastWithFiles(st, 16, cacheDir)
 		for n := range 30 {
 			p := nodes[n%len(nodes)]
@@ -127,26 +131,26 @@ func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 			}
 		}
 	}
-	if n := len(nodes[0].timelines[0].segments); n < 20 {
+	if n := len(nodes[0].blocks[0].segments); n < 20 {
 		t.Errorf("only %d checkpoints were used", n)
 	}
 }
 
-type readOnlyStore struct{ Store }
+type readOnlyStore struct{ history.Store }
 
 func (readOnlyStore) Commit(context.Context, *store.Commit) (store.Result, error) {
 	return store.Result{}, store.ErrFull
 }
 
-func pastWithStep(st Store, step int) *Past {
+func pastWithStep(st history.Store, step int) *Past {
 	p := newTestPast(st, 10_000_000)
 	p.step = step
 	return p
 }
 
-func pastWithFiles(st Store, step int, cacheDir string) *Past {
+func pastWithFiles(st history.Store, step int, cacheDir string) *Past {
 	p := pastWithStep(st, step)
-	p.files = newPastFiles(st, cacheDir, 1)
+	p.files = newFiles(st, cacheDir, 1)
 	return p
 }
 
@@ -155,10 +159,10 @@ func pastWithFiles(st Store, step int, cacheDir string) *Past {
 func TestPastBoardsOfALongHistory(t *testing.T) {
 	const step, blocks, placements = 64, 4, 20_000
 	st, cacheDir := &storetest.CountingStore{Store: mem.New()}, t.TempDir()
-	storetest.CommitPlacements(t, st, randomPlacements(placements))
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(placements))
 	must(publicAt(t.Context(), pastWithStep(st, step), 0))
 	synctest.Test(t, func(t *testing.T) {
-		startWorker(t.Context(), pastWithFiles(st, step, cacheDir).Worker(func() bool { return true }))
+		defer worker.NewGroup(slog.New(slog.DiscardHandler), nil).Start(pastWithFiles(st, step, cacheDir).Worker(func() bool { return true }))()
 		time.Sleep(checkpointInterval + time.Second)
 	})
 	restarted := pastWithFiles(st, step, cacheDir)
@@ -181,9 +185,9 @@ func TestOnlyTheNodeThatRunsJobsCatchesUpEveryRound(t *testing.T) {
 		runsJobs, want bool
 	}{{0, false, true}, {checkpointInterval, false, false}, {readAheadInterval, false, true}, {checkpointInterval, true, true}} {
 		now, runsJobs = now.Add(step.after), step.runsJobs
-		before := p.horizon.Load()
+		before := p.watermark.Load()
 		must(0, round(t.Context()))
-		if caughtUp := p.horizon.Load() != before; caughtUp != step.want {
+		if caughtUp := p.watermark.Load() != before; caughtUp != step.want {
 			t.Errorf("step %d: caught up: %v, want %v", i, caughtUp, step.want)
 		}
 	}
@@ -192,15 +196,15 @@ func TestOnlyTheNodeThatRunsJobsCatchesUpEveryRound(t *testing.T) {
 // TestPastOfALargeBoard: an area costs only the journals of its blocks, and the background work covers all of them.
 func TestPastOfALargeBoard(t *testing.T) {
 	st := mem.New()
-	storetest.CommitPlacements(t, st, randomPlacements(10))
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(10))
 	large := board.SettingsRecord{Settings: board.DefaultSettings()}
 	large.Width = 10_000
-	p := NewPast(st, func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0)
-	if _, err := p.BoardAt(t.Context(), 5000, board.Rect{X: 500, Width: 500, Height: 500}, func(board.PastChunk) {}); err != nil || len(p.timelines) != 0 {
-		t.Errorf("%d blocks were read for an empty area, %v", len(p.timelines), err)
+	p := New(st, func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0)
+	if _, err := p.BoardAt(t.Context(), 5000, board.Rect{X: 500, Width: 500, Height: 500}, func(board.PastChunk) {}); err != nil || len(p.blocks) != 0 {
+		t.Errorf("%d blocks were read for an empty area, %v", len(p.blocks), err)
 	}
-	if err := p.catchUp(t.Context()); err != nil || len(p.timelines) != len(must(st.Blocks(t.Context()))) || len(p.windows) != 0 {
-		t.Errorf("%d blocks and %d heat maps are kept current, %v", len(p.timelines), len(p.windows), err)
+	if err := p.catchUp(t.Context()); err != nil || len(p.blocks) != len(must(st.Blocks(t.Context()))) {
+		t.Errorf("%d blocks are kept current, %v", len(p.blocks), err)
 	}
 	if first, last, ok, err := p.Span(t.Context()); err != nil || !ok || first > last || first < 1000 {
 		t.Errorf("from %d to %d, %v, %v", first, last, ok, err)
@@ -239,7 +243,7 @@ func TestSettledBoards(t *testing.T) {
 
 func TestWriteCheckpointsCoversEveryBlock(t *testing.T) {
 	st := mem.New()
-	storetest.CommitPlacements(t, st, randomPlacements(6*checkpointStep)) // in four blocks
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(6*checkpointStep)) // in four blocks
 	cacheDir, meta := t.TempDir(), store.Meta{Format: store.FormatVersion, Shards: board.Shards, Epoch: 1}
 	if err := errors.Join(st.Create(t.Context(), meta), WriteCheckpoints(t.Context(), st, cacheDir)); err != nil {
 		t.Fatal(err)
@@ -250,8 +254,22 @@ func TestWriteCheckpointsCoversEveryBlock(t *testing.T) {
 		}
 	}
 	files := filesIn(cacheDir)
-	newPastFiles(st, cacheDir, meta.Epoch+1)
+	newFiles(st, cacheDir, meta.Epoch+1)
 	if left := filesIn(cacheDir); len(files) != 8 || len(left) != 0 {
 		t.Errorf("got %v, and %v after a restore; want a clip and an index for each block, and then nothing", files, left)
+	}
+}
+
+func TestLastHourIsCountedInAdvance(t *testing.T) {
+	st := &storetest.CountingStore{Store: mem.New()}
+	storetest.CommitPlacements(t, st, historytest.RandomPlacements(2000))
+	past := newTestPast(st, hourMs)
+	if err := past.catchUp(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	st.Reads = 0
+	heat, err := past.Heat(t.Context(), 500, hourMs+500, board.Rect{Width: 150, Height: 150}, 1)
+	if err != nil || slices.Max(heat.Counts) == 0 || st.Reads > 10 {
+		t.Errorf("the first request took %d reads (%v)", st.Reads, err)
 	}
 }

@@ -1,4 +1,4 @@
-package history
+package past
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"sort"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
 )
 
@@ -75,15 +76,15 @@ func (s staleTiles) add(tile blockTile, fromMs int64) {
 }
 
 // publicAt is like at, without what the rule hides. The sequences stay those of the actual board.
-func (t *timeline) publicAt(ctx context.Context, scopes *scopeCache, atMs int64) (*blockChunks, error) {
-	if err := t.updatePatches(ctx, scopes); err != nil {
+func (b *block) publicAt(ctx context.Context, affected *affectedCache, atMs int64) (*blockChunks, error) {
+	if err := b.updatePatches(ctx, affected); err != nil {
 		return nil, err
 	}
-	chunks, err := t.at(ctx, atMs)
+	chunks, err := b.at(ctx, atMs)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range t.patches.List {
+	for _, p := range b.patches.List {
 		if chunk := chunks[p.Tile.chunk()]; chunk != nil && p.includes(atMs) {
 			chunk.Tiles[p.Tile.tile()] = p.Colour
 		}
@@ -93,77 +94,77 @@ func (t *timeline) publicAt(ctx context.Context, scopes *scopeCache, atMs int64)
 
 // updatePatches brings the patches up to date with the jobs, and with the commits that update has read.
 // After an error they are as before.
-func (t *timeline) updatePatches(ctx context.Context, scopes *scopeCache) error {
-	// The rule is read after the commits. So if it lacks a job, that job's scope will be found later, and include them.
-	rule, err := scopes.rules.Current(ctx)
-	if err != nil || len(rule.jobs) == 0 {
+func (b *block) updatePatches(ctx context.Context, affected *affectedCache) error {
+	// The rule is read after the commits. So if it lacks a job, what that job affects is found later, and includes them.
+	rule, err := affected.rules.Current(ctx)
+	if err != nil || len(rule.Jobs()) == 0 {
 		return err
 	}
-	old := t.patches
-	if old.Jobs == 0 || old.Jobs > len(rule.jobs) || old.LastJob != idOf(&rule.jobs[old.Jobs-1]) {
-		old = blockPatches{Version: t.versionBefore(scopes.completeBefore())}
+	old := b.patches
+	if old.Jobs == 0 || old.Jobs > len(rule.Jobs()) || old.LastJob != idOf(&rule.Jobs()[old.Jobs-1]) {
+		old = blockPatches{Version: b.versionBefore(affected.completeBefore())}
 	}
-	if old.Jobs == len(rule.jobs) && old.Version == t.tail.Version {
+	if old.Jobs == len(rule.Jobs()) && old.Version == b.tail.Version {
 		return nil
 	}
 	list, stale := slices.Clone(old.List), staleTiles{}
 	if old.Version > 0 { // otherwise followCommits sees every placement
-		if err := t.findStale(ctx, scopes, rule, old, stale); err != nil {
+		if err := b.findStale(ctx, affected, rule, old, stale); err != nil {
 			return err
 		}
 	}
-	local := rule.within(t.block.Rect())
-	if err := t.followCommits(ctx, local, old.Version, list, stale); err != nil {
+	local := rule.Within(b.id.Rect())
+	if err := b.followCommits(ctx, local, old.Version, list, stale); err != nil {
 		return err
 	}
 	if len(stale) > 0 {
-		if list, err = t.recompute(ctx, local, list, stale); err != nil {
-			return fmt.Errorf("%v: %w", store.Block(t.block), err)
+		if list, err = b.recompute(ctx, local, list, stale); err != nil {
+			return fmt.Errorf("%v: %w", store.Block(b.id), err)
 		}
 	}
-	t.patches = blockPatches{
+	b.patches = blockPatches{
 		List:    slices.DeleteFunc(list, func(p patch) bool { return p.FromMs >= p.ToMs }),
-		Version: t.tail.Version, Jobs: len(rule.jobs), LastJob: idOf(&rule.jobs[len(rule.jobs)-1]),
+		Version: b.tail.Version, Jobs: len(rule.Jobs()), LastJob: idOf(&rule.Jobs()[len(rule.Jobs())-1]),
 	}
-	t.unsaved = t.unsaved || old.Jobs != len(rule.jobs) || len(stale) > 0
+	b.unsaved = b.unsaved || old.Jobs != len(rule.Jobs()) || len(stale) > 0
 	return nil
 }
 
 // findStale adds the tiles that the rule's new jobs may change.
-func (t *timeline) findStale(ctx context.Context, scopes *scopeCache, rule *Rule, old blockPatches, stale staleTiles) error {
+func (b *block) findStale(ctx context.Context, affected *affectedCache, rule *history.Rule, old blockPatches, stale staleTiles) error {
 	var state *store.BlockState
-	for i := old.Jobs; i < len(rule.jobs); i++ {
-		job := &rule.jobs[i]
-		if job.Undoes == 0 && !job.Rect.Overlaps(t.block.Rect()) {
+	for i := old.Jobs; i < len(rule.Jobs()); i++ {
+		job := &rule.Jobs()[i]
+		if job.Undoes == 0 && !job.Rect.Overlaps(b.id.Rect()) {
 			continue
 		}
-		s, err := scopes.of(ctx, rule, job)
+		s, err := affected.of(ctx, rule, job)
 		if err != nil {
 			return err
 		}
-		for _, covered := range s.placements[t.block] {
-			stale.add(covered.tile, covered.atMs)
+		for _, covered := range s.Placements[b.id] {
+			stale.add(blockTileOf(covered.At), covered.AtMs)
 		}
-		if !s.area.Overlaps(t.block.Rect()) {
+		if !s.Area.Overlaps(b.id.Rect()) {
 			continue
 		}
 		for _, p := range old.List {
-			if p.ToMs >= s.fromMs && s.area.Contains(p.Tile.point(t.block)) {
-				stale.add(p.Tile, s.fromMs)
+			if p.ToMs >= s.FromMs && s.Area.Contains(p.Tile.point(b.id)) {
+				stale.add(p.Tile, s.FromMs)
 			}
 		}
 		if job.Undoes == 0 && job.Paints() {
 			continue // it hides nothing, but a clear may end a patch
 		}
 		if state == nil {
-			if state, _, err = store.ReplayBlock(ctx, t.store, t.block); err != nil {
+			if state, _, err = store.ReplayBlock(ctx, b.store, b.id); err != nil {
 				return err
 			}
 		}
-		before := t.versionBefore(s.fromMs)
+		before := b.versionBefore(s.FromMs)
 		for tile := range blockTile(board.BlockChunks * board.ChunkTiles) {
-			if newestVersion(state, tile) > before && s.area.Contains(tile.point(t.block)) {
-				stale.add(tile, s.fromMs)
+			if newestVersion(state, tile) > before && s.Area.Contains(tile.point(b.id)) {
+				stale.add(tile, s.FromMs)
 			}
 		}
 	}
@@ -179,8 +180,8 @@ func newestVersion(state *store.BlockState, tile blockTile) uint64 {
 }
 
 // followCommits applies the commits after a version to the patches, and adds the tiles that need a new patch.
-func (t *timeline) followCommits(ctx context.Context, rule *Rule, after uint64, list patches, stale staleTiles) error {
-	return t.eachPlacement(ctx, after, t.tail.Version, func(p *board.Placement) {
+func (b *block) followCommits(ctx context.Context, rule *history.Rule, after uint64, list patches, stale staleTiles) error {
+	return b.eachPlacement(ctx, after, b.tail.Version, func(p *board.Placement) {
 		tile := blockTileOf(p.Point())
 		if rule.Public(p) {
 			list.end(tile, p.AtMs)
@@ -188,7 +189,7 @@ func (t *timeline) followCommits(ctx context.Context, rule *Rule, after uint64, 
 		}
 		// Most hidden placements are the writes of a rollback, on a tile whose patch already lasts.
 		lasting := list.find(tile, p.AtMs)
-		if lasting == nil || lasting.ToMs != math.MaxInt64 || rule.cleared(p.Point(), p.AtMs) {
+		if lasting == nil || lasting.ToMs != math.MaxInt64 || rule.Cleared(p.Point(), p.AtMs) {
 			stale.add(tile, p.AtMs)
 		}
 	})

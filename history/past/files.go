@@ -1,4 +1,4 @@
-package history
+package past
 
 import (
 	"bytes"
@@ -11,29 +11,30 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
 )
 
-// pastFormat is part of each file's checksum. Raise it when the content of the files changes, or what Rule hides.
-const pastFormat = 1
+// fileFormat is part of each file's checksum. Raise it when the content of the files changes, or what history.Rule hides.
+const fileFormat = 1
 
-// pastFiles keeps clips and indexes in the node's cache folder, in a folder for each block. They are derived from
+// files keeps clips and indexes in the node's cache folder, in a folder for each block. They are derived from
 // the store, so a file that is missing, damaged or out of date only costs time. Writes are therefore not synced.
-type pastFiles struct {
-	store Store
+type files struct {
+	store history.Store
 	dir   string // empty: nothing is kept
 	epoch uint64
 }
 
-// pastFile identifies a file.
-type pastFile struct {
+// fileID identifies a file.
+type fileID struct {
 	name   string
 	source store.Segment // what a clip was derived from
 }
 
-// newPastFiles deletes the files of boards that a reset, a restore or an import has replaced.
-func newPastFiles(st Store, cacheDir string, epoch uint64) *pastFiles {
-	f := &pastFiles{store: st, epoch: epoch}
+// newFiles deletes the files of boards that a reset, a restore or an import has replaced.
+func newFiles(st history.Store, cacheDir string, epoch uint64) *files {
+	f := &files{store: st, epoch: epoch}
 	if cacheDir == "" {
 		return f
 	}
@@ -48,13 +49,13 @@ func newPastFiles(st Store, cacheDir string, epoch uint64) *pastFiles {
 	return f
 }
 
-func (f *pastFiles) checksum(file pastFile, content []byte) []byte {
-	origin := crc32.ChecksumIEEE(fmt.Appendln(nil, pastFormat, f.epoch, file.name, file.source))
+func (f *files) checksum(file fileID, content []byte) []byte {
+	origin := crc32.ChecksumIEEE(fmt.Appendln(nil, fileFormat, f.epoch, file.name, file.source))
 	return binary.LittleEndian.AppendUint32(nil, crc32.Update(origin, crc32.IEEETable, content))
 }
 
 // read returns a file's content. ok is false if it is missing or damaged, or was derived from something else.
-func (f *pastFiles) read(file pastFile) (content []byte, ok bool) {
+func (f *files) read(file fileID) (content []byte, ok bool) {
 	if f.dir == "" {
 		return nil, false
 	}
@@ -67,12 +68,12 @@ func (f *pastFiles) read(file pastFile) (content []byte, ok bool) {
 }
 
 // writable reports whether files are kept, and whether placements can spare the space.
-func (f *pastFiles) writable(ctx context.Context) bool {
+func (f *files) writable(ctx context.Context) bool {
 	return f.dir != "" && !f.store.Health(ctx).LowSpace
 }
 
 // write replaces a file. It does nothing unless files are writable.
-func (f *pastFiles) write(ctx context.Context, file pastFile, content []byte) error {
+func (f *files) write(ctx context.Context, file fileID, content []byte) error {
 	if !f.writable(ctx) {
 		return nil
 	}
@@ -88,48 +89,48 @@ func (f *pastFiles) write(ctx context.Context, file pastFile, content []byte) er
 	return os.Rename(unfinished, path)
 }
 
-func (t *timeline) indexFile() pastFile { return pastFile{name: fmt.Sprintf("%d/index", t.block)} }
+func (b *block) indexFile() fileID { return fileID{name: fmt.Sprintf("%d/index", b.id)} }
 
-func (t *timeline) clipFile(n int, s store.Segment) pastFile {
-	return pastFile{name: fmt.Sprintf("%d/clip-%d", t.block, n), source: s}
+func (b *block) clipFile(n int, s store.Segment) fileID {
+	return fileID{name: fmt.Sprintf("%d/clip-%d", b.id, n), source: s}
 }
 
-// blockIndex is what a timeline needs to continue after a restart.
+// blockIndex is what a block needs to continue after a restart.
 type blockIndex struct {
 	Segments []store.Segment
 	Patches  blockPatches
-	// The newest commit that the timeline had read, and its checksum. They reveal a store that an older copy has replaced.
+	// The newest commit that had been read, and its checksum. They reveal a store that an older copy has replaced.
 	Version  uint64
 	Checksum uint32
 }
 
 // load continues from the block's index file. If there is no valid one, it reads all checkpoints.
-func (t *timeline) load(ctx context.Context) error {
-	index, last, err := t.readIndex(ctx)
+func (b *block) load(ctx context.Context) error {
+	index, last, err := b.readIndex(ctx)
 	if errors.Is(err, store.ErrNotFound) {
 		index, last = blockIndex{}, store.Checkpoint{}
 	} else if err != nil {
 		return err
 	}
-	t.segments, t.patches = index.Segments, index.Patches
-	t.startTail(&last)
-	_, err = t.readSegments(ctx)
-	t.loaded = err == nil
+	b.segments, b.patches = index.Segments, index.Patches
+	b.startTail(&last)
+	_, err = b.readSegments(ctx)
+	b.loaded = err == nil
 	return err
 }
 
 // readIndex returns the block's index and its last checkpoint. The error wraps store.ErrNotFound if no file fits the store.
-func (t *timeline) readIndex(ctx context.Context) (index blockIndex, last store.Checkpoint, err error) {
-	content, ok := t.files.read(t.indexFile())
+func (b *block) readIndex(ctx context.Context) (index blockIndex, last store.Checkpoint, err error) {
+	content, ok := b.files.read(b.indexFile())
 	if !ok || gob.NewDecoder(bytes.NewReader(content)).Decode(&index) != nil {
 		return index, last, store.ErrNotFound
 	}
-	checksum, err := t.checksumOf(ctx, index.Version)
+	checksum, err := b.checksumOf(ctx, index.Version)
 	if err != nil {
 		return index, last, err
 	}
 	n := len(index.Segments)
-	if last, err = t.checkpoint(ctx, n); err != nil {
+	if last, err = b.checkpoint(ctx, n); err != nil {
 		return index, last, err
 	}
 	if checksum != index.Checksum || n > 0 && last.Segment != index.Segments[n-1] {
@@ -138,41 +139,41 @@ func (t *timeline) readIndex(ctx context.Context) (index blockIndex, last store.
 	return index, last, nil
 }
 
-func (t *timeline) checksumOf(ctx context.Context, version uint64) (uint32, error) {
-	for entry, err := range store.UpTo(t.store, version).Journal(ctx, store.Block(t.block), version) {
+func (b *block) checksumOf(ctx context.Context, version uint64) (uint32, error) {
+	for entry, err := range store.UpTo(b.store, version).Journal(ctx, store.Block(b.id), version) {
 		return crc32.ChecksumIEEE(entry.Value), err
 	}
 	return 0, store.ErrNotFound
 }
 
 // save writes the block's index file if that lacks something. If the disk refuses it, the next change tries again.
-func (t *timeline) save(ctx context.Context) {
-	if !t.unsaved || !t.files.writable(ctx) {
+func (b *block) save(ctx context.Context) {
+	if !b.unsaved || !b.files.writable(ctx) {
 		return
 	}
-	checksum, err := t.checksumOf(ctx, t.tail.Version)
-	index := blockIndex{Segments: t.segments, Patches: t.patches, Version: t.tail.Version, Checksum: checksum}
+	checksum, err := b.checksumOf(ctx, b.tail.Version)
+	index := blockIndex{Segments: b.segments, Patches: b.patches, Version: b.tail.Version, Checksum: checksum}
 	var content bytes.Buffer
 	if err == nil && gob.NewEncoder(&content).Encode(index) == nil {
-		_ = t.files.write(ctx, t.indexFile(), content.Bytes())
-		t.unsaved = false
+		_ = b.files.write(ctx, b.indexFile(), content.Bytes())
+		b.unsaved = false
 	}
 }
 
 // prepare writes the next clip that has no file, and reports whether there was one. It takes the lock itself.
-func (t *timeline) prepare(ctx context.Context) (found bool, _ error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for ; t.prepared < len(t.segments) && t.files.writable(ctx); t.prepared++ {
-		file := t.clipFile(t.prepared, t.segments[t.prepared])
-		if _, err := os.Stat(filepath.Join(t.files.dir, file.name)); err == nil {
+func (b *block) prepare(ctx context.Context) (found bool, _ error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for ; b.prepared < len(b.segments) && b.files.writable(ctx); b.prepared++ {
+		file := b.clipFile(b.prepared, b.segments[b.prepared])
+		if _, err := os.Stat(filepath.Join(b.files.dir, file.name)); err == nil {
 			continue
 		}
-		c, err := t.readClip(ctx, t.prepared)
+		c, err := b.readClip(ctx, b.prepared)
 		if err != nil {
 			return true, err
 		}
-		return true, t.files.write(ctx, file, c.bytes)
+		return true, b.files.write(ctx, file, c.bytes)
 	}
 	return false, nil
 }

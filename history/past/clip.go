@@ -1,4 +1,4 @@
-package history
+package past
 
 import (
 	"encoding/binary"

@@ -1,14 +1,14 @@
-package history
+package past
 
 import (
 	"cmp"
-	"container/heap"
 	"context"
 	"maps"
 	"math"
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
 )
 
@@ -17,7 +17,7 @@ import (
 // A tile shows its last placement in journal order whose time has come. So going back, a placement matters only
 // until the earliest time among those that follow it.
 type patchFinder struct {
-	rule   *Rule
+	rule   *history.Rule
 	at     board.Point
 	fromMs int64
 	found  patches
@@ -26,7 +26,7 @@ type patchFinder struct {
 	publicMs int64 // the same for what the public sees; never earlier than actualMs
 }
 
-func newPatchFinder(rule *Rule, at board.Point, fromMs int64) *patchFinder {
+func newPatchFinder(rule *history.Rule, at board.Point, fromMs int64) *patchFinder {
 	return &patchFinder{rule: rule, at: at, fromMs: fromMs, actualMs: math.MaxInt64, publicMs: math.MaxInt64}
 }
 
@@ -51,7 +51,7 @@ func (f *patchFinder) addPublic(atMs int64, colour board.Colour) {
 func (f *patchFinder) addHidden(atMs int64, colour board.Colour) {
 	// A clear writes no record for a tile that has colour 0. It must still clear what the public sees there.
 	if colour == 0 {
-		if clearMs := f.rule.nextClearMs(f.at, atMs); clearMs < f.actualMs {
+		if clearMs := f.rule.NextClearMs(f.at, atMs); clearMs < f.actualMs {
 			f.addPublic(clearMs, 0)
 		}
 	}
@@ -72,13 +72,13 @@ func (f *patchFinder) finish(actual *blockChunks, patched *patch, atMs int64) {
 }
 
 // recompute replaces the patches of stale tiles. It reads only the histories of those tiles.
-func (t *timeline) recompute(ctx context.Context, rule *Rule, list patches, stale staleTiles) (patches, error) {
+func (b *block) recompute(ctx context.Context, rule *history.Rule, list patches, stale staleTiles) (patches, error) {
 	finders := map[blockTile]*patchFinder{}
 	for tile, staleMs := range stale {
-		finders[tile] = newPatchFinder(rule, tile.point(t.block), staleMs)
+		finders[tile] = newPatchFinder(rule, tile.point(b.id), staleMs)
 	}
 	fromMs := slices.Min(slices.Collect(maps.Values(stale)))
-	err := t.readHistories(ctx, finders, t.versionBefore(fromMs))
+	err := b.readHistories(ctx, finders, b.versionBefore(fromMs))
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (t *timeline) recompute(ctx context.Context, rule *Rule, list patches, stal
 	var found patches
 	for tile, f := range finders {
 		if !f.done() && before == nil {
-			if before, err = t.at(ctx, fromMs-1); err != nil {
+			if before, err = b.at(ctx, fromMs-1); err != nil {
 				return nil, err
 			}
 		}
@@ -102,37 +102,22 @@ func (t *timeline) recompute(ctx context.Context, rule *Rule, list patches, stal
 }
 
 // readHistories gives each finder the placements of its tile, until it is done or has got all after a version.
-func (t *timeline) readHistories(ctx context.Context, finders map[blockTile]*patchFinder, after uint64) error {
-	state, _, err := store.ReplayBlock(ctx, t.store, t.block)
+func (b *block) readHistories(ctx context.Context, finders map[blockTile]*patchFinder, after uint64) error {
+	state, _, err := store.ReplayBlock(ctx, b.store, b.id)
 	if err != nil {
 		return err
 	}
-	var toRead versionHeap
-	next := map[blockTile]uint64{} // the commit with each tile's newest placement that has not been read yet
+	newest := map[board.Point]uint64{}
 	for tile := range finders {
 		if version := newestVersion(state, tile); version > after {
-			next[tile], toRead = version, append(toRead, version)
+			newest[tile.point(b.id)] = version
 		}
 	}
-	err = toRead.readBack(ctx, t.store, t.block, func(commit *store.BlockCommit, version uint64) error {
-		for i := range slices.Backward(commit.Placements) {
-			p := &commit.Placements[i]
-			tile := blockTileOf(p.Point())
-			if next[tile] != version {
-				continue
-			}
-			if version <= t.tail.Version { // clips do not have later commits yet
-				finders[tile].add(p)
-			}
-			if delete(next, tile); !finders[tile].done() && p.PreviousVersion > after {
-				next[tile] = p.PreviousVersion
-				heap.Push(&toRead, p.PreviousVersion)
-			}
+	return history.WalkTiles(ctx, b.store, b.id, newest, func(p *board.Placement, version uint64) bool {
+		finder := finders[blockTileOf(p.Point())]
+		if version <= b.tail.Version { // clips do not have later commits yet
+			finder.add(p)
 		}
-		return nil
+		return !finder.done() && p.PreviousVersion > after
 	})
-	if err == nil && len(next) > 0 {
-		return errBrokenLink
-	}
-	return err
 }

@@ -1,0 +1,226 @@
+// Package historytest makes boards for the tests of package history and the packages below it.
+// It does not import history, because that package's own tests use it.
+package historytest
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/storetest"
+)
+
+// Event is a board on which people paint and moderators work. It writes the journals as nodes do, and keeps a naive model beside them.
+type Event struct {
+	*storetest.Writer
+	T      *testing.T
+	NowMs  int64
+	Jobs   []store.Job
+	Layers []Layer // oldest first
+
+	// Plan returns the tiles that the last of the jobs has to write.
+	Plan func(jobs []store.Job) ([]store.Change, error)
+	// PutStamp stores a stamp, and returns its ID.
+	PutStamp func(*board.Stamp) (string, error)
+}
+
+// Layer is what a player, a clear or a stamp has put on a tile.
+type Layer struct {
+	At     board.Point
+	Colour board.Colour
+	AtMs   int64
+	User   board.UserID // "" for a job
+	Job    uint64
+}
+
+// Stage is where the random events take place: at the corner of four blocks.
+var Stage = board.Rect{X: 98, Y: 99, Width: 4, Height: 3}
+
+// NewEvent returns an event on an empty store. The caller sets Plan and PutStamp.
+func NewEvent(t *testing.T, st store.Store) *Event {
+	return &Event{Writer: storetest.NewWriter(t, st), T: t, NowMs: 100_000}
+}
+
+// Paint adds a player's placement, a millisecond later.
+func (e *Event) Paint(user board.UserID, at board.Point, colour board.Colour) {
+	e.NowMs++
+	e.Add(board.Placement{User: user, Colour: colour, AtMs: e.NowMs}, at)
+	e.Layers = append(e.Layers, Layer{At: at, Colour: colour, AtMs: e.NowMs, User: user})
+}
+
+// PaintLate adds a newcomer's placement that has waited in an outbox, even for a rollback.
+func (e *Event) PaintLate(r *rand.Rand) {
+	nowMs := e.NowMs
+	e.NowMs -= r.Int64N(10)
+	for _, j := range e.Jobs {
+		if j.Clears {
+			e.NowMs = max(e.NowMs, j.AtMs)
+		}
+	}
+	e.Paint(board.UserID(fmt.Sprint("late", len(e.Layers))), TilesOf(Stage)[r.IntN(3)], board.Colour(r.IntN(4)))
+	e.NowMs = max(e.NowMs, nowMs)
+}
+
+// Run stores a job, and writes its tiles.
+func (e *Event) Run(j store.Job) {
+	e.NowMs++
+	j.Number, j.AtMs = uint64(len(e.Jobs)+1), e.NowMs
+	kind := board.KindRollback
+	if j.Clears {
+		kind = board.KindClear
+	} else if j.Stamp != "" {
+		kind = board.KindStamp
+	}
+	row, _ := json.Marshal(store.JobRow{Number: j.Number, UndoesNumber: j.Undoes, Job: board.Job{
+		Kind: kind.String(), Rect: j.Rect, Users: board.NewUserList(j.Users...), SinceMs: j.SinceMs, UntilMs: j.UntilMs, AtMs: j.AtMs, Stamp: j.Stamp,
+		EndsEvent: j.EndsEvent,
+	}})
+	e.Commit(store.Shard(board.OpsShard), store.Row{Key: fmt.Sprint(j.Number), Value: row})
+	e.Jobs = append(e.Jobs, j)
+	var changes []store.Change
+	if j.Clears {
+		for _, at := range TilesOf(j.Rect) {
+			e.Layers = append(e.Layers, Layer{At: at, AtMs: j.AtMs, Job: j.Number})
+			if e.colourOf(at) != 0 {
+				changes = append(changes, store.Change{At: at})
+			}
+		}
+	} else {
+		changes = Must(e.Plan(e.Jobs))
+	}
+	for _, c := range changes {
+		e.Add(board.Placement{User: "mod", Kind: kind, Nonce: j.Number, Colour: c.Colour, AtMs: j.AtMs}, c.At)
+		if j.Stamp != "" {
+			e.Layers = append(e.Layers, Layer{At: c.At, Colour: c.Colour, AtMs: j.AtMs, Job: j.Number})
+		}
+	}
+}
+
+// colourOf returns the colour that a tile has in the journals.
+func (e *Event) colourOf(at board.Point) board.Colour {
+	state, _, err := store.ReplayBlock(e.T.Context(), e.Store, at.Block())
+	if chunk := Must(state, err).Chunks[at.Chunk().IndexInBlock()]; chunk != nil {
+		return chunk.Tiles[at.Tile()]
+	}
+	return 0
+}
+
+// Must returns value, or panics with err.
+func Must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// TilesOf returns the tiles of a rectangle, row by row.
+func TilesOf(r board.Rect) (tiles []board.Point) {
+	for i := range r.Width * r.Height {
+		tiles = append(tiles, board.Point{X: r.X + i%r.Width, Y: r.Y + i/r.Width})
+	}
+	return tiles
+}
+
+// Active reports whether a job has not been undone.
+func (e *Event) Active(j store.Job) bool {
+	return !slices.ContainsFunc(e.Jobs, func(undo store.Job) bool { return undo.Undoes == j.Number && e.Active(undo) })
+}
+
+// Public returns the layers that no job has taken back.
+func (e *Event) Public() []Layer {
+	layers := slices.Clone(e.Layers)
+	for _, j := range e.Jobs {
+		switch active := e.Active(j); {
+		case j.Paints() && !active:
+			layers = slices.DeleteFunc(layers, func(l Layer) bool { return l.Job == j.Number })
+		case !j.Paints() && j.Undoes == 0 && active:
+			layers = slices.DeleteFunc(layers, func(l Layer) bool {
+				inPeriod := l.AtMs >= j.SinceMs && l.AtMs <= j.AtMs && (j.UntilMs == 0 || l.AtMs <= j.UntilMs)
+				return inPeriod && j.Rect.Contains(l.At) && (len(j.Users) == 0 || slices.Contains(j.Users, l.User))
+			})
+		}
+	}
+	return layers
+}
+
+// ReplayOf returns the colours of the Stage at a time, row by row.
+func ReplayOf(layers []Layer, atMs int64) []board.Colour {
+	tiles := TilesOf(Stage)
+	colours := make([]board.Colour, len(tiles))
+	for _, l := range layers {
+		if i := slices.Index(tiles, l.At); i >= 0 && l.AtMs <= atMs {
+			colours[i] = l.Colour
+		}
+	}
+	return colours
+}
+
+// ByPlayers deletes the layers of jobs.
+func ByPlayers(layers []Layer) []Layer {
+	return slices.DeleteFunc(layers, func(l Layer) bool { return l.User == "" })
+}
+
+// SomeTime returns a time at which something happened, or the millisecond before.
+func (e *Event) SomeTime(r *rand.Rand) int64 {
+	return e.Layers[r.IntN(len(e.Layers))].AtMs - r.Int64N(2)
+}
+
+// RandomJob returns an undo, a clear, a stamp or a rollback on the Stage.
+func (e *Event) RandomJob(r *rand.Rand, people []board.UserID) store.Job {
+	x, y := r.IntN(Stage.Width), r.IntN(Stage.Height)
+	j := store.Job{Rect: board.Rect{X: Stage.X + x, Y: Stage.Y + y, Width: 1 + r.IntN(Stage.Width-x), Height: 1 + r.IntN(Stage.Height-y)}}
+	switch n := r.IntN(10); {
+	case n < 3 && len(e.Jobs) > 0:
+		undone := e.Jobs[r.IntN(len(e.Jobs))]
+		return store.Job{Undoes: undone.Number, Rect: undone.Rect, SinceMs: undone.AtMs}
+	case n < 4:
+		j.Clears = true
+		return j
+	case n < 6:
+		stamp := board.Stamp{Rect: j.Rect}
+		for range TilesOf(j.Rect) {
+			stamp.Colours = append(stamp.Colours, board.Transparent+int16(r.IntN(5)))
+		}
+		j.Stamp = Must(e.PutStamp(&stamp))
+		return j
+	case n < 9:
+		j.Rect, j.Users = Stage, people[r.IntN(len(people)):][:1]
+	}
+	if j.SinceMs = e.SomeTime(r); r.IntN(3) == 0 {
+		j.UntilMs = max(j.SinceMs, e.SomeTime(r))
+	}
+	return j
+}
+
+// RandomPlacements are spread over four blocks, nearly in the order of their times.
+func RandomPlacements(n int) []board.Placement {
+	r := rand.New(rand.NewPCG(1, 2))
+	sequences := map[board.ChunkID]uint64{}
+	list := make([]board.Placement, n)
+	for i := range list {
+		at := board.Point{X: r.IntN(200), Y: r.IntN(200)}
+		sequences[at.Chunk()]++
+		list[i] = board.Placement{
+			Chunk: at.Chunk(), Tile: uint16(at.Tile()), Colour: board.Colour(r.IntN(16)), User: "u", Turn: uint64(i),
+			AtMs: 1000 + int64(i)*10 + int64(r.IntN(40)), Sequence: sequences[at.Chunk()],
+		}
+	}
+	return list
+}
+
+// CommitEach appends each placement to its block's journal, in a separate commit.
+func CommitEach(t *testing.T, st *mem.Store, placements []board.Placement) {
+	t.Helper()
+	for _, p := range placements {
+		block := store.Block(p.Chunk.Block())
+		value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)
+		if applied, err := store.Append(t.Context(), st, block, st.Data().Head(block).Version+1, value); err != nil || !applied {
+			t.Fatalf("commit to %v: applied %v, %v", block, applied, err)
+		}
+	}
+}

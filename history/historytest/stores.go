@@ -1,0 +1,23 @@
+package historytest
+
+import (
+	"context"
+	"errors"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// JobsDown is a store whose operators' shard cannot be read while Down is set.
+type JobsDown struct {
+	store.Store
+	Down bool
+}
+
+// Head implements store.Store.
+func (s *JobsDown) Head(ctx context.Context, p store.Partition) (store.Head, error) {
+	if s.Down && p == store.Shard(board.OpsShard) {
+		return store.Head{}, errors.New("no answer")
+	}
+	return s.Store.Head(ctx, p)
+}

@@ -1,0 +1,242 @@
+package past
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/historytest"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/storetest"
+)
+
+// startNode returns the Past of a node that has the event's clock.
+func startNode(e *historytest.Event, step int, cacheDir string) *Past {
+	p := pastWithFiles(e.Store, step, cacheDir)
+	p.now = func() time.Time { return time.UnixMilli(e.NowMs) }
+	return p
+}
+
+func filesIn(cacheDir string) []string { return must(filepath.Glob(cacheDir + "/past/*/*/*")) }
+
+// spoilFile deletes or damages one file of a cache folder, or puts back what it or another file held earlier.
+// earlier has the first content that spoilFile has seen of each file.
+func spoilFile(r *rand.Rand, cacheDir string, earlier map[string][]byte) error {
+	files := filesIn(cacheDir)
+	if len(files) == 0 {
+		return nil
+	}
+	path := files[r.IntN(len(files))]
+	if r.IntN(2) == 0 {
+		path = filepath.Join(filepath.Dir(path), "index")
+	}
+	content, _ := os.ReadFile(path)
+	if earlier[path] == nil {
+		earlier[path] = slices.Clone(content)
+	}
+	switch n := r.IntN(6); {
+	case n == 0 || len(content) == 0:
+		return os.RemoveAll(path)
+	case n == 1:
+		content = content[:r.IntN(len(content))]
+	case n == 2:
+		content[len(content)-1] ^= 1
+	case n == 3:
+		content = must(os.ReadFile(files[r.IntN(len(files))]))
+	default:
+		content = earlier[path]
+	}
+	return os.WriteFile(path, content, 0o600)
+}
+
+func stageOf(b *board.PastBoard) []board.Colour {
+	p := history.NewPicture(stage)
+	for _, c := range b.Chunks {
+		for _, at := range historytest.TilesOf(stage) {
+			if at.Chunk() == c.Chunk {
+				p.Set(at, c.Tiles[at.Tile()])
+			}
+		}
+	}
+	return p.Colours
+}
+
+// check compares past boards, the film and the heat map with the model.
+func check(e *historytest.Event, past *Past, atMs int64) error {
+	ctx, public := e.T.Context(), e.Public()
+	want := historytest.ReplayOf(public, atMs)
+	if got := stageOf(must(publicAt(ctx, past, atMs))); !slices.Equal(got, want) {
+		return fmt.Errorf("the board at %d is %v, want %v", atMs, got, want)
+	}
+	if got, want := stageOf(must(wholeAt(ctx, past, past.UnfilteredBoardAt, atMs))), must(history.BoardAt(ctx, e.Store, stage, atMs)); !slices.Equal(got, want.Colours) {
+		return fmt.Errorf("the staff's board at %d is %v, want %v", atMs, got, want.Colours)
+	}
+	film := history.NewPicture(stage)
+	for p, err := range history.PublicPlacements(ctx, e.Store, history.Span{ToMs: atMs + 1}) {
+		p = must(p, err)
+		film.Set(p.Point(), p.Colour)
+	}
+	if !slices.Equal(film.Colours, want) {
+		return fmt.Errorf("the film at %d shows %v, want %v", atMs, film.Colours, want)
+	}
+	const windowMs = 5 * hourMs
+	heat := must(past.Heat(ctx, e.NowMs+1-windowMs, e.NowMs+1, board.Rect{Width: 200, Height: 200}, 1))
+	for _, l := range historytest.ByPlayers(public) {
+		if l.AtMs > e.NowMs-windowMs {
+			heat.Counts[l.At.Y*heat.Width+l.At.X]--
+		}
+	}
+	if i := slices.IndexFunc(heat.Counts, func(n uint32) bool { return n != 0 }); i >= 0 {
+		return fmt.Errorf("tile %d of the heat map is off by %d", i, int32(heat.Counts[i]))
+	}
+	return nil
+}
+
+// Whatever people place and moderators take back, the public past is a replay without the hidden placements.
+// One node keeps running. Another restarts, without files or with some that may be damaged or old.
+// When this fails, visitors see what was rolled back, or miss honest work.
+func TestPublicPastAgreesWithANaiveReplay(t *testing.T) {
+	people := []board.UserID{"ann", "bob", "cyd", "dan", "eve", "fay"}
+	for seed := range uint64(25) {
+		synctest.Test(t, func(t *testing.T) {
+			r, e := rand.New(rand.NewPCG(seed, 1)), newEvent(t, mem.New())
+			running, cacheDir, earlier := startNode(e, 4, ""), t.TempDir(), map[string][]byte{}
+			for step := range 25 {
+				if step > 0 && r.IntN(3) == 0 {
+					e.PaintLate(r)
+				}
+				for range 1 + r.IntN(8) {
+					e.NowMs += []int64{0, 0, 2 * history.ClockMarginMs, hourMs}[r.IntN(4)]
+					e.Paint(people[r.IntN(len(people))], historytest.TilesOf(stage)[r.IntN(stage.Width*stage.Height)], board.Colour(r.IntN(4)))
+				}
+				if e.NowMs += r.Int64N(2) * 2 * history.ClockMarginMs; r.IntN(3) > 0 {
+					before := len(historytest.ByPlayers(e.Public()))
+					e.Run(e.RandomJob(r, people))
+					changed := before - len(historytest.ByPlayers(e.Public()))
+					if got := must(history.CountChanged(t.Context(), e.Store, e.Jobs[:len(e.Jobs)-1], e.Jobs)).Placements; got != max(changed, -changed) {
+						t.Fatalf("seed %d, step %d: the job changes %d placements, want %d", seed, step, got, changed)
+					}
+				}
+				time.Sleep(history.RuleMaxAge + 1)
+				restarted := []string{"", cacheDir, cacheDir}[r.IntN(3)]
+				if err := errors.Join(
+					check(e, running, e.SomeTime(r)), check(e, running, e.NowMs),
+					spoilFile(r, cacheDir, earlier), check(e, startNode(e, 4, restarted), e.SomeTime(r)),
+				); err != nil {
+					t.Fatalf("seed %d, step %d: %v\njobs: %+v", seed, step, err, e.Jobs)
+				}
+			}
+		})
+	}
+}
+
+// Moderators usually roll back a troll's whole history. That must not make the node replay everybody's: not for
+// past boards, not for the heat map, and not after a restart.
+func TestRollbackReadsOnlyWhatItAffects(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const placements = 2000
+		st, cacheDir := &storetest.CountingStore{Store: mem.New()}, t.TempDir()
+		e := newEvent(t, st)
+		e.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
+		firstMs, past := e.NowMs, startNode(e, 16, cacheDir)
+		for i := range placements {
+			e.NowMs += 60_000
+			e.Paint("ann", historytest.TilesOf(stage)[1+i%11], board.Colour(i%5))
+		}
+		heat := func() *board.Heat { return must(past.Heat(t.Context(), 0, 2*placements*60_000, stage, 1)) }
+		cheap := func(what string, limit int, right func() bool) {
+			if st.Reads = 0; !right() || st.Reads > limit {
+				t.Errorf("%s after job %d: wrong, or %d reads are more than %d", what, len(e.Jobs), st.Reads, limit)
+			}
+		}
+		boards := func() bool {
+			return !slices.ContainsFunc([]int64{firstMs, e.NowMs}, func(atMs int64) bool {
+				return !slices.Equal(stageOf(must(publicAt(t.Context(), past, atMs))), historytest.ReplayOf(e.Public(), atMs))
+			})
+		}
+		for _, j := range []store.Job{{Rect: stage, SinceMs: 1, Users: []board.UserID{"troll"}}, {Rect: stage, SinceMs: e.NowMs - hourMs}} {
+			boards()
+			heat()
+			e.Run(j)
+			e.WriteSnapshots()
+			time.Sleep(history.RuleMaxAge + 1)
+			cheap("past boards", placements/8, boards)
+			if len(j.Users) > 0 { // the troll's block has a tenth of the placements
+				cheap("the heat map", placements/8, func() bool { return heat().Counts[0] == 0 })
+			}
+			past = startNode(e, 16, cacheDir)
+			cheap("a restart", 4*16, boards)
+		}
+	})
+}
+
+// An operator may put back an old copy of the store, which keeps its epoch. The files of the lost history must not be used.
+func TestFilesOfAnotherHistoryAreIgnored(t *testing.T) {
+	cacheDir := t.TempDir()
+	for i, troll := range []board.UserID{"ann", "bob", "ann"} {
+		e := newEvent(t, mem.New())
+		e.NowMs += int64(i / 2) // the second history differs only in its job, and the third also in its placements
+		for n := range 10 {
+			e.Paint([]board.UserID{"ann", "bob"}[n%2], historytest.TilesOf(stage)[n%3], board.Colour(n+i/2))
+		}
+		paintedMs := e.NowMs
+		for _, at := range historytest.TilesOf(stage)[:3] { // so that the rollback writes nothing
+			e.Paint("cyd", at, 15)
+		}
+		e.NowMs += int64(i % 2)
+		e.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{troll}})
+		for atMs := paintedMs - 10; atMs <= e.NowMs; atMs++ {
+			if err := check(e, startNode(e, 4, cacheDir), atMs); err != nil {
+				t.Fatalf("history %d: %v", i, err)
+			}
+		}
+	}
+}
+
+// The page of a finished event is kept for ever. So its film must not miss a rollback, however recent.
+func TestPicturesIncludeTheNewestJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEvent(t, mem.New())
+		e.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
+		past, paintedMs := startNode(e, 4, ""), e.NowMs
+		must(publicAt(t.Context(), past, paintedMs))
+		e.Run(store.Job{Rect: stage, SinceMs: 1})
+		for picture, err := range past.Pictures(t.Context(), stage, []int64{paintedMs}) {
+			if err != nil || slices.Max(picture.Colours) != 0 {
+				t.Errorf("got %v, %v; want an empty picture", picture, err)
+			}
+		}
+	})
+}
+
+// A node that cannot check for rollbacks must not fall back to what it knew before.
+func TestNoPastWithoutTheRule(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		st := &historytest.JobsDown{Store: mem.New()}
+		e, past := newEvent(t, st), pastWithStep(st, 4)
+		e.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
+		paintedMs := e.NowMs
+		must(publicAt(t.Context(), past, paintedMs))
+		e.Run(store.Job{Rect: stage, SinceMs: 1})
+		st.Down = true
+		time.Sleep(history.RuleMaxAge + 1)
+		_, boardErr := publicAt(t.Context(), past, paintedMs)
+		_, heatErr := past.Heat(t.Context(), 0, e.NowMs, stage, 1)
+		if !errors.Is(boardErr, board.ErrRollbacksUnknown) || !errors.Is(heatErr, board.ErrRollbacksUnknown) {
+			t.Errorf("board: %v; heat map: %v", boardErr, heatErr)
+		}
+		st.Down = false
+		if err := check(e, past, paintedMs); err != nil {
+			t.Error(err)
+		}
+	})
+}
