@@ -41,7 +41,7 @@ func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) error {
 	if view == wholeBoard(&settings, picture.PixelsMax) {
 		return s.serveWholeBoard(w, r, &s.board.png, "png", s.cfg.RenderEvery, picture.PixelsMax)
 	}
-	return s.serveSlow(w, r, &s.pictures, slowKey{view: view}, "", "image/png", func(ctx context.Context) (slowResponse, error) {
+	return s.serveSlow(w, r, &s.pictures, slowKey{view: view}, "image/png", func(ctx context.Context) (slowResponse, error) {
 		png, err := s.drawBoard(ctx, view, settings.Palette)
 		return slowResponse{body: png, shrink: view.Shrink}, err
 	})

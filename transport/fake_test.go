@@ -35,9 +35,11 @@ type fakeSystem struct {
 	placed       []board.PlaceRequest
 	body         []byte
 	tick         uint64
-	bodyReads    int           // calls of BoardBody
-	pastReads    int           // calls of BoardAt
-	pastBlock    chan struct{} // BoardAt waits for it to be closed
+	bodyReads    int    // calls of BoardBody
+	pastReads    int    // calls of BlocksAt
+	pastChanges  uint64 // each gives all past boards another picture
+	boardsDir    string
+	pastBlock    chan struct{} // BlocksAt waits for it to be closed
 	settings     board.SettingsRecord
 	known        []board.UserID // nil: everybody
 	notify       func(placed []board.PlacedTile, lost bool)
@@ -228,11 +230,18 @@ func (f *fakeSystem) SettingsAt(context.Context, int64) (board.Settings, error) 
 	return f.Settings().Settings, nil
 }
 
-// BoardAt is the board with one chunk; it is settled before the year 2001.
-func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64, _ board.Rect, visit func(board.PastChunk)) (bool, error) {
+// Fingerprints has one block; it is settled before the year 2001.
+func (f *fakeSystem) Fingerprints(_ context.Context, atMs int64, _ board.Rect) (map[board.BlockID]uint64, bool, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return map[board.BlockID]uint64{0: 1 + f.pastChanges}, atMs < 978_307_200_000, f.readErr
+}
+
+// BlocksAt draws the board with one chunk.
+func (f *fakeSystem) BlocksAt(ctx context.Context, atMs int64, _ []board.BlockID, visit func(board.BlockID, uint64, []board.PastChunk)) error {
 	f.mu.Lock()
 	f.pastReads++
-	block := f.pastBlock
+	block, changes := f.pastBlock, f.pastChanges
 	f.mu.Unlock()
 	if block != nil {
 		select {
@@ -241,13 +250,16 @@ func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64, _ board.Rect, visi
 		}
 	}
 	tiles := new(board.Tiles)
-	tiles[3] = board.Colour(atMs / 1000 % 16)
-	visit(board.PastChunk{Sequence: 7, Tiles: tiles})
-	return atMs < 978_307_200_000, f.readErr
+	tiles[3] = board.Colour((uint64(atMs/1000) + changes) % 16)
+	visit(0, 1+changes, []board.PastChunk{{Sequence: 7, Tiles: tiles}})
+	return f.readErr
 }
 
-func (f *fakeSystem) UnfilteredBoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (bool, error) {
-	return f.BoardAt(ctx, atMs, area, visit)
+func (f *fakeSystem) BoardsDir() string             { return f.boardsDir }
+func (f *fakeSystem) HasSpace(context.Context) bool { return true }
+
+func (f *fakeSystem) UnfilteredBoardAt(ctx context.Context, atMs int64, _ board.Rect, visit func(board.PastChunk)) (bool, error) {
+	return true, f.BlocksAt(ctx, atMs, nil, func(_ board.BlockID, _ uint64, chunks []board.PastChunk) { visit(chunks[0]) })
 }
 
 func (f *fakeSystem) FilmTimes(context.Context, int64, int64, int) ([]int64, error) {

@@ -137,7 +137,7 @@ func (s *Server) getBoardPreview(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, at board.Point, zoom, heightMax int) error {
-	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "", "image/png", func(context.Context) (slowResponse, error) {
+	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "image/png", func(context.Context) (slowResponse, error) {
 		png, err := s.drawPreview(at, zoom, heightMax)
 		return slowResponse{body: png}, err
 	})

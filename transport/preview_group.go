@@ -40,7 +40,7 @@ func (s *Server) getGroupPreview(w http.ResponseWriter, r *http.Request) error {
 		return groups.Problem(board.ErrNoGroup)
 	}
 	template := g.Templates[i]
-	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "", "image/png", func(ctx context.Context) (slowResponse, error) {
+	return s.serveSlow(w, r, &s.previews.pictures, slowKey{what: r.URL.Path}, "image/png", func(ctx context.Context) (slowResponse, error) {
 		art, err := s.artworkOf(ctx, g.ID, template)
 		if err != nil {
 			return slowResponse{}, groups.Problem(err)

@@ -5,12 +5,16 @@ import (
 	"context"
 	"fmt"
 	"image/png"
+	"os"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/wire"
 )
 
 // visible says for each public reader whether it shows the tile (1, 2) as the troll has painted it.
@@ -73,30 +77,70 @@ func TestRollbackHidesFromThePublic(t *testing.T) {
 // changingRule is a past whose rule has the version that the test gives it, or cannot be read.
 type changingRule struct {
 	*fakeSystem
-	versions chan int // a negative one is a failure
+	version *atomic.Int64 // a negative one is a failure
 }
 
 func (c changingRule) RuleVersion(context.Context) (int, error) {
-	if version := <-c.versions; version >= 0 {
-		return version, nil
+	if version := c.version.Load(); version >= 0 {
+		return int(version), nil
 	}
 	return 0, board.ErrRollbacksUnknown
 }
 
-// Neither the node's cache nor a visitor's may serve a past board from before a rollback.
-func TestCachedPastEndsWithItsRule(t *testing.T) {
-	versions := make(chan int, 1)
-	h := startWith(t, nil, func(d *Deps) { d.Past = changingRule{d.Past.(*fakeSystem), versions} })
-	get := func(version int, etag string) response {
-		versions <- version
-		return h.do("GET", pastPath+"?at_ms=5000", "", "If-None-Match: "+etag)
+// Neither the node's caches nor a visitor's may serve a past board that a rollback has changed. They keep all others.
+func TestCachedPastEndsWithItsPicture(t *testing.T) {
+	for _, encoding := range []string{"Accept-Encoding: gzip", "Accept-Encoding: identity"} {
+		var version atomic.Int64
+		h := startWith(t, nil, func(d *Deps) {
+			fake := d.Past.(*fakeSystem)
+			fake.boardsDir, d.Past = t.TempDir(), changingRule{fake, &version}
+		})
+		get := func(rule int64, etag string) response {
+			version.Store(rule)
+			return h.do("GET", pastPath+"?at_ms=5000", "", encoding, "If-None-Match: "+etag)
+		}
+		first := get(0, `"none"`)
+		etag := first.Header.Get("ETag")
+		if again := get(0, `"none"`); !bytes.Equal(again.body, first.body) || again.Header.Get("ETag") != etag {
+			t.Errorf("%s: the stored board differs: %v", encoding, again.Header)
+		}
+		wantStatus(t, "the same rule", get(0, etag), 304)
+		wantProblem(t, "an unknown rule", get(-1, etag), 503, "busy")
+		wantStatus(t, "a rollback elsewhere", get(1, etag), 304)
+		h.fake.mu.Lock()
+		h.fake.pastChanges++
+		h.fake.mu.Unlock()
+		if res := get(2, etag); res.StatusCode != 200 || bytes.Equal(res.body, first.body) || h.fake.pastReads != 2 {
+			t.Errorf("%s: after a rollback: status %d, and %d boards were made", encoding, res.StatusCode, h.fake.pastReads)
+		}
 	}
-	etag := get(0, `"none"`).Header.Get("ETag")
-	wantStatus(t, "the same rule", get(0, etag), 304)
-	wantProblem(t, "an unknown rule", get(-1, etag), 503, "busy")
-	if res := get(1, etag); res.StatusCode != 200 || h.fake.pastReads != 2 {
-		t.Errorf("after a rollback: status %d, and %d boards were made", res.StatusCode, h.fake.pastReads)
+}
+
+// The slider has many more stops than the node keeps in memory.
+func TestPastBoardsAreDrawnOnce(t *testing.T) {
+	dir := t.TempDir()
+	h := startWith(t, nil, func(d *Deps) { d.Past.(*fakeSystem).boardsDir = dir })
+	const stops = 2 * pastEntriesMax
+	play := func(wantReads int) {
+		t.Helper()
+		for stop := 1; stop <= stops; stop++ {
+			res := h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, stop), "", "Accept-Encoding: gzip")
+			body, err := wire.DecodeBoard(gunzip(t, res.body))
+			if err != nil || int(body.Chunks[0].Image[1]) != stop%16 {
+				t.Fatalf("stop %d is wrong: %v", stop, err)
+			}
+		}
+		if h.fake.pastReads != wantReads {
+			t.Errorf("%d boards were made, want %d", h.fake.pastReads, wantReads)
+		}
 	}
+	play(stops)
+	play(stops)
+	damaged, _ := filepath.Glob(dir + "/1000-*")
+	if err := os.Truncate(damaged[0], 20); err != nil {
+		t.Fatal(err)
+	}
+	play(stops + 1)
 }
 
 func TestInvalidUnfilteredQueries(t *testing.T) {

@@ -50,7 +50,7 @@ func (s *Server) getDirectory(w http.ResponseWriter, r *http.Request) error {
 		body, err := json.Marshal(directory)
 		return slowResponse{body: body}, err
 	}
-	return s.serveSlow(w, r, &s.directory, slowKey{what: search, at: int64(page)}, "", "application/json", compute)
+	return s.serveSlow(w, r, &s.directory, slowKey{what: search, at: int64(page)}, "application/json", compute)
 }
 
 // readDirectory returns one page of the listed groups whose names contain a text. An overloaded node computes only the

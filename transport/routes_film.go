@@ -9,7 +9,7 @@ import (
 )
 
 // filmTimesMax is how many past boards the page's film needs at most, besides the first and the last.
-// All pages ask for the same ones, so they must fit into pastEntriesMax.
+// All pages ask for the same ones. They fit into pastEntriesMax, for a node that cannot store them.
 const filmTimesMax = 16
 
 // getFilmTimes answers GET /api/v1/past/{epoch}/film with the times of the boards from which a page makes a film.
@@ -20,7 +20,7 @@ func (s *Server) getFilmTimes(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	return s.serveSlow(w, r, &s.past, slowKey{what: "film"}, "", "application/json", func(ctx context.Context) (slowResponse, error) {
+	return s.serveSlow(w, r, &s.past, slowKey{what: "film"}, "application/json", func(ctx context.Context) (slowResponse, error) {
 		times, err := s.filmTimes(ctx)
 		if err != nil {
 			return slowResponse{}, err

@@ -23,6 +23,7 @@ import (
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/groups"
+	"github.com/placed-board/placed/transport/internal/pastboard"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
@@ -54,7 +55,8 @@ type Server struct {
 	crossOrigin *http.CrossOriginProtection
 	salt        string // keeps ETags unique across restarts
 	board       boardCache
-	past        slowCache
+	pastBoards  *pastboard.Cache
+	past        slowCache // the queue of pastBoards, and its newest results
 	heat        slowCache // separate, so that heat maps and past boards do not wait for each other
 	pictures    slowCache // areas of the live board
 	rankings    slowCache
@@ -96,7 +98,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, admission: limit.NewAdmission(runtime.Gosched)}
-	s.past.queueMax = pastQueueMax
+	s.pastBoards, s.past.queueMax = pastboard.New(deps.Past, deps.Past, deps.Board.Epoch), pastQueueMax
 	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
 	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
 	s.directory.queueMax = directoryQueueMax
@@ -248,10 +250,8 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { ended <- s.acceptPublic(secondLn) }()
 	}
 	go func() { ended <- s.Serve(ln) }()
-	stopNotices := s.deps.Workers.Start(s.sessions.GroupsWorker())
-	defer stopNotices()
-	stopChecks := s.deps.Workers.Start(s.strangersWorker())
-	defer stopChecks()
+	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.pastBoards.Worker())
+	defer stopWorkers()
 	var failed error
 	for done := ctx.Done(); serving > 0; {
 		select {

@@ -3,12 +3,15 @@ package transport
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // Bounds of a slowCache.
@@ -32,6 +35,8 @@ type slowKey struct {
 	view  picture.View
 	rule  int    // see Past.RuleVersion; 0 for a response that does not depend on it
 	names uint64 // Server.nameChanges, for a response that has names
+
+	unpacked bool // a past board for a client that does not take gzip
 }
 
 // slowResponse is the result of a computation.
@@ -39,6 +44,9 @@ type slowResponse struct {
 	body    []byte
 	settled bool // it can never change for its key
 	shrink  int  // of a picture or a past board; see picture.View
+
+	hash    uint64 // of a past board; see pastboard.Info
+	encoded bool   // body is sent as it is, so it needs no gzipped copy
 }
 
 // computeFunc computes a response.
@@ -119,7 +127,9 @@ func (c *slowCache) fill(entry *slowEntry, compute computeFunc) {
 		entry.slowResponse, err = compute(ctx)
 		return err
 	})
-	entry.gzip = compressIfSmaller(entry.body)
+	if !entry.encoded {
+		entry.gzip = compressIfSmaller(entry.body)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	entry.computedAt = time.Now()
@@ -146,4 +156,36 @@ func (c *slowCache) evictBeyondBytesMax(newest *slowEntry) {
 			excess, c.entries = excess-size(entry), slices.Delete(c.entries, i, i+1)
 		}
 	}
+}
+
+// serveSlow serves a cached response or computes it.
+func (s *Server) serveSlow(w http.ResponseWriter, r *http.Request, cache *slowCache, key slowKey, mediaType string, compute computeFunc) error {
+	if err := s.clients.TakeCost(r, pastCost); err != nil {
+		return err
+	}
+	entry, err := s.awaitSlow(r, cache, key, compute)
+	if err != nil {
+		return err
+	}
+	setShrink(w.Header(), entry.shrink)
+	w.Header().Set("Cache-Control", cacheSlow)
+	writeNegotiated(w, r, mediaType, "", entry.body, entry.gzip)
+	return nil
+}
+
+// awaitSlow returns a cached response or computes it. The error is a problem.
+func (s *Server) awaitSlow(r *http.Request, cache *slowCache, key slowKey, compute computeFunc) (*slowEntry, error) {
+	ctx, cancel := s.readContext(r)
+	defer cancel()
+	entry, err := cache.get(ctx, key, compute)
+	timedOut := err != nil && ctx.Err() != nil && r.Context().Err() == nil
+	switch {
+	case errors.Is(err, errSlowBusy), timedOut:
+		return nil, problem.Refusal(board.CodeBusy, pastRetryMs)
+	case errors.Is(err, errNotLoaded):
+		return nil, problem.Refusal(board.CodeLoading, 0)
+	case err != nil:
+		return nil, problem.From(err)
+	}
+	return entry, nil
 }

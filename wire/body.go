@@ -41,6 +41,27 @@ type BodyChunk struct {
 // AppendBoard appends the encoded board to dst, with its chunks sorted. It omits chunks that have no placements or lie
 // outside the board. It panics on a duplicate chunk, an unknown width or an image of the wrong size.
 func AppendBoard(dst []byte, body *BoardBody) []byte {
+	dst = AppendBoardHeader(dst, body, 0)
+	countOffset := len(dst) - 4
+	written := uint32(0)
+	bounds := board.Rect{Width: body.Width, Height: body.Height}
+	for _, c := range sortedByChunk(body.Chunks, func(c *BodyChunk) board.ChunkID { return c.Chunk }) {
+		if c.Sequence == 0 || !c.Chunk.Rect().Overlaps(bounds) {
+			continue
+		}
+		if len(c.Image) != body.ColourWidth.ImageBytes() {
+			panic("wire: board body with an image of the wrong size")
+		}
+		dst = AppendBoardChunk(dst, c)
+		written++
+	}
+	binary.LittleEndian.PutUint32(dst[countOffset:], written)
+	return dst
+}
+
+// AppendBoardHeader begins a board that is encoded in pieces. That many calls of AppendBoardChunk must follow, ascending by chunk.
+// It ignores body.Chunks, and panics on an unknown width.
+func AppendBoardHeader(dst []byte, body *BoardBody, chunks int) []byte {
 	if body.ColourWidth != board.Width4 && body.ColourWidth != board.Width8 {
 		panic("wire: board body of an unknown colour width")
 	}
@@ -51,24 +72,14 @@ func AppendBoard(dst []byte, body *BoardBody) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, body.Tick)
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(body.Width))
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(body.Height))
-	countOffset := len(dst)
-	dst = binary.LittleEndian.AppendUint32(dst, 0)
-	written := uint32(0)
-	bounds := board.Rect{Width: body.Width, Height: body.Height}
-	for _, c := range sortedByChunk(body.Chunks, func(c *BodyChunk) board.ChunkID { return c.Chunk }) {
-		if c.Sequence == 0 || !c.Chunk.Rect().Overlaps(bounds) {
-			continue
-		}
-		if len(c.Image) != body.ColourWidth.ImageBytes() {
-			panic("wire: board body with an image of the wrong size")
-		}
-		dst = binary.LittleEndian.AppendUint16(dst, uint16(c.Chunk))
-		dst = binary.LittleEndian.AppendUint64(dst, c.Sequence)
-		dst = append(dst, c.Image...)
-		written++
-	}
-	binary.LittleEndian.PutUint32(dst[countOffset:], written)
-	return dst
+	return binary.LittleEndian.AppendUint32(dst, uint32(chunks))
+}
+
+// AppendBoardChunk appends one chunk of a board. The chunk must have a placement, and lie on the board.
+func AppendBoardChunk(dst []byte, c BodyChunk) []byte {
+	dst = binary.LittleEndian.AppendUint16(dst, uint16(c.Chunk))
+	dst = binary.LittleEndian.AppendUint64(dst, c.Sequence)
+	return append(dst, c.Image...)
 }
 
 // BoardBytes returns the size of a board body with the given number of chunks, for preallocation.

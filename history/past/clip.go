@@ -52,6 +52,20 @@ func (c *clip) parts() (start, placements []byte) {
 	return c.bytes[4:end], c.bytes[end:]
 }
 
+// upTo returns the encoded placements through the last one of atMs or earlier. s is the clip's segment.
+func (c *clip) upTo(s store.Segment, atMs int64) []byte {
+	_, all := c.parts()
+	read, end := 0, 0
+	for placedMs := int64(0); read < len(all) && placedMs-s.MaxDelayMs <= atMs; {
+		sinceLastMs, n := binary.Varint(all[read:])
+		placedMs, read = placedMs+sinceLastMs, read+n+3
+		if placedMs <= atMs {
+			end = read
+		}
+	}
+	return all[:end]
+}
+
 // start returns the block's tiles before the clip's first placement.
 func (c *clip) start(b board.BlockID) (blockChunks, error) {
 	compressed, _ := c.parts()

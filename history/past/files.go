@@ -49,6 +49,17 @@ func newFiles(st history.Store, cacheDir string, epoch uint64) *files {
 	return f
 }
 
+// BoardsDir returns a folder for finished past boards, or "" if the node keeps no files. It is deleted when the epoch changes.
+func (p *Past) BoardsDir() string {
+	if p.files.dir == "" {
+		return ""
+	}
+	return filepath.Join(p.files.dir, "boards")
+}
+
+// HasSpace reports whether placements can spare disk space for files.
+func (p *Past) HasSpace(ctx context.Context) bool { return p.files.writable(ctx) }
+
 func (f *files) checksum(file fileID, content []byte) []byte {
 	origin := crc32.ChecksumIEEE(fmt.Appendln(nil, fileFormat, f.epoch, file.name, file.source))
 	return binary.LittleEndian.AppendUint32(nil, crc32.Update(origin, crc32.IEEETable, content))

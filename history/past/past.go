@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,14 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
+// How many blocks are read at once. With the embedded store, more would only take processors from placements.
 const (
-	// checkpointInterval is how often the worker reads new commits.
-	checkpointInterval = time.Minute
-	// readAheadInterval is how often the worker reads new commits on a node that does not run the jobs.
-	readAheadInterval = 10 * time.Minute
-	// prepareTimeMax is how long each round may spend on missing clips, as after an upgrade or a restore.
-	prepareTimeMax = 5 * time.Second
-	// How many blocks are read at once. With the embedded store, more would only take processors from placements.
 	localReaders  = 2
 	sharedReaders = 16
 )
@@ -63,64 +55,6 @@ func New(st history.Store, settings func(context.Context) ([]board.SettingsRecor
 	return p
 }
 
-// Worker returns the work of keeping checkpoints, clips and patches current, so that no request has to read a long journal.
-// On a board that is sent whole, it does the same for the last hour's heat map. A larger board has no view that everybody asks for.
-//
-// In a cluster, the node that runs the jobs writes the checkpoints in time. The others read ahead only now and then, so that more
-// nodes cost the store few more requests.
-func (p *Past) Worker(runsJobs func() bool) worker.Worker {
-	var caughtUpAt time.Time
-	round := func(ctx context.Context) error {
-		if !runsJobs() && p.now().Sub(caughtUpAt) < readAheadInterval {
-			return nil
-		}
-		err := p.catchUp(ctx)
-		if err == nil {
-			caughtUpAt = p.now()
-		}
-		return err
-	}
-	return worker.Worker{
-		Name: "checkpoints", Outage: "past boards and the heat map are not prepared, so they load slowly",
-		Delay: checkpointInterval, Every: checkpointInterval, Round: round,
-	}
-}
-
-func (p *Past) catchUp(ctx context.Context) error {
-	now := p.now()
-	settings, err := p.SettingsAt(ctx, now.UnixMilli())
-	if err != nil {
-		return err
-	}
-	if _, err := p.BoardAt(ctx, now.UnixMilli(), settings.Bounds(), func(board.PastChunk) {}); err != nil {
-		return err
-	}
-	p.affected.forget()
-	if settings.Whole() {
-		if _, err := p.Heat(ctx, now.Add(-time.Hour).UnixMilli(), now.UnixMilli(), settings.Bounds(), 1); err != nil {
-			return err
-		}
-	}
-	return p.prepareClips(ctx)
-}
-
-// prepareClips writes missing clips for up to prepareTimeMax. It holds a block's lock for only one clip at a time.
-func (p *Past) prepareClips(ctx context.Context) error {
-	p.mu.Lock()
-	blocks := slices.Collect(maps.Values(p.blocks))
-	p.mu.Unlock()
-	for began := time.Now(); len(blocks) > 0 && time.Since(began) < prepareTimeMax; {
-		found, err := blocks[0].prepare(ctx)
-		if err != nil {
-			return fmt.Errorf("history: prepare past boards: %w", err)
-		}
-		if !found {
-			blocks = blocks[1:]
-		}
-	}
-	return nil
-}
-
 // Span returns the time range of the current event (see history.Rule.EventTimes); ok is false if it has no placements.
 func (p *Past) Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err error) {
 	rule, err := p.rules.Current(ctx)
@@ -146,10 +80,11 @@ func (p *Past) RuleVersion(ctx context.Context) (int, error) {
 // Cost: in each block it plays one clip. For a recent time, it first reads the new commits. The first call after a job
 // also reads the histories of the tiles that the job may change. Calls of visit never overlap.
 func (p *Past) BoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, _ error) {
-	if _, err := p.rules.Current(ctx); err != nil { // before any other read, so that this is the error if the store is away
-		return false, fmt.Errorf("history: board at %d: %w", atMs, err)
+	ids, w, err := p.publicBlocks(ctx, atMs, area)
+	if err != nil {
+		return false, err
 	}
-	return p.boardAt(ctx, atMs, area, visit, func(b *block) (*blockChunks, error) { return b.publicAt(ctx, p.affected, atMs) })
+	return p.eachChunk(ctx, ids, w, atMs, func(b *block) (*blockChunks, error) { return b.publicAt(ctx, p.affected, atMs) }, visit)
 }
 
 // Pictures yields a valid rectangle of the public board at each of some times, with the effect of every earlier job.
@@ -173,39 +108,88 @@ func (p *Past) Pictures(ctx context.Context, area board.Rect, timesMs []int64) i
 
 // UnfilteredBoardAt is like BoardAt, but visits the board as it really was, for the staff.
 func (p *Past) UnfilteredBoardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk)) (settled bool, _ error) {
-	return p.boardAt(ctx, atMs, area, visit, func(b *block) (*blockChunks, error) { return b.at(ctx, atMs) })
-}
-
-// boardAt visits what read returns for each block of an area. It holds only a few blocks at a time.
-func (p *Past) boardAt(ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk), read func(*block) (*blockChunks, error)) (bool, error) {
-	w, err := p.watermarkFor(ctx, atMs) // before reading the journals, so that they contain all that is settled
-	if err != nil {
-		return false, fmt.Errorf("history: board at %d: %w", atMs, err)
-	}
-	blocks, err := history.BlocksOf(ctx, p.store, area)
+	ids, w, err := p.blocksOf(ctx, atMs, area)
 	if err != nil {
 		return false, err
 	}
-	var visiting sync.Mutex
-	err = worker.InParallel(p.readers, len(blocks), func(i int) error {
-		var chunks *blockChunks
-		err := p.withBlock(ctx, blocks[i], w, atMs, func(b *block) (err error) {
-			chunks, err = read(b)
+	return p.eachChunk(ctx, ids, w, atMs, func(b *block) (*blockChunks, error) { return b.at(ctx, atMs) }, visit)
+}
+
+// publicBlocks is blocksOf for the public past.
+func (p *Past) publicBlocks(ctx context.Context, atMs int64, area board.Rect) ([]board.BlockID, watermark, error) {
+	if _, err := p.rules.Current(ctx); err != nil { // before any other read, so that this is the error if the store is away
+		return nil, watermark{}, boardError(atMs, err)
+	}
+	return p.blocksOf(ctx, atMs, area)
+}
+
+// blocksOf returns the blocks that overlap a valid rectangle, and the watermark with which to read them for a time.
+func (p *Past) blocksOf(ctx context.Context, atMs int64, area board.Rect) ([]board.BlockID, watermark, error) {
+	w, err := p.watermarkFor(ctx, atMs) // before reading the journals, so that they contain all that is settled
+	if err != nil {
+		return nil, w, boardError(atMs, err)
+	}
+	ids, err := history.BlocksOf(ctx, p.store, area)
+	return ids, w, err
+}
+
+func boardError(atMs int64, err error) error {
+	return fmt.Errorf("history: board at %d: %w", atMs, err)
+}
+
+// blockPicture is what has been read of a block. Either field may be zero.
+type blockPicture struct {
+	chunks      *blockChunks
+	fingerprint uint64
+}
+
+// painted returns the chunks that have a placement.
+func (p blockPicture) painted() []board.PastChunk {
+	chunks := make([]board.PastChunk, 0, len(p.chunks))
+	for _, c := range p.chunks {
+		if c != nil {
+			chunks = append(chunks, *c)
+		}
+	}
+	return chunks
+}
+
+// eachChunk visits the painted chunks that draw returns for each block.
+func (p *Past) eachChunk(
+	ctx context.Context, ids []board.BlockID, w watermark, atMs int64, draw func(*block) (*blockChunks, error), visit func(board.PastChunk),
+) (settled bool, _ error) {
+	read := func(b *block) (blockPicture, error) {
+		chunks, err := draw(b)
+		return blockPicture{chunks: chunks}, err
+	}
+	err := p.eachBlock(ctx, ids, w, atMs, read, func(_ board.BlockID, picture blockPicture) {
+		for _, c := range picture.painted() {
+			visit(c)
+		}
+	})
+	return err == nil && atMs < w.settledBeforeMs, err
+}
+
+// eachBlock calls read with each block locked, and then visit without that lock. It holds only a few blocks at a time.
+// Calls of visit never overlap, so a slow one holds back all readers.
+func (p *Past) eachBlock(
+	ctx context.Context, ids []board.BlockID, w watermark, atMs int64, read func(*block) (blockPicture, error), visit func(board.BlockID, blockPicture),
+) error {
+	visiting := make(chan struct{}, 1) // a lock whose holder may sleep, also in a test with a simulated clock
+	return worker.InParallel(p.readers, len(ids), func(i int) error {
+		var picture blockPicture
+		err := p.withBlock(ctx, ids[i], w, atMs, func(b *block) (err error) {
+			picture, err = read(b)
 			return err
 		})
 		if err != nil {
-			return fmt.Errorf("history: board at %d: %w", atMs, err)
+			return boardError(atMs, err)
 		}
-		visiting.Lock()
-		defer visiting.Unlock()
-		for _, c := range chunks {
-			if c != nil {
-				visit(*c)
-			}
-		}
+		visiting <- struct{}{}
+		defer func() { <-visiting }()
+		visit(ids[i], picture)
 		return nil
 	})
-	return err == nil && atMs < w.settledBeforeMs, err
 }
 
 // withBlock calls use with a locked block that has read all placements up to atMs.

@@ -1,11 +1,14 @@
 package past
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -101,6 +104,28 @@ func check(e *historytest.Event, past *Past, atMs int64) error {
 	return nil
 }
 
+// seenPictures has the chunks that each fingerprint stood for, by time and block.
+type seenPictures map[int64]map[[2]uint64][]board.PastChunk
+
+// check checks that no fingerprint of this time, or of an earlier call's, has got another picture.
+func (seen seenPictures) check(ctx context.Context, past *Past, atMs int64) (err error) {
+	if seen[atMs] == nil {
+		seen[atMs] = map[[2]uint64][]board.PastChunk{}
+	}
+	for atMs, pictures := range seen {
+		fingerprints, _, readErr := past.Fingerprints(ctx, atMs, stage)
+		ids := slices.Collect(maps.Keys(must(fingerprints, readErr)))
+		must(0, past.BlocksAt(ctx, atMs, ids, func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk) {
+			key := [2]uint64{uint64(id), fingerprint}
+			if earlier := pictures[key]; fingerprint != fingerprints[id] || earlier != nil && !reflect.DeepEqual(earlier, chunks) {
+				err = fmt.Errorf("block %d at %d has the fingerprint of another picture", id, atMs)
+			}
+			pictures[key] = chunks
+		}))
+	}
+	return err
+}
+
 // Whatever people place and moderators take back, the public past is a replay without the hidden placements.
 // One node keeps running. Another restarts, without files or with some that may be damaged or old.
 // When this fails, visitors see what was rolled back, or miss honest work.
@@ -110,6 +135,7 @@ func TestPublicPastAgreesWithANaiveReplay(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r, e := rand.New(rand.NewPCG(seed, 1)), newEvent(t, mem.New())
 			running, cacheDir, earlier := startNode(e, 4, ""), t.TempDir(), map[string][]byte{}
+			seen := seenPictures{}
 			for step := range 25 {
 				if step > 0 && r.IntN(3) == 0 {
 					e.PaintLate(r)
@@ -129,7 +155,7 @@ func TestPublicPastAgreesWithANaiveReplay(t *testing.T) {
 				time.Sleep(history.RuleMaxAge + 1)
 				restarted := []string{"", cacheDir, cacheDir}[r.IntN(3)]
 				if err := errors.Join(
-					check(e, running, e.SomeTime(r)), check(e, running, e.NowMs),
+					check(e, running, e.SomeTime(r)), check(e, running, e.NowMs), seen.check(t.Context(), running, e.SomeTime(r)),
 					spoilFile(r, cacheDir, earlier), check(e, startNode(e, 4, restarted), e.SomeTime(r)),
 				); err != nil {
 					t.Fatalf("seed %d, step %d: %v\njobs: %+v", seed, step, err, e.Jobs)
@@ -237,6 +263,33 @@ func TestNoPastWithoutTheRule(t *testing.T) {
 		st.Down = false
 		if err := check(e, past, paintedMs); err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+// Otherwise every placement and every job would make the node draw its stored boards again.
+func TestFingerprintsChangeOnlyWithThePicture(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e, left, right := newEvent(t, mem.New()), board.Point{X: 99}, board.Point{X: 100}
+		e.Paint("ann", left, 1)
+		e.Paint("ann", right, 1)
+		earlyMs := e.NowMs
+		e.Paint("troll", left, 2)
+		lateMs, past := e.NowMs, startNode(e, checkpointStep, "")
+		read := func(atMs int64) map[board.BlockID]uint64 {
+			fingerprints, _, err := past.Fingerprints(t.Context(), atMs, board.Everywhere())
+			return must(fingerprints, err)
+		}
+		early, late := read(earlyMs), read(lateMs)
+		e.Paint("ann", right, 3)
+		e.Paint("ann", board.Point{X: 500}, 3)
+		e.Run(store.Job{Rect: board.Everywhere(), SinceMs: 1, Users: []board.UserID{"troll"}})
+		time.Sleep(history.RuleMaxAge + 1)
+		if now := read(earlyMs); !maps.Equal(now, early) {
+			t.Errorf("before the troll came: got %v, want %v", now, early)
+		}
+		if now := read(lateMs); len(now) != 2 || now[left.Block()] == late[left.Block()] || now[right.Block()] != late[right.Block()] {
+			t.Errorf("got %v after %v, but only the troll's block may change, and must", now, late)
 		}
 	})
 }

@@ -1,21 +1,32 @@
 package worker
 
 import (
-	"context"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 )
 
 // InParallel calls do with the numbers from 0 to count-1, on up to limit goroutines. It stops after an error.
 func InParallel(limit, count int, do func(i int) error) error {
-	calls, failed := errgroup.WithContext(context.Background())
-	calls.SetLimit(limit)
-	for i := 0; i < count && failed.Err() == nil; i++ {
-		if limit > 1 {
-			calls.Go(func() error { return Catch(func() error { return do(i) }) })
-		} else if err := do(i); err != nil { // without a goroutine, so that the simulation stays deterministic
-			return err
+	var taken atomic.Int64
+	work := func() error {
+		for {
+			i := int(taken.Add(1)) - 1
+			if i >= count {
+				return nil
+			}
+			if err := do(i); err != nil {
+				taken.Store(int64(count))
+				return err
+			}
 		}
 	}
-	return calls.Wait()
+	if limit <= 1 { // without a goroutine, so that the simulation stays deterministic
+		return work()
+	}
+	var workers errgroup.Group
+	for range min(limit, count) {
+		workers.Go(func() error { return Catch(work) })
+	}
+	return workers.Wait()
 }

@@ -1,0 +1,57 @@
+package pastboard
+
+import (
+	"cmp"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/wire"
+)
+
+// Format is an encoding of a past board.
+type Format string
+
+// The formats.
+const (
+	Packed Format = "packed" // a wire.BoardBody
+	PNG    Format = "png"
+)
+
+// MediaType returns the Content-Type.
+func (f Format) MediaType() string {
+	if f == PNG {
+		return "image/png"
+	}
+	return wire.BoardType
+}
+
+// Gzipped reports whether a Cache returns this format as a gzip stream.
+func (f Format) Gzipped() bool { return f == Packed }
+
+// ViewWithin is picture.View.Within for a board with these settings.
+// Programs take the coordinates in a packed board for those of the real one, so it is scaled down only on request.
+func (f Format) ViewWithin(view picture.View, settings *board.Settings) (picture.View, error) {
+	if f == Packed {
+		view.Shrink = cmp.Or(view.Shrink, 1)
+	}
+	return view.Within(settings.Bounds())
+}
+
+// Encode returns a canvas in this format, without gzip.
+func (f Format) Encode(c *picture.Canvas, settings *board.Settings, epoch uint64) ([]byte, error) {
+	if f == PNG {
+		return c.PNG(settings.Palette)
+	}
+	body := bodyHeader(settings, c.Shrink, epoch)
+	body.Chunks = make([]wire.BodyChunk, 0, len(c.Chunks()))
+	for id, chunk := range c.Chunks() {
+		body.Chunks = append(body.Chunks, wire.BodyChunk{Chunk: id, Sequence: chunk.Sequence, Image: chunk.Tiles.AppendImage(nil, body.ColourWidth)})
+	}
+	return wire.AppendBoard(make([]byte, 0, wire.BoardBytes(len(body.Chunks), body.ColourWidth)), &body), nil
+}
+
+// bodyHeader returns a scaled-down board without chunks. Its Tick and Incarnation are zero, because no frames follow a past board.
+func bodyHeader(settings *board.Settings, shrink int, epoch uint64) wire.BoardBody {
+	size := picture.View{Rect: settings.Bounds(), Shrink: shrink}.Pixels()
+	return wire.BoardBody{Epoch: epoch, Width: size.Dx(), Height: size.Dy(), ColourWidth: settings.ColourWidth()}
+}

@@ -1,0 +1,40 @@
+package pastboard
+
+import "time"
+
+// stretchMax is how long drawing may go on without a rest. A placement that needs the same processor waits no longer than this.
+// Encoding a PNG or a scaled-down board cannot be interrupted, so Go's scheduler divides that into slices of 10 ms.
+const stretchMax = 2 * time.Millisecond
+
+// pacer keeps drawing to half a processor: it rests as long as it has worked. Waiting for a processor counts as work,
+// so drawing takes less on a node that is short of time.
+type pacer struct {
+	workingSince time.Time
+	restUntil    time.Time // the rest that the last board still owes
+}
+
+// begin waits until the next board may be drawn.
+func (p *pacer) begin() {
+	time.Sleep(time.Until(p.restUntil))
+	p.workingSince = time.Now()
+}
+
+// rest pauses if the work has gone on for stretchMax.
+func (p *pacer) rest() {
+	if worked := time.Since(p.workingSince); worked >= stretchMax {
+		time.Sleep(worked)
+		p.workingSince = time.Now()
+	}
+}
+
+// forgiveAbove limits the rest for the work so far.
+func (p *pacer) forgiveAbove(limit time.Duration) {
+	if earliest := time.Now().Add(-limit); p.workingSince.Before(earliest) {
+		p.workingSince = earliest
+	}
+}
+
+// end leaves the last rest to the next board, so that this one's visitor does not wait for it.
+func (p *pacer) end() {
+	p.restUntil = time.Now().Add(time.Since(p.workingSince))
+}

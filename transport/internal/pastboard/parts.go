@@ -1,0 +1,136 @@
+package pastboard
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+
+	"github.com/klauspost/compress/flate"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// A stored board is one gzip stream (RFC 1952) that consists of parts. Each part is compressed by itself and ends on a byte boundary,
+// so it can be replaced without touching the others. A body lists its chunks row by row, so a block needs two parts.
+
+// part describes a compressed piece of a body.
+type part struct {
+	Offset, Bytes        uint32 // in the gzip stream
+	PlainBytes, PlainCRC uint32
+}
+
+// compressed is a part with its bytes.
+type compressed struct {
+	part
+	bytes []byte
+}
+
+// compressor compresses parts.
+type compressor struct {
+	writer *flate.Writer
+	buffer bytes.Buffer
+}
+
+func newCompressor() *compressor {
+	writer, _ := flate.NewWriter(nil, flate.BestSpeed) // only an unknown level fails
+	return &compressor{writer: writer}
+}
+
+func (c *compressor) compress(plain []byte) compressed {
+	if len(plain) == 0 {
+		return compressed{}
+	}
+	c.buffer.Reset()
+	c.writer.Reset(&c.buffer)
+	_, _ = c.writer.Write(plain) // a bytes.Buffer never fails
+	_ = c.writer.Flush()
+	p := part{Bytes: uint32(c.buffer.Len()), PlainBytes: uint32(len(plain)), PlainCRC: crc32.ChecksumIEEE(plain)}
+	return compressed{p, bytes.Clone(c.buffer.Bytes())}
+}
+
+// The bytes around the parts of a gzip stream.
+var (
+	gzipHeader = []byte{0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff} // deflate, without a name, a time or an operating system
+	lastBlock  = []byte{1, 0, 0, 0xff, 0xff}                   // an empty, uncompressed block that ends the deflate stream
+)
+
+// joinParts returns the gzip stream of some parts, and sets their offsets.
+func joinParts(parts []*compressed) []byte {
+	const trailerBytes = 8
+	size := len(gzipHeader) + len(lastBlock) + trailerBytes
+	for _, p := range parts {
+		size += len(p.bytes)
+	}
+	stream := append(make([]byte, 0, size), gzipHeader...)
+	var crc, plainBytes uint32
+	for _, p := range parts {
+		p.Offset = uint32(len(stream))
+		stream = append(stream, p.bytes...)
+		crc = joinCRCs(crc, p.PlainCRC, p.PlainBytes)
+		plainBytes += p.PlainBytes
+	}
+	stream = append(stream, lastBlock...)
+	stream = binary.LittleEndian.AppendUint32(stream, crc)
+	return binary.LittleEndian.AppendUint32(stream, plainBytes)
+}
+
+var zeros [1 << 13]byte
+
+// joinCRCs returns the checksum of two texts in a row, from the checksum of each. A CRC is linear, so zeros can stand in for the second text.
+func joinCRCs(first, second, secondBytes uint32) uint32 {
+	var ofZeros uint32
+	for secondBytes > 0 {
+		n := min(secondBytes, uint32(len(zeros)))
+		first = crc32.Update(first, crc32.IEEETable, zeros[:n])
+		ofZeros = crc32.Update(ofZeros, crc32.IEEETable, zeros[:n])
+		secondBytes -= n
+	}
+	return first ^ ofZeros ^ second
+}
+
+// half is the part with a block's upper chunks (row 0) or its lower ones (row 1).
+type half struct {
+	block board.BlockID
+	row   int
+	compressed
+}
+
+func (h *half) firstChunk() board.ChunkID { return h.block.Chunk(2 * h.row) }
+
+// packer makes the parts of a packed board that is not scaled down.
+type packer struct {
+	*compressor
+	area         board.Rect
+	header       wire.BoardBody
+	image, plain []byte // reused
+}
+
+func newPacker(r *request) *packer {
+	return &packer{compressor: newCompressor(), area: r.view.Rect, header: bodyHeader(&r.settings, 1, r.epoch)}
+}
+
+// pack compresses one row of a block's chunks, which are in order.
+func (p *packer) pack(id board.BlockID, row int, chunks []board.PastChunk) half {
+	p.plain = p.plain[:0]
+	for _, c := range chunks {
+		if c.Chunk.IndexInBlock()/2 == row && c.Chunk.Rect().Overlaps(p.area) {
+			p.image = c.Tiles.AppendImage(p.image[:0], p.header.ColourWidth)
+			p.plain = wire.AppendBoardChunk(p.plain, wire.BodyChunk{Chunk: c.Chunk, Sequence: c.Sequence, Image: p.image})
+		}
+	}
+	return half{id, row, p.compress(p.plain)}
+}
+
+// join returns the gzipped body with these halves, which are in order. It sets their offsets.
+func (p *packer) join(halves []half) []byte {
+	parts := make([]*compressed, 1, 1+len(halves))
+	chunkBytes := wire.BoardBytes(1, p.header.ColourWidth) - wire.BoardBytes(0, p.header.ColourWidth)
+	chunks := 0
+	for i := range halves {
+		parts = append(parts, &halves[i].compressed)
+		chunks += int(halves[i].PlainBytes) / chunkBytes
+	}
+	parts[0] = new(p.compress(wire.AppendBoardHeader(nil, &p.header, chunks)))
+	return joinParts(parts)
+}
