@@ -230,7 +230,7 @@ func TestEdgeAndCost(t *testing.T) {
 func TestRehearsal(t *testing.T) {
 	small := []string{"rehearsal", "--players", "1000", "--side", "200", "--rate", "40", "--newcomers", "5", "--viewers", "5", "--board", t.TempDir()}
 	_, stdout, _ := benchReport(t, append(small, "--duration", "2s")...)
-	for _, line := range []string{"lost tiles", "viewers' boards that differ", "rankings after kill -9", "This machine"} {
+	for _, line := range []string{"lost tiles", "viewers' boards that differ", "rankings after kill -9", "to the viewers' screens", "This machine"} {
 		if !strings.Contains(stdout, line) {
 			t.Errorf("the output lacks %q", line)
 		}

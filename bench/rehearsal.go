@@ -25,19 +25,21 @@ type rehearsalCommand struct {
 	binaryFlag
 	resultsFlag
 	storeFlags
-	Full       bool          `help:"Rehearse r/place 2022: 10.4 million players, 160 million placements, 1,640 a second, for 30 minutes. It needs about 20 GB of disk."`
-	Players    int           `help:"Players who have placed before (default: 104,000)."`
-	Names      int           `help:"How many of them have chosen a name (default: a tenth)."`
-	Placements int64         `help:"Placements before the rehearsal (default: about 15 for each player)."`
-	Side       int           `help:"Width and height of the board, in tiles." default:"2000"`
-	Rate       float64       `help:"Placements per second (default: 333, or what the players' cooldown allows)."`
-	Newcomers  float64       `help:"People per second who choose a name and place their first tile." default:"50"`
-	Viewers    int           `help:"Websockets that watch the whole board." default:"2000"`
-	Duration   time.Duration `help:"How long people place (default: 5m)."`
-	MemoryMiB  int64         `name:"memory-mib" help:"The memory that the node may use, in MiB." default:"2048"`
-	Parts      []string      `help:"What happens beside the placements, of ${enum}." enum:"none,newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill,film" default:"newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill"`
-	Board      string        `help:"Keep the painted board in this folder. Later runs start from a copy of it." placeholder:"DIR"`
-	NodeFlags  []string      `help:"Further flags of the node, separated by spaces." sep:" " placeholder:"FLAGS"`
+	Full        bool          `help:"Rehearse r/place 2022: 10.4 million players, 160 million placements, 1,640 a second, for 30 minutes. It needs about 20 GB of disk."`
+	Players     int           `help:"Players who have placed before (default: 104,000)."`
+	Names       int           `help:"How many of them have chosen a name (default: a tenth)."`
+	Placements  int64         `help:"Placements before the rehearsal (default: about 15 for each player)."`
+	Side        int           `help:"Width and height of the board, in tiles." default:"2000"`
+	Rate        float64       `help:"Placements per second (default: 333, or what the players' cooldown allows)."`
+	Newcomers   float64       `help:"People per second who choose a name and place their first tile." default:"50"`
+	Viewers     int           `help:"Websockets that watch the whole board." default:"2000"`
+	Duration    time.Duration `help:"How long people place (default: 5m)."`
+	MemoryMiB   int64         `name:"memory-mib" help:"The memory that the node may use, in MiB." default:"2048"`
+	Parts       []string      `help:"What happens beside the placements, of ${enum}." enum:"none,newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill,film" default:"newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill"`
+	Board       string        `help:"Keep the painted board in this folder. Later runs start from a copy of it." placeholder:"DIR"`
+	NodeCores   int           `help:"Pin the node to this many cores (default: all). Only on Linux."`
+	NodeProfile string        `help:"Write the node's processor profile to this file, for go tool pprof." placeholder:"FILE"`
+	NodeFlags   []string      `help:"Further flags of the node, separated by spaces." sep:" " placeholder:"FLAGS"`
 }
 
 // config fills in the numbers that were not given.
@@ -50,13 +52,13 @@ func (c *rehearsalCommand) config() rehearsal.Config {
 	const waitsAtLeast = rehearsal.Cooldown + 10*time.Second
 	config := rehearsal.Config{
 		Node: target.Options{
-			Binary: c.Placed, Store: c.Store, CassandraHosts: c.CassandraHosts, Keyspace: c.Keyspace, Nodes: c.Nodes, Flags: c.NodeFlags,
+			Binary: c.Placed, Store: c.Store, CassandraHosts: c.CassandraHosts, Keyspace: c.Keyspace, Nodes: c.Nodes, Flags: c.NodeFlags, Cores: c.NodeCores,
 		},
 		BoardDir: c.Board, Side: c.Side, Players: players, Names: cmp.Or(c.Names, players/10),
 		Placements: cmp.Or(c.Placements, int64(players)*placements2022/players2022),
 		Rate:       cmp.Or(c.Rate, min(rate, float64(max(1, players/int(waitsAtLeast.Seconds()))))),
 		Duration:   cmp.Or(c.Duration, duration), Newcomers: c.Newcomers, Viewers: c.Viewers,
-		MemoryMax: c.MemoryMiB << 20, SinkArgs: sinkArgs,
+		MemoryMax: c.MemoryMiB << 20, ProfileFile: c.NodeProfile, SinkArgs: sinkArgs,
 	}
 	for _, part := range c.Parts {
 		config.Parts = append(config.Parts, rehearsal.Part(part))

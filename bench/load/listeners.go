@@ -56,6 +56,7 @@ func parts(s *board.Settings) (out []wire.ChunkRect) {
 // listener is one session of a listener.
 type listener struct {
 	session *client.Session
+	screen  screen
 	mu      sync.Mutex
 	ticks   []arrival // guarded by mu; ascending
 }
@@ -89,6 +90,8 @@ type ListenOptions struct {
 	Dial func(i int) DialFunc
 	// Balancer moves the listeners of a dead node to the others.
 	Balancer Balancer
+	// Screens records what ShownAt needs, instead of what Seen and Fanout need.
+	Screens bool
 }
 
 // Listen opens n listeners, spread over the nodes of urls, and waits until each has loaded the whole board.
@@ -100,7 +103,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 	l.sessions, l.witness = make([]*listener, n*each), &witness{sessions: make([]*client.Session, each)}
 	err := measure.Parallel(n*each, dialersAtOnce, func(k int) error {
 		i, part := k/each, k%each
-		one := &listener{}
+		one := &listener{screen: screen{shown: map[board.ChunkID][]shownSequence{}}}
 		options := client.Options{Whole: l.parts == nil, Mirror: true, Hooks: client.Hooks{OnFrame: one.onFrame}, Backoff: quickBackoff}
 		if l.parts != nil {
 			options.Chunks = l.parts[part]
@@ -109,7 +112,9 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 		if o.Dial != nil {
 			options.Dial = o.Dial(i)
 		}
-		if i == 0 {
+		if o.Screens {
+			options.Hooks.OnSection = one.screen.onSection
+		} else if i == 0 {
 			options.Hooks.OnSection = func(f client.FrameInfo, s *wire.Section) { l.witness.onSection(part, f, s) }
 		}
 		var err error
@@ -117,6 +122,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 			return fmt.Errorf("listener %d: %w", i, err)
 		}
 		l.sessions[k] = one
+		one.screen.attach(one.session)
 		if i == 0 {
 			l.witness.attach(part, one.session)
 		}

@@ -33,10 +33,11 @@ const (
 	moveEvery      = 10 * time.Second // an editor moves a template
 )
 
-// Names of requests that the report treats specially. The last two are only timed, and cannot fail.
+// Names of requests that the report treats specially. The last three are only timed, and cannot fail.
 const (
 	pastRequest   = "a past board"
 	streamRequest = "from a placement to its event"
+	screenRequest = "from a placement to the viewers' screens"
 	busyRequest   = "one try of a placement that is refused as busy"
 )
 
@@ -117,7 +118,7 @@ func (r *run) listenToStream(ctx context.Context) error {
 					return fmt.Errorf("follow the event stream: %w", err)
 				}
 				if err == nil && listener == 0 {
-					r.record(streamRequest, time.UnixMilli(event.AtMs), nil)
+					r.record(streamRequest, time.UnixMilli(event.AtMs), time.Now(), nil)
 				}
 			}
 			return nil

@@ -18,6 +18,7 @@ const (
 	memoryGrowthMax = 1.1 // from the second third of the rehearsal to the last
 	recoveryMax     = 15 * time.Second
 	pastP99Max      = time.Second
+	screenP99Max    = 500 * time.Millisecond
 )
 
 // requestLog has the latencies and failures of all requests other than placements.
@@ -35,13 +36,13 @@ type requestKind struct {
 func (r *run) timed(name string, send func() error) error {
 	begin := time.Now()
 	err := send()
-	r.record(name, begin, err)
+	r.record(name, begin, time.Now(), err)
 	return err
 }
 
-// record adds a request that has just ended, unless the restart excuses it.
-func (r *run) record(name string, begin time.Time, err error) {
-	if r.duringRestart(begin, time.Now()) {
+// record adds a request, unless the restart excuses it.
+func (r *run) record(name string, begin, end time.Time, err error) {
+	if r.duringRestart(begin, end) {
 		return
 	}
 	r.requests.mu.Lock()
@@ -55,7 +56,7 @@ func (r *run) record(name string, begin time.Time, err error) {
 		kind.failed.add("%v", err)
 		return
 	}
-	kind.latencies.Record(0, time.Since(begin))
+	kind.latencies.Record(0, end.Sub(begin))
 }
 
 // addFigures adds everything but the checks of correctness to the report.
@@ -70,7 +71,11 @@ func (r *run) addFigures(report *measure.Report) {
 			report.Figures["pastP99Ns"] = float64(summary.P99)
 			report.AddChecks(measure.Within("p99 of a past board", summary.P99, pastP99Max))
 		}
-		if name != streamRequest && name != busyRequest {
+		if name == screenRequest {
+			report.Figures["screenP99Ns"] = float64(summary.P99)
+			report.AddChecks(measure.Within("p99 "+screenRequest, summary.P99, screenP99Max))
+		}
+		if name != streamRequest && name != screenRequest && name != busyRequest {
 			check := measure.AtMost("failures of "+name, float64(kind.failed.count), 0, "%.0f")
 			check.Detail = kind.failed.first
 			report.AddChecks(check)
@@ -125,8 +130,11 @@ func (r *run) addHealth(report *measure.Report) {
 	h := &r.health
 	perPlacement := h.cpu / time.Duration(len(r.placements))
 	report.Figures["peakResidentBytes"], report.Figures["cpuPerPlacementNs"] = float64(h.peak), float64(perPlacement)
-	table := report.AddTable("the node", []string{"cores", "us for each placement", "MiB at most", "MiB in each third"})
-	table.Add(float64(100*h.cpu/r.Duration)/100, perPlacement.Microseconds(), h.peak>>20, []int64{h.thirds[0] >> 20, h.thirds[1] >> 20, h.thirds[2] >> 20})
+	cores := h.cpu.Seconds() / r.Duration.Seconds()
+	report.Figures["cores"] = cores
+	table := report.AddTable("the node", []string{"cores", "MiB at most", "MiB in each third"})
+	table.Add(fmt.Sprintf("%.2f", cores), h.peak>>20, []int64{h.thirds[0] >> 20, h.thirds[1] >> 20, h.thirds[2] >> 20})
+	r.addCosts(report, cores)
 	report.AddChecks(measure.AtMost("peak resident memory, MiB", float64(h.peak>>20), float64(r.MemoryMax>>20), "%.0f"))
 	if r.Duration >= 3*Cooldown { // before the first cooldowns end, the number of waiting players still grows
 		growth := float64(h.thirds[2]) / float64(max(h.thirds[1], 1))

@@ -114,7 +114,7 @@ func (r *run) place(ctx context.Context, p placer, n int, due time.Time) {
 		}
 		if refused && outcome.Code == board.CodeBusy {
 			busy++
-			r.record(busyRequest, sent, nil)
+			r.record(busyRequest, sent, time.Now(), nil)
 		}
 		givesUp := refused && (!outcome.Code.Transient() || busy > busyRetriesMax || outcome.WaitMs > retryWaitMsMax)
 		if result.sequence > 0 || givesUp || sleep(ctx, retryAfter) != nil {

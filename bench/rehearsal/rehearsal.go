@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/pprof/profile"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/bench/internal/fill"
@@ -59,9 +60,10 @@ type Config struct {
 	Viewers   int
 	Parts     []Part
 
-	MemoryMax int64    // the resident memory that the node may use, in bytes
-	SinkArgs  []string // start this program as a sink (package baseline)
-	Logf      func(format string, args ...any)
+	MemoryMax   int64    // the resident memory that the node may use, in bytes
+	ProfileFile string   // receives the node's processor profile; empty for none
+	SinkArgs    []string // start this program as a sink (package baseline)
+	Logf        func(format string, args ...any)
 }
 
 // Validate says what is wrong with the numbers.
@@ -75,8 +77,8 @@ func (c *Config) Validate() error {
 		return fmt.Errorf("a rehearsal needs at least %d players, and as many placements as players", fill.PlayersMin)
 	case c.Names < 1 || c.Names > c.Players:
 		return fmt.Errorf("%d names are not between 1 and the number of players", c.Names)
-	case c.Duration < time.Second || c.Rate < 1 || c.Newcomers < 0 || c.Viewers < 0:
-		return errors.New("the duration must be at least 1s and the rate at least 1; newcomers and viewers must not be negative")
+	case c.Duration < time.Second || c.Rate < 1 || c.Newcomers < 0 || c.Viewers < 0 || c.Node.Cores < 0:
+		return errors.New("the duration must be at least 1s and the rate at least 1; newcomers, viewers and cores must not be negative")
 	case c.Players < needed:
 		return fmt.Errorf("%g placements a second need %d players, because each waits %v", c.Rate, needed, Cooldown)
 	}
@@ -97,6 +99,7 @@ type run struct {
 	earlier    int         // how many of them were made before start; only Loss plays more than once
 	requests   requestLog
 	health     health
+	profile    *profile.Profile // of the node's processor time; nil if it gave none
 
 	mu        sync.Mutex // guards the fields below
 	killedAt  time.Time
@@ -136,7 +139,7 @@ func Run(ctx context.Context, c Config, report *measure.Report) (err error) {
 		return err
 	}
 	r.addFigures(report)
-	return nil
+	return r.saveProfile()
 }
 
 // play runs all parts at once, and returns when the last answer has come.
@@ -154,6 +157,7 @@ func (r *run) play(ctx context.Context) error {
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { return r.placeAll(ctx) })
 	parts.Go(func() error { return r.watchHealth(ctx) })
+	parts.Go(func() error { return r.profileNode(ctx) })
 	for part, play := range map[Part]func(context.Context) error{
 		Newcomers: r.welcomeNewcomers,
 		Groups:    func(ctx context.Context) error { return r.useGroups(ctx, groups) },

@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/load/ledger"
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/wire"
 )
@@ -34,7 +35,7 @@ func (r *run) openViewers(ctx context.Context) (v viewers, err error) {
 	if !r.has(Viewers) || r.Viewers == 0 {
 		return viewers{}, nil
 	}
-	if v.mirrors, err = load.Listen(ctx, []string{r.node.URL}, &r.config.Settings, mirrors, load.ListenOptions{}); err != nil {
+	if v.mirrors, err = load.Listen(ctx, []string{r.node.URL}, &r.config.Settings, mirrors, load.ListenOptions{Screens: true}); err != nil {
 		return viewers{}, err
 	}
 	v.sinks, err = baseline.OpenSinks(ctx, baseline.SinkConfig{
@@ -57,12 +58,29 @@ func (v viewers) check(ctx context.Context, r *run, report *measure.Report) erro
 	if err != nil {
 		return err
 	}
+	v.timeScreens(r)
 	stats, err := v.sinks.Stats(ctx)
 	report.AddChecks(
 		measure.Zero("viewers' boards that differ", len(differing), strings.Join(differing, "; ")),
 		measure.AtLeast("viewers who are connected at the end", float64(stats.Connected), float64(r.Viewers), "%.0f"),
 	)
 	return err
+}
+
+// timeScreens records how long each accepted placement took from its due time to the slower of the viewers who keep a board.
+// The node writes to them in the same rounds as to all others.
+func (v viewers) timeScreens(r *run) {
+	for n, result := range r.placements {
+		if result.sequence == 0 {
+			continue
+		}
+		due, request := r.dueOf(n), r.request(n)
+		shown, ok := v.mirrors.ShownAt(board.Point{X: request.X, Y: request.Y}.Chunk(), result.sequence)
+		if !ok {
+			shown = time.Now()
+		}
+		r.record(screenRequest, due, shown, nil)
+	}
 }
 
 func (v viewers) close() error {

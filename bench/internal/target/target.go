@@ -44,6 +44,7 @@ type Options struct {
 	Width, Height  int      // of the board, in tiles; 0 for the program's own default
 	Flags          []string // further flags of every node
 	MemoryMiB      int64    // the memory limit; 0 for none
+	Cores          int      // how many cores the process may use; 0 for all
 }
 
 // Node is a running placed.
@@ -132,13 +133,14 @@ func start(ctx context.Context, o Options, clusterFlags []string) (*Node, error)
 	return n, nil
 }
 
-// Binary returns path if it is set. Otherwise it builds placed in dir and returns that path.
+// Binary returns path if it is set. Otherwise it builds placed in dir as a release does, without cgo, and returns that path.
 func Binary(ctx context.Context, path, dir string) (string, error) {
 	if path != "" {
 		return path, nil
 	}
 	binary := filepath.Join(dir, "placed")
 	build := exec.CommandContext(ctx, "go", "build", "-o", binary, "github.com/placed-board/placed/cmd/placed")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build placed (run inside its module, or name a binary with --placed): %w\n%s", err, out)
 	}
@@ -163,7 +165,7 @@ func (n *Node) Start(ctx context.Context) error {
 		n.cmd.Env = append(n.cmd.Env, fmt.Sprintf("PLACED_MEMORY_LIMIT=%dMiB", mib))
 	}
 	start := time.Now()
-	if err := n.cmd.Start(); err != nil {
+	if err := n.startProcess(); err != nil {
 		return err
 	}
 	exited := make(chan struct{})
@@ -177,6 +179,13 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.ReadyAfter, n.started = time.Since(start), true
 	return nil
+}
+
+func (n *Node) startProcess() error {
+	if n.options.Cores > 0 {
+		return startPinned(n.cmd, n.options.Cores)
+	}
+	return n.cmd.Start()
 }
 
 // AddFlags gives the node further flags, from its next start on.
