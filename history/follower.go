@@ -10,8 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
@@ -315,14 +313,9 @@ func commitRefs(versions map[board.BlockID]uint64) []board.CommitRef {
 // forBlocks calls read for each block, followReaders at a time, and returns the error of each.
 func forBlocks(blocks []board.BlockID, read func(i int, b board.BlockID) error) []error {
 	errs := make([]error, len(blocks))
-	var readers errgroup.Group
-	readers.SetLimit(followReaders)
-	for i, b := range blocks {
-		readers.Go(func() error {
-			errs[i] = worker.Catch(func() error { return read(i, b) })
-			return nil
-		})
-	}
-	readers.Wait()
+	_ = worker.InParallel(followReaders, len(blocks), func(i int) error {
+		errs[i] = worker.Catch(func() error { return read(i, blocks[i]) })
+		return nil
+	})
 	return errs
 }

@@ -279,6 +279,9 @@ func (s *Store) journalPage(ctx context.Context, id store.Partition, from, last 
 		return nil, err
 	}
 	defer s.calls.Done()
+	if from == last { // a lookup stops at the first level that has the key, while an iterator seeks in all
+		return s.journalEntry(id, from)
+	}
 	it, err := s.db.NewIter(&engine.IterOptions{LowerBound: journalKey(id, from), UpperBound: journalKey(id, last+1)})
 	if err != nil {
 		return nil, readError(err)
@@ -303,9 +306,25 @@ func (s *Store) journalPage(ctx context.Context, id store.Partition, from, last 
 		return nil, readError(err)
 	}
 	if len(page) == 0 {
-		return nil, fmt.Errorf("store/pebble: journal of %s: entry %d is missing: %w", id, from, store.ErrCorrupt)
+		return nil, missingEntry(id, from)
 	}
 	return page, nil
+}
+
+// journalEntry returns a page with one entry.
+func (s *Store) journalEntry(id store.Partition, version uint64) ([]store.JournalEntry, error) {
+	value, err := s.get(journalKey(id, version))
+	switch {
+	case err != nil:
+		return nil, err
+	case value == nil:
+		return nil, missingEntry(id, version)
+	}
+	return []store.JournalEntry{{Version: version, Value: value}}, nil
+}
+
+func missingEntry(id store.Partition, version uint64) error {
+	return fmt.Errorf("store/pebble: journal of %s: entry %d is missing: %w", id, version, store.ErrCorrupt)
 }
 
 // Blocks returns the blocks that have a head. A first commit that is still on its way to the disk may show already.
