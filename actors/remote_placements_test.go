@@ -44,3 +44,32 @@ func TestRemotePlacementsFollowTheirShard(t *testing.T) {
 		stopAll(members[:2]...)
 	})
 }
+
+// The network of a player is recorded on the strength of these numbers. Zeros make the node look for itself.
+func TestCallerLearnsTheTurnOrZeros(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newTestNet()
+		members := []*member{net.start(t, "a:1", noCooldown), net.start(t, "b:1", noCooldown)}
+		<-time.After(2 * time.Second)
+		var previousMs int64
+		for nonce := range uint64(4) {
+			via, told := members[nonce%2], make(chan [2]int64, 2)
+			want := [2]int64{}
+			if via.node.Sessions.router.OwnsShard(board.UserID("ann").Shard()) {
+				want = [2]int64{int64(nonce + 1), previousMs}
+			}
+			previousMs = time.Now().UnixMilli()
+			o := via.node.PlaceAndTell(t.Context(), board.PlaceRequest{User: "ann", Nonce: nonce + 1}, func(turn uint64, previousMs int64) {
+				told <- [2]int64{int64(turn), previousMs}
+			})
+			if o.Verdict != board.VerdictAccepted || len(told) != 1 {
+				t.Fatalf("placement %d: got %+v, and %d calls", nonce+1, o, len(told))
+			}
+			if got := <-told; got[0] != want[0] || got[1] < want[1] || got[1] >= want[1]+1000 {
+				t.Errorf("placement %d: got turn and time %v, want %v", nonce+1, got, want)
+			}
+			<-time.After(time.Second)
+		}
+		stopAll(members...)
+	})
+}

@@ -43,11 +43,15 @@ func (s *Sessions) Disconnect(id wire.SessionID) {
 
 // Receive routes a client's message: a placement to the user's shard, anything else to the session's subscriber. It never blocks.
 func (s *Sessions) Receive(id wire.SessionID, message wire.ClientMessage) {
-	place, ok := message.(*wire.Place)
-	if !ok {
-		s.router.ToSubscriber(s.router.SubscriberOf(id), feed.FromClient{Session: id, Message: message})
+	if place, ok := message.(*wire.Place); ok {
+		s.ReceivePlace(id, place, nil)
 		return
 	}
+	s.router.ToSubscriber(s.router.SubscriberOf(id), feed.FromClient{Session: id, Message: message})
+}
+
+// ReceivePlace is Receive for a placement. onTurn may be nil.
+func (s *Sessions) ReceivePlace(id wire.SessionID, place *wire.Place, onTurn user.OnTurn) {
 	to := user.SessionRef{Node: s.node.Self.Address, Session: id}
 	userID := s.users.user(id)
 	request := board.PlaceRequest{User: userID, Turn: place.Turn, Nonce: place.Nonce, At: board.Point{X: place.X, Y: place.Y}}
@@ -56,7 +60,7 @@ func (s *Sessions) Receive(id wire.SessionID, message wire.ClientMessage) {
 		return
 	}
 	request.Colour = board.Colour(place.Colour)
-	s.router.Place(user.PlaceTile{Request: request, ReplyTo: to})
+	s.router.Place(user.PlaceTile{Request: request, ReplyTo: to, OnTurn: onTurn})
 }
 
 // precheck returns a reason to refuse a placement that is clear without asking the user actor, or CodeOK.
@@ -75,10 +79,15 @@ func (s *Sessions) precheck(userID board.UserID, colour int) board.Code {
 // Place submits a placement for an HTTP request and waits for the answer. The verdict is "charged" if the placement is recorded but slow to
 // reach the board, and "unknown" if ctx ends first.
 func (s *Sessions) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
+	return s.PlaceAndTell(ctx, r, nil)
+}
+
+// PlaceAndTell is Place with a function that learns the placement's turn. onTurn may be nil.
+func (s *Sessions) PlaceAndTell(ctx context.Context, r board.PlaceRequest, onTurn user.OnTurn) board.PlaceOutcome {
 	if code := s.precheck(r.User, int(r.Colour)); code != board.CodeOK {
 		return router.Refusal(r, code, 0)
 	}
-	outcome, err := s.router.AwaitOutcome(ctx, func(to user.SessionRef) { s.router.Place(user.PlaceTile{Request: r, ReplyTo: to}) })
+	outcome, err := s.router.AwaitOutcome(ctx, func(to user.SessionRef) { s.router.Place(user.PlaceTile{Request: r, ReplyTo: to, OnTurn: onTurn}) })
 	if err != nil {
 		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: r.Turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: user.BusyRetryMs}
 	}

@@ -48,7 +48,12 @@ func (a *userActor) execute(ctx actor.Context, effects []user.Effect) {
 			a.router.Answer(e.To, e.Outcome)
 		case user.TellStatus:
 			a.router.Status(e.To, e.Status)
-		case user.RequestRow, user.RequestPlacement, user.RequestBan, user.IdleReply:
+		case user.RequestPlacement:
+			if e.OnTurn != nil {
+				e.OnTurn(e.Turn, e.RowBefore.AtMs)
+			}
+			ctx.Send(ctx.Parent(), e)
+		case user.RequestRow, user.RequestBan, user.IdleReply:
 			ctx.Send(ctx.Parent(), e)
 		}
 	}

@@ -147,7 +147,7 @@ func TestErasureRemovesTheNetworkAfterADay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st := mem.New()
 		records := networks.Open(t.Context(), networks.Config{Store: st, Log: slog.New(slog.DiscardHandler)})
-		records.Record("troll", networks.Origin{Network: netip.MustParsePrefix("192.0.2.0/24")}, 0)
+		records.Record("troll", networks.Origin{Network: netip.MustParsePrefix("192.0.2.0/24")}, time.Now().UnixMilli())
 		synctest.Wait()
 		records.Close()
 		s := open(t, st)

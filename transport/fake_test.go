@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/ws"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -112,6 +113,20 @@ func (f *fakeSystem) Receive(id wire.SessionID, m wire.ClientMessage) {
 		panic("a message of a session that is not connected")
 	}
 	f.received = append(f.received, m)
+}
+
+func (f *fakeSystem) ReceivePlace(id wire.SessionID, m *wire.Place, onTurn ws.OnTurn) {
+	if onTurn != nil {
+		onTurn(0, 0)
+	}
+	f.Receive(id, m)
+}
+
+func (f *fakeSystem) PlaceAndTell(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome {
+	if onTurn != nil {
+		onTurn(0, 0)
+	}
+	return f.Place(ctx, r)
 }
 
 func (f *fakeSystem) Disconnect(id wire.SessionID) {

@@ -117,8 +117,12 @@ func (h *LegacyHost) Placing(r *http.Request, user board.UserID) {
 	if !h.s.deps.Networks.NeedsRecord(user) {
 		return // saves checking the token again
 	}
-	if who, err := h.s.auth.Identify(r); err == nil {
-		h.s.auth.RecordNetwork(who, h.s.auth.Origin(r))
+	who, err := h.s.auth.Identify(r)
+	if err != nil {
+		return
+	}
+	if onTurn := h.s.auth.RecordNetwork(who, h.s.auth.Origin(r)); onTurn != nil {
+		onTurn(0, 0) // bots place often, so the node soon knows them
 	}
 }
 

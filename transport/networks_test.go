@@ -336,3 +336,10 @@ func TestRemovalRefusesToCloseOneNetworkTooMany(t *testing.T) {
 	}
 	wantStatus(t, "the removal after a network was opened", h.admin("POST", "/admin/v1/removals", body), 202)
 }
+
+// A guest who arrived long ago is no newcomer to the node. Their record then depends on the turn that the actors report.
+func TestFirstTileOfAnOldGuestIsRecorded(t *testing.T) {
+	h := startBehindProxy(t, mem.NewData(), nil)
+	h.placeAt(0, forwardedFrom("203.0.113.5"), h.bearer("over HTTP"))
+	h.awaitRecords(1)
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/ws"
 )
 
 // The node sheds load by the number of HTTP placements in flight, which grows when it cannot keep up.
@@ -42,10 +43,10 @@ func (s *Server) admit(r *http.Request) error {
 
 // placeCounted submits a placement, and counts it as in flight until its outcome is known.
 // Reading the request and writing the response do not count, so slow clients cannot raise the number.
-func (s *Server) placeCounted(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
+func (s *Server) placeCounted(ctx context.Context, request board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome {
 	s.placing.Add(1)
 	defer s.placing.Add(-1)
-	return s.deps.Placer.Place(ctx, request)
+	return s.deps.Placer.PlaceAndTell(ctx, request, onTurn)
 }
 
 // checkPlacing answers "busy" while too many placements wait. It is cheap, so call it before the token is looked up.

@@ -65,10 +65,10 @@ func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) error {
 	if waitMs := s.auth.NewcomerWaitMs(who, time.Now()); waitMs > 0 {
 		return problem.Refusal(board.CodeCooldown, waitMs)
 	}
-	s.auth.RecordNetwork(who, s.auth.Origin(r))
+	onTurn := s.auth.RecordNetwork(who, s.auth.Origin(r))
 	ctx, cancel := context.WithTimeout(r.Context(), s.cfg.PlaceTimeout)
 	defer cancel()
-	outcome := s.placeCounted(ctx, request)
+	outcome := s.placeCounted(ctx, request, onTurn)
 	if outcome.Verdict == board.VerdictRefused && outcome.Code == board.CodeBanned {
 		return s.bannedProblem(ctx, who.User, outcome)
 	}

@@ -36,7 +36,7 @@ func (s *Server) sessionUser(who auth.Identity, from networks.Origin) ws.User {
 		return ws.User{}
 	}
 	user := ws.User{ID: who.User, Name: who.Name, SignedOut: func(now time.Time) bool { return s.auth.SignedOut(who, now) }}
-	user.Placing = func() { s.auth.RecordNetwork(who, from) }
+	user.Placing = func() ws.OnTurn { return s.auth.RecordNetwork(who, from) }
 	if s.auth.NewcomerWaitMs(who, time.Now()) > 0 {
 		user.WaitMs = func(now time.Time) int64 { return s.auth.NewcomerWaitMs(who, now) }
 	}

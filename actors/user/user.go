@@ -189,7 +189,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 	}
 	u.placing = &placing{turn: u.nextTurn(), nonce: r.Nonce, at: r.At, colour: r.Colour, waiters: []SessionRef{m.ReplyTo}}
 	u.emit(RequestPlacement{
-		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, RowBefore: u.row,
+		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, RowBefore: u.row, OnTurn: m.OnTurn,
 	})
 }
 

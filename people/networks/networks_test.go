@@ -43,10 +43,17 @@ func lookUp(t *testing.T, s *Service, user board.UserID) board.Painter {
 	return p
 }
 
+// recordNow records a user whose turn is not known, as on an edge.
+func recordNow(s *Service, user board.UserID, from Origin, arrivedMs int64) {
+	if onTurn := s.Record(user, from, arrivedMs); onTurn != nil {
+		onTurn(0, 0)
+	}
+}
+
 // place records a user in a synctest bubble, and returns the ID of their network.
 func place(t *testing.T, s *Service, user board.UserID, network netip.Prefix) string {
 	t.Helper()
-	s.Record(user, Origin{Network: network}, 0)
+	recordNow(s, user, Origin{Network: network}, 0)
 	synctest.Wait()
 	return lookUp(t, s, user).Network
 }
@@ -83,7 +90,7 @@ func TestNodesAgreeOnIDs(t *testing.T) {
 			painters := make([]*board.Painter, 3*readsAtOnce)
 			for i := range painters {
 				painters[i] = &board.Painter{ID: board.UserID(fmt.Sprint("guest", i))}
-				nodes[i%2].Record(painters[i].ID, Origin{Network: networks[i%3]}, int64(i+1))
+				recordNow(nodes[i%2], painters[i].ID, Origin{Network: networks[i%3]}, int64(i+1))
 			}
 			sizes := map[string]int{}
 			eventually(t, "all records", func() bool {
@@ -150,7 +157,7 @@ func TestOnlyTheFirstPlacementCostsAWrite(t *testing.T) {
 		})
 		s.SignedIn("troll", Origin{Network: school})
 		s.SignedIn("troll", Origin{Network: cafe}) // renewing the token changes nothing
-		s.Record("ann", Origin{Network: cafe}, 0)
+		recordNow(s, "ann", Origin{Network: cafe}, 0)
 		if synctest.Wait(); calls.Load() != 0 {
 			t.Errorf("a sign-in and a second placement made %d calls to the store", calls.Load())
 		}
@@ -175,7 +182,7 @@ func TestRushOfNewcomersIsRecorded(t *testing.T) {
 		})
 		rush := func(s *Service) {
 			for i := range 2 * perSecond {
-				s.Record(board.UserID(fmt.Sprint(i)), Origin{Network: school}, 0)
+				recordNow(s, board.UserID(fmt.Sprint(i)), Origin{Network: school}, 0)
 				time.Sleep(time.Second / perSecond)
 			}
 			s.Close() // some records still wait
@@ -279,11 +286,11 @@ func TestRecordsCatchUpAfterAnOutage(t *testing.T) {
 		id := place(t, s, "ann", school)
 		st.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(errDown).After(time.Second) })
 		for i := range queueMax + writesAtOnce {
-			s.Record(board.UserID(fmt.Sprint(i)), Origin{Network: school}, 0)
+			recordNow(s, board.UserID(fmt.Sprint(i)), Origin{Network: school}, 0)
 		}
 		synctest.Wait()
 		for i := range writesAtOnce + 1 {
-			s.Record(board.UserID(fmt.Sprint("dropped", i)), Origin{Network: school}, 0)
+			recordNow(s, board.UserID(fmt.Sprint("dropped", i)), Origin{Network: school}, 0)
 		}
 		st.SetScript(nil)
 		time.Sleep(2*time.Second + retryAfter)
@@ -305,9 +312,9 @@ func TestNewcomersAreRecordedBeforeABacklog(t *testing.T) {
 		place(t, s, "ann", school)
 		st.SetScript(func(mem.Call) mem.Outcome { return mem.Normal().After(time.Second) })
 		for i := range 10 * writesAtOnce {
-			s.Record(board.UserID(fmt.Sprint(i)), Origin{Network: school}, time.Now().Add(-time.Hour).UnixMilli())
+			recordNow(s, board.UserID(fmt.Sprint(i)), Origin{Network: school}, time.Now().Add(-time.Hour).UnixMilli())
 		}
-		s.Record("new", Origin{Network: school}, time.Now().UnixMilli())
+		recordNow(s, "new", Origin{Network: school}, time.Now().UnixMilli())
 		time.Sleep(5 * time.Second) // enough for two records of each writer
 		if lookUp(t, s, "new").Network == "" {
 			t.Error("the newcomer waits behind returning players")
@@ -356,6 +363,35 @@ func TestCarryStatePrefersTheReplacedBoard(t *testing.T) {
 			restored := open(t, backup)
 			wantRefused(t, "closed since", restored, school, untilMs)
 			wantRefused(t, "opened since", restored, cafe, 0)
+		}
+	})
+}
+
+// Each case is a player without a record. So they get one exactly if the node looks for it.
+func TestReturningPlayersCostNoRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, mem.New())
+		place(t, s, "first", school)
+		saltMs := time.Now().UnixMilli()
+		for user, c := range map[board.UserID]struct {
+			turn       uint64
+			previousMs int64
+			looksForIt bool
+		}{
+			"regular":              {checkedTurns + 1, saltMs + 1, false},
+			"in the first turns":   {checkedTurns, saltMs + 1, true},
+			"in a checked turn":    {2 * recheckEvery, saltMs + 1, true},
+			"last before the salt": {checkedTurns + 1, saltMs - 1, true},
+			"on another node":      {0, 0, true},
+		} {
+			s.Record(user, Origin{Network: school}, 0)(c.turn, c.previousMs)
+			synctest.Wait()
+			if got := lookUp(t, s, user).Network != ""; got != c.looksForIt {
+				t.Errorf("%s: recorded: %v, want %v", user, got, c.looksForIt)
+			}
+		}
+		if s.Record("newcomer", Origin{Network: school}, saltMs) != nil {
+			t.Error("a newcomer's record waits for their turn, so a retry after a crash would not repair it")
 		}
 	})
 }

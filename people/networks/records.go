@@ -38,6 +38,9 @@ const (
 	readsAtOnce = 32
 	// newcomerMs is how long after their arrival a user is expected to have no record. It is then inserted without a read.
 	newcomerMs = 10 * 60 * 1000
+	// A crash can lose a record. So a node looks for it during a user's first checkedTurns, and then in every recheckEvery-th turn.
+	checkedTurns = 3
+	recheckEvery = 32
 )
 
 var errQueueFull = errors.New("new players come faster than the store can save their networks")
@@ -84,7 +87,7 @@ func (s *Service) SignedIn(user board.UserID, from Origin) {
 	s.signIns.ContainsOrAdd(user, from)
 }
 
-// NeedsRecord reports whether Record would do anything. It costs one lookup in memory.
+// NeedsRecord reports whether Record might do anything. It costs one lookup in memory.
 func (s *Service) NeedsRecord(user board.UserID) bool {
 	dueMs, known := s.dueMs.Get(user)
 	return !known || time.Now().UnixMilli() >= dueMs.(int64)
@@ -94,18 +97,35 @@ func (s *Service) NeedsRecord(user board.UserID) bool {
 // A user's record changes only after a change of the salt. It then gets a new ID, so that the network of an active player can always be closed.
 //
 // Call Record before submitting the placement. The record needs one write and the placement two, so the record is normally stored first.
-// A crash can still lose it. The node then does not know the user, so their retry or their next placement queues it again.
-func (s *Service) Record(user board.UserID, from Origin, arrivedMs int64) {
+// A crash can still lose it. The node then does not know the user, so a newcomer's retry or their next placement queues it again.
+//
+// Most returning players have a record, and looking for it would cost a read. So for a player whom the node does not know, Record only returns
+// a function. Call that with the placement's turn and the time of the player's previous placement, or with zeros if these are unknown.
+func (s *Service) Record(user board.UserID, from Origin, arrivedMs int64) (onTurn func(turn uint64, previousMs int64)) {
 	if !s.NeedsRecord(user) {
-		return
+		return nil
 	}
 	first, signedInHere := s.signIns.Peek(user)
 	if signedInHere {
 		from = first.(Origin)
 	}
 	nowMs := time.Now().UnixMilli()
-	isNew := signedInHere || nowMs-arrivedMs < newcomerMs
-	s.enqueue(arrival{user: user, from: from, atMs: cmp.Or(arrivedMs, nowMs), isNew: isNew})
+	a := arrival{user: user, from: from, atMs: cmp.Or(arrivedMs, nowMs), isNew: signedInHere || nowMs-arrivedMs < newcomerMs}
+	if isDue := s.dueMs.Contains(user); isDue || a.isNew {
+		s.enqueue(a)
+		return nil
+	}
+	return func(turn uint64, previousMs int64) {
+		if !s.recordedEarlier(turn, previousMs) && s.NeedsRecord(user) {
+			s.enqueue(a)
+		}
+	}
+}
+
+// recordedEarlier reports whether a player's earlier placements can be trusted to have left a record with the current salt.
+func (s *Service) recordedEarlier(turn uint64, previousMs int64) bool {
+	salt, inUse := s.known.Load().saltInUse(time.Now().UnixMilli())
+	return inUse && previousMs > salt.MadeMs && turn > checkedTurns && turn%recheckEvery != 0
 }
 
 func (s *Service) enqueue(a arrival) {
@@ -117,7 +137,7 @@ func (s *Service) enqueue(a arrival) {
 	select {
 	case queue <- a:
 	default:
-		s.dueMs.Remove(a.user)
+		s.dueMs.Add(a.user, int64(0))
 		s.overflowed.Store(true)
 	}
 }

@@ -14,8 +14,9 @@ func (a *Authenticator) Origin(r *http.Request) networks.Origin {
 }
 
 // RecordNetwork has to be called when somebody places a tile. It is cheap enough for every placement.
-func (a *Authenticator) RecordNetwork(who Identity, from networks.Origin) {
-	a.deps.Networks.Record(who.User, from, who.sinceMs)
+// Pass its result on with the placement; see networks.Service.Record.
+func (a *Authenticator) RecordNetwork(who Identity, from networks.Origin) (onTurn func(turn uint64, previousMs int64)) {
+	return a.deps.Networks.Record(who.User, from, who.sinceMs)
 }
 
 // checkNetwork refuses a newcomer from a closed network.

@@ -40,9 +40,14 @@ type Sessions interface {
 	Connect(conn wire.Conn, user board.UserID, name board.Name) wire.SessionID
 	// Receive hands over one decoded message that is within the session's rate.
 	Receive(id wire.SessionID, m wire.ClientMessage)
+	// ReceivePlace is Receive for a placement.
+	ReceivePlace(id wire.SessionID, m *wire.Place, onTurn OnTurn)
 	// Disconnect says that the session is over. It is called exactly once for every Connect.
 	Disconnect(id wire.SessionID)
 }
+
+// OnTurn learns the turn of a new placement and the time of its user's previous one, or zeros. It may be nil, and must not block.
+type OnTurn = func(turn uint64, previousMs int64)
 
 // Deps are the dependencies of a Server.
 type Deps struct {

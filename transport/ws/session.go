@@ -218,10 +218,10 @@ func (s *session) handle(b []byte) {
 	case isPlace && s.user.WaitMs != nil && s.user.WaitMs(now) > 0:
 		s.metrics.bad[badNewcomer].Inc()
 		s.refuse(place, board.CodeCooldown, s.user.WaitMs(now))
+	case isPlace:
+		s.metrics.message(m)
+		s.server.deps.Sessions.ReceivePlace(s.id, place, s.user.Placing())
 	default:
-		if isPlace {
-			s.user.Placing()
-		}
 		s.metrics.message(m)
 		s.server.deps.Sessions.Receive(s.id, m)
 	}

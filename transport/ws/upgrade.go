@@ -25,7 +25,7 @@ type User struct {
 	// SignedOut reports whether the sign-in has ended. The session's goroutine calls it for every placement.
 	SignedOut func(now time.Time) bool
 	// Placing is called before each placement is passed on, and must not block.
-	Placing func()
+	Placing func() OnTurn
 	// WaitMs returns how long a newcomer still waits before the first tile, and must not block. It is nil for everybody else.
 	WaitMs func(now time.Time) int64
 	// MaxAge limits how long a session lasts before the client must reconnect and authenticate again; 0 for no limit.

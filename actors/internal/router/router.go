@@ -68,7 +68,7 @@ func (r *Router) Place(m user.PlaceTile) {
 		return
 	}
 	r.remote.add(m, owner)
-	if r.send(owner, "shard", addressed) {
+	if r.send(owner, "shard", r.withoutCallback(addressed)) {
 		return
 	}
 	if owner != "" && !r.Ownership.Alive(owner) {
@@ -113,6 +113,10 @@ func (r *Router) ToShardAt(address string, shard int, message any) {
 // withoutCallback prepares a shard's message for another node. A Reply function cannot travel, so it stays here as a waiter.
 func (r *Router) withoutCallback(message any) any {
 	switch m := message.(type) {
+	case user.Addressed:
+		if place, ok := m.Message.(user.PlaceTile); ok && place.OnTurn != nil {
+			place.OnTurn(0, 0)
+		}
 	case user.StartJob:
 		onReply := func(reply envelope.JobsReply) {
 			if err := reply.Err(); err != nil || len(reply.Jobs) == 0 {
@@ -163,7 +167,7 @@ func (r *Router) ForwardIfNotOwner(shard int, m user.Addressed) bool {
 	if alreadyForwarded {
 		return false
 	}
-	r.send(owner, "shard", user.Addressed{User: m.User, Message: marked})
+	r.send(owner, "shard", r.withoutCallback(user.Addressed{User: m.User, Message: marked}))
 	return true
 }
 

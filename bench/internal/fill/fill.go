@@ -166,7 +166,9 @@ func (p *painter) userRow(player int) store.Row {
 // writeNetworks gives each player a network of their own, in the released format of package people/networks.
 // Without these rows, every player would cost the node as much as a newcomer.
 func (p *painter) writeNetworks(ctx context.Context) error {
-	saltMs := time.Now().UnixMilli()
+	// The first placement has made the salt. If the history is very long, another has replaced it.
+	const saltAgeMax = 20 * 24 * time.Hour
+	saltMs := max(p.history.AtMs(0)-1, time.Now().Add(-saltAgeMax).UnixMilli())
 	state := store.ClaimKey{Partition: store.Claims(0), Key: store.NetworkPrefix + "state"}
 	salts := fmt.Appendf(nil, `{"salts":[{"random":"bench","made_ms":%d}]}`, saltMs)
 	if _, err := state.Update(ctx, p.store, nil, func([]byte) []byte { return salts }); err != nil {
