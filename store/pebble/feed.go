@@ -214,6 +214,7 @@ func (s *Store) Replay(ctx context.Context, data []byte) error {
 			return err
 		}
 	}
+	defer s.forgetNames()
 	return s.apply(b, engine.NoSync)
 }
 

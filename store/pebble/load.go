@@ -28,6 +28,7 @@ func (s *Store) Load(ctx context.Context, part *store.Part) error {
 	}
 	defer p.release()
 	p.synced.Store(nil)
+	p.named.add(part.Partition, part.Rows)
 	b := s.db.NewBatch()
 	if part.Head.Version != 0 {
 		err = b.Set(headKey(part.Partition), appendHead(nil, &part.Head), nil)

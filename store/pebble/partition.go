@@ -40,6 +40,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		p.release()
 		return store.Result{}, err
 	}
+	p.named.add(c.Partition, c.Rows)
 	return s.write(ctx, c, p, batch)
 }
 
@@ -176,6 +177,11 @@ func (s *Store) Row(ctx context.Context, id store.Partition, key string) ([]byte
 
 // readRow first tries without the partition's lock. On a large board, most reads go to the disk, and they must not take turns with commits.
 func (s *Store) readRow(ctx context.Context, id store.Partition, key string) ([]byte, error) {
+	if isNameRow(id, key) {
+		if may, err := s.mayHaveName(ctx, id, key); !may {
+			return nil, err
+		}
+	}
 	if known, ok := s.partitions.Load(id); ok && known.(*partition).isSettled(key) {
 		v, err := s.get(rowKey(id, key))
 		if known.(*partition).isSettled(key) { // the engine shows a commit before it is synced

@@ -61,6 +61,7 @@ type partition struct {
 	synced atomic.Pointer[uint64] // the newest version on the disk, or nil if it has to be read. Only the holder of the lock changes it
 	// writing has the keys of the rows that the commit in flight changes, or is nil. Only the holder of the lock changes it.
 	writing atomic.Pointer[[]string]
+	named   namedUsers // only of store.Claims
 }
 
 // isSettled reports whether what the engine has of a row is on the disk, and no commit in flight is about to change it.
