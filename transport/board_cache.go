@@ -15,6 +15,14 @@ import (
 // itself.
 const cacheBoard = "public, max-age=1, stale-while-revalidate=30"
 
+// Bounds on the age of a board that visitors get. Their sessions, or the live feed's last 60 seconds, then bring it up to date.
+const (
+	// gzipKeepMax is how long a compressed board stays in use at most, however slowly a busy node has made it.
+	gzipKeepMax = 3 * time.Second
+	// boardAgeMax is for how long the last board is served while the feed is too busy for a new one. Then visitors get "loading".
+	boardAgeMax = 30 * time.Second
+)
+
 // Constant header values, shared by all responses. They must not be modified.
 var (
 	valueCacheBoard     = []string{cacheBoard}
@@ -39,7 +47,7 @@ func newRendition(body []byte, etag, mediaType string) *rendition {
 }
 
 // boardCache keeps the encoded forms of the newest board. It makes the gzip and PNG forms on request, at most once in RenderEvery, and spends
-// at most a twentieth of a processor on each form. Until a new one is made, people get the previous one.
+// at most a twentieth of a processor on each form, within gzipKeepMax. Until a new one is made, people get the previous one.
 type boardCache struct {
 	newest    atomic.Pointer[plainRendition]
 	mu        sync.Mutex // held while replacing newest
@@ -50,8 +58,9 @@ type boardCache struct {
 // plainRendition is a board body with its number, which is part of all its ETags.
 type plainRendition struct {
 	*rendition
-	generation uint64
-	tick       uint64 // number of the frame that the body is current with
+	generation  uint64
+	tick        uint64       // number of the frame that the body is current with
+	currentAtMs atomic.Int64 // when it was last known to be current; 0 before that
 }
 
 // current returns the newest body's plain form; nil until the board is loaded.
@@ -73,10 +82,18 @@ func (c *boardCache) current(s *Server) *plainRendition {
 	if p != nil {
 		generation = p.generation + 1
 	}
-	p = &plainRendition{newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), wire.BoardType), generation, tick}
+	p = &plainRendition{rendition: newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), wire.BoardType), generation: generation, tick: tick}
 	p.second = new(currentSecond)
 	c.newest.Store(p)
 	return p
+}
+
+// recent returns the last body's plain form if it was current within boardAgeMax, and otherwise nil.
+func (c *boardCache) recent() *plainRendition {
+	if p := c.newest.Load(); p != nil && time.Since(time.UnixMilli(p.currentAtMs.Load())) <= boardAgeMax {
+		return p
+	}
+	return nil
 }
 
 // holds reports whether p holds this exact slice. Comparing addresses is safe, because p keeps its body alive.
@@ -86,8 +103,9 @@ func (p *plainRendition) holds(body []byte) bool {
 
 // renderCache holds the latest rendition of one kind.
 type renderCache struct {
-	newest atomic.Pointer[cachedRendition]
-	mu     sync.Mutex // held while rendering
+	newest  atomic.Pointer[cachedRendition]
+	mu      sync.Mutex    // held while rendering
+	keepMax time.Duration // limits the effect of renderShare; 0 for no limit
 }
 
 // cachedRendition is a rendition with the generation of the board that it was made from, and the time until which it stays in use.
@@ -114,13 +132,13 @@ func (r *renderCache) fresh(generation, variant uint64) *cachedRendition {
 }
 
 // get returns a rendition of the board, and makes a new one if the cached one is old enough. While one request renders, others get the cached
-// one. generation grows when the board changes. variant is a number that the rendition also depends on.
+// one, unless it is very old. generation grows when the board changes. variant is a number that the rendition also depends on.
 func (r *renderCache) get(s *Server, generation, variant uint64, every time.Duration, suffix string, render func(etag string) (*rendition, error),
 ) (out *rendition, cached bool, err error) {
 	if f := r.fresh(generation, variant); f != nil {
 		return f.rendition, true, nil
 	}
-	if last := r.newest.Load(); last == nil {
+	if last := r.newest.Load(); last == nil || time.Since(last.keepUntil) > boardAgeMax {
 		r.mu.Lock()
 	} else if !r.mu.TryLock() {
 		return last.rendition, true, nil
@@ -135,7 +153,11 @@ func (r *renderCache) get(s *Server, generation, variant uint64, every time.Dura
 		return nil, false, err
 	}
 	now := time.Now()
-	r.newest.Store(&cachedRendition{out, generation, variant, now.Add(max(every, renderShare*now.Sub(began)))})
+	keep := renderShare * now.Sub(began)
+	if r.keepMax > 0 {
+		keep = min(keep, r.keepMax)
+	}
+	r.newest.Store(&cachedRendition{out, generation, variant, now.Add(max(every, keep))})
 	return out, false, nil
 }
 

@@ -42,16 +42,19 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// plainBoard returns the newest uncompressed board, or an error while the board is loading.
+// plainBoard returns the newest uncompressed board, or a recent one if the feed is too busy. It fails while the board is loading.
 func (s *Server) plainBoard() (*plainRendition, error) {
 	second := s.openSecond()
-	plain := s.board.current(s)
-	if plain == nil {
-		s.metrics.boardAnswers[boardNotLoaded].Inc()
-		return nil, problem.Refusal(board.CodeLoading, 0)
+	if plain := s.board.current(s); plain != nil {
+		plain.second.set(second)
+		plain.currentAtMs.Store(time.Now().UnixMilli())
+		return plain, nil
 	}
-	plain.second.set(second)
-	return plain, nil
+	if plain := s.board.recent(); plain != nil { // it keeps its old second, so a page that polls fetches what it lacks
+		return plain, nil
+	}
+	s.metrics.boardAnswers[boardNotLoaded].Inc()
+	return nil, problem.Refusal(board.CodeLoading, 0)
 }
 
 // Headers of a chunk's image.

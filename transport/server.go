@@ -99,6 +99,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, admission: limit.NewAdmission(runtime.Gosched)}
 	s.pastBoards, s.past.queueMax = pastboard.New(deps.Past, deps.Past, deps.Board.Epoch), pastQueueMax
+	s.board.gzip.keepMax = gzipKeepMax
 	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
 	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
 	s.directory.queueMax = directoryQueueMax

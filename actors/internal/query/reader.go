@@ -5,8 +5,6 @@ package query
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/actors/feed"
@@ -67,51 +65,6 @@ func (r *Reader) Readiness() board.Readiness { return r.health.Readiness() }
 
 // Loaded reports whether every block is loaded. Until then, BoardBody returns nil.
 func (r *Reader) Loaded() bool { return r.node.Loading.Count() == 0 }
-
-// bodyCache holds the newest encoded board body, made at most once a tick and only when somebody reads.
-type bodyCache struct {
-	mu     sync.Mutex // held by the one reader that asks the feed
-	newest atomic.Pointer[cachedBody]
-}
-
-// cachedBody is an encoded board. Its settings have at least this version.
-type cachedBody struct {
-	feed.PublishedBody
-	version uint64
-}
-
-// BoardBody returns the encoded board body (package wire, BoardBody) as of the newest frame, and that frame's tick. Nobody
-// may change it. It is nil until every block is loaded, and when the feed does not answer.
-func (r *Reader) BoardBody() (body []byte, tick uint64) {
-	if b := r.newestBody(); b != nil {
-		return b.Body, b.Tick
-	}
-	if r.node.Loading.Count() > 0 {
-		return nil, 0
-	}
-	r.body.mu.Lock()
-	defer r.body.mu.Unlock()
-	if b := r.newestBody(); b != nil {
-		return b.Body, b.Tick
-	}
-	version := r.node.FeedSettingsVersion.Load()
-	ctx, cancel := context.WithTimeout(context.Background(), FeedTimeout)
-	defer cancel()
-	b, err := node.Ask(ctx, func(reply func(feed.PublishedBody)) { r.router.ToFeed(feed.GetBody{Reply: reply}) })
-	if err != nil {
-		return nil, 0
-	}
-	r.body.newest.Store(&cachedBody{b, version})
-	return b.Body, b.Tick
-}
-
-// newestBody returns the cached body if it is still current.
-func (r *Reader) newestBody() *cachedBody {
-	if b := r.body.newest.Load(); b != nil && b.Tick == r.node.FrameNumber.Load() && b.version == r.node.FeedSettingsVersion.Load() {
-		return b
-	}
-	return nil
-}
 
 // Seconds returns the oldest second of the live feed that the node keeps, and the open one, which will hold the next changes.
 func (r *Reader) Seconds() (oldest, open int64) { return r.node.Seconds.Range() }
