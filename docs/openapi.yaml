@@ -350,7 +350,7 @@ paths:
       summary: The board at a time, packed
       description: >-
         Shows each tile's last placement up to that time, without those that were rolled back. Counts as twenty requests.
-        The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag.
+        The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag if it changes the picture.
         The node answers 503 busy with a retry hint if 32 other past boards are waiting, or if this one takes more than 5 s.
         With rect, the body has only the chunks in that area. With shrink, it holds the scaled-down board, with that board's size and chunks.
         A body is never scaled down unasked: without shrink, an area of over 4,000,000 tiles gets 422 board_large.
@@ -377,7 +377,7 @@ paths:
       summary: The board at a time as a picture
       description: >-
         Shows each tile's last placement up to that time, without those that were rolled back. Counts as twenty requests.
-        The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag.
+        The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag if it changes the picture.
         The node answers 503 busy with a retry hint if 32 other past boards are waiting, or if this one takes more than 5 s.
       parameters:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
