@@ -2,7 +2,6 @@ package board
 
 import (
 	"fmt"
-	"slices"
 )
 
 // Width is the number of bits that encode a colour: 4 for palettes of up to 16 colours, otherwise 8.
@@ -31,15 +30,19 @@ type Tiles [ChunkTiles]Colour
 // AppendImage appends the chunk's packed image to dst. Width4 packs two tiles into a byte, the left one in the high bits.
 // It truncates colours above 15, so callers must choose a sufficient width (see WidthFor and Max).
 func (t *Tiles) AppendImage(dst []byte, w Width) []byte {
-	dst = slices.Grow(dst, w.ImageBytes())
+	start := len(dst)
 	if w == Width8 {
-		for _, c := range t {
-			dst = append(dst, byte(c))
+		dst = append(dst, make([]byte, ChunkTiles)...)
+		image := (*[ChunkTiles]byte)(dst[start:]) // an array needs no bounds checks
+		for i, c := range t {
+			image[i] = byte(c)
 		}
 		return dst
 	}
-	for i := 0; i < ChunkTiles; i += 2 {
-		dst = append(dst, byte(t[i])<<4|byte(t[i+1])&0x0f)
+	dst = append(dst, make([]byte, ChunkTiles/2)...)
+	image := (*[ChunkTiles / 2]byte)(dst[start:])
+	for i := range image {
+		image[i] = byte(t[2*i])<<4 | byte(t[2*i+1])&0x0f
 	}
 	return dst
 }

@@ -29,8 +29,21 @@ func (t blockTile) point(b board.BlockID) board.Point { return b.Chunk(t.chunk()
 // and the time, tile and colour of each placement. Playing a clip is many times faster than reading its commits.
 // A clip shows what really happened, so no job changes it. It has no users.
 type clip struct {
-	bytes  []byte // the length of the compressed checkpoint, that checkpoint, and about 5 bytes for each placement
-	lastMs int64  // of the last placement that add has appended
+	bytes []byte // the length of the compressed checkpoint, that checkpoint, and about 5 bytes for each placement
+
+	// Only add sets the fields below, so a clip from a file lacks them.
+	count            int
+	lastMs, latestMs int64      // the time of the last placement, and the highest of all
+	marks            []clipMark // after every markEvery placements
+}
+
+// markEvery is how many placements upTo has to decode, unless some were late.
+const markEvery = 64
+
+// clipMark is a place from which a clip's placements can be decoded.
+type clipMark struct {
+	offset           int // in the placements
+	lastMs, latestMs int64
 }
 
 // newClip returns a clip that starts from a checkpoint, and has no placements yet.
@@ -44,7 +57,13 @@ func newClip(start *store.Checkpoint) clip {
 func (c *clip) add(p *board.Placement) {
 	c.bytes = binary.AppendVarint(c.bytes, p.AtMs-c.lastMs)
 	c.bytes = binary.LittleEndian.AppendUint16(c.bytes, uint16(blockTileOf(p.Point())))
-	c.bytes, c.lastMs = append(c.bytes, byte(p.Colour)), p.AtMs
+	c.bytes = append(c.bytes, byte(p.Colour))
+	c.lastMs, c.latestMs = p.AtMs, max(c.latestMs, p.AtMs)
+	c.count++
+	if c.count%markEvery == 0 {
+		_, placements := c.parts()
+		c.marks = append(c.marks, clipMark{len(placements), c.lastMs, c.latestMs})
+	}
 }
 
 func (c *clip) parts() (start, placements []byte) {
@@ -54,9 +73,15 @@ func (c *clip) parts() (start, placements []byte) {
 
 // upTo returns the encoded placements through the last one of atMs or earlier. s is the clip's segment.
 func (c *clip) upTo(s store.Segment, atMs int64) []byte {
+	var from clipMark
+	for _, mark := range c.marks {
+		if mark.latestMs <= atMs {
+			from = mark
+		}
+	}
 	_, all := c.parts()
-	read, end := 0, 0
-	for placedMs := int64(0); read < len(all) && placedMs-s.MaxDelayMs <= atMs; {
+	read, end := from.offset, from.offset
+	for placedMs := from.lastMs; read < len(all) && placedMs-s.MaxDelayMs <= atMs; {
 		sinceLastMs, n := binary.Varint(all[read:])
 		placedMs, read = placedMs+sinceLastMs, read+n+3
 		if placedMs <= atMs {

@@ -25,7 +25,7 @@ func (p *Past) Fingerprints(ctx context.Context, atMs int64, area board.Rect) (_
 		err := b.updatePatches(ctx, p.affected)
 		return blockPicture{fingerprint: b.fingerprint(atMs)}, err
 	}
-	err = p.eachBlock(ctx, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) {
+	err = p.eachBlock(ctx, p.readers, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) {
 		if picture.fingerprint != 0 {
 			fingerprints[id] = picture.fingerprint
 		}
@@ -41,7 +41,13 @@ func (p *Past) BlocksAt(ctx context.Context, atMs int64, ids []board.BlockID, vi
 		return blockPicture{chunks, b.fingerprint(atMs)}, err
 	}
 	w := *cmp.Or(p.watermark.Load(), &watermark{})
-	return p.eachBlock(ctx, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) { visit(id, picture.fingerprint, picture.painted()) })
+	readers := 1 // so that a caller who rests between blocks stops all of the work
+	if p.store.Capabilities().Shared {
+		readers = p.readers // they mostly wait for the network
+	}
+	return p.eachBlock(ctx, readers, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) {
+		visit(id, picture.fingerprint, picture.painted())
+	})
 }
 
 // fingerprint returns a hash of the placements and the patches that make the block's public picture at a time. It is 0 before the first placement.

@@ -162,7 +162,7 @@ func (p *Past) eachChunk(
 		chunks, err := draw(b)
 		return blockPicture{chunks: chunks}, err
 	}
-	err := p.eachBlock(ctx, ids, w, atMs, read, func(_ board.BlockID, picture blockPicture) {
+	err := p.eachBlock(ctx, p.readers, ids, w, atMs, read, func(_ board.BlockID, picture blockPicture) {
 		for _, c := range picture.painted() {
 			visit(c)
 		}
@@ -173,10 +173,11 @@ func (p *Past) eachChunk(
 // eachBlock calls read with each block locked, and then visit without that lock. It holds only a few blocks at a time.
 // Calls of visit never overlap, so a slow one holds back all readers.
 func (p *Past) eachBlock(
-	ctx context.Context, ids []board.BlockID, w watermark, atMs int64, read func(*block) (blockPicture, error), visit func(board.BlockID, blockPicture),
+	ctx context.Context, readers int, ids []board.BlockID, w watermark, atMs int64,
+	read func(*block) (blockPicture, error), visit func(board.BlockID, blockPicture),
 ) error {
 	visiting := make(chan struct{}, 1) // a lock whose holder may sleep, also in a test with a simulated clock
-	return worker.InParallel(p.readers, len(ids), func(i int) error {
+	return worker.InParallel(readers, len(ids), func(i int) error {
 		var picture blockPicture
 		err := p.withBlock(ctx, ids[i], w, atMs, func(b *block) (err error) {
 			picture, err = read(b)
