@@ -2,7 +2,6 @@ package node
 
 import (
 	"sync"
-	"sync/atomic"
 )
 
 // Bounds of the dispatcher.
@@ -17,18 +16,20 @@ const (
 // takes a fifth of the time of a placement (docs/adr/0009).
 type workers struct {
 	startup sync.WaitGroup // no mailbox runs until the node has spawned all its permanent actors
-	idle    chan chan func()
-	closed  atomic.Bool
+
+	mu sync.Mutex // guards the fields below
+	// idle is a stack, so that a few workers do most of the work. The garbage collector shrinks the stacks of the others.
+	idle   []chan func()
+	closed bool
 }
 
-func newWorkers() *workers { return &workers{idle: make(chan chan func(), WorkersMax)} }
+func newWorkers() *workers { return &workers{} }
 
 // Schedule implements actor.Dispatcher: it runs fn soon, on another goroutine.
 func (w *workers) Schedule(fn func()) {
-	select {
-	case worker := <-w.idle:
+	if worker := w.takeIdle(); worker != nil {
 		worker <- fn
-	default:
+	} else {
 		go w.work(fn)
 	}
 }
@@ -40,33 +41,46 @@ func (w *workers) Throughput() int { return actorThroughput }
 func (w *workers) work(fn func()) {
 	w.startup.Wait()
 	next := make(chan func(), 1)
-	for {
+	for ; fn != nil; fn = <-next {
 		fn()
-		select {
-		case w.idle <- next:
-		default:
-			return
-		}
-		if w.closed.Load() {
-			w.close() // this worker may have become idle after close had returned
-		}
-		if fn = <-next; fn == nil {
+		if !w.addIdle(next) {
 			return
 		}
 	}
 }
 
+// takeIdle returns the worker that became idle last, or nil.
+func (w *workers) takeIdle() chan func() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.idle) == 0 {
+		return nil
+	}
+	last := len(w.idle) - 1
+	worker := w.idle[last]
+	w.idle = w.idle[:last]
+	return worker
+}
+
+// addIdle reports false if the worker is not needed.
+func (w *workers) addIdle(worker chan func()) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.closed || len(w.idle) >= WorkersMax {
+		return false
+	}
+	w.idle = append(w.idle, worker)
+	return true
+}
+
 // close ends the idle workers, and the busy ones once they are idle.
 func (w *workers) close() {
-	w.closed.Store(true)
-	for {
-		select {
-		case worker := <-w.idle:
-			worker <- nil
-		default:
-			return
-		}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, worker := range w.idle {
+		close(worker)
 	}
+	w.idle, w.closed = nil, true
 }
 
 // Inline is a dispatcher that runs an actor directly on the goroutine of the sender. User actors use it: only their shard sends to them, and switching goroutines
