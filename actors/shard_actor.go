@@ -162,7 +162,7 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.LoadShard:
 			a.store.LoadShard(self, a.index, e.Generation)
 		case user.ReadRow:
-			a.store.ReadRow(self, e.Generation, e.User)
+			a.readRow(ctx, e)
 		case user.TakeShardSlot:
 			a.store.TakeSlot(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:

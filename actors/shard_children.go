@@ -36,6 +36,7 @@ type child struct {
 	pid      *actor.PID
 	messages uint64
 	usedMs   int64
+	read     *user.RowRead // answers the actor's first request for its row; nil if the store has to
 }
 
 // parkedUser is a connected user without an actor.
@@ -44,6 +45,8 @@ type parkedUser struct {
 	// waitingRow is the user's row if they had to wait for a turn, and otherwise nil. New settings can shorten that wait.
 	// Whatever changes the row on this node starts an actor first.
 	waitingRow *store.UserRow
+	// read is the row that was read for a session, if it stays valid. It spares the user's next placement a second read.
+	read *user.RowRead
 }
 
 // tell sends a message to a user's actor. If there is none, it spawns one and gives it the parked sessions.
@@ -55,6 +58,9 @@ func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, 
 		a.node.Users.Add(1)
 		if parked := a.parked[userID]; parked != nil {
 			delete(a.parked, userID)
+			if _, places := m.(user.PlaceTile); places { // any other message may have changed the row
+				c.read = parked.read
+			}
 			for _, session := range parked.sessions {
 				c.messages++
 				ctx.Send(c.pid, user.RegisterSession{User: userID, Session: session, Rules: a.node.Rules()})
@@ -179,12 +185,34 @@ func (a *shardActor) answerParked(ctx actor.Context, wallMs int64, m parkedRow) 
 			a.forgetParked(userID, func(s user.SessionRef) bool { return s == session })
 			a.execute(ctx, wallMs, a.core.DeliverToUser(wallMs, userID, user.RegisterSession{User: userID, Session: session}))
 		default:
-			if status.WaitMs > 0 {
-				m.parked.waitingRow = new(m.read.Row)
-			}
+			a.keepRow(m.parked, new(m.read), status)
 			a.router.Status(session, status)
 		}
 	}
+}
+
+// keepRow remembers a parked user's row, as far as it is of use later.
+func (a *shardActor) keepRow(parked *parkedUser, read *user.RowRead, status board.UserStatus) {
+	if status.WaitMs > 0 {
+		parked.waitingRow = &read.Row
+	}
+	inOutbox := read.Row.Turn > 0 && read.Row.Sequence == 0 // the shard will write the row again, without an actor
+	if !inOutbox && !a.node.Self.Shared {
+		parked.read = read
+	}
+}
+
+// readRow answers the core's request for a row, from memory if possible.
+func (a *shardActor) readRow(ctx actor.Context, request user.ReadRow) {
+	var read *user.RowRead
+	if c := a.users[request.User]; c != nil {
+		read, c.read = c.read, nil
+	}
+	if read != nil && read.Generation == request.Generation {
+		ctx.Send(ctx.Self(), *read)
+		return
+	}
+	a.store.ReadRow(ctx.Self(), request.Generation, request.User)
 }
 
 // forgetParked forgets the matching sessions of a user that has no actor.

@@ -120,6 +120,42 @@ func TestIdleUsersAreStopped(t *testing.T) {
 	})
 }
 
+// Only the embedded store has no second writer, which could change the row in between.
+func TestSessionAndPlacementShareOneRead(t *testing.T) {
+	for wantReads, st := range map[int]*mem.Store{1: mem.New(), 2: mem.NewShared(mem.NewData())} {
+		counted := &rowCounter{Store: st, key: "alice"}
+		withNode(t, st, func(c *Config) { c.Store, c.Node.Shared = counted, st.Capabilities().Shared }, func(n *testNode) {
+			for turn := uint64(1); turn <= 2; turn++ {
+				counted.reads.Store(0)
+				id := n.Connect(&recordingConn{}, "alice", "alice")
+				<-time.After(time.Second)
+				n.wantAccepted(n.place("alice", turn, turn, 3, 4))
+				if got := int(counted.reads.Load()); got != wantReads {
+					t.Errorf("turn %d: %d reads, want %d", turn, got, wantReads)
+				}
+				<-time.After(untilActorsStop)
+				n.want(n.place("alice", turn+1, 9, 3, 4), board.VerdictRefused, board.CodeCooldown)
+				n.Disconnect(id)
+				<-time.After(time.Minute)
+			}
+		})
+	}
+}
+
+// rowCounter counts the reads of one row.
+type rowCounter struct {
+	store.Store
+	key   string
+	reads atomic.Int64
+}
+
+func (c *rowCounter) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+	if key == c.key {
+		c.reads.Add(1)
+	}
+	return c.Store.Row(ctx, p, key)
+}
+
 // Without a new status, the page would count down the old cooldown.
 func TestWaitingUsersWithoutActorsHearOfNewSettings(t *testing.T) {
 	withNode(t, mem.New(), nil, func(n *testNode) {
