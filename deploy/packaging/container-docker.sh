@@ -36,7 +36,11 @@ docker_run() {
 	shift
 	if [ $# -eq 0 ]; then set -- "$(image_config '.Cmd[]')"; fi
 	local volume
-	for volume in "${volumes[@]}"; do options+=(-v "$(host_folder "$name" "$volume"):${volume#*:}"); done
+	for volume in "${volumes[@]}"; do
+		options+=(-v "$(host_folder "$name" "$volume"):${volume#*:}")
+		# Now and then, buildah mounts an empty folder for the image's VOLUME in place of the one that -v names.
+		if image_config '.Volumes | keys[]' | grep -x "${volume#*:}" >/dev/null; then buildah config --volume "${volume#*:}-" "$name"; fi
+	done
 	printf '%s\n' --terminal=false "${options[@]}" >"$work/$name.options"
 	if $detach; then
 		in_container "$name" sh -c 'echo $$ >/tmp/pid && exec "$@"' - "$entrypoint" "$@" >"$work/$name.log" 2>&1 &
