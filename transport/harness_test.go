@@ -145,7 +145,7 @@ func startWith(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 // limited takes the loopback exemption away.
 func limited(cfg *Config) { cfg.Unlimited = nil }
 
-var eventually = testwait.Within(10 * time.Second)
+var eventually = testwait.Within(time.Minute)
 
 // count returns the value of a counter or gauge. labels are the values of its labels.
 func (h *harness) count(name string, labels ...string) float64 {
@@ -183,7 +183,7 @@ func (h *harness) do(method, url, body string, header ...string) response {
 var testClient = &http.Client{
 	Transport:     &http.Transport{DisableCompression: true, DisableKeepAlives: true},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	Timeout:       20 * time.Second,
+	Timeout:       3 * time.Minute, // it only ends a hang
 }
 
 // token returns a name-only token for the user, valid for an hour.

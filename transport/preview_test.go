@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-	"time"
 
 	"github.com/placed-board/placed/board"
 )
@@ -204,7 +203,7 @@ func (b stalledBoard) ChunkImage(c board.ChunkID) (uint64, board.Width, []byte, 
 // Messengers do not retry, so a link whose preview is refused stays without a picture.
 func TestPreviewsWaitInABoundedQueue(t *testing.T) {
 	resume := make(chan struct{})
-	h := startWith(t, func(cfg *Config) { cfg.QueryTimeout = time.Minute }, func(deps *Deps) {
+	h := startWith(t, func(cfg *Config) { cfg.QueryTimeout = testClient.Timeout }, func(deps *Deps) {
 		deps.Board = stalledBoard{oneTile{BoardReader: deps.Board}, resume}
 	})
 	const admitted = 1 + previewQueueMax

@@ -50,10 +50,10 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// Time limits: for a condition to hold, and for one request.
+// Time limits: for a condition to hold, and for one request. They only end a hang, so they allow for the race detector on a busy machine.
 const (
-	waitTimeout    = 30 * time.Second
-	requestTimeout = 10 * time.Second
+	waitTimeout    = 3 * time.Minute
+	requestTimeout = time.Minute
 )
 
 // testNode is a node that runs in this process.
