@@ -113,6 +113,11 @@ func Run(ctx context.Context, c Config, report *measure.Report) (err error) {
 	if !r.has(Newcomers) {
 		r.Newcomers = 0
 	}
+	if r.Node.Cores > 0 {
+		if err := target.LeaveCores(r.Node.Cores); err != nil {
+			return err
+		}
+	}
 	closeBoard, err := r.openBoard(ctx)
 	if err != nil {
 		return err
