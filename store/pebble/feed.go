@@ -215,6 +215,7 @@ func (s *Store) Replay(ctx context.Context, data []byte) error {
 		}
 	}
 	defer s.forgetNames()
+	defer s.blocks.changes.Add(1)
 	return s.apply(b, engine.NoSync)
 }
 

@@ -27,6 +27,7 @@ func (s *Store) Load(ctx context.Context, part *store.Part) error {
 		return err
 	}
 	defer p.release()
+	defer s.blocks.changes.Add(1)
 	p.synced.Store(nil)
 	p.named.add(part.Partition, part.Rows)
 	b := s.db.NewBatch()

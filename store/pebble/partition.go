@@ -10,7 +10,6 @@ import (
 	engine "github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
@@ -60,6 +59,7 @@ func (s *Store) applies(c *store.Commit, p *partition) (bool, store.Head, error)
 // write applies the batch and releases p. It does so in a separate goroutine, which goes on if ctx ends first.
 func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch *engine.Batch) (store.Result, error) {
 	version := c.Head.Version
+	addsBlock := c.Partition.Class == store.ClassBlock && version == 1
 	if !c.Partition.IsJournal() {
 		keys := make([]string, len(c.Rows))
 		for i := range c.Rows {
@@ -73,6 +73,9 @@ func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch 
 	s.writers.run(func() {
 		defer s.calls.Done()
 		err := s.apply(batch, engine.Sync)
+		if addsBlock {
+			s.blocks.changes.Add(1)
+		}
 		if err == nil {
 			p.synced.Store(&version)
 		} else {
@@ -331,24 +334,4 @@ func (s *Store) journalEntry(id store.Partition, version uint64) ([]store.Journa
 
 func missingEntry(id store.Partition, version uint64) error {
 	return fmt.Errorf("store/pebble: journal of %s: entry %d is missing: %w", id, version, store.ErrCorrupt)
-}
-
-// Blocks returns the blocks that have a head. A first commit that is still on its way to the disk may show already.
-func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
-	if err := s.begin(ctx); err != nil {
-		return nil, err
-	}
-	defer s.calls.Done()
-	it, err := s.db.NewIter(&engine.IterOptions{LowerBound: headKey(store.Block(0)), UpperBound: headsEnd(store.ClassBlock)})
-	if err != nil {
-		return nil, readError(err)
-	}
-	var out []board.BlockID
-	for ok := it.First(); ok; ok = it.Next() {
-		out = append(out, board.BlockID(binary.BigEndian.Uint16(it.Key()[2:])))
-	}
-	if err := it.Close(); err != nil {
-		return nil, readError(err)
-	}
-	return out, nil
 }

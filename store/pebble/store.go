@@ -48,9 +48,10 @@ type Store struct {
 
 	feed atomic.Pointer[Feed] // nil without a continuous backup
 
-	metaMu       sync.Mutex     // held by Meta, Create, Renew and ExcludeOldReleases
-	checkpointMu sync.Mutex     // held from FilesForBackup to its release
-	partitions   sync.Map       // store.Partition -> *partition
+	metaMu       sync.Mutex // held by Meta, Create, Renew and ExcludeOldReleases
+	checkpointMu sync.Mutex // held from FilesForBackup to its release
+	partitions   sync.Map   // store.Partition -> *partition
+	blocks       blockList
 	snapshots    [64]sync.Mutex // striped by block ID
 }
 
