@@ -141,6 +141,12 @@ func (d *drawing) info(r *request, settled bool) Info {
 	return Info{Hash: xxhash.Sum64(d.body), Bytes: int64(len(d.body)), Shrink: r.view.Shrink, Settled: settled}
 }
 
+// half returns a half of a block. It is empty if the drawing lacks the block.
+func (d *drawing) half(id board.BlockID, row int) half {
+	p := d.blocks[id].Halves[row]
+	return half{id, row, compressed{p, d.body[p.Offset:][:p.Bytes]}}
+}
+
 // shows reports whether a drawing has exactly these blocks.
 func (d *drawing) shows(fingerprints map[board.BlockID]uint64) bool {
 	same := func(drawn drawnBlock, fingerprint uint64) bool { return drawn.Fingerprint == fingerprint }
@@ -180,14 +186,12 @@ func (c *Cache) drawParts(ctx context.Context, r *request, old *drawing, fingerp
 			continue
 		}
 		d.blocks[id] = drawn
-		for row, p := range drawn.Halves {
-			halves = append(halves, half{id, row, compressed{p, old.body[p.Offset:][:p.Bytes]}})
-		}
+		halves = append(halves, old.half(id, 0), old.half(id, 1))
 	}
 	packer := newPacker(r)
 	err := c.source.BlocksAt(ctx, r.AtMs, changed, func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk) {
 		d.blocks[id] = drawnBlock{Fingerprint: fingerprint}
-		halves = append(halves, packer.pack(id, 0, chunks), packer.pack(id, 1, chunks))
+		halves = append(halves, packer.pack(old.half(id, 0), chunks), packer.pack(old.half(id, 1), chunks))
 		c.pace.rest()
 	})
 	if err != nil {

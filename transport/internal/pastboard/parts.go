@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/flate"
 
 	"github.com/placed-board/placed/board"
@@ -18,6 +19,7 @@ import (
 type part struct {
 	Offset, Bytes        uint32 // in the gzip stream
 	PlainBytes, PlainCRC uint32
+	PlainHash            uint64
 }
 
 // compressed is a part with its bytes.
@@ -45,7 +47,7 @@ func (c *compressor) compress(plain []byte) compressed {
 	c.writer.Reset(&c.buffer)
 	_, _ = c.writer.Write(plain) // a bytes.Buffer never fails
 	_ = c.writer.Flush()
-	p := part{Bytes: uint32(c.buffer.Len()), PlainBytes: uint32(len(plain)), PlainCRC: crc32.ChecksumIEEE(plain)}
+	p := part{Bytes: uint32(c.buffer.Len()), PlainBytes: uint32(len(plain)), PlainCRC: crc32.ChecksumIEEE(plain), PlainHash: xxhash.Sum64(plain)}
 	return compressed{p, bytes.Clone(c.buffer.Bytes())}
 }
 
@@ -110,16 +112,19 @@ func newPacker(r *request) *packer {
 	return &packer{compressor: newCompressor(), area: r.view.Rect, header: bodyHeader(&r.settings, 1, r.epoch)}
 }
 
-// pack compresses one row of a block's chunks, which are in order.
-func (p *packer) pack(id board.BlockID, row int, chunks []board.PastChunk) half {
+// pack compresses one row of a block's chunks, which are in order. It returns old if that has the same picture.
+func (p *packer) pack(old half, chunks []board.PastChunk) half {
 	p.plain = p.plain[:0]
 	for _, c := range chunks {
-		if c.Chunk.IndexInBlock()/2 == row && c.Chunk.Rect().Overlaps(p.area) {
+		if c.Chunk.IndexInBlock()/2 == old.row && c.Chunk.Rect().Overlaps(p.area) {
 			p.image = c.Tiles.AppendImage(p.image[:0], p.header.ColourWidth)
 			p.plain = wire.AppendBoardChunk(p.plain, wire.BodyChunk{Chunk: c.Chunk, Sequence: c.Sequence, Image: p.image})
 		}
 	}
-	return half{id, row, p.compress(p.plain)}
+	if xxhash.Sum64(p.plain) == old.PlainHash {
+		return old
+	}
+	return half{old.block, old.row, p.compress(p.plain)}
 }
 
 // join returns the gzipped body with these halves, which are in order. It sets their offsets.

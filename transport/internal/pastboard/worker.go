@@ -11,8 +11,10 @@ import (
 )
 
 const (
-	// sweepEvery is how long a file that nobody asks for may still show what a job has hidden. Such a file is never served.
+	// sweepEvery is the time between two searches for files that still show what a job has hidden. Such a file is never served.
 	sweepEvery = time.Minute
+	// sweepPause is the wait after each board that the worker has drawn. Visitors then rarely wait behind it.
+	sweepPause = 100 * time.Millisecond
 	// popularFor is how long after its last use an outdated board is updated. Later it is deleted.
 	popularFor = 10 * time.Minute
 )
@@ -69,6 +71,7 @@ func (c *Cache) refresh(ctx context.Context, key Key) error {
 		if _, err := c.Draw(ctx, key); err != nil {
 			c.keepOrDelete(ctx, key, rule)
 		}
+		worker.Sleep(ctx, sweepPause)
 	}
 	return ctx.Err()
 }
