@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
+	"runtime"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -81,12 +83,21 @@ func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	return errors.Join(c.applyDomain(given), c.applyClusterHost(given))
 }
 
+// useTwoThreads lets Go run two threads on a single core, unless the operator has set GOMAXPROCS.
+// With one, all work stops during each sync of the disk, until Go notices the wait.
+func useTwoThreads() {
+	if runtime.GOMAXPROCS(0) == 1 && os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(2)
+	}
+}
+
 // Run serves until SIGTERM or an interrupt, then shuts down gracefully.
 func (c *serveCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	if err := c.resolveMemoryLimit(); err != nil {
 		return err
 	}
 	defer c.MemoryLimit.Apply()()
+	useTwoThreads()
 	pacing := gctune.DefaultConfig()
 	pacing.HeadroomMax = c.MemoryLimit.GarbageBytes()
 	go gctune.Pace(ctx, pacing)
