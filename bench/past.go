@@ -58,6 +58,9 @@ func (r *pastRun) steps(ctx context.Context) error {
 	if err := r.afterStart(ctx, "a start without rollbacks"); err != nil {
 		return err
 	}
+	if err := r.compareSeen(ctx); err != nil {
+		return err
+	}
 	troll, err := r.somePainter(ctx)
 	if err != nil {
 		return err
