@@ -291,5 +291,9 @@ func TestFingerprintsChangeOnlyWithThePicture(t *testing.T) {
 		if now := read(lateMs); len(now) != 2 || now[left.Block()] == late[left.Block()] || now[right.Block()] != late[right.Block()] {
 			t.Errorf("got %v after %v, but only the troll's block may change, and must", now, late)
 		}
+		e.Add(board.Placement{User: "bob", Colour: 4, AtMs: earlyMs}, right) // it has waited in an outbox
+		if now := read(earlyMs); now[left.Block()] != early[left.Block()] || now[right.Block()] == early[right.Block()] {
+			t.Errorf("got %v after %v, but only the block with the late placement may change, and must", now, early)
+		}
 	})
 }
