@@ -269,6 +269,10 @@ func TestChangeOfTheSalt(t *testing.T) {
 		}
 		wantRefused(t, "closed by its old ID", s, school, closeFor(t, s, old, 1000*time.Hour))
 
+		if s.recordedEarlier(checkedTurns+1, time.Now().UnixMilli()+1) {
+			t.Error("a renewal that a crash has lost would not be repaired while the old ID still works")
+		}
+
 		first := s.known.Load().Salts[0].Random
 		restartAfter(saltKeptMs - saltUsedMs)
 		if stored, _ := st.Data().Row(stateRow.Partition, stateRow.Key); strings.Contains(string(stored), first) || lookUp(t, s, "gone").Network != old {

@@ -24,7 +24,7 @@ const (
 	writesAtOnce = 64
 	// sharedWritesAtOnce is the same for a store that several nodes use. Its other commit slots stay free for placements.
 	sharedWritesAtOnce = 16
-	// flushTimeout is how long Close writes the records that still wait. The remaining users get theirs at their next placement.
+	// flushTimeout is how long Close writes the records that still wait. The remaining users get theirs at a later placement.
 	flushTimeout = time.Second
 	// retryAfter is how long after a failed write a user's placement queues the record again.
 	retryAfter = 10 * time.Second
@@ -123,9 +123,11 @@ func (s *Service) Record(user board.UserID, from Origin, arrivedMs int64) (onTur
 }
 
 // recordedEarlier reports whether a player's earlier placements can be trusted to have left a record with the current salt.
+// They cannot while an old salt is kept: all records are being renewed then, and a crash may have lost some.
 func (s *Service) recordedEarlier(turn uint64, previousMs int64) bool {
-	salt, inUse := s.known.Load().saltInUse(time.Now().UnixMilli())
-	return inUse && previousMs > salt.MadeMs && turn > checkedTurns && turn%recheckEvery != 0
+	known := s.known.Load()
+	salt, inUse := known.saltInUse(time.Now().UnixMilli())
+	return inUse && len(known.Salts) == 1 && previousMs > salt.MadeMs && turn > checkedTurns && turn%recheckEvery != 0
 }
 
 func (s *Service) enqueue(a arrival) {
