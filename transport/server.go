@@ -251,7 +251,8 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { ended <- s.acceptPublic(secondLn) }()
 	}
 	go func() { ended <- s.Serve(ln) }()
-	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.pastBoards.Worker())
+	busy := func() bool { return s.checkSpareCapacity() != nil }
+	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.pastBoards.Worker(busy))
 	defer stopWorkers()
 	var failed error
 	for done := ctx.Done(); serving > 0; {

@@ -57,8 +57,15 @@ func (p *Past) BoardsDir() string {
 	return filepath.Join(p.files.dir, "boards")
 }
 
-// HasSpace reports whether placements can spare disk space for files.
-func (p *Past) HasSpace(ctx context.Context) bool { return p.files.writable(ctx) }
+// boardsFreeMin is how many bytes of the store's disk finished boards leave free. The store refuses placements at a quarter of that.
+const boardsFreeMin = 1 << 30
+
+// HasSpace reports whether placements can spare disk space for finished boards.
+func (p *Past) HasSpace(ctx context.Context) bool {
+	health := p.store.Health(ctx)
+	unknown := health.FreeBytes == 0
+	return !health.LowSpace && (unknown || health.FreeBytes >= boardsFreeMin)
+}
 
 func (f *files) checksum(file fileID, content []byte) []byte {
 	origin := crc32.ChecksumIEEE(fmt.Appendln(nil, fileFormat, f.epoch, file.name, file.source))

@@ -8,6 +8,7 @@ package pastboard
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"maps"
 	"os"
@@ -24,6 +25,15 @@ const (
 	bytesMax = 1 << 30
 	filesMax = 1024
 )
+
+const (
+	// openFilesMax is how many boards are served from their files at once. Open then fails, so slow clients cannot use up the file descriptors.
+	openFilesMax = 128
+	// minuteBonus is how much longer a board of a whole minute counts as recently used. The page's slider stops at those.
+	minuteBonus = time.Hour
+)
+
+var errTooManyOpen = errors.New("pastboard: too many files are open")
 
 // Source has the pictures of the past. Times are Unix milliseconds.
 type Source interface {
@@ -69,14 +79,15 @@ type Board struct {
 // entry is what the cache remembers of a file.
 type entry struct {
 	Info
-	rule   int // the version with which its fingerprints were last compared, or unchecked
-	usedAt time.Time
+	fileBytes int64
+	rule      int // the version with which its fingerprints were last compared, or unchecked
+	usedAt    time.Time
 }
 
 // unchecked is the rule of a file that an earlier process has written.
 const unchecked = -1
 
-// Cache draws past boards, one at a time and with at most half a processor. It is safe for concurrent use.
+// Cache draws past boards, one at a time and with about half a processor at most. It is safe for concurrent use.
 type Cache struct {
 	source   Source
 	folder   Folder
@@ -84,8 +95,11 @@ type Cache struct {
 	bytesMax int64
 	filesMax int
 
-	drawing sync.Mutex // held while a board is drawn, or the folder changes; guards pace
-	pace    pacer
+	working      sync.Mutex // held while a board is drawn, or the folder changes; guards pace and caughtUpRule
+	pace         pacer
+	caughtUpRule int // with which fingerprints were last read
+
+	openFiles chan struct{} // has an element for each body that is being served
 
 	mu         sync.Mutex // guards the fields below
 	entries    map[Key]entry
@@ -94,7 +108,8 @@ type Cache struct {
 
 // New returns a cache with the files that are in the folder already.
 func New(source Source, folder Folder, epoch func() uint64) *Cache {
-	c := &Cache{source: source, folder: folder, epoch: epoch, bytesMax: bytesMax, filesMax: filesMax}
+	c := &Cache{source: source, folder: folder, epoch: epoch, bytesMax: bytesMax, filesMax: filesMax, caughtUpRule: unchecked}
+	c.openFiles = make(chan struct{}, openFilesMax)
 	c.entries = listFiles(folder.BoardsDir())
 	return c
 }
@@ -112,9 +127,32 @@ func (c *Cache) Find(key Key, rule int) (_ Info, ok bool) {
 	return e.Info, e.Settled && e.rule == rule
 }
 
-// Open returns the body of a board that Find has returned. It fails if the file is gone or damaged; Draw then replaces it.
+// Open returns the body of a board that Find has returned. If that fails, call Draw: it replaces a file that is gone or damaged.
 func (c *Cache) Open(key Key, info Info) (io.ReadCloser, error) {
-	return openBody(c.path(key, info), info.Bytes)
+	select {
+	case c.openFiles <- struct{}{}:
+	default:
+		return nil, errTooManyOpen
+	}
+	file, err := openChecked(c.path(key, info))
+	if err != nil {
+		<-c.openFiles
+		return nil, err
+	}
+	return &openBody{io.NewSectionReader(file, 0, info.Bytes), file, c.openFiles}, nil
+}
+
+// openBody reads a body from its file. It holds none of it in memory, so slow clients cost little.
+type openBody struct {
+	io.Reader
+	file      *os.File
+	openFiles chan struct{}
+}
+
+// Close implements io.Closer. Call it once.
+func (b *openBody) Close() error {
+	<-b.openFiles
+	return b.file.Close()
 }
 
 func (c *Cache) entry(key Key) (_ entry, ok bool) {
@@ -125,13 +163,13 @@ func (c *Cache) entry(key Key) (_ entry, ok bool) {
 }
 
 // remember replaces a board's entry. A board that only the worker has updated keeps the time of its last use.
-func (c *Cache) remember(key Key, info Info, rule int) {
+func (c *Cache) remember(key Key, d *drawing, info Info, rule int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.entries[key] = entry{Info: info, rule: rule, usedAt: cmp.Or(c.entries[key].usedAt, time.Now())}
+	c.entries[key] = entry{Info: info, fileBytes: fileBytes(d), rule: rule, usedAt: cmp.Or(c.entries[key].usedAt, time.Now())}
 }
 
-// store replaces a board's file. If it cannot write the new one, it still deletes the old one. The caller holds drawing.
+// store replaces a board's file. If it cannot write the new one, it still deletes the old one. The caller holds working.
 func (c *Cache) store(ctx context.Context, key Key, d *drawing, info Info, rule int) {
 	if c.folder.BoardsDir() == "" || !c.folder.HasSpace(ctx) {
 		c.delete(key)
@@ -148,13 +186,13 @@ func (c *Cache) store(ctx context.Context, key Key, d *drawing, info Info, rule 
 		c.delete(key)
 		return
 	}
-	c.remember(key, info, rule)
+	c.remember(key, d, info, rule)
 	for _, excess := range c.excess() {
 		c.delete(excess)
 	}
 }
 
-// delete removes a board's entry and file, if it has them. The caller holds drawing.
+// delete removes a board's entry and file, if it has them. The caller holds working.
 func (c *Cache) delete(key Key) {
 	c.mu.Lock()
 	e, ok := c.entries[key]
@@ -171,7 +209,7 @@ func (c *Cache) excess() []Key {
 	defer c.mu.Unlock()
 	var bytes int64
 	for _, e := range c.entries {
-		bytes += e.Bytes
+		bytes += e.fileBytes
 	}
 	if bytes <= c.bytesMax && len(c.entries) <= c.filesMax {
 		return nil
@@ -179,20 +217,20 @@ func (c *Cache) excess() []Key {
 	keys := slices.SortedFunc(maps.Keys(c.entries), c.evictionOrder)
 	count := 0
 	for bytes > c.bytesMax || len(keys)-count > c.filesMax {
-		bytes -= c.entries[keys[count]].Bytes
+		bytes -= c.entries[keys[count]].fileBytes
 		count++
 	}
 	return keys[:count]
 }
 
-// evictionOrder puts the least recently used board first, but all whole minutes last. The page's slider stops at those.
-// So a visitor who asks for every second evicts few boards that others need. The caller holds mu.
+// evictionOrder puts the least recently used board first. Because of minuteBonus, a visitor who asks for every second evicts
+// few boards that others need. The caller holds mu.
 func (c *Cache) evictionOrder(a, b Key) int {
-	rank := func(key Key) int {
+	usedAt := func(key Key) time.Time {
 		if key.AtMs%time.Minute.Milliseconds() == 0 {
-			return 1
+			return c.entries[key].usedAt.Add(minuteBonus)
 		}
-		return 0
+		return c.entries[key].usedAt
 	}
-	return cmp.Or(cmp.Compare(rank(a), rank(b)), c.entries[a].usedAt.Compare(c.entries[b].usedAt))
+	return usedAt(a).Compare(usedAt(b))
 }

@@ -32,6 +32,7 @@ type node struct {
 
 	dir         string
 	lowSpace    bool
+	busy        bool
 	blocksDrawn int
 	afterBlock  func()
 }
@@ -93,7 +94,11 @@ func (n *node) get(key Key) Info {
 	ctx := n.T.Context()
 	var body []byte
 	info, ok := n.cache.Find(key, historytest.Must(n.RuleVersion(ctx)))
-	if file, err := n.cache.Open(key, info); ok && err == nil {
+	file, err := io.ReadCloser(nil), os.ErrNotExist
+	if ok {
+		file, err = n.cache.Open(key, info)
+	}
+	if err == nil {
 		body = historytest.Must(io.ReadAll(file))
 		file.Close()
 	} else {
@@ -117,6 +122,10 @@ func (n *node) wantDrawn(what string, blocks int) {
 		n.T.Errorf("%s: %d blocks were drawn, want %d", what, n.blocksDrawn, blocks)
 	}
 	n.blocksDrawn = 0
+}
+
+func (n *node) sweep() error {
+	return n.cache.Worker(func() bool { return n.busy }).Round(n.T.Context())
 }
 
 func (n *node) files() []string { return historytest.Must(filepath.Glob(n.dir + "/*")) }
@@ -174,7 +183,7 @@ func TestBoardsAgreeWithThePast(t *testing.T) {
 					n.restart()
 				}
 				if r.IntN(3) == 0 {
-					historytest.Must(0, n.cache.sweep(t.Context()))
+					historytest.Must(0, n.sweep())
 				}
 			}
 		})
@@ -243,13 +252,20 @@ func TestNoFileKeepsShowingARemoval(t *testing.T) {
 		historytest.Must(0, os.WriteFile(filepath.Join(n.dir, "left by a crash"), nil, 0o600))
 		n.removeTroll()
 		n.blocksDrawn = 0
-		historytest.Must(0, n.cache.sweep(t.Context()))
+		historytest.Must(0, n.sweep())
 		n.wantDrawn("the worker", 2)
 		files := n.files()
 		if want := []string{kept, n.cache.path(popular, n.get(popular))}; !slices.Equal(files, want) {
 			t.Errorf("got the files %v, want %v", files, want)
 		}
 		n.wantDrawn("a visitor afterwards", 0)
+
+		n.busy = true
+		n.run(store.Job{Undoes: 1, Rect: board.Everywhere()})
+		historytest.Must(0, n.sweep())
+		if n.wantDrawn("the worker of a busy node", 0); !slices.Equal(n.files(), []string{kept}) {
+			t.Errorf("a busy node keeps %v, want only %s", n.files(), kept)
+		}
 	})
 }
 
@@ -262,19 +278,19 @@ func TestFullDisk(t *testing.T) {
 		if len(n.files()) != 1 {
 			t.Errorf("a board was stored although placements need the space: %v", n.files())
 		}
-		if err := n.cache.sweep(t.Context()); err != nil || len(n.files()) != 0 {
+		if err := n.sweep(); err != nil || len(n.files()) != 0 {
 			t.Errorf("the worker has not made room: %v, %v", n.files(), err)
 		}
 
 		n.lowSpace = false
 		historytest.Must(0, errors.Join(os.Remove(n.dir), os.WriteFile(n.dir, nil, 0o600))) // no file can be written there
 		n.get(key)
-		if err := n.cache.sweep(t.Context()); err == nil {
+		if err := n.sweep(); err == nil {
 			t.Error("the worker does not report that the disk refuses files")
 		}
 		historytest.Must(0, os.Remove(n.dir))
 		n.get(key)
-		if err := n.cache.sweep(t.Context()); err != nil || len(n.files()) != 1 {
+		if err := n.sweep(); err != nil || len(n.files()) != 1 {
 			t.Errorf("when the disk works again: %v, %v", n.files(), err)
 		}
 	})
@@ -285,10 +301,10 @@ func TestEverySecondStaysWithinTheBounds(t *testing.T) {
 		inBubble(t, func(t *testing.T, n *node) {
 			n.paintEverywhere()
 			stop := Key{AtMs: 120_000, Format: Packed}
-			if info := n.get(stop); bound == "files" {
+			if n.get(stop); bound == "files" {
 				n.cache.filesMax = 5
 			} else {
-				n.cache.bytesMax = 5 * info.Bytes
+				n.cache.bytesMax = 5 * historytest.Must(os.Stat(n.files()[0])).Size()
 			}
 			for second := range int64(20) {
 				time.Sleep(time.Second)
@@ -299,6 +315,13 @@ func TestEverySecondStaysWithinTheBounds(t *testing.T) {
 			n.get(Key{AtMs: 140_000, Format: Packed})
 			if n.wantDrawn("the slider's stop, and the last second", 0); len(n.files()) != 5 {
 				t.Errorf("bound on %s: got %d files, want 5", bound, len(n.files()))
+			}
+			time.Sleep(minuteBonus + time.Second)
+			for second := range int64(5) {
+				n.get(Key{AtMs: 150_000 + second*1000, Format: Packed})
+			}
+			if _, kept := n.cache.entry(stop); kept {
+				t.Errorf("bound on %s: a stop that nobody uses keeps its place for ever", bound)
 			}
 		})
 	}
@@ -314,5 +337,24 @@ func TestDrawingRestsAsLongAsItWorks(t *testing.T) {
 		if took, want := time.Since(began), 2*paintedBlocks*time.Millisecond; took != want {
 			t.Errorf("took %v, want %v", took, want)
 		}
+	})
+}
+
+func TestSlowClientsHoldFewFiles(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		key := n.paintEverywhere()
+		info := n.get(key)
+		for range openFilesMax - 1 {
+			defer historytest.Must(n.cache.Open(key, info)).Close()
+		}
+		last := historytest.Must(n.cache.Open(key, info))
+		if _, err := n.cache.Open(key, info); !errors.Is(err, errTooManyOpen) {
+			t.Errorf("got %v", err)
+		}
+		n.blocksDrawn = 0
+		n.get(key)
+		n.wantDrawn("a further visitor", 0)
+		last.Close()
+		historytest.Must(n.cache.Open(key, info)).Close()
 	})
 }

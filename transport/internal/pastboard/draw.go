@@ -21,9 +21,9 @@ import (
 const (
 	// attemptsMax is how often Draw brings a board up to date, while jobs keep coming. It then returns ErrChanging.
 	attemptsMax = 4
-	// catchUpChargeMax is the longest rest after reading fingerprints. That takes longer only once after a job or a start,
-	// however many visitors there are, and they all wait for it.
-	catchUpChargeMax = 100 * time.Millisecond
+	// catchUpRestMax is the longest rest after the first reading of fingerprints since a job or a start.
+	// That work is done once, however many visitors there are, and they all wait for it.
+	catchUpRestMax = 100 * time.Millisecond
 )
 
 // ErrChanging says that jobs came faster than a board could be drawn.
@@ -31,9 +31,9 @@ var ErrChanging = errors.New("pastboard: the past keeps changing")
 
 // drawing is an encoded board, with what is needed to update it.
 type drawing struct {
-	body   []byte
-	canvas uint64 // see request.canvas
-	blocks map[board.BlockID]drawnBlock
+	body         []byte
+	settingsHash uint64 // see request.settingsHash
+	blocks       map[board.BlockID]drawnBlock
 }
 
 // drawnBlock is a block of a drawing.
@@ -50,8 +50,8 @@ type request struct {
 	epoch    uint64
 }
 
-// canvas returns a hash of all that a board depends on, other than its key and its blocks.
-func (r *request) canvas() uint64 {
+// settingsHash returns a hash of all that a board depends on, other than its key and its blocks.
+func (r *request) settingsHash() uint64 {
 	return xxhash.Sum64(fmt.Appendln(nil, r.epoch, r.view, r.settings.Bounds(), r.settings.Palette))
 }
 
@@ -61,8 +61,8 @@ func (r *request) inParts() bool { return r.Format == Packed && r.view.Shrink ==
 // Draw returns a board that is current, even if a job comes while it is drawn. It draws only what no stored board has, and stores the result.
 // An error about the view is a problem.
 func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
-	c.drawing.Lock()
-	defer c.drawing.Unlock()
+	c.working.Lock()
+	defer c.working.Unlock()
 	c.pace.begin()
 	defer c.pace.end()
 	r, err := c.resolve(ctx, key)
@@ -77,7 +77,7 @@ func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
 	}
 	for range attemptsMax {
 		var settled bool
-		if d, settled, err = c.update(ctx, r, d); err != nil {
+		if d, settled, err = c.update(ctx, r, d, rule); err != nil {
 			return Board{}, err
 		}
 		before := rule
@@ -89,7 +89,7 @@ func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
 		}
 		info := d.info(r, settled)
 		if d == stored {
-			c.remember(key, info, rule)
+			c.remember(key, d, info, rule)
 		} else {
 			c.store(ctx, key, d, info, rule)
 		}
@@ -110,7 +110,7 @@ func (c *Cache) resolve(ctx context.Context, key Key) (*request, error) {
 // load returns the stored drawing of a board. Without a usable one, it returns a drawing that has no body.
 func (c *Cache) load(r *request) *drawing {
 	if e, ok := c.entry(r.Key); ok {
-		if d, err := readFile(c.path(r.Key, e.Info)); err == nil && d.canvas == r.canvas() {
+		if d, err := readFile(c.path(r.Key, e.Info)); err == nil && d.settingsHash == r.settingsHash() {
 			return d
 		}
 	}
@@ -118,8 +118,8 @@ func (c *Cache) load(r *request) *drawing {
 }
 
 // update returns a current drawing. That is old itself if nothing has changed.
-func (c *Cache) update(ctx context.Context, r *request, old *drawing) (_ *drawing, settled bool, _ error) {
-	fingerprints, settled, err := c.fingerprints(ctx, r)
+func (c *Cache) update(ctx context.Context, r *request, old *drawing, rule int) (_ *drawing, settled bool, _ error) {
+	fingerprints, settled, err := c.fingerprints(ctx, r, rule)
 	if err != nil || old.shows(fingerprints) {
 		return old, settled, err
 	}
@@ -132,8 +132,11 @@ func (c *Cache) update(ctx context.Context, r *request, old *drawing) (_ *drawin
 	return d, settled, err
 }
 
-func (c *Cache) fingerprints(ctx context.Context, r *request) (_ map[board.BlockID]uint64, settled bool, _ error) {
-	defer c.pace.forgiveAbove(catchUpChargeMax)
+func (c *Cache) fingerprints(ctx context.Context, r *request, rule int) (_ map[board.BlockID]uint64, settled bool, _ error) {
+	if rule != c.caughtUpRule {
+		c.caughtUpRule = rule
+		defer c.pace.limitRest(catchUpRestMax)
+	}
 	return c.source.Fingerprints(ctx, r.AtMs, r.view.Rect)
 }
 
@@ -155,7 +158,7 @@ func (d *drawing) shows(fingerprints map[board.BlockID]uint64) bool {
 
 // drawWhole draws every block of a board.
 func (c *Cache) drawWhole(ctx context.Context, r *request, ids []board.BlockID) (*drawing, error) {
-	d := &drawing{canvas: r.canvas(), blocks: map[board.BlockID]drawnBlock{}}
+	d := &drawing{settingsHash: r.settingsHash(), blocks: map[board.BlockID]drawnBlock{}}
 	canvas := picture.NewCanvas(r.view)
 	err := c.source.BlocksAt(ctx, r.AtMs, ids, func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk) {
 		d.blocks[id] = drawnBlock{Fingerprint: fingerprint}
@@ -178,7 +181,7 @@ func (c *Cache) drawWhole(ctx context.Context, r *request, ids []board.BlockID) 
 func (c *Cache) drawParts(ctx context.Context, r *request, old *drawing, fingerprints map[board.BlockID]uint64) (*drawing, error) {
 	var halves []half
 	var changed []board.BlockID
-	d := &drawing{canvas: r.canvas(), blocks: map[board.BlockID]drawnBlock{}}
+	d := &drawing{settingsHash: r.settingsHash(), blocks: map[board.BlockID]drawnBlock{}}
 	for id, fingerprint := range fingerprints {
 		drawn, ok := old.blocks[id]
 		if !ok || drawn.Fingerprint != fingerprint {
@@ -209,8 +212,8 @@ func (c *Cache) drawParts(ctx context.Context, r *request, old *drawing, fingerp
 
 // Unpack returns a gzipped body as it was, for a client that does not take gzip. The time counts towards the cache's share of a processor.
 func (c *Cache) Unpack(body []byte) ([]byte, error) {
-	c.drawing.Lock()
-	defer c.drawing.Unlock()
+	c.working.Lock()
+	defer c.working.Unlock()
 	c.pace.begin()
 	defer c.pace.end()
 	reader, err := gzip.NewReader(bytes.NewReader(body))

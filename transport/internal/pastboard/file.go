@@ -29,8 +29,8 @@ type storedBlock struct {
 }
 
 type footer struct {
-	Canvas    uint64
-	BodyBytes uint32
+	SettingsHash uint64
+	BodyBytes    uint32
 }
 
 func fileName(key Key, hash uint64) string {
@@ -56,7 +56,7 @@ func listFiles(dir string) map[Key]entry {
 		key, hash, ok := parseName(file.Name())
 		stat, err := file.Info()
 		if ok && err == nil {
-			entries[key] = entry{Info: Info{Hash: hash, Bytes: stat.Size()}, rule: unchecked, usedAt: stat.ModTime()}
+			entries[key] = entry{Info: Info{Hash: hash}, fileBytes: stat.Size(), rule: unchecked, usedAt: stat.ModTime()}
 		}
 	}
 	return entries
@@ -75,6 +75,11 @@ func (c *checksum) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// fileBytes returns the size of a drawing's file.
+func fileBytes(d *drawing) int64 {
+	return int64(len(d.body) + len(d.blocks)*binary.Size(storedBlock{}) + binary.Size(footer{}) + crc32.Size)
+}
+
 // writeFile stores a drawing. It does not sync, because the checksum reveals a file that a crash has cut short.
 func writeFile(path string, d *drawing) error {
 	blocks := make([]storedBlock, 0, len(d.blocks))
@@ -90,7 +95,7 @@ func writeFile(path string, d *drawing) error {
 	}
 	sum := newChecksum(path)
 	write := func(data any) error { return binary.Write(io.MultiWriter(file, &sum), binary.LittleEndian, data) }
-	err = errors.Join(write(d.body), write(blocks), write(footer{d.canvas, uint32(len(d.body))}))
+	err = errors.Join(write(d.body), write(blocks), write(footer{d.settingsHash, uint32(len(d.body))}))
 	if err = errors.Join(err, write(sum), file.Close()); err != nil {
 		_ = os.Remove(path)
 	}
@@ -116,7 +121,7 @@ func readFile(path string) (*drawing, error) {
 	if _, err := binary.Decode(index, binary.LittleEndian, blocks); err != nil {
 		return nil, err
 	}
-	d := &drawing{body: content[:end.BodyBytes], canvas: end.Canvas, blocks: map[board.BlockID]drawnBlock{}}
+	d := &drawing{body: content[:end.BodyBytes], settingsHash: end.SettingsHash, blocks: map[board.BlockID]drawnBlock{}}
 	for _, b := range blocks {
 		d.blocks[b.ID] = b.Drawn
 	}
@@ -134,8 +139,8 @@ func verify(path string, file io.Reader, size int64) error {
 	return nil
 }
 
-// openBody checks a file, and returns a reader of its body. It holds none of the file in memory, so slow clients cost little.
-func openBody(path string, bodyBytes int64) (io.ReadCloser, error) {
+// openChecked opens a file, unless it is damaged.
+func openChecked(path string) (*os.File, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -148,8 +153,5 @@ func openBody(path string, bodyBytes int64) (io.ReadCloser, error) {
 		_ = file.Close()
 		return nil, err
 	}
-	return struct {
-		io.Reader
-		io.Closer
-	}{io.NewSectionReader(file, 0, bodyBytes), file}, nil
+	return file, nil
 }

@@ -27,8 +27,8 @@ func (p *pacer) rest() {
 	}
 }
 
-// forgiveAbove limits the rest for the work so far.
-func (p *pacer) forgiveAbove(limit time.Duration) {
+// limitRest limits the rest for the work so far.
+func (p *pacer) limitRest(limit time.Duration) {
 	if earliest := time.Now().Add(-limit); p.workingSince.Before(earliest) {
 		p.workingSince = earliest
 	}

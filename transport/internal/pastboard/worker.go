@@ -2,6 +2,7 @@ package pastboard
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -15,89 +16,88 @@ const (
 	sweepEvery = time.Minute
 	// sweepPause is the wait after each board that the worker has drawn. Visitors then rarely wait behind it.
 	sweepPause = 100 * time.Millisecond
+	// refreshTimeout ends the work on one board, so that a store that hangs does not keep visitors waiting.
+	refreshTimeout = 2 * time.Minute
 	// popularFor is how long after its last use an outdated board is updated. Later it is deleted.
 	popularFor = 10 * time.Minute
 )
 
 // Worker returns the work of updating or deleting the boards that jobs have changed. It also reports that the disk refuses files.
-func (c *Cache) Worker() worker.Worker {
+// While busy reports true, it deletes outdated boards instead of drawing them.
+func (c *Cache) Worker(busy func() bool) worker.Worker {
 	return worker.Worker{
-		Name: "past_boards", Outage: "past boards are not kept on the disk, so they load slowly",
-		Delay: sweepEvery, Every: sweepEvery, Round: c.sweep,
+		Name: "past-boards", Outage: "past boards are not stored or not updated, so they load slowly",
+		Delay: sweepEvery, Every: sweepEvery, Round: func(ctx context.Context) error { return c.sweep(ctx, busy) },
 	}
 }
 
-func (c *Cache) sweep(ctx context.Context) error {
+func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 	c.deleteUnwanted(ctx)
 	c.mu.Lock()
 	entries, writeError := maps.Clone(c.entries), c.writeError
 	c.writeError = nil
 	c.mu.Unlock()
 	for key := range entries {
-		if err := c.refresh(ctx, key); err != nil {
-			return err
+		if err := c.refresh(ctx, key, busy()); err != nil {
+			return errors.Join(writeError, err)
 		}
 	}
 	return writeError
 }
 
-// deleteUnwanted deletes the files without an entry. If placements need the space, it deletes all.
+// deleteUnwanted deletes the files without an entry. It deletes others too while placements need the space.
 func (c *Cache) deleteUnwanted(ctx context.Context) {
-	c.drawing.Lock()
-	defer c.drawing.Unlock()
+	c.working.Lock()
+	defer c.working.Unlock()
 	dir := c.folder.BoardsDir()
 	files, _ := os.ReadDir(dir)
-	hasSpace := len(files) == 0 || c.folder.HasSpace(ctx)
 	for _, file := range files {
 		key, hash, _ := parseName(file.Name())
 		if e, ok := c.entry(key); !ok || e.Hash != hash {
 			_ = os.RemoveAll(filepath.Join(dir, file.Name())) // the next round tries again
-		} else if !hasSpace {
+		} else if !c.folder.HasSpace(ctx) {
 			c.delete(key)
 		}
 	}
 }
 
 // refresh makes sure that a board's file shows nothing that is hidden now.
-func (c *Cache) refresh(ctx context.Context, key Key) error {
+func (c *Cache) refresh(ctx context.Context, key Key, busy bool) error {
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
+	defer cancel()
 	rule, err := c.source.RuleVersion(ctx)
 	e, ok := c.entry(key)
-	switch {
-	case err != nil || !ok || e.rule == rule:
+	if err != nil || !ok || e.rule == rule {
 		return err
-	case time.Since(e.usedAt) > popularFor:
-		c.keepOrDelete(ctx, key, rule)
-	default:
-		if _, err := c.Draw(ctx, key); err != nil {
-			c.keepOrDelete(ctx, key, rule)
-		}
-		worker.Sleep(ctx, sweepPause)
 	}
-	return ctx.Err()
+	if popular := time.Since(e.usedAt) <= popularFor; popular && !busy {
+		if _, err := c.Draw(ctx, key); err == nil {
+			worker.Sleep(ctx, sweepPause)
+			return nil
+		}
+	}
+	return c.keepOrDelete(ctx, key, rule)
 }
 
-// keepOrDelete deletes a board unless it is certainly current. rule must have been read before the call.
-func (c *Cache) keepOrDelete(ctx context.Context, key Key, rule int) {
-	c.drawing.Lock()
-	defer c.drawing.Unlock()
+// keepOrDelete compares a stored board with the present fingerprints, and deletes it if they differ. rule must have been read before the call.
+func (c *Cache) keepOrDelete(ctx context.Context, key Key, rule int) error {
+	c.working.Lock()
+	defer c.working.Unlock()
 	c.pace.begin()
 	defer c.pace.end()
-	info, current := c.check(ctx, key)
-	switch {
-	case current:
-		c.remember(key, info, rule)
-	case ctx.Err() == nil: // a node that stops keeps its files
-		c.delete(key)
-	}
-}
-
-// check compares a stored board with the present fingerprints.
-func (c *Cache) check(ctx context.Context, key Key) (_ Info, current bool) {
 	r, err := c.resolve(ctx, key)
 	if err != nil {
-		return Info{}, false
+		c.delete(key) // its view may not fit this board, and it would fail in every round
+		return nil
 	}
-	d := c.load(r)
-	fingerprints, settled, err := c.fingerprints(ctx, r)
-	return d.info(r, settled), err == nil && d.shows(fingerprints)
+	fingerprints, settled, err := c.fingerprints(ctx, r, rule)
+	if err != nil {
+		return err
+	}
+	if d := c.load(r); d.shows(fingerprints) {
+		c.remember(key, d, d.info(r, settled), rule)
+	} else {
+		c.delete(key)
+	}
+	return nil
 }
