@@ -59,7 +59,7 @@ func TestCallerLearnsTheTurnOrZeros(t *testing.T) {
 				want = [2]int64{int64(nonce + 1), previousMs}
 			}
 			previousMs = time.Now().UnixMilli()
-			o := via.node.PlaceAndTell(t.Context(), board.PlaceRequest{User: "ann", Nonce: nonce + 1}, func(turn uint64, previousMs int64) {
+			o := via.node.PlaceWithCallback(t.Context(), board.PlaceRequest{User: "ann", Nonce: nonce + 1}, func(turn uint64, previousMs int64) {
 				told <- [2]int64{int64(turn), previousMs}
 			})
 			if o.Verdict != board.VerdictAccepted || len(told) != 1 {

@@ -79,11 +79,11 @@ func (s *Sessions) precheck(userID board.UserID, colour int) board.Code {
 // Place submits a placement for an HTTP request and waits for the answer. The verdict is "charged" if the placement is recorded but slow to
 // reach the board, and "unknown" if ctx ends first.
 func (s *Sessions) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
-	return s.PlaceAndTell(ctx, r, nil)
+	return s.PlaceWithCallback(ctx, r, nil)
 }
 
-// PlaceAndTell is Place with a function that learns the placement's turn. onTurn may be nil.
-func (s *Sessions) PlaceAndTell(ctx context.Context, r board.PlaceRequest, onTurn user.OnTurn) board.PlaceOutcome {
+// PlaceWithCallback is Place with a function that learns the placement's turn. onTurn may be nil.
+func (s *Sessions) PlaceWithCallback(ctx context.Context, r board.PlaceRequest, onTurn user.OnTurn) board.PlaceOutcome {
 	if code := s.precheck(r.User, int(r.Colour)); code != board.CodeOK {
 		return router.Refusal(r, code, 0)
 	}

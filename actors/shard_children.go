@@ -58,7 +58,7 @@ func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, 
 		a.node.Users.Add(1)
 		if parked := a.parked[userID]; parked != nil {
 			delete(a.parked, userID)
-			if _, places := m.(user.PlaceTile); places { // any other message may have changed the row
+			if _, places := m.(user.PlaceTile); places { // a ban or news from the outbox can mean that the row is outdated
 				c.read = parked.read
 			}
 			for _, session := range parked.sessions {

@@ -47,7 +47,8 @@ func newRendition(body []byte, etag, mediaType string) *rendition {
 }
 
 // boardCache keeps the encoded forms of the newest board. It makes the gzip and PNG forms on request, at most once in RenderEvery, and spends
-// at most a twentieth of a processor on each form, within gzipKeepMax. Until a new one is made, people get the previous one.
+// at most a twentieth of a processor on each form. On a busy node, gzipKeepMax lets the gzip form take more.
+// Until a new form is made, people get the previous one.
 type boardCache struct {
 	newest    atomic.Pointer[plainRendition]
 	mu        sync.Mutex // held while replacing newest

@@ -20,9 +20,9 @@ import (
 
 // Placer handles placements over HTTP, and knows the turns and cooldowns of users.
 type Placer interface {
-	// PlaceAndTell waits for the verdict: accepted or refused.
+	// PlaceWithCallback waits for the verdict: accepted or refused.
 	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
-	PlaceAndTell(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome
+	PlaceWithCallback(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome
 	// UserStatus returns a user's turn and remaining cooldown.
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
 }

@@ -122,7 +122,7 @@ func (f *fakeSystem) ReceivePlace(id wire.SessionID, m *wire.Place, onTurn ws.On
 	f.Receive(id, m)
 }
 
-func (f *fakeSystem) PlaceAndTell(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome {
+func (f *fakeSystem) PlaceWithCallback(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome {
 	if onTurn != nil {
 		onTurn(0, 0)
 	}

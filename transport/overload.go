@@ -46,7 +46,7 @@ func (s *Server) admit(r *http.Request) error {
 func (s *Server) placeCounted(ctx context.Context, request board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome {
 	s.placing.Add(1)
 	defer s.placing.Add(-1)
-	return s.deps.Placer.PlaceAndTell(ctx, request, onTurn)
+	return s.deps.Placer.PlaceWithCallback(ctx, request, onTurn)
 }
 
 // checkPlacing answers "busy" while too many placements wait. It is cheap, so call it before the token is looked up.

@@ -111,6 +111,7 @@ func (r *Router) ToShardAt(address string, shard int, message any) {
 }
 
 // withoutCallback prepares a shard's message for another node. A Reply function cannot travel, so it stays here as a waiter.
+// Nor can a placement's OnTurn, so it is called now, with zeros.
 func (r *Router) withoutCallback(message any) any {
 	switch m := message.(type) {
 	case user.Addressed:
