@@ -15,17 +15,16 @@ import (
 // tileWalk reads the histories of a block's tiles, each from its newest placement back to the first public one (see Rule). It reads
 // each commit once for all tiles.
 type tileWalk struct {
-	tiles   map[board.Point]*tile // tiles whose final colour is not known yet
+	tiles   map[board.Point]*tile
 	rule    *Rule
 	reverts func(*board.Placement) bool // reports whether the job reverts a placement
-	toRead  versionHeap                 // commits to read
 	changes []store.Change              // found so far
 }
 
 // tile is a tile whose history is being read.
 type tile struct {
 	shown       board.Colour
-	version     uint64 // of the commit with its newest placement that has not been read yet
+	version     uint64 // of the commit with its newest placement
 	overwritten bool   // a newer placement has been read, which is not public
 	reverted    int    // reverted placements found so far
 }
@@ -106,45 +105,31 @@ func WalkTiles(ctx context.Context, st store.Journals, b board.BlockID, newest m
 
 // read reads the block's journal until the colours of all tiles are known.
 func (w *tileWalk) read(ctx context.Context, st store.Journals, b board.BlockID) error {
-	for _, t := range w.tiles {
-		w.toRead = append(w.toRead, t.version)
+	newest := make(map[board.Point]uint64, len(w.tiles))
+	for at, t := range w.tiles {
+		newest[at] = t.version
 	}
-	err := w.toRead.readBack(ctx, st, b, func(commit *store.BlockCommit, version uint64) error {
-		w.readBack(commit, version)
-		return nil
-	})
-	if err == nil && len(w.tiles) > 0 {
-		return errBrokenLink
-	}
-	return err
+	return WalkTiles(ctx, st, b, newest, w.visit)
 }
 
-// readBack advances the tiles whose next unread placement is in this commit.
-func (w *tileWalk) readBack(commit *store.BlockCommit, version uint64) {
-	for i := range slices.Backward(commit.Placements) {
-		p := &commit.Placements[i]
-		at := p.Point()
-		t := w.tiles[at]
-		if t == nil || t.version != version {
-			continue
+// visit takes the next older placement of a tile, and reports whether the tile's colour is still unknown.
+func (w *tileWalk) visit(p *board.Placement, _ uint64) (more bool) {
+	at, colour := p.Point(), p.Colour
+	t := w.tiles[at]
+	if !w.rule.Public(p) {
+		if w.reverts(p) {
+			t.reverted++
 		}
-		colour := p.Colour
-		if !w.rule.Public(p) {
-			if w.reverts(p) {
-				t.reverted++
-			}
-			t.version, t.overwritten = p.PreviousVersion, true
-			if t.version != 0 {
-				heap.Push(&w.toRead, t.version)
-				continue
-			}
-			colour = 0
-		} else if t.overwritten && w.rule.Cleared(at, p.AtMs) {
-			colour = 0
+		t.overwritten = true
+		if p.PreviousVersion != 0 {
+			return true
 		}
-		delete(w.tiles, at)
-		if colour != t.shown {
-			w.changes = append(w.changes, store.Change{At: at, Colour: colour, Placements: t.reverted})
-		}
+		colour = 0
+	} else if t.overwritten && w.rule.Cleared(at, p.AtMs) {
+		colour = 0
 	}
+	if colour != t.shown {
+		w.changes = append(w.changes, store.Change{At: at, Colour: colour, Placements: t.reverted})
+	}
+	return false
 }
