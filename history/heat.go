@@ -66,7 +66,8 @@ func (h *HeatMaps) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect
 	if err = w.setRule(ctx, h.Store, rule); err == nil {
 		err = w.moveTo(ctx, h, span) // after an error, the next call continues with the blocks that lag behind
 	}
-	if h.windows = append(h.windows, w); len(h.windows) > heatWindowsMax {
+	h.windows = append(h.windows, w)
+	if len(h.windows) > heatWindowsMax {
 		h.windows = slices.Delete(h.windows, 0, 1)
 	}
 	if err != nil {

@@ -66,7 +66,7 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 }
 
 // holdUntilConfirmed keeps a request while an inherited placement waits for its block, and reports whether it did. After a handover, the
-// outbox may still hold a placement that was accepted long ago. Its user should not hear "busy" for the next one, nor instead of "cooldown".
+// outbox may still hold a placement that was accepted long ago. The next one should get its real answer, and not "busy".
 func (u *User) holdUntilConfirmed(m PlaceTile) bool {
 	if p := u.placing; p == nil || !p.inherited || p.answeredCharged || len(u.awaitingRow) >= awaitingRowMax {
 		return false

@@ -191,7 +191,8 @@ func (e *Event) RandomJob(r *rand.Rand, people []board.UserID) store.Job {
 	case n < 9:
 		j.Rect, j.Users = Stage, people[r.IntN(len(people)):][:1]
 	}
-	if j.SinceMs = e.SomeTime(r); r.IntN(3) == 0 {
+	j.SinceMs = e.SomeTime(r)
+	if r.IntN(3) == 0 {
 		j.UntilMs = max(j.SinceMs, e.SomeTime(r))
 	}
 	return j

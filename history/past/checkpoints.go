@@ -31,7 +31,6 @@ type block struct {
 	segments []store.Segment // of the stored checkpoints, in order
 	tail     store.Segment   // the commits after the last checkpoint
 	tailClip clip
-	inTail   int       // placements in those commits
 	complete watermark // all placements before it have been read
 	patches  blockPatches
 	unsaved  bool // the block's index file lacks a segment, a job or a patch
@@ -41,7 +40,7 @@ type block struct {
 // startTail begins the segment after a checkpoint.
 func (b *block) startTail(last *store.Checkpoint) {
 	b.tail = store.Segment{Version: last.Version, EarliestMs: math.MaxInt64, LatestMs: last.LatestMs}
-	b.tailClip, b.inTail = newClip(last), 0
+	b.tailClip = newClip(last)
 }
 
 // update reads the block's new commits and stores the checkpoints that are due.
@@ -72,8 +71,7 @@ func (b *block) readTail(ctx context.Context) (replaced bool, _ error) {
 			b.tailClip.add(p)
 		}
 		b.tail.Version = commit.Version
-		b.inTail += len(commit.Placements)
-		if !writable || b.inTail < b.step {
+		if !writable || b.tailClip.count < b.step {
 			continue
 		}
 		_ = b.files.write(ctx, b.clipFile(len(b.segments), b.tail), b.tailClip.bytes) // prepare tries again

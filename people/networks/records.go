@@ -38,7 +38,7 @@ const (
 	readsAtOnce = 32
 	// newcomerMs is how long after their arrival a user is expected to have no record. It is then inserted without a read.
 	newcomerMs = 10 * 60 * 1000
-	// A crash can lose a record. So a node looks for it during a user's first checkedTurns, and then in every recheckEvery-th turn.
+	// A crash can lose a record. So a node looks for it in a user's first checkedTurns turns, and then once in recheckEvery turns.
 	checkedTurns = 3
 	recheckEvery = 32
 )

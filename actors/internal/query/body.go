@@ -69,9 +69,7 @@ func (c *bodyCache) finish(request *bodyRequest, body *cachedBody) {
 	if c.pending == request {
 		c.pending = nil
 	}
-	if body.Body != nil {
-		c.newest.Store(body)
-	}
+	c.newest.Store(body)
 	request.answer = body.PublishedBody
 	close(request.answered)
 }
