@@ -111,7 +111,7 @@ func (r *run) paintBoard(ctx context.Context) (*paintedBoard, error) {
 	cacheDir := backup.DataDir{Dir: r.Node.DataDir}.Cache()
 	err = r.location().Paint(ctx, fill.NewHistory(painted.Size), cacheDir, func(step string) { r.Logf("painting the board: %s", step) })
 	if err == nil && r.BoardDir != "" {
-		err = r.keepBoard(painted)
+		err = r.keepBoard(ctx, painted)
 	}
 	if err != nil {
 		return nil, err
@@ -126,16 +126,48 @@ func (r *run) location() fill.Location {
 	return fill.Location{DataDir: r.Node.DataDir}
 }
 
-// keepBoard copies the painted board to BoardDir.
-func (r *run) keepBoard(painted *paintedBoard) error {
+// keepBoard copies the painted board to BoardDir, with the rankings and the index of bans. So later runs need not compute those.
+func (r *run) keepBoard(ctx context.Context, painted *paintedBoard) error {
 	description, err := json.Marshal(painted)
 	if err != nil {
 		return err
+	}
+	if err := r.countRankings(ctx); err != nil {
+		return fmt.Errorf("count the rankings: %w", err)
 	}
 	if err := copyStore(r.Node.DataDir, r.BoardDir); err != nil {
 		return err
 	}
 	return os.WriteFile(filepath.Join(r.BoardDir, paintedFile), description, 0o600)
+}
+
+// countRankings runs the node until it has counted the rankings and saved them. It gives up on a release that saves none.
+func (r *run) countRankings(ctx context.Context) error {
+	const saveTimeMax = time.Minute
+	r.Logf("painting the board: the rankings")
+	if err := r.node.StartAll(ctx); err != nil {
+		return err
+	}
+	for deadline := time.Now().Add(awaitTimeout); !r.hasRankings(ctx) && time.Now().Before(deadline); {
+		if err := sleep(ctx, awaitPollEvery); err != nil {
+			return err
+		}
+	}
+	cacheDir := backup.DataDir{Dir: r.Node.DataDir}.Cache()
+	for deadline := time.Now().Add(saveTimeMax); !hasRankingsFile(cacheDir) && time.Now().Before(deadline); {
+		if err := sleep(ctx, awaitPollEvery); err != nil {
+			return err
+		}
+	}
+	return r.node.StopAll()
+}
+
+// rankingsFile is the name of the saved rankings in a node's cache folder.
+const rankingsFile = "rankings"
+
+func hasRankingsFile(cacheDir string) bool {
+	_, err := os.Stat(filepath.Join(cacheDir, rankingsFile))
+	return err == nil
 }
 
 // restoreBoard copies the board of BoardDir to the node's folder. It returns nil if no board is kept there.
@@ -181,8 +213,8 @@ func copyStore(fromDir, toDir string) error {
 // linkCache shares the files of the past and the rankings between two cache folders. A node replaces these files, and never changes one.
 func linkCache(from, to string) error {
 	files, err := fs.Glob(os.DirFS(from), "past/*/*/*")
-	if _, missing := os.Stat(filepath.Join(from, "rankings")); missing == nil {
-		files = append(files, "rankings")
+	if hasRankingsFile(from) {
+		files = append(files, rankingsFile)
 	}
 	for i := 0; i < len(files) && err == nil; i++ {
 		link := filepath.Join(to, files[i])

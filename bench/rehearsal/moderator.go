@@ -108,10 +108,13 @@ func (r *run) duringRestart(due, answered time.Time) bool {
 
 // awaitReaders waits until a node that has just started serves rankings and a past board.
 func (r *run) awaitReaders(ctx context.Context, after string, since time.Time) error {
-	return r.await(ctx, after, since, func(ctx context.Context) bool {
-		top, err := r.players.visitor(0).Rankings(ctx)
-		return err == nil && !top.Loading && top.Event.Players > 0
-	})
+	return r.await(ctx, after, since, r.hasRankings)
+}
+
+// hasRankings reports whether the node serves rankings.
+func (r *run) hasRankings(ctx context.Context) bool {
+	top, err := r.players.visitor(0).Rankings(ctx)
+	return err == nil && !top.Loading && top.Event.Players > 0
 }
 
 // await records how long rankings and a past board take to come back, as far as the rehearsal uses them.

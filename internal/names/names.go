@@ -29,8 +29,11 @@ const GeneratedIDBytes = 10
 
 // GeneratedID returns the ID that the first GeneratedIDBytes of b stand for.
 func GeneratedID(b []byte) board.UserID {
-	return board.UserID(AnonymousPrefix + strings.ToLower(base32.StdEncoding.EncodeToString(b[:GeneratedIDBytes])))
+	return board.UserID(AnonymousPrefix + idEncoding.EncodeToString(b[:GeneratedIDBytes]))
 }
+
+// idEncoding is standard base32 in lower case.
+var idEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
 // IsGenerated reports whether an ID was generated, rather than taken from a name.
 func IsGenerated(user board.UserID) bool { return strings.HasPrefix(string(user), AnonymousPrefix) }
