@@ -17,11 +17,6 @@ func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed r
 		return route.Caller{Role: route.Anyone}, nil
 	}
 	placing := r.URL.Path == placementsPath
-	if placing {
-		if err := s.checkPlacing(); err != nil {
-			return route.Caller{}, err
-		}
-	}
 	caller, err := s.auth.Caller(r, needed)
 	switch {
 	case err != nil && placing: // a page that polls then places as a new guest

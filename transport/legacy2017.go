@@ -35,6 +35,9 @@ type LegacyAPI interface {
 // prefix2017 begins the paths of the 2017 API.
 const prefix2017 = "/api/place/"
 
+// drawPath2017 is where programs of 2017 place a tile.
+const drawPath2017 = prefix2017 + "draw.json"
+
 // routes2017 returns the routes of the 2017 API, if the server has it. docs/api-2017.md describes them.
 func (s *Server) routes2017() []route.Route {
 	if s.legacy == nil {
@@ -50,7 +53,7 @@ func (s *Server) routes2017() []route.Route {
 // The route then relies on the bearer token or modhash against CSRF.
 // A modhash is not enough if Sec-Fetch-Site reveals a browser, or with proxy sign-in, where browsers attach credentials automatically.
 func (s *Server) isBot2017(r *http.Request) bool {
-	if s.legacy == nil || r.URL.Path != prefix2017+"draw.json" && r.URL.Path != prefix2017+"drawrect.json" {
+	if s.legacy == nil || r.URL.Path != drawPath2017 && r.URL.Path != prefix2017+"drawrect.json" {
 		return false
 	}
 	if _, bearer := auth.CutBearer(r.Header.Get("Authorization")); bearer {

@@ -38,7 +38,7 @@ func (s *Server) boardRoutes() []route.Route {
 		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.getArchiveFile},
 		{Method: "GET", Path: configPath, Role: route.Anyone, Handle: s.getConfig},
 		{Method: "GET", Path: "/api/v1/sign-in", Role: route.Stranger, Handle: s.getSignIn},
-		{Method: "GET", Path: "/api/v1/ws", Role: route.Anyone, Handle: s.serveWS},
+		{Method: "GET", Path: websocketPath, Role: route.Anyone, Handle: s.serveWS},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.getEvents},
 		{Method: "GET", Path: mePath, Role: route.Stranger, Handle: s.getMe},
 		{Method: "POST", Path: placementsPath, Role: route.SignedIn, Handle: s.postPlacement}, // the user's actor enforces bans
@@ -110,6 +110,7 @@ const (
 	metricsPath    = "/metrics"
 	chunksPrefix   = "/api/v1/chunks/"
 	placementsPath = "/api/v1/placements"
+	websocketPath  = "/api/v1/ws"
 	ownRanksPath   = "/api/v1/rankings/me"
 	// routeFile is the label of requests for any file of the page.
 	routeFile = "GET /{name}"
@@ -161,10 +162,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.metrics.requests.WithLabelValues(pattern).Inc()
-	if err := s.admit(r); err != nil {
-		s.refuse(w, r, err)
+	leave, err := s.enterGate(r)
+	if err != nil {
+		s.refuseAsBusy(w, r, err)
 		return
 	}
+	defer leave()
 	if private {
 		writer := &privateWriter{ResponseWriter: w}
 		defer writer.markPrivate() // for a handler that writes nothing

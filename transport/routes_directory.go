@@ -57,7 +57,7 @@ func (s *Server) getDirectory(w http.ResponseWriter, r *http.Request) error {
 // first page, without a search.
 func (s *Server) readDirectory(ctx context.Context, search string, page int) (board.Directory, error) {
 	if search != "" || page > 1 {
-		if err := s.checkSpareCapacity(); err != nil {
+		if err := s.checkMemory(); err != nil {
 			return board.Directory{}, err
 		}
 	}

@@ -32,7 +32,7 @@ func (s *Server) getFilmTimes(w http.ResponseWriter, r *http.Request) error {
 
 // filmTimes returns times for which past boards exist. The first is before the event's first placement, and all are before its last.
 func (s *Server) filmTimes(ctx context.Context) ([]int64, error) {
-	if err := s.checkSpareCapacity(); err != nil {
+	if err := s.checkMemory(); err != nil {
 		return nil, err
 	}
 	firstMs, lastMs, used, err := s.deps.Past.Span(ctx)

@@ -47,7 +47,7 @@ func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) error {
 	}
 	key, toMs := slowKey{at: int64(minutes), view: view, rule: rule}, time.Now().UnixMilli()
 	return s.serveSlow(w, r, &s.heat, key, "image/png", func(ctx context.Context) (slowResponse, error) {
-		if err := s.checkSpareCapacity(); err != nil {
+		if err := s.checkMemory(); err != nil {
 			return slowResponse{}, err
 		}
 		heat, err := s.deps.Past.Heat(ctx, toMs-int64(minutes)*60_000, toMs, view.Rect, view.Shrink)

@@ -142,7 +142,7 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, format p
 // drawPast returns the computation of a past board.
 func (s *Server) drawPast(key pastboard.Key, unpack bool) computeFunc {
 	return func(ctx context.Context) (slowResponse, error) {
-		if err := s.checkSpareCapacity(); err != nil {
+		if err := s.checkMemory(); err != nil {
 			return slowResponse{}, err
 		}
 		drawn, err := s.pastBoards.Draw(ctx, key)

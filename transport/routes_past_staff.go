@@ -64,7 +64,7 @@ func (s *Server) readUnfiltered(r *http.Request, format pastboard.Format) (out s
 
 // encodeUnfiltered returns a view of the board at a time, with the size and the palette of that time.
 func (s *Server) encodeUnfiltered(ctx context.Context, atMs int64, view picture.View, format pastboard.Format) (out slowResponse, _ error) {
-	if err := s.checkSpareCapacity(); err != nil {
+	if err := s.checkMemory(); err != nil {
 		return out, err
 	}
 	settings, err := s.deps.Past.SettingsAt(ctx, atMs)

@@ -68,7 +68,7 @@ func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) error {
 	onTurn := s.auth.RecordNetwork(who, s.auth.Origin(r))
 	ctx, cancel := context.WithTimeout(r.Context(), s.cfg.PlaceTimeout)
 	defer cancel()
-	outcome := s.placeCounted(ctx, request, onTurn)
+	outcome := s.deps.Placer.PlaceWithCallback(ctx, request, onTurn)
 	if outcome.Verdict == board.VerdictRefused && outcome.Code == board.CodeBanned {
 		return s.bannedProblem(ctx, who.User, outcome)
 	}

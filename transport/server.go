@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"runtime"
 	"sync"
 	"sync/atomic"
 
@@ -63,8 +62,7 @@ type Server struct {
 	directory   slowCache
 	atlases     slowCache     // the indexes of finished events, for their compressed form
 	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
-	admission   *limit.Admission
-	placing     atomic.Int64 // HTTP placements in flight; see placeCounted
+	gate        limit.Gate
 
 	attachments     *attachment.Store
 	attachmentCache slowCache
@@ -97,7 +95,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		deps.Moderation == nil || deps.Workers == nil || deps.Log == nil || deps.Metrics == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
-	s := &Server{cfg: cfg, deps: deps, log: deps.Log, admission: limit.NewAdmission(runtime.Gosched)}
+	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
 	s.pastBoards, s.past.queueMax = pastboard.New(deps.Past, deps.Past, deps.Board.Epoch), pastQueueMax
 	s.board.gzip.keepMax = gzipKeepMax
 	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
@@ -251,8 +249,7 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { ended <- s.acceptPublic(secondLn) }()
 	}
 	go func() { ended <- s.Serve(ln) }()
-	busy := func() bool { return s.checkSpareCapacity() != nil }
-	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.pastBoards.Worker(busy))
+	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.pastBoards.Worker(s.overloaded))
 	defer stopWorkers()
 	var failed error
 	for done := ctx.Done(); serving > 0; {

@@ -40,7 +40,7 @@ var limitAdvice = map[string]string{
 	Streams:        "programs are turned away: this node has too many event streams. To allow more, start placed with a higher --event-streams-max",
 	AddressStreams: "programs are turned away: too many event streams from one address. To allow more, start placed with a higher --event-streams-per-address",
 	Placements:     "placements are refused: they come faster than this node can save them. Lengthen the cooldown, or give the node more cores or a faster store",
-	Processors:     "people are turned away: this node's processors are overloaded. Lengthen the cooldown, or give the node more cores",
+	Processors:     "people are turned away: this node is overloaded. Lengthen the cooldown, or give the node more cores or a faster store",
 	Files:          "people are turned away: this process may not open more files and sockets. Raise ulimit -n, or LimitNOFILE of the systemd unit, and restart",
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/wire"
 )
 
 // Subprotocol is the websocket subprotocol. It is also the default for clients that offer none.
@@ -88,6 +89,23 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) error 
 		s.deps.Clients.WarnOfHiddenProxy(from.Addr, s.localPages)
 	}
 	return nil
+}
+
+// CloseAsBusy accepts a websocket, and closes it at once with wire.CloseTryLater. It returns false, and has sent nothing,
+// if the request is no valid handshake.
+func (s *Server) CloseAsBusy(w http.ResponseWriter, r *http.Request) bool {
+	valid := true
+	upgrader := newUpgrader(func(int, error) { valid = false })
+	upgrader.Subprotocols = []string{Subprotocol}
+	conn, err := upgrader.Upgrade(w, r, nil)
+	if err != nil {
+		return valid
+	}
+	defer conn.Close()
+	s.metrics.closed(wire.CloseTryLater)
+	reason := websocket.FormatCloseMessage(wire.CloseTryLater, "this server is overloaded")
+	_ = conn.WriteControl(websocket.CloseMessage, reason, time.Now().Add(handshakeTimeout)) // the client may have left
+	return true
 }
 
 // newUpgrader returns an upgrader that reports a bad handshake to refuse instead of answering it.

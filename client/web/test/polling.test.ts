@@ -227,6 +227,17 @@ for (const [sockets, attempts] of [["fail", 2], ["full", 1], ["hang", 1]] as con
   });
 }
 
+test("a page that has a board waits when its websocket is refused as busy, and polls only after the second refusal", async () => {
+  const f = await withSockets("work").start();
+  f.sockets = "full";
+  f.requests.length = f.log.length = 0;
+  f.session.reconnect();
+  await f.until(() => f.log.includes("busy"));
+  assert.deepEqual(f.requests, ["socket"]);
+  await f.until(() => f.session.polling, 40_000);
+  assert.equal(f.count("socket"), 2);
+});
+
 test("after a restart of the node, the page has a websocket again", async () => {
   const f = await withSockets("work").start();
   await f.restart(20_000);

@@ -33,6 +33,7 @@ export class Connector {
   #events!: ConnectionEvents;
   #kind: Kind = "socket"; // of the last Hello
   #greeted = false; // the session's connection has had a Hello
+  #everGreeted = false; // so the page has a board to show while it waits
   #triedBoth = false;
   #busy = false; // the server has refused one kind as busy
   #failures = 0;
@@ -81,7 +82,7 @@ export class Connector {
       if (kind === "socket") this.#failures = 0;
       if (kind !== this.#kind) this.#switches = 0;
       this.#kind = kind;
-      this.#greeted = true;
+      this.#greeted = this.#everGreeted = true;
       this.mayBeSignedIn ||= m.user !== "";
       this.#closeAll(kind);
     }
@@ -114,7 +115,9 @@ export class Connector {
     const busy = code === CLOSE_TRY_LATER;
     this.#busy ||= busy;
     if (!this.#greeted && code !== CLOSE_SIGNED_OUT) { // the other kind would be refused too
-      if (kind === "poll" || busy || ++this.#failures >= FAILURES_MAX) this.#tryBoth(kind);
+      // Polling costs a busy node more than a websocket. So only a page without a board polls after the first refusal.
+      const needsBoard = busy && !this.#everGreeted;
+      if (kind === "poll" || needsBoard || ++this.#failures >= FAILURES_MAX) this.#tryBoth(kind);
       if (this.#open.size > 0) return;
     }
     this.#closeAll();
