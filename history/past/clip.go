@@ -91,6 +91,17 @@ func (c *clip) upTo(s store.Segment, atMs int64) []byte {
 	return all[:end]
 }
 
+// tiles yields the tile of each placement, in the order of the journal.
+func (c *clip) tiles(yield func(blockTile) bool) {
+	for _, rest := c.parts(); len(rest) > 0; {
+		_, n := binary.Varint(rest)
+		if !yield(blockTile(binary.LittleEndian.Uint16(rest[n:]))) {
+			return
+		}
+		rest = rest[n+3:]
+	}
+}
+
 // start returns the block's tiles before the clip's first placement.
 func (c *clip) start(b board.BlockID) (blockChunks, error) {
 	compressed, _ := c.parts()

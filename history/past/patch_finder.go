@@ -3,7 +3,6 @@ package past
 import (
 	"cmp"
 	"context"
-	"maps"
 	"math"
 	"slices"
 
@@ -12,7 +11,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// patchFinder finds the patches of one tile from some time on. It gets the tile's placements, the last in the journal first.
+// patchFinder finds the patches of one tile from some time on. It gets the tile's placements backwards, from the last in the journal
+// or from an anchor.
 //
 // A tile shows its last placement in journal order whose time has come. So going back, a placement matters only
 // until the earliest time among those that follow it.
@@ -73,12 +73,15 @@ func (f *patchFinder) finish(actual *blockChunks, patched *patch, atMs int64) {
 
 // recompute replaces the patches of stale tiles. It reads only the histories of those tiles.
 func (b *block) recompute(ctx context.Context, rule *history.Rule, list patches, stale staleTiles) (patches, error) {
-	finders := map[blockTile]*patchFinder{}
-	for tile, staleMs := range stale {
-		finders[tile] = newPatchFinder(rule, tile.point(b.id), staleMs)
+	finders, fromMs := map[blockTile]*patchFinder{}, int64(math.MaxInt64)
+	for tile, changed := range stale {
+		finders[tile] = newPatchFinder(rule, tile.point(b.id), changed.firstMs)
+		fromMs = min(fromMs, changed.firstMs)
 	}
-	fromMs := slices.Min(slices.Collect(maps.Values(stale)))
-	err := b.readHistories(ctx, finders, b.versionBefore(fromMs))
+	anchors, err := b.findAnchors(ctx, rule, stale)
+	if err == nil {
+		err = b.readHistories(ctx, finders, anchors, b.versionBefore(fromMs))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +96,11 @@ func (b *block) recompute(ctx context.Context, rule *history.Rule, list patches,
 		if !f.done() {
 			f.finish(before, list.find(tile, fromMs-1), fromMs-1)
 		}
-		list.end(tile, f.fromMs)
+		keepFromMs := int64(math.MaxInt64)
+		if a, ok := anchors[tile]; ok {
+			keepFromMs = a.atMs
+		}
+		list.end(tile, f.fromMs, keepFromMs)
 		found = append(found, f.found...)
 	}
 	list = append(list, found...)
@@ -101,15 +108,22 @@ func (b *block) recompute(ctx context.Context, rule *history.Rule, list patches,
 	return list, nil
 }
 
-// readHistories gives each finder the placements of its tile, until it is done or has got all after a version.
-func (b *block) readHistories(ctx context.Context, finders map[blockTile]*patchFinder, after uint64) error {
-	state, _, err := store.ReplayBlock(ctx, b.store, b.id)
-	if err != nil {
-		return err
+// readHistories gives each finder the placements of its tile, from its anchor or else from the newest one.
+// It goes back until the finder is done, or has got all after a version.
+func (b *block) readHistories(ctx context.Context, finders map[blockTile]*patchFinder, anchors map[blockTile]anchor, after uint64) (err error) {
+	var state *store.BlockState
+	if len(anchors) < len(finders) {
+		if state, _, err = store.ReplayBlock(ctx, b.store, b.id); err != nil {
+			return err
+		}
 	}
 	newest := map[board.Point]uint64{}
 	for tile := range finders {
-		if version := newestVersion(state, tile); version > after {
+		version := anchors[tile].version
+		if version == 0 {
+			version = newestVersion(state, tile)
+		}
+		if version > after {
 			newest[tile.point(b.id)] = version
 		}
 	}

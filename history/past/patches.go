@@ -42,11 +42,13 @@ func (all patches) find(tile blockTile, atMs int64) *patch {
 	return nil
 }
 
-// end ends a tile's patches at a time. Those that began later become empty.
-func (all patches) end(tile blockTile, atMs int64) {
+// end ends a tile's patches at a time. Those that began later become empty, unless they began at keepFromMs or later.
+func (all patches) end(tile blockTile, atMs, keepFromMs int64) {
 	own := all.of(tile)
 	for i := range own {
-		own[i].ToMs = min(own[i].ToMs, atMs)
+		if own[i].FromMs < keepFromMs {
+			own[i].ToMs = min(own[i].ToMs, atMs)
+		}
 	}
 }
 
@@ -66,14 +68,22 @@ type jobID struct {
 
 func idOf(j *store.Job) jobID { return jobID{j.Number, j.AtMs} }
 
-// staleTiles are the tiles whose patches must be computed again, each from some time on.
-type staleTiles map[blockTile]int64
+// staleTiles are the tiles whose patches must be computed again.
+type staleTiles map[blockTile]changedPeriod
 
-func (s staleTiles) add(tile blockTile, fromMs int64) {
-	if earlier, ok := s[tile]; !ok || fromMs < earlier {
-		s[tile] = fromMs
+// changedPeriod has the times of the first and the last placement of a tile that may have become hidden or public.
+type changedPeriod struct{ firstMs, lastMs int64 }
+
+// addPeriod notes that the placements of a period may have changed, both ends included.
+func (s staleTiles) addPeriod(tile blockTile, firstMs, lastMs int64) {
+	if known, ok := s[tile]; ok {
+		firstMs, lastMs = min(firstMs, known.firstMs), max(lastMs, known.lastMs)
 	}
+	s[tile] = changedPeriod{firstMs, lastMs}
 }
+
+// add notes that all placements from some time on may have changed.
+func (s staleTiles) add(tile blockTile, fromMs int64) { s.addPeriod(tile, fromMs, math.MaxInt64) }
 
 // publicAt is like at, without what the rule hides. The sequences stay those of the actual board.
 func (b *block) publicAt(ctx context.Context, affected *affectedCache, atMs int64) (*blockChunks, error) {
@@ -143,7 +153,7 @@ func (b *block) findStale(ctx context.Context, affected *affectedCache, rule *hi
 			return err
 		}
 		for _, covered := range s.Placements[b.id] {
-			stale.add(blockTileOf(covered.At), covered.AtMs)
+			stale.addPeriod(blockTileOf(covered.At), covered.AtMs, covered.AtMs)
 		}
 		if !s.Area.Overlaps(b.id.Rect()) {
 			continue
@@ -184,7 +194,7 @@ func (b *block) followCommits(ctx context.Context, rule *history.Rule, after uin
 	return b.eachPlacement(ctx, after, b.tail.Version, func(p *board.Placement) {
 		tile := blockTileOf(p.Point())
 		if rule.Public(p) {
-			list.end(tile, p.AtMs)
+			list.end(tile, p.AtMs, math.MaxInt64)
 			return
 		}
 		// Most hidden placements are the writes of a rollback, on a tile whose patch already lasts.

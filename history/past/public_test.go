@@ -1,6 +1,7 @@
 package past
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -135,6 +136,9 @@ func TestPublicPastAgreesWithANaiveReplay(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r, e := rand.New(rand.NewPCG(seed, 1)), newEvent(t, mem.New())
 			running, cacheDir, earlier := startNode(e, 4, ""), t.TempDir(), map[string][]byte{}
+			if seed%2 == 1 { // only a node with files finds anchors
+				running = startNode(e, 4, t.TempDir())
+			}
 			seen := seenPictures{}
 			for step := range 25 {
 				if step > 0 && r.IntN(3) == 0 {
@@ -203,6 +207,72 @@ func TestRollbackReadsOnlyWhatItAffects(t *testing.T) {
 			cheap("a restart", 4*16, boards)
 		}
 	})
+}
+
+// A removal covers a troll's whole history. It must not read all that others have painted on those tiles since.
+func TestRemovalSkipsWhatWasPaintedLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const placements = 2000
+		st, at := &storetest.CountingStore{Store: mem.New()}, board.Point{X: stage.X, Y: stage.Y}
+		e := newEvent(t, st)
+		for i := range placements {
+			e.NowMs += 60_000
+			e.Paint(cmp.Or(map[int]board.UserID{5: "troll", 1000: "vandal"}[i], "ann"), at, board.Colour(i%15))
+		}
+		past := startNode(e, 16, t.TempDir())
+		for _, user := range []board.UserID{"vandal", "troll"} {
+			must(publicAt(t.Context(), past, e.NowMs))
+			e.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{user}})
+			time.Sleep(history.RuleMaxAge + 1)
+			st.Reads = 0
+			must(publicAt(t.Context(), past, e.NowMs))
+			if st.Reads > placements/20 {
+				t.Errorf("the removal of %s took %d reads", user, st.Reads)
+			}
+		}
+		for _, layer := range e.Layers {
+			if layer.User == "ann" {
+				continue
+			}
+			if err := check(e, past, layer.AtMs); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}
+
+// Few tiles get long histories with late placements, so most removals begin their walks at anchors.
+func TestRemovalsFromLongHistoriesAgreeWithANaiveReplay(t *testing.T) {
+	people := []board.UserID{"ann", "bob", "cyd", "dan"}
+	for seed := range uint64(20) {
+		synctest.Test(t, func(t *testing.T) {
+			r, e := rand.New(rand.NewPCG(seed, 2)), newEvent(t, mem.New())
+			var times []int64
+			for i := range 80 {
+				user := people[r.IntN(len(people))]
+				e.NowMs = (10 + int64(i)) * hourMs
+				if r.IntN(5) == 0 { // it has waited in an outbox
+					user, e.NowMs = board.UserID(fmt.Sprint("late-", i)), e.NowMs-r.Int64N(6*hourMs)
+				}
+				e.Paint(user, historytest.TilesOf(stage)[r.IntN(2)], board.Colour(r.IntN(16)))
+				times = append(times, e.NowMs)
+			}
+			e.NowMs = 200 * hourMs
+			past := startNode(e, 3, t.TempDir())
+			for range 6 {
+				must(publicAt(t.Context(), past, e.NowMs))
+				one := e.Layers[r.IntN(len(times))]
+				e.Run(store.Job{Rect: stage, SinceMs: one.AtMs, UntilMs: one.AtMs + r.Int64N(20*hourMs) + 1, Users: []board.UserID{one.User}})
+				time.Sleep(history.RuleMaxAge + 1)
+				public := e.Public()
+				for _, atMs := range times {
+					if got, want := stageOf(must(publicAt(t.Context(), past, atMs))), historytest.ReplayOf(public, atMs); !slices.Equal(got, want) {
+						t.Fatalf("seed %d: the board at %d is %v, want %v\njobs: %+v", seed, atMs, got, want, e.Jobs)
+					}
+				}
+			}
+		})
+	}
 }
 
 // An operator may put back an old copy of the store, which keeps its epoch. The files of the lost history must not be used.
