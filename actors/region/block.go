@@ -13,7 +13,7 @@ import (
 const (
 	// blockQueueMax is how many placements of a block can wait for a commit. It is the sum of the shards' limits, so it should never overflow.
 	// Any excess is dropped and counted, and the shards retry it.
-	blockQueueMax = board.Shards * user.ShardBlockUnconfirmedMax
+	blockQueueMax = board.UserShards*user.ShardBlockUnconfirmedMax + user.JobBlockUnconfirmedMax
 	// blockDeferredMax is how many messages from shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
 	// A new owner gets several from each shard: those that the previous owner forwards, and new ones.
 	blockDeferredMax = 4 * board.Shards

@@ -22,9 +22,10 @@ func (u *User) Check() error {
 // Check returns an error if the shard exceeds a bound (I7), or its counts do not add up.
 func (s *Shard) Check() error {
 	unconfirmed := 0
+	unconfirmedMax, ticketsMax := s.blockLimits()
 	for id, outbox := range s.blocks {
 		unconfirmed += outbox.unconfirmed
-		if outbox.unconfirmed > ShardBlockUnconfirmedMax || len(outbox.ticketCommits) > shardBlockTicketsMax {
+		if outbox.unconfirmed > unconfirmedMax || len(outbox.ticketCommits) > ticketsMax {
 			return fmt.Errorf("block %v has %d placements and %d tickets", id, outbox.unconfirmed, len(outbox.ticketCommits))
 		}
 	}

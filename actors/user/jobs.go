@@ -22,6 +22,8 @@ const (
 	chunkRetryMs = 1000
 	// planTimeoutMs is how long a job waits for a plan before it asks again.
 	planTimeoutMs = 60_000
+	// planFollowingMax is how many empty chunks one plan may skip. A removal changes few chunks, and on a busy node each request waits.
+	planFollowingMax = 64
 	// planMaxAgeMs is how long a plan is used. The next one includes placements made meanwhile.
 	planMaxAgeMs = 1000
 )
@@ -45,10 +47,11 @@ type ChunkRead struct {
 
 // ChunkPlanned contains what a rollback or a stamp has to write in a chunk. From: the store.
 type ChunkPlanned struct {
-	Number uint64 // identifies the job
-	Chunk  board.ChunkID
-	Tiles  []PlannedTile // ascending
-	Failed bool          // the store could not be read
+	Number  uint64        // identifies the job
+	Chunk   board.ChunkID // as in NeedPlan
+	Skipped int           // so many chunks have nothing to write, beginning with Chunk. The other fields describe the next one
+	Tiles   []PlannedTile // ascending
+	Failed  bool          // the store could not be read
 }
 
 // PlannedTile is a tile that an operator's job writes.

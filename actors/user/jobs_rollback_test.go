@@ -59,7 +59,8 @@ func TestRollbackPlansAgain(t *testing.T) {
 	f := newOpsFixture(t)
 	s := f.shard
 	s.Receive(f.nowMs, StartJob{
-		Job: board.Job{Kind: "rollback", By: "op", Rect: clearRect, SinceMs: 1, AtMs: f.nowMs}, Reply: func(board.Job, error) {},
+		Job:   board.Job{Kind: "rollback", By: "op", Rect: board.Rect{Width: 100, Height: 100}, SinceMs: 1, AtMs: f.nowMs},
+		Reply: func(board.Job, error) {},
 	})
 	j := s.jobs.all[0]
 	chunk, _ := j.chunk(0)
@@ -76,5 +77,19 @@ func TestRollbackPlansAgain(t *testing.T) {
 	coretest.None[NeedPlan](t, s.Receive(f.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Tiles: many}))
 	if got := coretest.One[NeedPlan](t, s.Receive(f.nowMs+planMaxAgeMs, ShardTick{})); got.Chunk != chunk {
 		t.Fatalf("requested a new plan for chunk %v, want %v", got.Chunk, chunk)
+	}
+}
+
+// On an overloaded node, each request for a plan waits. One for each chunk of the board would take minutes.
+func TestRollbackSkipsChunksWithoutChanges(t *testing.T) {
+	f := newOpsFixture(t)
+	painted := []board.Point{{}, {X: 50}, {X: 1234, Y: 777}, {X: 1999, Y: 1999}}
+	for _, at := range painted {
+		f.tiles[at] = 5
+	}
+	job := board.Job{Kind: "rollback", By: "op", Rect: board.Rect{Width: 2000, Height: 2000}, SinceMs: 1, User: "ann", AtMs: f.nowMs}
+	f.run(f.shard.Receive(f.nowMs, StartJob{Job: job, Reply: func(_ board.Job, err error) { f.answers = append(f.answers, err) }}))
+	if j := f.wait(); j.Placed != len(painted) || len(f.written) != len(painted) || f.plans > 40 {
+		t.Errorf("%d plans have written %v; want at most 40 for %v", f.plans, f.written, painted)
 	}
 }

@@ -28,6 +28,7 @@ type opsFixture struct {
 	loseConfirmations bool                 // PlacementsConfirmed is lost
 	loseDeliveries    bool                 // Delivery is lost
 	commits           int
+	plans             int // how many were requested
 	stopAt            int // crash after this many commits; 0: never
 	answers           []error
 	jobs              []board.Job
@@ -71,7 +72,12 @@ func (f *opsFixture) run(effects []ShardEffect) {
 		case SendPlacements:
 			f.place(e.Message, deliver)
 		case NeedPlan:
-			deliver(ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: f.planned(e.Chunk)})
+			planned := ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: f.planned(e.Chunk)}
+			for ; len(planned.Tiles) == 0 && planned.Skipped < len(e.Following); planned.Skipped++ {
+				planned.Tiles = f.planned(e.Following[planned.Skipped])
+			}
+			f.plans++
+			deliver(planned)
 		case NeedChunk:
 			deliver(ChunkRead{Chunk: e.Chunk, Tiles: f.chunk(e.Chunk)})
 		}
@@ -236,7 +242,7 @@ func TestClearResumesAfterACrashAtEveryCommit(t *testing.T) {
 	}
 }
 
-// A job has at most 32 pending placements for a block and 512 in all, and continues as they are confirmed.
+// A job has at most 512 pending placements, and continues as they are confirmed.
 func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	f := newOpsFixture(t)
 	rect := board.Rect{X: 0, Y: 0, Width: 1000, Height: 1000}
@@ -247,13 +253,11 @@ func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	}
 	f.loseConfirmations = true
 	f.start(rect)
-	if n := f.shard.Unfinished(); n > ShardUnconfirmedMax || n < ShardBlockUnconfirmedMax {
-		t.Fatalf("%d placements are unfinished, want a number between the block's and the shard's limit", n)
+	if n := f.shard.Unfinished(); n != ShardUnconfirmedMax {
+		t.Fatalf("%d placements are unfinished, want the shard's limit", n)
 	}
-	for b, l := range f.shard.blocks {
-		if l.unconfirmed > ShardBlockUnconfirmedMax {
-			t.Fatalf("block %v has %d unconfirmed placements, above its limit", b, l.unconfirmed)
-		}
+	if err := f.shard.Check(); err != nil {
+		t.Fatal(err)
 	}
 	f.loseConfirmations = false
 	if j := f.wait(); j.Placed != 40*50 {

@@ -36,6 +36,9 @@ func (l *jobs) chunkPlanned(wallMs int64, m ChunkPlanned) {
 		if j.number != m.Number || !ok || j.Done || j.retryAfterMs == 0 || chunk != m.Chunk {
 			continue
 		}
+		if m.Skipped > 0 {
+			j.at = cursor{Chunk: j.at.Chunk + m.Skipped}
+		}
 		if m.Failed {
 			j.awaitPlan(wallMs, chunkRetryMs)
 			continue
@@ -101,11 +104,23 @@ func (j *job) requestPlan(s *Shard, wallMs int64, chunk board.ChunkID) {
 	case j.retryAfterMs != 0 && partition.StillWaiting(wallMs, j.retryAtMs, j.retryAfterMs):
 	case j.kind() != board.KindClear:
 		j.awaitPlan(wallMs, planTimeoutMs)
-		s.emit(NeedPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk})
+		s.emit(NeedPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk, Following: j.following()})
 	default:
 		j.awaitPlan(wallMs, chunkRetryMs)
 		s.emit(NeedChunk{Chunk: chunk})
 	}
+}
+
+// following returns the chunks after the one at the cursor, up to planFollowingMax of them.
+func (j *job) following() (chunks []board.ChunkID) {
+	for len(chunks) < planFollowingMax {
+		chunk, ok := j.chunk(j.at.Chunk + 1 + len(chunks))
+		if !ok {
+			break
+		}
+		chunks = append(chunks, chunk)
+	}
+	return chunks
 }
 
 // enqueueTiles queues placements for the planned tiles of the chunk from the cursor on, and reports whether it came to the end.

@@ -16,6 +16,10 @@ const (
 	ShardBlockUnconfirmedMax = 32
 	// shardBlockTicketsMax limits the tickets that one block must remember for one shard. More placements are refused as busy.
 	shardBlockTicketsMax = 256
+	// JobBlockUnconfirmedMax and jobBlockTicketsMax replace those two limits in the ops shard. A job paints one block after the other,
+	// so each of its commits would otherwise carry only a few tiles.
+	JobBlockUnconfirmedMax = ShardUnconfirmedMax
+	jobBlockTicketsMax     = 3 * JobBlockUnconfirmedMax
 	// shardBansMax is how many bans can wait for a commit. More are refused as busy.
 	shardBansMax = 64
 	// ResendMs is how long a shard waits for PlacementsConfirmed before it sends a placement again.

@@ -1,6 +1,7 @@
 package user
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
@@ -41,8 +42,10 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 		return
 	}
 	for _, r := range m.Results {
-		i := slices.IndexFunc(perBlock.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
-		if i < 0 || perBlock.entries[i].state != entryPending {
+		i, found := slices.BinarySearchFunc(perBlock.entries, r.Ticket, func(entry *outboxEntry, t board.Ticket) int {
+			return cmp.Or(cmp.Compare(entry.Ticket.Commit, t.Commit), cmp.Compare(entry.Ticket.Index, t.Index))
+		})
+		if !found || perBlock.entries[i].state != entryPending {
 			continue // a duplicate answer
 		}
 		if r.BelowLowWater {

@@ -140,11 +140,13 @@ type TellNewOwner struct{}
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.
 type NeedChunk struct{ Chunk board.ChunkID }
 
-// NeedPlan asks what a rollback or a stamp has to write in a chunk. Answer: ChunkPlanned.
+// NeedPlan asks what a rollback or a stamp has to write in a chunk. If that is nothing, it asks for the first of the following
+// chunks that has something. Answer: ChunkPlanned.
 type NeedPlan struct {
-	Jobs   []store.Job // all jobs of the board
-	Number uint64      // identifies the job among Jobs
-	Chunk  board.ChunkID
+	Jobs      []store.Job // all jobs of the board
+	Number    uint64      // identifies the job among Jobs
+	Chunk     board.ChunkID
+	Following []board.ChunkID // the job's next chunks, in order
 }
 
 // ReportProblem reports stored data that cannot be used. The shell logs and counts it.

@@ -55,8 +55,17 @@ func (o *blockOutbox) empty() bool {
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
 	perBlock := s.blocks[b]
-	blockHasRoom := perBlock == nil || perBlock.unconfirmed < ShardBlockUnconfirmedMax && len(perBlock.ticketCommits)+perBlock.unconfirmed < shardBlockTicketsMax
+	unconfirmedMax, ticketsMax := s.blockLimits()
+	blockHasRoom := perBlock == nil || perBlock.unconfirmed < unconfirmedMax && len(perBlock.ticketCommits)+perBlock.unconfirmed < ticketsMax
 	return s.unconfirmed < ShardUnconfirmedMax && blockHasRoom
+}
+
+// blockLimits returns how many unconfirmed placements and how many tickets the shard may have at one block.
+func (s *Shard) blockLimits() (unconfirmedMax, ticketsMax int) {
+	if s.index == board.OpsShard {
+		return JobBlockUnconfirmedMax, jobBlockTicketsMax
+	}
+	return ShardBlockUnconfirmedMax, shardBlockTicketsMax
 }
 
 func (s *Shard) enqueue(entry *outboxEntry) {
@@ -103,9 +112,10 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	}
 	removed := func(entry *outboxEntry) bool { return entry.state >= entryRemoving }
 	s.outbox = slices.DeleteFunc(s.outbox, removed)
-	for _, entry := range removals {
+	for i, entry := range removals {
 		b := entry.At.Block()
-		if perBlock := s.blocks[b]; perBlock != nil {
+		done := i > 0 && removals[i-1].At.Block() == b // a job removes hundreds of one block in a row
+		if perBlock := s.blocks[b]; perBlock != nil && !done {
 			perBlock.entries = slices.DeleteFunc(perBlock.entries, removed)
 			lowWater := s.lowWater(b)
 			perBlock.ticketCommits = slices.DeleteFunc(perBlock.ticketCommits, func(commit uint64) bool { return commit < lowWater })

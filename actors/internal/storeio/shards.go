@@ -101,20 +101,34 @@ func (s *Calls) PlanChunk(to *actor.PID, e user.NeedPlan) {
 }
 
 func (s *Calls) planChunk(e user.NeedPlan) user.ChunkPlanned {
-	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
-	defer cancel()
 	r := &s.plan
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.plan == nil || r.number != e.Number {
 		r.number, r.plan = e.Number, history.NewPlanner(e.Jobs, e.Number)
 	}
-	changes, err := r.plan.Plan(ctx, s.node.Store, e.Jobs, e.Chunk.Rect())
-	if err != nil {
-		s.node.StoreFailed("plan_rollback", store.Block(e.Chunk.Block()).String(), err)
+	planned := user.ChunkPlanned{Number: e.Number, Chunk: e.Chunk}
+	planned.Tiles, planned.Failed = s.planTiles(e.Jobs, e.Chunk)
+	for _, next := range e.Following {
+		if len(planned.Tiles) > 0 || planned.Failed {
+			break
+		}
+		planned.Skipped++
+		planned.Tiles, planned.Failed = s.planTiles(e.Jobs, next)
 	}
-	retry := err != nil && !errors.Is(err, history.ErrStampLost) // a stamp without its picture writes nothing, so it does not block later jobs
-	return user.ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: user.PlannedTiles(changes), Failed: retry}
+	return planned
+}
+
+// planTiles returns what the planned job has to write in a chunk. The caller holds s.plan.mu.
+func (s *Calls) planTiles(jobs []store.Job, chunk board.ChunkID) (tiles []user.PlannedTile, retry bool) {
+	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
+	defer cancel()
+	changes, err := s.plan.plan.Plan(ctx, s.node.Store, jobs, chunk.Rect())
+	if err != nil {
+		s.node.StoreFailed("plan_rollback", store.Block(chunk.Block()).String(), err)
+	}
+	retry = err != nil && !errors.Is(err, history.ErrStampLost) // a stamp without its picture writes nothing, so it does not block later jobs
+	return user.PlannedTiles(changes), retry
 }
 
 // Planning reports whether PlanChunk holds its lock. The simulation must not suspend a store call meanwhile.
