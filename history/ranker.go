@@ -27,6 +27,7 @@ const (
 	recountSlice = 2 * time.Second      // how long one round recounts, rounded up to whole blocks; the next round continues
 	workSlice    = 5 * time.Millisecond // how long the Ranker works between two pauses
 	busyFor      = time.Second          // for this long after a change of the board, each pause is as long as the work before it
+	hurryFor     = time.Minute          // for this long, the Ranker does not pause while rankings are loading or show what was removed
 )
 
 // errNotCounting means that this node should not count.
@@ -85,6 +86,7 @@ type Ranker struct {
 	saveFailed          bool   // the log has said so
 	frame               uint64 // the feed's frame number, which was new at changedAt
 	changedAt, restedAt time.Time
+	hurryUntil          time.Time // see hurries
 }
 
 // rankResult is the outcome of the rounds so far.
@@ -223,6 +225,7 @@ func (r *Ranker) discard() {
 
 // rounds does one round, and more while blocks wait for a recount.
 func (r *Ranker) rounds(ctx context.Context) error {
+	r.hurryUntil = time.Now().Add(hurryFor)
 	if time.Since(r.result.Load().countedAt) > rankExpiry {
 		r.publish(rankResult{})
 	}
@@ -336,6 +339,7 @@ func (r *Ranker) openTally(ctx context.Context, rule *Rule) (*tally, error) {
 			r.log.Info("cannot use the saved rankings; counting the event from its start", "reason", unusable)
 			_ = os.Remove(r.file.path) // otherwise the next save replaces it
 		}
+		r.hurryUntil = time.Time{} // counting a whole event can take minutes, and must leave time for placements
 		err = t.begin(ctx, rule)
 	}
 	if err != nil {
@@ -344,7 +348,14 @@ func (r *Ranker) openTally(ctx context.Context, rule *Rule) (*tally, error) {
 	return t, nil
 }
 
-// pause leaves half of the time to placements, unless nobody places. Waiting for the store counts as work, so the store gets the same relief.
+// hurries reports whether people are waiting for the Ranker, as after a restart or a removal.
+func (r *Ranker) hurries() bool {
+	behind := r.result.Load().counts == nil || len(r.tally.stale) > 0
+	return behind && time.Now().Before(r.hurryUntil)
+}
+
+// pause leaves half of the time to placements, unless nobody places or the Ranker hurries.
+// Waiting for the store counts as work, so the store gets the same relief.
 func (r *Ranker) pause(ctx context.Context) error {
 	worked := time.Since(r.restedAt)
 	if worked < workSlice {
@@ -356,7 +367,7 @@ func (r *Ranker) pause(ctx context.Context) error {
 	if frame := r.feed.FrameNumber(); frame != r.frame {
 		r.frame, r.changedAt = frame, time.Now()
 	}
-	if time.Since(r.changedAt) < busyFor {
+	if time.Since(r.changedAt) < busyFor && !r.hurries() {
 		time.Sleep(min(worked, busyFor))
 	}
 	r.restedAt = time.Now()

@@ -541,6 +541,27 @@ func TestRankerRebuildsInTheBackground(t *testing.T) {
 	}
 }
 
+// People wait for rankings that are loading. Pauses would double that wait, and on an overloaded node the Ranker would never catch up.
+func TestRankerCatchesUpWithoutPauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newContest(t)
+		r := c.start(t.Context())
+		must(r.Top(t.Context()))
+		c.readTime.Store(int64(time.Millisecond))
+		c.placing.Store(true)
+		for idle, want := range map[time.Duration]uint64{rankExpiry: 1000, 0: 500} {
+			c.paintMany(1500)
+			c.wait()
+			time.Sleep(idle)
+			c.reads.Store(0)
+			if top, reads := must(r.Top(t.Context())), c.reads.Load(); top.Loading != (idle > 0) || reads < want-10 || reads > want+10 {
+				t.Errorf("idle for %v: loading is %v after %d reads, want %d reads", idle, top.Loading, reads, want)
+			}
+			time.Sleep(3 * time.Second)
+		}
+	})
+}
+
 // Nobody has asked for a long time, and the node needs a while to catch up. The closing page must not show the old numbers as final.
 func TestRankerDoesNotServeOldCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

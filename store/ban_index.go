@@ -50,18 +50,19 @@ func appendToBanIndex(ctx context.Context, st Store, users []board.UserID) error
 	}
 }
 
-// banLookupsMax is the most users whose rows are read one by one. With more in the index, Bans pages through all rows, which takes fewer requests.
+// banLookupsMax is the most users whose rows are read one by one from a shared store. With more in the index, Bans pages through all rows,
+// which takes fewer requests.
 const banLookupsMax = 2000
 
 // Bans returns the newest ban of each user who has one, including bans that were lifted. It reads one row for each of these users.
-// It scans all rows instead if the index is incomplete, or lists more than banLookupsMax users.
+// It scans all rows instead if the index is incomplete, or if the store is shared and the index has more than banLookupsMax users.
 func Bans(ctx context.Context, st Store) (map[board.UserID]Ban, error) {
 	users, complete, err := ReadBanIndex(ctx, st)
 	if err != nil {
 		return nil, fmt.Errorf("store: read the ban index: %w", err)
 	}
 	bans := map[board.UserID]Ban{}
-	if complete && len(users) <= banLookupsMax {
+	if complete && (len(users) <= banLookupsMax || !st.Capabilities().Shared) {
 		for user := range users {
 			row, err := ReadUserRow(ctx, st, user)
 			if err != nil {

@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"sync"
@@ -61,5 +62,24 @@ func TestBansComeFromTheIndex(t *testing.T) {
 	bans, err := store.Bans(t.Context(), c)
 	if err != nil || len(bans) != 7 || bans["old troll"].BannedUntilMs != 7 || bans["f"].BannedUntilMs != 9 || c.Reads > 20 {
 		t.Errorf("second list, after %d reads: got %v, %v, want 7 bans within 20 reads", c.Reads, bans, err)
+	}
+}
+
+// Rankings wait for the bans after each start, and a scan of ten million rows is slow.
+func TestTheEmbeddedStoreUsesALongIndexToo(t *testing.T) {
+	const banned = 2001
+	var trolls []board.UserID
+	for i := range banned {
+		trolls = append(trolls, board.UserID(fmt.Sprint("troll ", i)))
+	}
+	for st, want := range map[*mem.Store]int{mem.New(): banned, mem.NewShared(mem.NewData()): 0} {
+		_, err := store.Bans(t.Context(), st) // completes the index
+		if err := errors.Join(err, store.IndexBans(t.Context(), st, trolls...)); err != nil {
+			t.Fatal(err)
+		}
+		c := &storetest.CountingStore{Store: st}
+		if _, err := store.Bans(t.Context(), c); err != nil || c.Reads < want || c.Reads > want+10 {
+			t.Errorf("shared %v: got %d reads and %v, want about %d", st.Capabilities().Shared, c.Reads, err, want)
+		}
 	}
 }
