@@ -114,6 +114,9 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	if evidence.After, err = load.Board(after); err != nil {
 		return nil, err
 	}
+	if evidence.Stale, err = load.FindStale(ctx, srv.api, s.Ledger, evidence.After); err != nil {
+		return nil, err
+	}
 	run.check(s, evidence, divergent, options.events)
 	return run, nil
 }
@@ -148,6 +151,7 @@ func (r *stormRun) sendLoad(ctx context.Context, usedCPU func() time.Duration, s
 func (r *stormRun) check(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
 	r.checks = s.Ledger.Verdict(evidence)
 	r.checks = append(r.checks,
+		evidence.StaleCheck(),
 		measure.Zero("divergent boards", len(divergent), strings.Join(divergent[:min(len(divergent), 3)], "; ")),
 		measure.Zero("heartbeats that disagree with a mirror", int(r.listeners.Divergences), ""),
 		measure.Zero("placements never answered", s.Unanswered(), ""),

@@ -204,6 +204,23 @@ func TestLostAcknowledgements(t *testing.T) {
 	}
 }
 
+func TestAStaleBoardIsNoLossButStillFails(t *testing.T) {
+	f := newFixture()
+	for i := range 6 {
+		f.place(i, 2, i, 3, 0, 1)
+	}
+	evidence := Evidence{Before: f.before, After: f.after}
+	if missing := f.ledger.Beyond(f.after); len(missing) > 0 || evidence.StaleCheck().Outcome != measure.Pass {
+		t.Fatalf("a current board lacks %v, or counts as stale", missing)
+	}
+	evidence.Stale = map[Position]bool{{2, f.after[2].Sequence}: true}
+	f.after[2].Sequence -= 2 // the journals lack one of the two
+	lost, stale := f.ledger.Verdict(evidence)[1], evidence.StaleCheck()
+	if lost.Value != "1" || stale.Value != "1" || stale.Outcome != measure.Fail || len(f.ledger.Beyond(f.after)) != 2 {
+		t.Errorf("got %+v and %+v, want one of each", lost, stale)
+	}
+}
+
 func TestColourUnderAnUnknownPlacementIsNotChecked(t *testing.T) {
 	f := newFixture()
 	f.place(1, 3, 11, 5, 0, 1)

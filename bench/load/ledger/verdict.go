@@ -27,6 +27,23 @@ type Evidence struct {
 	// Sole means that nobody else placed tiles during the run, so every sequence number must have an answer.
 	Sole bool
 	Seen []Seen // placements that a listener received, if it knew their sequence numbers
+	// Stale has the accepted placements that After lacks, but the journals have. They do not count as lost.
+	Stale map[Position]bool
+}
+
+// StaleCheck fails if the last board fetched was too old to show all accepted placements.
+func (e Evidence) StaleCheck() measure.Check {
+	return measure.Zero("acknowledgements missing from a stale board", len(e.Stale), "")
+}
+
+// Beyond returns the accepted placements whose sequences a board has not reached.
+func (l *Ledger) Beyond(b Board) (missing []Placement) {
+	for _, p := range l.All {
+		if p.Sequence > b[p.At.Chunk()].sequence() {
+			missing = append(missing, p)
+		}
+	}
+	return missing
 }
 
 // Seen is one placement in a frame.
@@ -43,10 +60,10 @@ type acceptance struct {
 	Placement
 }
 
-// position is a position in the order of a chunk.
-type position struct {
-	chunk    board.ChunkID
-	sequence uint64
+// Position is a position in the order of a chunk.
+type Position struct {
+	Chunk    board.ChunkID
+	Sequence uint64
 }
 
 // Verdict returns the checks of the invariants I1 to I4, in that order: extra tiles, lost acknowledgements, changed answers, sequence gaps.
@@ -68,7 +85,7 @@ func (l *Ledger) Verdict(e Evidence) []measure.Check {
 	var gaps, lost findings
 	byPosition := indexByPosition(all, &gaps)
 	for _, seen := range e.Seen {
-		if a := byPosition[position{seen.Chunk, seen.Sequence}]; a != nil && (a.At.Tile() != seen.Tile || a.Colour != seen.Colour) {
+		if a := byPosition[Position{seen.Chunk, seen.Sequence}]; a != nil && (a.At.Tile() != seen.Tile || a.Colour != seen.Colour) {
 			gaps.add("chunk %d sequence %d was answered as tile %d colour %d and sent to listeners as tile %d colour %d",
 				seen.Chunk, seen.Sequence, a.At.Tile(), a.Colour, seen.Tile, seen.Colour)
 		}
@@ -117,11 +134,11 @@ func extraTiles(list []acceptance, cooldown time.Duration, savedTurns int, extra
 }
 
 // indexByPosition indexes the acceptances by chunk and sequence, and reports sequences that were assigned twice.
-func indexByPosition(all []acceptance, gaps *findings) map[position]*acceptance {
-	byPosition := make(map[position]*acceptance, len(all))
+func indexByPosition(all []acceptance, gaps *findings) map[Position]*acceptance {
+	byPosition := make(map[Position]*acceptance, len(all))
 	for i := range all {
 		a := &all[i]
-		at := position{a.At.Chunk(), a.Sequence}
+		at := Position{a.At.Chunk(), a.Sequence}
 		if other := byPosition[at]; other != nil {
 			gaps.add("chunk %d sequence %d was given to user %s and to user %s", a.At.Chunk(), a.Sequence, other.User, a.User)
 			continue
@@ -133,10 +150,11 @@ func indexByPosition(all []acceptance, gaps *findings) map[position]*acceptance 
 
 // lostAcknowledgements finds acceptances that the board does not show. It checks colours only above a chunk's highest unacknowledged
 // sequence, since that placement may have overwritten earlier ones.
-func lostAcknowledgements(all []acceptance, byPosition map[position]*acceptance, e Evidence, lost *findings) {
+func lostAcknowledgements(all []acceptance, byPosition map[Position]*acceptance, e Evidence, lost *findings) {
 	for _, a := range all {
 		after := e.After[a.At.Chunk()]
 		switch before := e.Before[a.At.Chunk()]; {
+		case e.Stale[Position{a.At.Chunk(), a.Sequence}]:
 		case after == nil || after.Sequence < a.Sequence:
 			lost.add("chunk %d sequence %d of user %s is not on the board, which ends at %d", a.At.Chunk(), a.Sequence, a.User, after.sequence())
 		case a.Sequence <= before.sequence():
@@ -146,7 +164,7 @@ func lostAcknowledgements(all []acceptance, byPosition map[position]*acceptance,
 	for chunk, after := range e.After {
 		shown := map[int]bool{}
 		for sequence := after.Sequence; sequence > e.Before[chunk].sequence(); sequence-- {
-			a := byPosition[position{chunk, sequence}]
+			a := byPosition[Position{chunk, sequence}]
 			if a == nil {
 				break // this unknown placement may have overwritten earlier ones
 			}
@@ -162,12 +180,12 @@ func lostAcknowledgements(all []acceptance, byPosition map[position]*acceptance,
 }
 
 // unexplained counts sequence numbers without an acceptance, minus the unanswered placements that may account for them.
-func unexplained(byPosition map[position]*acceptance, doubtful int, e Evidence, extra *findings) {
+func unexplained(byPosition map[Position]*acceptance, doubtful int, e Evidence, extra *findings) {
 	holes := 0
 	example := ""
 	for chunk, after := range e.After {
 		for sequence := e.Before[chunk].sequence() + 1; sequence <= after.Sequence; sequence++ {
-			if byPosition[position{chunk, sequence}] == nil {
+			if byPosition[Position{chunk, sequence}] == nil {
 				holes++
 				example = fmt.Sprintf("chunk %d sequence %d", chunk, sequence)
 			}
