@@ -61,7 +61,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.fanout.Ask(a.monoMs(), m.subscriber)
 		a.grantPermits()
 	case writePermitReturned:
-		a.fanout.Done(a.monoMs(), m.subscriber)
+		a.fanout.Done(a.monoMs(), m.subscriber, a.node.Online.Sessions())
 		a.grantPermits()
 	case feed.PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))

@@ -9,6 +9,9 @@ const (
 	// roundMsMax limits the pauses: all subscribers get a permit within this time, unless the writing itself takes longer.
 	// Only an overloaded machine reaches it. It is below heartbeatMsMax, so that heartbeats need no write of their own.
 	roundMsMax = 16_000
+	// Up to smallCrowd sessions, smallRoundMsMax replaces that limit. Longer pauses would save them little processor time.
+	smallCrowd      = 3000
+	smallRoundMsMax = 250
 	// In a crowd, the time between frames grows, so that one write carries about framesPerWrite frames. A longer interval would
 	// delay changes, and a shorter one would spend more bytes on frame headers.
 	framesPerWrite = 8
@@ -102,7 +105,8 @@ func (f *Fanout) Grant(nowMs int64) (subscribers []int) {
 }
 
 // Done frees a subscriber's permit, and delays the next one in proportion to the time that this one took.
-func (f *Fanout) Done(nowMs int64, subscriber int) {
+// sessions is the number of the node's sessions.
+func (f *Fanout) Done(nowMs int64, subscriber, sessions int) {
 	grantedMs := f.writing[subscriber]
 	delete(f.writing, subscriber)
 	if f.hurried > 0 {
@@ -113,6 +117,10 @@ func (f *Fanout) Done(nowMs int64, subscriber int) {
 		return
 	}
 	gapMs := float64(nowMs-grantedMs) * (gapFactorIdle + gapFactorLate*f.lateShare) / float64(f.writersMax)
-	// Count the gap from when the permit was due. It may have been granted up to PollMs later.
-	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, roundMsMax/float64(f.subscribers))
+	// Count the gap from when the permit was due. It may have been granted up to catchUpMs later.
+	roundMs, catchUpMs := float64(roundMsMax), int64(PollMs)
+	if sessions <= smallCrowd {
+		roundMs, catchUpMs = smallRoundMsMax, TickMs // late polls must not lengthen its rounds
+	}
+	f.nextMs = max(f.nextMs, float64(grantedMs-catchUpMs)) + min(gapMs, roundMs/float64(f.subscribers))
 }

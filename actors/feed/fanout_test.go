@@ -1,13 +1,17 @@
 package feed
 
-import "testing"
+import (
+	"cmp"
+	"testing"
+)
 
 // fanoutFixture runs a Fanout of 32 subscribers on four processors. Every subscriber asks for a permit at every frame.
 type fanoutFixture struct {
 	*Fanout
-	nowMs  int64
-	doneMs map[int]int64
-	quiet  bool // nobody places
+	nowMs    int64
+	doneMs   map[int]int64
+	quiet    bool // nobody places
+	sessions int  // 0 for a large crowd
 }
 
 // run lets four minutes pass. It returns the mean time between the writes of the last subscriber, and between frames.
@@ -28,7 +32,7 @@ func (r *fanoutFixture) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickM
 		}
 		for i, doneMs := range r.doneMs {
 			if doneMs == r.nowMs {
-				r.Done(r.nowMs, i)
+				r.Done(r.nowMs, i, cmp.Or(r.sessions, 10_000))
 				delete(r.doneMs, i)
 				woken = true
 			}
@@ -72,6 +76,17 @@ func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 	}
 }
 
+// The 2,000 viewers of a busy node must see a tile within half a second.
+func TestFanoutKeepsTheRoundsOfASmallCrowdShort(t *testing.T) {
+	const writeMs, late = 3, 4 * PollMs
+	for sessions, short := range map[int]bool{2000: true, smallCrowd + 1: false} {
+		r := fanoutFixture{Fanout: NewFanout(32, 2), doneMs: map[int]int64{}, sessions: sessions}
+		if roundMs, _ := r.run(t, writeMs, late); (roundMs <= smallRoundMsMax+TickMs) != short {
+			t.Errorf("%d sessions get a write every %d ms", sessions, roundMs)
+		}
+	}
+}
+
 // Viewers would wait up to 16 s for the last tiles of an event, although no placement needs the processors.
 func TestFanoutDrainsAtFullSpeedWhenPlacingStops(t *testing.T) {
 	const writeMs, late = 80, 2 * PollMs
@@ -96,7 +111,7 @@ func TestFanoutSkipsPausesForNewSettings(t *testing.T) {
 		if len(f.Grant(nowMs)) == 0 {
 			break
 		}
-		f.Done(nowMs+100, granted%4)
+		f.Done(nowMs+100, granted%4, 10_000)
 		granted++
 	}
 	if granted != 5 {
