@@ -37,6 +37,9 @@ func (r *run) openBoard(ctx context.Context) (closeBoard func() error, err error
 		return nil, err
 	}
 	closeBoard = func() error {
+		if r.players != nil {
+			r.players.placements.closeIdle()
+		}
 		if r.node == nil {
 			return os.RemoveAll(dir)
 		}

@@ -93,11 +93,11 @@ func (r *run) placeAll(ctx context.Context) error {
 
 func (r *run) placerFor(n int) placer {
 	player := r.playerOf(n)
-	overHTTP := httpPlacer{r.players.signedIn(player)}
+	overHTTP := r.players.placer(player, r.players.token(player))
 	if n%2 == 0 {
 		return overHTTP
 	}
-	return &socketPlacer{url: r.players.url, token: overHTTP.api.Token(), address: addressOf(player), fallback: overHTTP}
+	return &socketPlacer{url: r.players.url, token: overHTTP.token, address: overHTTP.address, fallback: overHTTP}
 }
 
 // place sends a placement until it gets a final answer or ctx ends, and records the result.
@@ -158,6 +158,6 @@ func (r *run) welcomeNewcomers(ctx context.Context) error {
 				return
 			}
 		}
-		r.place(ctx, httpPlacer{api}, n, time.Now())
+		r.place(ctx, r.players.placer(player, api.Token()), n, time.Now())
 	})
 }

@@ -2,7 +2,7 @@ package rehearsal
 
 import (
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -24,26 +24,43 @@ type placer interface {
 }
 
 // httpPlacer places as a polling page does.
-type httpPlacer struct{ api *client.API }
+type httpPlacer struct {
+	pool           *proxyPool
+	token, address string
+}
 
 func (httpPlacer) connect(context.Context) error { return nil }
 
 func (httpPlacer) close() {}
 
+// placementRequest is the format of a request. Its values are the host, the token, the address, the nonce, and the body with its length.
+const placementRequest = "POST /api/v1/placements HTTP/1.1\r\nHost: %s\r\nUser-Agent: placed-bench\r\nAccept-Encoding: gzip\r\n" +
+	"Authorization: Bearer %s\r\nX-Forwarded-For: %s\r\nIdempotency-Key: %016x\r\n" +
+	"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+
 func (h httpPlacer) place(ctx context.Context, p wire.Place) (board.PlaceOutcome, error) {
-	answer, err := h.api.PostPlacement(ctx, fmt.Sprintf("%016x", p.Nonce), client.PostRequest{X: p.X, Y: p.Y, Colour: p.Colour})
-	if problem, ok := errors.AsType[*client.Problem](err); ok {
-		if code, refused := problem.Refusal(); refused {
-			return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, WaitMs: problem.RetryAfterMs}, nil
-		}
-	}
+	body := fmt.Sprintf(`{"x":%d,"y":%d,"colour":%d}`, p.X, p.Y, p.Colour)
+	response, err := h.pool.exchange(ctx, fmt.Appendf(nil, placementRequest, h.pool.address, h.token, h.address, p.Nonce, len(body), body))
 	if err != nil {
 		return board.PlaceOutcome{}, err
 	}
-	if answer.Sequence == 0 {
-		return board.PlaceOutcome{Verdict: board.VerdictCharged}, nil
+	var answer struct {
+		Sequence uint64
+		client.Problem
 	}
-	return board.PlaceOutcome{Verdict: board.VerdictAccepted, Sequence: answer.Sequence}, nil
+	if err := json.Unmarshal(response, &answer); err != nil {
+		return board.PlaceOutcome{}, err
+	}
+	code, refused := answer.Refusal()
+	switch {
+	case answer.Sequence > 0:
+		return board.PlaceOutcome{Verdict: board.VerdictAccepted, Sequence: answer.Sequence}, nil
+	case answer.Status == 0: // it is no problem
+		return board.PlaceOutcome{Verdict: board.VerdictCharged}, nil
+	case refused:
+		return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, WaitMs: answer.RetryAfterMs}, nil
+	}
+	return board.PlaceOutcome{}, &answer.Problem
 }
 
 // socketPlacer places over a websocket of its own. It is much lighter than a client.Session, of which a run would need millions.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/fill"
@@ -16,7 +17,7 @@ import (
 )
 
 const (
-	// connectionsMax is the size of the pool of HTTP connections, which all people share as behind a proxy. Further requests wait.
+	// connectionsMax is the size of each pool of HTTP connections, which all people share as behind a proxy. Further requests wait.
 	connectionsMax = 4000
 	// patience is how long a person waits for an answer, retries included.
 	patience = 30 * time.Second
@@ -26,14 +27,16 @@ const (
 type players struct {
 	url         string
 	signer      *auth.Signer
-	pool        *http.Transport
+	pool        *http.Transport // for all but placements
+	placements  *proxyPool
 	namedTokens []string // of the first players
 }
 
 func newPlayers(url string) *players {
 	return &players{
 		url: url, signer: auth.NewSigner(target.SessionKey(), auth.Open),
-		pool: &http.Transport{MaxConnsPerHost: connectionsMax, MaxIdleConnsPerHost: connectionsMax, IdleConnTimeout: patience},
+		placements: newProxyPool(strings.TrimPrefix(url, "http://")),
+		pool:       &http.Transport{MaxConnsPerHost: connectionsMax, MaxIdleConnsPerHost: connectionsMax, IdleConnTimeout: patience},
 	}
 }
 
@@ -74,6 +77,11 @@ func (p *players) signedIn(player int) *client.API {
 	api := p.visitor(player)
 	api.SetToken(p.token(player))
 	return api
+}
+
+// placer returns a player's way to place over HTTP.
+func (p *players) placer(player int, token string) httpPlacer {
+	return httpPlacer{pool: p.placements, token: token, address: addressOf(player)}
 }
 
 // claimName lets an anonymous player choose a name as the page does, and returns their new token. It can be retried.
