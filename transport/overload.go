@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"bytes"
 	"io"
 	"net/http"
 	"slices"
@@ -20,7 +19,7 @@ const (
 	// overloadRetryMs is the wait that a refusal of the gate advises. It is so long that no release of the page retries by itself,
 	// which would multiply the load.
 	overloadRetryMs = 10_000
-	// readAheadBytesMax is how much of a placement's body is read before the gate. That is enough for a form of 2017.
+	// readAheadBytesMax is how much of a body is read before the gate. That is enough for a placement, also in a form of 2017.
 	readAheadBytesMax = 2048
 )
 
@@ -34,8 +33,11 @@ func (s *Server) enterGate(r *http.Request) (leave func(), _ error) {
 	if !isBelow("/api/") || path == boardPath || path == mePath || slices.ContainsFunc(ungated, isBelow) {
 		return func() {}, nil
 	}
-	class := s.classOf(r)
+	class, hasArrived := s.classOf(r), readAhead(r)
 	if leave, ok := s.gate.Enter(r.Context(), class); ok {
+		if !hasArrived { // a slow client must not hold a slot
+			leave()
+		}
 		return leave, nil
 	}
 	switch {
@@ -51,10 +53,10 @@ func (s *Server) enterGate(r *http.Request) (leave func(), _ error) {
 // classOf returns how urgent a request is.
 func (s *Server) classOf(r *http.Request) limit.Class {
 	switch path := r.URL.Path; {
-	case path == websocketPath, path == placementsPath, path == drawPath2017:
-		if readAhead(r) { // otherwise a slow client could hold its slot for long
-			return limit.Placing
-		}
+	case path == placementsPath, path == drawPath2017:
+		return limit.Placing
+	case path == websocketPath:
+		return limit.Connecting
 	case strings.HasPrefix(path, admin.DeskPath):
 		if who, err := s.auth.Identify(r); err == nil && who.Role != board.RoleNone {
 			return limit.Staff
@@ -65,15 +67,32 @@ func (s *Server) classOf(r *http.Request) limit.Class {
 
 // readAhead reads a small body into memory, and reports whether that was all of it. The handler can read the body as before.
 func readAhead(r *http.Request) (complete bool) {
-	if r.ContentLength == 0 {
-		return true
+	if r.ContentLength == 0 || r.ContentLength >= readAheadBytesMax {
+		return r.ContentLength == 0
 	}
 	start, err := io.ReadAll(io.LimitReader(r.Body, readAheadBytesMax))
-	r.Body = struct {
-		io.Reader
-		io.Closer
-	}{io.MultiReader(bytes.NewReader(start), r.Body), r.Body}
+	r.Body = &replayedBody{ReadCloser: r.Body, start: start, err: err}
 	return err == nil && len(start) < readAheadBytesMax
+}
+
+// replayedBody is a body whose start has been read already.
+type replayedBody struct {
+	io.ReadCloser
+	start []byte
+	err   error // of that read. The original would not repeat it, so a body that was cut off would seem complete
+}
+
+// Read implements io.Reader.
+func (b *replayedBody) Read(p []byte) (int, error) {
+	switch {
+	case len(b.start) > 0:
+		n := copy(p, b.start)
+		b.start = b.start[n:]
+		return n, nil
+	case b.err != nil:
+		return 0, b.err
+	}
+	return b.ReadCloser.Read(p)
 }
 
 // refuseAsBusy answers a request that the gate has refused.

@@ -1,9 +1,12 @@
 package transport
 
 import (
+	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync"
@@ -59,6 +62,12 @@ func TestAFullGateRefusesPlayersButNotViewers(t *testing.T) {
 		}
 		wantStatus(t, "the operator", h.admin("GET", "/admin/v1/status", ""), 200)
 
+		for _, class := range []limit.Class{limit.Placing, limit.Connecting, limit.Other} {
+			for range limit.GateQueueMax {
+				go h.gate.Enter(t.Context(), class)
+			}
+		}
+		synctest.Wait()
 		var refused sync.WaitGroup
 		for _, request := range []string{"POST " + placementsPath, "GET " + websocketPath, "POST /api/v1/anonymous", "GET /api/v1/tiles/1/2"} {
 			method, path, _ := strings.Cut(request, " ")
@@ -74,13 +83,14 @@ func TestAFullGateRefusesPlayersButNotViewers(t *testing.T) {
 			}
 		})
 		refused.Wait()
-		h.wantCount(3, "placed_turned_away_total", "placements_waiting")
-		h.wantCount(2, "placed_turned_away_total", "processors")
+		h.wantCount(1, "placed_turned_away_total", "placements_waiting")
+		h.wantCount(4, "placed_turned_away_total", "processors")
 		if warnings := fmt.Sprint(h.clients.Warnings()); strings.Count(warnings, "Lengthen the cooldown") != 2 {
 			t.Errorf("the operator gets the warnings %s, want one for each class", warnings)
 		}
 
 		release()
+		time.Sleep(2 * limit.GateWaitMax)
 		wantStatus(t, "a placement afterwards", h.do("POST", placementsPath, somePlacement, contentJSON, h.bearer("ann")), 200)
 	})
 }
@@ -98,46 +108,58 @@ func TestAShortBurstWaitsAndIsNotRefused(t *testing.T) {
 	})
 }
 
-func TestSlowClientsHoldNoSlotsOfPlacements(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
-		head := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: board\r\n%s\r\n%s\r\nContent-Length: ", placementsPath, contentJSON, b.bearer("ann"))
-		for range limit.GateSlots {
-			slow := b.connect(t, "127.0.0.1")
-			defer slow.Close()
-			fmt.Fprintf(slow, "%s%d\r\n\r\n{", head, len(somePlacement))
+func TestSlowClientsHoldNoSlots(t *testing.T) {
+	for _, length := range []string{"Content-Length: 24\r\n\r\n{", "Content-Length: 9000\r\n\r\n{", "Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n"} {
+		bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+			for range limit.GateSlots {
+				slow := b.connect(t, "127.0.0.1")
+				defer slow.Close()
+				fmt.Fprintf(slow, "POST %s HTTP/1.1\r\nHost: board\r\n%s\r\n%s\r\n%s", placementsPath, contentJSON, b.bearer("ann"), length)
+			}
+			synctest.Wait()
+			start := time.Now()
+			if status := b.get(t, "127.0.0.1", "/api/v1/tiles/1/2"); status != 200 || time.Since(start) > 0 {
+				t.Errorf("%q: got status %d after %v, want 200 at once", length, status, time.Since(start))
+			}
+		})
+	}
+}
+
+// Otherwise a form that loses its last byte would place colour 1 instead of 15.
+func TestHandlersLearnThatABodyWasCutOff(t *testing.T) {
+	const form = "x=1&y=2&color=1"
+	for length, want := range map[int]error{len(form): nil, len(form) + 1: io.ErrUnexpectedEOF} {
+		text := fmt.Sprintf("POST / HTTP/1.1\r\nHost: board\r\nContent-Length: %d\r\n\r\n%s", length, form)
+		r, err := http.ReadRequest(bufio.NewReader(strings.NewReader(text)))
+		if err != nil {
+			t.Fatal(err)
 		}
-		synctest.Wait()
-		start := time.Now()
-		if status := b.get(t, "127.0.0.1", "/api/v1/tiles/1/2"); status != 200 || time.Since(start) > 0 {
-			t.Errorf("got status %d after %v, want 200 at once", status, time.Since(start))
+		complete := readAhead(r)
+		if body, err := io.ReadAll(r.Body); string(body) != form || !errors.Is(err, want) || complete != (want == nil) {
+			t.Errorf("length %d: got %q and %v, complete %v; want the error %v", length, body, err, complete, want)
 		}
-	})
+	}
 }
 
 func TestClassesOfRequests(t *testing.T) {
 	h := startReal(t, nil, nil)
 	moderator := h.withRole("Ada", board.RoleModerator)
 	for _, c := range []struct {
-		request, token, body string
-		want                 limit.Class
+		path, token string
+		want        limit.Class
 	}{
-		{"POST " + placementsPath, "", somePlacement, limit.Placing},
-		{"POST " + drawPath2017, "", "x=1&y=2&color=3", limit.Placing},
-		{"POST " + drawPath2017, "", strings.Repeat("x", 2*readAheadBytesMax), limit.Other},
-		{"GET " + websocketPath, "", "", limit.Placing},
-		{"GET /api/v1/desk/", moderator, "", limit.Staff},
-		{"GET /api/v1/desk/", h.token("troll"), "", limit.Other},
-		{"GET /api/v1/desk/", "forged", "", limit.Other},
-		{"GET /api/v1/rankings", moderator, "", limit.Other},
+		{placementsPath, "", limit.Placing},
+		{drawPath2017, "", limit.Placing},
+		{websocketPath, "", limit.Connecting},
+		{"/api/v1/desk/", moderator, limit.Staff},
+		{"/api/v1/desk/", h.token("troll"), limit.Other},
+		{"/api/v1/desk/", "forged", limit.Other},
+		{"/api/v1/rankings", moderator, limit.Other},
 	} {
-		method, path, _ := strings.Cut(c.request, " ")
-		r := httptest.NewRequest(method, path, strings.NewReader(c.body))
+		r := httptest.NewRequest("GET", c.path, nil)
 		r.Header.Set("Authorization", "Bearer "+c.token)
 		if got := h.classOf(r); got != c.want {
-			t.Errorf("%s with the token %q: got class %d, want %d", c.request, c.token, got, c.want)
-		}
-		if body, err := io.ReadAll(r.Body); string(body) != c.body || err != nil {
-			t.Errorf("%s: the handler would read %q, %v", c.request, body, err)
+			t.Errorf("%s with the token %q: got class %d, want %d", c.path, c.token, got, c.want)
 		}
 	}
 }

@@ -3,16 +3,17 @@ package limit
 import (
 	"context"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 )
 
-// fill takes all slots, and returns the functions that give them back.
-func fill(t *testing.T, g *Gate, class Class) (leaves []func()) {
+// fill takes free slots, and returns the functions that give them back.
+func fill(t *testing.T, g *Gate, class Class, count int) (leaves []func()) {
 	t.Helper()
 	start := time.Now()
-	for range GateSlots {
+	for range count {
 		leave, ok := g.Enter(t.Context(), class)
 		if !ok || time.Since(start) > 0 {
 			t.Fatalf("request %d got a slot: %v, after %v; want one at once", len(leaves), ok, time.Since(start))
@@ -25,9 +26,9 @@ func fill(t *testing.T, g *Gate, class Class) (leaves []func()) {
 func TestGateServesPlacementsFirstAndStarvesNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var g Gate
-		leaves := fill(t, &g, Placing)
-		served := make(chan Class, 3*100)
-		for _, class := range []Class{Other, Staff, Placing} {
+		leaves := fill(t, &g, Placing, GateSlots)
+		served := make(chan Class, 4*100)
+		for _, class := range []Class{Other, Connecting, Staff, Placing} {
 			for range 100 {
 				go func() {
 					if _, ok := g.Enter(t.Context(), class); ok {
@@ -45,11 +46,11 @@ func TestGateServesPlacementsFirstAndStarvesNobody(t *testing.T) {
 			}
 			return byClass
 		}
-		if got, want := serve(80), [...]int{60, 10, 10}; got != want {
+		if got, want := serve(80), [...]int{40, 10, 20, 10}; got != want {
 			t.Errorf("while all classes wait, got %v slots, want %v", got, want)
 		}
-		serve(56) // the last placements
-		if got, want := serve(80), [...]int{0, 70, 10}; got != want {
+		serve(120) // the last placements
+		if got, want := serve(80), [...]int{0, 50, 20, 10}; got != want {
 			t.Errorf("while no placement waits, got %v slots, want %v", got, want)
 		}
 	})
@@ -58,7 +59,7 @@ func TestGateServesPlacementsFirstAndStarvesNobody(t *testing.T) {
 func TestGateServesEachClassInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var g Gate
-		leaves := fill(t, &g, Placing)
+		leaves := fill(t, &g, Placing, GateSlots)
 		served := make(chan int)
 		for n := range 3 {
 			go func() {
@@ -81,49 +82,72 @@ func TestGateServesEachClassInOrder(t *testing.T) {
 func TestGateRefusesAfterAShortWaitAndAtOnceIfTheQueueIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var g Gate
-		leaves := fill(t, &g, Placing)
-		wantRefusal := func(ctx context.Context, class Class, after time.Duration) {
-			start := time.Now()
-			if _, ok := g.Enter(ctx, class); ok || time.Since(start) != after {
-				t.Errorf("class %d got a slot: %v, after %v; want a refusal after %v", class, ok, time.Since(start), after)
-			}
-		}
+		fill(t, &g, Placing, GateSlots) // the store has stalled, so nobody leaves
+		start := time.Now()
+		refusedAfter := make(chan time.Duration, GateQueueMax)
 		for range GateQueueMax {
-			go wantRefusal(t.Context(), Placing, GateWaitMax)
+			go func() {
+				if _, ok := g.Enter(t.Context(), Placing); !ok {
+					refusedAfter <- time.Since(start)
+				}
+			}()
 		}
 		synctest.Wait()
-		wantRefusal(t.Context(), Placing, 0)
-
+		if _, ok := g.Enter(t.Context(), Placing); ok || time.Since(start) > 0 {
+			t.Errorf("beyond the queue: got a slot: %v, after %v; want a refusal at once", ok, time.Since(start))
+		}
 		leavesEarly, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		defer cancel()
-		wantRefusal(leavesEarly, Staff, time.Millisecond)
-		wantRefusal(t.Context(), Staff, GateWaitMax) // the placements have not filled its queue
-		if n := g.Waiting(); n != 0 {
-			t.Errorf("%d refused requests still wait", n)
+		if _, ok := g.Enter(leavesEarly, Staff); ok || g.Waiting() != GateQueueMax {
+			t.Errorf("a client that has left got a slot: %v, or still waits", ok)
 		}
-
-		for _, leave := range leaves {
-			leave()
+		for range GateQueueMax - GateSlots { // the others have got the slots that expired
+			if after := <-refusedAfter; after != GateWaitMax {
+				t.Fatalf("got a refusal after %v, want %v", after, GateWaitMax)
+			}
 		}
-		fill(t, &g, Placing) // no refusal has cost a slot
+		time.Sleep(placingHoldMax)
+		fill(t, &g, Placing, GateSlots) // no refusal has cost a slot
 	})
 }
 
-func TestSlowRequestsLoseTheirSlotsOnlyOnce(t *testing.T) {
+func TestTheStaffAndViewersGetInWhilePlacementsAreStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var g Gate
-		slow := fill(t, &g, Other)
+		fill(t, &g, Placing, GateSlots)
+		var requests sync.WaitGroup
+		for range GateQueueMax {
+			requests.Go(func() { g.Enter(t.Context(), Placing) })
+		}
+		synctest.Wait()
+		for _, class := range []Class{Staff, Connecting, Other} {
+			requests.Go(func() {
+				if _, ok := g.Enter(t.Context(), class); !ok {
+					t.Errorf("class %d was refused", class)
+				}
+			})
+		}
+		requests.Wait()
+	})
+}
+
+func TestSlowRequestsDelayNoPlacementAndLoseTheirSlotsOnlyOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var g Gate
+		leaves := fill(t, &g, Other, otherSlotsMax)
 		start := time.Now()
 		leave, ok := g.Enter(t.Context(), Other)
 		if !ok || time.Since(start) != holdMax {
 			t.Fatalf("got a slot: %v, after %v; want one after %v", ok, time.Since(start), holdMax)
 		}
 		synctest.Wait()
-		for _, leave := range append(slow, leave) {
+		for _, leave := range append(leaves, leave, leave) {
 			leave()
 		}
-		fill(t, &g, Placing)
-		if _, ok := g.Enter(t.Context(), Placing); ok {
+		fill(t, &g, Other, otherSlotsMax)
+		fill(t, &g, Placing, GateSlots-otherSlotsMax)
+		start = time.Now()
+		if g.Enter(t.Context(), Placing); time.Since(start) == 0 {
 			t.Error("the gate has gained a slot")
 		}
 	})

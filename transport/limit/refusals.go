@@ -25,7 +25,7 @@ const (
 	Streams        = "event_streams_max"
 	AddressStreams = "event_streams_per_address"
 	Placements     = "placements_waiting"
-	Processors     = "processors"
+	Processors     = "processors" // the Gate has refused something other than a placement
 	Files          = "open_files" // of the operating system
 )
 
