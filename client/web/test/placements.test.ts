@@ -120,6 +120,18 @@ test("the refusal of an overloaded node is reported at once, and not retried", a
   assert.equal(f.count("place"), 1);
 });
 
+test("after an unknown outcome, the refusal of an overloaded node is not final", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.answer(f.last("place"), { verdict: "unknown", waitMs: 1000 });
+  f.clock.advance(1000);
+  f.answer(f.last("place"), { verdict: "refused", code: Code.busy, waitMs: 10_000 });
+  f.clock.advance(9999);
+  assert.deepEqual([f.refused, f.count("place"), f.placements.pending.unsettled?.state], [[], 2, "sent"]);
+  f.accept(f.last("place"));
+  assert.equal(f.placements.pending.unsettled, null);
+});
+
 test("a held tile is sent after its time to undo, which starts again for a replacement", async () => {
   const f = await liveFixture();
   assert.deepEqual(f.placements.place(60, 60, 4, 3000), { ok: true, armed: true });

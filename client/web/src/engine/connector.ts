@@ -36,7 +36,8 @@ export class Connector {
   #everGreeted = false; // so the page has a board to show while it waits
   #triedBoth = false;
   #busy = false; // the server has refused one kind as busy
-  #failures = 0;
+  #failures = 0; // websockets in a row that have ended before Hello, without the refusals as busy
+  #refusals = 0; // those refusals
   #switches = 0; // attempts in a row
   #people = 0;
 
@@ -79,7 +80,7 @@ export class Connector {
 
   #receive(kind: Kind, m: Message): void {
     if (m.type === "hello") {
-      if (kind === "socket") this.#failures = 0;
+      if (kind === "socket") this.#failures = this.#refusals = 0;
       if (kind !== this.#kind) this.#switches = 0;
       this.#kind = kind;
       this.#greeted = this.#everGreeted = true;
@@ -109,15 +110,20 @@ export class Connector {
     });
   }
 
+  /** Counts a websocket that has ended before Hello, and reports whether the page should try polling. */
+  #givesUpOnSockets(busy: boolean): boolean {
+    if (!busy) return ++this.#failures >= FAILURES_MAX;
+    // Polling costs a busy node more than a websocket. So only a page without a board polls after the first refusal.
+    return ++this.#refusals >= FAILURES_MAX || !this.#everGreeted;
+  }
+
   #onClose(kind: Kind, code: number): void {
     this.#open.delete(kind);
     if (this.#greeted && kind !== this.#kind) return this.#timers.cancel("hang"); // a switch has failed
     const busy = code === CLOSE_TRY_LATER;
     this.#busy ||= busy;
     if (!this.#greeted && code !== CLOSE_SIGNED_OUT) { // the other kind would be refused too
-      // Polling costs a busy node more than a websocket. So only a page without a board polls after the first refusal.
-      const needsBoard = busy && !this.#everGreeted;
-      if (kind === "poll" || needsBoard || ++this.#failures >= FAILURES_MAX) this.#tryBoth(kind);
+      if (kind === "poll" || this.#givesUpOnSockets(busy)) this.#tryBoth(kind);
       if (this.#open.size > 0) return;
     }
     this.#closeAll();

@@ -20,6 +20,7 @@ export interface Pending {
   state: "held" | "sent" | "charged" | "accepted";
   retryAtMs: number; // monotonic time
   retries: number; // counts transient refusals
+  copies: number; // sent and not refused. Any of them may have been recorded
   chunk: number; // set if accepted
   sequence: number; // set if accepted
 }
@@ -49,7 +50,7 @@ export class PendingPlacements {
 
   add(turn: number, nonce: Word, x: number, y: number, colour: number, nowMs: number): Pending {
     const p: Pending = {
-      turn, nonce, x, y, colour, state: "sent", retryAtMs: nowMs + ANSWER_MS_MAX, retries: 0, chunk: 0, sequence: 0,
+      turn, nonce, x, y, colour, state: "sent", retryAtMs: nowMs + ANSWER_MS_MAX, retries: 0, copies: 0, chunk: 0, sequence: 0,
     };
     this.#list.push(p);
     return p;

@@ -236,6 +236,7 @@ export class Placements {
 
   #send(p: Pending): void {
     if (p.state === "held") p.state = "sent";
+    p.copies++;
     p.retryAtMs = this.#deps.clock.now() + ANSWER_MS_MAX;
     this.#session.send({ type: "place", turn: p.turn, nonce: p.nonce, x: p.x, y: p.y, colour: p.colour });
     this.#scheduleRetry();
@@ -293,9 +294,11 @@ export class Placements {
   }
 
   #onRefusal(p: Pending, m: wire.Placed): void {
+    p.copies--;
+    const mayBeRecorded = p.state === "charged" || (p.copies > 0 && m.code === Code.busy); // "busy" says nothing about an earlier copy
     if (p.state === "charged" && m.code === Code.superseded) {
       this.pending.remove(p); // it was recorded, so it reached the board before the user's newer tile
-    } else if (p.state === "charged" || (isTransient(m.code, m.waitMs) && p.retries++ < BUSY_RETRIES_MAX)) {
+    } else if (mayBeRecorded || (isTransient(m.code, m.waitMs) && p.retries++ < BUSY_RETRIES_MAX)) {
       // Retry. A recorded placement cannot be rejected, so its refusal applies only to this attempt.
       p.retryAtMs = this.#deps.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#deps.random());
     } else {
