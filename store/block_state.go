@@ -69,7 +69,12 @@ func (t *ShardTickets) RaiseLowWater(mark uint64) {
 		return
 	}
 	t.LowWater = mark
+	const manyTickets = 32
+	hadMany := len(t.Seen) > manyTickets
 	maps.DeleteFunc(t.Seen, func(k SeenTicket, _ SeenPlacement) bool { return k.Commit < mark })
+	if hadMany && len(t.Seen) == 0 {
+		t.Seen = map[SeenTicket]SeenPlacement{} // a map never shrinks
+	}
 }
 
 // Apply adds one journal entry. It applies every record, because the journal contains no ticket twice.

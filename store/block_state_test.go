@@ -139,7 +139,6 @@ func TestApplyRefusesGaps(t *testing.T) {
 
 // TestLargestSnapshot checks that the largest possible block state fits into a snapshot.
 func TestLargestSnapshot(t *testing.T) {
-	const ticketsMax = 256 // per shard and block, at or above the low-water mark
 	s := store.NewBlockState()
 	s.Version = 1 << 40
 	for slot := range s.Chunks {
@@ -153,6 +152,10 @@ func TestLargestSnapshot(t *testing.T) {
 	for shard := range board.Shards {
 		tickets := s.Shard(uint8(shard))
 		tickets.LowWater = 1 << 42
+		ticketsMax := 256 // per shard and block, at or above the low-water mark
+		if shard == board.OpsShard {
+			ticketsMax = 1536
+		}
 		for i := range ticketsMax {
 			ticket := store.SeenTicket{Commit: 1<<42 + uint64(i), Index: math.MaxUint16}
 			tickets.Seen[ticket] = store.SeenPlacement{Chunk: board.NewChunkID(199, 199), Sequence: 1 << 42, Version: 1}

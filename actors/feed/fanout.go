@@ -9,7 +9,7 @@ const (
 	// roundMsMax limits the pauses: all subscribers get a permit within this time, unless the writing itself takes longer.
 	// Only an overloaded machine reaches it. It is below heartbeatMsMax, so that heartbeats need no write of their own.
 	roundMsMax = 16_000
-	// Up to smallCrowd sessions, smallRoundMsMax replaces that limit. Longer pauses would save them little processor time.
+	// Up to smallCrowd sessions, smallRoundMsMax replaces that limit. With so few, longer pauses would save little processor time.
 	smallCrowd      = 3000
 	smallRoundMsMax = 250
 	// In a crowd, the time between frames grows, so that one write carries about framesPerWrite frames. A longer interval would
@@ -120,7 +120,7 @@ func (f *Fanout) Done(nowMs int64, subscriber, sessions int) {
 	// Count the gap from when the permit was due. It may have been granted up to catchUpMs later.
 	roundMs, catchUpMs := float64(roundMsMax), int64(PollMs)
 	if sessions <= smallCrowd {
-		roundMs, catchUpMs = smallRoundMsMax, TickMs // late polls must not lengthen its rounds
+		roundMs, catchUpMs = smallRoundMsMax, TickMs // late polls must not lengthen these rounds
 	}
 	f.nextMs = max(f.nextMs, float64(grantedMs-catchUpMs)) + min(gapMs, roundMs/float64(f.subscribers))
 }

@@ -22,7 +22,8 @@ const (
 	chunkRetryMs = 1000
 	// planTimeoutMs is how long a job waits for a plan before it asks again.
 	planTimeoutMs = 60_000
-	// planFollowingMax is how many empty chunks one plan may skip. A removal changes few chunks, and on a busy node each request waits.
+	// planFollowingMax is how many empty chunks one plan may skip. A removal changes few chunks.
+	// On a busy node, each request for a plan waits for a processor.
 	planFollowingMax = 64
 	// planMaxAgeMs is how long a plan is used. The next one includes placements made meanwhile.
 	planMaxAgeMs = 1000
@@ -49,7 +50,7 @@ type ChunkRead struct {
 type ChunkPlanned struct {
 	Number  uint64        // identifies the job
 	Chunk   board.ChunkID // as in NeedPlan
-	Skipped int           // so many chunks have nothing to write, beginning with Chunk. The other fields describe the next one
+	Skipped int           // the number of chunks without changes, from Chunk on. Tiles and Failed belong to the next one
 	Tiles   []PlannedTile // ascending
 	Failed  bool          // the store could not be read
 }

@@ -27,6 +27,7 @@ type opsFixture struct {
 	applied           []store.OutboxRecord // placements that are on the board
 	loseConfirmations bool                 // PlacementsConfirmed is lost
 	loseDeliveries    bool                 // Delivery is lost
+	lowWaters         map[board.BlockID]uint64
 	commits           int
 	plans             int // how many were requested
 	stopAt            int // crash after this many commits; 0: never
@@ -36,6 +37,7 @@ type opsFixture struct {
 
 func newOpsFixture(t *testing.T) *opsFixture {
 	f := &opsFixture{t: t, store: mem.NewData(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil), tiles: map[board.Point]board.Colour{}, written: map[board.Point]int{}}
+	f.lowWaters = map[board.BlockID]uint64{}
 	f.restart()
 	return f
 }
@@ -89,6 +91,7 @@ func (f *opsFixture) place(m Delivery, deliver func(ShardMessage)) {
 	if f.loseDeliveries {
 		return
 	}
+	f.lowWaters[m.Block] = m.LowWater
 	placed := PlacementsConfirmed{Shard: m.Shard, Block: m.Block}
 	for _, c := range m.Placements {
 		if !slices.Contains(f.applied, c) {
@@ -262,6 +265,19 @@ func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	f.loseConfirmations = false
 	if j := f.wait(); j.Placed != 40*50 {
 		t.Errorf("job %+v, want 2000 tiles placed", j)
+	}
+}
+
+// Otherwise each block of a large board would keep hundreds of tickets in memory.
+func TestBlocksMayForgetTheTicketsOfAFinishedJob(t *testing.T) {
+	f := newOpsFixture(t)
+	f.paint(clearRect)
+	f.start(clearRect)
+	f.wait()
+	for _, p := range f.applied {
+		if mark := f.lowWaters[p.At.Block()]; p.Ticket.Commit >= mark {
+			t.Fatalf("block %v has the low-water mark %d, so it remembers the ticket %v", p.At.Block(), mark, p.Ticket)
+		}
 	}
 }
 

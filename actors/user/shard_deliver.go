@@ -26,13 +26,22 @@ func (s *Shard) prepareDeliveries(wallMs int64, placements []*outboxEntry) []Del
 		i := slices.IndexFunc(messages, func(m Delivery) bool { return m.Block == b })
 		if i < 0 {
 			i = len(messages)
-			messages = append(messages, Delivery{
-				Shard: s.index, Block: b, LowWater: s.lowWater(b), SettingsVersion: s.rules.Version(), From: s.node.Address,
-			})
+			messages = append(messages, s.emptyDelivery(b))
 		}
 		messages[i].Placements = append(messages[i].Placements, entry.OutboxRecord)
 	}
 	return messages
+}
+
+func (s *Shard) emptyDelivery(b board.BlockID) Delivery {
+	return Delivery{Shard: s.index, Block: b, LowWater: s.lowWater(b), SettingsVersion: s.rules.Version(), From: s.node.Address}
+}
+
+// releaseJobTickets tells a block that a job has left it. The block would otherwise remember hundreds of tickets until the next job.
+func (s *Shard) releaseJobTickets(b board.BlockID) {
+	if s.index == board.OpsShard {
+		s.emit(SendPlacements{s.emptyDelivery(b)})
+	}
 }
 
 // placementsConfirmed handles the answer of a block: these placements are on the board.

@@ -114,13 +114,14 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.outbox = slices.DeleteFunc(s.outbox, removed)
 	for i, entry := range removals {
 		b := entry.At.Block()
-		done := i > 0 && removals[i-1].At.Block() == b // a job removes hundreds of one block in a row
-		if perBlock := s.blocks[b]; perBlock != nil && !done {
+		sameBlock := i > 0 && removals[i-1].At.Block() == b // a job removes hundreds of one block in a row
+		if perBlock := s.blocks[b]; perBlock != nil && !sameBlock {
 			perBlock.entries = slices.DeleteFunc(perBlock.entries, removed)
 			lowWater := s.lowWater(b)
 			perBlock.ticketCommits = slices.DeleteFunc(perBlock.ticketCommits, func(commit uint64) bool { return commit < lowWater })
 			if perBlock.empty() {
 				delete(s.blocks, b)
+				s.releaseJobTickets(b)
 			}
 		}
 		entry.state = entryRemoved
