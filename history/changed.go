@@ -99,7 +99,7 @@ func inPeriodOf(ctx context.Context, st Reader, j *store.Job) iter.Seq2[*board.P
 			if at.version, err = seekTime(ctx, st, blocks[i], j.SinceMs); err != nil {
 				break
 			}
-			err = at.advance(ctx, st, blocks[i], j.EndMs()+lateMsMax, func(p *board.Placement) {
+			err = at.advance(ctx, st, blocks[i], j.EndMs()+LateMsMax, func(p *board.Placement) {
 				more = more && (!j.Covers(p.Point(), p.AtMs) || yield(p, nil))
 			})
 		}

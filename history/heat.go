@@ -102,11 +102,11 @@ func (w *heatWindow) setRule(ctx context.Context, st Reader, rule *Rule) error {
 			continue
 		}
 		j := original(rule.jobs, rule.jobs[i].Number)
-		if j == nil || j.Paints() || j.EndMs() < w.fromMs-lateMsMax {
+		if j == nil || j.Paints() || j.EndMs() < w.fromMs-LateMsMax {
 			continue
 		}
 		recent := *j
-		recent.SinceMs = max(j.SinceMs, w.fromMs-lateMsMax)
+		recent.SinceMs = max(j.SinceMs, w.fromMs-LateMsMax)
 		a, err := AffectedBy(ctx, st, &recent)
 		if err != nil {
 			return err

@@ -27,7 +27,6 @@ const (
 	recountSlice = 2 * time.Second      // how long one round recounts, rounded up to whole blocks; the next round continues
 	workSlice    = 5 * time.Millisecond // how long the Ranker works between two pauses
 	busyFor      = time.Second          // for this long after a change of the board, each pause is as long as the work before it
-	hurryFor     = time.Minute          // for this long, the Ranker does not pause while rankings are loading or show what was removed
 )
 
 // errNotCounting means that this node should not count.
@@ -74,6 +73,7 @@ type Ranker struct {
 
 	saving    atomic.Bool   // no round can start now, so requests do not wait for one
 	asked     atomic.Bool   // a request wants a newer result
+	askedAtMs atomic.Int64  // the time of the last request
 	wake      chan struct{} // capacity 1; tells the worker to look at asked now
 	searching chan struct{} // capacity 1; lets one request at a time search for a player's tiles, so that they use one core at most
 	result    atomic.Pointer[rankResult]
@@ -86,7 +86,7 @@ type Ranker struct {
 	saveFailed          bool   // the log has said so
 	frame               uint64 // the feed's frame number, which was new at changedAt
 	changedAt, restedAt time.Time
-	hurryUntil          time.Time // see hurries
+	rebuilding          bool // the tally began empty, and has no result yet
 }
 
 // rankResult is the outcome of the rounds so far.
@@ -144,6 +144,7 @@ func (r *Ranker) counts(ctx context.Context) (*ranking.Counts, error) {
 	if !r.counting() {
 		return nil, errNotCounting
 	}
+	r.askedAtMs.Store(time.Now().UnixMilli())
 	result := r.result.Load()
 	timeout := time.NewTimer(rankWait)
 	defer timeout.Stop()
@@ -225,7 +226,6 @@ func (r *Ranker) discard() {
 
 // rounds does one round, and more while blocks wait for a recount.
 func (r *Ranker) rounds(ctx context.Context) error {
-	r.hurryUntil = time.Now().Add(hurryFor)
 	if time.Since(r.result.Load().countedAt) > rankExpiry {
 		r.publish(rankResult{})
 	}
@@ -242,6 +242,7 @@ func (r *Ranker) rounds(ctx context.Context) error {
 			continue // old counts must not bring back what was removed
 		default:
 			result = rankResult{counts: r.tally.counts, countedAt: time.Now()}
+			r.rebuilding = false
 		}
 		result.endedAt = time.Now()
 		r.publish(result)
@@ -334,12 +335,12 @@ func (r *Ranker) followJobs(ctx context.Context) error {
 func (r *Ranker) openTally(ctx context.Context, rule *Rule) (*tally, error) {
 	t := &tally{store: r.store, rules: r.event.rules, pause: r.pause, lostJobs: map[uint64]bool{}}
 	unusable, err := r.file.load(ctx, t, rule)
-	if unusable != nil {
+	r.rebuilding = unusable != nil
+	if r.rebuilding {
 		if !errors.Is(unusable, fs.ErrNotExist) {
 			r.log.Info("cannot use the saved rankings; counting the event from its start", "reason", unusable)
 			_ = os.Remove(r.file.path) // otherwise the next save replaces it
 		}
-		r.hurryUntil = time.Time{} // counting a whole event can take minutes, and must leave time for placements
 		err = t.begin(ctx, rule)
 	}
 	if err != nil {
@@ -348,10 +349,12 @@ func (r *Ranker) openTally(ctx context.Context, rule *Rule) (*tally, error) {
 	return t, nil
 }
 
-// hurries reports whether people are waiting for the Ranker, as after a restart or a removal.
+// hurries reports whether people wait for rankings that are loading, or that still count removed placements.
+// A rebuild never hurries, because it can take minutes.
 func (r *Ranker) hurries() bool {
 	behind := r.result.Load().counts == nil || len(r.tally.stale) > 0
-	return behind && time.Now().Before(r.hurryUntil)
+	wanted := time.Since(time.UnixMilli(r.askedAtMs.Load())) < rankExpiry
+	return behind && wanted && !r.rebuilding
 }
 
 // pause leaves half of the time to placements, unless nobody places or the Ranker hurries.

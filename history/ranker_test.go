@@ -559,6 +559,15 @@ func TestRankerCatchesUpWithoutPauses(t *testing.T) {
 			}
 			time.Sleep(3 * time.Second)
 		}
+
+		c.paintMany(1500)
+		for c.reads.Store(0); c.reads.Load() == 0; {
+			time.Sleep(10 * time.Millisecond)
+		}
+		if time.Sleep(time.Second); c.reads.Load() > 520 {
+			t.Errorf("a round that nobody has asked for made %d reads in a second, want 500", c.reads.Load())
+		}
+		time.Sleep(3 * time.Second)
 	})
 }
 

@@ -63,14 +63,14 @@ func readCommits(ctx context.Context, st store.Journals, b board.BlockID, low, h
 	return nil, fmt.Errorf("commit %d: %w", high, store.ErrNotFound)
 }
 
-// lateMsMax is the longest delay assumed between a placement's timestamp and its journal commit. Long delays occur when a node goes down
+// LateMsMax is the longest delay assumed between a placement's timestamp and its journal commit. Long delays occur when a node goes down
 // with placements in an outbox. After a longer one, rollbacks of all users, lists of painters and heat maps may miss placements.
-const lateMsMax = 3600 * 1000
+const LateMsMax = 3600 * 1000
 
 // seekTime returns the version from which to read a block's journal, to find all placements made at sinceMs or later. It uses binary
-// search. A journal is only roughly in time order, so the result lies lateMsMax earlier.
+// search. A journal is only roughly in time order, so the result lies LateMsMax earlier.
 func seekTime(ctx context.Context, st Reader, b board.BlockID, sinceMs int64) (uint64, error) {
-	atMs := sinceMs - lateMsMax
+	atMs := sinceMs - LateMsMax
 	if atMs <= 0 {
 		return 1, nil
 	}

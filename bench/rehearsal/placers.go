@@ -55,7 +55,7 @@ func (h httpPlacer) place(ctx context.Context, p wire.Place) (board.PlaceOutcome
 	switch {
 	case answer.Sequence > 0:
 		return board.PlaceOutcome{Verdict: board.VerdictAccepted, Sequence: answer.Sequence}, nil
-	case answer.Status == 0: // it is no problem
+	case answer.Status == 0: // only a Problem has a status
 		return board.PlaceOutcome{Verdict: board.VerdictCharged}, nil
 	case refused:
 		return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, WaitMs: answer.RetryAfterMs}, nil

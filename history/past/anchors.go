@@ -17,8 +17,9 @@ import (
 // anchorSegmentsMax is how many clips are searched for a tile's anchor. A tile that nobody paints in these has a short history anyway.
 const anchorSegmentsMax = 32
 
-// anchor is a public placement that has painted over all changed placements of its tile. No placement that follows it in the journal
-// has an earlier time. So from the anchor's time on, the tile's patches are still right.
+// anchor is a public placement that has painted over all that new jobs hide or show again on its tile. It was in the journal before those jobs began,
+// so they have not written the tile. No later placement in the journal has an earlier time.
+// So from the anchor's time on, the tile's patches are still right.
 type anchor struct {
 	version uint64
 	atMs    int64
@@ -47,7 +48,8 @@ func (b *block) findAnchors(ctx context.Context, rule *history.Rule, stale stale
 			return nil, err
 		}
 		for tile, p := range last {
-			if rule.Public(&p.Placement) && p.AtMs <= earliestMs[n+1] {
+			beforeJobs := p.AtMs < stale[tile].jobMs-history.LateMsMax
+			if rule.Public(&p.Placement) && beforeJobs && p.AtMs <= earliestMs[n+1] {
 				anchors[tile] = anchor{p.version, p.AtMs}
 				delete(searching, tile)
 			}
@@ -72,7 +74,7 @@ type committedPlacement struct {
 	version uint64
 }
 
-// lastPlacements returns the last placement in segment n on each of the wanted tiles that has one.
+// lastPlacements returns the last placement in segment n on each tile that is a key of wanted, if it has one.
 // It reads only the commits that the clip points to, and returns nothing if the clip has no file.
 func (b *block) lastPlacements(ctx context.Context, n int, wanted map[blockTile]int) (map[blockTile]committedPlacement, error) {
 	content, ok := b.files.read(b.clipFile(n, b.segments[n]))

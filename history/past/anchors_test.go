@@ -42,3 +42,24 @@ func TestLastPlacementsAreFoundInCommitsOfAnySize(t *testing.T) {
 		}
 	}
 }
+
+// A player may paint a tile after a rollback has planned it. The rollback's write then lands on top, and must not hide the player's tile.
+func TestATileThatIsPaintedDuringARollbackIsNoAnchor(t *testing.T) {
+	e, at := newEvent(t, mem.New()), board.Point{X: stage.X, Y: stage.Y}
+	e.Paint("troll", at, 15)
+	plan := e.Plan
+	e.Plan = func(jobs []store.Job) ([]store.Change, error) {
+		defer func() {
+			e.NowMs -= 2 // its time is just before the job's
+			e.Paint("ann", at, 3)
+			e.NowMs += 2
+		}()
+		return plan(jobs)
+	}
+	e.NowMs += 10 * hourMs
+	e.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{"troll"}})
+	e.NowMs += hourMs
+	if err := check(e, startNode(e, 1, t.TempDir()), e.NowMs); err != nil {
+		t.Error(err)
+	}
+}

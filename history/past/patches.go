@@ -69,21 +69,25 @@ type jobID struct {
 func idOf(j *store.Job) jobID { return jobID{j.Number, j.AtMs} }
 
 // staleTiles are the tiles whose patches must be computed again.
-type staleTiles map[blockTile]changedPeriod
+type staleTiles map[blockTile]staleTile
 
-// changedPeriod has the times of the first and the last placement of a tile that may have become hidden or public.
-type changedPeriod struct{ firstMs, lastMs int64 }
+// staleTile has the times of the first and the last placement of a tile that may have become hidden or public.
+type staleTile struct {
+	firstMs, lastMs int64
+	jobMs           int64 // the start of the earliest job that has changed them, if lastMs is known
+}
 
-// addPeriod notes that the placements of a period may have changed, both ends included.
-func (s staleTiles) addPeriod(tile blockTile, firstMs, lastMs int64) {
+func (s staleTiles) merge(tile blockTile, more staleTile) {
 	if known, ok := s[tile]; ok {
-		firstMs, lastMs = min(firstMs, known.firstMs), max(lastMs, known.lastMs)
+		more = staleTile{min(more.firstMs, known.firstMs), max(more.lastMs, known.lastMs), min(more.jobMs, known.jobMs)}
 	}
-	s[tile] = changedPeriod{firstMs, lastMs}
+	s[tile] = more
 }
 
 // add notes that all placements from some time on may have changed.
-func (s staleTiles) add(tile blockTile, fromMs int64) { s.addPeriod(tile, fromMs, math.MaxInt64) }
+func (s staleTiles) add(tile blockTile, fromMs int64) {
+	s.merge(tile, staleTile{firstMs: fromMs, lastMs: math.MaxInt64})
+}
 
 // publicAt is like at, without what the rule hides. The sequences stay those of the actual board.
 func (b *block) publicAt(ctx context.Context, affected *affectedCache, atMs int64) (*blockChunks, error) {
@@ -153,7 +157,7 @@ func (b *block) findStale(ctx context.Context, affected *affectedCache, rule *hi
 			return err
 		}
 		for _, covered := range s.Placements[b.id] {
-			stale.addPeriod(blockTileOf(covered.At), covered.AtMs, covered.AtMs)
+			stale.merge(blockTileOf(covered.At), staleTile{firstMs: covered.AtMs, lastMs: covered.AtMs, jobMs: job.AtMs})
 		}
 		if !s.Area.Overlaps(b.id.Rect()) {
 			continue
