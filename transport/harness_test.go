@@ -124,9 +124,15 @@ func start(t testing.TB, change func(*Config)) *harness {
 }
 
 // startWith is start with other dependencies.
+// The server runs in real time, so its timeouts only end a hang. Otherwise the race detector on a busy machine would reach them.
 func startWith(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	t.Helper()
-	h := newHarness(t, change, with)
+	h := newHarness(t, func(cfg *Config) {
+		cfg.QueryTimeout, cfg.PlaceTimeout, cfg.RequestTimeout = time.Minute, time.Minute, time.Minute
+		if change != nil {
+			change(cfg)
+		}
+	}, with)
 	if err := h.Listen(); err != nil {
 		t.Fatal(err)
 	}

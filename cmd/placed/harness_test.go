@@ -123,7 +123,8 @@ func (s *testNode) stop() int {
 
 // ctl runs placed ctl against the node.
 func (s *testNode) ctl(args ...string) result {
-	return runPlaced(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
+	common := []string{"ctl", "--admin", s.admin, "--data-dir", s.dir, "--timeout", waitTimeout.String()}
+	return runPlaced(s.t.Context(), append(common, args...)...)
 }
 
 // mustCtl is like ctl, but stops the test if the command fails.
