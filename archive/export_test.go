@@ -113,7 +113,7 @@ func TestExportHidesNames(t *testing.T) {
 	st, _ := liveBoard(t)
 	one, _ := export(t, st, ExportConfig{Format: FormatCSV})
 	two, _ := export(t, st, ExportConfig{Format: FormatCSV})
-	if strings.Contains(one, ",ada,") || strings.Contains(one, ",Zo") { // with commas, since a pseudonym may contain these letters
+	if strings.Contains(one, ",ada,") || strings.Contains(one, "Zoë") { // base64 has neither a comma nor an ë
 		t.Error("names are in a pseudonymous export")
 	}
 	if one == two {
