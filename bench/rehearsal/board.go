@@ -146,12 +146,12 @@ func (r *run) keepBoard(ctx context.Context, painted *paintedBoard) error {
 
 // countRankings runs the node until it has counted the rankings and saved them. It gives up on a release that saves none.
 func (r *run) countRankings(ctx context.Context) error {
-	const saveTimeMax = time.Minute
+	const countTimeMax, saveTimeMax = time.Hour, time.Minute
 	r.Logf("painting the board: the rankings")
 	if err := r.node.StartAll(ctx); err != nil {
 		return err
 	}
-	for deadline := time.Now().Add(awaitTimeout); !r.hasRankings(ctx) && time.Now().Before(deadline); {
+	for deadline := time.Now().Add(countTimeMax); !r.hasRankings(ctx) && time.Now().Before(deadline); {
 		if err := sleep(ctx, awaitPollEvery); err != nil {
 			return err
 		}
