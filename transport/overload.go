@@ -16,8 +16,8 @@ import (
 // How a node stays useful when it is overloaded: requests to the API pass one gate (limit.Gate).
 
 const (
-	// overloadRetryMs is the wait that a refusal of the gate advises. It is so long that no release of the page retries by itself,
-	// which would multiply the load.
+	// overloadRetryMs is the wait that a refusal of the gate advises. It is so long that no release of the page retries
+	// its placement, which would multiply the load.
 	overloadRetryMs = 10_000
 	// readAheadBytesMax is how much of a body is read before the gate. That is enough for a placement, also in a form of 2017.
 	readAheadBytesMax = 2048
