@@ -26,7 +26,7 @@ func FindStale(ctx context.Context, api *client.API, answers *ledger.Ledger, fet
 	return stale, nil
 }
 
-// inHistory reports whether the history of its tile has an accepted placement.
+// inHistory reports whether an accepted placement is in its tile's history.
 func inHistory(ctx context.Context, api *client.API, p ledger.Placement) (bool, error) {
 	for token := ""; ; {
 		page, err := api.TileHistory(ctx, p.At.X, p.At.Y, token, 0)
@@ -36,8 +36,9 @@ func inHistory(ctx context.Context, api *client.API, p ledger.Placement) (bool, 
 		if i := slices.IndexFunc(page.Items, func(item board.HistoryItem) bool { return item.Sequence <= p.Sequence }); i >= 0 {
 			return page.Items[i].Sequence == p.Sequence && page.Items[i].Colour == p.Colour, nil
 		}
-		if token = page.Next; token == "" {
+		if page.Next == "" {
 			return false, nil
 		}
+		token = page.Next
 	}
 }

@@ -151,18 +151,25 @@ func (r *run) countRankings(ctx context.Context) error {
 	if err := r.node.StartAll(ctx); err != nil {
 		return err
 	}
-	for deadline := time.Now().Add(countTimeMax); !r.hasRankings(ctx) && time.Now().Before(deadline); {
-		if err := sleep(ctx, awaitPollEvery); err != nil {
-			return err
-		}
+	if err := pollUntil(ctx, countTimeMax, func() bool { return r.hasRankings(ctx) }); err != nil {
+		return err
 	}
 	cacheDir := backup.DataDir{Dir: r.Node.DataDir}.Cache()
-	for deadline := time.Now().Add(saveTimeMax); !hasRankingsFile(cacheDir) && time.Now().Before(deadline); {
+	if err := pollUntil(ctx, saveTimeMax, func() bool { return hasRankingsFile(cacheDir) }); err != nil {
+		return err
+	}
+	return r.node.StopAll()
+}
+
+// pollUntil waits until done returns true, or limit has passed. It fails only if ctx ends.
+func pollUntil(ctx context.Context, limit time.Duration, done func() bool) error {
+	deadline := time.Now().Add(limit)
+	for !done() && time.Now().Before(deadline) {
 		if err := sleep(ctx, awaitPollEvery); err != nil {
 			return err
 		}
 	}
-	return r.node.StopAll()
+	return nil
 }
 
 // rankingsFile is the name of the saved rankings in a node's cache folder.

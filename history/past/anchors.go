@@ -17,9 +17,10 @@ import (
 // anchorSegmentsMax is how many clips are searched for a tile's anchor. A tile that nobody paints in these has a short history anyway.
 const anchorSegmentsMax = 32
 
-// anchor is a public placement that has painted over all that new jobs hide or show again on its tile. It was in the journal before those jobs began,
-// so they have not written the tile. No later placement in the journal has an earlier time.
-// So from the anchor's time on, the tile's patches are still right.
+// anchor is a placement from whose time on a tile's patches are still right. These conditions ensure that:
+//   - It is public, and comes after all placements of the tile that new jobs hide or show again.
+//   - It was in the journal before those jobs began, so they have not written the tile.
+//   - No later placement in the journal has an earlier time.
 type anchor struct {
 	version uint64
 	atMs    int64

@@ -154,7 +154,7 @@ func lostAcknowledgements(all []acceptance, byPosition map[Position]*acceptance,
 	for _, a := range all {
 		after := e.After[a.At.Chunk()]
 		switch before := e.Before[a.At.Chunk()]; {
-		case e.Stale[Position{a.At.Chunk(), a.Sequence}]:
+		case e.Stale[Position{a.At.Chunk(), a.Sequence}]: // StaleCheck counts it
 		case after == nil || after.Sequence < a.Sequence:
 			lost.add("chunk %d sequence %d of user %s is not on the board, which ends at %d", a.At.Chunk(), a.Sequence, a.User, after.sequence())
 		case a.Sequence <= before.sequence():
