@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 )
 
 // Saved counts are a savedHeader, then its savedPages, then its blocks. They lack the bans, and which groups are shown.
@@ -95,14 +96,27 @@ func Load(in *gob.Decoder) (*Counts, error) {
 			}
 		}
 	}
-	c.players.ids.load(c.players.ids.pages)
-	for range header.Blocks {
+	steps := []func() error{ // each takes seconds with ten million players
+		func() error { return c.loadBlocks(in, header.Blocks) },
+		func() error {
+			c.players.ids.load(c.players.ids.pages)
+			return nil
+		},
+	}
+	if err := worker.InParallel(len(steps), len(steps), func(i int) error { return steps[i]() }); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+func (c *Counts) loadBlocks(in *gob.Decoder, count int) error {
+	for range count {
 		b := &block{}
 		if err := in.Decode(b); err != nil {
-			return nil, err
+			return err
 		}
 		b.Recent = slices.Grow(b.Recent, len(b.Recent)/8) // otherwise the next round would copy all of them
 		c.blocks[b.ID] = b
 	}
-	return c, nil
+	return nil
 }
