@@ -22,7 +22,8 @@ const (
 // Bounds of a Gate. A slot is the permission to work on one request.
 const (
 	// GateSlots is how many requests a node works on at once. Further ones wait in the queue of their class.
-	GateSlots = 512
+	// With twice as many, an overloaded node accepts more placements, but a removal takes too long (ADR 0039).
+	GateSlots = 256
 	// otherSlotsMax is how many slots the class Other may take. Its requests can be slow, and placements must not wait for them.
 	otherSlotsMax = GateSlots / 2
 	// GateQueueMax is how many requests of one class may wait. Further ones are refused at once.
