@@ -27,9 +27,9 @@ func TestGateServesPlacementsFirstAndStarvesNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var g Gate
 		leaves := fill(t, &g, Placing, GateSlots)
-		served := make(chan Class, 4*100)
+		served := make(chan Class, 4*48)
 		for _, class := range []Class{Other, Connecting, Staff, Placing} {
-			for range 100 {
+			for range 48 {
 				go func() {
 					if _, ok := g.Enter(t.Context(), class); ok {
 						served <- class
@@ -46,11 +46,11 @@ func TestGateServesPlacementsFirstAndStarvesNobody(t *testing.T) {
 			}
 			return byClass
 		}
-		if got, want := serve(80), [...]int{40, 10, 20, 10}; got != want {
+		if got, want := serve(32), [...]int{16, 4, 8, 4}; got != want {
 			t.Errorf("while all classes wait, got %v slots, want %v", got, want)
 		}
-		serve(120) // the last placements
-		if got, want := serve(80), [...]int{0, 50, 20, 10}; got != want {
+		serve(64) // the last placements
+		if got, want := serve(32), [...]int{0, 20, 8, 4}; got != want {
 			t.Errorf("while no placement waits, got %v slots, want %v", got, want)
 		}
 	})
