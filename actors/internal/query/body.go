@@ -13,7 +13,7 @@ type bodyCache struct {
 	newest atomic.Pointer[cachedBody]
 
 	mu      sync.Mutex   // guards pending
-	pending *bodyRequest // nil unless the feed has been asked, and has not answered
+	pending *bodyRequest // nil unless the feed has been asked since its last answer
 }
 
 // cachedBody is an encoded board. Its settings have at least this version.
@@ -22,9 +22,9 @@ type cachedBody struct {
 	version uint64
 }
 
-// bodyRequest is one question to the feed, which all readers share.
+// bodyRequest is the wait for the feed's next answer, which all readers share.
 type bodyRequest struct {
-	askedAt  time.Time
+	askedAt  time.Time // when the feed was last asked
 	answered chan struct{}
 	answer   feed.PublishedBody // valid once answered is closed
 }
@@ -38,10 +38,10 @@ func (r *Reader) BoardBody() (body []byte, tick uint64) {
 	if r.node.Loading.Count() > 0 {
 		return nil, 0
 	}
-	request, isNew := r.body.join()
-	if isNew {
+	request, mustAsk := r.body.join()
+	if mustAsk {
 		version := r.node.FeedSettingsVersion.Load()
-		r.router.ToFeed(feed.GetBody{Reply: func(b feed.PublishedBody) { r.body.finish(request, &cachedBody{b, version}) }})
+		r.router.ToFeed(feed.GetBody{Reply: func(b feed.PublishedBody) { r.body.finish(&cachedBody{b, version}) }})
 	}
 	select {
 	case <-request.answered:
@@ -51,25 +51,27 @@ func (r *Reader) BoardBody() (body []byte, tick uint64) {
 	}
 }
 
-// join returns the pending request. It makes a new one if there is none, or if the feed may have lost the last one in a crash.
-func (c *bodyCache) join() (_ *bodyRequest, isNew bool) {
+// join returns the pending request. The caller must ask the feed if nobody has, or if the feed may have lost the question in a crash.
+func (c *bodyCache) join() (_ *bodyRequest, mustAsk bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.pending != nil && time.Since(c.pending.askedAt) < FeedTimeout {
+	if c.pending == nil {
+		c.pending = &bodyRequest{answered: make(chan struct{})}
+	} else if time.Since(c.pending.askedAt) < FeedTimeout {
 		return c.pending, false
 	}
-	c.pending = &bodyRequest{askedAt: time.Now(), answered: make(chan struct{})}
+	c.pending.askedAt = time.Now()
 	return c.pending, true
 }
 
-// finish takes the feed's answer, even if it comes too late for its readers.
-func (c *bodyCache) finish(request *bodyRequest, body *cachedBody) {
+// finish gives the feed's answer to everybody who waits. The feed has just encoded it, so it is current even if its question is old.
+func (c *bodyCache) finish(body *cachedBody) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.pending == request {
+	c.newest.Store(body)
+	if c.pending != nil {
+		c.pending.answer = body.PublishedBody
+		close(c.pending.answered)
 		c.pending = nil
 	}
-	c.newest.Store(body)
-	request.answer = body.PublishedBody
-	close(request.answered)
 }
