@@ -19,8 +19,9 @@ const (
 	// overloadRetryMs is the wait that a refusal of the gate advises. It is so long that no release of the page retries
 	// its placement, which would multiply the load.
 	overloadRetryMs = 10_000
-	// readAheadBytesMax is how much of a body is read before the gate. That is enough for a placement, also in a form of 2017.
-	readAheadBytesMax = 2048
+	// readAheadBytesMax is how much of a body is read before the gate. A request with more gives up its slot.
+	// So this is above the largest placement, a form of 2017 with 8 KiB.
+	readAheadBytesMax = 8*1024 + 1
 )
 
 // ungated has the prefixes of the API's paths that never wait. A page needs them to show the board.

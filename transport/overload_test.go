@@ -141,6 +141,15 @@ func TestHandlersLearnThatABodyWasCutOff(t *testing.T) {
 	}
 }
 
+// Otherwise a bot could pad its placements, and so escape the gate's limit.
+func TestTheLargestPlacementKeepsItsSlot(t *testing.T) {
+	form := "x=1&y=2&color=1&padding="
+	form += strings.Repeat("a", 8*1024-len(form))
+	if !readAhead(httptest.NewRequest("POST", drawPath2017, strings.NewReader(form))) {
+		t.Error("a form of 8 KiB counts as a slow client's")
+	}
+}
+
 func TestClassesOfRequests(t *testing.T) {
 	h := startReal(t, nil, nil)
 	moderator := h.withRole("Ada", board.RoleModerator)

@@ -53,7 +53,7 @@ func (s *Server) getDirectory(w http.ResponseWriter, r *http.Request) error {
 	return s.serveSlow(w, r, &s.directory, slowKey{what: search, at: int64(page)}, "application/json", compute)
 }
 
-// readDirectory returns one page of the listed groups whose names contain a text. An overloaded node computes only the
+// readDirectory returns one page of the listed groups whose names contain a text. While memory is short, it computes only the
 // first page, without a search.
 func (s *Server) readDirectory(ctx context.Context, search string, page int) (board.Directory, error) {
 	if search != "" || page > 1 {
