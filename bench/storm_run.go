@@ -100,6 +100,8 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	if err != nil {
 		return nil, err
 	}
+	// An overloaded node may still answer. FindStale would miss such a placement, and the board would seem to have lost it.
+	sessions.Close()
 	run.result, run.latencies, run.listeners = s.Result(), s.Latencies, listeners.Stats()
 	run.lost = int(sessions.Losses() + run.listeners.Losses)
 	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{

@@ -12,6 +12,7 @@ import (
 
 // FindStale returns the accepted placements that a fetched board lacks, although the journals have them. These are not lost:
 // the node has served an old board. FindStale reads the histories of their tiles, which come from the journals.
+// Close the users' sessions first, so that no further answer arrives.
 func FindStale(ctx context.Context, api *client.API, answers *ledger.Ledger, fetched ledger.Board) (map[ledger.Position]bool, error) {
 	stale := map[ledger.Position]bool{}
 	for _, p := range answers.Beyond(fetched) {
