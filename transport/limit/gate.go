@@ -22,7 +22,7 @@ const (
 // Bounds of a Gate. A slot is the permission to work on one request.
 const (
 	// GateSlots is how many requests a node works on at once. Further ones wait in the queue of their class.
-	// With twice as many, an overloaded node accepts more placements, but a removal takes too long (ADR 0039).
+	// With more, an overloaded node accepts more placements, but has less time for removals (ADR 0039).
 	GateSlots = 256
 	// otherSlotsMax is how many slots the class Other may take. Its requests can be slow, and placements must not wait for them.
 	otherSlotsMax = GateSlots / 2
