@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/place2017"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -20,8 +21,8 @@ const (
 	// its placement, which would multiply the load.
 	overloadRetryMs = 10_000
 	// readAheadBytesMax is how much of a body is read before the gate. A request with more gives up its slot.
-	// So this is above the largest placement, a form of 2017 with 8 KiB.
-	readAheadBytesMax = 8*1024 + 1
+	// The largest placement is a form of 2017, and it must keep its slot.
+	readAheadBytesMax = place2017.FormBytesMax + 1
 )
 
 // ungated has the prefixes of the API's paths that never wait. A page needs them to show the board.

@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// formBytesMax bounds the body of a form. A real one has about 200 bytes, or 1 KiB as multipart.
-const formBytesMax = 8 * 1024
+// FormBytesMax bounds the body of a form. A real one has about 200 bytes, or 1 KiB as multipart.
+const FormBytesMax = 8 * 1024
 
 // formType is the default Content-Type, as in 2017.
 const formType = "application/x-www-form-urlencoded"
@@ -21,8 +21,8 @@ func (api *LegacyAPI) readForm(w http.ResponseWriter, r *http.Request) bool {
 	if r.Header.Get("Content-Type") == "" {
 		r.Header.Set("Content-Type", formType)
 	}
-	r.Body = http.MaxBytesReader(w, r.Body, formBytesMax)
-	err := errors.Join(r.ParseForm(), r.ParseMultipartForm(formBytesMax)) // ParseMultipartForm alone can drop the error of ParseForm
+	r.Body = http.MaxBytesReader(w, r.Body, FormBytesMax)
+	err := errors.Join(r.ParseForm(), r.ParseMultipartForm(FormBytesMax)) // ParseMultipartForm alone can drop the error of ParseForm
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		api.fail(w, reasonBody, http.StatusRequestEntityTooLarge, 0, "That request is too large.")
 		return false
