@@ -1,0 +1,169 @@
+// Package scene simulates events on a board, and knows of each painter whether they are honest.
+// The tests of package moderation judge its suggestions by these scenes. A seed decides everything that is random.
+//
+// Begin with Stage, on which a scene's script acts. brushes.go has the ways to paint.
+package scene
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Scene is the script of one event.
+type Scene struct {
+	Name          string
+	Width, Height int
+	// Script says who paints what, and when. Nothing is painted before it returns.
+	Script func(s *Stage)
+}
+
+// Person is somebody who paints. They are honest, unless they have placed a tile of an attack.
+type Person struct {
+	ID      board.UserID
+	Network string
+}
+
+// Shift says when people paint. Times count from the start of the scene.
+type Shift struct {
+	From, Until time.Duration
+	// Pause is the shortest time between two tiles of one person. Each pause is up to half as long again.
+	Pause time.Duration
+	// Spread is the period after From in which the people arrive. It is at least one Pause.
+	Spread time.Duration
+}
+
+// Stage is the board of a scene. Every tile begins with the colour Blank.
+type Stage struct {
+	Random *rand.Rand
+	Bounds board.Rect
+
+	steps   []step
+	shown   map[board.Point]placement
+	people  int
+	outcome Outcome
+}
+
+// step is something that happens at a time.
+type step struct {
+	at time.Duration
+	do func()
+}
+
+// placement is a change, and whether it belongs to an attack.
+type placement struct {
+	board.TileChange
+	isAttack bool
+}
+
+// Outcome is what has happened in a scene.
+type Outcome struct {
+	Bounds   board.Rect
+	Changes  []board.TileChange // in time order
+	Networks map[board.UserID]string
+	// AttackedMs has the time of each raider's first tile of an attack.
+	AttackedMs map[board.UserID]int64
+	Report     *Report // nil in a peaceful scene
+}
+
+// Report is a player's report about a tile of an attack.
+type Report struct {
+	About    board.TileChange
+	Reporter board.UserID
+	LookMs   int64 // when the host opens it
+}
+
+// Play runs the scene.
+func (sc Scene) Play(seed uint64) Outcome {
+	bounds := board.Rect{Width: sc.Width, Height: sc.Height}
+	s := &Stage{Random: rand.New(rand.NewPCG(seed, 0)), Bounds: bounds, shown: map[board.Point]placement{}}
+	s.outcome = Outcome{Bounds: bounds, Networks: map[board.UserID]string{}, AttackedMs: map[board.UserID]int64{}}
+	sc.Script(s)
+	slices.SortStableFunc(s.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
+	for _, step := range s.steps {
+		step.do()
+	}
+	return s.outcome
+}
+
+// People returns new people who share a network. If its name is empty, each has a network of their own.
+func (s *Stage) People(count int, network string) []Person {
+	people := make([]Person, count)
+	for i := range people {
+		s.people++
+		id := fmt.Sprint("person-", s.people)
+		people[i] = Person{ID: board.UserID(id), Network: cmp.Or(network, "home of "+id)}
+		s.outcome.Networks[people[i].ID] = people[i].Network
+	}
+	return people
+}
+
+// Paint lets people paint honestly. The same people may have other shifts, also in an attack.
+func (s *Stage) Paint(people []Person, shift Shift, brush Brush) {
+	s.schedule(people, shift, brush, false)
+}
+
+// Attack lets people paint something that a host would remove.
+func (s *Stage) Attack(people []Person, shift Shift, brush Brush) {
+	s.schedule(people, shift, brush, true)
+}
+
+func (s *Stage) schedule(people []Person, shift Shift, brush Brush, isAttack bool) {
+	for _, person := range people {
+		at := shift.From + s.upTo(max(shift.Spread, shift.Pause))
+		for at < shift.Until {
+			atMs := at.Milliseconds()
+			s.steps = append(s.steps, step{at, func() { s.place(person, atMs, brush, isAttack) }})
+			at += shift.Pause + s.upTo(shift.Pause/2)
+		}
+	}
+}
+
+func (s *Stage) upTo(limit time.Duration) time.Duration {
+	return time.Duration(s.Random.Int64N(int64(limit)))
+}
+
+func (s *Stage) place(person Person, atMs int64, brush Brush, isAttack bool) {
+	tile, colour, ok := brush(s, person)
+	if !ok || !s.Bounds.Contains(tile) {
+		return
+	}
+	below, isPainted := s.shown[tile]
+	change := board.TileChange{Tile: tile, User: person.ID, AtMs: atMs, Colour: colour, Before: below.Colour}
+	change.Covers = isPainted && below.User != person.ID && below.Colour != colour
+	s.shown[tile] = placement{change, isAttack}
+	s.outcome.Changes = append(s.outcome.Changes, change)
+	if _, known := s.outcome.AttackedMs[person.ID]; isAttack && !known {
+		s.outcome.AttackedMs[person.ID] = atMs
+	}
+}
+
+// Colour returns the colour that a tile has now. Brushes call it.
+func (s *Stage) Colour(tile board.Point) board.Colour {
+	return s.shown[tile].Colour
+}
+
+// Report lets somebody report a random tile that shows an attack at a time. The host opens the report after a delay.
+// A scene with an attack has one report. If the attack shows nowhere at that time, Outcome.Report stays nil.
+func (s *Stage) Report(by Person, at, delay time.Duration) {
+	s.steps = append(s.steps, step{at, func() {
+		var visible []board.TileChange
+		for _, change := range s.outcome.Changes {
+			if s.shown[change.Tile] == (placement{change, true}) && change.Colour != change.Before {
+				visible = append(visible, change)
+			}
+		}
+		if len(visible) > 0 {
+			s.outcome.Report = &Report{About: Pick(s, visible), Reporter: by.ID, LookMs: (at + delay).Milliseconds()}
+		}
+	}})
+}
+
+// Pick returns a random element of a list that is not empty.
+func Pick[T any](s *Stage, list []T) T {
+	return list[s.Random.IntN(len(list))]
+}
