@@ -49,6 +49,15 @@ type Preview struct {
 	Events []EventEffect `json:"events,omitempty"` // see RollbackPlan
 }
 
+// RemovalSize compares a planned removal or rollback with the whole board. An undo and a stamp have the zero value.
+type RemovalSize struct {
+	Large          bool `json:"large"`           // it hits more than a third of the active painters, or of the art
+	Painters       int  `json:"painters"`        // the active painters whom it would ban or roll back
+	ActivePainters int  `json:"active_painters"` // everybody who has painted in the last RecentMs
+	Tiles          int  `json:"tiles"`           // how many would change
+	ArtTiles       int  `json:"art_tiles"`       // the tiles that are not blank now; at least Tiles
+}
+
 // RemovalPlan is the result of a dry run of a removal, or of its undo.
 type RemovalPlan struct {
 	Removal Removal      `json:"removal"`
@@ -56,6 +65,7 @@ type RemovalPlan struct {
 	Hidden  int          `json:"hidden"`   // see RollbackPlan
 	Groups  GroupChanges `json:"groups,omitzero"`
 	Proxy   string       `json:"proxy,omitempty"` // the PainterGroup.Proxy of a network that it would close, or that several users share
+	Size    RemovalSize  `json:"size,omitzero"`
 	Preview
 }
 

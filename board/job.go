@@ -51,6 +51,8 @@ type RollbackPlan struct {
 	StaysProtected bool `json:"stays_protected,omitempty"`
 	// Events lists the finished events that would change or are left out, oldest first.
 	Events []EventEffect `json:"events,omitempty"`
+	// Size compares a rollback with the whole board.
+	Size RemovalSize `json:"size,omitzero"`
 }
 
 // UserList is a list of users. It is a string, because Job must stay comparable with ==. In JSON it is an array of names. The zero value is

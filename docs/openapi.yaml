@@ -2020,6 +2020,7 @@ paths:
       parameters:
         - {name: report, in: query, description: The ID of a report about a tile., schema: {type: string}}
         - {name: placement, in: query, description: "Instead of a report: X,Y,TIME, with the exact time in Unix milliseconds.", schema: {type: string}}
+        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one crowd: those who still paint like its users have in the last 10 minutes.", schema: {type: string}}
       responses:
         "200":
           description: Suggestions for a removal. Nothing has changed.
@@ -3019,6 +3020,7 @@ paths:
       parameters:
         - {name: report, in: query, description: The ID of a report about a tile., schema: {type: string}}
         - {name: placement, in: query, description: "Instead of a report: X,Y,TIME, with the exact time in Unix milliseconds.", schema: {type: string}}
+        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one crowd: those who still paint like its users have in the last 10 minutes.", schema: {type: string}}
       responses:
         "200":
           description: Suggestions for a removal. Nothing has changed.
@@ -3995,18 +3997,19 @@ components:
       properties:
         user: {type: string, description: Who made the placement.}
         colour: {type: integer}
-        crowds: {type: array, items: {$ref: "#/components/schemas/Crowd"}, description: The most likely one first. They may overlap.}
+        crowds: {type: array, items: {$ref: "#/components/schemas/Crowd"}, description: "The most likely one first. They may overlap. For a report or a placement, there is at least one."}
         incomplete: {type: boolean, description: The node could not check the networks of all painters in time.}
     Crowd:
       type: object
       required: [kind, rect, since_ms, people, more, painters]
       additionalProperties: false
       properties:
-        kind: {type: string, enum: [colour, spot, network], description: "What the people share: the colour at that spot, the spot in any colour, or the network."}
+        kind: {type: string, enum: [painter, colour, spot, network], description: "What the people share: the colour at that spot, the spot in any colour, or the network. The kind painter has only the one who made the placement."}
         rect: {$ref: "#/components/schemas/Rect"}
         since_ms: {type: integer, format: int64, description: Roll them back from this time.}
         people: {type: array, items: {$ref: "#/components/schemas/Painter"}, description: At most 5000.}
         more: {type: boolean, description: The crowd has more people than are listed.}
+        spared: {type: integer, description: "For a network, how many of its people are left out, because they have reported the tile or repaired the picture."}
         painters: {type: integer, description: "For a network, how many people have painted on the board since then. Otherwise 0."}
         group: {$ref: "#/components/schemas/PainterGroup"}
     Activity:
@@ -4096,6 +4099,17 @@ components:
         placed: {type: integer, description: "Tiles that it, or its undo, has changed so far."}
         state: {type: string, enum: [running, done, undoing, undone]}
         undone_by: {type: string}
+    RemovalSize:
+      type: object
+      description: Compares a planned removal or rollback with the whole board. An undo and a stamp have none.
+      required: [large, painters, active_painters, tiles, art_tiles]
+      additionalProperties: false
+      properties:
+        large: {type: boolean, description: "It hits more than a third of the active painters, or of the art."}
+        painters: {type: integer, description: The active painters whom it would ban or roll back.}
+        active_painters: {type: integer, description: Everybody who has painted in the last 10 minutes.}
+        tiles: {type: integer, description: Tiles that would change.}
+        art_tiles: {type: integer, description: "Tiles of the board that are not blank now. It is at least tiles."}
     RemovalPlan:
       type: object
       required: [removal, left_out, tiles, hidden, picture]
@@ -4106,6 +4120,7 @@ components:
         tiles: {type: integer, description: Tiles that would change.}
         hidden: {type: integer, description: "Placements that would leave the public past. For an undo, those that would return."}
         groups: {$ref: "#/components/schemas/GroupChanges"}
+        size: {$ref: "#/components/schemas/RemovalSize"}
         proxy: {type: string, description: "Set if a network is really a proxy, and the removal would close it or has three of its users. The values are those of PainterGroup."}
         events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
@@ -4366,6 +4381,7 @@ components:
         tiles: {type: integer, description: Tiles that would change.}
         placements: {type: integer, description: Placements that would be reverted on the tiles that change.}
         hidden: {type: integer, description: "Placements that would leave the public past, even if no tile changes. For an undo, those that would return."}
+        size: {$ref: "#/components/schemas/RemovalSize"}
         off_palette: {type: integer, description: "For a stamp, the tiles that get the nearest colour instead of their own."}
         stays_protected: {type: boolean, description: The job undoes a stamp in a protected area. An undo changes no settings.}
         events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}

@@ -557,17 +557,17 @@ export type Raid = {
     /** @description Who made the placement. */
     readonly user: string;
     readonly colour: number;
-    /** @description The most likely one first. They may overlap. */
+    /** @description The most likely one first. They may overlap. For a report or a placement, there is at least one. */
     readonly crowds: readonly Crowd[];
     /** @description The node could not check the networks of all painters in time. */
     readonly incomplete: boolean;
 };
 export type Crowd = {
     /**
-     * @description What the people share: the colour at that spot, the spot in any colour, or the network.
+     * @description What the people share: the colour at that spot, the spot in any colour, or the network. The kind painter has only the one who made the placement.
      * @enum {string}
      */
-    readonly kind: "colour" | "spot" | "network";
+    readonly kind: "painter" | "colour" | "spot" | "network";
     readonly rect: Rect;
     /** @description Roll them back from this time. */
     readonly since_ms: number;
@@ -575,6 +575,8 @@ export type Crowd = {
     readonly people: readonly Painter[];
     /** @description The crowd has more people than are listed. */
     readonly more: boolean;
+    /** @description For a network, how many of its people are left out, because they have reported the tile or repaired the picture. */
+    readonly spared?: number;
     /** @description For a network, how many people have painted on the board since then. Otherwise 0. */
     readonly painters: number;
     readonly group?: PainterGroup;
@@ -673,6 +675,18 @@ export type Removal = {
     readonly state: "running" | "done" | "undoing" | "undone";
     readonly undone_by?: string;
 };
+export type RemovalSize = {
+    /** @description It hits more than a third of the active painters, or of the art. */
+    readonly large: boolean;
+    /** @description The active painters whom it would ban or roll back. */
+    readonly painters: number;
+    /** @description Everybody who has painted in the last 10 minutes. */
+    readonly active_painters: number;
+    /** @description Tiles that would change. */
+    readonly tiles: number;
+    /** @description Tiles of the board that are not blank now. It is at least tiles. */
+    readonly art_tiles: number;
+};
 export type RemovalPlan = {
     readonly removal: Removal;
     /** @description Moderators and hosts among the users. A removal leaves them alone. */
@@ -682,6 +696,7 @@ export type RemovalPlan = {
     /** @description Placements that would leave the public past. For an undo, those that would return. */
     readonly hidden: number;
     readonly groups?: GroupChanges;
+    readonly size?: RemovalSize;
     /** @description Set if a network is really a proxy, and the removal would close it or has three of its users. The values are those of PainterGroup. */
     readonly proxy?: string;
     /** @description In a preview, the finished events that would change or are left out. */
@@ -943,6 +958,7 @@ export type RollbackPlan = {
     readonly placements: number;
     /** @description Placements that would leave the public past, even if no tile changes. For an undo, those that would return. */
     readonly hidden?: number;
+    readonly size?: RemovalSize;
     /** @description For a stamp, the tiles that get the nearest colour instead of their own. */
     readonly off_palette?: number;
     /** @description The job undoes a stamp in a protected area. An undo changes no settings. */
