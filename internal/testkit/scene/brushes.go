@@ -47,14 +47,15 @@ func Writing(area board.Rect, colour board.Colour) Picture {
 	})
 }
 
-// missing returns the dots that the board does not show.
+// missing returns the dots that the board does not show. The next call overwrites them.
 func (p Picture) missing(s *Stage) []Dot {
-	var dots []Dot
+	dots := s.dots[:0]
 	for _, dot := range p {
 		if s.Colour(dot.Tile) != dot.Colour {
 			dots = append(dots, dot)
 		}
 	}
+	s.dots = dots
 	return dots
 }
 

@@ -44,6 +44,8 @@ type Stage struct {
 
 	steps   []step
 	shown   map[board.Point]placement
+	colours []board.Colour // row by row; brushes read it very often
+	dots    []Dot          // the buffer of Picture.missing
 	people  int
 	outcome Outcome
 }
@@ -81,6 +83,7 @@ type Report struct {
 func (sc Scene) Play(seed uint64) Outcome {
 	bounds := board.Rect{Width: sc.Width, Height: sc.Height}
 	s := &Stage{Random: rand.New(rand.NewPCG(seed, 0)), Bounds: bounds, shown: map[board.Point]placement{}}
+	s.colours = make([]board.Colour, sc.Width*sc.Height)
 	s.outcome = Outcome{Bounds: bounds, Networks: map[board.UserID]string{}, AttackedMs: map[board.UserID]int64{}}
 	sc.Script(s)
 	slices.SortStableFunc(s.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
@@ -136,6 +139,7 @@ func (s *Stage) place(person Person, atMs int64, brush Brush, isAttack bool) {
 	change := board.TileChange{Tile: tile, User: person.ID, AtMs: atMs, Colour: colour, Before: below.Colour}
 	change.Covers = isPainted && below.User != person.ID && below.Colour != colour
 	s.shown[tile] = placement{change, isAttack}
+	s.colours[tile.Y*s.Bounds.Width+tile.X] = colour
 	s.outcome.Changes = append(s.outcome.Changes, change)
 	if _, known := s.outcome.AttackedMs[person.ID]; isAttack && !known {
 		s.outcome.AttackedMs[person.ID] = atMs
@@ -144,7 +148,10 @@ func (s *Stage) place(person Person, atMs int64, brush Brush, isAttack bool) {
 
 // Colour returns the colour that a tile has now. Brushes call it.
 func (s *Stage) Colour(tile board.Point) board.Colour {
-	return s.shown[tile].Colour
+	if !s.Bounds.Contains(tile) {
+		return Blank
+	}
+	return s.colours[tile.Y*s.Bounds.Width+tile.X]
 }
 
 // Report lets somebody report a random tile that shows an attack at a time. The host opens the report after a delay.
