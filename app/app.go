@@ -131,6 +131,6 @@ func (s *Services) peopleConfig(cfg *Config) people.Config {
 func (s *Services) newModeration(cfg *Config) *moderation.Service {
 	return moderation.New(moderation.Config{
 		People: s.People, Networks: s.Networks, Groups: s.Groups,
-		Operator: cfg.Operator, Settings: cfg.Reader.Settings, Log: cfg.Log,
+		Operator: cfg.Operator, Board: cfg.Reader, Tiles: cfg.Reader, Settings: cfg.Reader.Settings, Log: cfg.Log,
 	})
 }

@@ -53,6 +53,9 @@ func (s *Service) PlanRollback(ctx context.Context, r RollbackRequest) (board.Ro
 		return board.RollbackPlan{}, err
 	}
 	plan, err := s.cfg.Operator.PlanRollback(ctx, r.Job)
+	if err == nil && r.Job.Undoes == "" {
+		plan.Size, err = s.sizeOf(ctx, plan.Job, plan.Tiles)
+	}
 	plan.Events = append(leftOut, plan.Events...)
 	plan.StaysProtected = undoesStamp && slices.ContainsFunc(s.cfg.Settings().Protected, plan.Job.Rect.Overlaps)
 	return plan, SearchError(ctx, err)

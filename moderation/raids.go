@@ -21,6 +21,8 @@ const (
 type Changes interface {
 	// Changes returns the public placements in a valid rectangle and a period, in time order.
 	Changes(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error)
+	// ChangesBefore is like Changes, but also returns what one removal has hidden.
+	ChangesBefore(ctx context.Context, removal string, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error)
 	// RecentChanges returns those of the last minutes, on the whole board.
 	RecentChanges(ctx context.Context, nowMs int64) (board.RecentChanges, error)
 }
@@ -42,12 +44,13 @@ type Raid struct {
 
 // The kinds of a Crowd say what its people share.
 const (
+	CrowdPainter = "painter" // nothing: it has only the lead's painter
 	CrowdColour  = "colour"  // the spot and the colour
 	CrowdSpot    = "spot"    // the spot, in any colour
 	CrowdNetwork = "network" // the network, anywhere on the board
 )
 
-// Crowd is several people who may be one raid.
+// Crowd is the people who may be one raid.
 type Crowd struct {
 	Kind    string          `json:"kind"`
 	Rect    board.Rect      `json:"rect"`
@@ -56,62 +59,82 @@ type Crowd struct {
 	More    bool            `json:"more"` // it has more people than one removal takes
 
 	// Only the crowd of a network has these. Painters counts everybody who has painted since SinceMs.
+	// Spared counts the reporters and those who have repaired the picture, who are not among People.
 	Painters int                 `json:"painters"`
+	Spared   int                 `json:"spared,omitempty"`
 	Group    *board.PainterGroup `json:"group,omitempty"`
 }
 
-// FindRaid returns the people who have painted like a placement, and those from its painter's network. It changes nothing.
+// FindRaid returns the painter of a placement, those who have done the same thing, and those from the painter's network.
+// It changes nothing.
 func (s *Service) FindRaid(ctx context.Context, from Lead) (Raid, error) {
-	lead, err := s.findLead(ctx, from)
+	lead, reporters, err := s.findLead(ctx, from)
 	if err != nil {
 		return Raid{}, err
 	}
-	const side = 2*raidReachTiles + 1
-	reach := board.Rect{X: lead.Tile.X - raidReachTiles, Y: lead.Tile.Y - raidReachTiles, Width: side, Height: side}
-	changes, err := s.cfg.Operator.Changes(ctx, reach.Intersect(board.Everywhere()), lead.AtMs-raidReachMs, lead.AtMs+raidReachMs)
+	changes, err := s.cfg.Operator.Changes(ctx, reachOf(lead.Tile), lead.AtMs-raidReachMs, lead.AtMs+raidReachMs)
 	if err != nil {
 		return Raid{}, err
 	}
 	if !slices.Contains(changes, lead) {
 		return Raid{}, refusef("somebody has just rolled back tiles here. Try again")
 	}
-	raid := Raid{User: lead.User, Colour: lead.Colour}
-	for _, kind := range []string{CrowdColour, CrowdSpot} {
-		crowd, err := s.describeCrowd(ctx, kind, crowdAround(lead, changes, kind == CrowdColour), changes)
+	network, complete := s.networkCrowd(ctx, lead)
+	known := evidence{lead: lead, changes: changes, reporters: reporters}
+	for _, p := range network.People {
+		known.network = append(known.network, p.ID)
+	}
+	raid := Raid{User: lead.User, Colour: lead.Colour, Incomplete: !complete}
+	for _, suggested := range suggest(known) {
+		var crowd Crowd
+		if suggested.kind == CrowdNetwork {
+			crowd = s.narrowNetwork(network, suggested.users)
+		} else {
+			crowd, err = s.describeCrowd(ctx, suggested, changes)
+		}
 		if err != nil {
 			return Raid{}, err
 		}
 		raid.Crowds = append(raid.Crowds, crowd)
 	}
-	network, complete := s.networkCrowd(ctx, lead)
-	raid.Crowds, raid.Incomplete = rankCrowds(raid.Crowds[0], raid.Crowds[1], network), !complete
 	return raid, nil
 }
 
-// findLead returns the placement that a Lead names, if it is still public.
-func (s *Service) findLead(ctx context.Context, lead Lead) (board.TileChange, error) {
+// reachOf returns the area in which to look for the people who have painted like a placement on a tile.
+func reachOf(tile board.Point) board.Rect {
+	const side = 2*raidReachTiles + 1
+	reach := board.Rect{X: tile.X - raidReachTiles, Y: tile.Y - raidReachTiles, Width: side, Height: side}
+	return reach.Intersect(board.Everywhere())
+}
+
+// findLead returns the placement that a Lead names, if it is still public, and those who have reported it.
+func (s *Service) findLead(ctx context.Context, lead Lead) (_ board.TileChange, reporters []board.UserID, _ error) {
 	matches := func(c board.TileChange) bool { return c.AtMs == lead.AtMs }
 	if lead.Report != "" {
 		reports := s.cfg.People.Reports()
 		i := slices.IndexFunc(reports, func(r board.Report) bool { return r.ID == lead.Report && r.Group == "" })
 		if i < 0 {
-			return board.TileChange{}, refusef("there is no report %.40q about a tile", lead.Report)
+			return board.TileChange{}, nil, refusef("there is no report %.40q about a tile", lead.Report)
 		}
-		lead.Tile, lead.AtMs = board.Point{X: reports[i].X, Y: reports[i].Y}, reports[i].AtMs
-		matches = func(c board.TileChange) bool { return c.User == reports[i].User }
+		report := reports[i]
+		lead.Tile, lead.AtMs = board.Point{X: report.X, Y: report.Y}, report.AtMs
+		matches = func(c board.TileChange) bool { return c.User == report.User }
+		reporters = append([]board.UserID{report.Reporter}, report.Reporters.Users()...)
 	}
 	changes, err := s.cfg.Operator.Changes(ctx, board.Rect{X: lead.Tile.X, Y: lead.Tile.Y, Width: 1, Height: 1}, 0, lead.AtMs)
 	if err != nil {
-		return board.TileChange{}, err
+		return board.TileChange{}, nil, err
 	}
-	if changes = keep(changes, matches); len(changes) == 0 {
-		return board.TileChange{}, refusef("this placement is no longer on the board. It may have been rolled back or cleared")
+	changes = keep(changes, matches)
+	if len(changes) == 0 {
+		return board.TileChange{}, nil, refusef("this placement is no longer on the board. It may have been rolled back or cleared")
 	}
-	return changes[len(changes)-1], nil
+	return changes[len(changes)-1], reporters, nil
 }
 
 // describeCrowd sums up a crowd's placements by painter. all has every change around them.
-func (s *Service) describeCrowd(ctx context.Context, kind string, hits, all []board.TileChange) (_ Crowd, err error) {
+func (s *Service) describeCrowd(ctx context.Context, suggested suggestion, all []board.TileChange) (_ Crowd, err error) {
+	kind, hits := suggested.kind, suggested.hits
 	shown := map[board.Point]board.TileChange{}
 	for _, c := range all {
 		shown[c.Tile] = c
@@ -135,7 +158,7 @@ func (s *Service) describeCrowd(ctx context.Context, kind string, hits, all []bo
 }
 
 // networkCrowd returns the painters from the network of the lead's painter, except those who are rolled back completely.
-// The crowd is empty if that network is not known.
+// The crowd is empty if that network is not known. Its Group has no sums yet.
 func (s *Service) networkCrowd(ctx context.Context, lead board.TileChange) (_ Crowd, complete bool) {
 	ctx, cancel := context.WithTimeout(ctx, networkSearchTimeout)
 	defer cancel()
@@ -151,43 +174,24 @@ func (s *Service) networkCrowd(ctx context.Context, lead board.TileChange) (_ Cr
 	if err != nil || len(crowd.People) == 0 {
 		return Crowd{}, false
 	}
-	members := make([]*board.Painter, len(crowd.People))
-	for i := range members {
-		members[i] = &crowd.People[i]
-	}
-	crowd.Group, crowd.Painters, crowd.More = new(s.sumUp(members)), found.Painters, found.More
+	crowd.Group, crowd.Painters, crowd.More = &board.PainterGroup{}, found.Painters, found.More
 	crowd.Group.ClosedUntilMs, err = s.cfg.Networks.ClosedUntil(ctx, painter.Network)
 	return crowd, err == nil && found.Examined == found.Painters
 }
 
-// rankCrowds puts the most likely crowd first. It leaves out single people, and crowds that repeat another one.
-func rankCrowds(colour, spot, network Crowd) []Crowd {
-	crowds := []Crowd{colour, spot, network}
-	if 4*len(colour.People) < 3*len(spot.People) { // the raid has several colours
-		crowds = []Crowd{spot, colour, network}
-	}
-	// At a party, everybody shares one network. So it comes first only if it is much the same as the crowd at the spot.
-	if 2*sharedPeople(crowds[0], network) >= max(len(crowds[0].People), len(network.People)) {
-		crowds = []Crowd{network, crowds[0], crowds[1]}
-	}
-	first := crowds[0]
-	return slices.DeleteFunc(crowds, func(c Crowd) bool {
-		isSame := len(c.People) == len(first.People) && sharedPeople(first, c) == len(c.People)
-		addsNobody := c.Kind == CrowdSpot && sharedPeople(colour, c) == len(c.People)
-		return len(c.People) < 2 || c.Kind != first.Kind && (isSame || addsNobody)
-	})
-}
-
-// sharedPeople counts the people who are in both crowds.
-func sharedPeople(a, b Crowd) (count int) {
-	inA := map[board.UserID]bool{}
-	for _, p := range a.People {
-		inA[p.User] = true
-	}
-	for _, p := range b.People {
-		if inA[p.User] {
-			count++
+// narrowNetwork returns the crowd of a network with only some of its people, and sums them up.
+func (s *Service) narrowNetwork(network Crowd, users []board.UserID) Crowd {
+	crowd, isChosen := network, setOf(users)
+	crowd.People = nil
+	var members []*board.Painter
+	for _, p := range network.People {
+		if isChosen[p.ID] {
+			crowd.People = append(crowd.People, p)
+			members = append(members, &p)
 		}
 	}
-	return count
+	crowd.Spared = len(network.People) - len(crowd.People)
+	crowd.Group = new(s.sumUp(members))
+	crowd.Group.ClosedUntilMs = network.Group.ClosedUntilMs
+	return crowd
 }

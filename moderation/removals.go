@@ -57,6 +57,12 @@ func (s *Service) PlanRemoval(ctx context.Context, r RemovalRequest) (RemovalPla
 		return RemovalPlan{}, err
 	}
 	plan.Events = append(eventsLeftOut, plan.Events...)
+	if len(jobs) > 0 {
+		plan.Size, err = s.sizeOf(ctx, jobs[0], plan.Tiles)
+	}
+	if err != nil {
+		return RemovalPlan{}, err
+	}
 	groups, err := s.planGroups(ctx, &action)
 	return RemovalPlan{
 		Removal: describeParts([]board.BulkAction{action}), LeftOut: staff, Jobs: plan, Groups: groups,

@@ -5,7 +5,7 @@
 // A method named Plan... is a dry run, and stores nothing. The error of a refusal wraps board.ErrRefused.
 //
 // Begin with Service.Ban in bans.go. Then follow a removal: removals.go stores it, and bulk.go carries it out.
-// raids.go and activity.go suggest whom to remove, with the rules in waves.go.
+// raids.go suggests whom to remove. Its rules begin in suggest.go.
 package moderation
 
 import (
@@ -32,6 +32,8 @@ type Operator interface {
 type Config struct {
 	People   *people.Service
 	Operator Operator
+	Board    Board
+	Tiles    TileHistories
 	Networks Networks
 	Groups   *groups.Service
 	Settings func() board.SettingsRecord // the newest settings that the node knows

@@ -170,7 +170,7 @@ func TestBurstsLeaveOutTheVictimsOfARaid(t *testing.T) {
 	for _, removed := range [][]board.Colour{{}, {6}, {15}, {6, 15}} {
 		isRemoved := func(c board.TileChange) bool { return isKind("raider")(c) && slices.Contains(removed, c.Colour) }
 		public := slices.DeleteFunc(slices.Clone(changes), isRemoved)
-		got := findBursts(public, keep(changes, isRemoved), sceneBoard, nil)
+		got := findBursts(public, keep(changes, isRemoved), sceneBoard, nil, covers)
 		if slices.ContainsFunc(got, func(b Burst) bool { return b.SinceMs < 300_000 }) {
 			t.Errorf("without the colours %v, the bursts %+v have the artists", removed, got)
 		}
@@ -180,59 +180,31 @@ func TestBurstsLeaveOutTheVictimsOfARaid(t *testing.T) {
 	}
 }
 
-// The overview must point at the people who have just come, and stay quiet about an ordinary evening.
+// A burst must point at the people who have just covered a picture, and not at a class or an ordinary evening.
 func TestBursts(t *testing.T) {
 	recent := func(s *scene) []board.TileChange {
 		return keep(s.play(), func(c board.TileChange) bool { return c.AtMs >= 600_000 })
 	}
 	s := newScene(1)
-	if got := findBursts(recent(s), nil, sceneBoard, nil); len(got) != 0 {
+	if got := findBursts(recent(s), nil, sceneBoard, nil, covers); len(got) != 0 {
 		t.Errorf("guests who paint anywhere give the bursts %+v", got)
 	}
 	classroom, isNew := board.Rect{X: 98, Y: 98, Width: 6, Height: 5}, map[board.UserID]bool{}
 	for i := range 120 {
-		s.add("raider", i, s.tileIn(flagRect), black, 900_000+i*100)
+		s.add("raider", i, s.tileIn(flagRect), 9, 900_000+i*100)
+		if i%3 == 0 {
+			isNew[s.changes[len(s.changes)-1].User] = true
+		}
 	}
 	for i := range 30 {
 		s.add("pupil", i, tileOf(classroom, i), 5, 1_000_000+i*300)
 		isNew[s.changes[len(s.changes)-1].User] = true
 	}
-	got := findBursts(recent(s), nil, sceneBoard, isNew)
-	if len(got) != 2 {
-		t.Fatalf("got %+v, want the class and the raid", got)
+	got := findBursts(recent(s), nil, sceneBoard, isNew, covers)
+	if len(got) != 1 {
+		t.Fatalf("got %+v, want only the raid", got)
 	}
-	if want := (Burst{Rect: classroom, SinceMs: 1_000_000, Names: 30, NewNames: 30, Placement: "102,99,1003000"}); got[0] != want {
-		t.Errorf("the newest burst is %+v, want %+v", got[0], want)
-	}
-	if raid := got[1]; raid.Names < 110 || raid.Names > 125 || raid.NewNames != 0 || !raid.Rect.Overlaps(flagRect) {
-		t.Errorf("the other burst is %+v, want about 120 old names on the flag", raid)
-	}
-}
-
-// The desk stresses the first crowd, so that must not be all guests of a party, or a small part of the raid.
-func TestMostLikelyCrowdComesFirst(t *testing.T) {
-	crowd := func(kind string, size int) Crowd {
-		c := Crowd{Kind: kind}
-		for i := range size {
-			c.People = append(c.People, board.Painter{User: board.UserID(fmt.Sprint(i))})
-		}
-		return c
-	}
-	for sizes, want := range map[[3]int][]string{
-		{120, 100, 1}:   {CrowdColour},
-		{160, 160, 200}: {CrowdNetwork, CrowdColour},
-		{30, 30, 30}:    {CrowdNetwork},
-		{10, 12, 150}:   {CrowdColour, CrowdSpot, CrowdNetwork},
-		{30, 45, 10}:    {CrowdSpot, CrowdColour, CrowdNetwork},
-		{8, 60, 0}:      {CrowdSpot, CrowdColour},
-		{1, 1, 1}:       nil,
-	} {
-		var got []string
-		for _, c := range rankCrowds(crowd(CrowdColour, sizes[0]), crowd(CrowdSpot, sizes[1]), crowd(CrowdNetwork, sizes[2])) {
-			got = append(got, c.Kind)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("crowds of %v people give %v, want %v", sizes, got, want)
-		}
+	if raid := got[0]; raid.Names < 110 || raid.Names > 125 || raid.NewNames != 40 || !raid.Rect.Overlaps(flagRect) {
+		t.Errorf("the burst is %+v, want about 120 names on the flag, 40 of them new", raid)
 	}
 }

@@ -110,7 +110,7 @@ func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 	if deps.Moderation == nil {
 		deps.Moderation = moderation.New(moderation.Config{
 			People: registry, Operator: deps.Admin.(operations), Networks: deps.Networks,
-			Groups: deps.Groups, Settings: deps.Board.Settings, Log: deps.Log,
+			Board: deps.Board, Tiles: deps.History, Groups: deps.Groups, Settings: deps.Board.Settings, Log: deps.Log,
 		})
 	}
 	s, err := New(cfg, deps)

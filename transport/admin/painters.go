@@ -61,20 +61,24 @@ func (a *API) getPainters(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, painters)
 }
 
-// getRaid answers GET /raid with the people who may belong to the painter of a reported placement, or of a burst.
+// getRaid answers GET /raid with the people who may belong to the painter of a placement, or to the users of a removal.
 func (a *API) getRaid(w http.ResponseWriter, r *http.Request) error {
 	ctx, values := r.Context(), r.URL.Query()
-	var lead moderation.Lead
+	lead, removal := moderation.Lead{Report: values.Get("report")}, values.Get("removal")
 	_, err := fmt.Sscanf(values.Get("placement"), "%d,%d,%d\n", &lead.Tile.X, &lead.Tile.Y, &lead.AtMs)
-	if lead.Report = values.Get("report"); lead.Report == "" && (err != nil || !board.Everywhere().Contains(lead.Tile)) {
-		return problem.New(problem.BadRequest, "send report=ID, or placement=X,Y,TIME with the time in Unix milliseconds")
+	if lead.Report == "" && removal == "" && (err != nil || !board.Everywhere().Contains(lead.Tile)) {
+		return problem.New(problem.BadRequest, "send report=ID, removal=ID, or placement=X,Y,TIME with the time in Unix milliseconds")
 	}
 	var raid moderation.Raid
 	if err := a.search(ctx, func() (err error) {
-		raid, err = a.deps.Moderation.FindRaid(ctx, lead)
+		if removal != "" {
+			raid, err = a.deps.Moderation.FindRemaining(ctx, removal)
+		} else {
+			raid, err = a.deps.Moderation.FindRaid(ctx, lead)
+		}
 		return err
 	}); err != nil {
-		return err
+		return removalProblem(err)
 	}
 	a.replaceIDs(ctx, func(n naming.Namer) {
 		n.User(&raid.User)

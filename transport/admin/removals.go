@@ -162,7 +162,7 @@ func (a *API) writeRemovalPlan(w http.ResponseWriter, r *http.Request, plan mode
 	return httpjson.Write(w, http.StatusOK, board.RemovalPlan{
 		Removal: withNames(r.Context(), a, naming.Namer.Removal, plan.Removal),
 		LeftOut: listWithNames(r.Context(), a, naming.Namer.User, plan.LeftOut),
-		Hidden:  plan.Jobs.Hidden, Groups: plan.Groups, Proxy: plan.Proxy, Preview: preview,
+		Hidden:  plan.Jobs.Hidden, Groups: plan.Groups, Proxy: plan.Proxy, Size: plan.Jobs.Size, Preview: preview,
 	})
 }
 

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -31,6 +32,18 @@ func (o *Operator) Changes(ctx context.Context, rect board.Rect, sinceMs, untilM
 	if err != nil {
 		return nil, fmt.Errorf("actors: %w", err)
 	}
+	return history.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+}
+
+// ChangesBefore is like Changes, but leaves out the jobs of one removal. That removal must not be undone.
+func (o *Operator) ChangesBefore(
+	ctx context.Context, removal string, rect board.Rect, sinceMs, untilMs int64,
+) ([]board.TileChange, error) {
+	jobs, err := store.ReadJobs(ctx, o.node.Store)
+	if err != nil {
+		return nil, fmt.Errorf("actors: %w", err)
+	}
+	jobs = slices.DeleteFunc(jobs, func(job store.Job) bool { return job.Bulk == removal })
 	return history.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
 }
 

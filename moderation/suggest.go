@@ -1,0 +1,177 @@
+package moderation
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// This file decides which crowds to suggest, and in which order. It does no I/O.
+// scenes_test.go judges it by simulated events.
+
+const (
+	// networkShareMin is the share of a network's people that must have taken part for the network to come first.
+	networkShareMin = 0.9
+	// oneColourShareMin is the share of its placements that a raid in one colour has in that colour.
+	oneColourShareMin = 0.85
+	// sprayTidyMax is the highest share of tidy placements of somebody who sprays the board.
+	sprayTidyMax = 0.35
+)
+
+// evidence is what is known about a placement, the lead.
+type evidence struct {
+	lead      board.TileChange
+	changes   []board.TileChange // all those around the lead, in time order
+	reporters []board.UserID
+	network   []board.UserID // everybody who has painted from the network of the lead's painter
+}
+
+// suggestion is a Crowd whose people have not been looked up yet.
+type suggestion struct {
+	kind  string
+	users []board.UserID
+	hits  []board.TileChange // what they have done, in time order; nil for a network
+}
+
+// suggestHits returns the crowd of those who have made some placements. The list must not be empty.
+func suggestHits(hits []board.TileChange) suggestion {
+	s := suggestion{kind: CrowdSpot, hits: hits}
+	for _, first := range firstOfEach(hits) {
+		s.users = append(s.users, first.User)
+	}
+	if len(s.users) == 1 {
+		s.kind = CrowdPainter
+	} else if share(hits, hasColour(hits[0].Colour)) == 1 {
+		s.kind = CrowdColour
+	}
+	return s
+}
+
+// suggest returns at least one crowd, the most likely one first. Each has the lead's painter.
+// None has a reporter, or somebody who has repaired the picture and has not taken part.
+func suggest(e evidence) []suggestion {
+	painter := e.lead.User
+	spared := setOf(e.reporters)
+	delete(spared, painter)
+	isSuspect := func(c board.TileChange) bool { return !spared[c.User] }
+
+	uses := usesOf(e.changes)
+	inColour, atSpot := e.candidates(uses)
+	best := suggestHits(keep(e.sameThing(inColour, atSpot, uses), isSuspect))
+
+	tookPart := setOf(best.users)
+	for _, user := range e.sprayersOnNetwork(best.hits[0].AtMs, uses) {
+		tookPart[user] = true
+	}
+	for user := range repairersOf(best.hits, e.changes) {
+		spared[user] = spared[user] || !tookPart[user]
+	}
+
+	network := suggestion{kind: CrowdNetwork}
+	network.users = slices.DeleteFunc(slices.Clone(e.network), func(user board.UserID) bool { return spared[user] })
+	all := []suggestion{
+		best,
+		suggestHits(keep(inColour, isSuspect)),
+		suggestHits(keep(atSpot, isSuspect)),
+		suggestHits(byUser(best.hits)[painter]),
+		network,
+	}
+	if isMostlyIn(e.network, tookPart) && isMostlyIn(best.users, setOf(e.network)) && len(network.users) > 1 {
+		all = slices.Insert(all, 0, network)
+	}
+	return withoutRepeats(all, painter)
+}
+
+// candidates returns the placements of the crowds around the lead: in its colour, and in any colour.
+// The lead may lie at the edge of a raid, in space or in time. So the search starts again from two more placements.
+func (e evidence) candidates(uses colourUses) (inColour, atSpot []board.TileChange) {
+	inColour = crowdAround(e.lead, e.changes, true)
+	atSpot = crowdAround(e.lead, e.changes, false)
+	alike := likePainter(e.lead, inColour, uses)
+	paintersFirst, middle := byUser(alike)[e.lead.User][0], alike[len(alike)/2]
+	for _, start := range Distinct([]board.TileChange{e.lead, paintersFirst, middle})[1:] {
+		inColour = e.union(inColour, crowdAround(start, e.changes, true))
+		atSpot = e.union(atSpot, crowdAround(start, e.changes, false))
+	}
+	return inColour, atSpot
+}
+
+// union returns the changes of two lists, in time order.
+func (e evidence) union(a, b []board.TileChange) []board.TileChange {
+	isIn := map[board.TileChange]bool{}
+	for _, c := range slices.Concat(a, b) {
+		isIn[c] = true
+	}
+	return keep(e.changes, func(c board.TileChange) bool { return isIn[c] })
+}
+
+// sameThing returns the placements of the lead's painter, and of the candidates who have done the same thing.
+func (e evidence) sameThing(inColour, atSpot []board.TileChange, uses colourUses) []board.TileChange {
+	hits := likePainter(e.lead, atSpot, uses)
+	if isOneTileEach(e.lead, atSpot) || isScribbleInOwnColours(e.lead, atSpot) {
+		hits = atSpot
+	}
+	if share(hits, hasColour(e.lead.Colour)) >= oneColourShareMin || e.hasReporter(hits) {
+		hits = likePainter(e.lead, inColour, uses)
+	}
+	if e.hasReporter(hits) {
+		return sinceColour(e.lead, hits)
+	}
+	return withoutNeighbours(e.lead, hits)
+}
+
+// hasReporter reports whether the first reporter has made several of some placements. They are then no raid.
+func (e evidence) hasReporter(hits []board.TileChange) bool {
+	return len(e.reporters) > 0 && len(byUser(hits)[e.reporters[0]]) >= habitPlacementsMin
+}
+
+// sprayersOnNetwork returns the people of the network who scatter tiles like the lead's painter, if that painter does.
+// Such people may have no spot in common.
+func (e evidence) sprayersOnNetwork(sinceMs int64, uses colourUses) []board.UserID {
+	of := byUser(keep(e.changes, func(c board.TileChange) bool { return c.AtMs >= sinceMs }))
+	sprays := func(user board.UserID) bool {
+		return len(of[user]) > 0 && share(of[user], uses.isTidy) <= sprayTidyMax
+	}
+	if len(of[e.lead.User]) < habitPlacementsMin || !sprays(e.lead.User) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(e.network), func(user board.UserID) bool { return !sprays(user) })
+}
+
+// withoutRepeats leaves out a crowd if an earlier one has its kind or its people, or if it lacks the painter.
+func withoutRepeats(all []suggestion, painter board.UserID) []suggestion {
+	var kept []suggestion
+	for _, s := range all {
+		members := setOf(s.users)
+		repeats := slices.ContainsFunc(kept, func(earlier suggestion) bool {
+			return earlier.kind == s.kind || len(earlier.users) == len(s.users) && countIn(earlier.users, members) == len(s.users)
+		})
+		isAlone := len(s.users) == 1 && s.kind != CrowdPainter
+		if members[painter] && !repeats && !isAlone {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}
+
+func setOf(users []board.UserID) map[board.UserID]bool {
+	set := map[board.UserID]bool{}
+	for _, user := range users {
+		set[user] = true
+	}
+	return set
+}
+
+func countIn(users []board.UserID, set map[board.UserID]bool) int {
+	count := 0
+	for _, user := range users {
+		if set[user] {
+			count++
+		}
+	}
+	return count
+}
+
+func isMostlyIn(users []board.UserID, set map[board.UserID]bool) bool {
+	return float64(countIn(users, set)) >= networkShareMin*float64(len(users))
+}
