@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -69,6 +70,7 @@ func (c *removeCommand) Run(ctx context.Context, root *Command, s *terminal.Stre
 }
 
 func (c *removeCommand) printPlan(w *tabwriter.Writer, p board.RemovalPlan) {
+	printIfLarge(w, p.Size)
 	r := &p.Removal
 	users, placements := terminal.FormatCount(r.Names, "user"), terminal.FormatCount(p.Hidden, "placement")
 	if c.Undo != "" {
@@ -100,7 +102,26 @@ func (c *removeCommand) printPlan(w *tabwriter.Writer, p board.RemovalPlan) {
 	}
 	printEventEffects(w, p.Events)
 	printPicture(w, c.PNG, p.Picture, p.Shrink)
-	fmt.Fprintln(w, "Nothing was changed: add --yes to do it.")
+	printNextStep(w, p.Size, "do it")
+}
+
+// printIfLarge begins the preview of a large removal or rollback with a warning.
+func printIfLarge(w io.Writer, size board.RemovalSize) {
+	if !size.Large {
+		return
+	}
+	fmt.Fprintf(w, "Warning: this hits a large part of the board: %d of %s, and %d of %s.\n",
+		size.Painters, terminal.FormatCount(size.ActivePainters, "active painter"),
+		size.Tiles, terminal.FormatCount(size.ArtTiles, "painted tile"))
+}
+
+// printNextStep ends a preview. It does not recommend --yes for a large one.
+func printNextStep(w io.Writer, size board.RemovalSize, action string) {
+	if size.Large {
+		fmt.Fprintln(w, "Nothing was changed. This may hit honest players, so look at the picture before you add --yes.")
+		return
+	}
+	fmt.Fprintf(w, "Nothing was changed: add --yes to %s.\n", action)
 }
 
 // request builds the request from the flags.

@@ -50,6 +50,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 		plan, err := a.PlanRollback(ctx, request)
 		return plan, errors.Join(err, savePicture(c.PNG, plan.PNG))
 	}, func(w *tabwriter.Writer, p client.RollbackPlan) {
+		printIfLarge(w, p.Size)
 		if p.StaysProtected {
 			fmt.Fprintln(w, "The area stays protected. To change that, see placed ctl settings set --help.")
 		}
@@ -66,7 +67,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *Command, s *terminal.St
 		fmt.Fprintf(w, "%s would %s the public past.\n", terminal.FormatCount(p.Hidden, "placement"), verb)
 		printEventEffects(w, p.Events)
 		printPicture(w, c.PNG, p.Picture, p.Shrink)
-		fmt.Fprintln(w, "Nothing was changed: add --yes to run the rollback.")
+		printNextStep(w, p.Size, "run the rollback")
 	})
 }
 
