@@ -15,6 +15,10 @@ import (
 // staffPastTimeout bounds a request for an unfiltered past board at the desk.
 const staffPastTimeout = 30 * time.Second
 
+// spotSideMax is the longest side, in tiles, of an area that the staff still gets while memory is short.
+// Its picture takes less than 200 KiB. Larger areas get "busy" then.
+const spotSideMax = 256
+
 // UnfilteredPast shows the staff what really happened.
 type UnfilteredPast interface {
 	// UnfilteredBoardAt visits the painted chunks of the board at a time, in an area and maybe around it. It includes what was rolled back.
@@ -64,15 +68,17 @@ func (s *Server) readUnfiltered(r *http.Request, format pastboard.Format) (out s
 
 // encodeUnfiltered returns a view of the board at a time, with the size and the palette of that time.
 func (s *Server) encodeUnfiltered(ctx context.Context, atMs int64, view picture.View, format pastboard.Format) (out slowResponse, _ error) {
-	if err := s.checkMemory(); err != nil {
-		return out, err
-	}
 	settings, err := s.deps.Past.SettingsAt(ctx, atMs)
 	if err != nil {
 		return out, err
 	}
 	if view, err = format.ViewWithin(view, &settings); err != nil {
 		return out, err
+	}
+	if max(view.Rect.Width, view.Rect.Height) > spotSideMax {
+		if err := s.checkMemory(); err != nil {
+			return out, err
+		}
 	}
 	canvas := picture.NewCanvas(view)
 	if _, err := s.deps.Past.UnfilteredBoardAt(ctx, atMs, view.Rect, canvas.Add); err != nil {

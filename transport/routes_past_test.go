@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/problem"
@@ -130,6 +131,21 @@ func TestPastWaitsWhileMemoryIsShort(t *testing.T) {
 	wantProblem(t, "a past board", h.do("GET", pastPath+"?at_ms=5000", ""), 503, "busy")
 	wantProblem(t, "a heat map", h.do("GET", "/api/v1/heat.png", ""), 503, "busy")
 	wantStatus(t, "the live board", h.do("GET", "/api/v1/board.png", ""), 200)
+}
+
+// Moderation continues while memory is short, and a moderator cannot judge a report without its picture.
+func TestReportsKeepTheirPictureWhileMemoryIsShort(t *testing.T) {
+	h := startReal(t, func(c *Config) { c.Memory = 1 }, nil)
+	h.paint("troll", 99, 99)
+	moderator := bearerHeader(h.withRole("Mo", board.RoleModerator))
+	get := func(rect string) response {
+		path := fmt.Sprintf("/api/v1/desk/past/board.png?at_ms=%d%s", time.Now().UnixMilli(), rect)
+		return h.do("GET", path, "", moderator)
+	}
+	wantStatus(t, "a reported spot", get("&rect=90,90,21,21"), 200)
+	wantStatus(t, "the largest spot", get("&rect=0,0,256,256"), 200)
+	wantProblem(t, "a longer area", get("&rect=0,0,257,1"), 503, "busy")
+	wantProblem(t, "the whole board", get(""), 503, "busy")
 }
 
 func TestSlowCacheKeepsWithinItsBytes(t *testing.T) {
