@@ -86,7 +86,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Networks = networks.Open(ctx, networks.Config{
 		Store: cfg.Store, SessionKey: cfg.SessionKey, CachedPlayers: cfg.Memory.CachedPlayers(), Workers: s.Workers, Log: cfg.Log,
 	})
-	s.Groups = s.openGroups(&cfg)
+	s.Groups = groups.Open(s.groupsConfig(&cfg))
 	s.Rankings = s.startRankings(&cfg)
 	s.Past = past.New(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
 	s.Archive = site.NewLibrary(cfg.ArchiveDir, cfg.Reader.Epoch(), cfg.Store, s.Past, s.People, siteGroups{s.Groups, cfg.Reader.Settings})

@@ -10,17 +10,17 @@ import (
 	"github.com/placed-board/placed/people/groups"
 )
 
-// openGroups opens the groups of players. Every node keeps a copy of the groups.
+// groupsConfig configures the groups of players. Every node keeps a copy of the groups.
 // Reservations give a group's followers different tiles to paint, so only the node that runs the jobs keeps them.
-func (s *Services) openGroups(cfg *Config) *groups.Service {
+func (s *Services) groupsConfig(cfg *Config) groups.Config {
 	var reservations groups.Reservations
 	reserve := func(_ context.Context, request board.ReserveRequest) (board.Reservation, error) {
 		return reservations.Reserve(request, time.Now().UnixMilli()), nil
 	}
-	return groups.Open(groups.Config{
+	return groups.Config{
 		Store: cfg.Store, Owner: cfg.Owner, People: s.People, Workers: s.Workers, Log: cfg.Log,
 		Reserve: onJobsNode(cfg, "reserve", reserve), Event: history.NewCurrentEvent(cfg.Store, cfg.Reader.Settings),
-	})
+	}
 }
 
 // siteGroups implements site.Groups. While groups are turned off, the pages of finished events show no works.

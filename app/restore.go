@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
@@ -77,7 +78,9 @@ func applyModeration(ctx context.Context, from store.Store, cfg *Config, c *back
 	defer s.People.Close()
 	s.Networks = networks.Open(ctx, networks.Config{Store: cfg.Store, Workers: s.Workers, Log: cfg.Log})
 	defer s.Networks.Close()
-	s.Groups = s.openGroups(cfg)
+	groupsConfig := s.groupsConfig(cfg)
+	groupsConfig.Restoring = true
+	s.Groups = groups.Open(groupsConfig)
 	defer s.Groups.Close()
 
 	if c.Groups, err = s.Groups.CarryDecisions(ctx, from); err != nil {

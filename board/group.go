@@ -67,7 +67,7 @@ type ListedGroup struct {
 	Percent   int       `json:"percent"`            // the share of its tiles that have the right colour
 }
 
-// NoFounder comes first in Group.Editors from when the founder leaves until an editor takes over.
+// NoFounder comes first in Group.Editors from when the founder leaves or is removed until an editor takes over.
 const NoFounder UserID = ""
 
 // GroupVersion names one version of a group. The zero value stands for no group.
@@ -122,6 +122,7 @@ const (
 	GroupRestored        GroupDecisionKind = "restore_group"
 	GroupRenamed         GroupDecisionKind = "rename_group"
 	GroupTemplateDeleted GroupDecisionKind = "delete_template"
+	GroupHandedOver      GroupDecisionKind = "hand_over_group"
 )
 
 // GroupDecision records what the staff did about a group.
@@ -132,8 +133,9 @@ type GroupDecision struct {
 	Template string // the ID of the deleted template
 	Title    string // its title
 	By, Why  string
-	AtMs     int64 // Unix milliseconds
-	InForce  bool  // it is a removal that has not been undone
+	AtMs     int64  // Unix milliseconds
+	InForce  bool   // it is a removal that has not been undone
+	Founder  UserID // to whom the group is handed over
 }
 
 // GroupRemoval records that the staff has removed a group.

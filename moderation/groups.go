@@ -3,15 +3,23 @@ package moderation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/internal/names"
 )
 
-// DecideOnGroup removes, restores or renames a group of players, or deletes one of its templates.
+// DecideOnGroup removes, restores, renames or hands over a group of players, or deletes one of its templates.
 // It also settles the reports about what is gone.
 func (s *Service) DecideOnGroup(ctx context.Context, d board.GroupDecision) error {
+	if d.Kind == board.GroupHandedOver {
+		if err := s.checkMayLead(ctx, d.Founder); err != nil {
+			return err
+		}
+	}
 	if err := s.cfg.Groups.Decide(ctx, d); err != nil {
 		return err
 	}
@@ -24,6 +32,25 @@ func (s *Service) DecideOnGroup(ctx context.Context, d board.GroupDecision) erro
 		}
 	}
 	return nil
+}
+
+// checkMayLead returns an error that wraps board.ErrRefused if a player could not edit a group.
+func (s *Service) checkMayLead(ctx context.Context, user board.UserID) error {
+	if s.cfg.People.ErasedAtMs(user) != 0 {
+		return fmt.Errorf("%w: that player was erased. Choose somebody else", board.ErrRefused)
+	}
+	name, err := s.cfg.People.NameOf(ctx, user)
+	if err != nil {
+		return err
+	}
+	if names.IsGenerated(name.Short()) {
+		return fmt.Errorf("%w: a founder needs a name. Ask the player to choose one", board.ErrRefused)
+	}
+	ban, err := s.banOf(ctx, user)
+	if err == nil && ban.UntilMs > time.Now().UnixMilli() {
+		return fmt.Errorf("%w: %q is banned. Lift the ban, or choose somebody else", board.ErrRefused, name)
+	}
+	return err
 }
 
 // settleDecidedReports settles the reports that DecideOnGroup has missed, because it was interrupted or a removal hid them.
@@ -98,6 +125,9 @@ func (s *Service) countGroupDecisions(ctx context.Context, undo *board.BulkActio
 	}
 	count := 0
 	for _, d := range s.cfg.Groups.Decisions() {
+		if d.Kind == board.GroupHandedOver {
+			continue // it stays, because the new founder may have changed the group since
+		}
 		if d.By == string(undo.Moderator) && d.AtMs >= undo.SinceMs && !s.cfg.People.Reversed(d.By, d.AtMs) {
 			count++
 		}

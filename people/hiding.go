@@ -13,6 +13,13 @@ func (s *Service) RemovedAfterUndo(removal string, user board.UserID, madeAtMs i
 	return s.anyHidingAction(user, func(a *hidingAction) bool { return a.ID != removal && a.removes(madeAtMs) })
 }
 
+// RemovedSince reports whether a removal in effect has concerned a user at or after a time, whatever its period.
+func (s *Service) RemovedSince(user board.UserID, sinceMs int64) bool {
+	return s.anyHidingAction(user, func(a *hidingAction) bool {
+		return a.Kind == board.BulkRemoval && !a.undone && sinceMs <= a.endMs
+	})
+}
+
 // Reversed reports whether the undo of a moderator reverses their decision about a group.
 func (s *Service) Reversed(by string, decidedAtMs int64) bool {
 	return s.anyHidingAction(board.UserID(by), func(a *hidingAction) bool { return !a.undone && a.Reverses("", by, decidedAtMs) })
@@ -22,7 +29,7 @@ func (s *Service) anyHidingAction(user board.UserID, f func(*hidingAction) bool)
 	return read(s, func(reg *Registry) bool { return slices.ContainsFunc(reg.bulk.removed.byUser[user], f) })
 }
 
-// HidingChanges returns a number that grows whenever Removed or Reversed may answer differently for one of the authors.
+// HidingChanges returns a number that grows whenever the methods above may answer differently for one of the authors.
 // It depends only on the journal, so all nodes agree on it.
 func (s *Service) HidingChanges(authors []board.UserID) uint64 {
 	return read(s, func(reg *Registry) (sum uint64) {

@@ -34,7 +34,7 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals) (coun
 		if known[e.Attempt] {
 			continue
 		}
-		err := s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return e, st.checkCarried(e) })
+		err := s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return st.decideCarried(e) })
 		if err == nil {
 			count++
 		} else if !errors.Is(err, errNotConcerned) {
@@ -46,14 +46,17 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals) (coun
 
 var errNotConcerned = errors.New("the decision does not concern this board")
 
-// checkCarried returns errNotConcerned if another board's decision is about a group that is missing or removed here.
+// decideCarried returns another board's decision, or errNotConcerned if its group is missing or removed here.
 // Version 0.3.0 takes any event about a removed group for damage.
-func (st *state) checkCarried(e *event) error {
+func (st *state) decideCarried(e *event) (*event, error) {
 	g := st.all[e.Group]
 	if g == nil || e.Kind != kindRestored && g.view.removal.value && g.removals.newest().value {
-		return errNotConcerned
+		return nil, errNotConcerned
 	}
-	return nil
+	if e.HandedBy != "" { // the other editors are those of this board
+		e.Editors = g.withRoomFor(e.User).editorsLedBy(e.User)
+	}
+	return e, nil
 }
 
 // readDecisions returns the events that the staff has made. After an error it returns those read so far.
@@ -66,7 +69,7 @@ func readDecisions(ctx context.Context, st store.Journals) (decisions []*event, 
 		if err != nil {
 			return decisions, fmt.Errorf("groups: read: %w", err)
 		}
-		if e.By != "" {
+		if e.staff() != "" {
 			decisions = append(decisions, &e)
 		}
 	}

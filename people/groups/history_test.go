@@ -11,12 +11,18 @@ import (
 // fakeModeration hides all that some authors have made since a time.
 type fakeModeration struct {
 	sinceMs map[board.UserID]int64
+	endMs   int64 // of the removals. It matters only to RemovedSince
 	changes uint64
 }
 
 func (m *fakeModeration) Removed(user board.UserID, madeAtMs int64) bool {
 	sinceMs, hidden := m.sinceMs[user]
 	return hidden && madeAtMs >= sinceMs
+}
+
+func (m *fakeModeration) RemovedSince(user board.UserID, sinceMs int64) bool {
+	_, removed := m.sinceMs[user]
+	return removed && sinceMs <= m.endMs
 }
 
 func (m *fakeModeration) Reversed(by string, atMs int64) bool {

@@ -110,12 +110,12 @@ func (s *Service) List(ctx context.Context, keep func(*board.Group) bool) ([]boa
 func (s *Service) Members(id board.GroupID, editor board.UserID, keep func(board.UserID) bool) []board.UserID {
 	return read(s, func(st *state) (members []board.UserID) {
 		g := st.groups[id]
-		if g == nil || !slices.Contains(g.editors, editor) {
+		if g == nil || !g.active.isEditor(editor) {
 			return nil
 		}
-		members = slices.DeleteFunc(slices.Clone(g.editors), func(user board.UserID) bool { return !keep(user) })
+		members = slices.DeleteFunc(slices.Clone(g.active.editors), func(user board.UserID) bool { return !keep(user) })
 		for user := range g.followers {
-			if keep(user) && !slices.Contains(g.editors, user) {
+			if keep(user) && !g.active.isEditor(user) {
 				members = append(members, user)
 			}
 		}

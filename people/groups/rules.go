@@ -59,7 +59,7 @@ func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
 	switch g := st.groups[id]; {
 	case g == nil:
 		return nil, board.ErrNoGroup
-	case !slices.Contains(g.editors, user):
+	case !g.active.isEditor(user):
 		return nil, fmt.Errorf("%w: only the group's editors can change it. Ask its founder", board.ErrNotAllowed)
 	case st.full():
 		return nil, errJournalFull
@@ -72,14 +72,10 @@ func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
 // them, and thereby agrees to take over. Banned players cannot edit, so no group passes to one.
 func (st *state) owned(id board.GroupID, user board.UserID) (*group, error) {
 	g, err := st.editable(id, user)
-	if err == nil && !g.mayLead(user) {
+	if err == nil && !g.active.mayLead(user) {
 		return nil, errNotFounder
 	}
 	return g, err
-}
-
-func (g *group) mayLead(user board.UserID) bool {
-	return g.isFounder(user) || !g.led && slices.Contains(g.editors, user)
 }
 
 var errNotFounder = fmt.Errorf("%w: only the group's founder can do that", board.ErrNotAllowed)
@@ -105,7 +101,7 @@ func nameKeys(name board.Name) []string {
 // foundedBy returns the groups whose founder a user is.
 func (st *state) foundedBy(user board.UserID) (founded []*group) {
 	for _, g := range st.groups {
-		if g.isFounder(user) {
+		if g.active.isFounder(user) {
 			founded = append(founded, g)
 		}
 	}
@@ -153,46 +149,47 @@ func (st *state) decideListed(id board.GroupID, user board.UserID, listed bool) 
 func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event, error) {
 	g, err := st.editable(id, user)
 	switch {
-	case err != nil || g.isFounder(user):
+	case err != nil || g.active.isFounder(user):
 		return nil, err
-	case g.led:
+	case g.active.led:
 		return nil, fmt.Errorf("%w: the group has a founder", board.ErrNotAllowed)
 	}
-	return &event{Kind: kindEditors, Group: id, User: user, Editors: g.editorsLedBy(user)}, nil
+	return &event{Kind: kindEditors, Group: id, User: user, Editors: g.stored.editorsLedBy(user)}, nil
 }
 
 // decideAddEditor takes only followers, so that nobody's name appears on a group that they have never seen.
 func (st *state) decideAddEditor(id board.GroupID, user, editor board.UserID) (*event, error) {
 	g, err := st.owned(id, user)
 	switch {
-	case err != nil || slices.Contains(g.editors, editor):
+	case err != nil || g.active.isEditor(editor):
 		return nil, err
 	case st.following[editor] != g:
 		return nil, refused("no follower of the group has that name. Ask the player to follow it first")
-	case len(g.editors) >= board.GroupEditorsMax:
+	case len(g.active.editors) >= board.GroupEditorsMax:
 		return nil, refused("a group has at most %d editors. Remove one first", board.GroupEditorsMax)
 	}
-	return &event{Kind: kindEditors, Group: id, User: user, Editors: append(g.editorsLedBy(user), editor)}, nil
+	others := without(g.withRoomFor(editor).editorsLedBy(user), editor)
+	return &event{Kind: kindEditors, Group: id, User: user, Editors: append(others, editor), Appointed: editor}, nil
 }
 
 func (st *state) decideRemoveEditor(id board.GroupID, user, editor board.UserID) (*event, error) {
 	g, err := st.editable(id, user)
 	switch {
-	case err != nil || !slices.Contains(g.editors, editor):
+	case err != nil || !g.active.isEditor(editor):
 		return nil, err
-	case user != editor && !g.mayLead(user):
+	case user != editor && !g.active.mayLead(user):
 		return nil, errNotFounder
-	case len(g.editors) == 1:
+	case len(g.active.editors) == 1:
 		return nil, refused("you are the group's only editor. Add another one first, or dissolve the group")
 	}
-	return &event{Kind: kindEditors, Group: id, User: user, Editors: without(g.editorsLedBy(user), editor)}, nil
+	return &event{Kind: kindEditors, Group: id, User: user, Editors: without(g.stored.editorsLedBy(user), editor)}, nil
 }
 
 func (st *state) decideDissolve(id board.GroupID, user board.UserID) (*event, error) {
 	switch g := st.groups[id]; {
 	case g == nil:
 		return nil, board.ErrNoGroup
-	case !g.mayLead(user):
+	case !g.active.mayLead(user):
 		return nil, errNotFounder
 	}
 	return &event{Kind: kindRemoved, Group: id}, nil

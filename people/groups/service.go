@@ -37,6 +37,7 @@ type People interface {
 // Moderation says what removals and undos hide. people.Service describes the methods, which read only memory.
 type Moderation interface {
 	Removed(user board.UserID, madeAtMs int64) bool
+	RemovedSince(user board.UserID, sinceMs int64) bool
 	Reversed(by string, decidedAtMs int64) bool
 	HidingChanges(authors []board.UserID) uint64
 	HidingRevision() uint64
@@ -54,6 +55,9 @@ type Config struct {
 	Reserve func(context.Context, board.ReserveRequest) (board.Reservation, error)
 	// Workers runs the background work. If it is nil, the service uses a group of its own.
 	Workers *worker.Group
+	// Restoring leaves erasures to the node's next start, and starts no background work. An erasure could otherwise
+	// dissolve a group before CarryDecisions has handed it over.
+	Restoring bool
 }
 
 // Service keeps the groups for one node. Its methods are safe for concurrent use. The journal's goroutine makes all changes, in order.
@@ -83,6 +87,10 @@ func Open(cfg Config) *Service {
 		UrgentMax: queueMax, OrdinaryMax: queueMax, Encode: encode, Apply: s.apply,
 	})
 	s.journal.Start()
+	if cfg.Restoring {
+		s.stopWorkers = func() {}
+		return s
+	}
 	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(
 		worker.Worker{Name: "groups", Round: s.poll, Every: journal.PollEvery, Outage: "cannot bring the groups up to date"},
 		worker.Worker{Name: "follows", Round: s.batchFollows, Outage: "players cannot follow groups"},

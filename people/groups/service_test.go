@@ -28,6 +28,7 @@ type fixedPeople struct {
 func (p fixedPeople) UseFeature(context.Context, feature.Feature) error { return p.waiting }
 func (p fixedPeople) Erased() []board.UserID                            { return p.erased }
 func (fixedPeople) Removed(board.UserID, int64) bool                    { return false }
+func (fixedPeople) RemovedSince(board.UserID, int64) bool               { return false }
 func (fixedPeople) Reversed(string, int64) bool                         { return false }
 func (fixedPeople) HidingChanges([]board.UserID) uint64                 { return 0 }
 func (fixedPeople) HidingRevision() uint64                              { return 0 }

@@ -10,12 +10,13 @@ import (
 	"github.com/placed-board/placed/people/internal/journal"
 )
 
-// This file has what the staff does and sees. Each decision is one event with By. None is refused because the journal is full.
+// This file has what the staff does and sees. Each decision is one event with By or HandedBy.
+// None is refused because the journal is full.
 
 // decisionKinds has the kinds of events that the staff makes.
 var decisionKinds = map[kind]board.GroupDecisionKind{
 	kindRemoved: board.GroupRemoved, kindRestored: board.GroupRestored,
-	kindRenamed: board.GroupRenamed, kindDeleted: board.GroupTemplateDeleted,
+	kindRenamed: board.GroupRenamed, kindDeleted: board.GroupTemplateDeleted, kindEditors: board.GroupHandedOver,
 }
 
 // decision is an entry of the moderators' log.
@@ -29,12 +30,13 @@ func decisionOf(e *event, g *group) decision {
 	name := g.names.newest()
 	return decision{edit: g.edits, namedBy: name.player(), GroupDecision: board.GroupDecision{
 		Kind: decisionKinds[e.Kind], Group: g.ID, Name: name.value,
-		Template: e.Template.ID, Title: e.Template.Title, By: e.By, Why: e.Why, AtMs: e.AtMs,
+		Template: e.Template.ID, Title: e.Template.Title, Founder: e.Appointed,
+		By: e.staff(), Why: e.Why, AtMs: e.AtMs,
 	}}
 }
 
-// Decide stores a decision of the staff. d has Kind, Group, By and Why. A rename also has Name, and a deletion Template.
-// Repeating a rename or a restore changes nothing.
+// Decide stores a decision of the staff. d has Kind, Group, By and Why. A rename also has Name, a deletion Template,
+// and a handover Founder. Repeating a rename, a restore or a handover changes nothing.
 func (s *Service) Decide(ctx context.Context, d board.GroupDecision) error {
 	decide := func(st *state) (*event, error) { return st.decideForStaff(d) }
 	if d.Kind == board.GroupRestored {
@@ -65,6 +67,8 @@ func (st *state) decideForStaff(d board.GroupDecision) (*event, error) {
 		}
 		e.Kind, e.Name = kindRenamed, d.Name
 		return e, st.checkName(d.Name, g.ID)
+	case board.GroupHandedOver:
+		return st.decideHandOver(g, d)
 	case board.GroupTemplateDeleted:
 		i := g.templateIndex(d.Template)
 		if i < 0 {

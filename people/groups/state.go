@@ -17,7 +17,7 @@ type kind string
 const (
 	kindFounded  kind = "founded"  // User, Name
 	kindRenamed  kind = "renamed"  // User or By, Name
-	kindEditors  kind = "editors"  // User, Editors
+	kindEditors  kind = "editors"  // User, Editors, and perhaps Appointed and HandedBy
 	kindListed   kind = "listed"   // User, Listed. It needs feature.ListedGroups
 	kindUpload   kind = "upload"   // Bytes: a picture is about to be stored
 	kindTemplate kind = "template" // User, Template, Base
@@ -45,23 +45,34 @@ type event struct {
 	Follows  map[board.UserID]board.GroupID `json:"follows,omitempty"` // "" leaves
 	By       string                         `json:"by,omitempty"`
 	Why      string                         `json:"why,omitempty"`
+
+	// Appointed is the editor whose place begins with this event, even if they have had one that a removal has ended.
+	Appointed board.UserID `json:"appointed,omitempty"`
+	// HandedBy is the member of staff who has made User the founder. It is not By, so that releases up to 0.4.0 read
+	// the event as User's own takeover, which has the same result.
+	HandedBy string `json:"handed_by,omitempty"`
 }
+
+// staff returns the member of staff who has made the event, or "".
+func (e *event) staff() string { return cmp.Or(e.By, e.HandedBy) }
 
 // group is a group that was not dissolved.
 type group struct {
-	// Group and view are what readers see; state.refresh derives them from the other fields.
+	// Group, view and active are what readers see; state.refresh derives them from the other fields.
 	// Their slices are replaced and never changed, so readers may keep them.
 	board.Group
-	view view
+	view   view
+	active team // without removed players
 
-	edits     uint64         // how many events have changed it. Group.Version also counts what moderation has changed
-	editors   []board.UserID // the founder first, if there is one
-	led       bool           // false from when the founder leaves until an editor takes over
+	stored        team // as the journal has it
+	editorSinceMs map[board.UserID]int64
+
+	edits     uint64 // how many events have changed it. Group.Version also counts what moderation has changed
 	names     history[board.Name]
 	templates []*templateHistory
 	listings  history[bool]
 	removals  history[bool]
-	authors   []board.UserID // everybody who has ever made one of these revisions, sorted
+	authors   []board.UserID // everybody who has ever been an editor or made one of these revisions, sorted
 
 	foundedMs    int64
 	followers    map[board.UserID]struct{} // they stay while the group is not shown
@@ -115,8 +126,9 @@ func newState(moderation Moderation) *state {
 func (st *state) apply(e *event) error {
 	switch e.Kind {
 	case kindFounded:
-		g := &group{edits: 1, editors: []board.UserID{e.User}, led: true, foundedMs: e.AtMs, followers: map[board.UserID]struct{}{}}
+		g := &group{edits: 1, foundedMs: e.AtMs, followers: map[board.UserID]struct{}{}}
 		g.ID, st.all[e.Group] = e.Group, g
+		g.setEditors(e, []board.UserID{e.User})
 		g.names.add(g.markOf(e), e.Name)
 		st.refresh(g)
 		st.follow(e.User, g)
@@ -147,15 +159,12 @@ func (st *state) applyToGroup(e *event) error {
 		return nil // followers have nothing to fetch
 	case kindRenamed:
 		g.names.add(g.markOf(e), e.Name)
-		g.promoteIfNoFounder(e.User)
+		g.promote(e.User)
 	case kindListed:
 		g.listings.add(g.markOf(e), e.Listed)
-		g.promoteIfNoFounder(e.User)
+		g.promote(e.User)
 	case kindEditors:
-		// Nobody becomes the founder through somebody else's change. In 0.3.0, only the founder could add an editor.
-		takesOver := e.Editors[0] == e.User || e.User == "" && len(e.Editors) > len(g.editors)
-		g.led = takesOver || g.isFounder(e.Editors[0])
-		g.editors = e.Editors
+		g.setEditors(e, e.Editors)
 	case kindTemplate:
 		g.putTemplate(e, g.markOf(e))
 	case kindDeleted:
@@ -169,7 +178,7 @@ func (st *state) applyToGroup(e *event) error {
 	default:
 		return fmt.Errorf("%w: an event of the unknown kind %q", store.ErrFormat, e.Kind)
 	}
-	if e.By != "" {
+	if e.staff() != "" {
 		st.decisions = append(st.decisions, decisionOf(e, g))
 	}
 	g.edits++
@@ -177,17 +186,9 @@ func (st *state) applyToGroup(e *event) error {
 	return nil
 }
 
-// promoteIfNoFounder makes an editor the founder, if the group has none.
-// It is called for changes that only a founder can have made.
-func (g *group) promoteIfNoFounder(user board.UserID) {
-	if !g.led && slices.Contains(g.editors, user) {
-		g.editors, g.led = g.editorsLedBy(user), true
-	}
-}
-
 // markOf returns who made an event, and adds them to the group's authors.
 func (g *group) markOf(e *event) mark {
-	m, authors := mark{atMs: e.AtMs, edit: g.edits}, g.editors
+	m, authors := mark{atMs: e.AtMs, edit: g.edits}, g.stored.editors
 	if user := cmp.Or(e.User, board.UserID(e.By)); user != "" {
 		authors = []board.UserID{user}
 	}
@@ -195,11 +196,15 @@ func (g *group) markOf(e *event) mark {
 		m.players = authors
 	}
 	for _, user := range authors {
-		if i, found := slices.BinarySearch(g.authors, user); !found {
-			g.authors = slices.Insert(g.authors, i, user)
-		}
+		g.addAuthor(user)
 	}
 	return m
+}
+
+func (g *group) addAuthor(user board.UserID) {
+	if i, found := slices.BinarySearch(g.authors, user); !found {
+		g.authors = slices.Insert(g.authors, i, user)
+	}
 }
 
 // judge returns what moderation hides now.
@@ -218,10 +223,8 @@ func (st *state) refresh(g *group) {
 	g.Version = st.versionNow(g) // first, so that the content is never older than its version
 	g.view = g.viewBy(st.judge())
 	g.view.shown = g.view.shown && !st.gone[g.ID]
-	g.Name, g.Listed, g.Editors, g.Templates = g.view.name.value, g.view.listed, g.editors, nil
-	if !g.led {
-		g.Editors = slices.Concat([]board.UserID{board.NoFounder}, g.editors)
-	}
+	g.active = st.activeTeam(g)
+	g.Name, g.Listed, g.Editors, g.Templates = g.view.name.value, g.view.listed, g.active.list(), nil
 	for _, t := range g.view.templates {
 		g.Templates = append(g.Templates, t.Template)
 	}
@@ -296,14 +299,13 @@ func (st *state) erase(user board.UserID, atMs int64) {
 		if !g.knows(user) {
 			continue
 		}
-		g.led = g.led && !g.isFounder(user)
-		g.editors = without(g.editors, user)
+		g.stored = team{editors: without(g.stored.editors, user), led: g.stored.led && !g.stored.isFounder(user)}
 		for i := range g.names {
 			if g.names[i].player() == user {
 				g.names[i].value = neutralName(g.ID)
 			}
 		}
-		if len(g.editors) == 0 {
+		if len(g.stored.editors) == 0 {
 			st.dissolve(g, atMs)
 		}
 		g.edits++
@@ -329,14 +331,7 @@ func (st *state) knows(user board.UserID) bool {
 // knows reports whether a user is among the group's editors, or has chosen one of its names.
 func (g *group) knows(user board.UserID) bool {
 	chose := func(r revision[board.Name]) bool { return r.player() == user && r.value != neutralName(g.ID) }
-	return slices.Contains(g.editors, user) || slices.ContainsFunc(g.names, chose)
-}
-
-func (g *group) isFounder(user board.UserID) bool { return g.led && g.editors[0] == user }
-
-// editorsLedBy returns the editors with one of them in the founder's place.
-func (g *group) editorsLedBy(user board.UserID) []board.UserID {
-	return slices.Insert(without(g.editors, user), 0, user)
+	return g.stored.isEditor(user) || slices.ContainsFunc(g.names, chose)
 }
 
 // templateIndex returns the position of a template, or -1.
