@@ -1,7 +1,6 @@
 package people
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -95,6 +94,9 @@ func (s *Service) ReplaceLink(ctx context.Context, c board.PersonChange) (board.
 
 // newLink returns the event that replaces a person's entry by one with newID. If oldID is not empty, their entry must be valid and have it.
 func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event, error) {
+	if isExternal(reg.signIn) && reg.lockedOut[p.user] {
+		return reg.letBackIn(p.user, newID), nil
+	}
 	old := reg.describe(p, reg.entryOf(p))
 	expired := old.Expired(nowMs) || !reg.validInMode(&old)
 	switch {
@@ -104,6 +106,8 @@ func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event
 		return nil, board.ErrEntryRevoked
 	case old.ID == "":
 		return nil, fmt.Errorf("%w: %q has no link. Make an invite with that name", board.ErrRefused, old.FullName())
+	case names.IsGenerated(old.Name):
+		return nil, fmt.Errorf("%w: this player is anonymous, and has no link. They can join again", board.ErrRefused)
 	case expired && (oldID != "" || isExternal(reg.signIn)):
 		return nil, fmt.Errorf("%w: the link of %q has expired. Ask a host for a new one", board.ErrRefused, old.FullName())
 	case expired: // the new link is an invite without an end. The role has ended with the old one
@@ -115,44 +119,6 @@ func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event
 		Kind: kindNewLink, IDs: []string{newID}, Users: []board.UserID{p.user}, Modes: []string{old.SignIn},
 		Role: old.Role, ExpiresMs: old.ExpiresMs, SinceMs: old.AtMs, WaitMs: old.WaitMs,
 	}, nil
-}
-
-// Revoke revokes all of the named entries or none, and returns those that were not revoked before.
-func (s *Service) Revoke(ctx context.Context, idsOrNames []string, by, why string) ([]board.NameEntry, error) {
-	if err := s.refresh(ctx, s.submit); err != nil {
-		return nil, err
-	}
-	entries := make([]*board.NameEntry, len(idsOrNames))
-	if err := forEach(len(entries), func(i int) (err error) {
-		entries[i], err = s.findEntry(ctx, idsOrNames[i])
-		return err
-	}); err != nil {
-		return nil, err
-	}
-	var ids []string
-	err := s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) {
-		e := reg.about(kindRevoked, reg.notRevoked(entries)...)
-		e.AtMs, e.By, e.Why = nowMs, by, why
-		if ids = e.IDs; len(ids) == 0 {
-			return nil, nil
-		}
-		return e, nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	return s.described(ctx, ids), nil
-}
-
-// notRevoked returns the entries that are not revoked now, each once.
-func (reg *Registry) notRevoked(entries []*board.NameEntry) (left []*board.NameEntry) {
-	for _, entry := range entries {
-		repeated := slices.ContainsFunc(left, func(other *board.NameEntry) bool { return other.ID == entry.ID })
-		if cmp.Or(reg.byID[entry.ID], entry).RevokedMs == 0 && !repeated {
-			left = append(left, entry)
-		}
-	}
-	return left
 }
 
 // findEntry returns the entry that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter.

@@ -41,6 +41,7 @@ func (reg *Registry) describe(p person, entry *board.NameEntry) board.NameEntry 
 	if p.claim != nil && p.claim.Link == out.ID {
 		out.AtMs, out.UsedMs, out.WaitMs = p.claim.AtMs, p.claim.UsedMs, p.claim.WaitMs
 	}
+	out.AtMs = cmp.Or(out.AtMs, out.RevokedMs) // a sign-out has made the entry
 	return out
 }
 

@@ -33,6 +33,7 @@ type Registry struct {
 	beganAsRow     map[string]bool                   // the IDs of entries that a claim has made, and whose times are in its row
 	linkReplaced   map[board.UserID]bool             // users who have got a new link
 	takenOver      map[board.UserID]bool             // those whose new link went to another person. Their accounts no longer sign them in
+	lockedOut      map[board.UserID]bool             // see sign_out.go
 	names          journalNames
 
 	room    string // the seed of the room code, which is a shared password for new players
@@ -55,7 +56,7 @@ func newRegistry() *Registry {
 		passwordHashes: map[string]string{}, linkReplaced: map[board.UserID]bool{}, takenOver: map[board.UserID]bool{}, names: newJournalNames(),
 		reports: reports{sentMs: map[board.UserID][]int64{}}, bans: banHistory{byUser: map[board.UserID][]banRecord{}},
 		bulk: bulkActions{byTime: map[int64]*board.BulkAction{}}, beganAsRow: map[string]bool{},
-		corrections: map[string]board.EventCorrection{},
+		corrections: map[string]board.EventCorrection{}, lockedOut: map[board.UserID]bool{},
 	}
 	reg.reports.removed = reg.removed
 	return reg
@@ -116,6 +117,12 @@ func (reg *Registry) applyTo(e *event, i int) (signedOut board.UserID) {
 		entry.Role = e.Role
 	case kindRevoked:
 		entry.RevokedMs, signedOut = e.AtMs, entry.User
+	}
+	switch {
+	case e.Kind == kindRevoked && isExternal(e.SignIn):
+		reg.lockedOut[entry.User] = true
+	case e.overridesOwner():
+		delete(reg.lockedOut, entry.User)
 	}
 	entry.HadRole = entry.HadRole || entry.Role != board.RoleNone
 	entry.WasHost = entry.WasHost || entry.Role == board.RoleHost

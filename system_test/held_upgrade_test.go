@@ -62,7 +62,9 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 
 	b.upgrade("--hold-level", heldRelease)
 	features := b.waitingFeatures()
-	b.awaitWaiting(slices.Collect(maps.Keys(features))) // from now on, they wait for the hold and not for older nodes
+	// The last one needs a board with another sign-in mode. TestSignOutsWaitForOlderNodes tries it.
+	waiting := append(slices.Collect(maps.Keys(features)), "sign-outs of jwt and proxy users")
+	b.awaitWaiting(waiting) // from now on, they wait for the hold and not for older nodes
 	for name, try := range features {
 		if refusal := try(); !strings.Contains(refusal, "upgrade") {
 			t.Errorf("%s must say that they wait, got %q", name, refusal)
@@ -79,7 +81,7 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 	b.first.verify()
 
 	b.upgrade()
-	b.awaitWaiting(slices.Collect(maps.Keys(features)))
+	b.awaitWaiting(waiting)
 	b.first.ctl(nil, "upgrade", "finish", "--yes")
 	b.awaitWaiting(nil)
 	for name, try := range features {
@@ -88,7 +90,7 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 		}
 	}
 	for _, n := range nodes {
-		n.awaitLog("oldest_release=0.4.0")
+		n.awaitLog("oldest_release=0.5.0")
 	}
 	b.first.stop()
 	b.first.binary = earlier

@@ -28,6 +28,8 @@ var (
 	NextEvents     = add(1, "next events")
 	Groups         = add(1, "groups")
 	SavedTurns     = add(1, "saved turns")
+	// SignOuts waits because 0.2.0 cannot read the revocation of somebody who has no link.
+	SignOuts = add(1, "sign-outs of players without a link")
 
 	GroupUndos = add(2, "undos of the staff's decisions about groups")
 	// ListedGroups waits because an older node would stop reading the journal of groups.
@@ -42,6 +44,9 @@ var (
 	EventCorrections = add(2, "corrections of finished events")
 	// RollbacksAcrossEvents waits because an older node would not start such a job, although it reads one correctly.
 	RollbacksAcrossEvents = addFeature(Feature{Name: "rollbacks across events", Level: 2, storesNothingNew: true})
+
+	// ExternalSignOuts waits because an older node would let these users in.
+	ExternalSignOuts = add(3, "sign-outs of jwt and proxy users")
 )
 
 var all []Feature

@@ -17,6 +17,7 @@ var releases = []Release{
 	{"0.2.0", 0},
 	{"0.3.0", 1},
 	{"0.4.0", 2},
+	{"0.5.0", 3},
 }
 
 // OldestRelease returns the number of the oldest release that can open a board of that level.
