@@ -562,11 +562,12 @@ paths:
       summary: Sign in with a chosen name
       description: >-
         A request with a form body gets a response in the 2017 format (api-2017.md).
-        An anonymous visitor keeps their tiles, cooldown and ban.
+        An anonymous visitor keeps their tiles and cooldown.
         A name with an owner needs the owner's token or the form field passwd.
         A program, which sends no Origin, also gets a name without a password again at the address where it claimed it.
         Everybody else gets 409 name_taken, as do names that look like it.
         A newcomer from a closed network gets 403 network.
+        A banned player who asks for a new name gets 403 banned.
       parameters:
         - {$ref: "#/components/parameters/Room"}
         - {$ref: "#/components/parameters/Captcha"}
@@ -1073,7 +1074,7 @@ paths:
     post:
       tags: [groups]
       operationId: postGroupFounder
-      summary: Take over a group whose founder has left (an editor)
+      summary: Take over a group whose founder has left or was removed (an editor)
       description: >-
         403 forbidden if somebody else is the founder. An editor also takes over by any change that only a founder may make.
       security: [{cookie: []}, {token: []}]
@@ -1448,7 +1449,10 @@ paths:
       tags: [operators]
       operationId: adminPostNewLink
       summary: Replace a player's link
-      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked or has expired.
+      description: >-
+        The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old
+        link was revoked or has expired. With auth jwt and proxy, it lets a player in again whom /invites/revoke has
+        signed out, and the answer has no link.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -1639,8 +1643,11 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostInvitesRevoke
-      summary: Revoke invites atomically
-      description: Their users' sessions end, on every node within a second. 404 if one does not exist.
+      summary: Revoke invites and sign players out, atomically
+      description: >-
+        Their users' sessions end, on every node within a second. 404 if one does not exist.
+        A name may also be that of a player without a link, whom the board has seen: an anonymous one, or a user of
+        auth jwt or proxy. The latter stay out until /people/link lets them in.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -2148,6 +2155,25 @@ paths:
       responses:
         "204": {description: The group is renamed.}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/groups/{group}/founder:
+    servers: [{url: "http://localhost:8081"}]
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    put:
+      tags: [operators]
+      operationId: adminPutGroupFounder
+      summary: Hand a group over to another founder
+      description: >-
+        The player must edit or follow the group, have a name, and not be banned; otherwise 409 refused.
+        The previous founder stays an editor, if the group has room. A repeat changes nothing.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/GroupHandOver"}}
+      responses:
+        "204": {description: The player is the founder.}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/groups/{group}/templates/{template}:
     servers: [{url: "http://localhost:8081"}]
     parameters:
@@ -2553,7 +2579,8 @@ paths:
       tags: [desk]
       operationId: deskPostNewLink
       summary: Replace a player's link (host)
-      description: The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked or has expired.
+      description: >-
+        The old link, its tokens and its password end. The player keeps name and tiles, and their role unless the old link was revoked or has expired. With auth jwt and proxy, it lets a player in again whom /invites/revoke has signed out, and the answer has no link.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -2729,8 +2756,9 @@ paths:
     post:
       tags: [desk]
       operationId: deskPostInvitesRevoke
-      summary: Revoke invites atomically (host)
-      description: Their users' sessions end, on every node within a second. 404 if one does not exist.
+      summary: Revoke invites and sign players out, atomically (host)
+      description: >-
+        Their users' sessions end, on every node within a second. 404 if one does not exist. A name may also be that of a player without a link, whom the board has seen: an anonymous one, or a user of auth jwt or proxy. The latter stay out until /people/link lets them in.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -3136,6 +3164,22 @@ paths:
           application/json: {schema: {$ref: "#/components/schemas/GroupRename"}}
       responses:
         "204": {description: The group is renamed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/groups/{group}/founder:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    put:
+      tags: [desk]
+      operationId: deskPutGroupFounder
+      summary: Hand a group over to another founder (host)
+      description: >-
+        The player must edit or follow the group, have a name, and not be banned; otherwise 409 refused. The previous founder stays an editor, if the group has room. A repeat changes nothing.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/GroupHandOver"}}
+      responses:
+        "204": {description: The player is the founder.}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/groups/{group}/templates/{template}:
     parameters:
@@ -4247,6 +4291,14 @@ components:
       properties:
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
+    GroupHandOver:
+      type: object
+      required: [user]
+      additionalProperties: false
+      properties:
+        user: {type: string, description: The new founder's name.}
+        by: {type: string}
+        why: {$ref: "#/components/schemas/Why"}
     GroupRename:
       type: object
       required: [name]
@@ -4355,7 +4407,7 @@ components:
       properties:
         at_ms: {type: integer, format: int64}
         by: {type: string}
-        what: {type: string, enum: [rollback, clear, stamp, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed, reopened, removal, undo_removal, undo_moderator, rename_event, hide_event, show_event, remove_group, restore_group, rename_group, delete_template]}
+        what: {type: string, enum: [rollback, clear, stamp, undo, ban, unban, settings, role, invite, revoke, rename, erase, new_link, room, settled, dismissed, reopened, removal, undo_removal, undo_moderator, rename_event, hide_event, show_event, remove_group, restore_group, rename_group, delete_template, hand_over_group]}
         target: {type: string, description: "Names of users; for room, on or off; for a group, its name."}
         group: {$ref: "#/components/schemas/GroupID"}
         template_title: {type: string, description: That of the deleted template.}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/internal/feature"
@@ -39,14 +38,12 @@ func (h *harness) newGuest(header ...string) response {
 func TestCaptchaGuardsEveryNewIdentity(t *testing.T) {
 	h, provider := startCaptcha(t)
 	ann := h.authHeader(h.login("Ann"))
-	banned := bearerHeader(h.auth.Signer().Seal(auth.Identity{User: "troll", Anonymous: true, Expires: time.Now().Add(time.Hour)}))
 	h.patchSettings(`"captcha":true`)
 	for what, join := range map[string]func(token string) response{
-		"anonymous":        func(token string) response { return h.newGuest(token) },
-		"a name":           func(token string) response { return h.login("Bob", token) },
-		"a program":        func(token string) response { return h.do("POST", "/api/login/bot", "", token) },
-		"a second name":    func(token string) response { return h.login("Cyd", ann, token) },
-		"a banned visitor": func(token string) response { return h.login("Dee", banned, token) },
+		"anonymous":     func(token string) response { return h.newGuest(token) },
+		"a name":        func(token string) response { return h.login("Bob", token) },
+		"a program":     func(token string) response { return h.do("POST", "/api/login/bot", "", token) },
+		"a second name": func(token string) response { return h.login("Cyd", ann, token) },
 	} {
 		for _, token := range []string{"", "invented", strings.Repeat("x", 2049)} {
 			wantProblem(t, what, join("Placed-Captcha: "+token), 403, problem.Captcha)

@@ -256,13 +256,11 @@ func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
 	code := "Placed-Room: " + strings.ToLower(h.stringField(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code"))
 	ann := h.authHeader(h.login("Ann", code))
 	h.admin("POST", "/admin/v1/room", `{"on":true}`)
-	banned := bearerHeader(h.auth.Signer().Seal(auth.Identity{User: "troll", Anonymous: true, Expires: time.Now().Add(time.Hour)}))
 	for what, res := range map[string]response{
-		"anonymous":        h.do("POST", "/api/v1/anonymous", ""),
-		"a local program":  h.do("POST", "/api/login/bot", ""),
-		"the old code":     h.login("Bob", code),
-		"a second name":    h.login("Bob", ann),
-		"a banned visitor": h.login("Bob", banned),
+		"anonymous":       h.do("POST", "/api/v1/anonymous", ""),
+		"a local program": h.do("POST", "/api/login/bot", ""),
+		"the old code":    h.login("Bob", code),
+		"a second name":   h.login("Bob", ann),
 	} {
 		wantProblem(t, what, res, 403, problem.Room)
 	}

@@ -165,18 +165,16 @@ func TestUntrustedHeaderChangesNoNetwork(t *testing.T) {
 func TestClosedNetworkRefusesOnlyNewcomers(t *testing.T) {
 	core, home := mem.NewData(), forwardedFrom("198.51.100.7")
 	h, other := startBehindProxy(t, core, nil), startBehindProxy(t, core, nil)
-	visitor, banned, ann := h.authHeader(h.anonymous(home)), h.anonymous(home), h.authHeader(h.login("Ann", home))
+	visitor, ann := h.authHeader(h.anonymous(home)), h.authHeader(h.login("Ann", home))
 	h.authHeader(h.do("POST", "/api/login/bot", "", home))
-	h.admin("POST", "/admin/v1/bans", fmt.Sprintf(`{"user":%q,"unseen":true}`, h.stringField(banned, "user")))
 	untilMs := h.closeNetworkOf(h.bearer("troll"), forwardedFrom("198.51.100.99"))
 
 	eventually(t, "the other node to refuse", func() bool { return other.deps.Networks.RefusedUntil(netip.MustParsePrefix("198.51.100.0/24")) != 0 })
 	for what, res := range map[string]response{
-		"anonymous":        h.anonymous(home),
-		"another node":     other.anonymous(home),
-		"a program":        h.do("POST", "/api/login/bot2", "", home),
-		"a second name":    h.login("Bob", ann, home),
-		"a banned visitor": h.login("Bob", h.authHeader(banned), home),
+		"anonymous":     h.anonymous(home),
+		"another node":  other.anonymous(home),
+		"a program":     h.do("POST", "/api/login/bot2", "", home),
+		"a second name": h.login("Bob", ann, home),
 	} {
 		if p := wantProblem(t, what, res, 403, problem.Network); p.ClosedUntilMs != untilMs || !strings.Contains(p.Title, time.UnixMilli(untilMs).UTC().Format("15:04")) {
 			t.Errorf("%s: %+v does not say until when", what, p)

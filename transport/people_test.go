@@ -75,8 +75,13 @@ func TestChoosingANameKeepsEverything(t *testing.T) {
 	} {
 		name, visitor := fmt.Sprint("Name", x), h.authHeader(h.do("POST", "/api/v1/anonymous", ""))
 		h.paintAs(visitor, x, 0)
-		wantStatus(t, "a ban", h.admin("POST", "/admin/v1/bans", fmt.Sprintf(`{"user":%q}`, h.tile(x, 0).User)), 200)
+		id := h.tile(x, 0).User
+		h.ban(id, "")
+		wantProblem(t, "a name during the ban", choose(visitor), 403, "banned")
+		h.wantMe(visitor, string(id)+"/")
+		wantStatus(t, "the unban", h.admin("DELETE", "/admin/v1/bans/"+string(id), ""), 200)
 		named := h.authHeader(choose(visitor))
+		h.ban(id, "")
 		if me, _ := h.me(named); string(me.User) != name || me.Anonymous || me.Turn != 2 || me.WaitMs == 0 || me.BannedUntilMs != board.BannedForever {
 			t.Errorf("%s is %+v, want turn 2 with a cooldown and a ban", name, me)
 		}

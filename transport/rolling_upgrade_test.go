@@ -50,9 +50,11 @@ func TestFeaturesWaitForOlderNodes(t *testing.T) {
 		{"/stamp", `{"picture":"R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAkQBADs=","x":3,"y":3,"protect":true,"dry_run":false}`},
 		{"/rollback", `{"user":"bob","since_ms":7,"until_ms":9,"dry_run":false}`},
 		{"/next-event", `{"ends":1}`},
+		{"/invites/revoke", `{"invites":["bot"]}`},
 	} {
 		h, finish := startUpgrading(t)
 		h.paintAs(h.join("bob"), 1, 2)
+		h.paint("bot", 5, 5) // without a link
 		wantStatus(t, "a role", h.admin("POST", "/admin/v1/moderators", `{"name":"Mo","role":"moderator"}`), 200)
 		version, dryRun := h.settings().Version, strings.Replace(c.body, `"dry_run":false`, `"dry_run":true`, 1)
 		for _, body := range []string{dryRun, c.body} {

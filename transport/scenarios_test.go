@@ -108,6 +108,7 @@ var scenarios = []scenario{
 	{moderator, "GET /groups?search=e", "", 200},
 	{moderator, "GET /groups/{group}", "", 200},
 	{moderator, "PUT /groups/{group}/name", `{"name":"Green"}`, 204},
+	{host, "PUT /groups/{group}/founder", `{"user":"bob"}`, 409}, // he does not follow it
 	{moderator, "DELETE /groups/{group}/templates/none", "", 404},
 	{moderator, "POST /groups/{group}/restore", `{}`, 204},
 	{moderator, "DELETE /groups/{group}?why=spam", "", 204},

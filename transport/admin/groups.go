@@ -24,6 +24,7 @@ func (a *API) groupRoutes() []route.Route {
 		{Method: "DELETE", Path: "/groups/{group}", Role: route.Moderator, Handle: a.deleteGroup},
 		{Method: "POST", Path: "/groups/{group}/restore", Role: route.Moderator, Handle: a.postGroupRestore},
 		{Method: "PUT", Path: "/groups/{group}/name", Role: route.Moderator, Handle: a.putGroupName},
+		{Method: "PUT", Path: "/groups/{group}/founder", Role: route.Host, Timeout: searchTimeout, Handle: a.putFounder},
 		{Method: "DELETE", Path: "/groups/{group}/templates/{template}", Role: route.Moderator, Handle: a.deleteTemplate},
 	}
 }
@@ -93,6 +94,23 @@ func (a *API) putGroupName(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return a.decideOnGroup(w, r, board.GroupDecision{Kind: board.GroupRenamed, Name: name, By: body.By, Why: body.Why})
+}
+
+// putFounder answers PUT /groups/{group}/founder.
+func (a *API) putFounder(w http.ResponseWriter, r *http.Request) error {
+	var body struct {
+		User string `json:"user"`
+		authorship
+	}
+	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
+		return err
+	}
+	founder, err := a.resolveKnownUser(r.Context(), body.User)
+	if err != nil {
+		return err
+	}
+	decision := board.GroupDecision{Kind: board.GroupHandedOver, Founder: founder, By: body.By, Why: body.Why}
+	return a.decideOnGroup(w, r, decision)
 }
 
 // decideByQuery is decideOnGroup for a request without a body.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
@@ -18,7 +20,7 @@ func (a *API) inviteRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/invites", Role: route.Host, Timeout: searchTimeout, Handle: a.needsLinks(a.getInvites)},
 		{Method: "POST", Path: "/invites", Role: route.Host, Timeout: searchTimeout, Handle: a.needsLinks(a.postInvites)},
-		{Method: "POST", Path: "/invites/revoke", Role: route.Host, Timeout: searchTimeout, Handle: a.needsLinks(a.postRevoke)},
+		{Method: "POST", Path: "/invites/revoke", Role: route.Host, Timeout: searchTimeout, Handle: a.postRevoke},
 	}
 }
 
@@ -104,7 +106,8 @@ type revokeRequest struct {
 }
 
 // postRevoke answers POST /invites/revoke with the newly revoked invites. If one does not exist, it revokes none.
-// Their sessions close immediately on this node, and within a second on others.
+// It also signs out users who have no link. Their sessions close immediately on this node,
+// and within a second on others.
 func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	var body revokeRequest
 	if err := readChange(w, r, BodyBytesMax, &body); err != nil {
@@ -121,7 +124,16 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	if err := a.checkNoHost(r, body.Invites...); err != nil {
 		return err
 	}
-	revoked, err := a.deps.Registry.Revoke(r.Context(), body.Invites, body.By, body.Why)
+	users, others, err := a.findSignedIn(r.Context(), body.Invites)
+	if err != nil {
+		return err
+	}
+	for _, user := range users { // a short name may stand for a host
+		if err := a.checkNoHost(r, string(user)); err != nil {
+			return err
+		}
+	}
+	revoked, err := a.deps.Registry.Revoke(r.Context(), others, body.By, body.Why, users...)
 	if errors.Is(err, board.ErrEntryUnknown) {
 		return problem.New(problem.NotFound, err.Error())
 	}
@@ -130,6 +142,29 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	}
 	a.log.Info("invites revoked", "count", len(revoked), "by", body.By, "why", body.Why)
 	return httpjson.Write(w, http.StatusOK, a.withLinks(r, revoked))
+}
+
+// findSignedIn returns the users who have one of these names and may be signed in without a link, and the other texts.
+func (a *API) findSignedIn(ctx context.Context, texts []string) (users []board.UserID, others []string, _ error) {
+	if mode := a.deps.Auth.Mode(); mode != auth.Open && mode.HasLinks() {
+		return nil, texts, nil
+	}
+	for _, text := range texts {
+		user, known, err := a.userCalled(ctx, board.Name(text))
+		if _, short := names.AnonymousPrefixOf(text); err == nil && !known && short {
+			user, err = a.guessUser(ctx, board.Name(text))
+			known = err == nil
+		}
+		switch {
+		case err != nil && !errors.Is(err, board.ErrRefused): // a refusal means that no single user has the short name
+			return nil, nil, err
+		case known:
+			users = append(users, user)
+		default:
+			others = append(others, text)
+		}
+	}
+	return users, others, nil
 }
 
 // EntryWithLink is an entry of the registry, with its state and its personal link.

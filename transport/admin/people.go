@@ -20,7 +20,7 @@ func (a *API) peopleRoutes() []route.Route {
 		{Method: "GET", Path: "/people", Role: route.Moderator, Timeout: searchTimeout, Handle: a.getPeople},
 		{Method: "POST", Path: "/people/rename", Role: route.Moderator, Handle: a.postRename},
 		{Method: "POST", Path: "/people/erase", Role: route.Host, Handle: a.postErase},
-		{Method: "POST", Path: "/people/link", Role: route.Host, Handle: a.needsLinks(a.postNewLink)},
+		{Method: "POST", Path: "/people/link", Role: route.Host, Handle: a.postNewLink},
 	}
 }
 
@@ -135,6 +135,7 @@ func (a *API) postErase(w http.ResponseWriter, r *http.Request) error {
 }
 
 // postNewLink answers POST /people/link with the person's new entry. Their old link ends, and their devices are signed out.
+// On a board without links, it lets somebody in again whom the staff has signed out.
 func (a *API) postNewLink(w http.ResponseWriter, r *http.Request) error {
 	c, err := a.readPersonChange(w, r)
 	if err == nil {
@@ -142,6 +143,14 @@ func (a *API) postNewLink(w http.ResponseWriter, r *http.Request) error {
 	}
 	if err != nil {
 		return err
+	}
+	if !a.deps.Auth.Mode().HasLinks() {
+		if err := a.deps.Registry.Refresh(r.Context()); err != nil {
+			return err
+		}
+		if !a.deps.Registry.LockedOut(c.User) {
+			return problem.New(problem.Refused, "this board has no links, and that player is not signed out")
+		}
 	}
 	entry, err := a.deps.Registry.ReplaceLink(r.Context(), c)
 	if err != nil {

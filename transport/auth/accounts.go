@@ -202,6 +202,9 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 	if err != nil {
 		return Identity{}, nameProblem(err)
 	}
+	if current, _ := a.Identify(r); a.isBanned(r, current) {
+		return Identity{}, errBannedName()
+	}
 	known, err := a.checkChoice(r, name, true)
 	if err != nil {
 		return Identity{}, err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
 
@@ -40,6 +41,18 @@ func (a *Authenticator) Caller(r *http.Request, needed route.Role) (route.Caller
 func IdentityOf(r *http.Request) Identity {
 	who, _ := route.CallerOf(r).Identity.(Identity)
 	return who
+}
+
+// isBanned reports whether an identity is somebody's, and that user is banned.
+func (a *Authenticator) isBanned(r *http.Request, who Identity) bool {
+	return who.User != "" && a.banned(r.Context(), who.User)
+}
+
+// errBannedName refuses a name to a banned player. It would put their words on their tiles, or let them leave the ban.
+func errBannedName() error {
+	refusal := problem.Refusal(board.CodeBanned, 0)
+	refusal.Title = "You cannot choose a name while you are banned."
+	return refusal
 }
 
 // banned reports whether a user is banned. A shard that does not answer must neither keep a moderator from pausing the board, nor

@@ -15,6 +15,9 @@ import (
 // errHasName ends the token of an anonymous visitor.
 var errHasName = errors.New("auth: the visitor has chosen a name")
 
+// errLockedOut ends the sign-ins of a user whom a provider or a proxy still vouches for.
+var errLockedOut = errors.New("a host has signed you out of this board")
+
 // lookUp returns the identity of a token with its current name and role, or an error if the sign-in has ended.
 func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error) {
 	ctx, cancel := a.readContext(r)
@@ -51,11 +54,15 @@ func (a *Authenticator) checkOwner(who Identity, owner board.NameEntry, invalid 
 	who.Name = owner.FullName()
 	unknown := errors.Is(invalid, board.ErrEntryUnknown)
 	switch {
+	case !a.cfg.Mode.HasLinks() && a.deps.Registry.LockedOut(who.User):
+		return Identity{}, errLockedOut
 	case !a.cfg.Mode.HasLinks(): // the provider or the proxy vouches for the user
 		if invalid == nil && !who.nameOnly() {
 			who.Role = owner.Role
 		}
 		return who, nil
+	case errors.Is(invalid, board.ErrEntryRevoked):
+		return Identity{}, invalid
 	case who.Anonymous && (owner.ID != "" || a.wasReplaced(who.User)):
 		return Identity{}, errHasName
 	case a.cfg.Mode == Open && who.entry == "" && unknown && owner.User == who.User: // nobody owns the name

@@ -11,7 +11,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// In the modes JWT and Proxy, another system signs people in and tells this board their names. The registry of names holds only their roles.
+// In the modes JWT and Proxy, another system signs people in and tells this board their names.
+// The registry of names holds only their roles, and whom the staff has signed out.
 
 // byJWT verifies a JWT of the identity provider and returns its user.
 func (a *Authenticator) byJWT(r *http.Request, token string, by Source) (Identity, error) {
@@ -28,6 +29,10 @@ func (a *Authenticator) byJWT(r *http.Request, token string, by Source) (Identit
 	if isBadName(err) {
 		a.metrics.tokens[string(jwt.ReasonUser)].Inc()
 		err = problem.New(problem.Token, problem.From(err).Title)
+	}
+	if errors.Is(err, errLockedOut) {
+		a.metrics.tokens[tokenRevoked].Inc()
+		return Identity{By: by}, problem.New(problem.Token, err.Error())
 	}
 	return who, err
 }
@@ -86,6 +91,10 @@ func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, error) {
 		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" came more than once: the proxy must remove it from clients' requests")
 	}
 	who, err := a.external(r, Identity{By: ByProxy}, values[0])
+	if errors.Is(err, errLockedOut) { // they cannot leave the header out, so they count as not signed in
+		a.metrics.tokens[tokenRevoked].Inc()
+		return Identity{}, nil
+	}
 	if isBadName(err) {
 		a.metrics.tokens[string(jwt.ReasonUser)].Inc()
 		err = problem.New(problem.UserName, strings.TrimSuffix("the header "+a.cfg.AuthHeader+" has an invalid name: "+problem.From(err).Detail, ": "))

@@ -104,7 +104,7 @@ func (a *Authenticator) openToken(r *http.Request, token string, by Source) (Ide
 		reason, detail = tokenForged, "the token was not made by this board, or for another way to sign in"
 	case errors.Is(err, errHasName):
 		refused.formerAnonymous, reason, detail = found.User, tokenReplaced, "this anonymous visitor has since chosen a name"
-	case isInvalidEntry(err) || errors.Is(err, board.ErrNameTaken):
+	case isInvalidEntry(err) || errors.Is(err, board.ErrNameTaken) || errors.Is(err, errLockedOut):
 		reason, detail = tokenRevoked, err.Error()
 	default:
 		return refused, problem.Refusal(board.CodeStore, 0) // the token may be valid, so its cookie has to stay

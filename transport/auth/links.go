@@ -101,9 +101,14 @@ func (a *Authenticator) useLink(w http.ResponseWriter, r *http.Request) (Identit
 	if err != nil && body.Name != "" {
 		return Identity{}, nameProblem(err)
 	}
+	current, _ := a.Identify(r)
+	banned := a.isBanned(r, current)
+	if banned {
+		name = "" // a link that has a name still signs them in
+	}
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	player, err := a.playerFor(r, id, name)
+	player, err := a.playerFor(r, current, id, name)
 	if err != nil {
 		return Identity{}, err
 	}
@@ -112,6 +117,9 @@ func (a *Authenticator) useLink(w http.ResponseWriter, r *http.Request) (Identit
 		use = a.deps.Registry.UseHostLink
 	}
 	entry, err := use(ctx, id, player, name)
+	if banned && errors.Is(err, board.ErrNameNeeded) {
+		return Identity{}, errBannedName()
+	}
 	if id == a.hostID() && errors.Is(err, board.ErrNameNeeded) {
 		needed := problem.New(problem.InviteName, "")
 		needed.Role = board.RoleHost
@@ -124,11 +132,10 @@ func (a *Authenticator) useLink(w http.ResponseWriter, r *http.Request) (Identit
 }
 
 // playerFor checks the name that somebody chooses at the first use of a link. It returns their ID as a player, if they can keep that.
-func (a *Authenticator) playerFor(r *http.Request, id string, name board.Name) (board.UserID, error) {
+func (a *Authenticator) playerFor(r *http.Request, player Identity, id string, name board.Name) (board.UserID, error) {
 	if name == "" {
 		return "", nil
 	}
-	player, _ := a.Identify(r)
 	if id == a.hostID() && player.entry != "" {
 		return player.User, nil
 	}

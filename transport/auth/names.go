@@ -66,6 +66,8 @@ func (a *Authenticator) takeName(r *http.Request, name board.Name, password stri
 		return a.comeBack(r, current, Identity{User: owner.User, Name: name}, password)
 	case !errors.Is(err, board.ErrEntryUnknown):
 		return Identity{}, a.signInProblem(board.ErrNameTaken)
+	case current.Name != name && a.isBanned(r, current):
+		return Identity{}, errBannedName()
 	case !willOwn && renamedByStaff: // the name has no owner, but is reserved for this user
 		who, err := a.become(r, current, current.User, false)
 		who.Name = name
@@ -187,19 +189,10 @@ func (a *Authenticator) checkNotImported(r *http.Request, user board.UserID) err
 }
 
 // become returns the identity of the user whom the client is from now on. It takes one sign-in from the network's quota, unless freeFirstName
-// says that an anonymous visitor chooses a name. Such visitors, unless they are banned, and people who stay the same user are not admitted
+// says that an anonymous visitor chooses a name. Such visitors and people who stay the same user are not admitted
 // again, and their newcomers' wait does not start over. Everybody else is a newcomer.
 func (a *Authenticator) become(r *http.Request, current Identity, user board.UserID, freeFirstName bool) (Identity, error) {
 	stays := freeFirstName || current.User == user
-	if freeFirstName && (a.RoomCode() != "" || a.captchaOn() || a.deps.Board.Settings().NewcomerWaitMs > 0 || a.checkNetwork(r) != nil) {
-		ctx, cancel := a.readContext(r)
-		defer cancel()
-		status, err := a.deps.Status.UserStatus(ctx, current.User)
-		if err != nil {
-			return Identity{}, problem.Refusal(board.CodeStore, 0)
-		}
-		stays = status.BannedUntil <= time.Now().UnixMilli()
-	}
 	who := Identity{User: user, Name: board.Name(user), sinceMs: cmp.Or(current.sinceMs, time.Now().UnixMilli()), waitMs: current.waitMs}
 	var err error
 	if !stays {

@@ -832,6 +832,12 @@ export type GroupRestore = {
     readonly by?: string;
     readonly why?: Why;
 };
+export type GroupHandOver = {
+    /** @description The new founder's name. */
+    readonly user: string;
+    readonly by?: string;
+    readonly why?: Why;
+};
 export type GroupRename = {
     readonly name: string;
     readonly by?: string;
@@ -921,7 +927,7 @@ export type LogEntry = {
     readonly at_ms: number;
     readonly by: string;
     /** @enum {string} */
-    readonly what: "rollback" | "clear" | "stamp" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed" | "reopened" | "removal" | "undo_removal" | "undo_moderator" | "rename_event" | "hide_event" | "show_event" | "remove_group" | "restore_group" | "rename_group" | "delete_template";
+    readonly what: "rollback" | "clear" | "stamp" | "undo" | "ban" | "unban" | "settings" | "role" | "invite" | "revoke" | "rename" | "erase" | "new_link" | "room" | "settled" | "dismissed" | "reopened" | "removal" | "undo_removal" | "undo_moderator" | "rename_event" | "hide_event" | "show_event" | "remove_group" | "restore_group" | "rename_group" | "delete_template" | "hand_over_group";
     /** @description Names of users; for room, on or off; for a group, its name. */
     readonly target: string;
     readonly group?: GroupID;
