@@ -120,6 +120,12 @@ func (a *Admin) RenameGroup(ctx context.Context, id board.GroupID, name, why str
 	return a.json(ctx, http.MethodPut, adminGroupPath(id)+"/name", map[string]string{"name": name, "by": a.By, "why": why}, nil)
 }
 
+// HandOverGroup makes a player the founder of a group. They must edit or follow it, have a name, and not be banned.
+func (a *Admin) HandOverGroup(ctx context.Context, id board.GroupID, user, why string) error {
+	body := map[string]string{"user": user, "by": a.By, "why": why}
+	return a.json(ctx, http.MethodPut, adminGroupPath(id)+"/founder", body, nil)
+}
+
 // DeleteTemplate deletes one of a group's templates.
 func (a *Admin) DeleteTemplate(ctx context.Context, id board.GroupID, template, why string) error {
 	return a.json(ctx, http.MethodDelete, adminGroupPath(id)+"/templates/"+url.PathEscape(template)+a.authorQuery(why), nil, nil)

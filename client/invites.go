@@ -35,6 +35,7 @@ func (a *Admin) Invites(ctx context.Context) ([]Invitation, error) {
 }
 
 // RevokeInvites atomically revokes invites, given by ID, user or link. It returns those that were still valid.
+// It also signs out users without a link: anonymous ones, and those of an identity provider or a proxy.
 func (a *Admin) RevokeInvites(ctx context.Context, names []string, why string) ([]Invitation, error) {
 	return adminCall[[]Invitation](ctx, a, http.MethodPost, "/admin/v1/invites/revoke", struct {
 		Invites []string `json:"invites"`

@@ -44,6 +44,7 @@ func (a *Admin) Erase(ctx context.Context, user, why string) (PersonChanged, err
 }
 
 // ReplaceLink gives a player a new link. The old one stops working, and its devices are signed out.
+// On a board without links, it lets a player in again whom RevokeInvites has signed out.
 func (a *Admin) ReplaceLink(ctx context.Context, user, why string) (Invitation, error) {
 	return adminCall[Invitation](ctx, a, http.MethodPost, "/admin/v1/people/link", personRequest{User: user, By: a.By, Why: why})
 }

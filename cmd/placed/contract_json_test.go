@@ -72,6 +72,7 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("groups list")
 	r.run("groups show", string(group.ID))
 	r.run("groups rename", string(group.ID), "Bars", "--why", "a test")
+	r.run("groups hand-over", string(group.ID), "Founder", "--why", "a test")
 	r.run("groups remove", string(group.ID), "--yes", "--why", "a test")
 	r.run("groups restore", string(group.ID), "--why", "a test")
 	r.run("groups delete-template", string(group.ID), group.Templates[0].ID, "--yes", "--why", "a test")

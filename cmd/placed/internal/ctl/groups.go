@@ -15,6 +15,7 @@ type groupsCommand struct {
 	List           groupsList           `cmd:"" help:"List the 200 groups with the most followers."`
 	Show           groupsShow           `cmd:"" help:"Show a group's templates, and who made them."`
 	Rename         groupsRename         `cmd:"" help:"Give a group another name."`
+	HandOver       groupsHandOver       `cmd:"" help:"Make an editor or a follower the founder of a group."`
 	DeleteTemplate groupsDeleteTemplate `cmd:"" help:"Delete one of a group's templates."`
 	Remove         groupsRemove         `cmd:"" help:"Remove a group with its templates."`
 	Restore        groupsRestore        `cmd:"" help:"Undo the removal of a group."`
@@ -114,6 +115,19 @@ type groupsRename struct {
 func (c *groupsRename) Run(ctx context.Context, root *Command, s *terminal.Streams) error {
 	return c.showAfter(ctx, root, s, func(ctx context.Context, a *client.Admin) error {
 		return a.RenameGroup(ctx, c.ID, c.Name, c.Why)
+	})
+}
+
+type groupsHandOver struct {
+	groupsShow
+	User string `arg:"" help:"The new founder's name."`
+	Why  string `env:"-" help:"Note for the moderators' log."`
+}
+
+// Run gives a group another founder.
+func (c *groupsHandOver) Run(ctx context.Context, root *Command, s *terminal.Streams) error {
+	return c.showAfter(ctx, root, s, func(ctx context.Context, a *client.Admin) error {
+		return a.HandOverGroup(ctx, c.ID, c.User, c.Why)
 	})
 }
 

@@ -23,7 +23,7 @@ import (
 type inviteCommand struct {
 	Create inviteCreate `cmd:"" help:"Make invites, one link for each guest, and print them."`
 	List   inviteList   `cmd:"" help:"Show all invites: who used them, which are left."`
-	Revoke inviteRevoke `cmd:"" help:"Revoke invites, and end their users' sessions."`
+	Revoke inviteRevoke `cmd:"" help:"Revoke invites and sign players out, also those without a link."`
 }
 
 type inviteCreate struct {
@@ -205,7 +205,7 @@ func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
 }
 
 type inviteRevoke struct {
-	Invites []string `arg:"" help:"Invite IDs, user names or links."`
+	Invites []string `arg:"" help:"Invite IDs, links, or the names of any players, also anonymous ones."`
 	Why     string   `env:"-" help:"Note to store with the invites."`
 }
 

@@ -42,7 +42,7 @@ func (c *personalLink) show(ctx context.Context, root *Command, s *terminal.Stre
 		return list[0], err
 	}, func(_ *tabwriter.Writer, entry client.Invitation) {
 		if entry.Link == "" {
-			fmt.Fprintf(s.Out, "%s is a %s, and signs in as usual.\n", entry.FullName(), entry.Role)
+			fmt.Fprintf(s.Out, "%s is a %s, and signs in as usual.\n", entry.FullName(), cmp.Or(entry.Role, "player"))
 			return
 		}
 		fmt.Fprintf(s.Out, "%s is a %s. This link is their password:\n%s\n", entry.FullName(), cmp.Or(entry.Role, "player"), entry.Link)

@@ -14,7 +14,7 @@ type peopleCommand struct {
 	List    peopleList    `cmd:"" help:"Show the people who own a name."`
 	Rename  peopleRename  `cmd:"" help:"Give a player another name. The old one disappears from the board's public answers."`
 	Erase   peopleErase   `cmd:"" help:"Erase a player. Their tiles stay, under 'former player'."`
-	NewLink peopleNewLink `cmd:"" help:"Replace a player's lost link. The old link and its devices stop working."`
+	NewLink peopleNewLink `cmd:"" help:"Replace a player's lost link. The old link and its devices stop working. With jwt or proxy, let a signed-out player in again."`
 }
 
 type peopleList struct {
