@@ -42,10 +42,14 @@ var actions = []action{
 	{"undo", 4, (*game).undo},
 	{"ban or unban", 3, (*game).banOrUnban},
 	{"remove", 4, (*game).remove},
+	{"remove the founder", 1, (*game).removeFounder},
 	{"undo a removal", 3, (*game).undoRemoval},
 	{"dismiss a report", 1, (*game).dismissReport},
 	{"rename", 2, (*game).rename},
 	{"erase", 1, (*game).erase},
+	{"ban or unban a guest", 1, (*game).banOrUnbanGuest},
+	{"name a guest", 1, (*game).nameGuest},
+	{"sign a guest out", 1, (*game).signOutGuest},
 
 	{"found a group", 4, (*game).foundGroup},
 	{"follow a group", 4, (*game).followGroup},
@@ -60,6 +64,7 @@ var actions = []action{
 	{"dissolve a group", 1, byEditor(dissolves)},
 	{"report a group", 3, (*game).reportGroup},
 	{"moderate a group", 3, (*game).moderateGroup},
+	{"hand a group over", 2, (*game).handOverGroup},
 
 	{"back up", 3, (*game).backUp},
 	{"restore", 3, (*game).restore},
@@ -347,8 +352,18 @@ func (g *game) banOrUnban() {
 	g.bans = append(g.bans, b)
 }
 
-func (g *game) remove() {
-	r := &removal{selection: selection{player: g.painter(), rect: everywhere, since: g.since(), until: g.now}}
+func (g *game) remove() { g.removePlayer(g.painter(), g.since()) }
+
+// removeFounder removes a founder from the previous action on, which usually leaves their group.
+func (g *game) removeFounder() {
+	founder := pick(g, g.groups(isShown)).founder
+	if len(byPlayer(g.writes, founder)) > 0 {
+		g.removePlayer(founder, g.times[len(g.times)-2])
+	}
+}
+
+func (g *game) removePlayer(p *player, since int64) {
+	r := &removal{selection: selection{player: p, rect: everywhere, since: since, until: g.now}}
 	bans := g.roll(2) == 0
 	if r.player == nil {
 		return

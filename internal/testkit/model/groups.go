@@ -20,7 +20,7 @@ type groupChange struct {
 
 	text     string  // the group's name, or the template's title
 	template string  // its ID
-	editor   *player // who is added
+	editor   *player // who is added, or gets the group
 	listed   bool
 }
 
@@ -39,23 +39,26 @@ const (
 	dissolves verb = "dissolves"
 	removes   verb = "removes"
 	restores  verb = "restores"
+	handsOver verb = "hands over"
 )
 
 // group is the result of a group's changes.
 type group struct {
-	id        board.GroupID
-	name      string
-	namedBy   *player
-	founder   *player // nil until an editor agrees to lead
-	editors   []*player
-	templates map[string]groupChange // by ID
+	id      board.GroupID
+	name    string
+	namedBy *player
+	founder *player // nil until an editor agrees to lead
+	editors []*player
+	// editorSince says when each editor became one. It also has those who have been removed since.
+	editorSince map[*player]int64
+	templates   map[string]groupChange // by ID
 
 	listed, dissolved, removed, shown bool
 }
 
 // groupAt replays the changes that players have made up to a time, and all moderation.
 func (m *model) groupAt(id board.GroupID, at int64) group {
-	g := group{id: id, name: neutralName(id), templates: map[string]groupChange{}}
+	g := group{id: id, name: neutralName(id), templates: map[string]groupChange{}, editorSince: map[*player]int64{}}
 	named := false
 	for _, c := range filter(m.groupChanges, func(c groupChange) bool { return c.group == id && (c.by == nil || c.at <= at) }) {
 		g.applyRoles(c)
@@ -74,10 +77,15 @@ func (m *model) groupAt(id board.GroupID, at int64) group {
 	if g.namedBy != nil && !g.namedBy.existsAt(forever) { // the name may contain their own
 		g.name = neutralName(id)
 	}
-	if g.editors = filter(g.editors, func(p *player) bool { return p.existsAt(at) }); !slices.Contains(g.editors, g.founder) {
+	maps.DeleteFunc(g.editorSince, func(p *player, _ int64) bool { return !p.existsAt(at) })
+	g.editors = filter(m.players, func(p *player) bool {
+		since, isEditor := g.editorSince[p]
+		return isEditor && !m.removedSince(p, since)
+	})
+	if !slices.Contains(g.editors, g.founder) {
 		g.founder = nil
 	}
-	g.dissolved = g.dissolved || len(g.editors) == 0
+	g.dissolved = g.dissolved || len(g.editorSince) == 0
 	g.shown = !g.dissolved && !g.removed && (named || len(g.templates) > 0)
 	return g
 }
@@ -96,17 +104,21 @@ func (m *model) rankedGroup(p *player) string {
 	return ""
 }
 
-// applyRoles applies the part of a change that no removal hides. Whoever uses a founder's rights has agreed to lead.
+// applyRoles applies what a change does to the editors and to the whole group.
+// Whoever uses a founder's rights has agreed to lead.
 func (g *group) applyRoles(c groupChange) {
 	switch {
 	case c.verb == founds:
-		g.founder, g.editors = c.by, []*player{c.by}
+		g.founder, g.editorSince[c.by] = c.by, c.at
 	case c.verb == takesOver || c.verb == lists || c.verb == renames && c.by != nil:
 		g.founder = c.by
 	case c.verb == appoints:
-		g.founder, g.editors = c.by, append(g.editors, c.editor)
+		g.founder, g.editorSince[c.editor] = c.by, c.at
+	case c.verb == handsOver:
+		g.founder, g.editorSince[c.editor] = c.editor, c.at
 	case c.verb == resigns:
-		if g.editors = filter(g.editors, func(p *player) bool { return p != c.by }); g.founder == c.by {
+		delete(g.editorSince, c.by)
+		if g.founder == c.by {
 			g.founder = nil
 		}
 	case c.verb == dissolves:
@@ -194,12 +206,12 @@ func (g *game) editGroup(v verb) {
 		c.by = group.founder
 	}
 	similar := filter(g.groupChanges, func(old groupChange) bool { return old.by == c.by && old.group == c.group && old.verb == c.verb })
-	if !group.shown || len(similar) >= 2 { // a group remembers only a few revisions by each author
+	if !group.shown || c.by == nil || len(similar) >= 2 { // a group remembers only a few revisions by each author
 		return
 	}
 	g.compare(reader{"groups", (*game).readGroups}) // an erasure takes a moment to reach them
 	path, leads := "/groups/"+string(group.id), group.founder == nil || group.founder == c.by
-	inResult := g.resultIsFinal() && len(g.groupAt(group.id, g.closing()).editors) > 0
+	inResult := g.resultIsFinal() && len(g.groupAt(group.id, g.closing()).editorSince) > 0
 	switch n := g.number(g.now); c.verb {
 	case renames:
 		c.text = fmt.Sprint("Owls", n)
@@ -209,7 +221,7 @@ func (g *game) editGroup(v verb) {
 		g.changeGroup(c, leads && !g.held, "PUT", path+"/listed", map[string]any{"listed": c.listed})
 	case appoints:
 		c.editor = g.somebody()
-		if slices.Contains(group.editors, c.editor) || len(group.editors) == board.GroupEditorsMax {
+		if slices.Contains(group.editors, c.editor) || len(group.editorSince) == board.GroupEditorsMax {
 			return
 		}
 		g.follow(c.editor, group.id)
@@ -267,6 +279,23 @@ func (g *game) moderateGroup() {
 		c.template = pick(g, slices.Sorted(maps.Keys(group.templates)))
 		g.changeGroup(c, true, "DELETE", path+"/templates/"+c.template+"?by="+by, nil)
 	}
+}
+
+// handOverGroup lets the staff make somebody the founder. Usually, they follow the group first.
+func (g *game) handOverGroup() {
+	group, heir := pick(g, g.groups(isShown)), g.somebody()
+	if !group.shown || group.founder == heir || len(group.editorSince) == board.GroupEditorsMax {
+		return
+	}
+	g.compare(reader{"groups", (*game).readGroups}) // an erasure takes a moment to reach them
+	if g.roll(4) < 3 {
+		g.follow(heir, group.id)
+		g.nextMoment()
+	}
+	_, edits := group.editorSince[heir]
+	allowed := !g.banned(heir) && (edits || g.followed(heir, forever) == group.id)
+	c := groupChange{group: group.id, verb: handsOver, editor: heir, text: heir.name}
+	g.changeGroup(c, allowed, "PUT", "/groups/"+string(group.id)+"/founder", map[string]any{"user": heir.name})
 }
 
 func (g *game) readGroups(got, want *lines) {

@@ -47,6 +47,9 @@ func (g *game) restore() {
 		}
 	}
 	for _, c := range replaced.groupChanges {
+		if c.verb == handsOver && g.groupAt(c.group, b.at).dissolved {
+			continue
+		}
 		if c.by == nil && !slices.Contains(g.groupChanges, c) && slices.Contains(g.groupIDs(), c.group) {
 			g.groupChanges = append(g.groupChanges, c)
 		}

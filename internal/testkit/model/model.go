@@ -38,6 +38,7 @@ type model struct {
 	history
 
 	players  []*player
+	guests   []*guest
 	bans     []ban
 	removals []*removal
 	reports  []*report
@@ -209,6 +210,11 @@ func (m *model) banned(p *player) bool {
 // removed reports whether a removal hides what a player has made at a time.
 func (m *model) removed(p *player, madeAt int64) bool {
 	return slices.ContainsFunc(m.removals, func(r *removal) bool { return !r.undone && r.contains(write{at: madeAt, player: p}) })
+}
+
+// removedSince reports whether a player has been removed since a time, whatever the removal's period.
+func (m *model) removedSince(p *player, at int64) bool {
+	return slices.ContainsFunc(m.removals, func(r *removal) bool { return !r.undone && r.player == p && at <= r.until })
 }
 
 // artist returns the player for whom a tile stands, or nil. Repeating the tile's colour does not take it over.

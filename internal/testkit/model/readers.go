@@ -33,6 +33,7 @@ var readers = []reader{
 	{"stream", (*game).readStream},
 	{"rankings", (*game).readRankings},
 	{"groups", (*game).readGroups},
+	{"guests", (*game).readGuests},
 	{"directory", (*game).readDirectory},
 	{"finished events", (*game).readFinishedEvents},
 	{"atlases", (*game).readAtlases},

@@ -34,6 +34,13 @@ var scenes = []string{
 	"found a group, join, add an editor, place, ban or unban, resign, take over, follow a group",
 	"found a group, join, add an editor, place, resign, take over, rename a group, put a template, remove, look, undo a removal",
 
+	// A removal ends what its people hold. A banned guest gets no name, and a sign-out lasts.
+	"found a group, remove the founder, look, join, hand a group over, look, undo a removal",
+	"found a group, put a template, back up, join, hand a group over, restore, look, next event, take over",
+	"found a group, join, add an editor, put a template, remove the founder, look, take over, look, undo a removal",
+	"back up, ban or unban a guest, name a guest, sign a guest out, restore, look, " +
+		"ban or unban a guest, ban or unban a guest, name a guest, sign a guest out, next event, move, look, reset",
+
 	// A tile names a listed group while its painter follows it. A removal hides a listing.
 	"found a group, put a template, paint for a group, look, list a group, look, join, paint for a group, look, follow a group, " +
 		"next event, put a template, look, rename a group, look, moderate a group",
