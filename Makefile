@@ -134,7 +134,7 @@ race-build:
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GOTESTSUM) $(RACE) -exec "env 'PATH=$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 30m $(TESTFLAGS) $(FIRST) $(racing)
+		$(GOTESTSUM) $(RACE) -exec "'$(CURDIR)/.ci/with-path' '$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 30m $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario
