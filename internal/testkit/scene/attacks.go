@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"slices"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -26,7 +27,7 @@ func artists(s *Stage, count int, picture Picture, pause, until time.Duration) [
 
 // Attacks returns the scenes with an attack on which the rules were tuned.
 func Attacks() []Scene {
-	return append(loneTrolls(), append(raidsOnArt(), raidsOnBlankTiles()...)...)
+	return slices.Concat(loneTrolls(), raidsOnArt(), raidsOnBlankTiles(), attackStories())
 }
 
 func loneTrolls() []Scene {

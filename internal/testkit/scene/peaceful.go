@@ -10,8 +10,10 @@ import (
 // More colours of the default palette.
 const (
 	grey    board.Colour = 2
+	pink    board.Colour = 4
 	red     board.Colour = 5
 	orange  board.Colour = 6
+	brown   board.Colour = 7
 	yellow  board.Colour = 8
 	lime    board.Colour = 9
 	green   board.Colour = 10
@@ -140,7 +142,11 @@ func OnBlankTiles() []Scene {
 
 // Peaceful returns the scenes without an attack on which the rules were tuned.
 func Peaceful() []Scene {
-	return append(OnBlankTiles(), []Scene{
+	return slices.Concat(OnBlankTiles(), overOthersTiles(), peacefulStories())
+}
+
+func overOthersTiles() []Scene {
+	return []Scene{
 		{"artists repair their work after a night", 80, 80, func(s *Stage) {
 			area := rect(20, 20, 30, 20)
 			artists, picture := s.People(20, ""), face(area, orange)
@@ -159,5 +165,5 @@ func Peaceful() []Scene {
 			s.Paint(guests, Shift{From: 16 * minute, Until: 18 * minute, Pause: 5 * second}, Draw(Flag(rect(10, 10, 24, 16), Blank)))
 		}},
 		{"the demo without its troll", 90, 52, func(s *Stage) { demoGroups(s) }},
-	}...)
+	}
 }
