@@ -18,9 +18,12 @@ const (
 	tidyGapMax = 0.45
 	// mixedPeopleMin is how many people must paint at a spot to be one crowd although they share no colours.
 	mixedPeopleMin = 5
-	// A tile lies among others' tiles if one of those is at most amongTiles away, and came at most amongMs later.
-	amongTiles = 2
-	amongMs    = 2 * 60_000
+	// A scribble in their own colours takes scribblersMin people, with scribbleTilesMin tiles each.
+	scribblersMin    = 3
+	scribbleTilesMin = 4
+	// A tile lies among others' tiles if one of those is at most nearTiles away, and came at most amongMs later.
+	nearTiles = 2
+	amongMs   = 2 * 60_000
 )
 
 // byUser groups changes by their painter.
@@ -111,23 +114,55 @@ func isOneTileEach(lead board.TileChange, atSpot []board.TileChange) bool {
 	return len(of) >= mixedPeopleMin && len(of[lead.User]) <= 2 && len(atSpot) <= 2*len(of)
 }
 
-// isScribbleInOwnColours reports whether many people cover others' work at a spot, and no colour is common among them.
-func isScribbleInOwnColours(lead board.TileChange, atSpot []board.TileChange) bool {
-	of := byUser(atSpot)
-	if len(of) < mixedPeopleMin || share(of[lead.User], covers) < 0.3 || share(atSpot, covers) < 0.5 {
-		return false
+// scribblesInOwnColours returns the hits of the people who cover others' work at a spot, like the lead's painter.
+// It returns nil unless they are several, and no colour is common among them.
+func scribblesInOwnColours(lead board.TileChange, atSpot, changes []board.TileChange) []board.TileChange {
+	first := map[dot]board.TileChange{}
+	for _, c := range slices.Backward(changes) {
+		first[dot{c.Tile, c.Colour}] = c
 	}
-	people := map[board.Colour]int{}
-	for _, own := range of {
+	spoils := func(c board.TileChange) bool { // a repair also covers, but brings back the tile's first colour
+		return c.Covers && first[dot{c.Tile, c.Colour}].Covers
+	}
+	var scribbles [][]board.TileChange
+	people, hasPainter := map[board.Colour]int{}, false
+	for user, own := range byUser(atSpot) {
+		scribble := sinceMostly(keep(own, changesColour), spoils)
+		if len(scribble) < scribbleTilesMin {
+			continue
+		}
+		scribbles = append(scribbles, scribble)
+		hasPainter = hasPainter || user == lead.User
 		colours := map[board.Colour]bool{}
-		for _, c := range own {
+		for _, c := range scribble {
 			colours[c.Colour] = true
 		}
 		for colour := range colours {
 			people[colour]++
 		}
 	}
-	return 5*slices.Max(slices.Collect(maps.Values(people))) <= 2*len(of)
+	if !hasPainter || len(scribbles) < scribblersMin {
+		return nil
+	}
+	if mostCommon := slices.Max(slices.Collect(maps.Values(people))); 2*mostCommon > len(scribbles) {
+		return nil
+	}
+	return inOrderOf(atSpot, append(scribbles, []board.TileChange{lead})...)
+}
+
+// sinceMostly returns the longest end of a list that begins with a match, and in which most changes match.
+func sinceMostly(changes []board.TileChange, matches func(board.TileChange) bool) []board.TileChange {
+	start, count := len(changes), 0
+	for i, c := range slices.Backward(changes) {
+		if !matches(c) {
+			continue
+		}
+		count++
+		if 2*count > len(changes)-i {
+			start = i
+		}
+	}
+	return changes[start:]
 }
 
 func covers(c board.TileChange) bool { return c.Covers }
@@ -136,32 +171,54 @@ func hasColour(colour board.Colour) func(board.TileChange) bool {
 	return func(c board.TileChange) bool { return c.Colour == colour }
 }
 
-// withoutNeighbours leaves out the people who draw something of their own on blank tiles, beside the others.
-// If the lead's painter does that, it leaves out all others. People who share a drawing paint between each other's tiles.
+// withoutNeighbours leaves out the people who work on something else, beside the lead's painter.
+// People who share a drawing paint between each other's tiles.
 func withoutNeighbours(lead board.TileChange, hits []board.TileChange) []board.TileChange {
-	onTile := byTile(hits)
-	isAmongOthers := func(c board.TileChange) bool {
-		for y := c.Tile.Y - amongTiles; y <= c.Tile.Y+amongTiles; y++ {
-			for x := c.Tile.X - amongTiles; x <= c.Tile.X+amongTiles; x++ {
-				isOthers := func(near board.TileChange) bool { return near.User != c.User && near.AtMs <= c.AtMs+amongMs }
-				if slices.ContainsFunc(onTile[board.Point{X: x, Y: y}], isOthers) {
-					return true
+	of, onTile := byUser(hits), byTile(hits)
+	of[lead.User] = sinceColour(lead, hits)
+	if drawsAlone(of[lead.User], onTile) {
+		return of[lead.User]
+	}
+	maps.DeleteFunc(of, func(_ board.UserID, own []board.TileChange) bool { return drawsAlone(own, onTile) })
+	members, nearMembers := map[board.UserID]bool{}, cells{}
+	isNear := func(c board.TileChange) bool { return nearMembers[c.Tile] }
+	for before := -1; before < len(members); {
+		before = len(members)
+		for user, own := range of {
+			joins := user == lead.User || len(own) < 3 || share(own, isNear) >= 0.4
+			if members[user] || !joins {
+				continue
+			}
+			members[user] = true
+			for _, c := range own {
+				for _, tile := range tilesNear(c.Tile) {
+					nearMembers[tile] = true
 				}
 			}
 		}
-		return false
 	}
-	drawsAlone := func(own []board.TileChange) bool {
-		return len(own) >= habitPlacementsMin && share(own, covers) < 0.5 && share(own, isAmongOthers) < 0.5
+	return keep(hits, func(c board.TileChange) bool { return members[c.User] })
+}
+
+// drawsAlone reports whether one person's hits are mostly on blank tiles, and away from the others' hits.
+func drawsAlone(own []board.TileChange, onTile map[board.Point][]board.TileChange) bool {
+	isAmongOthers := func(c board.TileChange) bool {
+		isOthers := func(near board.TileChange) bool { return near.User != c.User && near.AtMs <= c.AtMs+amongMs }
+		return slices.ContainsFunc(tilesNear(c.Tile), func(tile board.Point) bool {
+			return slices.ContainsFunc(onTile[tile], isOthers)
+		})
 	}
-	if own := sinceColour(lead, hits); drawsAlone(own) {
-		return own
+	return len(own) >= habitPlacementsMin && share(own, covers) < 0.5 && share(own, isAmongOthers) < 0.5
+}
+
+// tilesNear returns a tile with those that are at most nearTiles away.
+func tilesNear(tile board.Point) []board.Point {
+	const side = 2*nearTiles + 1
+	tiles := make([]board.Point, side*side)
+	for i := range tiles {
+		tiles[i] = board.Point{X: tile.X - nearTiles + i%side, Y: tile.Y - nearTiles + i/side}
 	}
-	isNeighbour := map[board.UserID]bool{}
-	for user, own := range byUser(hits) {
-		isNeighbour[user] = user != lead.User && drawsAlone(own)
-	}
-	return keep(hits, func(c board.TileChange) bool { return !isNeighbour[c.User] })
+	return tiles
 }
 
 // repairersOf returns the people who have given a tile the colour that it had before some hits, which are in time order.

@@ -10,12 +10,15 @@ import (
 // scenes_test.go judges it by simulated events.
 
 const (
-	// networkShareMin is the share of a network's people that must have taken part for the network to come first.
+	// A network comes first only if networkShareMin of its people have taken part, and all others are spared.
+	// It must also have that share of the crowd at the spot.
 	networkShareMin = 0.9
 	// oneColourShareMin is the share of its placements that a raid in one colour has in that colour.
 	oneColourShareMin = 0.85
 	// sprayTidyMax is the highest share of tidy placements of somebody who sprays the board.
 	sprayTidyMax = 0.35
+	// drawingTidyMin is the lowest share of tidy placements of somebody who draws.
+	drawingTidyMin = 0.7
 )
 
 // evidence is what is known about a placement, the lead.
@@ -76,7 +79,8 @@ func suggest(e evidence) []suggestion {
 		suggestHits(byUser(best.hits)[painter]),
 		network,
 	}
-	if isMostlyIn(e.network, tookPart) && isMostlyIn(best.users, setOf(e.network)) && len(network.users) > 1 {
+	allTookPart := countIn(network.users, tookPart) == len(network.users)
+	if allTookPart && isMostlyIn(e.network, tookPart) && isMostlyIn(best.users, setOf(e.network)) {
 		all = slices.Insert(all, 0, network)
 	}
 	return withoutRepeats(all, painter)
@@ -90,34 +94,46 @@ func (e evidence) candidates(uses colourUses) (inColour, atSpot []board.TileChan
 	alike := likePainter(e.lead, inColour, uses)
 	paintersFirst, middle := byUser(alike)[e.lead.User][0], alike[len(alike)/2]
 	for _, start := range Distinct([]board.TileChange{e.lead, paintersFirst, middle})[1:] {
-		inColour = e.union(inColour, crowdAround(start, e.changes, true))
-		atSpot = e.union(atSpot, crowdAround(start, e.changes, false))
+		inColour = inOrderOf(e.changes, inColour, crowdAround(start, e.changes, true))
+		atSpot = inOrderOf(e.changes, atSpot, crowdAround(start, e.changes, false))
 	}
 	return inColour, atSpot
 }
 
-// union returns the changes of two lists, in time order.
-func (e evidence) union(a, b []board.TileChange) []board.TileChange {
+// inOrderOf returns the changes that are in any of some lists, in the order that they have in all.
+func inOrderOf(all []board.TileChange, lists ...[]board.TileChange) []board.TileChange {
 	isIn := map[board.TileChange]bool{}
-	for _, c := range slices.Concat(a, b) {
+	for _, c := range slices.Concat(lists...) {
 		isIn[c] = true
 	}
-	return keep(e.changes, func(c board.TileChange) bool { return isIn[c] })
+	return keep(all, func(c board.TileChange) bool { return isIn[c] })
 }
 
 // sameThing returns the placements of the lead's painter, and of the candidates who have done the same thing.
 func (e evidence) sameThing(inColour, atSpot []board.TileChange, uses colourUses) []board.TileChange {
-	hits := likePainter(e.lead, atSpot, uses)
-	if isOneTileEach(e.lead, atSpot) || isScribbleInOwnColours(e.lead, atSpot) {
-		hits = atSpot
+	if scribbles := scribblesInOwnColours(e.lead, atSpot, e.changes); scribbles != nil && !e.hasReporter(scribbles) {
+		return scribbles
+	}
+	hits := atSpot
+	if !isOneTileEach(e.lead, atSpot) {
+		hits = e.narrow(atSpot, uses)
 	}
 	if share(hits, hasColour(e.lead.Colour)) >= oneColourShareMin || e.hasReporter(hits) {
-		hits = likePainter(e.lead, inColour, uses)
+		hits = e.narrow(inColour, uses)
 	}
 	if e.hasReporter(hits) {
 		return sinceColour(e.lead, hits)
 	}
-	return withoutNeighbours(e.lead, hits)
+	return hits
+}
+
+// narrow returns the placements of the candidates who work on one thing with the lead's painter.
+func (e evidence) narrow(candidates []board.TileChange, uses colourUses) []board.TileChange {
+	hits := withoutNeighbours(e.lead, likePainter(e.lead, candidates, uses))
+	if share(sinceColour(e.lead, hits), uses.isTidy) >= drawingTidyMin { // people who scatter tiles also cover each other
+		hits = withoutNeighbours(e.lead, takeSides(e.lead, hits, e.changes))
+	}
+	return hits
 }
 
 // hasReporter reports whether the first reporter has made several of some placements. They are then no raid.
