@@ -97,3 +97,22 @@ func TestRemovalThroughAnEdge(t *testing.T) {
 	edge.mustCtl("remove", "--undo", removal.ID, "--yes", "--wait")
 	owner.wantRaid(3, false)
 }
+
+// An operator must read first that a removal takes most of the board, and must not read it about one troll.
+func TestPreviewWarnsOfALargeRemoval(t *testing.T) {
+	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
+	s := serve(t, "--width", "200", "--height", "200")
+	names, picture := s.raid(6), filepath.Join(t.TempDir(), "result.png")
+	s.wantRaid(6, false)
+	for _, command := range [][]string{{"remove", "--users-from", names}, {"rollback", "--rect", "0,0,200,200"}} {
+		out := s.mustCtl(append(command, "--since", "1h", "--png", picture)...).stdout
+		if !strings.HasPrefix(out, "Warning: this is large. It would change 6 of 6 painted tiles") {
+			t.Errorf("the preview of %v does not begin with the warning:\n%s", command, out)
+		}
+		wantContains(t, out, "look at the picture before you add --yes")
+	}
+	eventually(t, "a small preview without a warning", func() bool { // the node learns of active painters a little later
+		out := s.mustCtl("rollback", "--rect", "0,0,1,1", "--since", "1h", "--png", picture).stdout
+		return strings.HasPrefix(out, "1 tile would change") && strings.Contains(out, "add --yes to run the rollback")
+	})
+}

@@ -45,7 +45,7 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 		t.Fatalf("got colours %v, want [5 6 2]", got)
 	}
 	both := []string{"rollback", "--user", "eve", "--user", "mallory, esq.", "--since", "1h"}
-	if r := s.ctl(append(both, "--png", filepath.Join(t.TempDir(), "result.png"))...); !strings.HasPrefix(r.stdout, "2 tiles would change, 4 placements would be reverted") {
+	if r := s.ctl(append(both, "--png", filepath.Join(t.TempDir(), "result.png"))...); !strings.Contains(r.stdout, "\n2 tiles would change, 4 placements would be reverted") {
 		t.Errorf("dry run: got %+v, want 2 tiles", r)
 	}
 	var job board.Job

@@ -20,6 +20,11 @@ func (g *game) preview(asked selection, decide func(), dryRun func() board.Rollb
 		plan := dryRun()
 		got.add("%d tiles and %d placements change", plan.Tiles, plan.Hidden)
 		want.add("%d tiles and %d placements change", len(repainted), len(byPlayers(changed)))
+		if plan.Size != (board.RemovalSize{}) {
+			art := filter(tiles, func(tile board.Point) bool { return before(tile) != 0 && g.current().size.Contains(tile) })
+			got.add("it hits %d of %d tiles", plan.Size.Tiles, plan.Size.ArtTiles)
+			want.add("it hits %d of %d tiles", len(repainted), max(len(art), len(repainted)))
+		}
 		for i, e := range g.finished {
 			inEvent := func(w write) bool { return g.eventStart(e.end-1) < w.at && w.at < e.end }
 			changes, leftOut := filter(changed, inEvent), slices.ContainsFunc(spared, inEvent)
@@ -36,6 +41,6 @@ func (g *game) preview(asked selection, decide func(), dryRun func() board.Rollb
 func (g *game) previewRemoval(decide func(), dryRun func() (board.RemovalPlan, error)) {
 	g.preview(selection{}, decide, func() board.RollbackPlan {
 		plan := must(dryRun())
-		return board.RollbackPlan{Tiles: plan.Tiles, Hidden: plan.Hidden, Events: plan.Events}
+		return board.RollbackPlan{Tiles: plan.Tiles, Hidden: plan.Hidden, Events: plan.Events, Size: plan.Size}
 	})
 }

@@ -110,9 +110,11 @@ func printIfLarge(w io.Writer, size board.RemovalSize) {
 	if !size.Large {
 		return
 	}
-	fmt.Fprintf(w, "Warning: this hits a large part of the board: %d of %s, and %d of %s.\n",
-		size.Painters, terminal.FormatCount(size.ActivePainters, "active painter"),
-		size.Tiles, terminal.FormatCount(size.ArtTiles, "painted tile"))
+	fmt.Fprintf(w, "Warning: this is large. It would change %d of %s", size.Tiles, terminal.FormatCount(size.ArtTiles, "painted tile"))
+	if size.Painters > 0 {
+		fmt.Fprintf(w, ", and hit %d of %s", size.Painters, terminal.FormatCount(size.ActivePainters, "active painter"))
+	}
+	fmt.Fprintln(w, ".")
 }
 
 // printNextStep ends a preview. It does not recommend --yes for a large one.
