@@ -1,24 +1,20 @@
-// The tab "Overview": how busy the board is, and what needs attention. It only points things out, and changes nothing.
+// The tab "Overview": how busy the board is, and how the server is doing. It states facts, and accuses nobody.
 
-import { agoWords, h, leftWords, numberText, t } from "../../app.js";
-import type { Activity, BackupStatus, Burst } from "../../protocol/api.gen.ts";
+import { h, leftWords, numberText, t } from "../../app.js";
+import type { Activity, BackupStatus } from "../../protocol/api.gen.ts";
 import { afterClosing } from "./after-closing.ts";
 import type { Desk } from "./desk.ts";
-import { openRaid } from "./raid.ts";
 import { messageOf } from "./server.ts";
-import { hint, item, keyed, list, rectText, stack, warning, type Child, type Part } from "./widgets.ts";
+import { hint, keyed, stack, warning, type Child, type Part } from "./widgets.ts";
 
 /** The tab asks for the activity at most this often. */
 const ASK_EVERY_MS = 2000;
-/** A burst is one of new names if they are this share of it. */
-const NEW_SHARE = 0.8;
 
 export function overviewTab(desk: Desk, showReports: () => void): Part {
   let activity: Activity | undefined;
   let failure = "";
   let [askedAt, askedRevision] = [-Infinity, -1];
   const summary = () => desk.server.summary;
-  const burstTexts = () => activity?.bursts.map((burst) => [burst, agoWords(desk.nowMs - burst.since_ms)]);
   const parts = [
     keyed(h("div", { class: "desk-figures" }), () => [summary().people, summary().open_reports, newNames(activity)], () => [
       h("p", {}, ...figure(numberText(summary().people), t("desk.online"))),
@@ -26,7 +22,6 @@ export function overviewTab(desk: Desk, showReports: () => void): Part {
       h("button", { type: "button", class: summary().open_reports > 0 ? "due" : "", click: showReports },
         ...figure(numberText(summary().open_reports), t("desk.openReports"))),
     ]),
-    keyed(stack(), burstTexts, () => [list((activity?.bursts ?? []).map((burst) => burstItem(desk, burst)))]),
     keyed(stack(), () => problems(desk), () => problems(desk).map((text) => warning(text))),
     ...(desk.isHost ? [afterClosing(desk)] : []),
     keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),
@@ -55,14 +50,6 @@ const figure = (value: string, label: string) => [h("strong", {}, value), " ", h
 
 function newNames(activity: Activity | undefined): string {
   return activity ? numberText(activity.new_names) + (activity.incomplete ? "+" : "") : "–";
-}
-
-function burstItem(desk: Desk, burst: Burst): HTMLElement {
-  const areNew = burst.new_names >= burst.names * NEW_SHARE;
-  const title = areNew ? t("desk.burstNew", { n: burst.new_names }) : t("desk.burst", { n: burst.names });
-  const where = `${rectText(burst.rect)} · ${agoWords(desk.nowMs - burst.since_ms)}`;
-  const look = desk.button(`${t("desk.look")}…`, () => openRaid(desk, { placement: burst.placement }, burst.rect));
-  return Object.assign(item(title, [where], look), { className: "desk-burst" });
 }
 
 /** One bar for each minute. */

@@ -12,8 +12,8 @@ import { hint, item, list, warning } from "./widgets.ts";
 /** The step shows this many tiles around the spot, and the list of painters includes them. */
 const MARGIN_TILES = 8;
 
-/** Opens the step for a report or a burst. around is where that has happened. */
-export async function openRaid(desk: Desk, lead: { report: string } | { placement: string }, around: Rect): Promise<void> {
+/** Opens the step for a report. around is where that has happened. */
+export async function openRaid(desk: Desk, lead: { report: string }, around: Rect): Promise<void> {
   showRaid(desk, await desk.server.get<Raid>(`raid?${new URLSearchParams(lead)}`), around);
 }
 
