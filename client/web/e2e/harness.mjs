@@ -215,6 +215,7 @@ export async function assertNoOverlap(page, what) {
     }
     for (const e of document.querySelectorAll("#announcement-close, #menu-open, #account")) {
       const { left, top, width, height } = e.getBoundingClientRect();
+      if (!e.checkVisibility({ visibilityProperty: true })) continue;
       if (width > 0 && !e.contains(document.elementFromPoint(left + width / 2, top + height / 2))) faults.push(`${e.id} is covered`);
       if (height > 60) faults.push(`${e.id} is ${height} px tall`);
     }

@@ -131,7 +131,7 @@ export function liftButton(desk: Desk, user: string): HTMLElement {
   const run = async () => {
     // The server drops the trailing space. Without it, the browser would read the name ".." as a path.
     await desk.server.send("DELETE", `bans/${encodeURIComponent(`${user} `)}`);
-    desk.showNotice("good", t("desk.saved"));
+    desk.showSaved();
   };
   const label = t("desk.lift");
   const who = { user: userWords(user) };

@@ -35,6 +35,7 @@ export class Desk {
   readonly server: Server;
   readonly overlay: Overlay;
   readonly notice = h("div", { class: "desk-notice", role: "alert" });
+  readonly saved = h("p", { class: "desk-saved", role: "status" });
   readonly stepHolder = h("div", { class: "desk-step" });
   /** Counts finished actions. Lists reload when it changes. */
   revision = 0;
@@ -44,6 +45,7 @@ export class Desk {
   showPainters = (_area: Rect, _period?: Period) => {};
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
+  #savedTimer = 0;
 
   constructor(page: DeskPage, server: Server, overlay: Overlay) {
     this.page = page;
@@ -70,6 +72,7 @@ export class Desk {
 
   /** Shows an outcome until the next action starts. A success also expires, because the log keeps it with its Undo. */
   showNotice(tone: "good" | "bad" | "busy", text: string, ...controls: Child[]): void {
+    this.saved.replaceChildren();
     this.notice.dataset["tone"] = tone;
     const words = h("p", {}, text);
     this.notice.replaceChildren(words, ...controls, closeButton(t("desk.dismiss"), () => this.notice.replaceChildren()));
@@ -79,6 +82,14 @@ export class Desk {
       else this.notice.replaceChildren();
     };
     if (tone === "good") setTimeout(expire, SUCCESS_MS);
+  }
+
+  /** Confirms a change that needs no further words. */
+  showSaved(): void {
+    this.notice.replaceChildren();
+    this.saved.replaceChildren(t("desk.saved"));
+    clearTimeout(this.#savedTimer);
+    this.#savedTimer = window.setTimeout(() => this.saved.replaceChildren(), SUCCESS_MS);
   }
 
   /** Makes the lists reload. */
@@ -97,6 +108,7 @@ export class Desk {
       if (button.type === "submit" && !button.form?.reportValidity()) return;
       button.setAttribute("aria-disabled", "true");
       this.notice.replaceChildren();
+      this.saved.replaceChildren();
       try {
         await work();
       } catch (err) {
@@ -117,7 +129,7 @@ export class Desk {
   confirmButton(label: string, title: string, effect: string, path: string, body: object): HTMLButtonElement {
     const run = async () => {
       await this.server.send("POST", path, body);
-      this.showNotice("good", t("desk.saved"));
+      this.showSaved();
     };
     return this.button(`${label}…`, () => this.openStep({ title: question(title), body: [h("p", {}, effect)], action: { label, run } }));
   }
@@ -180,7 +192,7 @@ export class Desk {
   /** Changes the settings and says so. seen are the settings that the moderator saw when deciding. */
   async save(change: Change, seen = this.settings): Promise<void> {
     await this.server.changeSettings(seen, change);
-    this.showNotice("good", t("desk.saved"));
+    this.showSaved();
   }
 
   /** Explains what a change of the settings will do, and makes it once the moderator agrees. */

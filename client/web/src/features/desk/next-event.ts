@@ -57,7 +57,7 @@ function rename(desk: Desk, event: FinishedEvent, path: string): void {
   const title = h("input", { value: event.title, maxlength: TITLE_CHARS_MAX, autocomplete: "off" });
   const run = async () => {
     await desk.server.send("POST", path, { title: title.value.trim() });
-    desk.showNotice("good", t("desk.saved"));
+    desk.showSaved();
   };
   desk.openStep({ title: titleOf(event), body: [field(t("desk.eventTitle"), title)], action: { label: t("desk.save"), run } });
 }

@@ -6,8 +6,10 @@ import type { Rect } from "../../protocol/api.gen.ts";
 
 /** The closest zoom at which a rectangle is brought into view, px per tile. */
 const FRAME_ZOOM_MAX = 24;
-/** How much of the viewport such a rectangle fills. */
-const FRAME_FRACTION = 0.6;
+/** How much of the uncovered view such a rectangle fills. */
+const FRAME_FRACTION = 0.85;
+/** The parts of the page that lie over the board. */
+const COVERS = ".top, .banner, .sides > *, .dock > *";
 const HANDLE_RADIUS_PX = 9;
 const LINE_COLOUR = "#2458d6";
 
@@ -30,6 +32,8 @@ export class Overlay {
   readonly canvas = h("canvas", { class: "desk-overlay", "aria-hidden": "true", hidden: true });
   readonly #stage: Stage;
   #marks: Marks = {};
+  /** The rectangle that was last brought into view, and the view that shows it. */
+  #framed: { readonly rect: Rect; readonly view: string } | undefined;
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -39,6 +43,8 @@ export class Overlay {
       before();
       if (!this.canvas.hidden) this.#draw();
     };
+    const room = new ResizeObserver(() => this.#frameAgain());
+    for (const e of [stage.canvas, ...document.querySelectorAll(".banners")]) room.observe(e);
   }
 
   show(marks: Marks): void {
@@ -48,11 +54,24 @@ export class Overlay {
     this.#stage.draw();
   }
 
-  /** Moves the camera so that the whole rectangle shows. */
-  frame(r: Rect): void {
-    const { clientWidth, clientHeight } = this.#stage.canvas;
-    const zoom = Math.min(FRAME_ZOOM_MAX, FRAME_FRACTION * Math.min(clientWidth / r.width, clientHeight / r.height));
-    this.#stage.goTo({ x: r.x + r.width / 2, y: r.y + r.height / 2, zoom });
+  /** Moves the camera so that the whole rectangle shows, and nothing covers it. */
+  frame(rect: Rect): void {
+    const { camera, canvas } = this.#stage;
+    const all = canvas.getBoundingClientRect();
+    const free = uncovered(all);
+    const fitting = FRAME_FRACTION * Math.min(free.width / rect.width, free.height / rect.height);
+    if (fitting <= 0) return; // above a phone's keyboard, the desk takes the whole screen
+    const zoom = camera.crisp(Math.min(FRAME_ZOOM_MAX, fitting), Math.floor);
+    const x = middleX(rect) + (middleX(all) - middleX(free)) / zoom;
+    const y = middleY(rect) + (middleY(all) - middleY(free)) / zoom;
+    this.#stage.goTo({ x, y, zoom });
+    this.#framed = { rect, view: JSON.stringify(camera.target) };
+  }
+
+  /** Keeps the marks in view when a notice or a banner takes room, unless the moderator has moved the view. */
+  #frameAgain(): void {
+    const view = JSON.stringify(this.#stage.camera.target);
+    if (!this.canvas.hidden && this.#framed?.view === view) this.frame(this.#framed.rect);
   }
 
   #draw(): void {
@@ -86,4 +105,27 @@ export class Overlay {
       }
     }
   }
+}
+
+const middleX = (r: Rect) => r.x + r.width / 2;
+const middleY = (r: Rect) => r.y + r.height / 2;
+
+/** Returns a large part of a box on the screen over which the page shows nothing. */
+function uncovered(box: DOMRect): DOMRect {
+  const covers = [...document.querySelectorAll(COVERS)].filter((e) => getComputedStyle(e).visibility === "visible");
+  return covers.map((e) => e.getBoundingClientRect()).reduce(beside, box);
+}
+
+/** Returns the largest part of a box that lies above, below or beside a cover. */
+function beside(box: DOMRect, cover: DOMRect): DOMRect {
+  const { left, top, right, bottom, width, height } = box;
+  const overlaps = cover.left < right && cover.right > left && cover.top < bottom && cover.bottom > top;
+  if (!overlaps || cover.width === 0 || cover.height === 0) return box;
+  const parts = [
+    new DOMRect(left, top, width, cover.top - top),
+    new DOMRect(left, cover.bottom, width, bottom - cover.bottom),
+    new DOMRect(left, top, cover.left - left, height),
+    new DOMRect(cover.right, top, right - cover.right, height),
+  ];
+  return parts.reduce((a, b) => (b.width * b.height > a.width * a.height ? b : a));
 }

@@ -68,6 +68,7 @@ export class Panel {
       this.#strip.element,
       closeButton(t("desk.hide"), () => this.setOpen(false)),
       desk.notice,
+      desk.saved,
       h("div", { class: "desk-tabs", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)),
       this.#content,
       desk.stepHolder,
@@ -192,6 +193,7 @@ export class Panel {
 
   /** An old "Saved" must not seem to apply to the next edit. */
   #dismissSuccess(): void {
+    this.#desk.saved.replaceChildren();
     if (this.#desk.notice.dataset["tone"] === "good") this.#desk.notice.replaceChildren();
   }
 
