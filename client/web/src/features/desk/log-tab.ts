@@ -10,7 +10,7 @@ import type { Desk } from "./desk.ts";
 import { pages, Search, type Page } from "./lists.ts";
 import { isMe } from "./person.ts";
 import { restoreGroupButton } from "./player-groups.ts";
-import { reasonText } from "./reports-tab.ts";
+import { reasonText } from "./report.ts";
 import { jobTitle, removalTitle, undoButton, undoRemovalButton } from "./rollback.ts";
 import { periodText, scopeText } from "./scope.ts";
 import { confirmUndoModerator, reversedText } from "./undo-moderator.ts";

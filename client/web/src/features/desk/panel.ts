@@ -14,7 +14,7 @@ import { overviewTab } from "./overview-tab.ts";
 import { pastTools } from "./past.ts";
 import { peopleTab } from "./people-tab.ts";
 import { openName } from "./person.ts";
-import { reportsTab } from "./reports-tab.ts";
+import { ReportsTab } from "./reports-tab.ts";
 import { strip } from "./strip.ts";
 import { welcomeNote } from "./welcome.ts";
 import { closeButton, hint, type Part } from "./widgets.ts";
@@ -52,7 +52,7 @@ export class Panel {
     const parts = {
       overview: overviewTab(desk, () => this.#select(TABS.indexOf("reports"))),
       area: this.#area,
-      reports: reportsTab(desk),
+      reports: new ReportsTab(desk),
       people: peopleTab(desk),
       event: this.#guide ?? eventTab(desk),
       log: logTab(desk),
@@ -75,7 +75,7 @@ export class Panel {
     );
     if (!isSecureContext) parts.people.element.append(hint(t("desk.insecure")));
     const toggle = () => {
-      if (!this.isOpen && desk.server.summary.open_reports > 0) this.#select(0); // the badge must not lead to an old tab
+      if (!this.isOpen && desk.server.summary.open_reports > 0) this.#select(TABS.indexOf("reports"));
       this.setOpen(!this.isOpen);
     };
     this.#opener = h("button", { type: "button", id: "desk-open", class: "pill", "aria-expanded": "false", click: toggle }, t("desk.title"), this.#badges[1]);
@@ -140,6 +140,7 @@ export class Panel {
     this.#element.hidden = !open;
     this.#opener.setAttribute("aria-expanded", String(open));
     this.#desk.page.palette.locked = open;
+    if (open) this.#tab.part.onShow?.();
     this.#desk.changed();
     (open ? this.#tab.button : this.#opener).focus();
     if (open) void this.#desk.server.refresh();
@@ -187,6 +188,7 @@ export class Panel {
     this.#content.setAttribute("aria-labelledby", this.#tab.button.id);
     this.#content.replaceChildren(this.#tab.part.element);
     this.#content.scrollTop = 0;
+    this.#tab.part.onShow?.();
     this.#dismissSuccess();
     this.#desk.changed();
   }

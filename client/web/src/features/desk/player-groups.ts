@@ -85,7 +85,11 @@ function confirmDecision(desk: Desk, { label, title, body, variant, send }: Deci
 }
 
 export function removeGroupButton(desk: Desk, id: string, name: string): HTMLElement {
-  return desk.button(`${t("desk.removeGroup")}…`, () => confirmDecision(desk, {
+  return desk.button(`${t("desk.removeGroup")}…`, () => confirmRemoveGroup(desk, id, name));
+}
+
+export function confirmRemoveGroup(desk: Desk, id: string, name: string): void {
+  confirmDecision(desk, {
     label: t("desk.removeGroup"),
     title: t("desk.removeGroupTitle", { name }),
     body: [h("p", {}, t("desk.removeGroupEffect"))],
@@ -94,7 +98,7 @@ export function removeGroupButton(desk: Desk, id: string, name: string): HTMLEle
       await desk.server.send("DELETE", `groups/${id}?${new URLSearchParams({ why })}`);
       return t("desk.did.remove_group", { target: name });
     },
-  }));
+  });
 }
 
 export function restoreGroupButton(desk: Desk, id: string, name: string): HTMLElement {
@@ -124,24 +128,34 @@ function renameButton(desk: Desk, id: string, name: string): HTMLElement {
   });
 }
 
-function deleteTemplateButton(desk: Desk, group: GroupDetails, { id, title }: Template): HTMLElement {
-  return desk.button(`${t("desk.deleteTemplate")}…`, () => confirmDecision(desk, {
+export function confirmDeleteTemplate(
+  desk: Desk, group: Pick<GroupDetails, "id" | "name">, { id, title }: Pick<Template, "id" | "title">, picture: Child,
+): void {
+  confirmDecision(desk, {
     label: t("desk.deleteTemplate"),
     title: t("desk.deleteTemplateTitle", { title }),
-    body: [h("p", {}, t("desk.deleteTemplateEffect"))],
+    body: [picture, h("p", {}, t("desk.deleteTemplateEffect"))],
     variant: "danger",
     async send(why) {
       await desk.server.send("DELETE", `groups/${group.id}/templates/${id}?${new URLSearchParams({ why })}`);
       return t("desk.did.delete_template", { target: group.name });
     },
-  }));
+  });
+}
+
+export async function templatePicture(groupId: string, template: Template): Promise<HTMLElement> {
+  const answer = await fetchPublic(`groups/${groupId}/pictures/${template.picture}`);
+  const canvas = canvasOf(decodePicture(new Uint8Array(await answer.arrayBuffer()), template, []).original);
+  return h("div", { class: "desk-template", role: "img", "aria-label": t("desk.templatePicture") }, canvas);
 }
 
 async function templateItem(desk: Desk, group: GroupDetails, template: Template, by: TemplateAuthors): Promise<HTMLElement> {
-  const bytes = new Uint8Array(await (await fetchPublic(`groups/${group.id}/pictures/${template.picture}`)).arrayBuffer());
-  const picture = h("div", { class: "desk-template", role: "img", "aria-label": t("desk.templatePicture") }, canvasOf(decodePicture(bytes, template, []).original));
+  const picture = await templatePicture(group.id, template);
   const lines = [rectText(template), authorText("desk.madeBy", by.picture), by.title === by.picture ? "" : authorText("desk.titleBy", by.title)];
-  const element = item(template.title, lines, row(desk.button(t("desk.show"), () => desk.overlay.frame(template)), deleteTemplateButton(desk, group, template)));
+  const element = item(template.title, lines, row(
+    desk.button(t("desk.show"), () => desk.overlay.frame(template)),
+    desk.button(`${t("desk.deleteTemplate")}…`, () => confirmDeleteTemplate(desk, group, template, picture)),
+  ));
   element.prepend(picture);
   return element;
 }

@@ -14,6 +14,8 @@ export type Child = Node | string;
 export interface Part {
   readonly element: HTMLElement;
   update(): void;
+  /** Called before a tab comes into view. */
+  onShow?(): void;
 }
 
 export const hint = (...children: Child[]) => h("p", { class: "desk-hint" }, ...children);
