@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ALL, changeNow, planArea, planColours, unplanGrowth } from "../src/features/desk/growth-plan.ts";
+import { ALL, changeNow, planArea, planColours, planSize, unplanGrowth } from "../src/features/desk/growth-plan.ts";
 import { newArea, newColours } from "../src/features/growth/news.ts";
 import type { SettingsPatch, SettingsRecord } from "../src/protocol/api.gen.ts";
 import { parseSettings, shownArea } from "../src/protocol/settings.ts";
@@ -57,4 +57,13 @@ test("planned growth never hides what has opened before it", () => {
   ]);
   assert.deepEqual(changeNow(s, { open_area: ALL }).plan_add, [{ at_ms: 100, patch: { open_area: ALL } }]);
   assert.deepEqual(changeNow(board({ open_area: rect(0, 0, 5, 5) }), { open_area: ALL }).plan_add, [], "a planned move stays");
+});
+
+test("a planned size opens the whole board, and never shrinks one that has grown meanwhile", () => {
+  const larger = { width: 150, height: 150 };
+  assert.deepEqual(planSize(board(), 100, 150, 150).plan_add, [{ at_ms: 100, patch: { ...larger, open_area: ALL } }]);
+  assert.deepEqual(changeNow(board(larger), { width: 200 }).plan_add, [{ at_ms: 100, patch: { ...larger, width: 200 } }]);
+  assert.deepEqual(changeNow(board({ width: 80 }), { width: 200 }).plan_add, [], "a planned shrinking stays");
+  const s = board(larger);
+  assert.deepEqual(unplanGrowth(s, s.plan![0]!), { plan_remove: ["p0"], plan_add: [] });
 });

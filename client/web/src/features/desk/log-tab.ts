@@ -2,10 +2,9 @@
 
 import { h, t, userWords } from "../../app.js";
 import { isolate } from "../../page/base/bidi.ts";
-import type { LogEntry, PlannedChange, SettingsRecord } from "../../protocol/api.gen.ts";
+import type { LogEntry, SettingsRecord } from "../../protocol/api.gen.ts";
 import { loggedValue } from "../setup/identity.ts";
 import { banText, liftButton } from "./bans.ts";
-import { captchaText } from "./captcha.ts";
 import type { Desk } from "./desk.ts";
 import { pages, Search, type Page } from "./lists.ts";
 import { isMe } from "./person.ts";
@@ -13,6 +12,7 @@ import { restoreGroupButton } from "./player-groups.ts";
 import { reasonText } from "./report.ts";
 import { jobTitle, removalTitle, undoButton, undoRemovalButton } from "./rollback.ts";
 import { periodText, scopeText } from "./scope.ts";
+import { plannedText } from "./timetable.ts";
 import { confirmUndoModerator, reversedText } from "./undo-moderator.ts";
 import { rankingsText } from "./rankings.ts";
 import { byText, duration, item, keyed, nameList, names, openAreaText, quoted, savedTurnsText, stack, timeText, type Child, type Part } from "./widgets.ts";
@@ -105,12 +105,6 @@ function changesText(e: LogEntry): string {
   return Object.keys(changes).map((key) => settingText(key, changes, paused as boolean | undefined)).filter(Boolean).join(" · ");
 }
 
-export function plannedText({ patch, at_ms }: PlannedChange): string {
-  const growth = [patch.open_area && t("desk.growth"), patch.palette && t("desk.newColours")].filter(Boolean).join(", ");
-  const what = patch.frozen === undefined ? growth : patch.frozen ? t("desk.closing") : t("desk.opening");
-  return `${what} ${timeText(at_ms)}`.trim();
-}
-
 /** Describes the new value of one setting. Those that only operators can change appear under their JSON names. */
 function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | undefined): string {
   const labelled = (label: string, value: string | number | undefined) => `${label}: ${isolate(String(value || t("desk.none")))}`;
@@ -143,7 +137,7 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
     case "newcomer_wait_ms":
       return labelled(t("desk.newcomers"), duration(s[key] ?? 0));
     case "captcha":
-      return labelled(t("desk.captcha"), captchaText(s[key]));
+      return labelled(t("desk.captcha"), s[key] ? t("desk.captchaOn") : t("desk.captchaOff"));
     case "groups_off":
       return s[key] ? t("desk.did.groupsOff") : t("desk.did.groupsOn");
     case "pinned_group":

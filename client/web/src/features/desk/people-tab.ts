@@ -3,15 +3,15 @@
 import { h, Refused, t } from "../../app.js";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { bansSection } from "./bans.ts";
-import { captchaSection } from "./captcha.ts";
 import type { Desk } from "./desk.ts";
 import { guestLinkView, inviteName, linkButton, networkChoice, printCards, projectorView, revokeButton, showPersonalLink } from "./links.ts";
+import { newcomersSection } from "./newcomers.ts";
 import { isMe, nameInput } from "./person.ts";
 import { playerGroupsSection } from "./player-groups.ts";
 import { playersSection } from "./players.ts";
 import { codeOf } from "./server.ts";
 import { confirmUndoModerator } from "./undo-moderator.ts";
-import { check, duration, durationSelect, field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
+import { field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
 
 /** The server creates at most this many invites at once. */
 const INVITES_MAX = 250;
@@ -40,14 +40,12 @@ export function peopleTab(desk: Desk): Part {
     loaded(t("desk.moderators"), "moderators", moderators),
     ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites?claims=false", invites)),
     ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
-    ...only(["open", "accounts"], section(t("desk.newcomers"), () => duration(desk.settings.newcomer_wait_ms ?? 0), () => newcomers(desk))),
-    ...only(["open", "accounts"], captchaSection(desk)),
-    ...only(["open"], section(t("desk.names"), () => (desk.settings.keep_names ? t("desk.namesKept") : t("desk.namesShared")), () => nameRule(desk))),
+    ...only(["open", "accounts"], newcomersSection(desk)),
     bans,
   );
 }
 
-export function moderators(desk: Desk, all: Invite[]): Child[] {
+function moderators(desk: Desk, all: Invite[]): Child[] {
   const items = all.filter((m) => m.name).map((m) => moderatorItem(desk, m));
   const name = nameInput();
   const role = select(["moderator", "host"].map((r) => [r, t(`desk.role.${r}`)]));
@@ -131,16 +129,4 @@ function roomCode(desk: Desk, { code }: Room): Child[] {
     hint(code ? t("desk.roomOn") : t("desk.roomOff")),
     row(remove, desk.confirmButton(t("desk.newCode"), t("desk.newCodeTitle"), t("desk.newCodeEffect"), "room", { on: true })),
   ];
-}
-
-function newcomers(desk: Desk): Child[] {
-  const wait = durationSelect([0, 60, 120, 300], desk.settings.newcomer_wait_ms ?? 0);
-  const save = () => desk.save({ patch: { newcomer_wait_ms: Number(wait.value) } });
-  return [h("form", { class: "desk-inline" }, field(t("desk.firstTile"), wait), desk.submit(t("desk.save"), save)), hint(t("desk.newcomersEffect"))];
-}
-
-function nameRule(desk: Desk): Child[] {
-  const keep = h("input", { type: "checkbox", checked: desk.settings.keep_names === true });
-  const save = () => desk.save({ patch: { keep_names: keep.checked } });
-  return [h("form", { class: "desk-inline" }, check(keep, t("desk.keepNames")), desk.submit(t("desk.save"), save))];
 }

@@ -6,7 +6,7 @@ import { hint, section, stack, type Child, type Part } from "./widgets.ts";
 
 export const stampSection = (desk: Desk): Part => section(t("desk.stamp"), () => "", () => stampChooser(desk));
 
-export function stampChooser(desk: Desk): Child[] {
+function stampChooser(desk: Desk): Child[] {
   const fill = async (holder: HTMLElement) => {
     const feature = (await desk.page.loadFeature?.("stamp").catch(() => undefined)) as typeof import("../stamp/index.ts") | undefined;
     holder.replaceChildren(...(feature?.chooser(desk) ?? [hint(t("desk.reload"))]));

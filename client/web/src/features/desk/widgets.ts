@@ -85,7 +85,8 @@ export const question = (action: string) => t("desk.question", { action });
 export const quoted = (text = "") => text && `“${isolate(text)}”`;
 export const timeText = (ms: number) => momentWords(ms, Date.now());
 export const byText = ({ by, at_ms }: { by: string; at_ms: number }) => `${isolate(userWords(by))} · ${timeText(at_ms)}`;
-export const rectText = (r: Rect) => t("desk.rect", { size: `${r.width} × ${r.height}`, at: `(${r.x}, ${r.y})` });
+export const sizeText = ({ width, height }: Pick<Rect, "width" | "height">) => `${width} × ${height}`;
+export const rectText = (r: Rect) => t("desk.rect", { size: sizeText(r), at: `(${r.x}, ${r.y})` });
 export const savedTurnsText = (turns = 1) => (turns > 1 ? String(turns) : t("desk.off"));
 export const openAreaText = (r: Rect | undefined) => (r?.width ? rectText(r) : t("desk.wholeBoard"));
 

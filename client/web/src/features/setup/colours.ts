@@ -16,11 +16,12 @@ const PALETTE_MAX = 256;
 const NAME_BYTES_MAX = 32;
 const FILE_MEGABYTES_MAX = 1;
 
-export function coloursSection(desk: Desk): Part {
-  return section(t("setup.palette"), () => String(usable(desk.settings.palette).length), () => colours(desk), () => desk.settings.palette);
+/** planButton builds the button that plans colours for later. */
+export function coloursSection(desk: Desk, planButton: () => Child): Part {
+  const count = () => String(usable(desk.settings.palette).length);
+  const build = () => [paletteForm(desk), colourForm(desk), planButton()];
+  return section(t("setup.palette"), count, build, () => desk.settings.palette);
 }
-
-export const colours = (desk: Desk): Child[] => [paletteForm(desk), colourForm(desk)];
 
 /** Reports whether anybody has placed a tile; if in doubt, yes. The server's answer may be a few seconds old, so the page's board counts too. */
 export async function isPainted({ page: { session }, settings }: Desk): Promise<boolean> {

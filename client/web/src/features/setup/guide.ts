@@ -4,14 +4,15 @@ import { addTexts, h, setText, t } from "../../app.js";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import { wordText } from "../../protocol/hash.ts";
 import type { Desk } from "../desk/desk.ts";
-import { schedule } from "../desk/event-tab.ts";
+import { growthButton } from "../desk/growth.ts";
 import { guestLinkView } from "../desk/links.ts";
-import { invites, moderators } from "../desk/people-tab.ts";
+import { invites } from "../desk/people-tab.ts";
+import { nextClosing, nextOpening } from "../desk/schedule.ts";
 import { sizeAndPace } from "../desk/size-and-pace.ts";
-import { stampChooser } from "../desk/stamp.ts";
+import { plannedList, timesForm } from "../desk/timetable.ts";
 import { hint, keyed, stack, type Child, type Part } from "../desk/widgets.ts";
 import { awaitsSetup } from "./awaits-setup.ts";
-import { colours, isPainted } from "./colours.ts";
+import { isPainted } from "./colours.ts";
 import { identity, identityKey } from "./identity.ts";
 import texts from "./texts.json";
 
@@ -20,30 +21,38 @@ addTexts(texts);
 /** Where the browser keeps the epoch of the board whose guide the host has finished or skipped. */
 const KEY = "placed.desk.guide";
 
+/** A part of a stage. It is built again when its key changes. */
+interface Form {
+  build(desk: Desk): Child[];
+  key(desk: Desk): unknown;
+}
+
 interface Stage {
   readonly name: string;
   /** The key of its title. */
   readonly title: string;
-  build(desk: Desk): Child[];
-  /** The form is built again when this changes. */
-  key(desk: Desk): unknown;
+  readonly forms: readonly Form[];
   /** The form adds to a list, so it keeps its own button. Otherwise only Next saves. */
   readonly adds?: boolean;
 }
 
-const STAGES: readonly Stage[] = [
-  { name: "identity", title: "setup.identity", build: identity, key: identityKey },
-  { name: "size", title: "setup.sizeAndPace", build: sizeAndPace, key: ({ settings: s }) => [s.width, s.height, s.cooldown_ms, s.saved_turns] },
-  { name: "colours", title: "setup.palette", build: colours, key: (desk) => desk.settings.palette },
-  { name: "stamp", title: "desk.stamp", build: stampChooser, key: () => null },
-  { name: "times", title: "desk.schedule", build: schedule, key: (desk) => desk.settings.plan },
-  { name: "moderators", title: "desk.moderators", build: moderatorList, key: (desk) => desk.revision, adds: true },
-  { name: "guests", title: "desk.guestLink", build: guests, key: (desk) => desk.revision, adds: true },
-];
+const SIZE_AND_PACE: Form = {
+  build: sizeAndPace,
+  key: ({ settings: s }) => [s.width, s.height, s.cooldown_ms, s.saved_turns],
+};
+/** Times that the host has typed stay while they plan growth. */
+const TIMES: Form = {
+  build: (desk) => [timesForm(desk)],
+  key: ({ settings }) => [nextOpening(settings)?.at_ms, nextClosing(settings)?.at_ms],
+};
+const GROWTH: Form = { build: (desk) => [growthButton(desk), plannedList(desk)], key: (desk) => desk.settings.plan };
 
-function moderatorList(desk: Desk): Child[] {
-  return [desk.load("moderators", moderators.bind(null, desk))];
-}
+const STAGES: readonly Stage[] = [
+  { name: "identity", title: "setup.identity", forms: [{ build: identity, key: identityKey }] },
+  { name: "size", title: "setup.sizeAndPace", forms: [SIZE_AND_PACE] },
+  { name: "times", title: "desk.schedule", forms: [TIMES, GROWTH] },
+  { name: "guests", title: "desk.guestLink", forms: [{ build: guests, key: (desk) => desk.revision }], adds: true },
+];
 
 function guests(desk: Desk): Child[] {
   if (desk.settings.sign_in === "invite") return [desk.load("invites?claims=false", invites.bind(null, desk))];
@@ -61,6 +70,7 @@ export class SetupGuide implements Part {
   readonly #title = h("h2", { tabindex: -1 });
   readonly #intro = h("p");
   readonly #content: Part;
+  #forms: Part[] = []; // those in #content
   readonly #back: HTMLButtonElement;
   readonly #next: HTMLButtonElement;
   readonly #onMove: () => void;
@@ -79,7 +89,14 @@ export class SetupGuide implements Part {
       this.#title.focus();
     });
     this.#opener.id = "setup-open";
-    this.#content = keyed(stack(), () => [this.#at, this.#stage.key(desk)], () => this.#stage.build(desk));
+    this.#content = keyed(stack(), () => this.#at, () => {
+      this.#forms = this.#stage.forms.map((form) => keyed(stack(), () => [form.key(desk)], () => form.build(desk)));
+      return this.#forms.map((form) => form.element);
+    });
+    // After a cancelled Next, another button's change must not make the guide move on.
+    this.#content.element.addEventListener("click", (e) => {
+      if (!(e.target as Element).matches('[type="submit"]')) this.#saving = null;
+    });
     this.#back = desk.button(t("setup.back"), () => this.#go(this.#at - 1));
     this.#next = desk.button("", () => this.#saveAndGo(), "main");
     this.#guide = h("div", { id: "setup", class: "desk-stack", input: () => (this.#saving = null) },
@@ -133,6 +150,7 @@ export class SetupGuide implements Part {
     this.#guide.classList.toggle("setup-adds", this.#stage.adds === true);
     this.#back.hidden = this.#at === 0;
     this.#content.update();
+    for (const form of this.#forms) form.update();
     const saving = this.#saving;
     if (saving !== null && (!this.#guide.contains(saving.form) || this.#desk.settings.version > saving.version)) this.#go(this.#at + 1);
   }

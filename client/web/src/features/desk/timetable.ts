@@ -1,0 +1,69 @@
+// The section "Schedule": what will happen by itself, and the times at which the board opens and closes.
+
+import { h, Refused, setText, t } from "../../app.js";
+import type { PlannedChange } from "../../protocol/api.gen.ts";
+import { swatches } from "../setup/colours.ts";
+import { missing } from "../setup/palettes.ts";
+import type { Desk } from "./desk.ts";
+import { isGrowth, stateAt, unplanGrowth } from "./growth-plan.ts";
+import { MINUTE_MS, nextClosing, nextOpening, planTimes, unplan } from "./schedule.ts";
+import { futureMs, timeInput, zoneHint } from "./times.ts";
+import { duration, field, hint, item, list, openAreaText, section, sizeText, timeText, type Part } from "./widgets.ts";
+
+export function scheduleSection(desk: Desk): Part {
+  const value = () => planned(desk).map(plannedText).join(", ") || t("desk.none");
+  return section(t("desk.schedule"), value, () => [plannedList(desk), timesForm(desk)], () => [desk.settings.plan]);
+}
+
+/** The planned changes that the desk can describe. */
+function planned({ settings }: Desk): PlannedChange[] {
+  return (settings.plan ?? []).filter((p) => p.patch.frozen !== undefined || p.patch.palette || isGrowth(p));
+}
+
+export function plannedText({ patch, at_ms }: PlannedChange): string {
+  const growth = patch.width || patch.height ? t("desk.newSize") : patch.open_area && t("desk.growth");
+  const additions = [growth, patch.palette && t("desk.newColours")].filter(Boolean).join(", ");
+  const what = patch.frozen === undefined ? additions : patch.frozen ? t("desk.closing") : t("desk.opening");
+  return `${what} ${timeText(at_ms)}`.trim();
+}
+
+export const plannedList = (desk: Desk, entries = planned(desk)) => list(entries.map((p) => plannedItem(desk, p)));
+
+function plannedItem(desk: Desk, p: PlannedChange): HTMLElement {
+  const what = plannedText(p);
+  const remove = () => {
+    const change = p.patch.frozen === undefined ? unplanGrowth(desk.settings, p) : unplan([p]);
+    desk.confirm(t("desk.remove"), t("desk.unplanTitle", { what }), t("desk.unplanEffect", { what }), change);
+  };
+  const { open_area: area, palette, width, height } = p.patch;
+  const colours = missing(stateAt(desk.settings, p.at_ms - 1).palette, palette ?? []);
+  const lines = [
+    width || height ? sizeText(stateAt(desk.settings, p.at_ms)) : "",
+    area ? openAreaText(area) : "",
+    colours.length > 0 ? swatches(colours) : "",
+  ];
+  return item(what, lines, desk.button(t("desk.remove"), remove));
+}
+
+/** The form that plans the opening and the closing, in the browser's time zone. It applies the times that the host has changed. */
+export function timesForm(desk: Desk): HTMLElement {
+  const [opens, closes] = [timeInput(nextOpening(desk.settings)?.at_ms), timeInput(nextClosing(desk.settings)?.at_ms)];
+  const isChanged = (time: HTMLInputElement) => time.value !== "" && time.value !== time.defaultValue;
+  const changedMs = (time: HTMLInputElement) => (isChanged(time) ? futureMs(desk, time) : undefined);
+  const effect = (key: string, atMs: number | undefined) => {
+    if (atMs === undefined) return "";
+    return t(key, { time: timeText(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) });
+  };
+  const plan = () => {
+    const [opensMs, closesMs] = [changedMs(opens), changedMs(closes)];
+    const effects = [effect("desk.openingEffect", opensMs), effect("desk.closingEffect", closesMs)].filter(Boolean);
+    if (effects.length === 0) throw new Refused(t("desk.noTime"), "");
+    const change = planTimes(desk.settings, opensMs, closesMs);
+    if (change === null) throw new Refused(t("desk.order"), "");
+    desk.confirm(t("desk.plan"), t("desk.planTitle"), `${effects.join(" ")} ${t("desk.countdown")}`, change);
+  };
+  const unsaved = hint(); // the times stay after Cancel, and must not look saved
+  const input = () => setText(unsaved, isChanged(opens) || isChanged(closes) ? t("desk.unsaved") : "");
+  const fields = [field(t("desk.opening"), opens), field(t("desk.closing"), closes)];
+  return h("form", { class: "desk-stack", input }, ...fields, zoneHint(), unsaved, desk.submit(t("desk.plan"), plan));
+}
