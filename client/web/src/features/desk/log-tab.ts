@@ -43,7 +43,12 @@ function logItem(desk: Desk, e: LogEntry): HTMLElement {
   if (desk.isHost && REVERSIBLE.includes(e.what) && !isMe(desk, e.by)) {
     by.append(desk.button(`${t("desk.undoModerator")}…`, () => confirmUndoModerator(desk, e.by, e.at_ms), "small"));
   }
-  return item(title(e), [...effects(desk, e), quoted(e.template_title), e.why, by], control(desk, e));
+  return item(title(e), [...effects(desk, e), quoted(e.template_title), noteText(e), by], control(desk, e));
+}
+
+/** The entry's note. For a change that the schedule has made, the server's note begins with an ID that hosts never see. */
+function noteText({ what, why }: LogEntry): string {
+  return what === "settings" ? why.replace(/^planned as [^:]+/, t("desk.asScheduled")) : why;
 }
 
 function control(desk: Desk, e: LogEntry): Child {
