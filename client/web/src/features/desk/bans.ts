@@ -7,7 +7,8 @@ import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import {
-  byText, check, duration, field, hint, item, keyed, nameList, names, question, quoted, section, select, stack, timeText, type Child, type Part,
+  byText, check, duration, field, hint, item, keyed, nameList, names, NAMES_MAX, question, quoted, section, select,
+  stack, timeText, warning, type Child, type Part,
 } from "./widgets.ts";
 
 const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
@@ -116,13 +117,15 @@ class BanForm {
 
 export function confirmBan(desk: Desk, users: readonly string[]): void {
   const form = new BanForm(desk, users);
+  const areMany = users.length > NAMES_MAX; // the title only counts them
   const run = async () => {
     await form.run();
     desk.showNotice("good", form.outcome);
   };
   desk.openStep({
     title: question(t("desk.banTitle", { users: names(users) })),
-    body: [hint(t("desk.banEffect")), form.fields.element],
+    body: [areMany ? warning(nameList(users)) : "", hint(t("desk.banEffect")), form.fields.element],
+    risky: areMany,
     action: { label: t("desk.ban"), variant: "danger", run },
   });
 }

@@ -23,6 +23,8 @@ export interface Step {
   readonly low?: boolean;
   /** The step closes when run succeeds, and stays for another try when it throws. */
   readonly action?: { readonly label: string; readonly variant?: Variant; run(): unknown };
+  /** The action may hit many innocent people. See setRisky. */
+  readonly risky?: boolean;
   /** The label of the button that closes a step without an action, if "Back" would mislead. */
   readonly closeLabel?: string;
   /** Opens the step before this one. Without it, Cancel leads to the tabs. */
@@ -45,6 +47,7 @@ export class Desk {
   showPainters = (_area: Rect, _period?: Period) => {};
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
+  #buttons: Record<"cancel" | "submit", HTMLButtonElement> | undefined; // of the step
   #savedTimer = 0;
 
   constructor(page: DeskPage, server: Server, overlay: Overlay) {
@@ -169,15 +172,25 @@ export class Desk {
       }
       if (this.#step === step) this.closeStep();
     };
-    const submit = this.submit(action?.label ?? "", run, action?.variant);
+    const submit = this.button(action?.label ?? "", run);
     const title = h("h2", { tabindex: -1 }, step.title);
     this.stepHolder.replaceChildren(h("form", { submit: (e) => e.preventDefault() },
       h("div", { class: "desk-scroll desk-stack", tabindex: 0 }, title, ...step.body),
       h("div", { class: "desk-row desk-foot" }, cancel, action ? submit : ""),
     ));
+    this.#buttons = { cancel, submit };
+    this.setRisky(step.risky === true);
     this.onChange();
     title.focus();
     return submit;
+  }
+
+  /** While the open step is risky, the way back is its highlighted button, and Enter in a field does not confirm. */
+  setRisky(risky: boolean): void {
+    const { cancel, submit } = this.#buttons!;
+    cancel.className = `desk-button ${risky ? "main" : ""}`;
+    submit.className = `desk-button ${risky ? "" : (this.#step?.action?.variant ?? "main")}`;
+    submit.type = risky ? "button" : "submit";
   }
 
   closeStep(): void {

@@ -13,7 +13,7 @@ import { duration, hint, item, list, row, stack, tickItem, timeText, warning, ty
 const NEW_MS = 30 * MINUTE_MS;
 /** A group's newest names are those that joined at most this long before its last one. */
 const NEWEST_MS = 10 * MINUTE_MS;
-/** The preview warns about a group that has this share of the painters. */
+/** A group with this share of the painters may be a school. */
 const LARGE_SHARE = 1 / 3;
 /** Further groups wait behind a button, so that they do not bury the painters. */
 const GROUPS_SHOWN = 2;
@@ -25,6 +25,8 @@ interface Suspects {
   readonly scope: Scope;
   /** How many people have painted within the scope. Only a network is compared with that. */
   readonly painters: number;
+  /** Nothing but their network speaks against them. */
+  readonly risky: boolean;
   /** Warnings for the preview. */
   readonly notes?: readonly string[];
   /** Where Cancel leads from the preview. */
@@ -32,7 +34,7 @@ interface Suspects {
 }
 
 /** A group in a list of painters. */
-interface Found extends Suspects {
+interface Found extends Omit<Suspects, "risky"> {
   readonly group: PainterGroup;
   fetchMembers(): Promise<readonly Painter[]>;
 }
@@ -62,7 +64,7 @@ function groupItem(desk: Desk, found: Found): HTMLElement {
   const remove = async () => {
     const members = await found.fetchMembers();
     if (members.length === 0) return desk.showNotice("busy", t("desk.nobody"));
-    await confirmGroup(desk, found, members, members);
+    await confirmGroup(desk, { ...found, risky: true }, members, members);
   };
   return Object.assign(item(title, lines, desk.button(`${t("desk.remove")}…`, remove)), { className: "desk-group" });
 }
@@ -75,27 +77,28 @@ export function proxyText({ proxy }: PainterGroup): string {
 
 /** Previews the ban and rollback of the chosen members. */
 export function confirmGroup(desk: Desk, found: Suspects, members: readonly Painter[], chosen: readonly Painter[]): Promise<void> {
-  const { group, scope, painters, notes = [], back } = found;
+  const { group, scope, painters, risky, notes = [], back } = found;
   const arrivedMs = (p: Painter) => p.arrived_ms ?? 0;
   const old = chosen.filter((p) => desk.nowMs - arrivedMs(p) > NEW_MS).length;
+  const mayBeSchool = group && (old > 0 || chosen.length >= painters * LARGE_SHARE);
   const doubts = [
-    group && chosen.length >= painters * LARGE_SHARE ? t("desk.largeShare", { n: chosen.length, all: painters }) : "",
-    old > 0 ? t("desk.notNew", { n: old, time: duration(NEW_MS) }) : "",
-  ].filter(Boolean);
-  if (group && doubts.length > 0) doubts.push(t("desk.school"));
+    old > 0 && members.length > 1 ? t("desk.notNew", { n: old, time: duration(NEW_MS) }) : "",
+    mayBeSchool ? t("desk.school") : "",
+  ];
   const lastArrivedMs = group?.last_arrived_ms ?? Math.max(...members.map(arrivedMs));
   const newest = chosen.filter((p) => arrivedMs(p) >= lastArrivedMs - NEWEST_MS);
   const takeNewest = () => confirmGroup(desk, found, members, newest);
   const above = [
     group?.proxy ? warning(proxyText(group)) : "",
     warning([...notes, ...doubts].filter(Boolean).join(" ")),
-    row(
-      desk.button(`${t("desk.chooseNames")}…`, () => chooseMembers(desk, found, members, chosen)),
-      newest.length > 0 && newest.length < chosen.length ? desk.button(t("desk.newest", { n: newest.length }), takeNewest) : "",
-    ),
   ];
+  const below = members.length === 1 ? "" : row(
+    desk.button(`${t("desk.chooseNames")}…`, () => chooseMembers(desk, found, members, chosen)),
+    newest.length > 0 && newest.length < chosen.length ? desk.button(t("desk.newest", { n: newest.length }), takeNewest) : "",
+  );
   // A raid seldom keeps to the area in which it was noticed. A part of the past does.
-  return confirmRollback(desk, chosen, scope, { ban: true, ...(group && { network: group.network }), everywhere: !scope.until_ms, above, back });
+  const options = { ban: true, everywhere: !scope.until_ms, risky, above, below, back };
+  return confirmRollback(desk, chosen, scope, { ...options, ...(group && { network: group.network }) });
 }
 
 const joinedText = (p: Painter) => (p.arrived_ms ? t("desk.joined", { time: timeText(p.arrived_ms) }) : "");

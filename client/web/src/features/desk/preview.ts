@@ -2,7 +2,7 @@
 
 import { h, Refused, setText, t } from "../../app.js";
 import { characterOf } from "../../page/board/keys.ts";
-import type { EventEffect, Rect } from "../../protocol/api.gen.ts";
+import type { EventEffect, Rect, RemovalSize } from "../../protocol/api.gen.ts";
 import { followCloseUp } from "./close-up.ts";
 import type { Desk, Step } from "./desk.ts";
 import type { Marks, Picture } from "./overlay.ts";
@@ -24,6 +24,7 @@ interface Result {
   readonly png?: string;
   readonly shrink?: number;
   readonly events?: readonly EventEffect[];
+  readonly size?: RemovalSize;
 }
 
 /** Sends a dry run. Its result can repeat it, for a picture of the area and scale that a query sets. */
@@ -47,6 +48,8 @@ interface Preview {
   readonly above?: readonly Child[];
   readonly controls?: readonly Child[];
   readonly back?: Step["back"];
+  /** The step is risky even if its plan is not large. */
+  readonly risky?: boolean | undefined;
   /** Returns the values of the controls on which the plan depends. */
   key?(): unknown;
   plan(): Promise<Plan>;
@@ -60,6 +63,7 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const firstImage = await decode(plan);
   const marks: Marks = {};
   const result = stack();
+  const sizeWarning = h("p", { class: "desk-warning desk-large", role: "alert" });
   const listening = new AbortController();
   const pictureSwitch = beforeAfter(desk, marks, listening.signal);
   let stopCloseUp = () => {};
@@ -75,6 +79,8 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     stopCloseUp();
     if (picture && shrink) stopCloseUp = followCloseUp(desk, picture, shrink, (query) => repeat(query).then(pictureOf));
     if (isNewArea) desk.overlay.frame((image && (shrink ? rect : changedRect(desk, rect, image))) ?? area);
+    showSize(sizeWarning, plan.size);
+    desk.setRisky(Boolean(preview.risky || plan.size?.large));
     submit.disabled = plan.run === null;
   };
   let requests = 0;
@@ -105,13 +111,26 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   desk.page.placing.select(null);
   const submit = desk.openStep({
     title: question(title),
-    body: [...above, result, h("div", { class: "desk-stack", change }, ...controls)],
+    body: [sizeWarning, ...above, result, h("div", { class: "desk-stack", change }, ...controls)],
     marks,
     back: preview.back,
     action: { label, variant: "danger", run: () => plan.run?.() },
     onClose: () => listening.abort(),
   });
   show(firstImage);
+}
+
+/** Fills the warning about a large removal, and scrolls to it when it appears. It names only the large shares. */
+function showSize(box: HTMLElement, size: RemovalSize | undefined): void {
+  if (!size?.large) return box.replaceChildren();
+  const appears = !box.hasChildNodes();
+  const shares = [
+    ["desk.largePainters", size.painters, size.active_painters],
+    ["desk.largeArt", size.tiles, size.art_tiles],
+  ] as const;
+  const lines = shares.filter(([, n, all]) => 3 * n > all).map(([key, n, all]) => t(key, { n, all }));
+  box.replaceChildren(h("strong", {}, t("desk.large")), " ", lines.join(" "));
+  if (appears) box.scrollIntoView({ block: "nearest" });
 }
 
 /** Says which finished events a plan changes, and which it leaves out. */

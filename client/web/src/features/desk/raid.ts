@@ -6,32 +6,35 @@ import type { Desk } from "./desk.ts";
 import { colourText } from "./filters.ts";
 import { confirmGroup, proxyText } from "./network-groups.ts";
 import { REMOVAL_USERS_MAX } from "./rollback.ts";
-import { periodText } from "./scope.ts";
+import { isWholeBoard, periodText, wholeBoard } from "./scope.ts";
 import { hint, item, list, warning } from "./widgets.ts";
 
 /** The step shows this many tiles around the spot, and the list of painters includes them. */
 const MARGIN_TILES = 8;
 
-/** Opens the step for a report. around is where that has happened. */
-export async function openRaid(desk: Desk, lead: { report: string }, around: Rect): Promise<void> {
-  showRaid(desk, await desk.server.get<Raid>(`raid?${new URLSearchParams(lead)}`), around);
-}
+/** What a search starts from. */
+type Lead = { readonly report: string } | { readonly removal: string };
 
-function showRaid(desk: Desk, raid: Raid, around: Rect): void {
+export const findRaid = (desk: Desk, lead: Lead) => desk.server.get<Raid>(`raid?${new URLSearchParams(lead)}`);
+
+/** Opens the step. It shows the crowd's spot, or else the area around. */
+export function showRaid(desk: Desk, raid: Raid, around: Rect): void {
   const atSpot = raid.crowds.find((crowd) => crowd.kind !== "network");
-  const area = withMargin(desk, atSpot?.rect ?? around);
+  const rect = atSpot?.rect ?? around;
+  const area = isWholeBoard(desk, rect) ? wholeBoard(desk) : withMargin(desk, rect);
   const chooseByHand = () => {
     desk.closeStep();
     desk.showPainters(area, atSpot && { since_ms: atSpot.since_ms });
   };
   const back = () => showRaid(desk, raid, around);
+  const isAlone = (raid.crowds[0]?.people.length ?? 0) <= 1;
   desk.page.placing.select(null);
   desk.openStep({
     title: t("desk.raidTitle"),
     body: [
       list(raid.crowds.map((crowd) => crowdItem(desk, raid, crowd, back))),
       raid.incomplete ? warning(t("desk.networkIncomplete")) : "",
-      raid.crowds.length > 0 ? hint(t("desk.raidDoubt")) : h("p", {}, t("desk.alone", { user: userWords(raid.user) })),
+      hint(isAlone ? t("desk.alone", { user: userWords(raid.user) }) : t("desk.raidDoubt")),
       desk.button(t("desk.chooseByHand"), chooseByHand),
     ],
     marks: { area },
@@ -46,11 +49,20 @@ function withMargin({ settings }: Desk, rect: Rect): Rect {
   return { x, y, width: length(x, rect.x + rect.width, settings.width), height: length(y, rect.y + rect.height, settings.height) };
 }
 
+/** A network that does not come first is often everybody at a party. */
+const mayBeParty = (raid: Raid, crowd: Crowd) => crowd.kind === "network" && crowd !== raid.crowds[0];
+
 function crowdItem(desk: Desk, raid: Raid, crowd: Crowd, back: () => void): HTMLElement {
-  const { group, people, rect, since_ms, painters } = crowd;
+  const { group, people, rect, since_ms, painters, spared } = crowd;
+  const risky = mayBeParty(raid, crowd);
   const title = t(`desk.crowd.${crowd.kind}`, { n: people.length, colour: colourText(desk, raid.colour), user: userWords(raid.user) });
-  const lines = [periodText({ since_ms }), group ? proxyText(group) : ""];
-  const found = { group, scope: { rect, since_ms }, painters, notes: notesOn(raid, crowd), back };
+  const lines = [
+    periodText({ since_ms }),
+    risky ? t("desk.mayBeParty") : "",
+    spared ? t("desk.spared", { n: spared }) : "",
+    group ? proxyText(group) : "",
+  ];
+  const found = { group, scope: { rect, since_ms }, painters, risky, notes: notesOn(raid, crowd), back };
   const remove = () => confirmGroup(desk, found, people, people);
   return item(title, lines, desk.button(`${t("desk.remove")}…`, remove, crowd === raid.crowds[0] ? "main" : ""));
 }
@@ -58,8 +70,7 @@ function crowdItem(desk: Desk, raid: Raid, crowd: Crowd, back: () => void): HTML
 /** What the preview of a crowd's removal must say: who would stay, and whether the crowd may be a school class. */
 function notesOn(raid: Raid, crowd: Crowd): string[] {
   const members = new Set(crowd.people.map((p) => p.id));
-  // A network that does not come first is often everybody at a party.
-  const suspects = raid.crowds.filter((other, i) => other.kind !== "network" || i === 0).flatMap((other) => other.people);
+  const suspects = raid.crowds.filter((other) => !mayBeParty(raid, other)).flatMap((other) => other.people);
   const staying = new Set(suspects.filter((p) => !p.role && !members.has(p.id)).map((p) => p.id)).size;
   const neighbours = crowd.group ? 0 : largestNetwork(crowd.people);
   return [

@@ -10,7 +10,7 @@ import { nameButton } from "./person.ts";
 import {
   authorText, confirmDeleteTemplate, confirmRemoveGroup, openGroup, removeGroupButton, templatePicture,
 } from "./player-groups.ts";
-import { openRaid } from "./raid.ts";
+import { findRaid, showRaid } from "./raid.ts";
 import { confirmRollback } from "./rollback.ts";
 import { BEGINNING_MS, DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
 import { field, hint, item, list, nameList, quoted, row, tickItem, type Child } from "./widgets.ts";
@@ -141,7 +141,7 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
     desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user])),
     nameButton(desk, r.user),
   ];
-  const remove = () => openRaid(desk, { report: r.id }, tile);
+  const remove = async () => showRaid(desk, await findRaid(desk, { report: r.id }), tile);
   const lines = [subject, ...reportLines(desk, r)];
   const element = item(reasonText(r.reason), lines, buttons(desk, r, remove, subject, rare));
   element.prepend(picture(desk, r));

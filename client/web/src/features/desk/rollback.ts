@@ -25,7 +25,11 @@ interface RollbackOptions {
   readonly network?: string;
   /** The rollback starts out on the whole board. */
   readonly everywhere?: boolean;
+  /** The users may be innocent, because a network is all that they share. */
+  readonly risky?: boolean | undefined;
+  /** What the preview shows above and below its result. */
   readonly above?: readonly Child[];
+  readonly below?: Child;
   readonly back?: Step["back"];
   onDone?(): void;
 }
@@ -68,7 +72,7 @@ export function confirmRollbackAll(desk: Desk, scope: Scope): Promise<void> {
 
 /** Previews the rollback of some users, and offers to ban them. */
 export function confirmRollback(desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {}): Promise<void> {
-  const { network, above = [], back, onDone } = options;
+  const { network, risky, above = [], below = "", back, onDone } = options;
   const users = targets.map((target) => target.id ?? target.user);
   const ban = new BanFields(desk, options.ban ? "proposed" : "optional");
   const everywhere = h("input", { type: "checkbox", checked: options.everywhere === true });
@@ -95,7 +99,9 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
     words,
     above,
     back,
+    risky,
     controls: [
+      below,
       network === undefined ? "" : check(close, t("desk.closeNetwork")),
       isWholeBoard(desk, scope.rect) ? "" : check(everywhere, t("desk.everywhere")),
       ban.element,

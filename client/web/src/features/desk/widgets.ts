@@ -5,7 +5,7 @@ import { isolate } from "../../page/base/bidi.ts";
 import type { Rect } from "../../protocol/api.gen.ts";
 
 /** A sentence lists at most this many names. */
-const NAMES_MAX = 3;
+export const NAMES_MAX = 3;
 
 /** A child of an element; "" leaves it out. */
 export type Child = Node | string;
