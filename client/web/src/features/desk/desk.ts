@@ -7,6 +7,7 @@ import type { Change } from "./schedule.ts";
 import type { Marks, Overlay } from "./overlay.ts";
 import type { Period } from "./scope.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
+import { Stragglers } from "./stragglers.ts";
 import { closeButton, hint, question, stack, type Child } from "./widgets.ts";
 
 /** How long the notice of a success stays. */
@@ -38,6 +39,7 @@ export class Desk {
   readonly overlay: Overlay;
   readonly notice = h("div", { class: "desk-notice", role: "alert" });
   readonly saved = h("p", { class: "desk-saved", role: "status" });
+  readonly stragglers: Stragglers = new Stragglers(this);
   readonly stepHolder = h("div", { class: "desk-step" });
   /** Counts finished actions. Lists reload when it changes. */
   revision = 0;

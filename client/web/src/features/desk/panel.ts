@@ -32,8 +32,11 @@ export class Panel {
   readonly #opener: HTMLElement;
   readonly #cardButtons: HTMLElement[];
   readonly #pastTools: HTMLElement | undefined;
-  /** On a phone, the sheet grows by the height of the notice. */
-  readonly #noticeSize = new ResizeObserver(() => document.documentElement.style.setProperty("--desk-notice", `${this.#desk.notice.offsetHeight}px`));
+  /** On a phone, the sheet grows by the height of the notices. */
+  readonly #noticeSize = new ResizeObserver(() => {
+    const height = this.#desk.notice.offsetHeight + this.#desk.stragglers.element.offsetHeight;
+    document.documentElement.style.setProperty("--desk-notice", `${height}px`);
+  });
   readonly #badges = [h("span", { class: "desk-badge" }), h("span", { class: "desk-badge" })] as const;
   readonly #content = h("div", { class: "desk-scroll", role: "tabpanel", tabindex: 0, input: () => this.#dismissSuccess() });
   readonly #makeRoom = () => this.setOpen(false); // the open desk hides the controls of templates
@@ -68,6 +71,7 @@ export class Panel {
       this.#strip.element,
       closeButton(t("desk.hide"), () => this.setOpen(false)),
       desk.notice,
+      desk.stragglers.element,
       desk.saved,
       h("div", { class: "desk-tabs", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)),
       this.#content,
@@ -98,6 +102,7 @@ export class Panel {
     desk.page.setCompleteHistories?.(true);
     document.body.append(this.#element);
     this.#noticeSize.observe(desk.notice);
+    this.#noticeSize.observe(desk.stragglers.element);
     desk.onChange = () => this.update();
     void this.#begin();
   }
@@ -167,6 +172,7 @@ export class Panel {
     document.documentElement.dataset["desk"] = step === null ? "tabs" : step.low ? "picking" : "step";
     overlay.show(step?.marks ?? { area: step === null && this.#tab.part === this.#area ? this.#area.area : undefined });
     this.#strip.update();
+    this.#desk.stragglers.update();
     if (step === null) this.#tab.part.update();
     // The focused control may just have been replaced. Keep the keyboard in the desk.
     if (document.activeElement === document.body) this.#content.focus({ preventScroll: true });
