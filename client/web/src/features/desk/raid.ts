@@ -1,6 +1,6 @@
 // The step that leads from one placement to the people who may belong to its painter. The server suggests, and the moderator decides.
 
-import { h, t, userWords } from "../../app.js";
+import { t, userWords } from "../../app.js";
 import type { Crowd, Painter, Raid, Rect } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { colourText } from "./filters.ts";
