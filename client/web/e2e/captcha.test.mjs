@@ -14,7 +14,7 @@ check("a host turns the captcha on", async () => {
   await signedInAs(early, "anon-");
   const host = await openWithRole(PHONE, "Hanna", "host");
   await tab(host, "people");
-  await section(host, "Captcha");
+  await section(host, "Newcomers");
   await host.getByLabel("Check newcomers").check();
   await press(host, "Save");
   await waitVisible(host, "Saved.");

@@ -115,12 +115,12 @@ check("announcement, cooldown, size, downloads and health", async () => {
   assert.equal((await save("Remove")).announcement, "");
 
   await placeAs("Grim", SPOT.x, SPOT.y, 5);
-  await section(host, "Cooldown");
-  await host.getByLabel("Wait between").selectOption({ label: "30 sec" });
+  await section(host, "Pace");
+  await host.getByLabel("Cooldown").selectOption({ label: "30 sec" });
   assert.equal((await save()).cooldown_ms, 30_000);
   await checkDesk(host, "cooldown");
 
-  await section(host, "Size");
+  await section(host, "Size and growth");
   await host.getByLabel("Width").fill("500");
   await press(host, "Preview");
   await waitVisible(host, "are hidden until");
@@ -166,10 +166,9 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await host.getByLabel("Show the room code").check();
   await host.waitForSelector(`#desk-projector[href$="?view=stream#code=${code}"]`);
   await checkDesk(host, "projector");
-  await section(host, "Newcomers’ wait");
+  await section(host, "Newcomers");
   await host.getByLabel("Wait before").selectOption({ label: "2 min" });
   assert.equal((await save()).newcomer_wait_ms, 120_000);
-  await section(host, "Names");
   await host.getByLabel("A name belongs").uncheck();
   assert.ok(!(await save()).keep_names);
   await checkDesk(host, "names");

@@ -2,7 +2,10 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { checkDesk, closePages, confirmStep, drag, entry, lookAt, openWithRole, press, section, tab, tilesOf, touch, waitVisible } from "./desk.mjs";
+import {
+  checkDesk, closePages, confirmStep, countTaps, drag, entry, highlighted, lookAt, openWithRole, pollFor, press,
+  section, tab, tilesOf, touch, waitVisible,
+} from "./desk.mjs";
 import { adminApi, api, check, ignoreFaults, open, PHONE, placeAs, RED, suite, tokens, until, waitPixel, WHITE } from "./harness.mjs";
 import { openPast, setLanguage } from "./panels.mjs";
 
@@ -37,20 +40,6 @@ const boardPicture = () => fetchBytes("/api/v1/board.png");
 const waitBoard = (picture) => until(async () => picture.equals(await boardPicture()), "the board is as it was");
 const bannedUsers = async () => (await adminApi("bans?active=1", "GET")).map((ban) => ban.user).sort();
 
-/** Runs steps that begin at the closed desk, and returns how many taps they took. */
-async function countTaps(page, steps) {
-  assert.ok(await page.isHidden("#desk"));
-  await page.evaluate(() => {
-    window.taps_ = 0;
-    window.count_ ??= (e) => (window.taps_ += e.detail > 1 && e.target.matches(".desk-button") ? 0 : 1); // see touch
-    addEventListener("click", window.count_, true);
-  });
-  await steps();
-  const taps = await page.evaluate(() => window.taps_);
-  console.log(`taps: ${taps}`);
-  return taps;
-}
-
 const rowsInSight = (page) => page.$eval("#desk > .desk-scroll", (list) => {
   const { top, bottom } = list.getBoundingClientRect();
   return [...list.querySelectorAll("li")].map((row) => row.getBoundingClientRect()).filter((row) => row.top >= top && row.bottom <= bottom).length;
@@ -62,18 +51,11 @@ const report = (reporter, x, y) => api("/api/v1/reports", {
   body: JSON.stringify({ x, y, reason: "picture" }),
 });
 
-/** Waits for a locator. Meanwhile the desk polls as often as if its tab kept coming back to the front. */
-const pollFor = (page, locator) => until(async () => {
-  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
-  return locator.waitFor({ timeout: 300 }).then(() => true, () => false);
-});
-
 /** Goes from the badge of a report to the preview of the first suggestion, which must have this title. */
 async function previewRaid(page, title) {
   await pollFor(page, page.locator("#desk-open .desk-badge"));
   await touch(page, page.locator("#desk-open"));
-  await press(page, "1 Open reports");
-  await press(page, "Find everybody who took part…");
+  await press(page, "Remove…", page.locator(".desk-report"));
   const first = page.locator(".desk-step li").first();
   assert.match(await first.innerText(), title);
   await checkDesk(page, "raid");
@@ -108,7 +90,7 @@ check("a troll with 200 names is gone in at most 6 taps", async () => {
 
   const taps = await countTaps(host, async () => {
     await previewRaid(host, /201 names from the network of .?Troll/);
-    for (const text of ["Ban 200 names for 12 hr", "201 of the 352 painters", "left out: Mo.", "200 placements will be hidden"]) await waitVisible(host, text);
+    for (const text of ["Ban 200 names for 12 hr", /200 of 35\d active painters/, "left out: Mo.", "200 placements will be hidden"]) await waitVisible(host, text);
     await checkDesk(host, "group");
     await touch(host, host.getByLabel("Close this network"));
     await confirmStep(host);
@@ -201,8 +183,11 @@ check("the visitors of a CDN come with a warning, in the list and in the preview
   });
   await host.getByLabel("Find a name").fill("");
   const remedy = "add cloudflare to --trusted-proxies";
+  await entry(host, remedy).waitFor();
+  assert.deepEqual(await highlighted(host), [], "a network alone accuses nobody");
   await press(host, "Remove…", entry(host, remedy));
   await host.locator(".desk-warning", { hasText: remedy }).waitFor();
+  assert.deepEqual(await highlighted(host), ["Cancel"]);
   await checkDesk(host, "cdn");
   await press(host, "Cancel");
   await host.unrouteAll({ behavior: "wait" });
@@ -234,7 +219,7 @@ check("of a school, only chosen names are banned", async () => {
   await waitVisible(host, "22 nazwy dołączyły ponad 30 min temu");
   await checkDesk(host, "school");
   await press(host, "Tylko najnowsze (3)");
-  await host.locator(".desk-warning").waitFor({ state: "detached" });
+  await host.getByText(pl["desk.school"]).waitFor({ state: "detached" });
   await press(host, `${pl["desk.chooseNames"]}…`);
   await touch(host, host.locator(".desk-step li :checked").first());
   await checkDesk(host, "members");
@@ -295,7 +280,7 @@ check("a drawing that was painted over leaves the past, and the staff still sees
   await waitVisible(host, /placed by Grim.*\(not public\)/, "#past");
 });
 
-check("the overview and the filters find an audience from 120 networks, and it is gone in at most 6 taps", async () => {
+check("the filters and a report find an audience from 120 networks, and it is gone in at most 6 taps", async () => {
   await host.setViewportSize({ width: 390, height: 664 });
   await host.emulateMedia({ colorScheme: "light" });
   await host.reload();
@@ -321,11 +306,8 @@ check("the overview and the filters find an audience from 120 networks, and it i
   await pollFor(host, host.getByRole("button", { name: "Tick all matches (120)" }));
   await checkDesk(host, "filters");
   await report(guests[147], FLAG.x + 5, FLAG.y + 5);
-  await tab(host, "overview");
-  const burst = entry(host, /12\d new names began to paint here/); // until the server answers, the tab lists an older burst
-  await burst.waitFor();
-  await checkDesk(host, "overview");
-  await press(host, "Look…", burst);
+  await tab(host, "reports");
+  await press(host, "Remove…", host.locator(".desk-report"));
   await press(host, "Remove…", entry(host, /120 names painted here/));
   await press(host, "Check the names…");
   await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();
@@ -343,6 +325,4 @@ check("the overview and the filters find an audience from 120 networks, and it i
   assert.ok(taps <= 6, `${taps} taps`);
   await waitBoard(whole);
   assert.deepEqual(await bannedUsers(), [...bannedBefore, ...audience].sort());
-  await tab(host, "overview");
-  await burst.waitFor({ state: "detached" });
 });

@@ -1,7 +1,7 @@
 // Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
-import { adminApi, api, assertAccessible, assertControlsApart, followLink, open, shot, suite, waitIdle } from "./harness.mjs";
+import { adminApi, api, assertAccessible, assertControlsApart, followLink, open, shot, suite, until, waitIdle } from "./harness.mjs";
 
 const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
 export const fetchSettings = () => adminApi("settings", "GET");
@@ -28,9 +28,38 @@ export const section = (page, title) => touch(page, page.locator("#desk summary"
 export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
 export const waitVisible = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
 
-/** Presses the main button of the open step, and waits until the step has gone. */
+/** The labels of the desk's highlighted buttons that are on screen. */
+export const highlighted = (page) => page.locator("#desk :is(.main, .danger):visible").allInnerTexts();
+
+/** Waits for a locator. Meanwhile the desk polls as often as if its tab kept coming back to the front. */
+export const pollFor = (page, locator) => until(async () => {
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  return locator.waitFor({ timeout: 300 }).then(() => true, () => false);
+});
+
+/** Runs steps that begin at the closed desk, and returns how many taps they took. */
+export async function countTaps(page, steps) {
+  assert.ok(await page.isHidden("#desk"));
+  await page.evaluate(() => {
+    window.taps_ = 0;
+    window.count_ ??= (e) => (window.taps_ += e.detail > 1 && e.target.matches(".desk-button") ? 0 : 1); // see touch
+    addEventListener("click", window.count_, true);
+  });
+  await steps();
+  const taps = await page.evaluate(() => window.taps_);
+  console.log(`taps: ${taps}`);
+  return taps;
+}
+
+/** Chooses one of a report's rarer actions. */
+export async function pressUnderMore(page, report, label) {
+  await press(page, "More…", report);
+  await press(page, label, page.locator(".desk-step"));
+}
+
+/** Confirms the open step, and waits until it has gone. */
 export async function confirmStep(page) {
-  await touch(page, page.locator('.desk-step [type="submit"]'));
+  await touch(page, page.locator(".desk-foot button").last());
   await page.locator(".desk-step form").waitFor({ state: "detached" });
 }
 
@@ -75,9 +104,19 @@ export async function closePages(...names) {
   }
 }
 
+/** The share of the screen's height that the task has: the tab, the step, or the board on which the host draws. */
+export const taskShare = (page) => page.evaluate(async () => {
+  await window.frame_().then(window.frame_); // the sheet adapts to a notice in the next frame
+  const { desk } = document.documentElement.dataset;
+  if (!desk || !document.getElementById("tile").hidden) return 1; // the desk is closed, or makes room for a card
+  const task = { tabs: "#desk > .desk-scroll", step: ".desk-step", picking: "#board" }[desk];
+  return document.querySelector(task).clientHeight / innerHeight;
+});
+
 /** Checks the layout, runs axe, and keeps a screenshot. */
 export async function checkDesk(page, name) {
   await checkLayout(page, name);
+  if (page.viewportSize().width === 390) assert.ok((await taskShare(page)) >= 0.5, `${name}: the task has too little room`);
   await shot(page, `desk-${isPhone(page) ? "phone" : "desktop"}-${name}`);
   await assertAccessible(page, name);
 }

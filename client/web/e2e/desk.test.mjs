@@ -3,8 +3,8 @@
 
 import assert from "node:assert/strict";
 import {
-  checkDesk, closePages, coloursOf, confirmStep, drag, entry, fetchSettings, isPhone, lookAt, openWithRole, press, section, tab,
-  tilesOf, touch, waitVisible,
+  checkDesk, closePages, coloursOf, confirmStep, drag, entry, fetchSettings, isPhone, lookAt, openWithRole, press,
+  pressUnderMore, section, tab, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, until } from "./harness.mjs";
 import { tapAndWait } from "./screens.mjs";
@@ -71,20 +71,22 @@ check("a player reports a tile, and a moderator finds it", async () => {
   page = await openWithRole({ ...device, url: process.env.PLACED_EDGE_URL }, moderator, "moderator");
   await tab(page, "reports");
   await waitVisible(page, "Bot or cheating · “and too fast”");
-  await press(page, "Show", entry(page, "<i>rude</i>"));
+  await pressUnderMore(page, entry(page, "<i>rude</i>"), "Show");
   await waitVisible(page, trolls[0], "#tile");
   await checkDesk(page, "reports");
-  await press(page, "Rename…", entry(page, "<i>rude</i>"));
+  await pressUnderMore(page, entry(page, "<i>rude</i>"), "Rename…");
   await waitVisible(page, `Rename ${trolls[0]}?`);
   await press(page, "Cancel", page.locator("#desk"));
   await waitVisible(page, `Reported by ${trolls[1]}`);
-  await press(page, "Reporters…", entry(page, "<i>rude</i>"));
+  await pressUnderMore(page, entry(page, "<i>rude</i>"), "Reporters…");
+  assert.equal(await page.locator(".desk-step input:checked").count(), 0, "the desk never ticks a reporter");
+  await touch(page, page.locator(".desk-step").getByRole("checkbox"));
   await checkDesk(page, "reporters");
   await press(page, "Preview");
   await waitVisible(page, `Ban ${trolls[1]}`);
   await press(page, "Cancel", page.locator("#desk"));
-  await page.waitForFunction(() => document.querySelector(".desk-spot img")?.naturalWidth > 0); // the list reloads after a preview
-  await timed("settle a report", () => press(page, "Settled"), () => waitVisible(page, "No open reports"));
+  await page.waitForFunction(() => document.querySelector(".desk-spot img")?.naturalWidth > 0);
+  await timed("dismiss a report", () => press(page, "Dismiss"), () => waitVisible(page, "No open reports"));
 });
 
 check("three trolls are banned and rolled back, tile for tile as previewed", async () => {
@@ -175,7 +177,7 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await closePages("guest");
 
   await tab(page, "event");
-  assert.doesNotMatch(await page.innerText("#desk"), /Cooldown/, "only hosts have the other sections");
+  assert.doesNotMatch(await page.innerText("#desk"), /Pace/, "only hosts have the other sections");
   await section(page, "Protected areas");
   await press(page, "Choose an area");
   const at = await lookAt(page, x + 4, 50, 16);
@@ -187,7 +189,7 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await checkDesk(page, "protected");
 
   await timed("log", () => tab(page, "log"), () => entry(page, "Protected areas").waitFor());
-  const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Banned and rolled back", /^Rolled back/, "Undid", "Lifted the ban", "Paused the board", "Resumed the board", "Protected areas"];
+  const steps = ["Dismissed a report", ...trolls.map((troll) => `Banned ${troll}`), "Banned and rolled back", /^Rolled back/, "Undid", "Lifted the ban", "Paused the board", "Resumed the board", "Protected areas"];
   for (const step of steps) assert.match(await entry(page, step).innerText(), new RegExp(moderator), step);
   await checkDesk(page, "log");
   assert.deepEqual(await coloursOf(logo), clean);

@@ -41,6 +41,13 @@ func TestDeskRaid(t *testing.T) {
 	runScript(t, s, "desk-raid.test.mjs", t.ArtifactDir())
 }
 
+// TestDeskParty fails if the highlighted buttons lead a host to ban a party, or if a phone hides the task or a preview.
+func TestDeskParty(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, 0, "--width", "100", "--height", "70", "--trusted-proxies", "127.0.0.1/32")
+	runScript(t, s, "desk-party.test.mjs", t.ArtifactDir())
+}
+
 // TestNextEvent fails if a host on a phone cannot end an event, or if its page needs the node. The host works on an edge.
 func TestNextEvent(t *testing.T) {
 	t.Parallel()

@@ -8,6 +8,7 @@ import { assertFits, fromMenu, photo, TOUCH } from "./panels.mjs";
 const PHONE = { ...TOUCH, isMobile: true };
 const TITLE = "Pixel <b>Club</b> & friends";
 const RULES = "1. Be kind.\n2. <img src=x onerror=alert(1)> <script>alert(1)</script>\n\n3. No bots.";
+const LATER_DAY = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
 let host, guest;
 
 const field = (label) => host.locator("#desk").getByLabel(label).filter({ visible: true });
@@ -31,12 +32,12 @@ async function foundGroup(palette) {
 
 async function next(step) {
   await press(host, "Next");
-  await waitVisible(host, `step ${step} of 7`);
+  await waitVisible(host, `step ${step} of 4`);
 }
 
 check("the host's link opens the guide, and bad input gets a clear message", async () => {
   host = await openWithRole({ ...PHONE, ...WIFI }, "Hedy", "host");
-  await waitVisible(host, "step 1 of 7");
+  await waitVisible(host, "step 1 of 4");
   await field("Title").fill(TITLE);
   await field("Rules").fill(RULES);
   await chooseFile("Choose a logo…", "logo.png", "image/png", '<svg onload="alert(1)"/>');
@@ -56,7 +57,7 @@ check("the host's link opens the guide, and bad input gets a clear message", asy
   await checkDesk(host, "setup-identity");
 });
 
-check("Next saves each step", async () => {
+check("Next saves each of four steps, and the third plans growth", async () => {
   await next(2);
   await touch(host, field("A weekend"));
   assert.deepEqual([await field("Height").inputValue(), await field("Cooldown").inputValue()], ["200", "60000"]);
@@ -69,18 +70,34 @@ check("Next saves each step", async () => {
   await next(3);
   await host.setViewportSize({ width: 320, height: 568 });
   await host.emulateMedia({ colorScheme: "dark" });
-  await field("Palette").selectOption("simple");
-  await host.evaluate(() => window.frame_().then(window.frame_)); // the sheet adapts to the dismissed notice in the next frame
-  await checkDesk(host, "setup-colours");
-  await next(4);
-  await host.locator('#setup input[type="file"]').waitFor({ state: "attached" }); // the stamp
-  for (const step of [5, 6, 7]) await next(step);
+  await field("Closes").fill(`${LATER_DAY}T23:00`);
+  await press(host, "Plan growth…");
+  await field("When").fill(`${LATER_DAY}T21:00`);
+  await field("Width").fill("30");
+  await press(host, "Plan growth");
+  await waitVisible(host, "By then the board will be 40 × 40");
+  await field("Width").fill("80");
+  await checkDesk(host, "setup-growth");
+  await confirmStep(host);
+  await waitVisible(host, "80 × 60", "#setup li");
+  await host.evaluate(() => window.frame_().then(window.frame_)); // the sheet adapts to the notice in the next frame
+  await checkDesk(host, "setup-times");
+  await press(host, "Next");
+  await confirmStep(host); // of the closing time, which has outlasted the planning of growth
+  await waitVisible(host, "step 4 of 4");
   await host.locator(".desk-qr").waitFor();
   await checkLayout(host, "setup-guests");
   await press(host, "Finish");
   await waitVisible(host, "Set-up guide");
+  await section(host, "Colours");
+  await field("Palette").selectOption("simple");
+  await checkDesk(host, "colours");
+  await press(host, "Save");
+  await until(async () => (await usableColours()) === 8);
+  await host.getByRole("option", { name: "Current colours (8)" }).waitFor({ state: "attached" });
   const saved = await fetchSettings();
-  assert.deepEqual([saved.title, saved.width, saved.cooldown_ms, saved.saved_turns, await usableColours()], [TITLE, 40, 0, 10, 8]);
+  assert.deepEqual(saved.plan.map((p) => p.patch), [{ width: 80, height: 60 }, { frozen: true }]);
+  assert.deepEqual([saved.title, saved.width, saved.cooldown_ms, saved.saved_turns], [TITLE, 40, 0, 10]);
   await tab(host, "log");
   assert.match(await entry(host, TITLE).innerText(), /Logo: changed.*Rules: changed/);
 });
@@ -150,7 +167,7 @@ check("during the event, the guide opens only on request, and new colours change
   await until(async () => (await usableColours()) === 3);
   assert.deepEqual((await fetchSettings()).palette.map((e) => e.rgb), [...before, 0x00143c, 0x808080]);
   await press(host, "Set-up guide");
-  await waitVisible(host, "step 1 of 7");
+  await waitVisible(host, "step 1 of 4");
   const { version } = await fetchSettings();
   for (const step of [2, 3, 4]) await next(step);
   assert.equal((await fetchSettings()).version, version, "Next has saved a step that the host did not change");

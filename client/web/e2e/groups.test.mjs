@@ -1,7 +1,7 @@
 // Groups, on a board without a cooldown. An editor founds one, and a follower on a phone paints it.
 
 import assert from "node:assert/strict";
-import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
+import { checkDesk, confirmStep, entry, openWithRole, press, pressUnderMore, section, tab, waitVisible } from "./desk.mjs";
 import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, sendAs, settings, shot, suite, tokenOf, tokens, until, WAIT, waitLive } from "./harness.mjs";
 import { checkPanel, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 
@@ -158,7 +158,15 @@ check("a report names a template's author, and a moderator's decisions reach the
   const ada = await openWithRole(DESKTOP, "Ada", "moderator");
   await tab(ada, "reports");
   await waitVisible(ada, "Made by");
-  await press(ada, "Show");
+  const report = entry(ada, "Made by");
+  await report.getByRole("img", { name: "The template's picture" }).waitFor();
+  assert.deepEqual(await report.getByRole("button").allInnerTexts(), ["Remove…", "Dismiss", "More…"]);
+  await checkDesk(ada, "group-report");
+  await press(ada, "Remove…", report);
+  await waitVisible(ada, /Delete the template .*Ribbon/);
+  await ada.locator(".desk-step canvas").waitFor();
+  await press(ada, "Cancel");
+  await pressUnderMore(ada, report, "Show");
   await waitVisible(ada, "Named by");
   assert.ok(await ada.locator(".desk-step :is(canvas, button)").first().evaluate((e) => e.matches("canvas")), "the picture comes first");
   await checkDesk(ada, "group");
@@ -168,7 +176,7 @@ check("a report names a template's author, and a moderator's decisions reach the
   await waitExactText(follower, "#template-group", /Larks/);
 
   await tab(ada, "reports");
-  await press(ada, "Remove group…");
+  await pressUnderMore(ada, report, "Remove group…");
   await confirmStep(ada);
   await follower.waitForSelector(".group-card", { ...WAIT, state: "detached" });
   await tab(ada, "log");

@@ -19,7 +19,7 @@ check("players see only the open area", async () => {
   await placeAs("bob", 40, 40, 5);
   host = await openWithRole({ ...PHONE, viewport: { width: 390, height: 664 } }, "Hedy", "host");
   await tab(host, "event");
-  await section(host, "Open area");
+  await section(host, "Size and growth");
   await press(host, "Choose an area");
   await enterArea(START);
   await confirmStep(host);
@@ -34,7 +34,6 @@ check("players see only the open area", async () => {
 });
 
 check("the host plans growth to the left, and new colours", async () => {
-  await section(host, "Schedule");
   await press(host, "Plan growth…");
   await waitVisible(host, "time zone", ".desk-step");
   await field("When").fill(await inHours(1));
@@ -44,13 +43,16 @@ check("the host plans growth to the left, and new colours", async () => {
   await enterArea({ x: 10, y: 35, width: 5, height: 5 });
   await shot(host, "plan-growth");
   await confirmStep(host);
+  await waitVisible(host, "50 × 20", "#desk li");
+  await section(host, "Colours");
   await press(host, "Plan new colours…");
   await field("When").fill(await inHours(2));
   await host.locator(".desk-step select").selectOption("greys");
   await host.getByRole("checkbox", { name: "black" }).uncheck();
   await checkDesk(host, "plan-colours");
   await confirmStep(host);
-  await waitVisible(host, "50 × 20", "#desk li");
+  await section(host, "Schedule");
+  for (const planned of ["50 × 20", "New colours"]) await waitVisible(host, planned, "#desk li");
   await checkDesk(host, "planned-growth");
 });
 

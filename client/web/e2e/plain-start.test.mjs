@@ -86,7 +86,7 @@ check("the host's link says so and opens the guide, and a reload does too until 
   await shot(laptop, "plain-host-name");
   await laptop.keyboard.type("Hedy\n");
   await waitText(laptop, "#desk-welcome:focus", "You are the host.");
-  await waitVisible(laptop, "step 1 of 7");
+  await waitVisible(laptop, "step 1 of 4");
   await checkDesk(laptop, "welcome-guide");
 
   await laptop.reload();
@@ -108,7 +108,7 @@ check("on a phone, the welcome stays for the guide's first step only", async () 
   await checkDesk(phone, "welcome-guide");
   await phone.getByLabel("Title", { exact: true }).fill("Pixel night");
   await press(phone, "Next");
-  await waitVisible(phone, "step 2 of 7");
+  await waitVisible(phone, "step 2 of 4");
   assert.ok(await phone.isHidden("#desk-welcome"));
   await closePages("phone");
 });

@@ -211,14 +211,18 @@ chapter("the host's desk", async () => {
     await stop(host, `desk-${name}`, "#desk");
   }
   await tab(host, "reports");
-  await touch(host, host.locator("#desk li .desk-button:visible").nth(2)); // Roll back
-  await touch(host, host.locator(".desk-foot button").last());
-  await host.waitForSelector(".desk-foot .danger");
+  await touch(host, host.locator(".desk-report .desk-button").last());
+  await stop(host, "desk-report-more", ".desk-foot");
+  await touch(host, host.locator(".desk-foot button"));
+  await touch(host, host.locator(".desk-report .main").first());
+  await stop(host, "desk-raid", ".desk-foot");
+  await touch(host, host.locator(".desk-step li .main"));
+  await host.waitForSelector(".desk-switch");
   await stop(host, "desk-rollback", ".desk-foot");
-  await touch(host, host.locator(".desk-foot button").first());
+  await host.keyboard.press("Escape");
   await tab(host, "event");
   await touch(host, host.locator("#setup-open"));
-  for (const name of ["identity", "size", "colours", "stamp", "times", "moderators", "guests"]) {
+  for (const name of ["identity", "size", "times", "guests"]) {
     await stop(host, `guide-${name}`, "#desk");
     await touch(host, host.locator("#setup .desk-sticky .main"));
   }
