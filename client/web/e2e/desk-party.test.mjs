@@ -18,7 +18,7 @@ const BLACK = 3;
 const SMALL_PHONE = { width: 390, height: 664 };
 let host;
 
-const report = (reporter, [x, y], text) => sendAs(tokens.get(reporter), "POST", "reports", { x, y, reason: "picture", text });
+const report = (by, [x, y], text) => sendAs(tokens.get(by), "POST", "reports", { x, y, reason: "picture", text });
 const bannedUsers = async () => (await adminApi("bans?active=1", "GET")).map((ban) => ban.user);
 const topOf = async (locator) => (await locator.boundingBox()).y;
 const pressHighlighted = () => touch(host, host.locator("#desk :is(.main, .danger):visible").first());
@@ -43,7 +43,7 @@ check("every tab gives the task half of the screen, and \"Saved.\" takes none of
     const headers = { "X-Forwarded-For": `192.168.1.${20 + i}` };
     tokens.set(name, (await api(`/api/login/${name}`, { method: "POST", headers })).token);
   }
-  for (const [i, tile] of tilesOf(FLAG).entries()) await placeAs(GUESTS[i % GUESTS.length], ...tile, 8 + (tile[1] >> 1));
+  for (const [i, [x, y]] of tilesOf(FLAG).entries()) await placeAs(GUESTS[i % GUESTS.length], x, y, 8 + (y >> 1));
   await settings({ title: "Party" }, { plan_add: [{ at_ms: Date.now() + 1000, patch: { announcement: "Welcome" } }] });
   host = await openWithRole({ ...PHONE, viewport: SMALL_PHONE }, "Hedy", "host");
   for (const name of ["overview", "area", "reports", "people", "log", "event"]) {
@@ -104,7 +104,7 @@ check("the whole party is never highlighted, and its preview warns first", async
   assert.equal(await party.locator(".main").count(), 0);
   await checkDesk(host, "party-suggestions");
   await press(host, "Remove…", party);
-  await waitVisible(host, /It hits 12 of 13 active painters\. It changes \d+ of \d+ tiles/, ".desk-step h2 + .desk-large");
+  await waitVisible(host, /12 of 13 active painters\. It changes \d+ of \d+ tiles/, ".desk-step h2 + .desk-large");
   assert.deepEqual(await highlighted(host), ["Cancel"]);
   await checkDesk(host, "party-large");
   await host.getByLabel("Reason").press("Enter");
@@ -142,7 +142,7 @@ check("the warning follows the plan, and names only the large share", async () =
   await press(host, "Hide the desk");
 });
 
-check("the highlighted buttons ban only the troll, in at most 6 taps, after a preview that nothing covers", async () => {
+check("the highlighted buttons ban only the troll, in at most 6 taps, after an uncovered preview", async () => {
   const asked = host.waitForEvent("requestfinished", (request) => request.url().includes("raid?removal="));
   const taps = await countTaps(host, async () => {
     await touch(host, host.locator("#desk-open"));
@@ -179,6 +179,7 @@ check("the desk says if somebody still paints like the troll, until the removal 
   await checkDesk(host, "party-straggler");
   await press(host, "Look…", notice);
   await waitVisible(host, "Who took part?");
+  assert.doesNotMatch(await host.innerText(".desk-step"), /Grim/, "the step is not about the removed troll");
   await pressHighlighted();
   await waitVisible(host, /Ban .?Snarl.? for 12 hr/);
   await host.keyboard.press("Escape");

@@ -1,7 +1,9 @@
 // Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
-import { adminApi, api, assertAccessible, assertControlsApart, followLink, open, shot, suite, until, waitIdle } from "./harness.mjs";
+import {
+  adminApi, api, assertAccessible, assertControlsApart, followLink, open, shot, suite, until, waitIdle,
+} from "./harness.mjs";
 
 const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
 export const fetchSettings = () => adminApi("settings", "GET");
@@ -116,7 +118,7 @@ export const taskShare = (page) => page.evaluate(async () => {
 /** Checks the layout, runs axe, and keeps a screenshot. */
 export async function checkDesk(page, name) {
   await checkLayout(page, name);
-  if (page.viewportSize().width === 390) assert.ok((await taskShare(page)) >= 0.5, `${name}: the task has too little room`);
+  if (page.viewportSize().width === 390) assert.ok((await taskShare(page)) >= 0.5, `${name}: the task lacks room`);
   await shot(page, `desk-${isPhone(page) ? "phone" : "desktop"}-${name}`);
   await assertAccessible(page, name);
 }

@@ -1,7 +1,9 @@
 // Groups, on a board without a cooldown. An editor founds one, and a follower on a phone paints it.
 
 import assert from "node:assert/strict";
-import { checkDesk, confirmStep, entry, openWithRole, press, pressUnderMore, section, tab, waitVisible } from "./desk.mjs";
+import {
+  checkDesk, confirmStep, entry, openWithRole, press, pressUnderMore, section, tab, waitVisible,
+} from "./desk.mjs";
 import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, sendAs, settings, shot, suite, tokenOf, tokens, until, WAIT, waitLive } from "./harness.mjs";
 import { checkPanel, CLIPBOARD, fromMenu, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
 

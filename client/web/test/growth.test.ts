@@ -62,7 +62,8 @@ test("planned growth never hides what has opened before it", () => {
 test("a planned size opens the whole board, and never shrinks one that has grown meanwhile", () => {
   const larger = { width: 150, height: 150 };
   assert.deepEqual(planSize(board(), 100, 150, 150).plan_add, [{ at_ms: 100, patch: { ...larger, open_area: ALL } }]);
-  assert.deepEqual(changeNow(board(larger), { width: 200 }).plan_add, [{ at_ms: 100, patch: { ...larger, width: 200 } }]);
+  const widened = changeNow(board(larger), { width: 200 });
+  assert.deepEqual(widened.plan_add, [{ at_ms: 100, patch: { ...larger, width: 200 } }]);
   assert.deepEqual(changeNow(board({ width: 80 }), { width: 200 }).plan_add, [], "a planned shrinking stays");
   const s = board(larger);
   assert.deepEqual(unplanGrowth(s, s.plan![0]!), { plan_remove: ["p0"], plan_add: [] });

@@ -46,7 +46,7 @@ function logItem(desk: Desk, e: LogEntry): HTMLElement {
   return item(title(e), [...effects(desk, e), quoted(e.template_title), noteText(e), by], control(desk, e));
 }
 
-/** The entry's note. For a change that the schedule has made, the server's note begins with an ID that hosts never see. */
+/** The entry's note. That of a scheduled change begins with an ID, which hosts never see. */
 function noteText({ what, why }: LogEntry): string {
   return what === "settings" ? why.replace(/^planned as [^:]+/, t("desk.asScheduled")) : why;
 }

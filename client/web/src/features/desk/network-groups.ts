@@ -92,9 +92,10 @@ export function confirmGroup(desk: Desk, found: Suspects, members: readonly Pain
     group?.proxy ? warning(proxyText(group)) : "",
     warning([...notes, ...doubts].filter(Boolean).join(" ")),
   ];
+  const areSomeNewer = newest.length > 0 && newest.length < chosen.length;
   const below = members.length === 1 ? "" : row(
     desk.button(`${t("desk.chooseNames")}…`, () => chooseMembers(desk, found, members, chosen)),
-    newest.length > 0 && newest.length < chosen.length ? desk.button(t("desk.newest", { n: newest.length }), takeNewest) : "",
+    areSomeNewer ? desk.button(t("desk.newest", { n: newest.length }), takeNewest) : "",
   );
   // A raid seldom keeps to the area in which it was noticed. A part of the past does.
   const options = { ban: true, everywhere: !scope.until_ms, risky, above, below, back };

@@ -70,8 +70,8 @@ export class Panel {
       h("h1", { id: "desk-title", class: "unseen" }, t("desk.title")),
       this.#strip.element,
       closeButton(t("desk.hide"), () => this.setOpen(false)),
+      desk.stragglers.element, // first, so that it does not move the other notice's Undo
       desk.notice,
-      desk.stragglers.element,
       desk.saved,
       h("div", { class: "desk-tabs", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)),
       this.#content,

@@ -27,7 +27,7 @@ export function showRaid(desk: Desk, raid: Raid, around: Rect): void {
     desk.showPainters(area, atSpot && { since_ms: atSpot.since_ms });
   };
   const back = () => showRaid(desk, raid, around);
-  const isAlone = (raid.crowds[0]?.people.length ?? 0) <= 1;
+  const isAlone = raid.crowds.length === 0 || raid.crowds[0]!.kind === "painter";
   desk.page.placing.select(null);
   desk.openStep({
     title: t("desk.raidTitle"),

@@ -45,7 +45,7 @@ function plannedItem(desk: Desk, p: PlannedChange): HTMLElement {
   return item(what, lines, desk.button(t("desk.remove"), remove));
 }
 
-/** The form that plans the opening and the closing, in the browser's time zone. It applies the times that the host has changed. */
+/** The form that plans the opening and the closing. It applies the times that the host has changed. */
 export function timesForm(desk: Desk): HTMLElement {
   const [opens, closes] = [timeInput(nextOpening(desk.settings)?.at_ms), timeInput(nextClosing(desk.settings)?.at_ms)];
   const isChanged = (time: HTMLInputElement) => time.value !== "" && time.value !== time.defaultValue;
