@@ -56,13 +56,20 @@ func (n *namedUsers) set(hashes map[uint32]struct{}) {
 	n.hashes = hashes
 }
 
-// mayHaveName reports false if a user's row certainly does not exist. The first call for a partition reads the keys of all its users.
+// mayHaveName reports false if a user's row certainly does not exist.
+//
+// The first call for a partition reads the keys of all its users, unless another call is doing such a scan. After a restart
+// under load, hundreds of scans would otherwise run at once, and leave no processor time for loading the board.
 func (s *Store) mayHaveName(ctx context.Context, id store.Partition, key string) (bool, error) {
 	if p, ok := s.partitions.Load(id); ok {
 		if found, known := p.(*partition).named.lookUp(key); known {
 			return found, nil
 		}
 	}
+	if !s.namesScan.TryLock() {
+		return true, nil
+	}
+	defer s.namesScan.Unlock()
 	p, err := s.acquire(ctx, id)
 	if err != nil {
 		return false, err

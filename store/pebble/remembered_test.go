@@ -82,3 +82,19 @@ func TestGuestsCostNoRead(t *testing.T) {
 		t.Errorf("got %v and then %v, want no row and no read", before, after)
 	}
 }
+
+// After a restart under load, every request would start a scan of its own, and the board would load very slowly.
+func TestOneScanOfNamesRunsAtATime(t *testing.T) {
+	const key = store.UserPrefix + "ann"
+	s, claims := mustOpen(t, testConfig(t, vfs.NewMem(), "board")), store.Claims(7)
+	defer mustClose(t, s)
+	s.namesScan.Lock() // as during the scan of another partition
+	defer s.namesScan.Unlock()
+	_, before := s.Row(t.Context(), claims, key)
+	if err := s.set(rowKey(claims, key), []byte("only a read finds this"), nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, after := s.Row(t.Context(), claims, key); !errors.Is(before, store.ErrNotFound) || after != nil {
+		t.Errorf("got %v and then %v, want two plain reads", before, after)
+	}
+}

@@ -50,6 +50,7 @@ type Store struct {
 
 	metaMu       sync.Mutex // held by Meta, Create, Renew and ExcludeOldReleases
 	checkpointMu sync.Mutex // held from FilesForBackup to its release
+	namesScan    sync.Mutex // held while mayHaveName reads the keys of a partition
 	partitions   sync.Map   // store.Partition -> *partition
 	blocks       blockList
 	snapshots    [64]sync.Mutex // striped by block ID
