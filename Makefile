@@ -120,7 +120,7 @@ test-browser: test-program ## the tests of the page in real browsers
 	$(GOTESTSUM) -tags integration -count=1 -parallel 3 -timeout 45m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS) ./client/web/e2e
 
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
-SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestFilm|TestRollbackJobReadsInProportion|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel)$$
+SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestFilm|TestRollbackJobReadsInProportion|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel|TestScenes.*)$$
 
 # The race detector needs cgo. With this tag, Pebble still uses the zstd of a release, and not a C library that is slow to compile.
 RACE := -race -tags pebblegozstd

@@ -114,6 +114,14 @@ func isOneTileEach(lead board.TileChange, atSpot []board.TileChange) bool {
 	return len(of) >= mixedPeopleMin && len(of[lead.User]) <= 2 && len(atSpot) <= 2*len(of)
 }
 
+// withoutNoise leaves out the stray tiles in other colours, if the lead's colour is common among some hits.
+func withoutNoise(lead board.TileChange, hits []board.TileChange, uses colourUses) []board.TileChange {
+	if 3*len(keep(hits, hasColour(lead.Colour))) < len(hits) {
+		return hits
+	}
+	return keep(hits, func(c board.TileChange) bool { return c.Colour == lead.Colour || uses.isTidy(c) })
+}
+
 // scribblesInOwnColours returns the hits of the people who cover others' work at a spot, like the lead's painter.
 // It returns nil unless they are several, and no colour is common among them.
 func scribblesInOwnColours(lead board.TileChange, atSpot, changes []board.TileChange) []board.TileChange {

@@ -82,7 +82,9 @@ func (s *Service) FindRaid(ctx context.Context, from Lead) (Raid, error) {
 	network, complete := s.networkCrowd(ctx, lead)
 	known := evidence{lead: lead, changes: changes, reporters: reporters}
 	for _, p := range network.People {
-		known.network = append(known.network, p.ID)
+		if p.Role == board.RoleNone || p.ID == lead.User {
+			known.network = append(known.network, p.ID)
+		}
 	}
 	raid := Raid{User: lead.User, Colour: lead.Colour, Incomplete: !complete}
 	for _, suggested := range suggest(known) {
@@ -185,7 +187,7 @@ func (s *Service) narrowNetwork(network Crowd, users []board.UserID) Crowd {
 	crowd.People = nil
 	var members []*board.Painter
 	for _, p := range network.People {
-		if isChosen[p.ID] {
+		if isChosen[p.ID] || p.Role != board.RoleNone { // a removal leaves the staff out, and its preview says so
 			crowd.People = append(crowd.People, p)
 			members = append(members, &p)
 		}

@@ -85,17 +85,21 @@ func scoreAttacks(t *testing.T, attacks []scenes.Scene) (total score) {
 
 // A tired host presses the highlighted button, and bans the first suggestion.
 func TestScenesWithAnAttack(t *testing.T) {
-	for name, attacks := range map[string][]scenes.Scene{"tuned": scenes.Attacks()} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			total := scoreAttacks(t, attacks)
-			if 10*total.playsWithInnocent > total.plays || total.worstInnocentShare > 0.1 {
-				t.Error("want innocent people in at most one play of ten, and never more than a tenth of the names")
-			}
-			if total.foundShare() < 0.9 {
-				t.Error("want 90 % of the raiders")
-			}
-		})
+	total := scoreAttacks(t, scenes.Attacks())
+	if 10*total.playsWithInnocent > total.plays || total.worstInnocentShare > 0.1 {
+		t.Error("want innocent people in at most one play of ten, and never more than a tenth of the names")
+	}
+	if total.foundShare() < 0.9 {
+		t.Error("want 90 % of the raiders")
+	}
+}
+
+// Do not tune the rules on these scenes: they show how the rules do on attacks that nobody has foreseen.
+// The rules miss the aim for innocent people here (bench/RESULTS.md). This test keeps that from getting worse.
+func TestScenesThatAreHeldOut(t *testing.T) {
+	total := scoreAttacks(t, scenes.HeldOutAttacks())
+	if 5*total.playsWithInnocent > total.plays || total.foundShare() < 0.9 {
+		t.Error("want innocent people in at most one play of five, and 90 % of the raiders")
 	}
 }
 
@@ -144,7 +148,7 @@ func hasBurst(o scenes.Outcome) bool {
 func TestScenesWithoutAnAttack(t *testing.T) {
 	t.Parallel()
 	onBlankTiles := len(scenes.OnBlankTiles())
-	for i, peaceful := range scenes.Peaceful() {
+	for i, peaceful := range append(scenes.Peaceful(), scenes.HeldOutPeaceful()...) {
 		isAlarming := hasBurst(peaceful.Play(1))
 		t.Logf("a false burst in the API: %-5t %s", isAlarming, peaceful.Name)
 		if isAlarming && i < onBlankTiles {

@@ -26,7 +26,7 @@ type evidence struct {
 	lead      board.TileChange
 	changes   []board.TileChange // all those around the lead, in time order
 	reporters []board.UserID
-	network   []board.UserID // everybody who has painted from the network of the lead's painter
+	network   []board.UserID // the players who have painted from the network of the lead's painter
 }
 
 // suggestion is a Crowd whose people have not been looked up yet.
@@ -63,7 +63,7 @@ func suggest(e evidence) []suggestion {
 	best := suggestHits(keep(e.sameThing(inColour, atSpot, uses), isSuspect))
 
 	tookPart := setOf(best.users)
-	for _, user := range e.sprayersOnNetwork(best.hits[0].AtMs, uses) {
+	for _, user := range e.alikeOnNetwork(best, uses) {
 		tookPart[user] = true
 	}
 	for user := range repairersOf(best.hits, e.changes) {
@@ -114,8 +114,10 @@ func (e evidence) sameThing(inColour, atSpot []board.TileChange, uses colourUses
 	if scribbles := scribblesInOwnColours(e.lead, atSpot, e.changes); scribbles != nil && !e.hasReporter(scribbles) {
 		return scribbles
 	}
-	hits := atSpot
-	if !isOneTileEach(e.lead, atSpot) {
+	var hits []board.TileChange
+	if isOneTileEach(e.lead, atSpot) {
+		hits = withoutNoise(e.lead, atSpot, uses)
+	} else {
 		hits = e.narrow(atSpot, uses)
 	}
 	if share(hits, hasColour(e.lead.Colour)) >= oneColourShareMin || e.hasReporter(hits) {
@@ -141,17 +143,24 @@ func (e evidence) hasReporter(hits []board.TileChange) bool {
 	return len(e.reporters) > 0 && len(byUser(hits)[e.reporters[0]]) >= habitPlacementsMin
 }
 
-// sprayersOnNetwork returns the people of the network who scatter tiles like the lead's painter, if that painter does.
-// Such people may have no spot in common.
-func (e evidence) sprayersOnNetwork(sinceMs int64, uses colourUses) []board.UserID {
-	of := byUser(keep(e.changes, func(c board.TileChange) bool { return c.AtMs >= sinceMs }))
-	sprays := func(user board.UserID) bool {
-		return len(of[user]) > 0 && share(of[user], uses.isTidy) <= sprayTidyMax
+// alikeOnNetwork returns the people of the network who have done the same as a crowd, but perhaps elsewhere.
+// They have used only its colour, if it is half of the network. Or they scatter tiles, if the lead's painter does.
+func (e evidence) alikeOnNetwork(crowd suggestion, uses colourUses) []board.UserID {
+	of := byUser(keep(e.changes, func(c board.TileChange) bool { return c.AtMs >= crowd.hits[0].AtMs }))
+	sprays := func(own []board.TileChange) bool { return share(own, uses.isTidy) <= sprayTidyMax }
+	painterSprays := len(of[e.lead.User]) >= habitPlacementsMin && sprays(of[e.lead.User])
+	isOneColour := crowd.kind == CrowdColour && 2*len(crowd.users) >= len(e.network)
+	var alike []board.UserID
+	for _, user := range e.network {
+		own := of[user]
+		if len(own) == 0 {
+			continue
+		}
+		if painterSprays && sprays(own) || isOneColour && share(own, hasColour(e.lead.Colour)) == 1 {
+			alike = append(alike, user)
+		}
 	}
-	if len(of[e.lead.User]) < habitPlacementsMin || !sprays(e.lead.User) {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(e.network), func(user board.UserID) bool { return !sprays(user) })
+	return alike
 }
 
 // withoutRepeats leaves out a crowd if an earlier one has its kind or its people, or if it lacks the painter.
