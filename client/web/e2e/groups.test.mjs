@@ -230,3 +230,27 @@ check("the follower's card names the group", async () => {
   await follower.check("#ending-card");
   await follower.getByAltText("with Larks").waitFor();
 });
+
+check("a host hands the group over, and signs a player out", async () => {
+  await settings({ frozen: false });
+  tokens.set("Cyd", (await api("/api/login/Cyd", { method: "POST" })).token);
+  await sendAs(tokens.get("Cyd"), "PUT", "me/group", { group: id });
+  await placeAs("Cyd", 0, 0, RED);
+  const host = await openWithRole(DESKTOP, "Hal", "host");
+  await tab(host, "people");
+  await section(host, "Players' groups");
+  await press(host, "Manage…", entry(host, "Larks"));
+  await press(host, "Hand over…");
+  await host.getByLabel("New founder").fill("Cyd");
+  await confirmStep(host);
+  await until(async () => (await api(`/api/v1/groups/${id}`)).editors[0] === "Cyd");
+
+  await tab(host, "area");
+  await press(host, "Whole board");
+  await entry(host, "Cyd").getByRole("checkbox").check();
+  await press(host, "Rename…");
+  await press(host, "Sign out…");
+  await confirmStep(host);
+  const headers = { Authorization: `Bearer ${tokens.get("Cyd")}` };
+  await until(async () => (await fetch(`${process.env.PLACED_URL}/api/v1/me`, { headers })).status === 401);
+});

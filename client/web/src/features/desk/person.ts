@@ -1,9 +1,9 @@
-// Renaming and erasing one player. The list of players leads here, and so does every place that shows a painter.
+// Renaming, erasing and signing out one player. The list of players leads here, and so does every place that shows a painter.
 
 import { h, t, userWords } from "../../app.js";
 import { isAnonymous, isErased } from "../../page/base/names.ts";
 import type { Desk } from "./desk.ts";
-import { field, hint, question } from "./widgets.ts";
+import { field, hint, question, row } from "./widgets.ts";
 
 interface Changed {
   readonly user: string;
@@ -41,12 +41,19 @@ export function confirmErase(desk: Desk, name: string): void {
   });
 }
 
+/** A button that signs a player out, also one without a link. name is their whole name. */
+export function signOutButton(desk: Desk, name: string): HTMLElement {
+  const title = t("desk.signOutTitle", { user: userWords(name) });
+  return desk.confirmButton(t("desk.signOut"), title, t("desk.signOutEffect"), "invites/revoke", { invites: [name] });
+}
+
 /** Opens what the staff can do about a painter's name. Names without an owner are not in the list of players, so this is their only way. */
 export function openName(desk: Desk, user: string, name = user): void {
   const mayErase = desk.isHost && !isErased(user) && !isMe(desk, user);
-  const erase = mayErase ? desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, name)) : "";
-  if (!isAnonymous(user) && !isErased(user)) confirmRename(desk, name, erase);
-  else desk.openStep({ title: userWords(user), body: [h("p", {}, t("desk.nameless")), erase] });
+  const erase = desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, name));
+  const forHosts = mayErase ? row(signOutButton(desk, name), erase) : "";
+  if (!isAnonymous(user) && !isErased(user)) confirmRename(desk, name, forHosts);
+  else desk.openStep({ title: userWords(user), body: [h("p", {}, t("desk.nameless")), forHosts] });
 }
 
 export const nameButton = (desk: Desk, user: string) => desk.button(`${t("desk.rename")}…`, () => openName(desk, user));

@@ -28,7 +28,10 @@ function hostButtons(desk: Desk): Child {
 }
 
 /** The first editor is "" while the group has no founder. */
-const editedBy = (editors: readonly string[]) => t("desk.editedBy", { users: nameList(editors.filter(Boolean)) });
+function editedBy(editors: readonly string[]): string {
+  const users = editors.filter(Boolean);
+  return users.length > 0 ? t("desk.editedBy", { users: nameList(users) }) : t("desk.noEditors");
+}
 
 /** Names an author, unless they are unknown. */
 export const authorText = (key: string, user = "") => user && t(key, { user: userWords(user) });
@@ -59,7 +62,12 @@ export function openGroup(desk: Desk, id: string, name: string, reported = ""): 
     const others = list(items.filter((element) => element !== first));
     return [first ? list([first]) : "", hint(editedBy(group.editors)), hint(authorText("desk.namedBy", group.named_by)), others];
   };
-  const buttons = row(mayPin ? desk.button(`${t("desk.pin")}…`, pin) : "", renameButton(desk, id, name), removeGroupButton(desk, id, name));
+  const buttons = row(
+    mayPin ? desk.button(`${t("desk.pin")}…`, pin) : "",
+    renameButton(desk, id, name),
+    desk.isHost ? handOverButton(desk, id, name) : "",
+    removeGroupButton(desk, id, name),
+  );
   const details = desk.load(load, (parts) => parts);
   desk.openStep({ title: name, body: reported === "" ? [buttons, details] : [details, buttons] });
 }
@@ -123,6 +131,21 @@ function renameButton(desk: Desk, id: string, name: string): HTMLElement {
       async send(why) {
         await desk.server.send("PUT", `groups/${id}/name`, { name: input.value.trim(), why });
         return t("desk.did.rename_group", { target: input.value.trim() });
+      },
+    });
+  });
+}
+
+function handOverButton(desk: Desk, id: string, name: string): HTMLElement {
+  return desk.button(`${t("desk.handOver")}…`, () => {
+    const input = nameInput();
+    confirmDecision(desk, {
+      label: t("desk.handOver"),
+      title: t("desk.handOverTitle", { name }),
+      body: [field(t("desk.newFounder"), input), hint(t("desk.handOverEffect"))],
+      async send(why) {
+        await desk.server.send("PUT", `groups/${id}/founder`, { user: input.value.trim(), why });
+        return t("desk.did.hand_over_group", { target: name });
       },
     });
   });
