@@ -2027,7 +2027,7 @@ paths:
       parameters:
         - {name: report, in: query, description: The ID of a report about a tile., schema: {type: string}}
         - {name: placement, in: query, description: "Instead of a report: X,Y,TIME, with the exact time in Unix milliseconds.", schema: {type: string}}
-        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one crowd: those who still paint like its users have in the last 10 minutes.", schema: {type: string}}
+        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one crowd: those who have since painted like its users did in the last 10 minutes.", schema: {type: string}}
       responses:
         "200":
           description: Suggestions for a removal. Nothing has changed.
@@ -3048,7 +3048,7 @@ paths:
       parameters:
         - {name: report, in: query, description: The ID of a report about a tile., schema: {type: string}}
         - {name: placement, in: query, description: "Instead of a report: X,Y,TIME, with the exact time in Unix milliseconds.", schema: {type: string}}
-        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one crowd: those who still paint like its users have in the last 10 minutes.", schema: {type: string}}
+        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one crowd: those who have since painted like its users did in the last 10 minutes.", schema: {type: string}}
       responses:
         "200":
           description: Suggestions for a removal. Nothing has changed.

@@ -10,6 +10,7 @@ import (
 
 // This file compares how people paint. Being at one spot at one time does not make them one crowd:
 // a troll scribbles among artists, and a rude word stands among doodles. It does no I/O.
+// A hit is a placement that may belong to the crowd of the lead.
 
 const (
 	// habitPlacementsMin is how many placements show a habit. With fewer, a person's colours may be chance.
@@ -21,6 +22,9 @@ const (
 	// A scribble in their own colours takes scribblersMin people, with scribbleTilesMin tiles each.
 	scribblersMin    = 3
 	scribbleTilesMin = 4
+	// Somebody with neighbourTilesMin hits is only a neighbour unless nearShareMin of them are near the crowd's.
+	neighbourTilesMin = 3
+	nearShareMin      = 0.4
 	// A tile lies among others' tiles if one of those is at most nearTiles away, and came at most amongMs later.
 	nearTiles = 2
 	amongMs   = 2 * 60_000
@@ -189,11 +193,11 @@ func withoutNeighbours(lead board.TileChange, hits []board.TileChange) []board.T
 	}
 	maps.DeleteFunc(of, func(_ board.UserID, own []board.TileChange) bool { return drawsAlone(own, onTile) })
 	members, nearMembers := map[board.UserID]bool{}, cells{}
-	isNear := func(c board.TileChange) bool { return nearMembers[c.Tile] }
+	isNearMembers := func(c board.TileChange) bool { return nearMembers[c.Tile] }
 	for before := -1; before < len(members); {
 		before = len(members)
 		for user, own := range of {
-			joins := user == lead.User || len(own) < 3 || share(own, isNear) >= 0.4
+			joins := user == lead.User || len(own) < neighbourTilesMin || share(own, isNearMembers) >= nearShareMin
 			if members[user] || !joins {
 				continue
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// FindRemaining returns the people who still paint like the users of a removal did in the last minutes.
+// FindRemaining returns the people who, since a removal, have painted like its users did in the last minutes.
 // The Raid has at most one crowd. For an unknown ID, the error wraps ErrNoRemoval.
 func (s *Service) FindRemaining(ctx context.Context, id string) (Raid, error) {
 	none := Raid{Crowds: []Crowd{}}
@@ -26,8 +26,9 @@ func (s *Service) FindRemaining(ctx context.Context, id string) (Raid, error) {
 	hidden := keep(recent.RolledBack, func(c board.TileChange) bool {
 		return removed[c.User] && c.AtMs >= removal.SinceMs && removal.Rect.Contains(c.Tile)
 	})
-	if len(hidden) == 0 {
-		return none, nil
+	isLater := func(c board.TileChange) bool { return c.AtMs > removal.AtMs && !removed[c.User] }
+	if len(hidden) == 0 || !slices.ContainsFunc(keep(recent.Changes, isLater), isNear(boundsOf(hidden))) {
+		return none, nil // this saves reading the journals
 	}
 	slices.SortStableFunc(hidden, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	typical := hidden[len(hidden)*9/10] // a late one, because the users may have painted honestly before
@@ -40,8 +41,10 @@ func (s *Service) FindRemaining(ctx context.Context, id string) (Raid, error) {
 		return none, err
 	}
 	known := evidence{lead: changes[i], changes: changes, reporters: s.reportersOf(removed)}
-	hits := keep(suggest(known)[0].hits, func(c board.TileChange) bool {
-		return !removed[c.User] && s.cfg.People.RoleOf(c.User) == board.RoleNone
+	alike := suggest(known)[0].hits
+	continuing := byUser(keep(alike, isLater))
+	hits := keep(alike, func(c board.TileChange) bool {
+		return continuing[c.User] != nil && s.cfg.People.RoleOf(c.User) == board.RoleNone
 	})
 	if len(hits) == 0 {
 		return none, nil

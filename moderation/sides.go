@@ -27,6 +27,7 @@ type side struct {
 	sinceMs int64
 }
 
+// add makes a user an ally, whose hits are a part of the drawing.
 func (s *side) add(user board.UserID, hits []board.TileChange) {
 	s.hits[user] = hits
 	for _, hit := range keep(hits, changesColour) {
@@ -38,6 +39,7 @@ func (s *side) add(user board.UserID, hits []board.TileChange) {
 	}
 }
 
+// agrees reports whether a change has the colour that the side wants on its tile.
 func (s *side) agrees(c board.TileChange) bool {
 	hit, ok := s.wanted[c.Tile]
 	return ok && hit.Colour == c.Colour

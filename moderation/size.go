@@ -23,8 +23,8 @@ type Board interface {
 // sizeOf compares a planned rollback, which would change some tiles, with the whole board.
 func (s *Service) sizeOf(ctx context.Context, rollback board.Job, tiles int) (board.RemovalSize, error) {
 	recent, err := s.cfg.Operator.RecentChanges(ctx, time.Now().UnixMilli())
-	if err != nil {
-		return board.RemovalSize{}, err
+	if err != nil { // moderation must go on, and the art alone shows most large removals
+		s.cfg.Log.Warn("cannot count the active painters for a preview", "err", err)
 	}
 	settings, artTiles := s.cfg.Settings(), 0
 	bounds := settings.Bounds()

@@ -169,13 +169,15 @@ func TestAPreviewSaysIfARemovalIsLarge(t *testing.T) {
 // After a removal, the host must hear of a troll who is left, and of no artist.
 func TestThoseWhoStillPaintLikeTheRemovedAreFound(t *testing.T) {
 	p := startParty(t)
-	const placements = partyGuests*flagWidth + 6
+	const placements = partyGuests*flagWidth + 12
 	p.scribble(7, 10)
+	p.scribble(9, 9) // the host has seen this one, and has spared them
 	query := "removal=" + p.remove(7, placements)
 	if got := p.crowds(query); len(got) != 0 {
-		t.Errorf("after the removal of the only troll, the crowds are %q", got)
+		t.Errorf("nobody has painted since the removal, but the crowds are %q", got)
 	}
 	p.scribble(8, 11)
+	p.awaitActivity(placements + 6)
 	if got, want := p.crowds(query), []string{"spot [Guest8] spared 0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

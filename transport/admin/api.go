@@ -81,6 +81,7 @@ type API struct {
 	verifying sync.Mutex    // the same for verify
 	decoding  sync.Mutex    // held while a picture is read, to bound the memory; a stamp is refused, and a logo waits
 	searches  chan struct{} // a semaphore of size searchesMax
+	followUp  sync.Mutex    // held by a search that follows a removal
 
 	origins http.CrossOriginProtection // of the desk. It trusts no other origin, not even those that may place tiles
 }

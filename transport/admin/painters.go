@@ -36,10 +36,14 @@ func (a *API) search(ctx context.Context, run func() error) error {
 		defer func() { <-a.searches }()
 		return moderation.SearchError(ctx, run())
 	default:
-		busy := problem.New(problem.Running, "other moderators are searching the board. Try again in a second")
-		busy.RetryAfterMs = problem.RetryMsDefault
-		return busy
+		return othersAreSearching()
 	}
+}
+
+func othersAreSearching() error {
+	busy := problem.New(problem.Running, "other moderators are searching the board. Try again in a second")
+	busy.RetryAfterMs = problem.RetryMsDefault
+	return busy
 }
 
 func namePainter(n naming.Namer, p *board.Painter) { n.User(&p.User) }
@@ -68,6 +72,12 @@ func (a *API) getRaid(w http.ResponseWriter, r *http.Request) error {
 	_, err := fmt.Sscanf(values.Get("placement"), "%d,%d,%d\n", &lead.Tile.X, &lead.Tile.Y, &lead.AtMs)
 	if lead.Report == "" && removal == "" && (err != nil || !board.Everywhere().Contains(lead.Tile)) {
 		return problem.New(problem.BadRequest, "send report=ID, removal=ID, or placement=X,Y,TIME with the time in Unix milliseconds")
+	}
+	if removal != "" { // desks ask this by themselves, so it must leave room for the searches that moderators start
+		if !a.followUp.TryLock() {
+			return othersAreSearching()
+		}
+		defer a.followUp.Unlock()
 	}
 	var raid moderation.Raid
 	if err := a.search(ctx, func() (err error) {
