@@ -195,3 +195,19 @@ func TestAnOpeningIsNoBurst(t *testing.T) {
 		t.Errorf("the opening gives the bursts %+v", bursts)
 	}
 }
+
+// A program that reads bursts must still hear of people who cover a picture together.
+func TestARaidIsABurst(t *testing.T) {
+	p := startParty(t)
+	const left, row = 48, 50
+	for i := range partyGuests {
+		p.place(0, left+i, row, flagColour)
+	}
+	for i := range partyGuests {
+		p.place(i, left+i, row, black)
+	}
+	bursts := p.awaitActivity(partyGuests*flagWidth + 2*partyGuests).Bursts
+	if len(bursts) != 1 || bursts[0].Rect.Y != row || bursts[0].Names != partyGuests {
+		t.Errorf("the bursts are %+v, want one of %d names in row %d", bursts, partyGuests, row)
+	}
+}
