@@ -34,7 +34,8 @@ func (s *Service) Revoke(
 	err = s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) {
 		e := reg.about(kindRevoked, reg.notRevoked(entries)...)
 		e.AtMs, e.By, e.Why = nowMs, by, why
-		if ids = e.IDs; len(ids) == 0 {
+		ids = e.IDs
+		if len(ids) == 0 {
 			return nil, nil
 		}
 		return e, nil
