@@ -27,7 +27,7 @@ func artists(s *Stage, count int, picture Picture, pause, until time.Duration) [
 
 // Attacks returns the scenes with an attack on which the rules were tuned.
 func Attacks() []Scene {
-	return slices.Concat(loneTrolls(), raidsOnArt(), raidsOnBlankTiles(), attackStories())
+	return slices.Concat(loneTrolls(), raidsOnArt(), shapelessRaids(), raidsOnBlankTiles(), attackStories())
 }
 
 func loneTrolls() []Scene {
@@ -71,9 +71,13 @@ func loneTrolls() []Scene {
 	}
 }
 
+// Most raids on art hit this area, which often has this flag.
+var (
+	flagArea    = rect(40, 40, 30, 18)
+	stripedFlag = Flag(flagArea, Black, red, yellow)
+)
+
 func raidsOnArt() []Scene {
-	flagArea := rect(40, 40, 30, 18)
-	flag := Flag(flagArea, Black, red, yellow)
 	return []Scene{
 		{"three guests erase the party's flag", 50, 50, func(s *Stage) {
 			guests, _ := partyFlag(s, 8*minute)
@@ -81,7 +85,7 @@ func raidsOnArt() []Scene {
 			s.Report(guests[0], 5*minute, 30*second)
 		}},
 		{"200 new names black out a flag with a black stripe", 150, 150, func(s *Stage) {
-			defenders := artists(s, 30, flag, 20*second, 20*minute)
+			defenders := artists(s, 30, stripedFlag, 20*second, 20*minute)
 			passersBy(s, 150, 30*second, 20*minute)
 			raid := Shift{From: 15 * minute, Until: 20 * minute, Pause: 30 * second, Spread: minute}
 			s.Attack(s.People(200, ""), raid, Draw(Flag(rect(36, 36, 36, 26), Black)))
@@ -95,14 +99,14 @@ func raidsOnArt() []Scene {
 			s.Report(defenders[0], 41*minute, minute)
 		}},
 		{"twelve earlier painters scatter nine colours", 100, 100, func(s *Stage) {
-			defenders, raiders := artists(s, 10, flag, 5*second, 15*minute), s.People(12, "")
+			defenders, raiders := artists(s, 10, stripedFlag, 5*second, 15*minute), s.People(12, "")
 			s.Paint(raiders, Shift{Until: 9 * minute, Pause: 10 * second}, Draw(face(rect(5, 70, 24, 20), cyan)))
 			passersBy(s, 30, 20*second, 15*minute)
 			s.Attack(raiders, Shift{From: 10 * minute, Until: 15 * minute, Pause: 5 * second}, Scatter(flagArea, anyColour[4:13]...))
 			s.Report(defenders[0], 11*minute, minute)
 		}},
 		{"one troll with 40 names draws a thin cross over a new flag", 120, 120, func(s *Stage) {
-			defenders := artists(s, 20, flag, 10*second, 10*minute)
+			defenders := artists(s, 20, stripedFlag, 10*second, 10*minute)
 			passersBy(s, 60, 20*second, 10*minute)
 			raid := Shift{From: 3 * minute, Until: 10 * minute, Pause: 20 * second}
 			s.Attack(s.People(40, "troll"), raid, Draw(cross(rect(36, 32, 36, 32), purple, orange)))
@@ -117,6 +121,18 @@ func raidsOnArt() []Scene {
 			s.Attack(s.People(50, ""), raid, Draw(Flag(flagArea, blue, Blank, red)))
 			s.Report(defenders[0], 14*minute, minute)
 		}},
+		{"the demo's troll writes on the cat", 90, 52, func(s *Stage) {
+			catClub := demoGroups(s)
+			word := append(Writing(rect(48, 28, 32, 12), purple), Flag(rect(50, 40, 28, 1), lime)...)
+			s.Attack(s.People(16, "troll"), Shift{From: 30 * second, Until: 5 * minute, Pause: 2 * second}, Draw(word))
+			s.Report(catClub[0], 40*second, minute)
+		}},
+	}
+}
+
+// shapelessRaids returns attacks that spoil art without drawing a picture.
+func shapelessRaids() []Scene {
+	return []Scene{
 		{"six names slowly spoil a picture", 100, 100, func(s *Stage) {
 			defenders := artists(s, 15, face(flagArea, orange), 10*second, 10*minute)
 			passersBy(s, 40, 40*second, 45*minute)
@@ -140,7 +156,7 @@ func raidsOnArt() []Scene {
 			s.Report(defenders[0], 13*minute, minute)
 		}},
 		{"a black void grows from blank tiles into a flag", 150, 150, func(s *Stage) {
-			defenders := artists(s, 25, flag, 15*second, 20*minute)
+			defenders := artists(s, 25, stripedFlag, 15*second, 20*minute)
 			passersBy(s, 100, 30*second, 20*minute)
 			raid := Shift{From: 12 * minute, Until: 20 * minute, Pause: 30 * second, Spread: 4 * minute}
 			s.Attack(s.People(80, ""), raid, DrawInOrder(Flag(rect(45, 25, 20, 35), Black), 40))
@@ -150,12 +166,6 @@ func raidsOnArt() []Scene {
 			defenders := artists(s, 5, face(rect(15, 15, 20, 16), red), 5*second, 12*minute)
 			s.Attack(s.People(60, ""), Shift{From: 8 * minute, Until: 12 * minute, Pause: 5 * second}, Scatter(rect(10, 10, 30, 26), Black, grey))
 			s.Report(defenders[0], 9*minute, 30*second)
-		}},
-		{"the demo's troll writes on the cat", 90, 52, func(s *Stage) {
-			catClub := demoGroups(s)
-			word := append(Writing(rect(48, 28, 32, 12), purple), Flag(rect(50, 40, 28, 1), lime)...)
-			s.Attack(s.People(16, "troll"), Shift{From: 30 * second, Until: 5 * minute, Pause: 2 * second}, Draw(word))
-			s.Report(catClub[0], 40*second, minute)
 		}},
 	}
 }
