@@ -141,6 +141,11 @@ func TestProxyIsNoTroll(t *testing.T) {
 			t.Errorf("%q: the proxy is %q, want %q", c.forwarded, group.Proxy, c.proxy)
 		}
 		remove := "remove --since 1h --png " + filepath.Join(t.TempDir(), "preview.png") + " "
+		eventually(t, "the owner knows all active painters", func() bool { // until then, one troll looks like a large share
+			var plan board.RemovalPlan
+			owner.ctlJSON(&plan, strings.Fields(remove+users[0])...)
+			return plan.Size.ActivePainters == len(users)*(y+1)
+		})
 		for command, want := range map[string]string{
 			"painters " + row:                                       c.want,
 			remove + strings.Join(users, " "):                       c.want,
