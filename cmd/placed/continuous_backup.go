@@ -5,18 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"os"
-	"path/filepath"
-	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/fileerr"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store/backup/bucket"
@@ -26,8 +20,6 @@ import (
 // This file runs the continuous backup, and tells operators and hosts whether the board is safe.
 
 const (
-	// noBackup is the value of --backup-to for a board that needs no backup, and no warning about that.
-	noBackup = "none"
 	// backupGrace is how far the copy may fall behind its interval before it counts as failing.
 	backupGrace = time.Minute
 	// lastCopyTimeout is how long a stopping node tries to send its last changes. After that, only its disk has them.
@@ -36,47 +28,11 @@ const (
 	restartCopyTimeout = 2 * time.Second
 )
 
-// continuousFlags turn on the continuous backup.
-type continuousFlags struct {
-	BackupTo      string        `placeholder:"PLACE" help:"Keep a current copy of the board and its keys in a folder or at s3://BUCKET/PREFIX. The value none turns off the warning that there is no copy."`
-	BackupToEvery time.Duration `default:"10s" help:"Interval at which changes are sent to --backup-to."`
-
-	transfer.BucketFlags `embed:""`
-}
-
 // continuousBackup is the state of a node's continuous backup.
 type continuousBackup struct {
-	bucket   bucket.Bucket   // nil without a backup
-	sender   *replica.Sender // nil until the node listens
-	sameDisk atomic.Bool     // the folder is on the board's disk
-}
-
-// openBackupBucket checks the flags of the continuous backup. It sends no request, so a bucket that is down does not stop the start.
-func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
-	switch {
-	case c.BackupTo == "" || c.BackupTo == noBackup:
-		return nil, nil
-	case c.EdgeOf != "":
-		return nil, terminal.Usagef("an edge has no data to back up: set --backup-to on its owner")
-	case c.Store == "cassandra":
-		return nil, terminal.Usagef("--backup-to copies the files of the embedded store, and Cassandra keeps copies itself: use --backup-every")
-	case c.Store == "mem":
-		return nil, terminal.Usagef("--backup-to copies the files of the embedded store: leave out --store mem")
-	case c.BackupToEvery < time.Second || c.BackupToEvery > time.Hour:
-		return nil, terminal.Usagef("--backup-to-every %v: use 1s to 1h", c.BackupToEvery)
-	}
-	b, err := c.OpenBucket(c.BackupTo)
-	if err != nil {
-		return nil, fmt.Errorf("--backup-to: %w", err)
-	}
-	place := b.String()
-	if info, err := os.Stat(place); err == nil && !info.IsDir() {
-		return nil, terminal.Usagef("--backup-to %s is a file: name a folder", place)
-	}
-	if inside, err := filepath.Rel(c.DataDir, place); err == nil && (inside == "." || strings.HasPrefix(inside, "board")) {
-		return nil, terminal.Usagef("--backup-to %s would mix the copy with the board's own files: name a folder on another disk", place)
-	}
-	return b, nil
+	bucket bucket.Bucket   // nil without a backup
+	sender *replica.Sender // nil until the node listens
+	place  placeWatch
 }
 
 // planLastCopy makes close send the last changes: after the actors have stopped, and before the store closes.
@@ -121,19 +77,14 @@ func (n *node) startContinuousBackup(context.Context) error {
 	return nil
 }
 
-// sendChanges is one round of the backup. It checks the disk each time, because a mount can go away.
+// sendChanges is one round of the backup.
 func (n *node) sendChanges(ctx context.Context) error {
 	err := n.backup.sender.Round(ctx)
-	same := datadir.SameDisk(n.backup.bucket.String(), n.DataDir)
-	if was := n.backup.sameDisk.Swap(same); same && !was {
-		n.log.Warn(sameDiskWarning, "folder", n.backup.bucket.String())
-	}
+	n.inspectBackupPlace(ctx)
 	return err
 }
 
 const (
-	sameDiskWarning = "the backup is on the same disk as the board, so it does not protect against losing that disk. " +
-		"Set --backup-to to a bucket, or to a folder on another disk"
 	noBackupWarning = "this board has no continuous backup: if its disk is lost, so is the event. " +
 		"Set --backup-to (PLACED_BACKUP_TO) to a bucket, or to a folder on another disk"
 )
@@ -143,9 +94,7 @@ func (n *node) backupWarnings() (warnings []string) {
 	if n.needsBackup() {
 		warnings = append(warnings, noBackupWarning)
 	}
-	if n.backup.sameDisk.Load() {
-		warnings = append(warnings, sameDiskWarning)
-	}
+	warnings = append(warnings, n.backupPlaceWarnings()...)
 	if status := n.ownBackupStatus(); status != nil && status.Failing && status.Error == "" {
 		warnings = append(warnings, "the continuous backup is over a minute late, because sending takes too long")
 	}

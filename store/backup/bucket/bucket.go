@@ -15,14 +15,26 @@ import (
 // Object describes a stored object.
 type Object struct {
 	Name string
-	Size int64 // in bytes, before encryption
+	Size int64  // in bytes, before encryption
+	Tag  string // changes when the object is written again, like an ETag
 }
+
+// Only fs.ErrNotExist and ErrDamaged say something about an object. After any other error, the object may be whole.
+var (
+	// ErrDamaged means that an object has arrived, but cannot be decrypted.
+	ErrDamaged = errors.New("it is damaged")
+	// ErrMisconfigured means that trying again cannot help, for example because the keys or the passphrase are wrong.
+	ErrMisconfigured = errors.New("the backup is not set up correctly")
+	// ErrOtherDisk means that a disk was mounted or unmounted at the folder. Only the first Put after that fails with it.
+	ErrOtherDisk = errors.New("a disk was mounted or unmounted there")
+)
 
 // Bucket is a set of objects. A name is a relative path with slashes, and must not be the folder of another name.
 // The top-level names ".partial" and "encryption" are reserved. All methods are safe for concurrent use.
 type Bucket interface {
 	// Put stores the first size bytes of r, and replaces an object of the same name. The object appears whole, or not at all.
-	Put(ctx context.Context, name string, r io.Reader, size int64) error
+	// It returns the object's Tag.
+	Put(ctx context.Context, name string, r io.Reader, size int64) (tag string, _ error)
 	// Get opens an object. The error is fs.ErrNotExist if there is none.
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 	// List returns all objects whose names begin with prefix, sorted by name.

@@ -34,7 +34,8 @@ func open(t *testing.T, location, passphrase string) Bucket {
 }
 
 func put(t *testing.T, b Bucket, name, content string) error {
-	return b.Put(t.Context(), name, strings.NewReader(content), int64(len(content)))
+	_, err := b.Put(t.Context(), name, strings.NewReader(content), int64(len(content)))
+	return err
 }
 
 func get(t *testing.T, b Bucket, name string) (string, error) {
@@ -56,7 +57,8 @@ func wantContent(t *testing.T, b Bucket, name, want string) {
 
 func wantList(t *testing.T, b Bucket, prefix string, want ...Object) {
 	t.Helper()
-	if got, err := b.List(t.Context(), prefix); err != nil || !slices.Equal(got, want) {
+	same := func(a, b Object) bool { return a.Name == b.Name && a.Size == b.Size }
+	if got, err := b.List(t.Context(), prefix); err != nil || !slices.EqualFunc(got, want, same) {
 		t.Errorf("List(%q) = %v, %v; want %v", prefix, got, err, want)
 	}
 }
@@ -64,14 +66,14 @@ func wantList(t *testing.T, b Bucket, prefix string, want ...Object) {
 // conform checks the promises of Bucket on an empty one.
 func conform(t *testing.T, b Bucket) {
 	wantList(t, b, "")
-	objects := []Object{{"a-b", 0}, {"a/b/c", 1}, {"a/d", chunkBytes}, {"ab", chunkBytes + 1}, {"ü +%", 2 * bufferBytes}}
+	objects := []Object{{"a-b", 0, ""}, {"a/b/c", 1, ""}, {"a/d", chunkBytes, ""}, {"ab", chunkBytes + 1, ""}, {"ü +%", 2 * bufferBytes, ""}}
 	for _, object := range slices.Backward(objects) {
 		content := make([]byte, object.Size)
 		rand.Read(content)
 		must(t, put(t, b, object.Name, "replaced"))
 		must(t, put(t, b, object.Name, string(content)))
 		for _, size := range []int64{100, 3 * bufferBytes} {
-			if err := b.Put(t.Context(), object.Name, bytes.NewReader(make([]byte, size-1)), size); err == nil {
+			if _, err := b.Put(t.Context(), object.Name, bytes.NewReader(make([]byte, size-1)), size); err == nil {
 				t.Errorf("Put of %d bytes succeeded with one byte missing", size)
 			}
 		}
@@ -79,7 +81,7 @@ func conform(t *testing.T, b Bucket) {
 	}
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := b.Put(canceled, "canceled", strings.NewReader("x"), 1); !errors.Is(err, context.Canceled) {
+	if _, err := b.Put(canceled, "canceled", strings.NewReader("x"), 1); !errors.Is(err, context.Canceled) {
 		t.Errorf("canceled Put: %v", err)
 	}
 	wantList(t, b, "", objects...)
@@ -112,7 +114,7 @@ func TestFolderIsPrivateAndTidy(t *testing.T) {
 		must(t, errors.Join(os.WriteFile(path, nil, 0o600), os.Chtimes(path, time.Now(), time.Now().Add(-age))))
 	}
 	must(t, errors.Join(put(t, b, "kept/object", "x"), b.Delete(t.Context(), "deleted/deep/object")))
-	wantList(t, b, "", Object{"kept/object", 1})
+	wantList(t, b, "", Object{Name: "kept/object", Size: 1})
 	var found []string
 	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		found = append(found, name)
@@ -155,7 +157,7 @@ func TestKeysSurviveARaceAndADeletion(t *testing.T) {
 	wantList(t, second, "")
 	must(t, errors.Join(put(t, first, "first", "one"), put(t, second, "second", "two")))
 	for _, b := range []Bucket{first, second} {
-		wantList(t, b, "", Object{"first", 3}, Object{"second", 3})
+		wantList(t, b, "", Object{Name: "first", Size: 3}, Object{Name: "second", Size: 3})
 		wantContent(t, b, "first", "one")
 		wantContent(t, b, "second", "two")
 	}

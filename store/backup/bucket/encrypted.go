@@ -56,20 +56,20 @@ type encrypted struct {
 }
 
 // Put implements Bucket.
-func (e *encrypted) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+func (e *encrypted) Put(ctx context.Context, name string, r io.Reader, size int64) (string, error) {
 	if _, err := e.check(ctx, false); err != nil {
-		return err
+		return "", err
 	}
 	if e.passphrase == "" {
 		return e.Bucket.Put(ctx, name, r, size)
 	}
 	key, err := e.storeKey(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
 	sealed, err := age.EncryptReader(&sizedReader{ctx, r, size}, key.Recipient())
 	if err != nil {
-		return err
+		return "", err
 	}
 	chunks := max(1, (size+chunkBytes-1)/chunkBytes)
 	return e.Bucket.Put(ctx, name, sealed, headerBytes+size+chunks*tagBytes)
@@ -239,7 +239,7 @@ func (e *encrypted) storeKey(ctx context.Context) (*age.X25519Identity, error) {
 			return nil, err
 		}
 	}
-	err := e.Bucket.Put(ctx, keyName(key), bytes.NewReader(e.sealed), int64(len(e.sealed)))
+	_, err := e.Bucket.Put(ctx, keyName(key), bytes.NewReader(e.sealed), int64(len(e.sealed)))
 	e.stored = err == nil
 	return key, err
 }

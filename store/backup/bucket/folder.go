@@ -41,14 +41,14 @@ func (f *folder) path(name string) (string, error) {
 }
 
 // Put implements Bucket. The object is on the disk when it returns.
-func (f *folder) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+func (f *folder) Put(ctx context.Context, name string, r io.Reader, size int64) (string, error) {
 	path, err := f.path(name)
 	if err != nil {
-		return err
+		return "", err
 	}
 	file, err := f.createPartial()
 	if err != nil {
-		return f.explain(err)
+		return "", f.explain(err)
 	}
 	if _, err = io.Copy(file, &sizedReader{ctx, r, size}); err == nil {
 		err = file.Sync()
@@ -58,8 +58,17 @@ func (f *folder) Put(ctx context.Context, name string, r io.Reader, size int64) 
 	}
 	if err != nil {
 		_ = os.Remove(file.Name()) // a later Put tries again
+		return "", f.explain(err)
 	}
-	return f.explain(err)
+	info, err := os.Stat(path)
+	if err != nil {
+		return "", f.explain(err)
+	}
+	return tagOf(info), nil
+}
+
+func tagOf(info fs.FileInfo) string {
+	return fmt.Sprintf("%d-%d", info.Size(), info.ModTime().UnixNano())
 }
 
 // createPartial creates a temporary file, and removes those that a killed process has left behind.
@@ -129,7 +138,7 @@ func (f *folder) List(_ context.Context, prefix string) ([]Object, error) {
 		case strings.HasPrefix(name, prefix):
 			var info fs.FileInfo
 			if info, err = entry.Info(); err == nil {
-				objects = append(objects, Object{name, info.Size()})
+				objects = append(objects, Object{name, info.Size(), tagOf(info)})
 			}
 		}
 		if errors.Is(err, fs.ErrNotExist) { // not created yet, or deleted meanwhile

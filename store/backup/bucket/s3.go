@@ -78,18 +78,18 @@ func openS3(location string, stall time.Duration) (*s3, error) {
 func (s *s3) String() string { return strings.TrimSuffix("s3://"+s.bucket+"/"+s.prefix, "/") }
 
 // Put implements Bucket.
-func (s *s3) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+func (s *s3) Put(ctx context.Context, name string, r io.Reader, size int64) (string, error) {
 	options := minio.PutObjectOptions{DisableMultipart: true}
 	r = &sizedReader{ctx, r, size}
 	if size <= bufferBytes {
 		data := make([]byte, size)
 		if _, err := io.ReadFull(r, data); err != nil {
-			return err
+			return "", err
 		}
 		r, options.SendContentMd5 = bytes.NewReader(data), true
 	}
-	_, err := s.client.Client.PutObject(ctx, s.bucket, s.prefix+name, r, size, options)
-	return s.explain(err)
+	stored, err := s.client.Client.PutObject(ctx, s.bucket, s.prefix+name, r, size, options)
+	return stored.ETag, s.explain(err)
 }
 
 // Get implements Bucket.
@@ -130,7 +130,7 @@ func (s *s3) List(ctx context.Context, prefix string) ([]Object, error) {
 			return nil, s.explain(object.Err)
 		}
 		if !strings.HasSuffix(object.Key, "/") { // web consoles make such keys to show a folder
-			objects = append(objects, Object{strings.TrimPrefix(object.Key, s.prefix), object.Size})
+			objects = append(objects, Object{strings.TrimPrefix(object.Key, s.prefix), object.Size, object.ETag})
 		}
 	}
 	if err := ctx.Err(); err != nil { // the client then ends the list early, without an error

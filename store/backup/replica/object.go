@@ -125,7 +125,8 @@ func (r *sumReader) Read(p []byte) (int, error) {
 // put stores content with its checksum.
 func put(ctx context.Context, b bucket.Bucket, name string, content io.Reader, size int64) error {
 	sum := newSum(name)
-	return b.Put(ctx, name, io.MultiReader(io.TeeReader(content, sum), &sumReader{sum: sum}), size+sumBytes)
+	_, err := b.Put(ctx, name, io.MultiReader(io.TeeReader(content, sum), &sumReader{sum: sum}), size+sumBytes)
+	return err
 }
 
 // get writes an object's content to w, and checks it. Only errors of w are not an *unreadableError.

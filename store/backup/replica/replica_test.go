@@ -65,12 +65,12 @@ func (w *world) call(effect func()) error {
 
 func (w *world) String() string { return "memory" }
 
-func (w *world) Put(_ context.Context, name string, r io.Reader, _ int64) error {
+func (w *world) Put(_ context.Context, name string, r io.Reader, _ int64) (string, error) {
 	if w.beforeSlowCall != nil && strings.HasSuffix(name, kindBase) {
 		w.beforeSlowCall(name)
 	}
 	data, err := io.ReadAll(r)
-	return errors.Join(err, w.call(func() { w.objects[name] = data }))
+	return "", errors.Join(err, w.call(func() { w.objects[name] = data }))
 }
 
 func (w *world) Get(_ context.Context, name string) (io.ReadCloser, error) {
