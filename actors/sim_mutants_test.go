@@ -3,30 +3,17 @@
 package actors
 
 import (
-	"bytes"
-	"fmt"
 	"maps"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/internal/testkit/testmutant"
 )
 
-// patch changes a source file for the build of the mutants. old must occur once. In new, OLD stands for the old text, and MUTANT for a
-// condition that is true while this mutant runs.
-type patch struct{ file, old, new string }
-
 // fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot cause it.
-var fullCommits = patch{"user/commit_builder.go", "b.s.awaitingRemoval == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
+var fullCommits = testmutant.Patch{"user/commit_builder.go", "b.s.awaitingRemoval == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
 
 // mutants are bugs that the simulation must catch.
-var mutants = map[string][]patch{
+var mutants = map[string][]testmutant.Patch{
 	// Users and shards.
 	"no turn check": {{"user/user.go", "r := m.Request", "OLD; if MUTANT { r.Turn = 0 }"}},
 	"user acknowledges before the placement is durable": {{
@@ -116,67 +103,17 @@ var mutants = map[string][]patch{
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim shows that these seeds pass without one.
 const simMutantSeeds = 1500
 
-// caught matches the line that the simulation prints once a replay has confirmed a failure.
-var caught = regexp.MustCompile(`seed \d+: (\w+): .*`)
-
 // TestSimMutants breaks one rule at a time, and checks that the simulation notices. All mutants share one build.
 func TestSimMutants(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "mutants.exe")
-	build := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-ldflags=-w", "-overlay", writeMutants(t), "-o", program)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the mutants: %v\n%s", err, out)
-	}
-	simulate := func(name string, seeds uint64) ([]byte, error) {
-		run := exec.CommandContext(t.Context(), program, "-test.run=^TestSim$")
-		run.Env = append(os.Environ(), "PLACED_MUTANT="+name, fmt.Sprint("PLACED_SIM_SEEDS=", seeds))
-		return run.CombinedOutput()
-	}
+	all := maps.Clone(mutants)
+	all["full commits"] = []testmutant.Patch{fullCommits}
+	program := testmutant.Build(t, all)
 	t.Run("full commits alone do no harm", func(t *testing.T) { // so the failures below come from the mutants
-		if out, err := simulate("full commits", 1+simSeeds(t)/4); err != nil {
+		if out, err := program.Simulate(t, "full commits", 1+simSeeds(t)/4); err != nil {
 			t.Fatalf("%v (only this test replays the seed)\n%s", err, out)
 		}
 	})
 	for name := range mutants {
-		t.Run(name, func(t *testing.T) {
-			out, err := simulate(name, simMutantSeeds)
-			found := caught.FindSubmatch(out)
-			if err == nil || found == nil || string(found[1]) == "panic" {
-				t.Fatalf("no check caught it within %d seeds: %v\n%s", simMutantSeeds, err, out)
-			}
-			t.Logf("caught at %s", found[0])
-		})
+		t.Run(name, func(t *testing.T) { program.WantCaught(t, name, simMutantSeeds) })
 	}
-}
-
-// writeMutants writes the patched files, and returns the path of an overlay file for the go command.
-func writeMutants(t *testing.T) string {
-	sources := map[string][]byte{}
-	apply := func(name string, p patch) {
-		original, err := os.ReadFile(p.file)
-		if n := bytes.Count(original, []byte(p.old)); n != 1 {
-			t.Fatalf("%s contains %q %d times, want once (%v): adapt the mutant %q", p.file, p.old, n, err, name)
-		}
-		if sources[p.file] == nil {
-			sources[p.file] = original
-			clause := regexp.MustCompile(`(?m)^package \w+`).Find(original)
-			sources[filepath.Join(filepath.Dir(p.file), "mutant.go")] = fmt.Appendf(nil, `%s; import "os"; var mutant = os.Getenv("PLACED_MUTANT")`, clause)
-		}
-		text := strings.NewReplacer("OLD", p.old, "MUTANT", fmt.Sprintf("(mutant == %q)", name)).Replace(p.new)
-		sources[p.file] = bytes.Replace(sources[p.file], []byte(p.old), []byte(text), 1)
-	}
-	apply("full commits", fullCommits)
-	for _, name := range slices.Sorted(maps.Keys(mutants)) { // the same text each time, for the build cache
-		for _, p := range mutants[name] {
-			apply(name, p)
-		}
-	}
-	write := func(content []byte) string {
-		return testfile.Temp(t, "overlay", content)
-	}
-	replace := map[string]string{}
-	for file, source := range sources {
-		replace[file] = write(source)
-	}
-	overlay := testjson.Encode(t, map[string]any{"Replace": replace})
-	return write(overlay)
 }

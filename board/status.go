@@ -33,13 +33,19 @@ type Status struct {
 	Upgrade UpgradeReport `json:"upgrade"`
 }
 
-// BackupStatus says how current the continuous backup of a board is.
+// BackupStatus says what the continuous backup of a board has.
+// A restore has every change if Copied is true, BehindMs is 0 and Error is empty.
 type BackupStatus struct {
-	Copied   bool   `json:"copied"`          // the node has completed a copy since it started
+	Copied   bool   `json:"copied"`          // the node has found a complete copy of its board in the backup
 	AgeMs    int64  `json:"age_ms"`          // of the newest copy. It grows on an idle board, which does no harm
-	BehindMs int64  `json:"behind_ms"`       // age of the oldest change that no copy has; 0 if there is none
+	BehindMs int64  `json:"behind_ms"`       // age of the oldest change that no copy has, or how late the check is; else 0
 	Failing  bool   `json:"failing"`         // the copy is much further behind than its interval
-	Error    string `json:"error,omitempty"` // of the last attempt
+	Error    string `json:"error,omitempty"` // why the copy cannot be sent or checked
+
+	Board        string `json:"board,omitempty"`         // its ID in the backup
+	CheckAgeMs   int64  `json:"check_age_ms,omitempty"`  // age of the last check that found the copy complete
+	CheckOverdue bool   `json:"check_overdue,omitempty"` // that check is over five minutes old
+	Waiting      bool   `json:"waiting,omitempty"`       // the board is unchanged since its restore, so the node sends nothing
 }
 
 // Violation is one broken invariant found by "placed ctl verify".

@@ -4525,15 +4525,21 @@ components:
         upgrade: {$ref: "#/components/schemas/UpgradeReport"}
     BackupStatus:
       type: object
-      description: How current the continuous backup is. Absent for a board without one.
+      description: >-
+        What the continuous backup has. Absent for a board without one.
+        A restore has every change if `copied` is true, `behind_ms` is 0 and there is no `error`.
       required: [copied, age_ms, behind_ms, failing]
       additionalProperties: false
       properties:
-        copied: {type: boolean, description: The node has completed a copy since it started.}
+        copied: {type: boolean, description: The node has found a complete copy of its board in the backup.}
         age_ms: {type: integer, format: int64, description: "Age of the newest copy. It grows on an idle board, which does no harm."}
-        behind_ms: {type: integer, format: int64, description: Age of the oldest change that no copy has; 0 if there is none.}
+        behind_ms: {type: integer, format: int64, description: "Age of the oldest change that no copy has, or how late the check is; else 0."}
         failing: {type: boolean, description: The copy is more than a minute further behind than its interval.}
-        error: {type: string, description: Why the last attempt failed.}
+        error: {type: string, description: Why the copy cannot be sent or checked.}
+        board: {type: string, description: The board's ID in the backup.}
+        check_age_ms: {type: integer, format: int64, description: Age of the last check that found the copy complete.}
+        check_overdue: {type: boolean, description: That check is over five minutes old.}
+        waiting: {type: boolean, description: "The board is unchanged since its restore, so the node sends nothing."}
     VerifyLine:
       type: object
       additionalProperties: false

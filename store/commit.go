@@ -29,6 +29,15 @@ func (p Partition) IsJournal() bool {
 	return p.Class >= ClassBlock && p.Class <= ClassBanIndex || p.Class == ClassEvents || p.Class == ClassGroups
 }
 
+// ChangesBoard reports whether the commit holds something that a node could not work out again from the earlier ones.
+func (c *Commit) ChangesBoard() bool {
+	switch c.Partition.Class {
+	case ClassBlock, ClassCheckpoints, ClassBanIndex, ClassEvents: // these follow from the commits of the shards
+		return false
+	}
+	return !c.Upkeep
+}
+
 // Validate checks a commit's shape and limits. An error wraps ErrInvalid and means a bug in the caller.
 func (c *Commit) Validate() error {
 	if problem := c.problem(); problem != "" {
@@ -99,7 +108,10 @@ func (s *Snapshot) Validate() error {
 
 // Clone returns a copy of the commit that shares no memory with it.
 func (c *Commit) Clone() *Commit {
-	out := &Commit{Partition: c.Partition, Head: c.Head.Clone(), Rows: make([]Row, len(c.Rows)), Expected: slices.Clone(c.Expected)}
+	out := &Commit{
+		Partition: c.Partition, Head: c.Head.Clone(), Rows: make([]Row, len(c.Rows)),
+		Expected: slices.Clone(c.Expected), Upkeep: c.Upkeep,
+	}
 	for i, r := range c.Rows {
 		out.Rows[i] = Row{Key: r.Key, Value: append([]byte(nil), r.Value...)}
 	}

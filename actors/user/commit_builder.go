@@ -167,6 +167,11 @@ func (b *commitBuilder) empty() bool {
 	return len(b.rows) == 0 && len(b.sealed.removals) == 0 && len(b.sealed.placements) == 0
 }
 
+// isUpkeep reports whether the commit has no placement, ban or change of a job.
+func (b *commitBuilder) isUpkeep() bool {
+	return len(b.sealed.placements) == 0 && len(b.sealed.bans) == 0 && len(b.sealed.changedJobs) == 0
+}
+
 // entrySizeHint is enough for nearly every entry of an outbox.
 const entrySizeHint = 80
 

@@ -333,7 +333,9 @@ func (s *Shard) slotGranted(wallMs int64) {
 		return
 	}
 	s.sealed = b.sealed
-	s.emit(MakeShardCommit{Commit: s.commits.Seal(s.rules.Version(), b.encodeState(), b.rows), Removes: len(b.sealed.removals) > 0})
+	commit := s.commits.Seal(s.rules.Version(), b.encodeState(), b.rows)
+	commit.Upkeep = b.isUpkeep()
+	s.emit(MakeShardCommit{Commit: commit, Removes: len(b.sealed.removals) > 0})
 }
 
 func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {

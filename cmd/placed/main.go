@@ -9,6 +9,7 @@
 //	placed restore        replace the board by an archive or a continuous backup
 //	placed version        print the program's version and commit
 //	placed test-backup    restore a backup into a temporary folder, and check it
+//	placed delete-backup  delete one board from a continuous backup
 //	placed test-webhooks  send a test message to each webhook
 //	placed completion     print a shell's completion script
 //
@@ -55,9 +56,10 @@ type commands struct {
 	Restore transfer.RestoreCommand `cmd:"" help:"Restore a backup on a stopped node."`
 	Version versionCommand          `cmd:"" help:"Print the version."`
 
-	TestBackup   transfer.TestBackupCommand `cmd:"" help:"Check that a backup can be restored, without touching the live board."`
-	TestWebhooks testWebhooksCommand        `cmd:"" help:"Send a test message to each webhook."`
-	Completion   cmdline.CompletionCommand  `cmd:"" help:"Print the completion script for bash, zsh or fish."`
+	TestBackup   transfer.TestBackupCommand   `cmd:"" help:"Check that a backup can be restored, without touching the live board."`
+	DeleteBackup transfer.DeleteBackupCommand `cmd:"" help:"Delete all copies of one board from a continuous backup."`
+	TestWebhooks testWebhooksCommand          `cmd:"" help:"Send a test message to each webhook."`
+	Completion   cmdline.CompletionCommand    `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }

@@ -109,7 +109,7 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	flags := parsed.Selected().Target.Interface().(serveCommand)
 	n := flags.newNode(m.t.Context(), m.logger())
 	m.node, m.fuse, m.transport = n, &fusedStore{}, &http.Transport{}
-	if err := n.start(m.t.Context(), n.readFlags, n.openStore, n.planLastCopy); err != nil {
+	if err := n.start(m.t.Context(), n.readFlags, n.openStore, n.prepareContinuousBackup); err != nil {
 		return "", nil, err
 	}
 	m.fuse.Store, n.store = n.store, m.fuse

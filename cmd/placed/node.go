@@ -49,7 +49,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 		n.configure,
 		n.standBy,
 		n.openStore,
-		n.planLastCopy,
+		n.prepareContinuousBackup,
 		n.startActors,
 		n.storeHold,
 		n.checkPrivate,

@@ -206,7 +206,11 @@ func renewEpoch(ctx context.Context, dir string, audit Audit, log *slog.Logger) 
 		return err
 	}
 	r.Version, r.By, r.Why, r.AtMs = r.Version+1, audit.By, audit.Why, max(r.AtMs, time.Now().UnixMilli())
-	return commitSettings(ctx, st, r)
+	unchanged := st.Unchanged()
+	if err := commitSettings(ctx, st, r); err != nil {
+		return err
+	}
+	return st.SetUnchanged(ctx, unchanged) // the note belongs to the restore
 }
 
 // newestSettings returns the board's settings, with version 0 if it has none.

@@ -11,12 +11,13 @@ import (
 
 // The first byte of a key.
 const (
-	keyMeta     = 'm'
-	keyLineage  = 'l'
-	keyHead     = 'h'
-	keyRow      = 'r'
-	keyJournal  = 'j'
-	keySnapshot = 's'
+	keyMeta      = 'm'
+	keyLineage   = 'l'
+	keyUnchanged = 'u'
+	keyHead      = 'h'
+	keyRow       = 'r'
+	keyJournal   = 'j'
+	keySnapshot  = 's'
 )
 
 // snapshotSlots is how many snapshots of a block are kept.

@@ -67,6 +67,7 @@ func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch 
 		}
 		p.writing.Store(&keys)
 	}
+	isFirstChange := s.isFirstChange(c)
 	done := make(chan error, 1)
 	s.syncDelay.writes.Add(1)
 	s.calls.Add(1)
@@ -75,6 +76,9 @@ func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch 
 		err := s.apply(batch, engine.Sync)
 		if addsBlock {
 			s.blocks.changes.Add(1)
+		}
+		if isFirstChange && err == nil {
+			s.unchanged.Store(false)
 		}
 		if err == nil {
 			p.synced.Store(&version)
@@ -114,6 +118,9 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 			key = rowKey(c.Partition, c.Rows[i].Key)
 		}
 		err = b.Set(key, c.Rows[i].Value, nil)
+	}
+	if err == nil && s.isFirstChange(c) {
+		err = b.Set([]byte{keyUnchanged}, encodeFlag(false), nil)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("store/pebble: commit %d of %s: %w", c.Head.Version, c.Partition, err)

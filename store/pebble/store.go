@@ -46,7 +46,8 @@ type Store struct {
 	writers     writers
 	syncDelay   syncDelay
 
-	feed atomic.Pointer[Feed] // nil without a continuous backup
+	feed      atomic.Pointer[Feed] // nil without a continuous backup
+	unchanged atomic.Bool          // the value of keyUnchanged
 
 	metaMu       sync.Mutex // held by Meta, Create, Renew and ExcludeOldReleases
 	checkpointMu sync.Mutex // held from FilesForBackup to its release
@@ -123,6 +124,7 @@ func (s *Store) open() (err error) {
 			return errors.Join(err, s.db.Close(), s.diskMonitor.Close())
 		}
 	}
+	s.readUnchanged()
 	s.guard.active.Store(true)
 	return nil
 }

@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -18,128 +15,127 @@ import (
 
 // catalog is the content of a bucket at one moment.
 type catalog struct {
-	bucket     bucket.Bucket
-	objects    map[string]object
-	runs       map[string]*run
-	manifests  map[string]*manifest // those that were read
-	unreadable map[string]error
+	bucket    bucket.Bucket
+	patience  Patience
+	objects   map[string]object
+	runs      map[string]*run
+	manifests map[string]*manifest // those that were read
+	damaged   map[string]error     // the objects that were found damaged
 }
 
 // run has the objects of one run, oldest first.
 type run struct {
-	id                 string
-	bases, logs, files []object
-	first, last        time.Time // of its copies; zero if it has none
-	end                uint64    // the position of its last copy
-	lineage            []pebble.Ancestor
+	id                        string
+	bases, logs, files, idles []object
+	first, last               time.Time // of its copies; zero if it has none
+	end                       uint64    // the position up to which its newest copy has every change
 }
 
-func readCatalog(ctx context.Context, b bucket.Bucket) (*catalog, error) {
-	listed, err := b.List(ctx, "")
+func readCatalog(ctx context.Context, b bucket.Bucket, p Patience) (*catalog, error) {
+	var listed []bucket.Object
+	err := p.try(ctx, func() (err error) {
+		listed, err = b.List(ctx, "")
+		return asRequestError(err)
+	})
 	if err != nil {
 		return nil, err
 	}
-	c := &catalog{b, map[string]object{}, map[string]*run{}, map[string]*manifest{}, map[string]error{}}
+	c := &catalog{
+		bucket: b, patience: p, objects: make(map[string]object, len(listed)), runs: map[string]*run{},
+		manifests: map[string]*manifest{}, damaged: map[string]error{},
+	}
 	for _, entry := range listed {
-		o, ok := parseObject(entry)
-		if !ok {
-			continue
+		if o, ok := parseObject(entry); ok {
+			c.add(o)
 		}
-		r := c.run(o.run)
-		c.objects[o.name], c.runs[o.run] = o, r
-		switch o.kind {
-		case kindBase:
-			r.bases = append(r.bases, o)
-		case kindFile:
-			r.files = append(r.files, o)
-		default:
-			r.logs = append(r.logs, o)
-		}
-		if o.kind == kindBase || o.kind == kindLog {
-			r.first, r.last, r.end = cmp.Or(r.first, o.at), o.at, max(r.end, o.to)
-		}
+	}
+	for _, r := range c.runs {
+		r.measure()
 	}
 	return c, nil
 }
 
-// run returns a run, which is empty if the bucket has nothing of it.
-func (c *catalog) run(id string) *run { return cmp.Or(c.runs[id], &run{id: id}) }
+func (c *catalog) add(o object) {
+	r := c.run(o.run)
+	c.objects[o.name], c.runs[o.run] = o, r
+	switch o.kind {
+	case kindBase:
+		r.bases = append(r.bases, o)
+	case kindFile:
+		r.files = append(r.files, o)
+	case kindIdle:
+		r.idles = append(r.idles, o)
+	default:
+		r.logs = append(r.logs, o)
+	}
+}
 
-// manifest reads a base. The error is an *unreadableError.
-func (c *catalog) manifest(ctx context.Context, base object) (*manifest, error) {
-	if m, err := c.manifests[base.name], c.unreadable[base.name]; m != nil || err != nil {
-		return m, err
+// measure sets the run's times and its end.
+func (r *run) measure() {
+	for _, last := range copiesOf(r) {
+		end := last.to
+		if last.kind == kindBase { // without its logs, a base may lack what came after this position
+			end = last.from
+		}
+		r.first, r.last, r.end = cmp.Or(r.first, last.at), last.at, max(r.end, end)
+	}
+}
+
+// run returns a run, which is empty if the bucket has nothing of it.
+func (c *catalog) run(id string) *run {
+	if r := c.runs[id]; r != nil {
+		return r
+	}
+	return &run{id: id}
+}
+
+// read returns the content of a small object.
+func (c *catalog) read(ctx context.Context, o object) ([]byte, error) {
+	if err := c.damaged[o.name]; err != nil {
+		return nil, err
 	}
 	var content bytes.Buffer
-	m := &manifest{}
-	err := get(ctx, c.bucket, base, &content)
-	if err == nil {
-		if err = m.decode(content.Bytes()); err != nil {
-			err = &unreadableError{base.name, err}
-		}
+	err := c.patience.try(ctx, func() error {
+		content.Reset()
+		return get(ctx, c.bucket, o, &content)
+	})
+	if isDamage(err) {
+		c.damaged[o.name] = err
+	}
+	return content.Bytes(), err
+}
+
+// manifest reads a base.
+func (c *catalog) manifest(ctx context.Context, base object) (*manifest, error) {
+	if m := c.manifests[base.name]; m != nil && m.tag == base.tag && c.damaged[base.name] == nil {
+		return m, nil
+	}
+	content, err := c.read(ctx, base)
+	if err != nil {
+		return nil, err
+	}
+	m := &manifest{tag: base.tag}
+	err = m.decode(content)
+	if m.Format > format {
+		return nil, store.NewerFormat("backup of format", m.Format, format)
 	}
 	if err != nil {
-		c.unreadable[base.name] = err
-		return nil, err
+		c.damaged[base.name] = &damageError{base.name, fmt.Sprintf("is damaged: %v", err)}
+		return nil, c.damaged[base.name]
 	}
 	c.manifests[base.name] = m
 	return m, nil
 }
 
-func (m *manifest) decode(content []byte) error {
-	if err := json.Unmarshal(content, m); err != nil {
-		return err
-	}
-	if m.Format > format {
-		return store.NewerFormat("backup of format", m.Format, format)
-	}
-	names := slices.Collect(maps.Keys(m.Keys))
-	for _, f := range m.Files {
-		names = append(names, f.Name)
-	}
-	if slices.ContainsFunc(names, func(name string) bool { return !isPlainName(name) }) {
-		return errors.New("it names a file outside the board's directory")
-	}
-	return nil
-}
-
-// boards returns the last run of each board, oldest first. These are the runs with copies that no other run continues.
-func (c *catalog) boards(ctx context.Context) (boards []*run) {
-	for _, r := range c.runs {
-		if r.end > 0 {
-			r.lineage = c.readLineage(ctx, r)
-			boards = append(boards, r)
-		}
-	}
-	boards = slices.DeleteFunc(boards, func(r *run) bool { return len(c.successors(r)) > 0 })
-	slices.SortFunc(boards, func(a, b *run) int { return a.last.Compare(b.last) })
-	return boards
-}
-
-// readLineage returns a run's ancestors. Without a readable base, it guesses that these are all earlier runs.
-// A restore then reports the damage, and offers an earlier time.
-func (c *catalog) readLineage(ctx context.Context, r *run) (guess []pebble.Ancestor) {
+// newestManifest reads the newest base of a run that is not damaged. It returns nil if there is none.
+func (c *catalog) newestManifest(ctx context.Context, r *run) (*manifest, error) {
 	for _, base := range slices.Backward(r.bases) {
-		if m, err := c.manifest(ctx, base); err == nil {
-			return m.Lineage
+		m, err := c.manifest(ctx, base)
+		if !isDamage(err) {
+			return m, err
 		}
 	}
-	for _, other := range c.runs {
-		if other.end > 0 && other.last.Before(r.first) {
-			guess = append(guess, pebble.Ancestor{Run: other.id, End: other.end})
-		}
-	}
-	return guess
-}
-
-// successors returns the runs that continue all of r. Call boards first.
-func (c *catalog) successors(r *run) (runs []*run) {
-	for _, other := range c.runs {
-		if slices.ContainsFunc(other.lineage, func(a pebble.Ancestor) bool { return a.Run == r.id && a.End >= r.end }) {
-			runs = append(runs, other)
-		}
-	}
-	return runs
+	return nil, nil
 }
 
 // ancestors returns the runs of a lineage, except those that another server has continued since.
@@ -152,21 +148,12 @@ func (c *catalog) ancestors(lineage []pebble.Ancestor) (runs []*run) {
 	return runs
 }
 
-// copies returns the last object of each copy of a board, oldest first. Some may be damaged.
-// Those of the board's own run come last, even if the clock of an earlier server was ahead.
-func (c *catalog) copies(board *run) []object {
-	return append(copiesOf(c.ancestors(board.lineage)...), copiesOf(board)...)
-}
-
 // copiesOf returns the last object of each copy in the runs, sorted by time.
 func copiesOf(runs ...*run) (copies []object) {
 	for _, r := range runs {
 		copies = append(copies, r.bases...)
 		for _, log := range r.logs {
-			// No copy ends with a log that ends before its base is complete.
-			complete := slices.ContainsFunc(r.bases, func(base object) bool { return base.to <= log.to && base.from < log.to })
-			within := slices.ContainsFunc(r.bases, func(base object) bool { return base.from <= log.to })
-			if complete || log.kind == kindLog && !within {
+			if r.endsCopy(log) {
 				copies = append(copies, log)
 			}
 		}
@@ -175,39 +162,69 @@ func copiesOf(runs ...*run) (copies []object) {
 	return copies
 }
 
+// endsCopy reports whether a log is the last object of a copy, even if that copy has lost its base.
+func (r *run) endsCopy(log object) bool {
+	hasBase, hasEarlierBase := false, false
+	for _, base := range r.bases {
+		if log.to <= base.from && base.at.Before(log.at) { // the base has the same changes, and perhaps more
+			return false
+		}
+		hasBase = hasBase || base.leadsTo(log)
+		hasEarlierBase = hasEarlierBase || base.from <= log.to
+	}
+	return hasBase || log.kind == kindLog && !hasEarlierBase
+}
+
+// leadsTo reports whether a copy can begin with this base and end with a log. That log must not end inside the base.
+func (o object) leadsTo(log object) bool { return o.to <= log.to && o.from < log.to }
+
 // plan has what a copy consists of.
 type plan struct {
 	*manifest
+	base object
 	logs []object
 }
 
-// plan finds the shortest way to a copy that avoids the unreadable objects. The error names what is in the way.
+// objectsOf returns all objects of a plan.
+func (c *catalog) objectsOf(p plan) []object {
+	objects := append([]object{p.base}, p.logs...)
+	for _, f := range p.Files {
+		if f.Size > 0 {
+			objects = append(objects, c.objects[f.Object])
+		}
+	}
+	return objects
+}
+
+// plan finds the shortest way to a copy that avoids the damaged objects. A *damageError names what is in the way.
 func (c *catalog) plan(ctx context.Context, last object) (plan, error) {
 	if last.kind == kindBase {
 		return c.planFrom(ctx, last, last)
 	}
-	var failure error
+	var damage error
 	for _, base := range slices.Backward(c.runs[last.run].bases) {
-		if base.to <= last.to && base.from < last.to {
+		if base.leadsTo(last) {
 			p, err := c.planFrom(ctx, base, last)
-			if err == nil {
-				return p, nil
+			if !isDamage(err) {
+				return p, err
 			}
-			failure = cmp.Or(failure, err)
+			damage = cmp.Or(damage, err)
 		}
 	}
-	return plan{}, cmp.Or(failure, fmt.Errorf("the .base file before %s is missing", last.name))
+	return plan{}, cmp.Or(damage, missing("the .base file before "+last.name))
 }
 
-func (c *catalog) planFrom(ctx context.Context, base, last object) (p plan, err error) {
-	if p.manifest, err = c.manifest(ctx, base); err != nil {
-		return p, err
+func (c *catalog) planFrom(ctx context.Context, base, last object) (plan, error) {
+	m, err := c.manifest(ctx, base)
+	if err != nil {
+		return plan{}, err
 	}
+	p := plan{manifest: m, base: base}
 	for _, f := range p.Files {
 		if _, ok := c.objects[f.Object]; !ok && f.Size > 0 {
-			return p, fmt.Errorf("%s is missing", f.Object)
+			return p, missing(f.Object)
 		}
-		if err := c.unreadable[f.Object]; err != nil {
+		if err := c.damaged[f.Object]; err != nil {
 			return p, err
 		}
 	}
@@ -217,9 +234,10 @@ func (c *catalog) planFrom(ctx context.Context, base, last object) (p plan, err 
 			continue
 		}
 		if log.from > position {
-			return p, fmt.Errorf("the file before %s is missing: its name ends with %016x.log", log.name, log.from)
+			problem := fmt.Sprintf("is missing: its name ends with %016x.log", log.from)
+			return p, &damageError{"the file before " + log.name, problem}
 		}
-		if err := c.unreadable[log.name]; err != nil {
+		if err := c.damaged[log.name]; err != nil {
 			return p, err
 		}
 		p.logs, position = append(p.logs, log), log.to

@@ -1,25 +1,20 @@
-// Package replica keeps a current copy of an embedded store in a bucket, and restores it (ADR 0036).
-// Begin with Sender.Round and Restore.
-//
-// A run is an unbroken stream of one store's changes. Each start of a node begins a new one. It has three kinds of objects:
-//
-//	EPOCH/RUN/TIME-FROM-TO.base          a manifest, which lists the files of a checkpoint. It is sent after them
-//	EPOCH/RUN/TIME-NAME-SIZE-MTIME.file  such a file. Later bases of the same epoch use it again
-//	EPOCH/RUN/TIME-FROM-TO.log           the compressed changes of one round; ".early" until the run has a base
-//
-// FROM and TO are positions of a pebble.Feed. A copy is a base, or a base with the logs up to some round.
-// Every object ends with the XXH64 of its name and content.
 package replica
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash"
 	"io"
+	"io/fs"
+	"maps"
 	"path"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -35,24 +30,25 @@ const (
 	kindFile  = "file"
 	kindLog   = "log"
 	kindEarly = "early"
+	kindIdle  = "idle"
 )
 
 const (
-	format      = 1 // of manifests; a reader refuses a higher one
-	timeFormat  = "20060102T150405.000Z"
-	rangeFormat = "%016x-%016x"
-	sumBytes    = 8
+	format     = 1 // of manifests; a reader refuses a higher one
+	timeFormat = "20060102T150405.000Z"
+	sumBytes   = 8
 )
 
-var objectName = regexp.MustCompile(`^([0-9a-f]{16}/[0-9a-f]{16})/(\d{8}T\d{6}\.\d{3}Z)-([\w.-]+)\.(base|file|log|early)$`)
+var objectName = regexp.MustCompile(`^([0-9a-f]{16}/[0-9a-f]{16})/(\d{8}T\d{6}\.\d{3}Z)-([\w.-]+)\.(base|file|log|early|idle)$`)
 
 // object is what the name and the size of an object say.
 type object struct {
 	name, run, kind string
 	at              time.Time
 	label           string // the part of the name between the time and the kind
-	from, to        uint64 // 0 for a file
+	from, to        uint64 // of a base or a log
 	size            int64
+	tag             string
 }
 
 func nameObject(run string, at time.Time, label, kind string) string {
@@ -65,13 +61,25 @@ func parseObject(listed bucket.Object) (object, bool) {
 	if match == nil {
 		return object{}, false
 	}
-	o := object{name: listed.Name, run: match[1], label: match[3], kind: match[4], size: listed.Size}
+	o := object{name: listed.Name, run: match[1], label: match[3], kind: match[4], size: listed.Size, tag: listed.Tag}
 	var err error
-	if o.at, err = time.Parse(timeFormat, match[2]); err == nil && o.kind != kindFile {
-		_, err = fmt.Sscanf(o.label, rangeFormat, &o.from, &o.to)
+	o.at, err = time.Parse(timeFormat, match[2])
+	if err == nil && o.kind != kindFile && o.kind != kindIdle {
+		o.from, o.to, err = parseRange(o.label)
 	}
 	return o, err == nil
 }
+
+func formatRange(from, to uint64) string { return fmt.Sprintf("%016x-%016x", from, to) }
+
+func parseRange(label string) (from, to uint64, _ error) {
+	first, second, _ := strings.Cut(label, "-")
+	from, fromErr := strconv.ParseUint(first, 16, 64)
+	to, toErr := strconv.ParseUint(second, 16, 64)
+	return from, to, errors.Join(fromErr, toErr)
+}
+
+func byTime(a, b object) int { return cmp.Or(a.at.Compare(b.at), strings.Compare(a.name, b.name)) }
 
 func epochOf(run string) string { return path.Dir(run) }
 
@@ -81,6 +89,23 @@ type manifest struct {
 	Lineage []pebble.Ancestor `json:"lineage"` // without the base's own run
 	Keys    map[string][]byte `json:"keys"`
 	Files   []file            `json:"files"`
+	Summary *Summary          `json:"summary,omitempty"`
+
+	tag string // of the object from which it was read
+}
+
+func (m *manifest) decode(content []byte) error {
+	if err := json.Unmarshal(content, m); err != nil {
+		return err
+	}
+	names := slices.Collect(maps.Keys(m.Keys))
+	for _, f := range m.Files {
+		names = append(names, f.Name)
+	}
+	if slices.ContainsFunc(names, func(name string) bool { return !isPlainName(name) }) {
+		return errors.New("it names a file outside the board's directory")
+	}
+	return nil
 }
 
 // file is one file of a checkpoint.
@@ -88,19 +113,50 @@ type file struct {
 	Name   string `json:"name"`
 	Size   int64  `json:"size"`             // bytes
 	Object string `json:"object,omitempty"` // an empty file has none
+	Tag    string `json:"tag,omitempty"`    // of the object, when it was last known to be whole
 }
 
-// unreadableError says that an object is missing or damaged, or that the bucket did not return it.
-type unreadableError struct {
-	name  string
-	cause error
+// damageError says that an object is missing, or does not have the content that was sent.
+type damageError struct {
+	name    string
+	problem string // such as "is missing"
 }
 
 // Error implements error.
-func (e *unreadableError) Error() string { return fmt.Sprintf("cannot read %s: %v", e.name, e.cause) }
+func (e *damageError) Error() string { return e.name + " " + e.problem }
+
+func missing(name string) error { return &damageError{name, "is missing"} }
+
+func isDamage(err error) bool {
+	_, ok := errors.AsType[*damageError](err)
+	return ok
+}
+
+// requestError says that the bucket has not carried out a request. It says nothing about the objects.
+type requestError struct{ error }
 
 // Unwrap returns the cause.
-func (e *unreadableError) Unwrap() error { return e.cause }
+func (e requestError) Unwrap() error { return e.error }
+
+func asRequestError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return requestError{err}
+}
+
+// classify turns the error of a download into a *damageError or a requestError.
+func classify(name string, err error) error {
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return missing(name)
+	case errors.Is(err, bucket.ErrDamaged):
+		return &damageError{name, fmt.Sprintf("cannot be read (%v)", err)}
+	case err == io.EOF, err == io.ErrUnexpectedEOF:
+		return &damageError{name, "is damaged: it ends early"}
+	}
+	return requestError{err}
+}
 
 func newSum(name string) hash.Hash {
 	sum := xxhash.New()
@@ -122,35 +178,34 @@ func (r *sumReader) Read(p []byte) (int, error) {
 	return r.rest.Read(p)
 }
 
-// put stores content with its checksum.
-func put(ctx context.Context, b bucket.Bucket, name string, content io.Reader, size int64) error {
+// put stores content with its checksum, and returns the object's tag.
+func put(ctx context.Context, b bucket.Bucket, name string, content io.Reader, size int64) (string, error) {
 	sum := newSum(name)
-	_, err := b.Put(ctx, name, io.MultiReader(io.TeeReader(content, sum), &sumReader{sum: sum}), size+sumBytes)
-	return err
+	return b.Put(ctx, name, io.MultiReader(io.TeeReader(content, sum), &sumReader{sum: sum}), size+sumBytes)
 }
 
-// get writes an object's content to w, and checks it. Only errors of w are not an *unreadableError.
+// get writes an object's content to w, and checks it. The error is a *damageError, a requestError or one of w.
 func get(ctx context.Context, b bucket.Bucket, o object, w io.Writer) error {
 	body, err := b.Get(ctx, o.name)
 	if err != nil {
-		return &unreadableError{o.name, err}
+		return classify(o.name, err)
 	}
 	defer body.Close()
 	sum, buffer := newSum(o.name), make([]byte, min(256<<10, max(o.size, sumBytes)))
 	for left := o.size - sumBytes; left > 0; left -= int64(len(buffer)) {
 		part := buffer[:min(left, int64(len(buffer)))]
 		if _, err := io.ReadFull(body, part); err != nil {
-			return &unreadableError{o.name, err}
+			return classify(o.name, err)
 		}
 		if _, err := io.MultiWriter(w, sum).Write(part); err != nil {
 			return err
 		}
 	}
 	if _, err := io.ReadFull(body, buffer[:sumBytes]); err != nil {
-		return &unreadableError{o.name, err}
+		return classify(o.name, err)
 	}
 	if !bytes.Equal(buffer[:sumBytes], sum.Sum(nil)) {
-		return &unreadableError{o.name, errors.New("it is damaged: the checksum is wrong")}
+		return &damageError{o.name, "is damaged: the checksum is wrong"}
 	}
 	return nil
 }

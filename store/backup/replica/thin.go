@@ -2,9 +2,6 @@ package replica
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
 	"slices"
 	"time"
 )
@@ -12,121 +9,124 @@ import (
 // The rule for old copies: all copies of the last day stay. Before that, one a day stays until a week after it was replaced.
 // The newest copy always stays.
 //
-// So an erased name is gone after ten days, if the node runs. A base without it is sent within a day. The last base of
-// that day replaces the earlier ones. These expire a week later, and the clean-up runs at least daily.
+// So an erased name is gone after ten days, if the node runs. A base without it is sent within a day, or two after a
+// restore. The last base of that day replaces the earlier ones. These expire a week later.
 const (
 	day      = 24 * time.Hour
 	keepDays = 7
 	// readerGrace is how long any base stays after it was replaced, because a restore may be reading it.
 	readerGrace = time.Hour
-	// cleanRetry is the wait after a clean-up has met an unreadable base.
-	cleanRetry = time.Hour
 )
 
-// errBaseLost makes the next round send a new base.
-var errBaseLost = errors.New("the newest copy is damaged, so the node sends another")
+// cleanUpIfDue deletes the board's objects that the rule does not keep. It uses the listing of the last check.
+// It also runs while nothing can be sent, because the bucket may be full.
+func (s *Sender) cleanUpIfDue(ctx context.Context) {
+	c := s.known.uncleaned
+	if c == nil || !s.clean.isDue(s.config.Now()) {
+		return
+	}
+	s.known.uncleaned = nil
+	garbage, err := s.findGarbage(ctx, c)
+	if len(garbage) > 0 {
+		err = s.whileCurrent(ctx, func(ctx context.Context) error { return c.deleteAll(ctx, garbage) })
+	}
+	wasFailing := s.clean.err != nil
+	s.finish(ctx, &s.clean, err)
+	if s.clean.err != nil && !wasFailing {
+		s.config.Log.Warn("the backup's old copies cannot be deleted; retrying", "error", err)
+	}
+}
 
-// cleanUp deletes the board's objects that the rule does not keep. It deletes logs, then bases, then their files.
-// So wherever it is interrupted, the remaining copies are whole.
-func (s *Sender) cleanUp(ctx context.Context) (err error) {
-	defer func() {
-		if err != nil && !errors.Is(err, errBaseLost) {
-			err = fmt.Errorf("delete old copies: %w", err)
-		}
-	}()
-	c, err := readCatalog(ctx, s.config.Bucket)
-	if err != nil {
-		return err
-	}
+// findGarbage returns the oldest object first, because a bucket that locks its objects releases that one first.
+func (s *Sender) findGarbage(ctx context.Context, c *catalog) ([]object, error) {
 	now, own := s.config.Now(), c.run(s.stream.run)
-	runs := append(c.ancestors(s.lineage), own)
-	if err := s.checkNewestBase(ctx, c, own); ctx.Err() != nil {
-		return ctx.Err()
-	} else if err != nil {
-		return fmt.Errorf("%s: %w: %w", c.bucket, errBaseLost, err)
+	runs := append(c.ancestors(s.stream.lineage), own)
+	newest, err := c.newestWholeCopy(ctx, runs)
+	if err != nil || newest.name == "" {
+		return nil, err
 	}
-	for _, o := range expired(runs, now) {
-		if err := c.delete(ctx, o); err != nil {
-			return err
-		}
-	}
-	used, err := c.usedFiles(ctx, runs)
-	if err != nil { // not an error of the round: the damage may last until that base expires
-		s.config.Log.Warn("the backup keeps its old files, because a base that may need them is unreadable", "error", err)
-		s.cleanDue = now.Add(cleanRetry)
-		return nil
+	garbage := expired(runs, now)
+	used, err := c.usedFiles(ctx, runs, garbage)
+	if err != nil {
+		return nil, err
 	}
 	for _, r := range runs {
 		for _, o := range r.files {
 			// A young file may belong to a base that is still to come.
-			abandoned := now.Sub(o.at) > day || !o.at.After(r.last) && (r != own || !o.at.After(s.stream.baseAt))
-			if !used[o.name] && abandoned {
-				if err := c.delete(ctx, o); err != nil {
-					return err
-				}
+			isPassed := len(r.bases) > 0 && !o.at.After(r.bases[len(r.bases)-1].at)
+			if !used[o.name] && (isPassed || now.Sub(o.at) > day) {
+				garbage = append(garbage, o)
+			}
+		}
+		for _, o := range r.idles {
+			if o.name != nameIdle(newest.run, newest.at) {
+				garbage = append(garbage, o)
 			}
 		}
 	}
-	// An idle board needs no more requests once only its newest base is left.
-	s.cleanDue = time.Time{}
-	for _, o := range c.objects {
-		newest := o.run == own.id && o.kind == kindBase && o.at.Equal(s.stream.baseAt)
-		if !newest && !used[o.name] && slices.Contains(runs, c.runs[o.run]) {
-			s.cleanDue = now.Add(day)
+	slices.SortFunc(garbage, byTime)
+	return garbage, nil
+}
+
+// newestWholeCopy returns the last object of the newest copy in the runs. It returns the zero value if there is no copy,
+// or if that copy is damaged. Then the older ones are all that is left.
+func (c *catalog) newestWholeCopy(ctx context.Context, runs []*run) (object, error) {
+	for _, r := range slices.Backward(runs) {
+		if r.end == 0 {
+			continue
+		}
+		last := r.newestCopy()
+		_, err := c.plan(ctx, last)
+		if err == nil {
+			_, err = c.plan(ctx, r.bases[len(r.bases)-1])
+		}
+		if isDamage(err) {
+			break
+		}
+		return last, err
+	}
+	return object{}, nil
+}
+
+// deleteAll stops at the first failure.
+func (c *catalog) deleteAll(ctx context.Context, objects []object) error {
+	for _, o := range objects {
+		err := c.patience.try(ctx, func() error { return asRequestError(c.bucket.Delete(ctx, o.name)) })
+		if err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// checkNewestBase fails if the bucket has lost or damaged a part of the run's newest base.
-// A table may serve bases for months. So after each start, and then once a day, it reads back those of earlier bases.
-func (s *Sender) checkNewestBase(ctx context.Context, c *catalog, own *run) error {
-	if s.stream.baseAt.IsZero() {
-		return nil
-	}
-	if len(own.bases) == 0 {
-		return errors.New("its files have disappeared")
-	}
-	base := own.bases[len(own.bases)-1]
-	p, err := c.plan(ctx, base)
-	if err != nil || s.config.Now().Sub(s.readAt) < day {
-		return err
-	}
-	s.readAt = s.config.Now()
-	for _, f := range p.Files {
-		if o := c.objects[f.Object]; f.Size > 0 && o.at.Before(base.at) {
-			if failure := get(ctx, c.bucket, o, io.Discard); failure != nil && ctx.Err() == nil {
-				s.damaged[o.name], err = true, failure
-			}
-		}
-	}
-	return err
-}
-
-func (c *catalog) delete(ctx context.Context, o object) error {
-	delete(c.objects, o.name)
-	return c.bucket.Delete(ctx, o.name)
-}
-
 // usedFiles returns the files that any base in the runs' epochs needs, also one of another server.
-func (c *catalog) usedFiles(ctx context.Context, runs []*run) (map[string]bool, error) {
+// It leaves out the bases that are about to be deleted, and the damaged ones.
+func (c *catalog) usedFiles(ctx context.Context, runs []*run, garbage []object) (map[string]bool, error) {
 	used := map[string]bool{}
-	for _, o := range c.objects {
-		if o.kind != kindBase || !slices.ContainsFunc(runs, func(r *run) bool { return epochOf(r.id) == epochOf(o.run) }) {
+	for _, r := range c.runs {
+		if !slices.ContainsFunc(runs, func(other *run) bool { return epochOf(other.id) == epochOf(r.id) }) {
 			continue
 		}
-		m, err := c.manifest(ctx, o)
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range m.Files {
-			used[f.Object] = true
+		for _, base := range r.bases {
+			if slices.Contains(garbage, base) {
+				continue
+			}
+			m, err := c.manifest(ctx, base)
+			if isDamage(err) {
+				continue
+			}
+			if err != nil {
+				return nil, err
+			}
+			for _, f := range m.Files {
+				used[f.Object] = true
+			}
 		}
 	}
 	return used, nil
 }
 
-// expired returns the logs and then the bases that the rule does not keep. runs are in the order of the lineage.
+// expired returns the logs and the bases that the rule does not keep. runs are in the order of the lineage.
 func expired(runs []*run, now time.Time) []object {
 	var logs, bases []object
 	var next *object // the base that has replaced the one at hand
@@ -138,7 +138,7 @@ func expired(runs []*run, now time.Time) []object {
 				anchor = i
 			}
 		}
-		for _, log := range slices.Backward(r.logs) { // newest first, which leaves no gap
+		for _, log := range r.logs {
 			if anchor >= 0 && log.to <= r.bases[anchor].from || anchor < 0 && now.Sub(log.at) > day {
 				logs = append(logs, log)
 			}

@@ -1068,16 +1068,24 @@ export type Status = {
     readonly upgrade?: UpgradeReport;
 };
 export type BackupStatus = {
-    /** @description The node has completed a copy since it started. */
+    /** @description The node has found a complete copy of its board in the backup. */
     readonly copied: boolean;
     /** @description Age of the newest copy. It grows on an idle board, which does no harm. */
     readonly age_ms: number;
-    /** @description Age of the oldest change that no copy has; 0 if there is none. */
+    /** @description Age of the oldest change that no copy has, or how late the check is; else 0. */
     readonly behind_ms: number;
     /** @description The copy is more than a minute further behind than its interval. */
     readonly failing: boolean;
-    /** @description Why the last attempt failed. */
+    /** @description Why the copy cannot be sent or checked. */
     readonly error?: string;
+    /** @description The board's ID in the backup. */
+    readonly board?: string;
+    /** @description Age of the last check that found the copy complete. */
+    readonly check_age_ms?: number;
+    /** @description That check is over five minutes old. */
+    readonly check_overdue?: boolean;
+    /** @description The board is unchanged since its restore, so the node sends nothing. */
+    readonly waiting?: boolean;
 };
 export type VerifyLine = {
     /** @description Blocks replayed. */

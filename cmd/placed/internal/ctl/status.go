@@ -3,6 +3,7 @@ package ctl
 import (
 	"context"
 	"fmt"
+	"io"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -37,7 +38,7 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 				st.Store, st.Epoch, st.Sessions, st.Online, st.Watchers, st.SettingsVersion, settingsState)
 			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
 			if st.Backup != nil {
-				fmt.Fprintf(w, "backup\t%s\n", describeBackup(st.Backup))
+				printBackup(w, st.Backup)
 			}
 			printUpgrade(w, st.Upgrade)
 			for _, warning := range st.Warnings {
@@ -46,17 +47,30 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 		})
 }
 
+func printBackup(w io.Writer, b *board.BackupStatus) {
+	fmt.Fprintf(w, "backup\t%s\n", describeBackup(b))
+	if b.Copied {
+		fmt.Fprintf(w, "last checked\t%v ago, as board %s\n", wholeSeconds(b.CheckAgeMs), b.Board)
+	}
+}
+
 // describeBackup says what losing the server would cost now.
 func describeBackup(b *board.BackupStatus) string {
-	seconds := func(ms int64) time.Duration { return time.Duration((ms+999)/1000) * time.Second }
+	newest := fmt.Sprintf("the newest copy is %v old", wholeSeconds(b.AgeMs))
 	switch {
 	case !b.Copied:
-		return "the first copy since the start is not complete"
-	case b.BehindMs == 0:
-		return fmt.Sprintf("the newest copy is %v old, and has every change", seconds(b.AgeMs))
+		return "no copy is known to be complete"
+	case b.CheckOverdue || b.BehindMs == 0 && b.Error != "":
+		return newest + ", but the node cannot confirm that it is complete"
+	case b.BehindMs > 0:
+		return fmt.Sprintf("%s, and lacks the changes of the last %v", newest, wholeSeconds(b.BehindMs))
+	case b.Waiting:
+		return newest + ", and has every change. This board is unchanged since its restore, so the node sends nothing yet"
 	}
-	return fmt.Sprintf("the newest copy is %v old, and lacks the changes of the last %v", seconds(b.AgeMs), seconds(b.BehindMs))
+	return newest + ", and has every change"
 }
+
+func wholeSeconds(ms int64) time.Duration { return time.Duration((ms+999)/1000) * time.Second }
 
 type verifyCommand struct{}
 

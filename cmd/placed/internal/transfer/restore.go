@@ -90,7 +90,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	}
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(m.AtMs), c.serveFlags())
-	return c.restoreKeys(ctx, s, st, from.keys, "")
+	return c.restoreKeys(ctx, s, st, from.copied.Keys, "")
 }
 
 // keyspace is Cassandra as a backup.Target.
@@ -138,7 +138,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 	if result.Replaced != "" {
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
-	return c.restoreEmbeddedKeys(ctx, s, from.keys, result.Replaced)
+	return c.restoreEmbeddedKeys(ctx, s, from.copied.Keys, result.Replaced)
 }
 
 // printCarried says what a restore has taken from the replaced board.

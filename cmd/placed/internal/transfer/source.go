@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/backup/replica"
 )
 
 // sourceFlags choose the backup that a command reads.
@@ -16,13 +17,13 @@ type sourceFlags struct {
 	Board string `env:"-" placeholder:"ID" help:"Use this board, if the continuous backup has several. placed restore --list shows them."`
 	Quiet bool   `help:"Do not show progress."`
 
-	BucketFlags `embed:""`
+	readFlags `embed:""`
 }
 
 // source is a backup that is ready to be read.
 type source struct {
 	unpack backup.Unpacker
-	keys   map[string][]byte // set by unpack; an archive has none
+	copied replica.Restored // set by unpack; zero for an archive
 	bar    *progressBar
 	close  func() error
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"text/tabwriter"
+	"io"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
@@ -13,8 +15,40 @@ import (
 	"github.com/placed-board/placed/store/backup/replica"
 )
 
-// listGap is the longest time between two copies that share a row of the list. A busy day has thousands.
-const listGap = 10 * time.Minute
+// readFlags are shared by the commands that read a continuous backup.
+type readFlags struct {
+	RetryFor time.Duration `default:"5m" env:"-" help:"How long to try again while the bucket fails."`
+
+	BucketFlags `embed:""`
+}
+
+// waitingEvery is how often a command repeats that it is waiting for the bucket.
+const waitingEvery = 30 * time.Second
+
+// patience makes a command wait for a failing bucket, and say why.
+func (f *readFlags) patience(w io.Writer) replica.Patience {
+	var mu sync.Mutex // guards saidAt
+	var saidAt time.Time
+	return replica.Patience{For: f.RetryFor, Waiting: func(err error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if time.Since(saidAt) >= waitingEvery {
+			saidAt = time.Now()
+			fmt.Fprintf(w, "Trying again for up to %v: %s\n", f.RetryFor, terminal.ErrorText(err))
+		}
+	}}
+}
+
+// adviseOnCopy adds the next step to an error of package replica. If a board has to be chosen, it lists them on w.
+func adviseOnCopy(w io.Writer, err error) error {
+	if choice, ok := errors.AsType[*replica.ChoiceError](err); ok {
+		return errors.Join(printBoards(w, choice.Boards), fmt.Errorf("%w. Add --board with an ID from this list", err))
+	}
+	if errors.Is(err, replica.ErrGaveUp) {
+		return fmt.Errorf("%w. This says nothing about the copies: run the command again later, or raise --retry-for", err)
+	}
+	return err
+}
 
 // openCopy makes from read the copy that the flags choose.
 func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *source) error {
@@ -22,7 +56,10 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 	if err != nil {
 		return err
 	}
-	options := replica.RestoreOptions{Board: f.Board, Progress: func(done, total int64) { from.bar.showCopy("download", done, total) }}
+	options := replica.RestoreOptions{
+		Board: cleanBoardID(f.Board), Patience: f.patience(s.Err),
+		Progress: func(done, total int64) { from.bar.showCopy("download", done, total) },
+	}
 	if options.At, err = f.latestTime(time.Now()); err != nil {
 		return terminal.Usagef("--at: %w", err)
 	}
@@ -30,17 +67,17 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 		options.Dir, options.Confirm = dir, confirm
 		restored, err := replica.Restore(ctx, b, options)
 		from.bar.clear()
-		from.keys = restored.Keys
+		from.copied = restored
 		for _, damage := range restored.Avoided {
 			fmt.Fprintf(s.Err, "WARNING: the copy is complete, but older files had to replace a damaged one: %v\n", damage)
 		}
-		if errors.Is(err, replica.ErrSeveralBoards) {
-			err = fmt.Errorf("%w. Add --board with its ID", err)
-		}
-		return restored.Manifest, err
+		return restored.Manifest, adviseOnCopy(s.Err, err)
 	}
 	return nil
 }
+
+// cleanBoardID reads an ID as people paste it.
+func cleanBoardID(typed string) string { return strings.ToLower(strings.TrimSpace(typed)) }
 
 // latestTime returns the time of --at, or zero without it. A whole second includes its fractions, because the list shows none.
 func (f *sourceFlags) latestTime(now time.Time) (time.Time, error) {
@@ -59,34 +96,4 @@ func (f *sourceFlags) latestTime(now time.Time) (time.Time, error) {
 		at = at.Add(time.Second - 1)
 	}
 	return at, nil
-}
-
-// listCopies prints the periods for which a continuous backup has copies.
-func (f *sourceFlags) listCopies(ctx context.Context, s *terminal.Streams) error {
-	if !f.isContinuous() {
-		return terminal.Usagef("--list shows the copies in a continuous backup, and %s is no such folder or bucket", f.File)
-	}
-	b, err := f.OpenBucket(f.File)
-	if err != nil {
-		return err
-	}
-	copies, err := replica.List(ctx, b)
-	if err != nil {
-		return err
-	}
-	if len(copies) == 0 {
-		return fmt.Errorf("%s has %w", b, replica.ErrNoCopy)
-	}
-	w := tabwriter.NewWriter(s.Out, 0, 4, 2, ' ', 0)
-	fmt.Fprintln(w, "board\tepoch\tfrom\tto\tcopies")
-	first := 0
-	for i, c := range copies {
-		if rest := copies[i+1:]; len(rest) > 0 && rest[0].Board == c.Board && rest[0].Epoch == c.Epoch && rest[0].At.Sub(c.At) <= listGap {
-			continue
-		}
-		from, to := terminal.FormatTime(copies[first].At.UnixMilli()), terminal.FormatTime(c.At.UnixMilli())
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\n", c.Board, c.Epoch, from, to, i+1-first)
-		first = i + 1
-	}
-	return w.Flush()
 }

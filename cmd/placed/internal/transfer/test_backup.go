@@ -1,11 +1,13 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"text/tabwriter"
+	"time"
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
@@ -21,8 +23,9 @@ import (
 type TestBackupCommand struct {
 	sourceFlags `embed:""`
 
-	TempDir string `type:"path" placeholder:"DIR" help:"Directory with space for a temporary copy of the board (default: the system's)."`
-	Output  string `short:"o" default:"text" enum:"text,json" help:"Output format: ${enum}."`
+	MaxAge  time.Duration `env:"-" placeholder:"DURATION" help:"Fail if the backup was last current longer ago than this, such as 12h."`
+	TempDir string        `type:"path" placeholder:"DIR" help:"Directory with space for a temporary copy of the board (default: the system's)."`
+	Output  string        `short:"o" default:"text" enum:"text,json" help:"Output format: ${enum}."`
 }
 
 // backupReport is the outcome of placed test-backup.
@@ -33,10 +36,17 @@ type backupReport struct {
 	Bytes      int64              `json:"bytes"`
 	SessionKey string             `json:"session_key"` // see checkSessionKey
 	Verify     board.VerifyReport `json:"verify"`
+
+	Board       string `json:"board,omitempty"`   // its ID in a continuous backup
+	CurrentAtMs int64  `json:"current_at_ms"`     // AtMs, or the later time at which an idle board has confirmed the copy
+	TooOld      bool   `json:"too_old,omitempty"` // for --max-age
 }
 
 // Run restores a backup into a temporary folder, and checks its board. It changes neither the backup nor the live board.
 func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err error) {
+	if c.MaxAge < 0 {
+		return terminal.Usagef("--max-age %v: use a positive duration, such as 12h", c.MaxAge)
+	}
 	from, err := c.open(ctx, s)
 	if err != nil {
 		return err
@@ -55,7 +65,10 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 		return err
 	}
 	err = ctl.Print(s, c.Output, report, func(w *tabwriter.Writer) {
-		fmt.Fprintf(w, "board\t%s\nas of\t%s\n", report.Epoch, terminal.FormatTime(report.AtMs))
+		fmt.Fprintf(w, "board\t%s\nas of\t%s\n", cmp.Or(report.Board, report.Epoch), terminal.FormatTime(report.AtMs))
+		if report.CurrentAtMs > report.AtMs {
+			fmt.Fprintf(w, "unchanged until\t%s\n", terminal.FormatTime(report.CurrentAtMs))
+		}
 		fmt.Fprintf(w, "size\t%s\nsession key\t%s\n", terminal.FormatBytes(report.Bytes), report.SessionKey)
 		ctl.PrintVerifyReport(w, report.Verify)
 	})
@@ -64,6 +77,9 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 		return err
 	case report.Verify.Count > 0:
 		return fmt.Errorf("the backup's board has %d inconsistencies: keep it, and report this as a bug", report.Verify.Count)
+	case report.TooOld:
+		return fmt.Errorf("the backup can be restored, but it was last current at %s, which is over %v ago. "+
+			"Run placed ctl status on the board for the cause", terminal.FormatTime(report.CurrentAtMs), c.MaxAge)
 	case !report.OK:
 		return errors.New("the session key of the backup, or of PLACED_SESSION_KEY, is not the board's: " +
 			"a restore would lock players out. Run placed ctl status on the board for the remedy")
@@ -75,7 +91,7 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 
 // test restores a backup into an empty data directory, and verifies it there.
 func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from *source, dir backup.DataDir) (r backupReport, err error) {
-	log := datadir.QuietLog(s.Err)
+	log, began := datadir.QuietLog(s.Err), time.Now()
 	m, err := dir.Restore(ctx, from.unpack, backup.Audit{By: "test", Why: restoredWhy}, log, nil)
 	if err == nil {
 		_, err = dir.FinishRestoreOrReset(app.CarryOver, log)
@@ -88,8 +104,10 @@ func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from 
 		return r, err
 	}
 	defer func() { err = errors.Join(err, st.Close()) }()
-	r = backupReport{Epoch: m.Epoch, AtMs: m.AtMs, Bytes: m.Bytes()}
-	if _, err := datadir.WriteKeys(dir.Dir, from.keys, true, ""); err != nil {
+	r = backupReport{Epoch: m.Epoch, AtMs: m.AtMs, Bytes: m.Bytes(), Board: from.copied.Board}
+	r.CurrentAtMs = max(m.AtMs, from.copied.CurrentAt.UnixMilli())
+	r.TooOld = c.MaxAge > 0 && began.Sub(time.UnixMilli(r.CurrentAtMs)) > c.MaxAge
+	if _, err := datadir.WriteKeys(dir.Dir, from.copied.Keys, true, ""); err != nil {
 		return r, err
 	}
 	if r.SessionKey, err = checkSessionKey(ctx, st, sessionKeyOf(dir.Dir)); err != nil {
@@ -100,7 +118,7 @@ func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from 
 		Settings: func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) },
 		Progress: func(done, total int) { from.bar.showCopy("verify", int64(done), int64(total)) },
 	})
-	r.OK = r.Verify.Count == 0 && r.SessionKey != "wrong"
+	r.OK = r.Verify.Count == 0 && r.SessionKey != "wrong" && !r.TooOld
 	return r, err
 }
 

@@ -81,6 +81,7 @@ function health(desk: Desk): string[] {
   return [
     ready && problems(desk).length === 0 ? t("desk.healthy") : "",
     backup ? backupText(backup) : "",
+    backup?.copied ? t("desk.copyChecked", { age: leftWords(backup.check_age_ms ?? 1) }) : "",
     jobs_running > 0 ? t("desk.jobs", { n: jobs_running }) : "",
   ];
 }
@@ -89,5 +90,6 @@ function health(desk: Desk): string[] {
 function backupText(backup: BackupStatus): string {
   if (!backup.copied) return t("desk.copyFirst");
   const age = leftWords(Math.max(backup.age_ms, 1));
-  return backup.behind_ms > 0 ? t("desk.copyAge", { age }) : t("desk.copyCurrent", { age });
+  const hasAll = backup.behind_ms === 0 && !backup.error;
+  return hasAll ? t("desk.copyCurrent", { age }) : t("desk.copyAge", { age });
 }

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"fmt"
+	"net/netip"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/fileerr"
+	"github.com/placed-board/placed/store/backup/replica"
+)
+
+// This file tells operators and hosts whether the continuous backup keeps the board safe.
+
+const noBackupWarning = "this board has no continuous backup: if its disk is lost, so is the event. " +
+	"Set --backup-to (PLACED_BACKUP_TO) to a bucket, or to a folder on another disk"
+
+// backupWarnings says what keeps the board from being safe. The worker's group reports failed rounds.
+func (n *node) backupWarnings() (warnings []string) {
+	if n.needsBackup() {
+		warnings = append(warnings, noBackupWarning)
+	}
+	warnings = append(warnings, n.backupPlaceWarnings()...)
+	if n.backup.sender == nil {
+		return warnings
+	}
+	s := n.backup.sender.Status()
+	if status := n.describeBackup(s); status.Failing && status.Error == "" {
+		warnings = append(warnings, "the continuous backup is over a minute late, because its requests take too long")
+	}
+	if s.CleanErr != nil {
+		warnings = append(warnings, fmt.Sprintf(
+			"the backup's old copies cannot be deleted, so they still have erased names: %v", fileerr.Explain(s.CleanErr)))
+	}
+	if len(s.Others) > 0 {
+		warnings = append(warnings, otherBoardsWarning(s, n.backup.bucket.String()))
+	}
+	return warnings
+}
+
+// otherBoardsWarning names the other board with the newest copy.
+func otherBoardsWarning(s replica.Status, place string) string {
+	other := s.Others[len(s.Others)-1]
+	return fmt.Sprintf("the backup also has the board %s, with a copy from %s. This server's board is %s. "+
+		"If another server uses the same --backup-to, stop the wrong one. A restore asks for the board until you delete the other. "+
+		"To compare them, run: placed restore --list %s",
+		other.ID, terminal.FormatTime(other.Newest.UnixMilli()), s.Board, terminal.ShellQuote(place))
+}
+
+// needsBackup reports whether other machines play on a board that has no copy.
+func (n *node) needsBackup() bool {
+	if n.BackupTo != "" || n.Store != "pebble" || n.EdgeOf != "" || n.temporary {
+		return false
+	}
+	listener, err := netip.ParseAddrPort(n.server.Addr().String())
+	return err == nil && !listener.Addr().IsLoopback() || n.PublicURL != "" || len(n.TrustedProxies) > 0
+}
+
+// ownBackupStatus describes the backup that this node sends, or returns nil.
+func (n *node) ownBackupStatus() *board.BackupStatus {
+	if n.backup.sender == nil {
+		return nil
+	}
+	return n.describeBackup(n.backup.sender.Status())
+}
+
+func (n *node) describeBackup(s replica.Status) *board.BackupStatus {
+	status := &board.BackupStatus{
+		Copied: !s.Newest.IsZero(), BehindMs: s.Behind.Milliseconds(), Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.Waiting,
+	}
+	if status.Copied {
+		status.AgeMs = max(time.Since(s.Newest).Milliseconds(), 0) // a restored copy may come from a clock that was ahead
+		status.CheckAgeMs = time.Since(s.Checked).Milliseconds()
+	}
+	if s.Err != nil {
+		status.Error = fileerr.Explain(s.Err).Error()
+	}
+	// The first copy of a large board may take long without any fault.
+	status.Failing = s.Behind > n.BackupToEvery+backupGrace && (status.Copied || s.Err != nil)
+	return status
+}
+
+// backupStatus is ownBackupStatus, but an edge describes the backup of its owner.
+func (n *node) backupStatus() *board.BackupStatus {
+	if n.EdgeOf != "" {
+		return n.services.Warnings.Backup()
+	}
+	return n.ownBackupStatus()
+}
+
+// exportBackupStatus registers the metrics of ownBackupStatus.
+func (n *node) exportBackupStatus() {
+	n.metrics.MustRegister(
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "placed_backup_behind_seconds", Help: "Age of the oldest change that the continuous backup lacks, or how late its check is; 0 if it has all.",
+		}, func() float64 { return n.backup.sender.Status().Behind.Seconds() }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "placed_backup_behind_limit_seconds", Help: "How far the continuous backup may be behind: its interval and a minute.",
+		}, (n.BackupToEvery+backupGrace).Seconds),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
+		}, func() float64 { return float64(n.backup.sender.Status().Sent) }),
+	)
+}

@@ -1,0 +1,155 @@
+package replica
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/placed-board/placed/store/pebble"
+)
+
+// line is a board in the bucket: a run that no other run continues, with its lineage.
+//
+// Its ID is its epoch, so a restart does not change it. Only the clones of a disk share an epoch.
+// One of them keeps it as its ID, and the others are named after their first run.
+type line struct {
+	id      string
+	head    *run
+	lineage []pebble.Ancestor // without head
+}
+
+// boards returns the boards in the bucket. The one with the newest copy comes last.
+func (c *catalog) boards(ctx context.Context) ([]*line, error) {
+	runs := slices.SortedFunc(maps.Values(c.runs), func(a, b *run) int {
+		return cmp.Or(a.last.Compare(b.last), strings.Compare(a.id, b.id))
+	})
+	var boards, withoutBase []*line
+	continued := map[*run]bool{}
+	markAncestors := func(b *line) {
+		for _, r := range c.ancestors(b.lineage) {
+			continued[r] = true
+		}
+	}
+	for _, r := range slices.Backward(runs) { // the newest first, so that the bases of its ancestors need not be read
+		if r.end == 0 || continued[r] {
+			continue
+		}
+		m, err := c.newestManifest(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		b := &line{head: r}
+		if m == nil {
+			withoutBase = append(withoutBase, b)
+		} else {
+			b.lineage = m.Lineage
+		}
+		markAncestors(b)
+		boards = append(boards, b)
+	}
+	for _, b := range withoutBase {
+		if !continued[b.head] {
+			b.lineage = guessLineage(b.head, runs)
+			markAncestors(b)
+		}
+	}
+	boards = slices.DeleteFunc(boards, func(b *line) bool { return continued[b.head] })
+	slices.Reverse(boards)
+	for _, b := range boards {
+		b.id = b.chooseID(boards)
+	}
+	return boards, nil
+}
+
+// guessLineage returns the earlier runs of the same epoch, for a run that has lost its bases.
+// A restore then reports the damage, and offers an earlier time.
+func guessLineage(r *run, runs []*run) (guess []pebble.Ancestor) {
+	for _, other := range runs {
+		if other.end > 0 && other.last.Before(r.first) && epochOf(other.id) == epochOf(r.id) {
+			guess = append(guess, pebble.Ancestor{Run: other.id, End: other.end})
+		}
+	}
+	return guess
+}
+
+// chain returns the lineage with the board's own run.
+func (b *line) chain() []pebble.Ancestor {
+	return append(slices.Clone(b.lineage), pebble.Ancestor{Run: b.head.id, End: b.head.end})
+}
+
+// chooseID returns the first ID that leads to this board.
+func (b *line) chooseID(boards []*line) string {
+	epoch := epochOf(b.head.id)
+	if findBoard(boards, epoch) == b {
+		return epoch
+	}
+	for _, a := range b.lineage {
+		if epochOf(a.Run) == epoch && findBoard(boards, path.Base(a.Run)) == b {
+			return path.Base(a.Run)
+		}
+	}
+	return path.Base(b.head.id)
+}
+
+// findBoard returns the board that an epoch or the ID of a run has become, or nil.
+// So an ID stays valid after a restore or a reset, although the board gets a new epoch.
+func findBoard(boards []*line, id string) *line {
+	var renewed, sameEpoch []*line
+	for _, b := range boards {
+		chain := b.chain()
+		i := slices.IndexFunc(chain, func(a pebble.Ancestor) bool { return epochOf(a.Run) == id || path.Base(a.Run) == id })
+		switch {
+		case i < 0:
+		case epochOf(chain[i].Run) == epochOf(b.head.id):
+			sameEpoch = append(sameEpoch, b)
+		default:
+			renewed = append(renewed, b)
+		}
+	}
+	switch {
+	case len(sameEpoch) > 0:
+		return slices.MinFunc(sameEpoch, originalFirst)
+	case len(renewed) > 0:
+		return slices.MinFunc(renewed, originalFirst)
+	}
+	return nil
+}
+
+// originalFirst orders two boards that have parted. The original is the one that has got further in their last common
+// run, or else the one that began its next run first. Later runs do not change that order.
+func originalFirst(a, b *line) int {
+	ofA, ofB := a.chain(), b.chain()
+	for i, common := range slices.Backward(ofA) {
+		j := slices.IndexFunc(ofB, func(other pebble.Ancestor) bool { return other.Run == common.Run })
+		if j >= 0 {
+			return cmp.Or(cmp.Compare(ofB[j].End, common.End), strings.Compare(runAfter(ofA, i), runAfter(ofB, j)))
+		}
+	}
+	return strings.Compare(ofA[0].Run, ofB[0].Run)
+}
+
+// runAfter returns the ID of the run that follows chain[i], without its epoch. IDs begin with the time.
+func runAfter(chain []pebble.Ancestor, i int) string {
+	if i+1 == len(chain) {
+		return ""
+	}
+	return path.Base(chain[i+1].Run)
+}
+
+// runsOf returns the runs that have the board's copies, oldest first.
+func (c *catalog) runsOf(b *line) []*run { return append(c.ancestors(b.lineage), b.head) }
+
+// copies returns the last object of each copy of a board, oldest first. Some may be damaged.
+// Those of the board's own run come last, even if the clock of an earlier server was ahead.
+func (c *catalog) copies(b *line) []object {
+	return append(copiesOf(c.ancestors(b.lineage)...), copiesOf(b.head)...)
+}
+
+// newestCopy returns the last object of the newest copy. The run must have a copy.
+func (r *run) newestCopy() object {
+	copies := copiesOf(r)
+	return copies[len(copies)-1]
+}

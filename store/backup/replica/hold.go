@@ -1,0 +1,168 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/store/pebble"
+)
+
+// This file decides whether a board begins to send. Nothing can tell a rehearsed restore from a real one,
+// so a board waits until it has a change of its own.
+
+// unchangedMax is how long a restored board may send nothing. Old copies expire only while it sends.
+const unchangedMax = day
+
+// heldBack is a reason to send nothing. A board without a change of its own would only mislead a restore.
+type heldBack int
+
+const (
+	notHeld       heldBack = iota
+	heldEmpty              // the board is new and empty, and the bucket has another
+	heldUnchanged          // the board is unchanged since its restore, which may be a rehearsal
+)
+
+// ErrEmptyBoard is the status of a server that has started before its board was restored.
+var ErrEmptyBoard = errors.New("it has the backup of another board, and this board is empty. " +
+	"To bring that board back, stop placed and run placed restore. To start a new board, choose another --backup-to")
+
+func (s *Sender) heldError() error {
+	if s.held == heldEmpty {
+		return fmt.Errorf("%s: %w", s.config.Bucket, ErrEmptyBoard)
+	}
+	return nil
+}
+
+// beginIfDue begins a run, unless the board is held back. It asks the bucket as often as a check would.
+func (s *Sender) beginIfDue(ctx context.Context) {
+	lineage, err := s.config.Store.Lineage(ctx)
+	mayHold := notHeld
+	if err == nil {
+		mayHold, err = s.reasonToHold(ctx, lineage)
+	}
+	if s.held != notHeld && mayHold == notHeld {
+		s.held, s.check.due = notHeld, time.Time{}
+		s.forgetCheck()
+	}
+	began := s.config.Now()
+	if s.held == heldUnchanged {
+		s.currentAt = began
+	}
+	if !s.check.isDue(began) {
+		return
+	}
+	if err == nil {
+		err = s.holdOrBegin(ctx, lineage, mayHold)
+	}
+	if err == nil {
+		s.check.due = began.Add(checkEvery)
+	}
+	s.finish(ctx, &s.check, err)
+}
+
+// reasonToHold says whether the board lacks a change of its own.
+func (s *Sender) reasonToHold(ctx context.Context, lineage []pebble.Ancestor) (heldBack, error) {
+	if len(lineage) == 0 {
+		blocks, err := s.config.Store.Blocks(ctx)
+		if err != nil || len(blocks) > 0 {
+			return notHeld, err
+		}
+		return heldEmpty, nil
+	}
+	hasSent := epochOf(lineage[len(lineage)-1].Run) == formatEpoch(s.config.Epoch)
+	if !hasSent && s.config.Store.Unchanged() && s.config.Now().Sub(s.startedAt) < unchangedMax {
+		return heldUnchanged, nil
+	}
+	return notHeld, nil
+}
+
+// holdOrBegin holds the board back if the bucket allows that, and otherwise begins a run.
+func (s *Sender) holdOrBegin(ctx context.Context, lineage []pebble.Ancestor, mayHold heldBack) error {
+	began := s.config.Now()
+	c, err := s.list(ctx)
+	if err != nil {
+		return err
+	}
+	isHeld := false
+	switch mayHold {
+	case heldEmpty:
+		isHeld = c.hasCopies()
+	case heldUnchanged:
+		isHeld, err = s.checkRestoredCopy(ctx, c, lineage[len(lineage)-1], began)
+	}
+	if err != nil {
+		return err
+	}
+	if isHeld {
+		s.held = mayHold
+		return nil
+	}
+	if s.held != notHeld {
+		s.held = notHeld
+		s.forgetCheck()
+	}
+	return s.beginRun(ctx, c, lineage)
+}
+
+func (c *catalog) hasCopies() bool {
+	for _, r := range c.runs {
+		if r.end > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// checkRestoredCopy reports whether the bucket still has the board that was restored, or a later state of it.
+func (s *Sender) checkRestoredCopy(ctx context.Context, c *catalog, restored pebble.Ancestor, began time.Time) (bool, error) {
+	boards, err := c.boards(ctx)
+	if err != nil {
+		return false, err
+	}
+	for _, b := range boards {
+		continuesIt := slices.ContainsFunc(b.chain(), func(a pebble.Ancestor) bool {
+			return a.Run == restored.Run && a.End >= restored.End
+		})
+		if !continuesIt || epochOf(b.head.id) != epochOf(restored.Run) {
+			continue
+		}
+		last := b.head.newestCopy()
+		err := s.proveCopy(ctx, c, last)
+		if isDamage(err) {
+			continue
+		}
+		if err != nil {
+			return false, err
+		}
+		s.noteBoards(b, boards)
+		s.status.Newest, s.status.Checked, s.currentAt = last.at, began, began
+		return true, nil
+	}
+	return false, nil
+}
+
+// proveCopy makes sure that another server's copy is whole. It reads each object once, except files with a known tag.
+func (s *Sender) proveCopy(ctx context.Context, c *catalog, last object) error {
+	p, err := c.plan(ctx, last)
+	if err != nil {
+		return err
+	}
+	s.known.learnTags(p.manifest)
+	for _, o := range c.objectsOf(p) {
+		if !s.config.Store.Unchanged() { // sending is more urgent now, and the next round begins with that
+			return nil
+		}
+		if s.known.isWhole(o) {
+			continue
+		}
+		if err := get(ctx, c.bucket, o, io.Discard); err != nil {
+			return err
+		}
+		s.known.whole[o.name] = proof{o.tag, s.config.Now()}
+	}
+	return nil
+}

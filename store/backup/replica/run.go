@@ -1,0 +1,86 @@
+package replica
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/store/pebble"
+)
+
+// This file begins and ends runs, and keeps the store's lineage.
+
+// lineageMax is the length above which a board forgets the ancestors that have nothing left in the bucket.
+const lineageMax = 100
+
+func formatEpoch(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
+
+// EndRuns records where the board has left its last run. If that run gets further, another server is writing it.
+// A starting node calls it before its first commit, because the writes of a start would hide as many of that server's.
+func EndRuns(ctx context.Context, st Source, epoch uint64) error {
+	lineage, err := st.Lineage(ctx)
+	if err != nil || len(lineage) == 0 {
+		return err
+	}
+	position, err := st.Position(ctx)
+	if err != nil {
+		return err
+	}
+	for i, a := range lineage {
+		if a.End == 0 && epochOf(a.Run) == formatEpoch(epoch) {
+			lineage[i].End = position
+		}
+	}
+	return st.SetLineage(ctx, lineage)
+}
+
+// beginRun stores the new run in the lineage before it sends anything. So the next start knows all of the board's objects.
+func (s *Sender) beginRun(ctx context.Context, c *catalog, lineage []pebble.Ancestor) error {
+	position, err := s.config.Store.Position(ctx)
+	if err != nil {
+		return err
+	}
+	epoch := formatEpoch(s.config.Epoch)
+	for i, a := range lineage {
+		switch {
+		case a.End != 0:
+		case epochOf(a.Run) == epoch: // with the write below, so that a clone of an idle board has not got as far
+			lineage[i].End = position + 1
+		default: // the positions of another epoch are not comparable with the store's
+			lineage[i].End = max(c.run(a.Run).end, 1)
+		}
+	}
+	lineage = c.shorten(lineage)
+	run := fmt.Sprintf("%s/%08x%08x", epoch, uint32(s.config.Now().Unix()), rand.Uint32())
+	if err := s.config.Store.SetLineage(ctx, append(slices.Clone(lineage), pebble.Ancestor{Run: run})); err != nil {
+		return err
+	}
+	feed, err := s.config.Store.Follow(ctx, bufferBytes)
+	if err != nil {
+		return err
+	}
+	s.stream = &stream{run: run, lineage: lineage, feed: feed}
+	s.known.uncleaned = c
+	return nil
+}
+
+// shorten drops the ancestors that have no objects from a long lineage. One of each epoch stays, because it is an ID.
+func (c *catalog) shorten(lineage []pebble.Ancestor) (kept []pebble.Ancestor) {
+	for i, a := range lineage {
+		beginsEpoch := i == 0 || epochOf(a.Run) != epochOf(lineage[i-1].Run)
+		if len(lineage) <= lineageMax || beginsEpoch || c.runs[a.Run] != nil {
+			kept = append(kept, a)
+		}
+	}
+	return kept
+}
+
+// endRun drops the changes that wait. The base of the next run has them.
+func (s *Sender) endRun() {
+	s.stream, s.send.err, s.readBack.err = nil, nil, nil
+	s.known.unproven, s.known.uncleaned, s.known.completeAt = nil, nil, time.Time{}
+	s.check.due = time.Time{}
+	s.publish()
+}

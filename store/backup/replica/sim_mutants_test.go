@@ -1,0 +1,66 @@
+//go:build integration
+
+package replica
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testmutant"
+)
+
+// mutants are bugs that the simulation must catch. Each name begins with the rule that the bug breaks.
+var mutants = map[string][]testmutant.Patch{
+	"green: no check after the first": {{
+		"check.go", "p, err := s.stream.planNewestCopy(ctx, c)",
+		"if MUTANT && !s.status.Checked.IsZero() { s.status.Checked = k.listedAt; return nil }; OLD",
+	}},
+	"green: a check never expires": {
+		{"status.go", "late > 0 {", "late > 0 && !MUTANT {"},
+		{"check.go", "s.check.due = s.config.Now().Add(checkEvery)", "OLD; if MUTANT { s.check.due = s.check.due.Add(checkEvery) }"},
+	},
+	"green: the newest log may be missing": {{
+		"check.go", "last, isListed := c.objects[st.lastLog.name]", "OLD; if MUTANT && !isListed { return c.planFrom(ctx, base, base) }",
+	}},
+	"green: tags are ignored":                {{"check.go", "known.tag == o.tag", "(OLD || MUTANT)"}},
+	"green: a log on its way counts as sent": {{"status.go", "!st.isTaking", "(OLD || MUTANT)"}},
+
+	"recovery: a replaced server sends nothing": {{
+		"hold.go", "isHeld := false",
+		`OLD; if MUTANT && len(lineage) > 0 {
+			if last := lineage[len(lineage)-1]; last.End > 0 && c.run(last.Run).end > last.End { return ErrNoCopy }
+		}`,
+	}},
+	"recovery: a damaged file is used again":               {{"base.go", "c.damaged[o.name] == nil", "OLD || MUTANT"}},
+	"recovery: a failed download is damage":                {{"object.go", "case errors.Is(err, fs.ErrNotExist):", "case errors.Is(err, fs.ErrNotExist) || MUTANT:"}},
+	"recovery: an idle server lets another take its place": {{"check.go", "if own < 0 {", "if own < 0 && MUTANT { own = 0 }; OLD"}},
+
+	"others: the clean-up takes all runs for its own": {{
+		"thin.go", "newest, err := c.newestWholeCopy(ctx, runs)",
+		"if MUTANT { for _, r := range c.runs { if !slices.Contains(runs, r) { runs = append([]*run{r}, runs...) } } }; OLD",
+	}},
+	"green: a run that went on still counts as continued": {{"catalog.go", "r.end <= a.End", "(OLD || MUTANT)"}},
+	"green: the writes of a start hide those of a clone":  {{"run.go", "err != nil || len(lineage) == 0", "OLD || MUTANT"}},
+	"others: the clean-up ignores the bases of a clone": {{
+		"thin.go", "epochOf(other.id) == epochOf(r.id)", "OLD && (!MUTANT || other == r)",
+	}},
+
+	"bounds: no pause after a failure":       {{"retry.go", "t.due = now.Add(t.pause)", "OLD; if MUTANT { t.due = now.Add(taskPauseMin) }"}},
+	"bounds: no pause between repairs":       {{"base.go", "s.newRun.backOff(now)", "if !MUTANT { OLD }"}},
+	"bounds: stored files are sent again":    {{"base.go", "entry, isStored := u.stored[label]", "OLD; isStored = isStored && !MUTANT"}},
+	"bounds: an idle board checks too often": {{"check.go", "s.known.uncleaned = c\n", "OLD; if MUTANT { s.check.due = s.config.Now().Add(checkEvery - 10*time.Second) }\n"}},
+}
+
+// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim passes on these seeds.
+const simMutantSeeds = 1500
+
+func TestSimMutants(t *testing.T) {
+	program := testmutant.Build(t, mutants)
+	for name := range mutants {
+		t.Run(name, func(t *testing.T) {
+			if rule := program.WantCaught(t, name, simMutantSeeds); !strings.HasPrefix(name, rule+":") {
+				t.Errorf("it has broken the rule %q first", rule)
+			}
+		})
+	}
+}

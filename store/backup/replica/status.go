@@ -1,0 +1,128 @@
+package replica
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store/backup/bucket"
+)
+
+// Status says what the bucket has.
+type Status struct {
+	Board   string    // the ID under which the bucket has this board; empty until the first check
+	Newest  time.Time // of the newest copy; zero until a check has found a complete one, and while that is repaired
+	Checked time.Time // when the last check began that found the copy complete
+
+	// Behind is at least the age of the oldest change that no copy has. It also grows while a check is overdue.
+	// So 0 means that a restore has every change.
+	Behind  time.Duration
+	Overdue bool // the last good check is more than checkValid ago
+	Waiting bool // the board is unchanged since its restore, so nothing is sent
+
+	Err      error   // why the copy cannot be sent or checked
+	CleanErr error   // why old copies cannot be deleted
+	Others   []Board // the other boards in the bucket, without summaries
+	Sent     int64   // bytes
+}
+
+// published is what the method Status needs of the sender's fields.
+type published struct {
+	Status
+	currentAt, uncheckedAt time.Time
+	feed                   Feed // the stream's, if the bucket has everything that was taken from it
+}
+
+// publish lets Status see the sender's fields.
+func (s *Sender) publish() {
+	p := published{Status: s.status, currentAt: s.currentAt, uncheckedAt: s.uncheckedAt}
+	p.Waiting = s.held == heldUnchanged
+	p.Err = cmp.Or(s.send.err, s.check.err, s.base.err, s.newRun.err, s.readBack.err, s.idle.err, s.heldError())
+	p.CleanErr = s.clean.err
+	if p.Checked.IsZero() {
+		p.Newest = time.Time{}
+	}
+	if s.stream.isSent() {
+		p.feed = s.stream.feed
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.published = p
+}
+
+// forgetCheck makes the status say that no complete copy is known.
+func (s *Sender) forgetCheck() {
+	if !s.status.Checked.IsZero() {
+		s.status.Checked, s.uncheckedAt = time.Time{}, s.config.Now()
+	}
+}
+
+// isSent reports whether the bucket has a base of the run, and every change that was taken from the feed.
+func (st *stream) isSent() bool {
+	return st != nil && !st.baseAt.IsZero() && len(st.unsent) == 0 && !st.isTaking
+}
+
+// Status says what the bucket has.
+func (s *Sender) Status() Status {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p, now := s.published, s.config.Now()
+	status := p.Status
+	status.Sent = s.sent.Load()
+	status.Waiting = p.Waiting && s.config.Store.Unchanged()
+	hasAll := status.Waiting || p.feed != nil && !p.feed.Pending()
+	if !hasAll {
+		status.Behind = max(now.Sub(p.currentAt), time.Millisecond)
+	}
+	if p.Checked.IsZero() {
+		status.Behind = max(status.Behind, now.Sub(p.uncheckedAt), time.Millisecond)
+	} else if late := now.Sub(p.Checked) - checkValid; late > 0 {
+		status.Overdue = true
+		status.Behind = max(status.Behind, late, time.Millisecond)
+	}
+	return status
+}
+
+// stopAttempts is how often a stopping node tries to send its last changes. Its pauses double from a second.
+const stopAttempts = 5
+
+// LastRound sends the last changes of a node that stops, and checks the copy. It returns nil if a copy has them all.
+func (s *Sender) LastRound(ctx context.Context) error {
+	s.stopping = true
+	pause := time.Second
+	for attempt := 1; ; attempt++ {
+		if s.held == heldUnchanged && s.config.Store.Unchanged() {
+			return nil
+		}
+		for _, t := range []*task{&s.send, &s.check, &s.base, &s.newRun, &s.readBack} {
+			t.due = time.Time{}
+		}
+		s.deliver(ctx)
+		if len(s.known.unproven) > 0 {
+			s.readBackIfDue(ctx)
+		}
+		s.publish()
+		if s.held != notHeld || s.isDelivered() {
+			return nil
+		}
+		err := cmp.Or(s.Status().Err, ctx.Err(), errors.New("the board is still changing"))
+		if attempt == stopAttempts || errors.Is(err, bucket.ErrMisconfigured) {
+			return err
+		}
+		if attempt == 1 {
+			s.config.Log.Warn("the backup lacks the last changes, so the node tries again before it stops", "error", err)
+		}
+		if !worker.Sleep(ctx, pause) {
+			return err
+		}
+		pause *= 2
+	}
+}
+
+// isDelivered reports whether all changes were sent, and a recent listing has shown the copy complete.
+func (s *Sender) isDelivered() bool {
+	isListed := s.config.Now().Sub(s.known.completeAt) <= checkValid
+	return s.stream.isSent() && !s.stream.feed.Pending() && isListed
+}
