@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -112,12 +113,18 @@ func TestLostServerReturnsFromSeaweedFS(t *testing.T) {
 	o.verify()
 	o.awaitCurrentCopy()
 
-	// The old server has the newest change of all, but the board has moved on without it.
+	// The old server comes back, and its change makes a second board. The operator deletes that one.
 	o.kill()
 	command(t, "", "rm", "-r", o.dir)
 	old.start()
 	place(old.connect(client.Options{Token: ada.Token()}), 6)
+	old.awaitCurrentCopy()
+	status, err := old.admin().Status(t.Context())
+	if err != nil || !strings.Contains(fmt.Sprint(status.Warnings), "also has the board") {
+		t.Fatalf("the old server does not warn: %q, %v", status.Warnings, err)
+	}
 	old.stop()
+	o.run("delete-backup", location, "--board", status.Backup.Board, "--yes", "--backup-passphrase-file", passphrase)
 	restore()
 	api := o.api()
 	api.SetToken(ada.Token())

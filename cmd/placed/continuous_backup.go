@@ -80,7 +80,7 @@ func (n *node) sendLastChanges() error {
 		n.log.Warn("the backup lacks the last changes until the node has restarted", "error", err)
 		return nil
 	}
-	return fmt.Errorf("the node has stopped, but the backup lacks its last changes. Keep the data directory: %w", err)
+	return fmt.Errorf("the node has stopped, but the backup may lack its last changes. Keep the data directory: %w", err)
 }
 
 // startContinuousBackup starts sending changes, if the flags ask for that.

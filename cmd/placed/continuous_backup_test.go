@@ -66,16 +66,11 @@ func TestLoseTheServer(t *testing.T) {
 func TestBackupOutageIsShown(t *testing.T) {
 	blocker := tempFile(t, "disk", "a file in the place of a folder")
 	s := serve(t, "--width=20", "--height=20", "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
-	backup := func() *board.BackupStatus {
-		var status board.Status
-		s.ctlJSON(&status, "status")
-		return status.Backup
-	}
-	eventually(t, "a failure", func() bool { return backup().Error != "" && !backup().Copied })
+	eventually(t, "a failure", func() bool { return s.backupStatus().Error != "" && !s.backupStatus().Copied })
 	if err := os.Remove(blocker); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a current copy", func() bool { return backup().Copied && backup().BehindMs == 0 })
+	s.awaitGreenBackup()
 }
 
 // People place while the bucket holds a request. Afterwards it goes down, and a restore gives the right advice.
@@ -86,6 +81,8 @@ func TestPlacementsDoNotWaitForTheBucket(t *testing.T) {
 		if r.Method == http.MethodPut {
 			held <- r.Context()
 			<-release
+			http.Error(w, "<Error><Code>NoSuchBucket</Code></Error>", http.StatusNotFound) // so that the stop does not try again
+			return
 		}
 		io.WriteString(w, "<ListBucketResult/>")
 	}))
@@ -105,10 +102,11 @@ func TestPlacementsDoNotWaitForTheBucket(t *testing.T) {
 	s.stop()
 	service.Close()
 
-	r := runPlaced(t.Context(), "restore", tests3.Location, "--data-dir", t.TempDir())
-	if r.code != 1 || !strings.Contains(r.stderr, "Check AWS_ENDPOINT_URL") || strings.Contains(r.stderr, "--admin") {
+	r := runPlaced(t.Context(), "restore", tests3.Location, "--data-dir", t.TempDir(), "--retry-for=1s")
+	if r.code != 1 || strings.Contains(r.stderr, "--admin") {
 		t.Errorf("got %+v, want advice about the bucket, and none about a node", r)
 	}
+	wantContains(t, r.stderr, "Trying again for up to 1s", "Check AWS_ENDPOINT_URL", "says nothing about the copies")
 }
 
 func TestOnlyAPublicBoardMissesItsBackup(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
@@ -67,13 +68,14 @@ func TestModel(t *testing.T) {
 
 // modelNode implements model.Node. It runs the steps of runOnce, but serves on listeners in memory.
 type modelNode struct {
-	t          *testing.T
-	dir        string
-	withEdge   bool            // players use an edge of the node
-	emptyStore func() []string // returns the flags of a new store; nil for the embedded one
-	storeFlags []string
-	backupTo   string // the folder of the continuous backup; empty for none
-	holdLevel  string // the flag for the next start; empty for none
+	t           *testing.T
+	dir         string
+	withEdge    bool            // players use an edge of the node
+	emptyStore  func() []string // returns the flags of a new store; nil for the embedded one
+	storeFlags  []string
+	backupTo    string // the folder of the continuous backup; empty for none
+	lostServers int    // how often that backup was restored
+	holdLevel   string // the flag for the next start; empty for none
 
 	node      *node // nil while it is stopped
 	edge      *testNode
@@ -178,6 +180,14 @@ func (m *modelNode) HoldLevel(release string) { m.holdLevel = release }
 func (m *modelNode) HasContinuousBackup() bool { return m.backupTo != "" }
 
 func (m *modelNode) Restore(archive []byte, overBoard bool) error {
+	if archive == nil {
+		m.lostServers++
+	}
+	if archive == nil && m.lostServers%2 == 0 { // the stopping node has to notice that, and send everything again
+		if err := os.Rename(m.backupTo, filepath.Join(m.t.TempDir(), "lost")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
 	file, err := tempFile(m.t, "backup.tar", string(archive)), m.stop()
 	switch {
 	case overBoard:

@@ -99,6 +99,7 @@ func (s *Sender) LastRound(ctx context.Context) error {
 		for _, t := range []*task{&s.send, &s.check, &s.base, &s.newRun, &s.readBack} {
 			t.due = time.Time{}
 		}
+		s.known.completeAt = time.Time{}
 		s.deliver(ctx)
 		if len(s.known.unproven) > 0 {
 			s.readBackIfDue(ctx)
@@ -112,7 +113,7 @@ func (s *Sender) LastRound(ctx context.Context) error {
 			return err
 		}
 		if attempt == 1 {
-			s.config.Log.Warn("the backup lacks the last changes, so the node tries again before it stops", "error", err)
+			s.config.Log.Warn("the backup may lack the last changes, so the node tries again before it stops", "error", err)
 		}
 		if !worker.Sleep(ctx, pause) {
 			return err
@@ -121,8 +122,7 @@ func (s *Sender) LastRound(ctx context.Context) error {
 	}
 }
 
-// isDelivered reports whether all changes were sent, and a recent listing has shown the copy complete.
+// isDelivered reports whether all changes were sent, and a listing has shown the copy complete.
 func (s *Sender) isDelivered() bool {
-	isListed := s.config.Now().Sub(s.known.completeAt) <= checkValid
-	return s.stream.isSent() && !s.stream.feed.Pending() && isListed
+	return s.stream.isSent() && !s.stream.feed.Pending() && !s.known.completeAt.IsZero()
 }
