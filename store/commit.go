@@ -137,3 +137,15 @@ func Append(ctx context.Context, st CommitWriter, p Partition, version uint64, v
 	result, err := st.Commit(ctx, &Commit{Partition: p, Head: head, Rows: []Row{{Value: value}}})
 	return result.Applied, err
 }
+
+// AsUpkeep returns a store that marks every commit as Upkeep.
+func AsUpkeep(st Store) Store { return upkeepStore{st} }
+
+type upkeepStore struct{ Store }
+
+// Commit implements Store.
+func (s upkeepStore) Commit(ctx context.Context, c *Commit) (Result, error) {
+	marked := *c
+	marked.Upkeep = true
+	return s.Store.Commit(ctx, &marked)
+}

@@ -97,7 +97,7 @@ func TestLostServerReturnsFromSeaweedFS(t *testing.T) {
 	command(t, "", "mv", o.dir, old.dir)
 	empty := startNode(t, flags...)
 	empty.awaitBackup("a first attempt", func(s board.BackupStatus) bool { return s.Copied || s.Error != "" })
-	empty.stop()
+	empty.kill()
 	lostEpoch := ada.Hello().Epoch
 	restore()
 	eventually(t, waitTimeout, "both sessions to follow the restored board", func() bool {

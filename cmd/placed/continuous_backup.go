@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/backup/replica"
 )
@@ -39,7 +39,7 @@ type continuousBackup struct {
 }
 
 // copiedStore returns the store of a node that has a continuous backup.
-func (n *node) copiedStore() replica.Source {
+func (n *node) copiedStore() replica.Embedded {
 	return replica.Embedded{Store: n.store.(*datadir.Store).Store}
 }
 
@@ -50,11 +50,7 @@ func (n *node) prepareContinuousBackup(ctx context.Context) error {
 		return nil
 	}
 	n.closers = append(n.closers, n.sendLastChanges)
-	meta, err := n.store.Meta(ctx)
-	if err == nil {
-		err = replica.EndRuns(ctx, n.copiedStore(), meta.Epoch)
-	}
-	if err != nil && !errors.Is(err, store.ErrNotFound) { // the sender makes up for it, and a full disk must not stop the start
+	if err := n.copiedStore().EndRuns(ctx); err != nil { // a full disk must not stop the start, and the sender does it later
 		n.log.Warn("cannot record where the last run of the backup has ended", "error", err)
 	}
 	return nil
@@ -73,18 +69,19 @@ func (n *node) sendLastChanges() error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	err := n.backup.sender.LastRound(ctx)
-	if err == nil {
+	n.unsent = nil
+	if err != nil {
+		n.unsent = fmt.Errorf("the node has stopped, but the backup may lack its last changes. Keep the data directory: %w", err)
+	}
+	if err != nil && restarts {
+		n.log.Warn("the backup may lack the last changes until the node has restarted", "error", err)
 		return nil
 	}
-	if restarts {
-		n.log.Warn("the backup lacks the last changes until the node has restarted", "error", err)
-		return nil
-	}
-	return fmt.Errorf("the node has stopped, but the backup may lack its last changes. Keep the data directory: %w", err)
+	return n.unsent
 }
 
 // startContinuousBackup starts sending changes, if the flags ask for that.
-func (n *node) startContinuousBackup(context.Context) error {
+func (n *node) startContinuousBackup(ctx context.Context) error {
 	if n.backup.bucket == nil {
 		return nil
 	}
@@ -92,9 +89,14 @@ func (n *node) startContinuousBackup(context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the keys for the backup: %w", err)
 	}
+	history, err := n.system.Operator.SettingsHistory(ctx)
+	if err != nil {
+		return err
+	}
 	n.backup.sender, err = replica.NewSender(replica.Config{
 		Store: n.copiedStore(), Bucket: n.backup.bucket, Epoch: n.system.Reader.Epoch(),
-		Every: n.BackupToEvery, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
+		RestoredAt: time.UnixMilli(transfer.RestoredMs(history)),
+		Every:      n.BackupToEvery, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
 	})
 	if err != nil {
 		return err

@@ -73,6 +73,7 @@ type serveCommand struct {
 
 	memorySource string                  // where MemoryLimit comes from, for messages
 	temporary    bool                    // the board is the demo's
+	unsent       error                   // why the last run could not send its last changes to the continuous backup
 	onListening  func(*transport.Server) // if not nil, called each time that the listeners are open
 }
 
@@ -110,7 +111,7 @@ func (c *serveCommand) Run(ctx context.Context, s *terminal.Streams) error {
 			return err
 		}
 		if ctx.Err() != nil {
-			return nil
+			return c.unsent
 		}
 	}
 }

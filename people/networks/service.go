@@ -90,7 +90,7 @@ func (s *Service) Close() {
 func (s *Service) poll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	_, err := s.changeState(ctx, func(st *state, nowMs int64) error {
+	_, err := s.changeStateIn(ctx, store.AsUpkeep(s.cfg.Store), func(st *state, nowMs int64) error {
 		st.expire(nowMs)
 		return nil
 	})
@@ -99,13 +99,17 @@ func (s *Service) poll(ctx context.Context) error {
 
 // changeState changes the state in the store, and then the node's copy.
 func (s *Service) changeState(ctx context.Context, change func(st *state, nowMs int64) error) (*state, error) {
+	return s.changeStateIn(ctx, s.cfg.Store, change)
+}
+
+func (s *Service) changeStateIn(ctx context.Context, in store.Store, change func(*state, int64) error) (*state, error) {
 	select {
 	case s.changing <- struct{}{}:
 		defer func() { <-s.changing }()
 	case <-ctx.Done():
 		return nil, fmt.Errorf("networks: wait for the store: %w", ctx.Err())
 	}
-	st, err := stateRow.update(ctx, s.cfg.Store, func(st *state) error { return change(st, time.Now().UnixMilli()) })
+	st, err := stateRow.update(ctx, in, func(st *state) error { return change(st, time.Now().UnixMilli()) })
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/pebble"
 )
 
 // Carried says what was copied from the replaced board because it was newer there.
@@ -53,9 +52,9 @@ func (d DataDir) carryOver(ctx context.Context, carryRest CarryRest, log *slog.L
 		return c, err
 	}
 	defer func() { err = errors.Join(err, next.Close()) }()
-	if lineage, err := old.Lineage(ctx); err != nil {
+	if history, err := old.History(ctx); err != nil {
 		unreadable(err)
-	} else if err := inherit(ctx, next, lineage, old.Unchanged()); err != nil {
+	} else if err := next.Inherit(ctx, history); err != nil {
 		return c, err
 	}
 	for shard := range board.UserShards {
@@ -99,17 +98,6 @@ func (d DataDir) carryOver(ctx context.Context, carryRest CarryRest, log *slog.L
 	}
 	err = carryRest(ctx, old, next, &c, log)
 	return c, err
-}
-
-// inherit lets a board take the place of another in the continuous backup.
-// If the other board has sent copies, the restore is no rehearsal, and the backup must show it at once.
-func inherit(ctx context.Context, next *pebble.Store, lineage []pebble.Ancestor, wasUnchanged bool) error {
-	if len(lineage) > 0 && !wasUnchanged {
-		if err := next.SetUnchanged(ctx, false); err != nil {
-			return err
-		}
-	}
-	return next.Inherit(ctx, lineage)
 }
 
 // bannedAtMs returns when somebody was banned or unbanned. A ban without a note has no time, and counts as the oldest.

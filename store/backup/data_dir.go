@@ -198,6 +198,9 @@ func renewEpoch(ctx context.Context, dir string, audit Audit, log *slog.Logger) 
 		return err
 	}
 	defer func() { err = errors.Join(err, st.Close()) }()
+	if err := st.EndRuns(ctx); err != nil {
+		return err
+	}
 	if err := st.Renew(ctx, rand.Uint64()); err != nil {
 		return err
 	}

@@ -86,6 +86,22 @@ func (s *Sender) paceNewRuns() {
 	s.newRun.backOff(now)
 }
 
+// pauseMentioned is the longest pause of paceNewRuns that the status does not mention.
+const pauseMentioned = time.Minute
+
+// newRunError says why the run has no base yet, or returns nil.
+func (s *Sender) newRunError() error {
+	wait := s.newRun.due.Sub(s.config.Now())
+	if s.stream == nil || !s.stream.baseAt.IsZero() || wait <= 0 || s.newRun.pause <= pauseMentioned {
+		return s.newRun.err
+	}
+	err := fmt.Errorf("the node has had to begin many copies, so it sends the next one in %v", wait.Round(time.Second))
+	if s.newRun.err != nil {
+		return fmt.Errorf("%w; %w", s.newRun.err, err)
+	}
+	return err
+}
+
 // baseUpload is one attempt to send a base.
 type baseUpload struct {
 	sender *Sender

@@ -1,10 +1,13 @@
 package replica
 
 import (
+	"bytes"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -62,7 +65,9 @@ func TestRehearsalSendsNothing(t *testing.T) {
 		if status := spare.sender.Status(); !status.Waiting || status.Behind != 0 || status.Board != live.id() {
 			t.Errorf("the spare server has the status %+v", status)
 		}
-		w.must(errors.Join(spare.sender.LastRound(t.Context()), spare.store.Close()))
+		w.must(spare.sender.LastRound(t.Context()))
+		spare.commit() // as with --backup-to none
+		w.must(spare.store.Close())
 		if len(w.objects) != objects {
 			t.Errorf("the bucket has %d objects, want %d", len(w.objects), objects)
 		}
@@ -79,7 +84,7 @@ func TestRestoredBoardSendsWhenItMust(t *testing.T) {
 		"a change":                    func(s *server) *server { s.commit(); return s },
 		"a change before a crash":     func(s *server) *server { s.commit(); return s.restart() },
 		"the bucket loses the source": func(s *server) *server { clear(s.objects); return s },
-		"a day passes":                func(s *server) *server { s.now = s.now.Add(day); return s },
+		"hours pass":                  func(s *server) *server { s.advance(unchangedMax); return s.restart() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
@@ -198,4 +203,47 @@ func TestInterruptedDeletionCanBeRepeated(t *testing.T) {
 		w.failFrom = 0
 		w.wantRestored(RestoreOptions{Board: right.id()}, 1, 1)
 	}
+}
+
+// A spare server is thrown away in the middle of its first upload. Its files have names, and no board lists them.
+func TestAbandonedUploadExpires(t *testing.T) {
+	w := newWorld(t)
+	live := w.start(w.newDir())
+	live.copied()
+	spare := w.takeOver()
+	spare.copied()
+	ofSpare := func(name string) bool { return strings.HasPrefix(name, spare.id()) }
+	maps.DeleteFunc(w.objects, func(name string, _ []byte) bool { return ofSpare(name) && !strings.HasSuffix(name, kindFile) })
+	for _, wantLeft := range []bool{true, false} {
+		w.must(live.roundAfter(6 * day))
+		if left := slices.ContainsFunc(slices.Collect(maps.Keys(w.objects)), ofSpare); left != wantLeft {
+			t.Errorf("files of the spare server are left: %t, want %t", left, wantLeft)
+		}
+	}
+	w.wantRestored(RestoreOptions{}, 1, 1)
+}
+
+// An archive is older than the backup. On a spare server it must not hide the newer copies; over the board, it replaces them.
+func TestRestoredArchiveReplacesOnlyItsOwnBoard(t *testing.T) {
+	w := newWorld(t)
+	dir := backup.DataDir{Dir: t.TempDir()}
+	live := w.start(dir.Board())
+	live.copied()
+	var archive bytes.Buffer
+	w.must(backup.Source{Store: live.store}.Write(t.Context(), &archive))
+	live.copied()
+	w.must(live.store.Close())
+	restoreArchive := func(dir backup.DataDir) *server {
+		_, err := dir.Restore(t.Context(), backup.Archive(bytes.NewReader(archive.Bytes())), backup.Audit{}, quiet, nil)
+		w.must(err)
+		_, err = dir.FinishRestoreOrReset(carryNothing, quiet)
+		w.must(err)
+		return w.start(dir.Board())
+	}
+	spare := restoreArchive(backup.DataDir{Dir: t.TempDir()})
+	spare.wantOthers(live.id())
+	w.wantRestored(RestoreOptions{Board: live.id()}, 2, 2)
+	w.must(w.deleteBoard(spare.id()))
+	restoreArchive(dir).wantOthers()
+	w.wantRestored(RestoreOptions{}, 1, 1)
 }

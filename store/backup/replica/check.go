@@ -34,6 +34,7 @@ type knowledge struct {
 
 	listedAt   time.Time // when the last listing began
 	completeAt time.Time // when the last listing began that had every object of the newest copy
+	newestAt   time.Time // of that copy
 	unproven   []object  // of that copy: the objects that have to be read back before the check counts
 	old        []object  // of that copy: the tables that are due for their daily reading
 	uncleaned  *catalog  // the newest listing, until a clean-up has used it
@@ -118,6 +119,7 @@ func (s *Sender) compare(ctx context.Context, c *catalog) error {
 		return err
 	}
 	k.completeAt, k.unproven, k.old = k.listedAt, nil, nil
+	k.newestAt = c.run(s.stream.run).newestCopy().at
 	for _, o := range c.objectsOf(p) {
 		switch {
 		case !k.isWhole(o):
@@ -238,12 +240,8 @@ func (s *Sender) markIdleIfDue(ctx context.Context) {
 	if st == nil || !isIdle || !s.idle.isDue(now) || s.Status().Behind > 0 {
 		return
 	}
-	newest := st.baseAt
-	if st.lastLog.at.After(newest) {
-		newest = st.lastLog.at
-	}
 	content := now.UTC().Format(timeFormat)
-	_, err := s.put(ctx, nameIdle(st.run, newest), strings.NewReader(content), int64(len(content)))
+	_, err := s.put(ctx, nameIdle(st.run, s.known.newestAt), strings.NewReader(content), int64(len(content)))
 	s.idle.due = now.Add(idleEvery)
 	s.finish(ctx, &s.idle, err)
 }

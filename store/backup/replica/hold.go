@@ -15,7 +15,7 @@ import (
 // so a board waits until it has a change of its own.
 
 // unchangedMax is how long a restored board may send nothing. Old copies expire only while it sends.
-const unchangedMax = day
+const unchangedMax = idleEvery
 
 // heldBack is a reason to send nothing. A board without a change of its own would only mislead a restore.
 type heldBack int
@@ -74,7 +74,7 @@ func (s *Sender) reasonToHold(ctx context.Context, lineage []pebble.Ancestor) (h
 		return heldEmpty, nil
 	}
 	hasSent := epochOf(lineage[len(lineage)-1].Run) == formatEpoch(s.config.Epoch)
-	if !hasSent && s.config.Store.Unchanged() && s.config.Now().Sub(s.startedAt) < unchangedMax {
+	if !hasSent && s.config.Store.Unchanged() && s.config.Now().Sub(s.config.RestoredAt) < unchangedMax {
 		return heldUnchanged, nil
 	}
 	return notHeld, nil

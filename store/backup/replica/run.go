@@ -17,25 +17,6 @@ const lineageMax = 100
 
 func formatEpoch(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
 
-// EndRuns records where the board has left its last run. If that run gets further, another server is writing it.
-// A starting node calls it before its first commit, because the writes of a start would hide as many of that server's.
-func EndRuns(ctx context.Context, st Source, epoch uint64) error {
-	lineage, err := st.Lineage(ctx)
-	if err != nil || len(lineage) == 0 {
-		return err
-	}
-	position, err := st.Position(ctx)
-	if err != nil {
-		return err
-	}
-	for i, a := range lineage {
-		if a.End == 0 && epochOf(a.Run) == formatEpoch(epoch) {
-			lineage[i].End = position
-		}
-	}
-	return st.SetLineage(ctx, lineage)
-}
-
 // beginRun stores the new run in the lineage before it sends anything. So the next start knows all of the board's objects.
 func (s *Sender) beginRun(ctx context.Context, c *catalog, lineage []pebble.Ancestor) error {
 	position, err := s.config.Store.Position(ctx)

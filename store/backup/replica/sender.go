@@ -32,22 +32,22 @@ const (
 
 // Config says what a Sender copies, and where.
 type Config struct {
-	Store    Source
-	Bucket   bucket.Bucket
-	Epoch    uint64                         // of the board
-	Every    time.Duration                  // the interval at which changes are sent
-	Keys     map[string][]byte              // secrets that a restore returns, by file name
-	Describe func(context.Context) *Summary // may return nil
-	Log      *slog.Logger
-	Now      func() time.Time
+	Store      Source
+	Bucket     bucket.Bucket
+	Epoch      uint64                         // of the board
+	RestoredAt time.Time                      // when the board was last restored; zero if never
+	Every      time.Duration                  // the interval at which changes are sent
+	Keys       map[string][]byte              // secrets that a restore returns, by file name
+	Describe   func(context.Context) *Summary // may return nil
+	Log        *slog.Logger
+	Now        func() time.Time
 }
 
 // Sender keeps the copy of one store current. Call Round and Wait in turns. Only Status is safe for concurrent use.
 type Sender struct {
-	config    Config
-	encoder   *zstd.Encoder
-	startedAt time.Time
-	stopping  bool
+	config   Config
+	encoder  *zstd.Encoder
+	stopping bool
 
 	stream *stream  // nil between runs
 	held   heldBack // why no run begins
@@ -97,7 +97,7 @@ func NewSender(config Config) (*Sender, error) {
 	}
 	now := config.Now()
 	s := &Sender{
-		config: config, encoder: encoder, startedAt: now, currentAt: now, uncheckedAt: now, known: newKnowledge(),
+		config: config, encoder: encoder, currentAt: now, uncheckedAt: now, known: newKnowledge(),
 		check: task{pauseMax: checkPauseMax}, base: task{pauseMax: basePauseMax},
 		readBack: task{pauseMax: readBackPauseMax}, newRun: task{pauseMax: newRunPauseMax},
 		clean: task{pauseMax: cleanPauseMax}, idle: task{pauseMax: cleanPauseMax},

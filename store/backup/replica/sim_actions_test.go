@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -95,7 +96,7 @@ func (w *simWorld) stop() {
 		switch {
 		case err == nil && isQuiet && len(s.disk.tiles()) > 0:
 			w.wantRestorable("green", s)
-		case err != nil && isQuiet && w.latency < time.Second:
+		case err != nil && isQuiet && w.latency < time.Second && !errors.Is(err, ErrEmptyBoard):
 			w.violate("recovery", "%v cannot stop: %v", s, err)
 		}
 	})
@@ -150,6 +151,7 @@ func (w *simWorld) restoreOnNewServer() {
 	}
 	disk := w.newDisk()
 	disk.lineage, disk.unchanged, disk.wentBack = restored.lineage, true, !o.At.IsZero()
+	disk.restoredAt = time.Now()
 	disk.unflushed = slices.Sorted(maps.Keys(restored.tiles))
 	disk.family = w.families[epochOf(restored.lineage[len(restored.lineage)-1].Run)]
 	if disk.wentBack {

@@ -126,7 +126,9 @@ func (b simBucket) Delete(ctx context.Context, name string) error {
 	return b.call(ctx, "delete", name, func() {
 		if o, ok := w.objects[name]; ok && b.process != nil && o.writer != b.process.server {
 			deleter := b.process.server
-			if o.writer.disk.family != deleter.disk.family {
+			parsed, _ := parseObject(bucketObject(name))
+			isLeftover := parsed.kind != kindBase && time.Since(parsed.at) > keepDays*day-time.Hour
+			if o.writer.disk.family != deleter.disk.family && !isLeftover && parsed.kind != kindIdle {
 				w.violate("others", "%v deletes %s of the unrelated %v", deleter, name, o.writer)
 			}
 			w.deletedOfOthers = true

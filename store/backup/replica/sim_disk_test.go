@@ -44,13 +44,14 @@ func (set tiles) lacking(want tiles) tile {
 
 // simDisk is the embedded store of a simulated server. The world's mutex guards it.
 type simDisk struct {
-	world     *simWorld
-	family    int // disks of one family descend from the same new board
-	epoch     uint64
-	position  uint64
-	lineage   []pebble.Ancestor
-	unchanged bool
-	wentBack  bool // it was restored from an earlier time
+	world      *simWorld
+	family     int // disks of one family descend from the same new board
+	epoch      uint64
+	position   uint64
+	lineage    []pebble.Ancestor
+	unchanged  bool
+	restoredAt time.Time
+	wentBack   bool // it was restored from an earlier time
 
 	tables    []simTable
 	unflushed []tile
@@ -102,6 +103,15 @@ func (d *simDisk) flush() {
 		d.tables = d.tables[:keep:keep]
 	}
 	d.tables, d.unflushed = append(d.tables, table), nil
+}
+
+// endRuns is pebble.Store.EndRuns.
+func (d *simDisk) endRuns() {
+	for i, a := range d.lineage {
+		if a.End == 0 && epochOf(a.Run) == formatEpoch(d.epoch) {
+			d.lineage[i].End = d.position
+		}
+	}
 }
 
 func (d *simDisk) Blocks(context.Context) ([]board.BlockID, error) {

@@ -40,7 +40,7 @@ var mutants = map[string][]testmutant.Patch{
 		"if MUTANT { for _, r := range c.runs { if !slices.Contains(runs, r) { runs = append([]*run{r}, runs...) } } }; OLD",
 	}},
 	"green: a run that went on still counts as continued": {{"catalog.go", "r.end <= a.End", "(OLD || MUTANT)"}},
-	"green: the writes of a start hide those of a clone":  {{"run.go", "err != nil || len(lineage) == 0", "OLD || MUTANT"}},
+	"green: the writes of a start hide those of a clone":  {{"sim_disk_test.go", "a.End == 0 &&", "OLD !MUTANT &&"}},
 	"others: the clean-up ignores the bases of a clone": {{
 		"thin.go", "epochOf(other.id) == epochOf(r.id)", "OLD && (!MUTANT || other == r)",
 	}},

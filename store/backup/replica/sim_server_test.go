@@ -45,13 +45,14 @@ func (p *simProcess) awaitThaw(ctx context.Context) error {
 func (w *simWorld) start(s *simServer) {
 	p := &simProcess{world: w, server: s, calls: map[string][]time.Time{}, uploaded: map[string]bool{}, writtenAt: time.Now()}
 	s.process, s.disk.feed = p, nil
-	w.must(EndRuns(context.Background(), s.disk, s.disk.epoch))
+	s.disk.endRuns()
 	s.disk.write(1 + w.random.Uint64N(70)) // a starting node takes its shards over
 	var err error
 	s.sender, err = NewSender(Config{
 		Store: s.disk, Bucket: simBucket{w, p}, Epoch: s.disk.epoch, Every: w.every, Log: quiet,
-		Describe: func(context.Context) *Summary { return &Summary{Title: s.String()} },
-		Now:      func() time.Time { return time.Now().Add(s.clock) },
+		RestoredAt: s.disk.restoredAt,
+		Describe:   func(context.Context) *Summary { return &Summary{Title: s.String()} },
+		Now:        func() time.Time { return time.Now().Add(s.clock) },
 	})
 	w.must(err)
 	ctx, cancel := context.WithCancel(context.Background())

@@ -154,6 +154,22 @@ func (w *simWorld) waitLong(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end) && w.violation == ""; {
 		w.pass(time.Hour)
 		w.checkSaved()
+		w.checkAge()
+	}
+}
+
+// checkAge checks that test-backup --max-age would not take an idle board for a dead one.
+func (w *simWorld) checkAge() {
+	for _, s := range w.running() {
+		status := s.sender.Status()
+		if !isGreen(status) || status.Waiting || time.Since(w.touchedAt) < 2*time.Hour {
+			continue
+		}
+		to := &simTarget{files: map[string][]byte{}}
+		restored, err := restoreInto(context.Background(), simBucket{world: w}, RestoreOptions{Board: status.Board}, to)
+		if age := time.Since(restored.CurrentAt); err == nil && age > idleEvery+time.Hour {
+			w.violate("green", "the copy of %v looks %v old", s, age)
+		}
 	}
 }
 
@@ -253,7 +269,7 @@ func (w *simWorld) checkRecovery() {
 		w.touch(s.process.frozenUntil)
 	}
 	w.pass(max(time.Until(w.touchedAt), 0))
-	for range 10 { // a repair may wait for half an hour
+	for range 15 { // a repair may wait for half an hour, and so may the answer to a clone
 		w.pass(checkValid + time.Second)
 		if w.describeUnsettled() == "" {
 			break

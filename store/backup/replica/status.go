@@ -39,7 +39,7 @@ type published struct {
 func (s *Sender) publish() {
 	p := published{Status: s.status, currentAt: s.currentAt, uncheckedAt: s.uncheckedAt}
 	p.Waiting = s.held == heldUnchanged
-	p.Err = cmp.Or(s.send.err, s.check.err, s.base.err, s.newRun.err, s.readBack.err, s.idle.err, s.heldError())
+	p.Err = cmp.Or(s.send.err, s.check.err, s.base.err, s.newRunError(), s.readBack.err, s.idle.err, s.heldError())
 	p.CleanErr = s.clean.err
 	if p.Checked.IsZero() {
 		p.Newest = time.Time{}
@@ -93,9 +93,6 @@ func (s *Sender) LastRound(ctx context.Context) error {
 	s.stopping = true
 	pause := time.Second
 	for attempt := 1; ; attempt++ {
-		if s.held == heldUnchanged && s.config.Store.Unchanged() {
-			return nil
-		}
 		for _, t := range []*task{&s.send, &s.check, &s.base, &s.newRun, &s.readBack} {
 			t.due = time.Time{}
 		}
@@ -105,11 +102,11 @@ func (s *Sender) LastRound(ctx context.Context) error {
 			s.readBackIfDue(ctx)
 		}
 		s.publish()
-		if s.held != notHeld || s.isDelivered() {
+		if s.isDelivered() {
 			return nil
 		}
 		err := cmp.Or(s.Status().Err, ctx.Err(), errors.New("the board is still changing"))
-		if attempt == stopAttempts || errors.Is(err, bucket.ErrMisconfigured) {
+		if attempt == stopAttempts || errors.Is(err, bucket.ErrMisconfigured) || errors.Is(err, ErrEmptyBoard) {
 			return err
 		}
 		if attempt == 1 {
@@ -124,5 +121,8 @@ func (s *Sender) LastRound(ctx context.Context) error {
 
 // isDelivered reports whether all changes were sent, and a listing has shown the copy complete.
 func (s *Sender) isDelivered() bool {
+	if s.held == heldUnchanged {
+		return s.check.err == nil && s.config.Store.Unchanged()
+	}
 	return s.stream.isSent() && !s.stream.feed.Pending() && !s.known.completeAt.IsZero()
 }

@@ -9,8 +9,8 @@ import (
 // The rule for old copies: all copies of the last day stay. Before that, one a day stays until a week after it was replaced.
 // The newest copy always stays.
 //
-// So an erased name is gone after ten days, if the node runs. A base without it is sent within a day, or two after a
-// restore. The last base of that day replaces the earlier ones. These expire a week later.
+// So an erased name is gone after ten days, if the node runs. A base without it is sent within a day, or a few hours
+// later after a restore. The last base of that day replaces the earlier ones. These expire a week later.
 const (
 	day      = 24 * time.Hour
 	keepDays = 7
@@ -46,6 +46,11 @@ func (s *Sender) findGarbage(ctx context.Context, c *catalog) ([]object, error) 
 		return nil, err
 	}
 	garbage := expired(runs, now)
+	for _, r := range c.runs {
+		if !slices.Contains(runs, r) && r.isAbandoned(now) {
+			runs, garbage = append(runs, r), append(garbage, r.logs...)
+		}
+	}
 	used, err := c.usedFiles(ctx, runs, garbage)
 	if err != nil {
 		return nil, err
@@ -66,6 +71,13 @@ func (s *Sender) findGarbage(ctx context.Context, c *catalog) ([]object, error) 
 	}
 	slices.SortFunc(garbage, byTime)
 	return garbage, nil
+}
+
+// isAbandoned reports whether a server has given up a run before its first copy. No board lists such a run, so any
+// server deletes it. Otherwise its files would keep erased names for ever.
+func (r *run) isAbandoned(now time.Time) bool {
+	isYoung := func(o object) bool { return now.Sub(o.at) <= keepDays*day }
+	return r.end == 0 && !slices.ContainsFunc(r.files, isYoung) && !slices.ContainsFunc(r.logs, isYoung)
 }
 
 // newestWholeCopy returns the last object of the newest copy in the runs. It returns the zero value if there is no copy,

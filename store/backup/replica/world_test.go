@@ -30,8 +30,9 @@ var (
 
 // world is a bucket in memory, and the clock of the servers that use it.
 type world struct {
-	t       *testing.T
-	minFree int64 // bytes that the servers want free on their disk
+	t          *testing.T
+	restoredAt time.Time
+	minFree    int64 // bytes that the servers want free on their disk
 
 	mu             sync.Mutex
 	objects        map[string][]byte
@@ -139,9 +140,9 @@ func (w *world) start(dir string) *server {
 	_ = s.store.Create(w.t.Context(), store.Meta{Format: store.FormatVersion, Epoch: mathrand.Uint64()}) // may exist
 	meta, err := s.store.Meta(w.t.Context())
 	w.must(err)
-	w.must(EndRuns(w.t.Context(), Embedded{s.store}, meta.Epoch))
+	w.must(s.store.EndRuns(w.t.Context()))
 	s.sender, err = NewSender(Config{
-		Store: Embedded{s.store}, Bucket: w, Epoch: meta.Epoch, Every: time.Millisecond, Log: quiet,
+		Store: Embedded{s.store}, Bucket: w, Epoch: meta.Epoch, Every: time.Millisecond, Log: quiet, RestoredAt: w.restoredAt,
 		Keys: map[string][]byte{"session-key": []byte("secret")}, Now: w.clock,
 		Describe: func(context.Context) *Summary { return &Summary{Title: "Party"} },
 	})
@@ -224,6 +225,7 @@ func (w *world) restoreInto(dir backup.DataDir) *server {
 	w.must(err)
 	_, err = dir.FinishRestoreOrReset(carryNothing, quiet)
 	w.must(err)
+	w.restoredAt = w.now
 	return w.start(dir.Board())
 }
 

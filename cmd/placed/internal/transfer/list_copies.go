@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strconv"
 	"text/tabwriter"
 	"time"
 
@@ -15,7 +14,7 @@ import (
 // listGap is the longest time between two copies that share a row of the list. A busy day has thousands.
 const listGap = 10 * time.Minute
 
-// listCopies prints the periods for which a continuous backup has copies, and then its boards.
+// listCopies prints the periods for which a continuous backup has copies. The last row of a board describes it.
 func (f *sourceFlags) listCopies(ctx context.Context, s *terminal.Streams) error {
 	if !f.isContinuous() {
 		return terminal.Usagef("--list shows the copies in a continuous backup, and %s is no such folder or bucket", f.File)
@@ -29,19 +28,15 @@ func (f *sourceFlags) listCopies(ctx context.Context, s *terminal.Streams) error
 		return adviseOnCopy(s.Err, err)
 	}
 	w := tabwriter.NewWriter(s.Out, 0, 4, 2, ' ', 0)
-	fmt.Fprintln(w, "board\tepoch\tfrom\tto\tcopies")
+	fmt.Fprintln(w, "board\tepoch\tfrom\tto\tcopies\ttiles placed\ttitle")
 	for _, board := range boards {
 		printPeriods(w, board)
 	}
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintln(s.Out)
-	if err := printBoards(s.Out, boards); err != nil {
-		return err
-	}
 	if len(boards) > 1 {
-		fmt.Fprintf(s.Out, "\nTo delete a board, stop its server and run: placed delete-backup %s --board ID\n", terminal.ShellQuote(f.File))
+		fmt.Fprintf(s.Err, "To delete a board, stop its server and run: placed delete-backup %s --board ID\n", terminal.ShellQuote(f.File))
 	}
 	return nil
 }
@@ -54,21 +49,29 @@ func printPeriods(w io.Writer, b replica.Board) {
 			continue
 		}
 		from, to := terminal.FormatTime(b.Copies[first].At.UnixMilli()), terminal.FormatTime(c.At.UnixMilli())
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\n", b.ID, c.Epoch, from, to, i+1-first)
+		summary := "\t"
+		if len(rest) == 0 {
+			summary = summaryCells(b.Summary)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\n", b.ID, c.Epoch, from, to, i+1-first, summary)
 		first = i + 1
 	}
 }
 
-// printBoards prints what tells boards apart. The copies of release 0.4.0 have no title and no number of tiles.
+// printBoards prints what tells boards apart.
 func printBoards(out io.Writer, boards []replica.Board) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	fmt.Fprintln(w, "board\tnewest copy\ttiles placed\ttitle")
 	for _, b := range boards {
-		tiles, title := "unknown", "unknown"
-		if b.Summary != nil {
-			tiles, title = fmt.Sprint(b.Summary.Placements), strconv.Quote(b.Summary.Title)
-		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", b.ID, terminal.FormatTime(b.Newest.UnixMilli()), tiles, title)
+		fmt.Fprintf(w, "%s\t%s\t%s\n", b.ID, terminal.FormatTime(b.Newest.UnixMilli()), summaryCells(b.Summary))
 	}
 	return w.Flush()
+}
+
+// summaryCells returns the tiles and the title, with a tab between them. The copies of release 0.4.0 have neither.
+func summaryCells(s *replica.Summary) string {
+	if s == nil {
+		return "unknown\tunknown"
+	}
+	return fmt.Sprintf("%d\t%q", s.Placements, s.Title)
 }
