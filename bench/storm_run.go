@@ -96,12 +96,10 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	if options.atEnd != nil {
 		options.atEnd(listeners)
 	}
-	after, divergent, err := listeners.Settle(ctx, srv.api, s.Ledger, catchUpTimeout)
+	audit, err := s.Audit(ctx, srv.api, listeners, catchUpTimeout)
 	if err != nil {
 		return nil, err
 	}
-	// An overloaded node may still answer. FindStale would miss such a placement, and the board would seem to have lost it.
-	sessions.Close()
 	run.result, run.latencies, run.listeners = s.Result(), s.Latencies, listeners.Stats()
 	run.lost = int(sessions.Losses() + run.listeners.Losses)
 	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{
@@ -109,17 +107,11 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 		User:     func(user int) bool { return user >= plan.Doublers }, // doublers cause their own delays
 		Timeline: &run.curves.fanout,
 	})
-	evidence := ledger.Evidence{Sole: srv.exclusive, Seen: listeners.Seen()}
+	evidence := ledger.Evidence{After: audit.After, Stale: audit.Stale, Sole: srv.exclusive, Seen: listeners.Seen()}
 	if evidence.Before, err = load.Board(before); err != nil {
 		return nil, err
 	}
-	if evidence.After, err = load.Board(after); err != nil {
-		return nil, err
-	}
-	if evidence.Stale, err = load.FindStale(ctx, srv.api, s.Ledger, evidence.After); err != nil {
-		return nil, err
-	}
-	run.check(s, evidence, divergent, options.events)
+	run.check(s, evidence, audit.Divergent, options.events)
 	return run, nil
 }
 

@@ -4,16 +4,48 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/bench/load/ledger"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 )
 
-// FindStale returns the accepted placements that a fetched board lacks, although the journals have them. These are not lost:
-// the node has served an old board. FindStale reads the histories of their tiles, which come from the journals.
-// Close the users' sessions first, so that no further answer arrives.
-func FindStale(ctx context.Context, api *client.API, answers *ledger.Ledger, fetched ledger.Board) (map[ledger.Position]bool, error) {
+// Audit is what the node and the listeners show after a storm.
+type Audit struct {
+	After     ledger.Board             // the last board fetched
+	Stale     map[ledger.Position]bool // see ledger.Evidence
+	Divergent []string                 // how listeners differ from After
+}
+
+// Audit stops the users, and waits up to timeout for the board and the listeners to catch up. Call it after Run.
+//
+// The users stop first, because an overloaded node may still answer. The board may lack such a late placement, and its
+// user would go on to the next one. A user who still waits therefore counts as Unanswered for good.
+func (s *Storm) Audit(ctx context.Context, api *client.API, l *Listeners, timeout time.Duration) (Audit, error) {
+	for _, p := range s.players {
+		p.stop()
+	}
+	body, divergent, err := l.Settle(ctx, api, s.Ledger, timeout)
+	if err != nil {
+		return Audit{}, err
+	}
+	after, err := Board(body)
+	if err != nil {
+		return Audit{}, err
+	}
+	stale, err := findStale(ctx, api, s.Ledger, after)
+	if err != nil {
+		return Audit{}, err
+	}
+	return Audit{After: after, Stale: stale, Divergent: divergent}, nil
+}
+
+// findStale returns the accepted placements that a fetched board lacks, although the journals have them. These are not
+// lost: the node has served an old board. findStale reads the histories of their tiles, which come from the journals.
+func findStale(
+	ctx context.Context, api *client.API, answers *ledger.Ledger, fetched ledger.Board,
+) (map[ledger.Position]bool, error) {
 	stale := map[ledger.Position]bool{}
 	for _, p := range answers.Beyond(fetched) {
 		found, err := inHistory(ctx, api, p)

@@ -48,7 +48,7 @@ type Config struct {
 	Wait measure.Waiter
 }
 
-// Storm is one run of the load generator. Call New, then OpenSessions, then Run.
+// Storm is one run of the load generator. Call New, OpenSessions, Run and Audit, in this order.
 type Storm struct {
 	config Config
 	Ledger *ledger.Ledger // names each user by its number
@@ -63,7 +63,7 @@ type Storm struct {
 	until  atomic.Int64  // closed loop: when users stop placing, in nanoseconds since the start
 	early  chan struct{} // closed by EndEarly
 	once   sync.Once
-	ending atomic.Bool // set when Run is done: nothing more is sent
+	ending atomic.Bool // set when Run is done: nothing is sent again, and a closed loop ends
 
 	counts   counters
 	accepted atomic.Int64 // placements accepted

@@ -23,6 +23,7 @@ type player struct {
 	move      *move               // nil while the user is free
 	idleSince time.Duration       // when the last move ended
 	pending   map[uint64]*attempt // by nonce: attempts with unanswered copies
+	stopped   bool                // answers are ignored, so no further move begins
 }
 
 // move executes one event of the plan: one placement, or several concurrent ones of which at most one may be accepted.
@@ -73,6 +74,13 @@ func (p *player) busy() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.move != nil
+}
+
+// stop makes the user ignore all further answers. It waits for one that is being handled.
+func (p *player) stop() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stopped = true
 }
 
 // begin sends an event's placements.
@@ -144,6 +152,9 @@ func (p *player) send(a *attempt, connection int) {
 func (p *player) answered(connection int, o board.PlaceOutcome) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.stopped {
+		return
+	}
 	now := p.storm.now()
 	a := p.pending[o.Nonce]
 	switch o.Verdict {

@@ -150,7 +150,7 @@ func (s *Sessions) Losses() uint64 {
 	return total
 }
 
-// Close ends all sessions, and waits until no more answers can arrive. It may be called again.
+// Close ends all sessions.
 func (s *Sessions) Close() {
 	_ = measure.Parallel(len(s.all), dialersAtOnce, func(i int) error { return s.all[i].Close() })
 }
