@@ -2,6 +2,7 @@ package rehearsal
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/google/pprof/profile"
@@ -14,15 +15,19 @@ func TestProcessorTimeCountsForItsCause(t *testing.T) {
 	p := &profile.Profile{}
 	add := func(samples int64, stack ...string) {
 		sample := &profile.Sample{Value: []int64{samples}}
-		for _, name := range stack {
-			function := &profile.Function{Name: name}
-			p.Function = append(p.Function, function)
-			sample.Location = append(sample.Location, &profile.Location{Line: []profile.Line{{Function: function}}})
+		for _, frame := range stack {
+			location := &profile.Location{}
+			for name := range strings.SplitSeq(frame, " inlined in ") {
+				function := &profile.Function{Name: name}
+				p.Function = append(p.Function, function)
+				location.Line = append(location.Line, profile.Line{Function: function})
+			}
+			sample.Location = append(sample.Location, location)
 		}
 		p.Sample = append(p.Sample, sample)
 	}
 	add(8, read, module+"transport.(*Server).postPlacement", serve)
-	add(4, read, module+"history/past.(*block).update", serve)
+	add(4, read+" inlined in "+module+"history/past.(*block).update", serve)
 	add(2, "syscall.Read", serve)
 	add(1, read)
 	add(1, "runtime.findRunnable")
