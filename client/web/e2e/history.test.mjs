@@ -81,6 +81,52 @@ check("the history seeks and plays while the live board keeps updating", async (
   if (busyAnswer >= 0) faults.splice(busyAnswer, 1);
 });
 
+check("while a past board loads, the last picture stays and a note says so", async () => {
+  const requests = []; // that wait for the test's answer
+  let hold = false;
+  const page = await open(DESKTOP, "", (p) =>
+    p.route(/\/past\/[0-9a-f]+\/board/, (route) => (hold ? void requests.push(route) : route.continue())),
+  );
+  suite.pages.note = page;
+  const nextRequest = async () => {
+    await until(() => requests.length > 0, "the page asks for a past board");
+    return requests.shift();
+  };
+  const waitNote = (note) =>
+    page.waitForFunction((want) => document.getElementById("history-note").innerText === want, note, WAIT);
+  await goTo(page, 300, 300);
+  await openPast(page);
+  await shown(page, "last");
+  await page.press("#history-at", "Home");
+  await shown(page, 0);
+  await waitPixel(page, MIDDLE.x, MIDDLE.y, WHITE);
+  assert.equal(await text(page, "#history-note"), "");
+
+  hold = true;
+  const refresh = await nextRequest(); // the page fetches the board on screen again every few seconds
+  await page.$eval("#history-at", (slider) => slider.dispatchEvent(new Event("input"))); // this updates the bar
+  assert.equal(await text(page, "#history-note"), "", "the picture is the one that was asked for");
+
+  await page.press("#history-at", "ArrowRight"); // to the first stop with a tile
+  await waitNote("Loading…");
+  assert.ok(await page.locator("#history-note").isVisible());
+  await refresh.continue();
+  const busy = JSON.stringify({ title: "busy", code: "busy", retry_after_ms: 300 });
+  await (await nextRequest()).fulfill({ status: 503, contentType: "application/problem+json", body: busy });
+  await waitNote("The server is busy: one moment…");
+  const retry = await nextRequest();
+  await waitIdle(page);
+  assert.equal(await pixel(page, MIDDLE.x, MIDDLE.y), WHITE, "the last picture stays");
+
+  hold = false;
+  await retry.continue();
+  await shown(page, 1);
+  await waitPixel(page, MIDDLE.x, MIDDLE.y, RED);
+  assert.equal(await text(page, "#history-note"), "");
+  await closePages("note");
+  ignoreFaults(/503/);
+});
+
 check("the past is not marked as live, and has no templates", async () => {
   const page = (suite.pages.template = await open(DESKTOP, ""));
   await followLink(page, `#320,320,24&template=${encodeURIComponent(await pixelArt(page, "r"))}&tx=320&ty=320`);
