@@ -114,6 +114,7 @@ func (r *crowdRun) rush(ctx context.Context) error {
 	}
 	r.latencies.AddSummary("page load until the board, rush", result.Waits)
 	r.total("pageLoadKiB", "KiB of a page load", float64(result.Bytes)/1024/float64(r.Visitors))
+	r.total("rushResends", "requests sent again because a visitor waited for a processor", float64(result.Resends))
 	r.atMost("rushSlowestSeconds", fmt.Sprintf("seconds to the board, slowest of %d visitors", r.Visitors), result.Waits.Max.Seconds(), rushWaitMax.Seconds())
 	r.report.AddChecks(measure.Zero("visitors who got no board", result.Failed, result.FirstError))
 	return nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"regexp"
 	"sync"
@@ -32,6 +33,7 @@ type Rush struct {
 type RushResult struct {
 	Waits      measure.Summary // from the planned start of a visit to the last byte of the board
 	Bytes      int64           // of all response bodies, compressed
+	Resends    int // requests that a visitor was too slow to send on its first connection
 	Failed     int
 	FirstError string
 }
@@ -57,15 +59,19 @@ func (r Rush) Run(ctx context.Context) (RushResult, error) {
 		slots <- struct{}{}
 		visits.Go(func() {
 			v := &visitors[i]
-			if v.err = v.visit(ctx, r.URL, paths); v.err == nil {
+			v.dialer.open = new(net.Dialer).DialContext
+			v.err = v.visit(ctx, r.URL, paths)
+			if v.err == nil {
 				waits.Record(i, time.Since(due))
 			}
 			<-slots
 		})
 	}
 	visits.Wait()
-	for _, v := range visitors {
+	for i := range visitors {
+		v := &visitors[i]
 		result.Bytes += v.bytes
+		result.Resends += v.dialer.resends
 		if v.session != nil {
 			_ = v.session.Close()
 		}
@@ -97,28 +103,35 @@ func (r Rush) pagePaths(ctx context.Context) ([]string, error) {
 
 // visitor is one page load.
 type visitor struct {
+	dialer  visitorDialer
 	session *client.Session
 	bytes   int64
 	err     error
 }
 
 // visit requests the paths, subscribes, and fetches the board. It decompresses nothing: that is work for the visitor's own machine.
-func (v *visitor) visit(ctx context.Context, url string, paths []string) (err error) {
+func (v *visitor) visit(ctx context.Context, url string, paths []string) error {
 	ctx, cancel := context.WithTimeout(ctx, visitTimeout)
 	defer cancel()
-	browser := &http.Transport{}
+	browser := &http.Transport{DialContext: v.dialer.dial}
 	defer browser.CloseIdleConnections()
 	get := func(path string) error {
-		n, err := download(ctx, browser, url+path, "gzip", io.Discard)
-		v.bytes += n
-		return err
+		return v.dialer.do(ctx, func() error {
+			n, err := download(ctx, browser, url+path, "gzip", io.Discard)
+			v.bytes += n
+			return err
+		})
 	}
 	for _, path := range paths {
 		if err := get(path); err != nil {
 			return err
 		}
 	}
-	if v.session, err = client.Dial(ctx, url, client.Options{Whole: true}); err != nil {
+	err := v.dialer.do(ctx, func() (err error) {
+		v.session, err = client.Dial(ctx, url, client.Options{Whole: true, Dial: v.dialer.dial})
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	if err := v.session.Live(ctx); err != nil {
