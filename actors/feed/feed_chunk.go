@@ -26,30 +26,62 @@ type chunkCopy struct {
 	isDirty             bool
 }
 
+// sectionTilesMax is the most tiles in a run or patch. At two bytes a tile, more would be larger than an image.
+const sectionTilesMax = board.ChunkTiles / 2 / 2
+
 // apply applies the waiting changes, and returns them as a section of a frame. It estimates which form is smallest: every placement, the last
 // colour of each changed tile, or the whole image.
 func (c *chunkCopy) apply() wire.Section {
 	if c.replacement != nil {
-		c.tiles = *c.replacement
-		c.hash = c.tiles.Hash(c.id)
-		c.sequence, c.recent = c.replacementSequence, c.recent[:0]
-		c.replacement, c.image = nil, nil
-		c.applyTiles(c.waiting)
-		c.waiting = c.waiting[:0]
-		return c.imageSection()
+		return c.applyReplacement()
 	}
 	tiles := slices.Clone(c.waiting) // subscribers encode it later, for sessions that follow a part of the board
 	c.waiting = c.waiting[:0]
 	c.applyTiles(tiles)
 	section := wire.Section{Chunk: c.id, Kind: wire.SectionRun, Tiles: tiles, Width: widthOf(tiles)}
-	const patchOverheadTiles, bytesPerTile, imageBytes = 2, 2, board.ChunkTiles / 2
+	const patchOverheadTiles = 2
 	if last := lastColours(tiles); len(last)+patchOverheadTiles < len(tiles) {
 		section.Kind, section.Tiles, section.Advance = wire.SectionPatch, last, uint64(len(tiles))
 	}
-	if len(section.Tiles)*bytesPerTile > imageBytes {
+	if len(section.Tiles) > sectionTilesMax {
 		return c.imageSection()
 	}
 	return section
+}
+
+// applyReplacement applies the replacement and the placements after it. It returns a patch if it can, because a node
+// that has missed a few seconds replaces hundreds of chunks at once. Their images would fill every session's socket.
+func (c *chunkCopy) applyReplacement() wire.Section {
+	oldTiles, oldSequence := c.tiles, c.sequence
+	c.tiles = *c.replacement
+	c.hash = c.tiles.Hash(c.id)
+	c.sequence, c.recent = c.replacementSequence, c.recent[:0]
+	c.replacement, c.image = nil, nil
+	c.applyTiles(c.waiting)
+	c.waiting = c.waiting[:0]
+
+	advance := c.sequence - oldSequence
+	if advance > sectionTilesMax {
+		return c.imageSection()
+	}
+	changed := changedTiles(&oldTiles, &c.tiles)
+	// A client may hold any sequence in between, from another node. So the patch must not lack a tile that has changed
+	// and changed back. That takes two placements more than there are changed tiles.
+	surplus := int(advance) - len(changed)
+	if len(changed) == 0 || surplus < 0 || surplus >= 2 {
+		return c.imageSection()
+	}
+	return wire.Section{Chunk: c.id, Kind: wire.SectionPatch, Tiles: changed, Width: widthOf(changed), Advance: advance}
+}
+
+// changedTiles returns the tiles of after that differ from before.
+func changedTiles(before, after *board.Tiles) (changed []wire.Tile) {
+	for i, colour := range after {
+		if colour != before[i] {
+			changed = append(changed, wire.Tile{Index: uint16(i), Colour: colour})
+		}
+	}
+	return changed
 }
 
 func (c *chunkCopy) applyTiles(tiles []wire.Tile) {

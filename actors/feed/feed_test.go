@@ -31,8 +31,10 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	f.image(chunk0, 4, tile(5, 1), tile(9, 1), tile(6, 1), tile(7, 1))
 	f.publish(chunk0, 5, tile(5, 15))
 	sections = f.tick()
-	if len(sections) != 1 || sections[0].Kind != wire.SectionSet || sections[0].Sequence != 5 {
-		t.Fatalf("got %+v, want one image at sequence 5", sections)
+	want := wire.Section{Kind: wire.SectionPatch, Width: board.Width4, Advance: 2}
+	want.Tiles = []wire.Tile{tile(5, 15), tile(7, 1)}
+	if len(sections) != 1 || !sameSection(sections[0], want) {
+		t.Fatalf("got %+v, want %+v", sections, want)
 	}
 	f.nowMs += imagesRetryMs
 	coretest.None[RequestImages](t, f.send(Tick{}))
