@@ -91,7 +91,12 @@ func (r *crowdRun) restartOwner(ctx context.Context) error {
 		return err
 	}
 	r.total("ownerReadySeconds", "seconds until the restarted owner is ready", r.server.node.ReadyAfter.Seconds())
-	r.report.AddChecks(measure.Zero("sessions lost when the owner restarts", after.Closed-before.Closed+run.lost, ""))
+	closed, who := after.Closed-before.Closed, ""
+	if closed+run.lost > 0 {
+		who = fmt.Sprintf("connections that ended: %d of the crowd, %d of listeners, %d of users",
+			closed, run.listeners.Losses, run.lost-int(run.listeners.Losses))
+	}
+	r.report.AddChecks(measure.Zero("sessions lost when the owner restarts", closed+run.lost, who))
 	return nil
 }
 
