@@ -66,7 +66,8 @@ func inHistory(ctx context.Context, api *client.API, p ledger.Placement) (bool, 
 		if err != nil {
 			return false, err
 		}
-		if i := slices.IndexFunc(page.Items, func(item board.HistoryItem) bool { return item.Sequence <= p.Sequence }); i >= 0 {
+		i := slices.IndexFunc(page.Items, func(item board.HistoryItem) bool { return item.Sequence <= p.Sequence })
+		if i >= 0 {
 			return page.Items[i].Sequence == p.Sequence && page.Items[i].Colour == p.Colour, nil
 		}
 		if page.Next == "" {

@@ -33,7 +33,7 @@ type Rush struct {
 type RushResult struct {
 	Waits      measure.Summary // from the planned start of a visit to the last byte of the board
 	Bytes      int64           // of all response bodies, compressed
-	Resends    int // requests that a visitor was too slow to send on its first connection
+	Resends    int             // requests that a visitor was too slow to send on its first connection
 	Failed     int
 	FirstError string
 }
