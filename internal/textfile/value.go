@@ -1,0 +1,27 @@
+package textfile
+
+import (
+	"strings"
+	"unicode"
+)
+
+// quotes are the pairs that shells, editors and chat programs leave around a value.
+var quotes = [][2]string{{`"`, `"`}, {"'", "'"}, {"“", "”"}, {"„", "“"}, {"‘", "’"}}
+
+// TrimValue returns a typed or pasted value without what TrimBlank removes, and without a pair of quotes around it.
+func TrimValue(value string) string {
+	value = TrimBlank(value)
+	for _, pair := range quotes {
+		inner, opened := strings.CutPrefix(value, pair[0])
+		inner, closed := strings.CutSuffix(inner, pair[1])
+		if opened && closed {
+			return TrimBlank(inner)
+		}
+	}
+	return value
+}
+
+// TrimBlank removes the spaces, line ends, byte order marks and zero-width spaces around a text.
+func TrimBlank(text string) string {
+	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
+}
