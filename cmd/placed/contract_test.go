@@ -65,8 +65,8 @@ func secretVariables(t *testing.T) []string {
 // bucketVariables finds the variables that configure a bucket by scanning the source file that reads them.
 func bucketVariables(t *testing.T) (names []string) {
 	t.Helper()
-	text := readText(t, "../../store/backup/bucket/s3.go")
-	for _, match := range regexp.MustCompile(`Getenv\("(\w+)"\)`).FindAllStringSubmatch(text, -1) {
+	text := readText(t, "../../store/backup/bucket/s3_service.go")
+	for _, match := range regexp.MustCompile(`variable\("(\w+)"\)`).FindAllStringSubmatch(text, -1) {
 		names = append(names, match[1])
 	}
 	return names

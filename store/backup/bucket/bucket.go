@@ -16,18 +16,8 @@ import (
 type Object struct {
 	Name string
 	Size int64  // in bytes, before encryption
-	Tag  string // changes when the object is written again, like an ETag
+	Tag  string // changes when the object gets other content, like an ETag; empty if the service lists none
 }
-
-// Only fs.ErrNotExist and ErrDamaged say something about an object. After any other error, the object may be whole.
-var (
-	// ErrDamaged means that an object has arrived, but cannot be decrypted.
-	ErrDamaged = errors.New("it is damaged")
-	// ErrMisconfigured means that trying again cannot help, for example because the keys or the passphrase are wrong.
-	ErrMisconfigured = errors.New("the backup is not set up correctly")
-	// ErrOtherDisk means that a disk was mounted or unmounted at the folder. Only the first Put after that fails with it.
-	ErrOtherDisk = errors.New("a disk was mounted or unmounted there")
-)
 
 // Bucket is a set of objects. A name is a relative path with slashes, and must not be the folder of another name.
 // The top-level names ".partial" and "encryption" are reserved. All methods are safe for concurrent use.
@@ -35,9 +25,10 @@ type Bucket interface {
 	// Put stores the first size bytes of r, and replaces an object of the same name. The object appears whole, or not at all.
 	// It returns the object's Tag.
 	Put(ctx context.Context, name string, r io.Reader, size int64) (tag string, _ error)
-	// Get opens an object. The error is fs.ErrNotExist if there is none.
+	// Get opens an object. The error is fs.ErrNotExist if there is none. Reading fails once ctx has ended.
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 	// List returns all objects whose names begin with prefix, sorted by name.
+	// With an empty prefix it makes one listing, and stores a lost encryption key again.
 	List(ctx context.Context, prefix string) ([]Object, error)
 	// Delete removes an object. A missing object is no error.
 	Delete(ctx context.Context, name string) error
@@ -45,29 +36,34 @@ type Bucket interface {
 	String() string
 }
 
-// Open opens a folder or s3://BUCKET/PREFIX. It sends no request and creates nothing.
-// For S3 it reads the usual AWS variables. AWS_ENDPOINT_URL has no default, so keys go only to the service that it names.
+// Open opens a folder or s3://BUCKET/PREFIX. It sends no request, and does not touch the folder.
+// For S3 it reads the usual AWS variables. AWS_ENDPOINT_URL has no default, so keys go only where it says.
 //
-// With a passphrase, objects are encrypted. If the passphrase does not fit the location, every call fails with
-// ErrWrongPassphrase, ErrNeedsPassphrase or ErrNotEncrypted.
-func Open(location, passphrase string) (Bucket, error) {
-	var plain Bucket
-	var err error
-	switch {
-	case strings.HasPrefix(location, "s3://"):
-		plain, err = openS3(location, stallTimeout)
-	case location == "" || looksRemote.MatchString(location):
-		// The location is not quoted, because a URL may contain a password.
-		err = errors.New("the location of a backup must be a folder or s3://BUCKET/PREFIX. " +
-			"The address of an S3 service belongs in AWS_ENDPOINT_URL")
-	default:
-		location, err = filepath.Abs(location)
-		plain = &folder{root: location}
+// With a passphrase, objects are encrypted. Its other spellings also open a key, but never encrypt a new one.
+// If the passphrase does not fit the location, every call fails with ErrWrongPassphrase, ErrNeedsPassphrase or
+// ErrNotEncrypted.
+func Open(location, passphrase string, spellings ...string) (Bucket, error) {
+	plain, err := openPlain(location)
+	if err != nil {
+		return nil, misconfigured(err)
 	}
+	return &encrypted{Bucket: plain, keys: newKeyring(plain, passphrase, spellings)}, nil
+}
+
+func openPlain(location string) (Bucket, error) {
+	if strings.HasPrefix(location, "s3://") {
+		return openS3(location, newTransport(stallTimeout))
+	}
+	if location == "" || looksRemote.MatchString(location) {
+		// The location is not quoted, because a URL may contain a password.
+		return nil, errors.New("the location of a backup must be a folder or s3://BUCKET/PREFIX. " +
+			"The address of an S3 service belongs in AWS_ENDPOINT_URL")
+	}
+	root, err := filepath.Abs(location)
 	if err != nil {
 		return nil, err
 	}
-	return &encrypted{Bucket: plain, passphrase: passphrase, workFactor: workFactor}, nil
+	return &folder{root: root, calls: newWatchdog(root)}, nil
 }
 
 // looksRemote matches URLs, mistyped ones such as s3:/name, and user@host:path. As folders, they would keep the backup on this machine.

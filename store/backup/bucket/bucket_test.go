@@ -25,11 +25,11 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func open(t *testing.T, location, passphrase string) Bucket {
+func open(t *testing.T, location, passphrase string, spellings ...string) Bucket {
 	t.Helper()
-	b, err := Open(location, passphrase)
+	b, err := Open(location, passphrase, spellings...)
 	must(t, err)
-	b.(*encrypted).workFactor = 1 // scrypt is slow on purpose
+	b.(*encrypted).keys.workFactor = 1 // scrypt is slow on purpose
 	return b
 }
 
@@ -63,6 +63,38 @@ func wantList(t *testing.T, b Bucket, prefix string, want ...Object) {
 	}
 }
 
+// putAndCompareTags stores an object, and checks that List gives the same tag as Put.
+func putAndCompareTags(t *testing.T, b Bucket, name, content string) string {
+	t.Helper()
+	tag, err := b.Put(t.Context(), name, strings.NewReader(content), int64(len(content)))
+	must(t, err)
+	listed, err := b.List(t.Context(), name)
+	if err != nil || tag == "" || !slices.Contains(listed, Object{name, int64(len(content)), tag}) {
+		t.Errorf("Put gave %s the tag %q, but List = %v, %v", name, tag, listed, err)
+	}
+	return tag
+}
+
+// wantKind checks that an error matches kind and no other error on which callers act. kind may be nil.
+func wantKind(t *testing.T, err, kind error, part string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) {
+		t.Errorf("got the error %v, want one with %q", err, part)
+	}
+	for _, other := range []error{fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF, ErrDamaged, ErrMisconfigured, ErrOtherDisk} {
+		if errors.Is(err, other) != (other == kind) {
+			t.Errorf("errors.Is(%q, %q) = %t", err, other, other != kind)
+		}
+	}
+}
+
+// callAll returns the error of each method.
+func callAll(t *testing.T, b Bucket) []error {
+	_, getErr := get(t, b, "object")
+	_, listErr := b.List(t.Context(), "")
+	return []error{getErr, listErr, put(t, b, "object", "bad"), b.Delete(t.Context(), "object")}
+}
+
 // conform checks the promises of Bucket on an empty one.
 func conform(t *testing.T, b Bucket) {
 	wantList(t, b, "")
@@ -70,8 +102,10 @@ func conform(t *testing.T, b Bucket) {
 	for _, object := range slices.Backward(objects) {
 		content := make([]byte, object.Size)
 		rand.Read(content)
-		must(t, put(t, b, object.Name, "replaced"))
-		must(t, put(t, b, object.Name, string(content)))
+		replaced := putAndCompareTags(t, b, object.Name, "?")
+		if tag := putAndCompareTags(t, b, object.Name, string(content)); tag == replaced && string(content) != "?" {
+			t.Errorf("%s has the tag %q before and after it was replaced", object.Name, tag)
+		}
 		for _, size := range []int64{100, 3 * bufferBytes} {
 			if _, err := b.Put(t.Context(), object.Name, bytes.NewReader(make([]byte, size-1)), size); err == nil {
 				t.Errorf("Put of %d bytes succeeded with one byte missing", size)
@@ -138,10 +172,8 @@ func TestPassphraseMustFit(t *testing.T) {
 	for want, b := range map[error]Bucket{
 		ErrWrongPassphrase: open(t, sealed, "wrong"), ErrNeedsPassphrase: open(t, sealed, ""), ErrNotEncrypted: open(t, plain, "needless"),
 	} {
-		_, getErr := get(t, b, "object")
-		_, listErr := b.List(t.Context(), "")
-		for i, err := range []error{getErr, listErr, put(t, b, "object", "bad"), b.Delete(t.Context(), "object")} {
-			if !errors.Is(err, want) {
+		for i, err := range callAll(t, b) {
+			if !errors.Is(err, want) || !errors.Is(err, ErrMisconfigured) {
 				t.Errorf("call %d: got %v, want %v", i, err, want)
 			}
 		}

@@ -1,6 +1,7 @@
 package bucket
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -8,25 +9,24 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
-	"time"
 )
 
-const (
-	// partialDir has the files that are still being written.
-	partialDir = ".partial"
-	// abandonedAfter is how long a partial file must be unchanged before it is removed. Another server may be writing a younger one.
-	abandonedAfter = 10 * time.Minute
-)
+// readBytes is how much of a file is read at a time.
+const readBytes = 64 << 10
 
 // folder is a Bucket with one file for each object. Only the owner can read what it creates.
 type folder struct {
-	root string     // absolute; the first Put creates it
-	dirs sync.Mutex // keeps Delete from removing an empty folder that Put is about to fill
+	root  string     // absolute; the first Put creates it
+	calls *watchdog  // runs everything that touches the disk
+	dirs  sync.Mutex // keeps Delete from removing an empty folder that Put is about to fill
+
+	written atomic.Pointer[landmark] // where the last Put went, or else what the first List saw
+	listed  atomic.Pointer[landmark] // what the last List saw
 }
 
 // String implements Bucket.
@@ -46,88 +46,78 @@ func (f *folder) Put(ctx context.Context, name string, r io.Reader, size int64) 
 	if err != nil {
 		return "", err
 	}
-	file, err := f.createPartial()
-	if err != nil {
-		return "", f.explain(err)
-	}
-	if _, err = io.Copy(file, &sizedReader{ctx, r, size}); err == nil {
-		err = file.Sync()
-	}
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = f.publish(file.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(file.Name()) // a later Put tries again
-		return "", f.explain(err)
-	}
-	info, err := os.Stat(path)
-	if err != nil {
-		return "", f.explain(err)
-	}
-	return tagOf(info), nil
-}
-
-func tagOf(info fs.FileInfo) string {
-	return fmt.Sprintf("%d-%d", info.Size(), info.ModTime().UnixNano())
-}
-
-// createPartial creates a temporary file, and removes those that a killed process has left behind.
-func (f *folder) createPartial() (*os.File, error) {
-	dir := filepath.Join(f.root, partialDir)
-	if err := makeDir(dir); err != nil {
-		return nil, err
-	}
-	file, err := os.CreateTemp(dir, "")
-	if err != nil {
-		return nil, err
-	}
-	fresh, err := file.Stat() // its time is that of the disk, whose clock may differ on a file server
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	entries, _ := os.ReadDir(dir) // leftovers only waste space, so they must not stop a backup
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && fresh.ModTime().Sub(info.ModTime()) > abandonedAfter {
-			_ = os.Remove(filepath.Join(dir, entry.Name()))
-		}
-	}
-	return file, nil
-}
-
-// publish gives a complete file its name.
-func (f *folder) publish(partial, path string) error {
-	f.dirs.Lock()
-	defer f.dirs.Unlock()
-	if err := makeDir(filepath.Dir(path)); err != nil {
-		return err
-	}
-	if err := os.Rename(partial, path); err != nil {
-		return err
-	}
-	return syncDir(filepath.Dir(path))
+	lent := &lentReader{source: r}
+	defer lent.takeBack()
+	return watch(ctx, f.calls, func(ctx context.Context, progress func()) (string, error) {
+		tag, err := f.write(ctx, path, &sizedReader{ctx, lent, size}, progress)
+		return tag, f.explain(err)
+	})
 }
 
 // Get implements Bucket.
-func (f *folder) Get(_ context.Context, name string) (io.ReadCloser, error) {
+func (f *folder) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 	path, err := f.path(name)
 	if err != nil {
 		return nil, err
 	}
-	file, err := os.Open(path)
+	body, err := f.calls.stream(ctx, func(w io.Writer) error { return f.read(path, w) })
 	if err != nil {
-		return nil, f.explain(err)
+		return nil, err
 	}
-	return file, nil
+	buffered := bufio.NewReaderSize(body, readBytes)
+	if _, err := buffered.Peek(1); err != nil && err != io.EOF {
+		body.Close()
+		return nil, err
+	}
+	return struct {
+		io.Reader
+		io.Closer
+	}{buffered, body}, nil
+}
+
+// read copies a file to w.
+func (f *folder) read(path string, w io.Writer) error {
+	file, err := os.Open(path)
+	switch {
+	case err == nil:
+	case !errors.Is(err, fs.ErrNotExist):
+		return f.explain(err)
+	case f.listed.Load().moved():
+		return fmt.Errorf("%s is gone, or is another folder now. Check that its disk is mounted", f)
+	default:
+		return fmt.Errorf("folder %s: %w", f, err)
+	}
+	defer file.Close()
+	_, err = io.Copy(w, file)
+	return f.explain(err)
 }
 
 // List implements Bucket.
-func (f *folder) List(_ context.Context, prefix string) ([]Object, error) {
+func (f *folder) List(ctx context.Context, prefix string) ([]Object, error) {
+	return watch(ctx, f.calls, func(ctx context.Context, progress func()) ([]Object, error) {
+		seen := findLandmark(f.root)
+		objects, err := f.walk(ctx, prefix, progress)
+		if err != nil {
+			return nil, f.explain(err)
+		}
+		f.listed.Store(seen)
+		f.written.CompareAndSwap(nil, seen)
+		slices.SortFunc(objects, byName)
+		return objects, nil
+	})
+}
+
+// walk returns the objects whose names begin with prefix.
+func (f *folder) walk(ctx context.Context, prefix string, progress func()) ([]Object, error) {
 	var objects []Object
 	err := fs.WalkDir(os.DirFS(f.root), ".", func(name string, entry fs.DirEntry, err error) error {
+		progress()
 		if failed, ok := errors.AsType[*fs.PathError](err); ok {
 			failed.Path = filepath.Join(f.root, name) // DirFS names it relative to the root
 		}
 		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
 		case err != nil || name == ".":
 		case entry.IsDir():
 			// The root of a disk has lost+found, which only the superuser can read.
@@ -137,7 +127,8 @@ func (f *folder) List(_ context.Context, prefix string) ([]Object, error) {
 			}
 		case strings.HasPrefix(name, prefix):
 			var info fs.FileInfo
-			if info, err = entry.Info(); err == nil {
+			info, err = entry.Info()
+			if err == nil {
 				objects = append(objects, Object{name, info.Size(), tagOf(info)})
 			}
 		}
@@ -146,69 +137,42 @@ func (f *folder) List(_ context.Context, prefix string) ([]Object, error) {
 		}
 		return err
 	})
-	slices.SortFunc(objects, byName)
-	return objects, f.explain(err)
+	return objects, err
+}
+
+func tagOf(info fs.FileInfo) string {
+	return fmt.Sprintf("%d-%d", info.Size(), info.ModTime().UnixNano())
 }
 
 func byName(a, b Object) int { return strings.Compare(a.Name, b.Name) }
 
-// Delete implements Bucket. It syncs, so that a power cut cannot reorder deletions, and removes folders that become empty.
-func (f *folder) Delete(_ context.Context, name string) error {
+// Delete implements Bucket.
+func (f *folder) Delete(ctx context.Context, name string) error {
 	path, err := f.path(name)
 	if err != nil {
 		return err
 	}
-	f.dirs.Lock()
-	defer f.dirs.Unlock()
-	if err := os.Remove(path); errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
-		return f.explain(err)
-	}
-	dir := filepath.Dir(path)
-	for dir != f.root && syscall.Rmdir(dir) == nil {
-		dir = filepath.Dir(dir)
-	}
-	return f.explain(syncDir(dir))
+	_, err = watch(ctx, f.calls, func(ctx context.Context, _ func()) (struct{}, error) {
+		return struct{}{}, f.explain(f.remove(ctx, path))
+	})
+	return err
 }
 
 // explain adds the cause and the remedy to the errors that an operator can fix. Callers explain missing permissions.
 func (f *folder) explain(err error) error {
 	switch {
-	case err == nil:
-		return nil
+	case err == nil, errors.Is(err, ErrOtherDisk):
+		return err
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return fmt.Errorf("the disk of %s is full. Free some space, or choose a larger disk (%w)", f, err)
 	case errors.Is(err, syscall.EROFS):
-		return fmt.Errorf("%s is read-only. Mount it for writing; under systemd, add it to ReadWritePaths (%w)", f, err)
+		return misconfigured(fmt.Errorf(
+			"%s is read-only. Mount it for writing; under systemd, add it to ReadWritePaths (%w)", f, err))
 	case errors.Is(err, syscall.ENOTDIR):
-		return fmt.Errorf("%s is not a folder. Name a folder, or s3://BUCKET/PREFIX (%w)", f, err)
+		return misconfigured(fmt.Errorf(
+			"%s is not a folder. Name a folder, or s3://BUCKET/PREFIX (%w)", f, notDamage(err)))
+	case errors.Is(err, fs.ErrPermission):
+		return misconfigured(fmt.Errorf("folder %s: %w", f, err))
 	}
-	return fmt.Errorf("folder %s: %w", f, err)
-}
-
-// makeDir is like os.MkdirAll, but the new folders survive a power cut.
-func makeDir(dir string) error {
-	parent := filepath.Dir(dir)
-	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) || parent == dir {
-		return err
-	}
-	if err := makeDir(parent); err != nil {
-		return err
-	}
-	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return syncDir(parent)
-}
-
-func syncDir(path string) error {
-	if runtime.GOOS == "windows" { // cannot sync a folder
-		return nil
-	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return fmt.Errorf("folder %s: %w", f, notDamage(err))
 }

@@ -1,10 +1,9 @@
 package bucket
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -32,45 +31,84 @@ func standIn(t *testing.T, stall time.Duration, handler http.HandlerFunc) (*s3, 
 		minio.DefaultRetryUnit = pause
 	})
 	useService(t, server.URL)
-	b, err := openS3("s3://backups/board", stall)
+	b, err := openS3("s3://backups/board", newTransport(stall))
 	must(t, err)
 	return b, server
 }
 
+// wantError checks for a failure that waiting may mend.
 func wantError(t *testing.T, err error, part string) {
 	t.Helper()
-	// Callers take fs.ErrNotExist for a missing object.
-	if err == nil || !strings.Contains(err.Error(), part) || errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("got the error %v, want one with %q", err, part)
-	}
+	wantKind(t, err, nil, part)
 }
 
+// A restore waits after some refusals, and stops after others. Neither kind may pass for damage.
 func TestRefusalsNameTheirCause(t *testing.T) {
+	const downloadCap = "Cannot download file, download bandwidth or transaction (Class B) cap exceeded."
 	for _, c := range []struct {
 		status              int
 		code, message, want string
+		kind                error
 	}{
-		{404, "NoSuchBucket", "", "bucket does not exist"},
-		{403, "InvalidAccessKeyId", "", "access keys are wrong"},
-		{401, "Unauthorized", "", "access keys are wrong"},
-		{400, "ExpiredToken", "", "AWS_SESSION_TOKEN"},
-		{403, "AccessDenied", "", "access is denied"},
-		{403, "AccessDenied", "Cannot upload files, storage cap exceeded.", "bucket is full"},
-		{507, "XMinioStorageFull", "", "bucket is full"},
-		{403, "RequestTimeTooSkewed", "", "clock is wrong"},
-		{400, "AuthorizationHeaderMalformed", "", "AWS_REGION and AWS_ENDPOINT_URL for eu-west-3"},
-		{301, "PermanentRedirect", "", "region is wrong"},
-		{503, "SlowDown", "", "overloaded"},
+		{404, "NoSuchBucket", "", "bucket does not exist", ErrMisconfigured},
+		{403, "InvalidAccessKeyId", "", "access keys are wrong", ErrMisconfigured},
+		{401, "Unauthorized", "", "access keys are wrong", ErrMisconfigured},
+		{400, "ExpiredToken", "", "AWS_SESSION_TOKEN", ErrMisconfigured},
+		{403, "RequestTimeTooSkewed", "", "clock is wrong", ErrMisconfigured},
+		{400, "AuthorizationHeaderMalformed", "", "AWS_REGION and AWS_ENDPOINT_URL for eu-west-3", ErrMisconfigured},
+		{301, "PermanentRedirect", "", "region is wrong", ErrMisconfigured},
+		{403, "AccessDenied", "", "access is denied", nil},
+		{403, "AccessDenied", "Cannot upload files, storage cap exceeded.", "bucket is full", nil},
+		{403, "AccessDenied", downloadCap, "cap on downloads", nil},
+		{507, "XMinioStorageFull", "", "bucket is full", nil},
+		{503, "SlowDown", "", "asks for fewer requests", nil},
+		{500, "InternalError", "", "service is failing", nil},
+		{400, "BadDigest", "The Content-MD5 you specified did not match", "did not arrive whole", nil},
+		{409, "ObjectLockedByBucketPolicy", "", "lock forbids", nil},
+		{403, "AccessDenied", "Access Denied because object protected by object lock.", "lock forbids", nil},
 	} {
 		b, _ := standIn(t, stallTimeout, func(w http.ResponseWriter, _ *http.Request) {
-			w.WriteHeader(c.status)
-			fmt.Fprintf(w, "<Error><Code>%s</Code><Message>%s</Message><Region>eu-west-3</Region></Error>", c.code, c.message)
+			refuse(w, c.status, c.code, c.message)
 		})
-		_, getErr := get(t, b, "object")
-		_, listErr := b.List(t.Context(), "")
-		for _, err := range []error{getErr, listErr, put(t, b, "object", "x"), b.Delete(t.Context(), "object")} {
-			wantError(t, err, c.want)
+		for _, err := range callAll(t, b) {
+			wantKind(t, err, c.kind, c.want)
 		}
+	}
+}
+
+func refuse(w http.ResponseWriter, status int, code, message string) {
+	w.WriteHeader(status)
+	fmt.Fprintf(w, "<Error><Code>%s</Code><Message>%s</Message><Region>eu-west-3</Region></Error>", code, message)
+}
+
+// A proxy answers 404 while the service behind it restarts. The objects are whole.
+func TestOnlyS3SaysThatAnObjectIsMissing(t *testing.T) {
+	b, _ := standIn(t, stallTimeout, http.NotFound)
+	for _, err := range callAll(t, b) {
+		wantError(t, err, "does not come from an S3 service")
+	}
+}
+
+func TestCutAnswersAreNoDamage(t *testing.T) {
+	b, _ := standIn(t, stallTimeout, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Last-Modified", time.Now().UTC().Format(http.TimeFormat))
+		w.Header().Set("Content-Length", "100")
+		io.WriteString(w, "<ListBucketResult>")
+	})
+	for _, err := range callAll(t, b)[:2] {
+		wantError(t, err, "broke")
+	}
+}
+
+func TestWrongCertificateOrScheme(t *testing.T) {
+	_, plain := standIn(t, stallTimeout, nil)
+	secure := httptest.NewUnstartedServer(nil)
+	secure.Config.ErrorLog = log.New(io.Discard, "", 0)
+	secure.StartTLS()
+	defer secure.Close()
+	for server, want := range map[*httptest.Server]string{secure: "is not trusted", plain: "does not speak TLS"} {
+		useService(t, "https://"+server.Listener.Addr().String())
+		wantKind(t, put(t, open(t, "s3://backups", ""), "object", "x"), ErrMisconfigured, want)
 	}
 }
 
@@ -88,7 +126,7 @@ func TestStalledOrStoppedService(t *testing.T) {
 	wantError(t, err, "does not answer in time")
 	wantError(t, put(t, b, "object", "x"), "does not answer in time")
 	server.Close()
-	b, err = openS3("s3://backups", stallTimeout)
+	b, err = openS3("s3://backups", newTransport(stallTimeout))
 	must(t, err)
 	wantError(t, put(t, b, "object", "x"), "the connection to "+server.Listener.Addr().String()+" failed")
 }
@@ -101,7 +139,7 @@ func TestUploadIsOneRequest(t *testing.T) {
 		requests <- r
 	})
 	t.Setenv("AWS_REGION", "auto")
-	b, err := openS3("s3://backups/board/", stallTimeout)
+	b, err := openS3("s3://backups/board/", newTransport(stallTimeout))
 	must(t, err)
 	must(t, put(t, b, "large", strings.Repeat("x", 17<<20)))
 	r := <-requests
@@ -111,7 +149,7 @@ func TestUploadIsOneRequest(t *testing.T) {
 	}
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "")
 	_, err = Open("s3://backups", "")
-	wantError(t, err, "access keys are missing")
+	wantKind(t, err, ErrMisconfigured, "access keys are missing")
 }
 
 func TestBadLocations(t *testing.T) {
@@ -121,13 +159,14 @@ func TestBadLocations(t *testing.T) {
 		"s3://backups//board", "s3://backups/../board", "s3://backups/board?region=x", "s3://id:hidden@backups", "https://id:hidden@host/backups",
 	} {
 		_, err := Open(location, "")
-		if wantError(t, err, "s3://BUCKET/PREFIX"); strings.Contains(fmt.Sprint(err), "hidden") {
+		wantKind(t, err, ErrMisconfigured, "s3://BUCKET/PREFIX")
+		if strings.Contains(fmt.Sprint(err), "hidden") {
 			t.Errorf("the error shows a secret: %v", err)
 		}
 	}
-	for _, endpoint := range []string{"", "127.0.0.1:1", "ftp://127.0.0.1:1", "http://127.0.0.1:1/backups"} {
+	for _, endpoint := range []string{"", "127.0.0.1:1", "ftp://127.0.0.1:1", "http://127.0.0.1:1/?bucket=backups"} {
 		t.Setenv("AWS_ENDPOINT_URL", endpoint)
 		_, err := Open("s3://backups", "")
-		wantError(t, err, "Set AWS_ENDPOINT_URL")
+		wantKind(t, err, ErrMisconfigured, "Set AWS_ENDPOINT_URL")
 	}
 }

@@ -26,7 +26,7 @@ func TestSeaweedFSConforms(t *testing.T) {
 	var uploads errgroup.Group
 	uploads.SetLimit(8)
 	for i := range 1001 {
-		object := Object{fmt.Sprintf("%04d", i), 1}
+		object := Object{Name: fmt.Sprintf("%04d", i), Size: 1}
 		objects = append(objects, object)
 		uploads.Go(func() error { return put(t, neighbour, object.Name, "x") })
 	}
@@ -40,7 +40,17 @@ func TestSeaweedFSConforms(t *testing.T) {
 	if _, err := neighbour.List(canceled, ""); !errors.Is(err, context.Canceled) {
 		t.Errorf("canceled List: %v", err)
 	}
-	wantError(t, put(t, open(t, "s3://missing", ""), "object", "x"), "bucket does not exist")
+	if KeepsVersions(t.Context(), neighbour) {
+		t.Error("a bucket without versioning gets the warning")
+	}
+	plain := neighbour.(*encrypted).Bucket.(*s3)
+	must(t, plain.service.client().EnableVersioning(t.Context(), plain.bucket))
+	putAndCompareTags(t, neighbour, "versioned", "x")
+	if !KeepsVersions(t.Context(), neighbour) {
+		t.Error("a bucket with versioning gets no warning")
+	}
+
+	wantKind(t, put(t, open(t, "s3://missing", ""), "object", "x"), ErrMisconfigured, "bucket does not exist")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
-	wantError(t, put(t, open(t, tests3.Location, ""), "object", "x"), "access keys are wrong")
+	wantKind(t, put(t, open(t, tests3.Location, ""), "object", "x"), ErrMisconfigured, "access keys are wrong")
 }
