@@ -30,17 +30,19 @@ func (s *Store) hasSpaceForCheckpoint() bool {
 	return !known || err == nil && free >= claims+uint64(s.config.MinFreeBytes+memTables*s.config.MemTableBytes)
 }
 
-// listFiles returns the files of a closed store.
-func listFiles(f vfs.FS, dir string) (files []store.BackupFile, _ error) {
+// listFiles returns the files of a closed store: those in its directory, and those at other paths.
+func listFiles(f vfs.FS, dir string, paths ...string) (files []store.BackupFile, _ error) {
 	names, err := f.List(dir)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		if name == "LOCK" {
-			continue
+		if name != "LOCK" {
+			paths = append(paths, f.PathJoin(dir, name))
 		}
-		path := f.PathJoin(dir, name)
+	}
+	for _, path := range paths {
+		name := f.PathBase(path)
 		info, err := f.Stat(path)
 		if err != nil {
 			return nil, err

@@ -14,7 +14,7 @@ import (
 )
 
 // checkpointSuffix is appended to the store's directory to name that of a checkpoint. On the same disk, tables can be
-// hard-linked instead of copied.
+// hard-linked instead of copied. Where that fails, the guard pins them.
 const checkpointSuffix = ".checkpoint"
 
 // FilesForBackup implements store.BackupSource. The copy includes every commit acknowledged before the call. Commits continue
@@ -47,14 +47,15 @@ func (s *Store) FilesForBackup(ctx context.Context) (files []store.BackupFile, r
 // filesFromCheckpoint copies the store into the sibling directory with this suffix. It calls prepare just before it copies.
 func (s *Store) filesFromCheckpoint(ctx context.Context, suffix string, prepare func() error) ([]store.BackupFile, func() error, error) {
 	f, private := s.config.FS, s.config.Dir+suffix // the engine would create a world-readable directory
-	dir, remove := f.PathJoin(private, "board"), func() error { return f.RemoveAll(private) }
+	dir := f.PathJoin(private, "board")
+	remove := func() error { return errors.Join(f.RemoveAll(private), s.guard.unpin(dir)) }
 	var files []store.BackupFile
 	err := errors.Join(remove(), f.MkdirAll(private, 0o700))
 	if err == nil {
 		err = s.makeCheckpoint(ctx, dir, prepare)
 	}
 	if err == nil {
-		files, err = listFiles(f, dir)
+		files, err = listFiles(f, dir, s.guard.pinned(dir)...)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("store/pebble: copy for a backup: %w", errors.Join(err, remove()))

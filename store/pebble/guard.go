@@ -36,6 +36,7 @@ type guard struct {
 	current atomic.Pointer[shortage]
 	delayed atomic.Int32  // compactions that wait for free space
 	stopped chan struct{} // closed when the store closes
+	pins    pins          // tables that stay for a backup
 }
 
 // shortage is a temporary lack of a resource. Writes wait for it to end.
