@@ -15,8 +15,9 @@ var unitFiles = []string{"/usr/lib/systemd/system/placed.service", "/etc/systemd
 // serviceCommands work on an existing board, so they look for the service's.
 var serviceCommands = []string{"ctl", "backup", "restore", "test-backup", "export"}
 
-// sharedSetting matches the lines of /etc/placed.env that these commands need too.
-var sharedSetting = regexp.MustCompile(`(?m)^[ \t]*(AWS_\w+|PLACED_(?:ADMIN_TOKEN|SESSION_KEY|STORE|CASSANDRA_\w+|BACKUP_PASSPHRASE\w*))=(.*)$`)
+// sharedSetting matches the variables of /etc/placed.env that these commands need too.
+var sharedSetting = regexp.MustCompile(
+	`^(AWS_\w+|PLACED_(?:ADMIN_TOKEN|SESSION_KEY|STORE|CASSANDRA_\w+|BACKUP_PASSPHRASE\w*))$`)
 
 // UseService points root's commands at the board of the systemd service, unless they have another data directory.
 // It sets the variables for the service's data directory, credentials and secrets, but keeps those that are set.
@@ -30,8 +31,10 @@ func UseService(args []string) (err error) {
 	}
 	variables := map[string]string{"PLACED_DATA_DIR": "/var/lib/placed", "CREDENTIALS_DIRECTORY": "/etc/credstore"}
 	settings, _ := os.ReadFile("/etc/placed.env") // the file is optional
-	for _, line := range sharedSetting.FindAllStringSubmatch(string(settings), -1) {
-		variables[line[1]] = unquote(line[2])
+	for name, value := range parseEnvironmentFile(string(settings)) {
+		if sharedSetting.MatchString(name) {
+			variables[name] = value
+		}
 	}
 	for name, value := range variables {
 		err = errors.Join(err, os.Setenv(name, cmp.Or(os.Getenv(name), value)))
