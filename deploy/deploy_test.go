@@ -223,7 +223,7 @@ func TestContainer(t *testing.T) {
 func TestUnitLoadsCredentials(t *testing.T) {
 	text := help(t)
 	var loaded []string
-	for _, line := range regexp.MustCompile(`(?m)^LoadCredential=placed\.(.*)$`).FindAllStringSubmatch(readFile(t, "systemd/placed.service"), -1) {
+	for _, line := range regexp.MustCompile(`(?m)^LoadCredential=placed\.([^:\n]*)`).FindAllStringSubmatch(readFile(t, "systemd/placed.service"), -1) {
 		if loaded = append(loaded, line[1]); !strings.Contains(text, " --"+line[1]+"=") {
 			t.Errorf("%s: placed serve has no such flag", line[0])
 		}

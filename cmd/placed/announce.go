@@ -63,7 +63,7 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	fmt.Fprintf(s.Out, "  memory     %s\n", c.describeMemoryLimit())
 	if c.BackupTo != "" && c.BackupTo != noBackup {
-		fmt.Fprintf(s.Out, "  backup     %s, every %v\n", c.BackupTo, c.BackupToEvery)
+		fmt.Fprintf(s.Out, "  backup     %s\n", c.describeBackup())
 	}
 	if settings.Private {
 		fmt.Fprintln(s.Out, "  private    only people who are signed in see the board")

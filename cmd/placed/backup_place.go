@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,6 +21,9 @@ import (
 const (
 	// noBackup is the value of --backup-to for a board that needs no backup, and no warning about that.
 	noBackup = "none"
+	// lookTimeout is how long the node waits for a look at the backup's folder. A share may never answer.
+	// The node then goes on without the answer, and the backup's own calls report the share.
+	lookTimeout = 2 * time.Second
 
 	sameDiskWarning = "the backup is on the same disk as the board, so it does not protect against losing that disk. " +
 		"Set --backup-to to a bucket, or to a folder on another disk"
@@ -35,6 +39,11 @@ type continuousFlags struct {
 
 // openBackupBucket checks the flags of the continuous backup. It sends no request, so a bucket that is down does not stop the start.
 func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
+	location, err := transfer.CleanLocation(c.BackupTo)
+	if err != nil {
+		return nil, fmt.Errorf("--backup-to: %w", err)
+	}
+	c.BackupTo = location
 	switch {
 	case c.BackupTo == "" || c.BackupTo == noBackup:
 		return nil, nil
@@ -47,12 +56,15 @@ func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
 	case c.BackupToEvery < time.Second || c.BackupToEvery > time.Hour:
 		return nil, terminal.Usagef("--backup-to-every %v: use 1s to 1h", c.BackupToEvery)
 	}
+	if err := errors.Join(c.checkMemoryForEncryption(), c.checkPassphraseArrived(storedPassphrase)); err != nil {
+		return nil, err
+	}
 	b, err := c.OpenBucket(c.BackupTo)
 	if err != nil {
 		return nil, fmt.Errorf("--backup-to: %w", err)
 	}
 	place := b.String()
-	if info, err := os.Stat(place); err == nil && !info.IsDir() {
+	if isFile(place) {
 		return nil, terminal.Usagef("--backup-to %s is a file: name a folder", place)
 	}
 	if inside, err := filepath.Rel(c.DataDir, place); err == nil && (inside == "." || strings.HasPrefix(inside, "board")) {
@@ -61,24 +73,75 @@ func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
 	return b, nil
 }
 
+// isFile reports whether something other than a folder is at a path. It returns false after lookTimeout.
+func isFile(path string) bool {
+	answer := make(chan bool, 1)
+	go func() {
+		info, err := os.Stat(path)
+		answer <- err == nil && !info.IsDir()
+	}()
+	select {
+	case found := <-answer:
+		return found
+	case <-time.After(lookTimeout):
+		return false
+	}
+}
+
+// describeBackup tells the operator where the copy goes, and whether it is encrypted.
+func (c *serveCommand) describeBackup() string {
+	encryption := "encrypted"
+	if c.BackupPassphraseFile == "" {
+		encryption = "not encrypted"
+	}
+	return fmt.Sprintf("%s, every %v, %s", c.BackupTo, c.BackupToEvery, encryption)
+}
+
 // placeWatch is what a node has learned about the place of its backup.
 type placeWatch struct {
+	looking  atomic.Bool // a look at the folder has not returned
 	sameDisk atomic.Bool // the folder is on the board's disk
+	versions atomic.Bool // the bucket keeps deleted objects
+}
+
+// look runs call, and waits for it until lookTimeout or the end of ctx. While an earlier call hangs, it does nothing.
+func (w *placeWatch) look(ctx context.Context, call func()) {
+	if w.looking.Swap(true) {
+		return
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer w.looking.Store(false)
+		call()
+	}()
+	select {
+	case <-done:
+	case <-time.After(lookTimeout):
+	case <-ctx.Done():
+	}
 }
 
 // inspectBackupPlace runs after each round of the backup, because a mount can go away.
-func (n *node) inspectBackupPlace(context.Context) {
-	same := datadir.SameDisk(n.backup.bucket.String(), n.DataDir)
-	was := n.backup.place.sameDisk.Swap(same)
-	if same && !was {
-		n.log.Warn(sameDiskWarning, "folder", n.backup.bucket.String())
+func (n *node) inspectBackupPlace(ctx context.Context) {
+	watch, location := &n.backup.place, n.backup.bucket.String()
+	note := func(state *atomic.Bool, found bool, warning string) {
+		was := state.Swap(found)
+		if found && !was {
+			n.log.Warn(warning, "location", location)
+		}
 	}
+	note(&watch.versions, bucket.KeepsVersions(ctx, n.backup.bucket), bucket.VersionsWarning)
+	watch.look(ctx, func() { note(&watch.sameDisk, datadir.SameDisk(location, n.DataDir), sameDiskWarning) })
 }
 
 // backupPlaceWarnings says why the place of the backup is a poor choice.
 func (n *node) backupPlaceWarnings() (warnings []string) {
 	if n.backup.place.sameDisk.Load() {
 		warnings = append(warnings, sameDiskWarning)
+	}
+	if n.backup.place.versions.Load() {
+		warnings = append(warnings, bucket.VersionsWarning)
 	}
 	return warnings
 }
