@@ -223,7 +223,8 @@ func TestContainer(t *testing.T) {
 func TestUnitLoadsCredentials(t *testing.T) {
 	text := help(t)
 	var loaded []string
-	for _, line := range regexp.MustCompile(`(?m)^LoadCredential=placed\.([^:\n]*)`).FindAllStringSubmatch(readFile(t, "systemd/placed.service"), -1) {
+	credential := regexp.MustCompile(`(?m)^LoadCredential=placed\.([^:\n]*)`)
+	for _, line := range credential.FindAllStringSubmatch(readFile(t, "systemd/placed.service"), -1) {
 		if loaded = append(loaded, line[1]); !strings.Contains(text, " --"+line[1]+"=") {
 			t.Errorf("%s: placed serve has no such flag", line[0])
 		}

@@ -34,7 +34,8 @@ func TestBackupWithoutHardLinks(t *testing.T) {
 		}
 	}
 	mustCommit(t, s, testCommit(store.Block(0), 1, 1, 100))
-	mustCommit(t, s, &store.Commit{Partition: store.Claims(7), Rows: []store.Row{{Key: "user/a", Value: []byte("erased")}}})
+	claim := store.Row{Key: "user/a", Value: []byte("erased")}
+	mustCommit(t, s, &store.Commit{Partition: store.Claims(7), Rows: []store.Row{claim}})
 	first, releaseFirst, err := s.FilesForBackup(t.Context())
 	check(err)
 	second, releaseSecond, err := s.filesFromCheckpoint(t.Context(), feedSuffix, func() error { return nil })

@@ -81,7 +81,8 @@ func wantKind(t *testing.T, err, kind error, part string) {
 	if err == nil || !strings.Contains(err.Error(), part) {
 		t.Errorf("got the error %v, want one with %q", err, part)
 	}
-	for _, other := range []error{fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF, ErrDamaged, ErrMisconfigured, ErrOtherDisk} {
+	kinds := []error{fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF, ErrDamaged, ErrMisconfigured, ErrOtherDisk}
+	for _, other := range kinds {
 		if errors.Is(err, other) != (other == kind) {
 			t.Errorf("errors.Is(%q, %q) = %t", err, other, other != kind)
 		}

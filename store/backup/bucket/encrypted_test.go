@@ -65,7 +65,8 @@ func TestOnlyWhatArrivesCanBeDamaged(t *testing.T) {
 	path := filepath.Join(dir, "object")
 	whole, err := os.ReadFile(path)
 	must(t, err)
-	places := []int{0, 5, 30, 100, headerBytes - 8, headerBytes, 999, headerBytes + chunkBytes + tagBytes, len(whole) - 1}
+	const secondChunk = headerBytes + chunkBytes + tagBytes
+	places := []int{0, 5, 30, 100, headerBytes - 8, headerBytes, 999, secondChunk, len(whole) - 1}
 	for _, at := range append(places, len(whole)) {
 		connection.after, connection.failure = int64(at), syscall.EIO
 		_, err := get(t, b, "object")

@@ -21,8 +21,8 @@ const (
 	// abandonedAfter is how long a partial file must be unchanged before it is removed.
 	// Another server may be writing a younger one.
 	abandonedAfter = 10 * time.Minute
-	// syncBytes is how much is written between two syncs. One sync of a large file would make a slow share look stalled.
-	syncBytes = 4 << 20
+	// syncBytes is how much is written between two syncs. With more, a slow share would look stalled.
+	syncBytes = 1 << 20
 	// timeStep is the coarsest step in which file systems store times, that of FAT.
 	timeStep = 2 * time.Second
 )

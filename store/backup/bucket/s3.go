@@ -102,7 +102,7 @@ func (d download) Read(p []byte) (int, error) {
 	return n, d.from.explain(err)
 }
 
-// List implements Bucket. Its answer also shows where the service wants the bucket's name, so it must be the first call.
+// List implements Bucket. It must be the first call, because it learns where the service wants the bucket's name.
 func (s *s3) List(ctx context.Context, prefix string) ([]Object, error) {
 	objects, err := s.list(ctx, prefix)
 	if s.service.learnFrom(err) {

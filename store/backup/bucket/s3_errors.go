@@ -49,7 +49,7 @@ func explainConnection(host string, err error) error {
 		return misconfigured(fmt.Errorf("the certificate of %s is not trusted. Check AWS_ENDPOINT_URL and this "+
 			"machine's clock, or name a private authority in SSL_CERT_FILE (%w)", host, err))
 	case errors.Is(err, http.ErrSchemeMismatch):
-		return misconfigured(fmt.Errorf("%s does not speak TLS. Check the port and the https:// in AWS_ENDPOINT_URL", host))
+		return misconfigured(fmt.Errorf("%s does not speak TLS. Check the https:// in AWS_ENDPOINT_URL", host))
 	case isNetwork && failure.Timeout():
 		return fmt.Errorf("%s does not answer in time. Check the network and the service's status (%w)", host, err)
 	case broke:
@@ -106,7 +106,7 @@ func explainRefusal(answer minio.ErrorResponse) string {
 	case checksumAnswer.MatchString(text):
 		return "the bucket takes only uploads with a checksum"
 	case lockedAnswer.MatchString(text):
-		return "the bucket's lock forbids deleting or replacing the object. Wait until its retention ends, or shorten that"
+		return "the bucket's lock forbids deleting or replacing the object. Wait until it ends, or shorten it"
 	case status == http.StatusForbidden:
 		return "access is denied. Check the access keys, and allow them to list, read, write and delete in this bucket"
 	}

@@ -14,8 +14,8 @@ import (
 )
 
 // VersionsWarning tells operators what it means that KeepsVersions is true.
-const VersionsWarning = "the backup's bucket keeps deleted versions, so erased names stay there, and it keeps growing. " +
-	"Turn its versioning off, or add a lifecycle rule that deletes old versions after a day"
+const VersionsWarning = "the backup's bucket keeps deleted versions, so erased names stay there, " +
+	"and it keeps growing. Turn its versioning off, or add a lifecycle rule that deletes old versions after a day"
 
 const (
 	// versionsTimeout bounds the questions about a bucket's settings. After it, they count as unanswered.
@@ -91,7 +91,8 @@ func (s *s3) removesVersions(ctx context.Context) (bool, error) {
 // expiresVersions reports whether a rule deletes the old versions of all objects under the prefix.
 func (s *s3) expiresVersions(rule lifecycle.Rule) bool {
 	filter, expiry := rule.RuleFilter, rule.NoncurrentVersionExpiration
-	onlySome := !filter.Tag.IsEmpty() || !filter.And.IsEmpty() || filter.ObjectSizeLessThan+filter.ObjectSizeGreaterThan > 0
+	bySize := filter.ObjectSizeLessThan > 0 || filter.ObjectSizeGreaterThan > 0
+	onlySome := bySize || !filter.Tag.IsEmpty() || !filter.And.IsEmpty()
 	covers := strings.HasPrefix(s.prefix, rule.Prefix) && strings.HasPrefix(s.prefix, filter.Prefix)
 	expires := expiry.NoncurrentDays > 0 && expiry.NewerNoncurrentVersions == 0
 	return rule.Status == "Enabled" && covers && !onlySome && expires

@@ -43,7 +43,7 @@ func TestKeepsVersions(t *testing.T) {
 		"settings are hidden":     {"v1", "", "", true},
 		"old versions expire":     {"v1", "Enabled", enabled + expiry, false},
 		"they expire here":        {"v1", "", enabled + expiry + "<Filter><Prefix>board/</Prefix></Filter>", false},
-		"they expire elsewhere":   {"v1", "Enabled", enabled + expiry + "<Filter><Prefix>logs/</Prefix></Filter>", true},
+		"they expire elsewhere":   {"v1", "Enabled", enabled + expiry + "<Filter><Prefix>b/</Prefix></Filter>", true},
 		"the rule is off":         {"v1", "Enabled", "<Status>Disabled</Status>" + expiry, true},
 		"another kind of rule":    {"v1", "Enabled", enabled + "<Expiration><Days>9</Days></Expiration>", true},
 	} {

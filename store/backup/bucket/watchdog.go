@@ -26,7 +26,7 @@ type watchdog struct {
 func newWatchdog(root string) *watchdog {
 	return &watchdog{
 		stall:   folderStallTimeout,
-		stalled: fmt.Errorf("%s does not answer in time. Check its disk, or the network and the server of the share", root),
+		stalled: fmt.Errorf("%s does not answer in time. Check its disk, or the share's server and network", root),
 		slots:   make(chan struct{}, folderCallsMax),
 	}
 }
@@ -50,9 +50,11 @@ func (w *watchdog) start(ctx context.Context, call func()) error {
 	return nil
 }
 
+// watchedCall calls progress after each step. When its context ends, nobody waits for it any more.
+type watchedCall[T any] func(ctx context.Context, progress func()) (T, error)
+
 // watch returns the result of call. It gives up when ctx ends, or when call has not reported progress for too long.
-// The context of call then ends, and call should stop as soon as it can.
-func watch[T any](ctx context.Context, w *watchdog, call func(_ context.Context, progress func()) (T, error)) (T, error) {
+func watch[T any](ctx context.Context, w *watchdog, call watchedCall[T]) (T, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var result, none T

@@ -48,7 +48,9 @@ func cutValue(text string) (value, rest string) {
 		if part[0] == "" {
 			return value, text
 		}
-		value += part[1] + doubleQuotedEscape.ReplaceAllString(part[2], "$1") + unquotedEscape.ReplaceAllString(part[3], "$1")
+		value += part[1] // at most one of the three parts has text
+		value += doubleQuotedEscape.ReplaceAllString(part[2], "$1")
+		value += unquotedEscape.ReplaceAllString(part[3], "$1")
 		text = text[len(part[0]):]
 	}
 }

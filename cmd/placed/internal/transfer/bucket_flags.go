@@ -32,7 +32,7 @@ func CleanLocation(typed string) (string, error) {
 	}
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return "", terminal.Usagef("%s is in the home folder, which is not known (%w): write the whole path", location, err)
+		return "", terminal.Usagef("the home folder is not known (%w): write the whole path of %s", err, location)
 	}
 	return filepath.Join(home, location[1:]), nil
 }
