@@ -2,6 +2,7 @@ package bucket
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"sync"
@@ -31,6 +32,14 @@ func newWatchdog(root string) *watchdog {
 	}
 }
 
+// ended returns the error of a context that has ended. After a deadline, it also names the folder.
+func (w *watchdog) ended(ctx context.Context) error {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("%w (%w)", w.stalled, ctx.Err())
+	}
+	return ctx.Err()
+}
+
 // start runs call on a goroutine, once there is a free slot.
 func (w *watchdog) start(ctx context.Context, call func()) error {
 	if err := ctx.Err(); err != nil {
@@ -41,7 +50,7 @@ func (w *watchdog) start(ctx context.Context, call func()) error {
 	case <-time.After(w.stall):
 		return w.stalled
 	case <-ctx.Done():
-		return ctx.Err()
+		return w.ended(ctx)
 	}
 	go func() {
 		defer func() { <-w.slots }()
@@ -78,7 +87,7 @@ func watch[T any](ctx context.Context, w *watchdog, call watchedCall[T]) (T, err
 		case <-time.After(w.stall):
 			err = w.stalled
 		case <-ctx.Done():
-			err = ctx.Err()
+			err = w.ended(ctx)
 		}
 	}
 	return none, err
@@ -87,7 +96,7 @@ func watch[T any](ctx context.Context, w *watchdog, call watchedCall[T]) (T, err
 // stream returns a reader of what call writes. A Read gives up when ctx ends, or when it has waited for too long.
 func (w *watchdog) stream(ctx context.Context, call func(io.Writer) error) (io.ReadCloser, error) {
 	reader, writer := io.Pipe()
-	stop := context.AfterFunc(ctx, func() { writer.CloseWithError(ctx.Err()) })
+	stop := context.AfterFunc(ctx, func() { writer.CloseWithError(w.ended(ctx)) })
 	err := w.start(ctx, func() {
 		defer stop()
 		writer.CloseWithError(call(writer))

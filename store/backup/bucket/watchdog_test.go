@@ -33,6 +33,7 @@ func TestCallsThatHang(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			_, err := watch(ctx, w, hang)
 			cancel()
+			wantError(t, err, "/share does not answer in time")
 			if !errors.Is(err, context.DeadlineExceeded) {
 				t.Errorf("got %v, want the error of the context", err)
 			}
