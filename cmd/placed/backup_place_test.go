@@ -95,11 +95,11 @@ func TestEncryptionNeedsMemory(t *testing.T) {
 		limit      memlimit.Limit
 		passphrase string
 		refused    bool
-	}{{159 << 20, passphrase, true}, {160 << 20, passphrase, false}, {0, passphrase, false}, {96 << 20, "", false}} {
+	}{{127 << 20, passphrase, true}, {128 << 20, passphrase, false}, {0, passphrase, false}, {96 << 20, "", false}} {
 		command := backedUpTo(t.TempDir())
 		command.MemoryLimit, command.BackupPassphraseFile = c.limit, c.passphrase
 		_, err := command.openBackupBucket()
-		if (err != nil) != c.refused || c.refused && !strings.Contains(err.Error(), "at least 160 MiB") {
+		if (err != nil) != c.refused || c.refused && !strings.Contains(err.Error(), "at least 128 MiB") {
 			t.Errorf("%+v: got %v", c, err)
 		}
 	}
@@ -132,4 +132,22 @@ func TestIgnoredPassphraseStopsTheService(t *testing.T) {
 	wantContains(t, readText(t, "../../deploy/systemd/placed.service"),
 		"\nLoadCredential=placed.backup-passphrase-file:"+storedPassphrase+"\n",
 		"\nSetCredential=placed.backup-passphrase-file:none\n")
+}
+
+// Under a memory limit, the key must be open before the board takes its share.
+func TestKeyIsOpenedBeforeTheStore(t *testing.T) {
+	for limit, wantKeys := range map[memlimit.Limit]int{128 << 20: 1, 0: 0} {
+		folder := t.TempDir()
+		n := &node{serveCommand: backedUpTo(folder)}
+		n.MemoryLimit, n.BackupPassphraseFile = limit, tempFile(t, "passphrase", "seven green herons")
+		var err error
+		n.backup.bucket, err = n.openBackupBucket()
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = n.openBackupKey(t.Context())
+		if keys, _ := filepath.Glob(filepath.Join(folder, "encryption", "*")); err != nil || len(keys) != wantKeys {
+			t.Errorf("with the limit %v: got the keys %q and %v, want %d", limit, keys, err, wantKeys)
+		}
+	}
 }

@@ -48,6 +48,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *terminal.Streams) error {
 	err := n.start(ctx,
 		n.configure,
 		n.standBy,
+		n.openBackupKey,
 		n.openStore,
 		n.prepareContinuousBackup,
 		n.startActors,

@@ -50,6 +50,16 @@ func Open(location, passphrase string, spellings ...string) (Bucket, error) {
 	return &encrypted{Bucket: plain, keys: newKeyring(plain, passphrase, spellings)}, nil
 }
 
+// PrepareKey opens or makes the encryption key, which takes 64 MiB for a moment. Otherwise the first use does that.
+func PrepareKey(ctx context.Context, b Bucket) error {
+	e, ok := b.(*encrypted)
+	if !ok || !e.keys.encrypts() {
+		return nil
+	}
+	_, err := e.keys.recipient(ctx)
+	return err
+}
+
 func openPlain(location string) (Bucket, error) {
 	if strings.HasPrefix(location, "s3://") {
 		return openS3(location, newTransport(stallTimeout))

@@ -136,11 +136,9 @@ func TestStartWithoutTheKey(t *testing.T) {
 	for _, err := range callAll(t, open(t, dir, "")) {
 		wantKind(t, err, ErrMisconfigured, "the backup is encrypted")
 	}
-	for _, passphrase := range []string{"", "secret"} {
-		b, connection := openFlaky(t, dir, passphrase)
-		connection.failure = syscall.EIO
-		wantError(t, put(t, b, "object", "x"), "check whether the backup is encrypted")
-	}
+	flaky, connection := openFlaky(t, dir, "secret")
+	connection.failure = syscall.EIO
+	wantError(t, put(t, flaky, "object", "x"), "check whether the backup is encrypted")
 
 	must(t, os.Remove(filepath.Join(dir, "README")))
 	b := open(t, dir, "secret")
@@ -171,4 +169,12 @@ func TestOtherSpellingsOnlyOpenKeys(t *testing.T) {
 	wantContent(t, open(t, old, "clean", "other", "raw"), "object", "good")
 	must(t, put(t, open(t, fresh, "clean", "raw"), "object", "good"))
 	wantContent(t, open(t, fresh, "clean"), "object", "good")
+}
+
+func TestPlainBackupNeedsNoDownloads(t *testing.T) {
+	dir := t.TempDir()
+	must(t, put(t, open(t, dir, ""), "old", strings.Repeat("x", 500)))
+	b, connection := openFlaky(t, dir, "")
+	connection.failure = syscall.EIO
+	must(t, put(t, b, "new", "x"))
 }

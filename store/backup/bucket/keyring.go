@@ -135,12 +135,12 @@ func (k *keyring) checkPlain(ctx context.Context, objects []Object) error {
 	if k.fits.Load() {
 		return nil
 	}
-	sealed, err := k.looksEncrypted(ctx, objects)
-	if sealed {
+	// A bucket that refuses downloads must still get the copy.
+	if sealed, _ := k.looksEncrypted(ctx, objects); sealed {
 		return fmt.Errorf("%s: %w. Its key under %s is missing too: put it back if you have a copy of it",
 			k.plain, ErrNeedsPassphrase, keyDir)
 	}
-	return err
+	return ctx.Err()
 }
 
 // checkEncrypted fails if the location has another passphrase or none. A location that has lost its key passes.

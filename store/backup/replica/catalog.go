@@ -107,7 +107,7 @@ func (c *catalog) read(ctx context.Context, o object) ([]byte, error) {
 
 // manifest reads a base.
 func (c *catalog) manifest(ctx context.Context, base object) (*manifest, error) {
-	if m := c.manifests[base.name]; m != nil && m.tag == base.tag && c.damaged[base.name] == nil {
+	if m := c.manifests[base.name]; m != nil && base.hasTag(m.tag) && c.damaged[base.name] == nil {
 		return m, nil
 	}
 	content, err := c.read(ctx, base)

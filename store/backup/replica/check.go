@@ -52,7 +52,7 @@ func newKnowledge() knowledge {
 
 func (k *knowledge) isWhole(o object) bool {
 	known, ok := k.whole[o.name]
-	return ok && known.tag == o.tag
+	return ok && o.hasTag(known.tag)
 }
 
 // learnTags takes the tags of whole files from a base. So a start need not read them back before it relies on them.
@@ -233,11 +233,11 @@ func (s *Sender) readBackIfDue(ctx context.Context) {
 // markIdleIfDue writes down that the newest copy is still current, so that a test can tell an idle board from a dead one.
 func (s *Sender) markIdleIfDue(ctx context.Context) {
 	st, now := s.stream, s.config.Now()
-	isIdle := now.Sub(s.status.Newest) >= idleEvery
+	isIdle := st != nil && now.Sub(st.baseAt) >= idleEvery && now.Sub(st.lastLog.at) >= idleEvery
 	if !isIdle {
 		s.idle.finish(nil, now)
 	}
-	if st == nil || !isIdle || !s.idle.isDue(now) || s.Status().Behind > 0 {
+	if !isIdle || !s.idle.isDue(now) || s.Status().Behind > 0 {
 		return
 	}
 	content := now.UTC().Format(timeFormat)

@@ -79,6 +79,9 @@ func parseRange(label string) (from, to uint64, _ error) {
 	return from, to, errors.Join(fromErr, toErr)
 }
 
+// hasTag reports whether the object is unchanged since it had a tag. Some services list no tags.
+func (o object) hasTag(tag string) bool { return o.tag == tag || o.tag == "" }
+
 func byTime(a, b object) int { return cmp.Or(a.at.Compare(b.at), strings.Compare(a.name, b.name)) }
 
 func epochOf(run string) string { return path.Dir(run) }

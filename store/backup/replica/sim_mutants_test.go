@@ -21,7 +21,7 @@ var mutants = map[string][]testmutant.Patch{
 	"green: the newest log may be missing": {{
 		"check.go", "last, isListed := c.objects[st.lastLog.name]", "OLD; if MUTANT && !isListed { return c.planFrom(ctx, base, base) }",
 	}},
-	"green: tags are ignored":                {{"check.go", "known.tag == o.tag", "(OLD || MUTANT)"}},
+	"green: tags are ignored":                {{"check.go", "o.hasTag(known.tag)", "(OLD || MUTANT)"}},
 	"green: a log on its way counts as sent": {{"status.go", "!st.isTaking", "(OLD || MUTANT)"}},
 
 	"recovery: a replaced server sends nothing": {{

@@ -61,9 +61,16 @@ func (o Overview) writeCommands(b *strings.Builder, app *kong.Node) error {
 			others = append(others, command.Name)
 		}
 	}
-	fmt.Fprintf(b, "More commands: %s\n", strings.Join(others, ", "))
+	label := "More commands:"
+	for line := range slices.Chunk(others, commandsPerLine) {
+		fmt.Fprintf(b, "%s %s\n", label, strings.Join(line, "  "))
+		label = strings.Repeat(" ", len(label))
+	}
 	return nil
 }
+
+// commandsPerLine keeps the list of further commands within 80 columns.
+const commandsPerLine = 5
 
 // writeFlags describes the main flags of a command, section by section.
 func (o Overview) writeFlags(b *strings.Builder, command *kong.Node) error {

@@ -19,7 +19,11 @@ type DeleteBackupCommand struct {
 
 // Run deletes all copies of one board from a continuous backup.
 func (c *DeleteBackupCommand) Run(ctx context.Context, s *terminal.Streams) error {
-	b, err := c.OpenBucket(c.Place)
+	place, err := CleanLocation(c.Place)
+	if err != nil {
+		return err
+	}
+	b, err := c.OpenBucket(place)
 	if err != nil {
 		return err
 	}

@@ -48,6 +48,9 @@ func RestoredMs(history []board.SettingsRecord) int64 {
 
 // Run restores a backup.
 func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
+	if err := c.cleanFile(); err != nil {
+		return err
+	}
 	if c.List {
 		return c.listCopies(ctx, s)
 	}

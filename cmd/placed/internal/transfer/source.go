@@ -28,6 +28,14 @@ type source struct {
 	close  func() error
 }
 
+// cleanFile reads the location as people type it. It leaves the name of an existing file as it is.
+func (f *sourceFlags) cleanFile() (err error) {
+	if _, statErr := os.Lstat(f.File); statErr != nil {
+		f.File, err = CleanLocation(f.File)
+	}
+	return err
+}
+
 // isContinuous reports whether the flags name a continuous backup. Otherwise they name an archive.
 func (f *sourceFlags) isContinuous() bool {
 	if info, err := os.Stat(f.File); err == nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/backup/replica"
 )
 
@@ -70,6 +71,9 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 		from.copied = restored
 		for _, damage := range restored.Avoided {
 			fmt.Fprintf(s.Err, "WARNING: the copy is complete, but older files had to replace a damaged one: %v\n", damage)
+		}
+		if bucket.KeepsVersions(ctx, b) {
+			fmt.Fprintf(s.Err, "WARNING: %s.\n", bucket.VersionsWarning)
 		}
 		return restored.Manifest, adviseOnCopy(s.Err, err)
 	}

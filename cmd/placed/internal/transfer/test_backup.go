@@ -47,6 +47,9 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 	if c.MaxAge < 0 {
 		return terminal.Usagef("--max-age %v: use a positive duration, such as 12h", c.MaxAge)
 	}
+	if err := c.cleanFile(); err != nil {
+		return err
+	}
 	from, err := c.open(ctx, s)
 	if err != nil {
 		return err
