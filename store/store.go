@@ -144,7 +144,8 @@ type Commit struct {
 	// Expected takes the place of Head in a partition of claims, so that commits of different rows never conflict.
 	// The commit applies if its first row has this value now. nil means that the row must not exist.
 	Expected []byte
-	// Upkeep marks a commit that holds no new decision of a person, such as one that only clears an outbox. It is not stored.
+	// Upkeep marks a commit that holds no new decision of a person, such as one that only clears an outbox.
+	// It is not stored.
 	Upkeep bool
 }
 

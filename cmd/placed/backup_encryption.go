@@ -13,9 +13,11 @@ import (
 // This file checks that a node can encrypt its continuous backup as the operator has asked.
 
 const (
-	// encryptionMemoryMin is the smallest memory limit with a passphrase. Opening the key takes 64 MiB beside the program.
+	// encryptionMemoryMin is the smallest memory limit with a passphrase.
+	// Opening the key takes 64 MiB beside the program.
 	encryptionMemoryMin memlimit.Limit = 128 << 20
-	// keyTimeout is how long a start waits for the bucket to open the key. After that, the backup's first round does it.
+	// keyTimeout is how long a start waits for the bucket to open the key.
+	// After that, the backup's first round does it.
 	keyTimeout = 5 * time.Second
 	// storedPassphrase is where the manual tells operators to put the passphrase of the service.
 	storedPassphrase = "/etc/credstore/placed.backup-passphrase-file"

@@ -37,7 +37,8 @@ type continuousFlags struct {
 	transfer.BucketFlags `embed:""`
 }
 
-// openBackupBucket checks the flags of the continuous backup. It sends no request, so a bucket that is down does not stop the start.
+// openBackupBucket checks the flags of the continuous backup.
+// It sends no request, so a bucket that is down does not stop the start.
 func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
 	location, err := transfer.CleanLocation(c.BackupTo)
 	if err != nil {

@@ -33,7 +33,8 @@ func (n *node) backupWarnings() (warnings []string) {
 	}
 	if s.CleanErr != nil {
 		warnings = append(warnings, fmt.Sprintf(
-			"the backup's old copies cannot be deleted, so they still have erased names: %v", fileerr.Explain(s.CleanErr)))
+			"the backup's old copies cannot be deleted, so they may keep erased names: %v",
+			fileerr.Explain(s.CleanErr)))
 	}
 	if len(s.Others) > 0 {
 		warnings = append(warnings, otherBoardsWarning(s, n.backup.bucket.String()))
@@ -45,7 +46,8 @@ func (n *node) backupWarnings() (warnings []string) {
 func otherBoardsWarning(s replica.Status, place string) string {
 	other := s.Others[len(s.Others)-1]
 	return fmt.Sprintf("the backup also has the board %s, with a copy from %s. This server's board is %s. "+
-		"If another server uses the same --backup-to, stop the wrong one. A restore asks for the board until you delete the other. "+
+		"If another server uses the same --backup-to, stop the wrong one. "+
+		"A restore asks for the board until you delete the other. "+
 		"To compare them, run: placed restore --list %s",
 		other.ID, terminal.FormatTime(other.Newest.UnixMilli()), s.Board, terminal.ShellQuote(place))
 }
@@ -69,10 +71,11 @@ func (n *node) ownBackupStatus() *board.BackupStatus {
 
 func (n *node) describeBackup(s replica.Status) *board.BackupStatus {
 	status := &board.BackupStatus{
-		Copied: !s.Newest.IsZero(), BehindMs: s.Behind.Milliseconds(), Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.Waiting,
+		Copied: !s.Newest.IsZero(), BehindMs: s.Behind.Milliseconds(),
+		Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.Waiting,
 	}
 	if status.Copied {
-		status.AgeMs = max(time.Since(s.Newest).Milliseconds(), 0) // a restored copy may come from a clock that was ahead
+		status.AgeMs = max(time.Since(s.Newest).Milliseconds(), 0) // another server's clock may have been ahead
 		status.CheckAgeMs = time.Since(s.Checked).Milliseconds()
 	}
 	if s.Err != nil {
@@ -95,10 +98,12 @@ func (n *node) backupStatus() *board.BackupStatus {
 func (n *node) exportBackupStatus() {
 	n.metrics.MustRegister(
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "placed_backup_behind_seconds", Help: "Age of the oldest change that the continuous backup lacks, or how late its check is; 0 if it has all.",
+			Name: "placed_backup_behind_seconds",
+			Help: "Age of the oldest change that the continuous backup lacks, or how late its check is; 0 if it has all.",
 		}, func() float64 { return n.backup.sender.Status().Behind.Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "placed_backup_behind_limit_seconds", Help: "How far the continuous backup may be behind: its interval and a minute.",
+			Name: "placed_backup_behind_limit_seconds",
+			Help: "How far the continuous backup may be behind: its interval and a minute.",
 		}, (n.BackupToEvery+backupGrace).Seconds),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",

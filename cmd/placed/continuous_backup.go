@@ -25,7 +25,8 @@ const (
 	restartCopyTimeout = 2 * time.Second
 	// describeTimeout is how long a copy waits for the number of placements. After that, it keeps the last known one.
 	describeTimeout = 2 * time.Second
-	loadedPoll      = 100 * time.Millisecond
+	// loadedPoll is how often the first round asks whether the board has loaded.
+	loadedPoll = 100 * time.Millisecond
 )
 
 // continuousBackup is the state of a node's continuous backup.
@@ -50,7 +51,8 @@ func (n *node) prepareContinuousBackup(ctx context.Context) error {
 		return nil
 	}
 	n.closers = append(n.closers, n.sendLastChanges)
-	if err := n.copiedStore().EndRuns(ctx); err != nil { // a full disk must not stop the start, and the sender does it later
+	// A full disk must not stop the start. The sender then records the end when it begins.
+	if err := n.copiedStore().EndRuns(ctx); err != nil {
 		n.log.Warn("cannot record where the last run of the backup has ended", "error", err)
 	}
 	return nil
@@ -71,7 +73,8 @@ func (n *node) sendLastChanges() error {
 	err := n.backup.sender.LastRound(ctx)
 	n.unsent = nil
 	if err != nil {
-		n.unsent = fmt.Errorf("the node has stopped, but the backup may lack its last changes. Keep the data directory: %w", err)
+		n.unsent = fmt.Errorf("the node has stopped, but the backup may lack its last changes. "+
+			"Keep the data directory: %w", err)
 	}
 	if err != nil && restarts {
 		n.log.Warn("the backup may lack the last changes until the node has restarted", "error", err)
@@ -116,7 +119,9 @@ func (n *node) startContinuousBackup(ctx context.Context) error {
 		}
 		return n.sendChanges(ctx)
 	}
-	n.services.Workers.Start(worker.Worker{Name: "continuous-backup", Outage: "the continuous backup fails", Round: round})
+	n.services.Workers.Start(worker.Worker{
+		Name: "continuous-backup", Outage: "the continuous backup fails", Round: round,
+	})
 	return nil
 }
 

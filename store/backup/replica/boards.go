@@ -100,7 +100,9 @@ func findBoard(boards []*line, id string) *line {
 	var renewed, sameEpoch []*line
 	for _, b := range boards {
 		chain := b.chain()
-		i := slices.IndexFunc(chain, func(a pebble.Ancestor) bool { return epochOf(a.Run) == id || path.Base(a.Run) == id })
+		i := slices.IndexFunc(chain, func(a pebble.Ancestor) bool {
+			return epochOf(a.Run) == id || path.Base(a.Run) == id
+		})
 		switch {
 		case i < 0:
 		case epochOf(chain[i].Run) == epochOf(b.head.id):
@@ -138,9 +140,6 @@ func runAfter(chain []pebble.Ancestor, i int) string {
 	}
 	return path.Base(chain[i+1].Run)
 }
-
-// runsOf returns the runs that have the board's copies, oldest first.
-func (c *catalog) runsOf(b *line) []*run { return append(c.ancestors(b.lineage), b.head) }
 
 // copies returns the last object of each copy of a board, oldest first. Some may be damaged.
 // Those of the board's own run come last, even if the clock of an earlier server was ahead.

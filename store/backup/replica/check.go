@@ -13,12 +13,14 @@ import (
 	"github.com/placed-board/placed/store/backup/bucket"
 )
 
-// This file checks that the bucket has the newest copy. A check is one listing, which shows missing and changed objects.
+// This file checks that the bucket has the newest copy.
+// A check is one listing, which shows missing and changed objects.
 
 const (
 	// checkValid is how long the status relies on a check.
 	checkValid = 5 * time.Minute
-	// checkEvery leaves a check some seconds to finish. With idleEvery, it gives an idle board at most 300 requests a day.
+	// checkEvery leaves a check some seconds to finish.
+	// With idleEvery, it gives an idle board at most 300 requests a day.
 	checkEvery = 293 * time.Second
 	// checkIntervals is how many intervals lie between the checks of a changing board, if that is sooner.
 	checkIntervals = 30
@@ -180,7 +182,8 @@ func (s *Sender) noteBoards(own *line, boards []*line) {
 
 // repair ends the run. The next run's base sends the files that are missing or damaged again.
 func (s *Sender) repair(damage error) {
-	s.newRun.err = fmt.Errorf("%s: the newest copy cannot be restored, so the node sends another: %w", s.config.Bucket, damage)
+	s.newRun.err = fmt.Errorf("%s: the newest copy cannot be restored, so the node sends another: %w",
+		s.config.Bucket, damage)
 	s.config.Log.Warn("the backup has lost a file, and the node repairs it", "error", s.newRun.err)
 	s.forgetCheck()
 	s.endRun()
@@ -230,7 +233,8 @@ func (s *Sender) readBackIfDue(ctx context.Context) {
 	s.finish(ctx, &s.readBack, err)
 }
 
-// markIdleIfDue writes down that the newest copy is still current, so that a test can tell an idle board from a dead one.
+// markIdleIfDue writes down that the newest copy is still current, so that a test can tell an idle board from a dead
+// one.
 func (s *Sender) markIdleIfDue(ctx context.Context) {
 	st, now := s.stream, s.config.Now()
 	isIdle := st != nil && now.Sub(st.baseAt) >= idleEvery && now.Sub(st.lastLog.at) >= idleEvery

@@ -20,7 +20,8 @@ import (
 const (
 	downloadsMax = 8         // requests at once
 	logsDir      = "changes" // inside the restored directory; has the logs until they are replayed
-	// A replay of fewer bytes leaves its compactions to the node. After a longer one, they would stall the node's first commits.
+	// A replay of fewer bytes leaves its compactions to the node.
+	// After a longer one, they would stall the node's first commits.
 	briefReplayBytes = 128 << 20
 )
 
@@ -37,7 +38,8 @@ type target interface {
 func (p plan) downloads() []file {
 	files := slices.Clone(p.Files)
 	for i, log := range p.logs {
-		files = append(files, file{Name: filepath.Join(logsDir, strconv.Itoa(i)), Size: max(log.size-sumBytes, 0), Object: log.name})
+		name := filepath.Join(logsDir, strconv.Itoa(i))
+		files = append(files, file{Name: name, Size: max(log.size-sumBytes, 0), Object: log.name})
 	}
 	return files
 }

@@ -82,7 +82,6 @@ func (s *Sender) reasonToHold(ctx context.Context, lineage []pebble.Ancestor) (h
 
 // holdOrBegin holds the board back if the bucket allows that, and otherwise begins a run.
 func (s *Sender) holdOrBegin(ctx context.Context, lineage []pebble.Ancestor, mayHold heldBack) error {
-	began := s.config.Now()
 	c, err := s.list(ctx)
 	if err != nil {
 		return err
@@ -92,7 +91,7 @@ func (s *Sender) holdOrBegin(ctx context.Context, lineage []pebble.Ancestor, may
 	case heldEmpty:
 		isHeld = c.hasCopies()
 	case heldUnchanged:
-		isHeld, err = s.checkRestoredCopy(ctx, c, lineage[len(lineage)-1], began)
+		isHeld, err = s.checkRestoredCopy(ctx, c, lineage[len(lineage)-1])
 	}
 	if err != nil {
 		return err
@@ -118,7 +117,7 @@ func (c *catalog) hasCopies() bool {
 }
 
 // checkRestoredCopy reports whether the bucket still has the board that was restored, or a later state of it.
-func (s *Sender) checkRestoredCopy(ctx context.Context, c *catalog, restored pebble.Ancestor, began time.Time) (bool, error) {
+func (s *Sender) checkRestoredCopy(ctx context.Context, c *catalog, restored pebble.Ancestor) (bool, error) {
 	boards, err := c.boards(ctx)
 	if err != nil {
 		return false, err
@@ -139,7 +138,7 @@ func (s *Sender) checkRestoredCopy(ctx context.Context, c *catalog, restored peb
 			return false, err
 		}
 		s.noteBoards(b, boards)
-		s.status.Newest, s.status.Checked, s.currentAt = last.at, began, began
+		s.status.Newest, s.status.Checked, s.currentAt = last.at, s.known.listedAt, s.known.listedAt
 		return true, nil
 	}
 	return false, nil

@@ -74,7 +74,8 @@ func restoreInto(ctx context.Context, b bucket.Bucket, o RestoreOptions, to targ
 	return result, to.replay(ctx, p.logs, c.lineageAfter(board))
 }
 
-// downloadCopy downloads the objects of a copy. If one is damaged, it tries to reach the same copy from an earlier base.
+// downloadCopy downloads the objects of a copy.
+// If one is damaged, it tries to reach the same copy from an earlier base.
 func (c *catalog) downloadCopy(ctx context.Context, last object, o RestoreOptions, to target) (plan, error) {
 	for {
 		p, err := c.plan(ctx, last)

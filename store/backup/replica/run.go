@@ -17,7 +17,8 @@ const lineageMax = 100
 
 func formatEpoch(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
 
-// beginRun stores the new run in the lineage before it sends anything. So the next start knows all of the board's objects.
+// beginRun stores the new run in the lineage before it sends anything.
+// So the next start knows all of the board's objects.
 func (s *Sender) beginRun(ctx context.Context, c *catalog, lineage []pebble.Ancestor) error {
 	position, err := s.config.Store.Position(ctx)
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// The rule for old copies: all copies of the last day stay. Before that, one a day stays until a week after it was replaced.
-// The newest copy always stays.
+// The rule for old copies: all copies of the last day stay.
+// Before that, one a day stays until a week after it was replaced. The newest copy always stays.
 //
 // So an erased name is gone after ten days, if the node runs. A base without it is sent within a day, or a few hours
 // later after a restore. The last base of that day replaces the earlier ones. These expire a week later.
@@ -80,8 +80,8 @@ func (r *run) isAbandoned(now time.Time) bool {
 	return r.end == 0 && !slices.ContainsFunc(r.files, isYoung) && !slices.ContainsFunc(r.logs, isYoung)
 }
 
-// newestWholeCopy returns the last object of the newest copy in the runs. It returns the zero value if there is no copy,
-// or if that copy is damaged. Then the older ones are all that is left.
+// newestWholeCopy returns the last object of the newest copy in the runs.
+// It returns the zero value if there is no copy, or if that copy is damaged. Then the older ones are all that is left.
 func (c *catalog) newestWholeCopy(ctx context.Context, runs []*run) (object, error) {
 	for _, r := range slices.Backward(runs) {
 		if r.end == 0 {
@@ -143,7 +143,8 @@ func expired(runs []*run, now time.Time) []object {
 	var logs, bases []object
 	var next *object // the base that has replaced the one at hand
 	for _, r := range slices.Backward(runs) {
-		// The anchor is the base on which the run's copies of the last day build. The last run with a base always has one.
+		// The anchor is the base on which the run's copies of the last day build.
+		// The last run with a base always has one.
 		anchor := -1
 		for i, base := range r.bases {
 			if (next == nil || now.Sub(r.last) <= day) && (i == 0 || now.Sub(base.at) > day) {

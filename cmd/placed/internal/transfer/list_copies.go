@@ -36,7 +36,8 @@ func (f *sourceFlags) listCopies(ctx context.Context, s *terminal.Streams) error
 		return err
 	}
 	if len(boards) > 1 {
-		fmt.Fprintf(s.Err, "To delete a board, stop its server and run: placed delete-backup %s --board ID\n", terminal.ShellQuote(f.File))
+		fmt.Fprintf(s.Err, "To delete a board, stop its server and run: placed delete-backup %s --board ID\n",
+			terminal.ShellQuote(f.File))
 	}
 	return nil
 }

@@ -142,7 +142,8 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
 	if c.At != "" && result.Replaced == "" {
-		fmt.Fprintln(s.Out, "The backup keeps its newer copy until somebody changes this board. Until then, another restore needs --at too.")
+		fmt.Fprintln(s.Out, "The backup keeps its newer copy until somebody changes this board. "+
+			"Until then, another restore needs --at too.")
 	}
 	return c.restoreEmbeddedKeys(ctx, s, from.copied.Keys, result.Replaced)
 }

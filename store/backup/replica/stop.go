@@ -1,0 +1,53 @@
+package replica
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store/backup/bucket"
+)
+
+// stopAttempts is how often a stopping node tries to send its last changes. Its pauses double from a second.
+const stopAttempts = 5
+
+// LastRound sends the last changes of a node that stops, and checks the copy. It returns nil if a copy has them all.
+func (s *Sender) LastRound(ctx context.Context) error {
+	s.stopping = true
+	pause := time.Second
+	for attempt := 1; ; attempt++ {
+		for _, t := range []*task{&s.send, &s.check, &s.base, &s.newRun, &s.readBack} {
+			t.due = time.Time{}
+		}
+		s.known.completeAt = time.Time{}
+		s.deliver(ctx)
+		if len(s.known.unproven) > 0 {
+			s.readBackIfDue(ctx)
+		}
+		s.publish()
+		if s.isDelivered() {
+			return nil
+		}
+		err := cmp.Or(s.Status().Err, ctx.Err(), errors.New("the board is still changing"))
+		if attempt == stopAttempts || errors.Is(err, bucket.ErrMisconfigured) || errors.Is(err, ErrEmptyBoard) {
+			return err
+		}
+		if attempt == 1 {
+			s.config.Log.Warn("the backup may lack the last changes, so the node tries again before it stops", "error", err)
+		}
+		if !worker.Sleep(ctx, pause) {
+			return err
+		}
+		pause *= 2
+	}
+}
+
+// isDelivered reports whether all changes were sent, and a listing has shown the copy complete.
+func (s *Sender) isDelivered() bool {
+	if s.held == heldUnchanged {
+		return s.check.err == nil && s.config.Store.Unchanged()
+	}
+	return s.stream.isSent() && !s.stream.feed.Pending() && !s.known.completeAt.IsZero()
+}
