@@ -89,13 +89,14 @@ func TestRehearsalBesideABusyBoard(t *testing.T) {
 	}
 }
 
-// Somebody paints during a rehearsal. Both servers warn, until the operator deletes the spare one's board.
+// A spare server takes over, and the old one comes back. Both warn, until the operator deletes one board.
 func TestASecondBoardIsShownAndDeleted(t *testing.T) {
 	const warning = "the backup also has the board "
 	folder := filepath.Join(t.TempDir(), "copy")
 	live := serve(t, backedUpFlags(folder)...)
 	live.paint("ann", 0, 5)
 	id := live.awaitGreenBackup().Board
+	live.stop()
 	spare := serveRestored(t, folder)
 	restart := func(s *testNode) *testNode { // a start checks the backup at once
 		s.stop()
@@ -136,9 +137,11 @@ func TestExitCodeSaysIfTheLastChangesAreSafe(t *testing.T) {
 	folder := filepath.Join(disk, "copy")
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	paintAndLoseTheBackup := func(user string, x int) *testNode {
-		s := serve(t, backedUpFlags(folder)...)
+		s := serve(t, "--width=100", "--height=100", "--backup-to", folder, "--backup-to-every=1h") // only the stop sends
+		eventually(t, "the end of the first round", func() bool {
+			return strings.Contains(s.mustCtl("status").stdout, sameDiskWarning) && s.backupStatus().Copied
+		})
 		s.paint(user, x, 5)
-		s.awaitGreenBackup()
 		if err := os.RemoveAll(disk); err != nil {
 			t.Fatal(err)
 		}
