@@ -32,8 +32,8 @@ var folderImports = map[string][]string{
 
 	// Libraries.
 	"history":  {"internal", "store", "board"},
+	"store":    {"internal", "board"},
 	"internal": {"client", "wire", "board"},
-	"store":    {"board"},
 	"client":   {"wire", "board"},
 	"wire":     {"board"},
 	"board":    {},
