@@ -22,3 +22,23 @@ func TestReplacedRowMustFitTheCommit(t *testing.T) {
 		t.Errorf("got %d rows, the first of %d bytes; want one of %d", len(b.rows), len(b.rows[0].Value), room)
 	}
 }
+
+// A restored board begins its own backup at its first change. Finishing the placements that the copy had is none.
+func TestOnlyPlacementsAndBansChangeTheBoard(t *testing.T) {
+	f := newShardFixture(t)
+	wantChange := func(what string, want bool) {
+		t.Helper()
+		if len(f.sealed.Rows) != 1 || f.sealed.ChangesBoard() != want {
+			t.Errorf("%s: got %+v, want one row, and a change: %t", what, f.sealed, want)
+		}
+	}
+	f.request(alice, inBlock(0))
+	f.commit()
+	wantChange("a placement", true)
+	f.confirm(f.outbox()...)
+	f.commitRemovals()
+	wantChange("its removal from the outbox", false)
+	f.fromUser(RequestBan{User: alice, Generation: f.shard.Generation(), UntilMs: f.nowMs + 1000})
+	f.commit()
+	wantChange("a ban", true)
+}
