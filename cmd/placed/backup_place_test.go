@@ -135,7 +135,9 @@ func TestIgnoredPassphraseStopsTheService(t *testing.T) {
 }
 
 // Under a memory limit, the key must be open before the board takes its share.
-func TestKeyIsOpenedBeforeTheStore(t *testing.T) {
+func TestKeyIsOpenedBeforeTheStore(t *testing.T) { synctest.Test(t, testKeyIsOpened) } // so keyTimeout never ends
+
+func testKeyIsOpened(t *testing.T) {
 	for limit, wantKeys := range map[memlimit.Limit]int{128 << 20: 1, 0: 0} {
 		folder := t.TempDir()
 		n := &node{serveCommand: backedUpTo(folder)}
