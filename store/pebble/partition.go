@@ -10,6 +10,7 @@ import (
 	engine "github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
 
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -68,6 +69,7 @@ func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch 
 		p.writing.Store(&keys)
 	}
 	isFirstChange := s.isFirstChange(c)
+	watcher := s.watcherOf(c)
 	done := make(chan error, 1)
 	s.syncDelay.writes.Add(1)
 	s.calls.Add(1)
@@ -79,6 +81,9 @@ func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch 
 		}
 		if isFirstChange && err == nil {
 			s.unchanged.Store(false)
+		}
+		if watcher != nil && err == nil {
+			worker.Wake(watcher)
 		}
 		if err == nil {
 			p.synced.Store(&version)

@@ -46,8 +46,9 @@ type Store struct {
 	writers     writers
 	syncDelay   syncDelay
 
-	feed      atomic.Pointer[Feed] // nil without a continuous backup
-	unchanged atomic.Bool          // the value of keyUnchanged
+	feed      atomic.Pointer[Feed]  // nil without a continuous backup
+	watch     atomic.Pointer[watch] // likewise
+	unchanged atomic.Bool           // the value of keyUnchanged
 
 	metaMu       sync.Mutex // held by Meta, Create, Renew and ExcludeOldReleases
 	checkpointMu sync.Mutex // held from FilesForBackup to its release
