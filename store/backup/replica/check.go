@@ -67,16 +67,30 @@ func (k *knowledge) learnTags(m *manifest) {
 }
 
 // list reads the catalog. The catalog shares the sender's manifests and known damage.
+// A listing may take many requests, so urgent logs are sent meanwhile. The catalog may lack those.
 func (s *Sender) list(ctx context.Context) (*catalog, error) {
-	k, began := &s.known, s.config.Now()
-	c, err := readCatalog(ctx, s.config.Bucket, Patience{})
+	k := &s.known
+	k.listedAt = s.config.Now()
+	if s.stream != nil {
+		s.stream.listedLog = s.stream.lastLog
+	}
+	proven := slices.Collect(maps.Keys(k.whole))
+	var c *catalog
+	err := s.whileUrgent(ctx, func(ctx context.Context) (err error) {
+		c, err = readCatalog(ctx, s.config.Bucket, Patience{})
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
 	keepListed(k.manifests, c)
 	keepListed(k.damaged, c)
-	keepListed(k.whole, c)
-	c.manifests, c.damaged, k.listedAt = k.manifests, k.damaged, began
+	for _, name := range proven {
+		if _, isListed := c.objects[name]; !isListed {
+			delete(k.whole, name)
+		}
+	}
+	c.manifests, c.damaged = k.manifests, k.damaged
 	return c, nil
 }
 
@@ -154,12 +168,12 @@ func (st *stream) planNewestCopy(ctx context.Context, c *catalog) (plan, error) 
 		return plan{}, missing("the newest .base file in " + st.run)
 	}
 	base := bases[len(bases)-1]
-	if st.lastLog.to <= base.from {
+	if st.listedLog.to <= base.from {
 		return c.planFrom(ctx, base, base)
 	}
-	last, isListed := c.objects[st.lastLog.name]
+	last, isListed := c.objects[st.listedLog.name]
 	if !isListed {
-		return plan{}, missing(st.lastLog.name)
+		return plan{}, missing(st.listedLog.name)
 	}
 	return c.planFrom(ctx, base, last)
 }

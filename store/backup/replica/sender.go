@@ -13,6 +13,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/pebble"
 )
@@ -37,6 +38,7 @@ type Config struct {
 	Epoch      uint64                         // of the board
 	RestoredAt time.Time                      // when the board was last restored; zero if never
 	Every      time.Duration                  // the interval at which changes are sent
+	IsUrgent   func(*store.Commit) bool       // selects the commits that do not wait for the interval; may be nil
 	Keys       map[string][]byte              // secrets that a restore returns, by file name
 	Describe   func(context.Context) *Summary // may return nil
 	Log        *slog.Logger
@@ -56,6 +58,7 @@ type Sender struct {
 	send, check, base, readBack, clean, idle task
 	// newRun paces the first bases of runs. Its error is the damage that the next one repairs.
 	newRun task
+	urgent urgency
 
 	status      Status    // without the fields that Status works out
 	currentAt   time.Time // when the copy last had every change
@@ -78,6 +81,7 @@ type stream struct {
 	unsentBytes int
 	isTaking    bool   // changes have left the feed, and are not in unsent yet
 	lastLog     object // the newest one that was sent
+	listedLog   object // lastLog when the last listing began
 
 	baseAt    time.Time // of the newest base; zero if there is none
 	baseBytes int64
@@ -101,6 +105,10 @@ func NewSender(config Config) (*Sender, error) {
 		check: task{pauseMax: checkPauseMax}, base: task{pauseMax: basePauseMax},
 		readBack: task{pauseMax: readBackPauseMax}, newRun: task{pauseMax: newRunPauseMax},
 		clean: task{pauseMax: cleanPauseMax}, idle: task{pauseMax: cleanPauseMax},
+		urgent: urgency{pace: task{pauseMax: urgentPauseMax}},
+	}
+	if config.IsUrgent != nil {
+		s.urgent.signals = config.Store.Watch(config.IsUrgent)
 	}
 	s.publish()
 	return s, nil
@@ -129,18 +137,31 @@ func (s *Sender) deliver(ctx context.Context) {
 
 // keepCurrent does the quick work that must go on during slow work. It may end the run.
 func (s *Sender) keepCurrent(ctx context.Context) {
-	if now := s.config.Now(); s.send.isDue(now) {
-		s.send.due = now.Add(s.config.Every)
-		s.sendChanges(ctx)
+	if now := s.config.Now(); s.send.isDue(now) || s.urgent.isDue(now) {
+		s.sendNow(ctx)
 	}
 	if s.stream != nil && s.check.isDue(s.config.Now()) {
 		s.checkCopy(ctx)
 	}
 }
 
-// Wait returns when the next round is due, or when ctx ends.
+// sendNow sends the changes, and begins the next interval.
+func (s *Sender) sendNow(ctx context.Context) {
+	began := s.config.Now()
+	s.send.due = began.Add(s.config.Every)
+	s.urgent.poll() // this log has that commit too
+	s.sendChanges(ctx)
+	s.urgent.finish(s.send.err, began, s.config.Now())
+}
+
+// Wait returns when the next round is due, after an urgent commit, or when ctx ends.
 func (s *Sender) Wait(ctx context.Context) {
-	worker.Sleep(ctx, s.untilDue(&s.base, &s.newRun, &s.readBack))
+	select {
+	case <-ctx.Done():
+	case <-time.After(s.untilDue(&s.base, &s.newRun, &s.readBack)):
+	case <-s.urgent.news():
+		s.urgent.isPending = true
+	}
 }
 
 // untilDue returns the time until keepCurrent has work, or until the pause of one of the tasks ends.
@@ -152,12 +173,19 @@ func (s *Sender) untilDue(pausing ...*task) time.Duration {
 			wait = min(wait, t.due.Sub(now))
 		}
 	}
-	return wait
+	return s.urgent.untilDue(now, wait)
 }
 
 // whileCurrent runs slow work on another goroutine, and calls keepCurrent until it returns. The work must leave the
 // sender's fields alone. If the run ends meanwhile, the work is cancelled, and the error is errRunEnded.
 func (s *Sender) whileCurrent(ctx context.Context, work func(context.Context) error) error {
+	return s.during(ctx, work, func() time.Duration { return s.untilDue() }, s.keepCurrent)
+}
+
+// during is whileCurrent for any quick work. untilDue returns the time until there is some.
+func (s *Sender) during(
+	ctx context.Context, work func(context.Context) error, untilDue func() time.Duration, quick func(context.Context),
+) error {
 	st := s.stream
 	working, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -167,8 +195,10 @@ func (s *Sender) whileCurrent(ctx context.Context, work func(context.Context) er
 		select {
 		case err := <-done:
 			return err
-		case <-time.After(s.untilDue()):
-			s.keepCurrent(ctx)
+		case <-s.urgent.news():
+			s.urgent.isPending = true
+		case <-time.After(untilDue()):
+			quick(ctx)
 		}
 	}
 	cancel()
@@ -244,7 +274,7 @@ func (s *Sender) takeChanges(ctx context.Context) error {
 		log.kind = kindEarly
 	}
 	log.name = nameObject(log.run, log.at, formatRange(log.from, log.to), log.kind)
-	data := s.encoder.EncodeAll(changes.Data, s.config.Describe(ctx).frame())
+	data := s.encoder.EncodeAll(changes.Data, s.describe(ctx).frame())
 	st.unsent = append(st.unsent, unsentLog{log, bytes.Clone(data)}) // without spare capacity
 	st.logBytes += int64(len(data))
 	st.unsentBytes += len(data)

@@ -57,6 +57,7 @@ type simDisk struct {
 	unflushed []tile
 	files     int // the number of the last file
 	feed      *simFeed
+	watcher   chan struct{}
 }
 
 type simTable struct {
@@ -147,6 +148,11 @@ func (d *simDisk) Follow(context.Context, int) (Feed, error) {
 	defer d.world.lock()()
 	d.feed = &simFeed{disk: d, taken: d.position}
 	return d.feed, nil
+}
+
+func (d *simDisk) Watch(func(*store.Commit) bool) <-chan struct{} {
+	d.watcher = make(chan struct{}, 1)
+	return d.watcher
 }
 
 type simFeed struct {

@@ -19,7 +19,7 @@ var mutants = map[string][]testmutant.Patch{
 		{"check.go", "s.check.due = s.config.Now().Add(checkEvery)", "OLD; if MUTANT { s.check.due = s.check.due.Add(checkEvery) }"},
 	},
 	"green: the newest log may be missing": {{
-		"check.go", "last, isListed := c.objects[st.lastLog.name]", "OLD; if MUTANT && !isListed { return c.planFrom(ctx, base, base) }",
+		"check.go", "last, isListed := c.objects[st.listedLog.name]", "OLD; if MUTANT && !isListed { return c.planFrom(ctx, base, base) }",
 	}},
 	"green: tags are ignored":                {{"check.go", "o.hasTag(known.tag)", "(OLD || MUTANT)"}},
 	"green: a log on its way counts as sent": {{"status.go", "!st.isTaking", "(OLD || MUTANT)"}},

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/pebble"
 )
 
@@ -15,6 +16,7 @@ type Source interface {
 	SetLineage(ctx context.Context, lineage []pebble.Ancestor) error
 	Position(ctx context.Context) (uint64, error)
 	Follow(ctx context.Context, bytesMax int) (Feed, error)
+	Watch(matches func(*store.Commit) bool) <-chan struct{}
 }
 
 // Feed collects the writes to a Source, like pebble.Feed.
