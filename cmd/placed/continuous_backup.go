@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/worker"
@@ -100,6 +101,7 @@ func (n *node) startContinuousBackup(ctx context.Context) error {
 		Store: n.copiedStore(), Bucket: n.backup.bucket, Epoch: n.system.Reader.Epoch(),
 		RestoredAt: time.UnixMilli(transfer.RestoredMs(history)),
 		Every:      n.BackupToEvery, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
+		IsUrgent: restore.Protects,
 	})
 	if err != nil {
 		return err

@@ -1,0 +1,38 @@
+package restore
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/store"
+)
+
+// Protects reports whether a valid commit stores a protection. The continuous backup sends such a commit at once.
+//
+// Some protections take several commits. Protects selects the one after which a restored board has the protection,
+// or completes it by itself. A copy that has a commit also has all earlier ones.
+func Protects(c *store.Commit) bool {
+	switch c.Partition.Class {
+	case store.ClassSettings:
+		return true
+	case store.ClassPeople:
+		return people.Protects(c.Rows[0].Value)
+	case store.ClassGroups:
+		return groups.Protects(c.Rows[0].Value)
+	case store.ClassClaims:
+		return networks.Protects(c)
+	case store.ClassShard: // a ban's row is followed by an event of package people
+		return c.Partition.Index == board.OpsShard && slices.ContainsFunc(c.Rows, beginsJob)
+	}
+	return false
+}
+
+// beginsJob reports whether a row belongs to a job that has changed no tile yet.
+// A restored board finishes its jobs, so their progress can wait.
+func beginsJob(row store.Row) bool {
+	job, err := store.DecodeJobRow(row)
+	return err == nil && job.Placed == 0
+}
