@@ -61,7 +61,7 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 	without := *s
 	without.Plan = slices.Clone(s.Plan[1:])
 	next := change.Patch.Apply(without)
-	if err := s.ValidateChange(&next); err != nil {
+	if err := s.validateSuccessor(&next); err != nil {
 		return PlanStep{Next: without, Change: change, Dropped: err}, true
 	}
 	return PlanStep{Next: next, Change: change}, true

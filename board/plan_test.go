@@ -132,8 +132,8 @@ func TestPlanIsAppliedInOrder(t *testing.T) {
 	}
 }
 
-// TestInvalidPlannedChanges: a change that would be invalid when due is refused. One that becomes invalid later is dropped when
-// due.
+// TestInvalidPlannedChanges: a change that would be invalid when due is refused, and so is one that makes it invalid.
+// If an older release has let that happen, the change is dropped when due.
 func TestInvalidPlannedChanges(t *testing.T) {
 	colours := func(n int) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Palette = palette(n) } }
 	width := func(n int) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Width = &n } }
@@ -163,8 +163,8 @@ func TestInvalidPlannedChanges(t *testing.T) {
 	wantRefused("\"sixteen\" would be impossible", planned("early", 5, colours(17)))
 	next := s
 	next.Palette = palette(17)
-	if err := s.ValidateChange(&next); err != nil {
-		t.Errorf("an immediate change was refused because it invalidates a planned one: %v", err)
+	if err := s.ValidateChange(&next); err == nil || !strings.Contains(err.Error(), "cancel it first") {
+		t.Errorf("got %v for an immediate change that makes a planned one impossible", err)
 	}
 	if end, got := runPlan(next, 10); got != "-sixteen" || len(end.Palette) != 17 || len(end.Plan) != 0 {
 		t.Errorf("got steps %q and %d colours, want -sixteen and 17", got, len(end.Palette))
@@ -176,6 +176,31 @@ func TestInvalidPlannedChanges(t *testing.T) {
 	}
 	if !again.RemovePlan("sixteen") || again.RemovePlan("sixteen") || len(again.Plan) != 1 || len(next.Plan) != 1 {
 		t.Errorf("after the removal: %+v", again.Plan)
+	}
+}
+
+// A host must not learn on the day that a planned growth was dropped.
+func TestChangesKeepAPlannedGrowthPossible(t *testing.T) {
+	s := DefaultSettings()
+	s.AddPlan(planned("wider", 5, func(p *SettingsPatch) { p.Width = new(2000) }))
+	s.AddPlan(planned("growth", 6, func(p *SettingsPatch) { p.OpenArea = &Rect{X: 1, Y: 1, Width: 1500, Height: 800} }))
+	fullOfAreas := slices.Repeat([]Rect{{Width: 1, Height: 1}}, ProtectedMax)
+	for name, c := range map[string]struct {
+		change  func(*Settings)
+		refused bool
+	}{
+		"shrink below the area":     {func(s *Settings) { s.Height = 800 }, true},
+		"cancel what it relies on":  {func(s *Settings) { s.RemovePlan("wider") }, true},
+		"shrink around the area":    {func(s *Settings) { s.Height = 801 }, false},
+		"shrink before it is wider": {func(s *Settings) { s.Width = 10 }, false},
+		"shrink and cancel":         {func(s *Settings) { s.Height, s.Plan = 800, s.Plan[:1] }, false},
+		"protect areas":             {func(s *Settings) { s.Protected = fullOfAreas }, false},
+	} {
+		next := s
+		c.change(&next)
+		if err := s.ValidateChange(&next); (err != nil) != c.refused {
+			t.Errorf("%s: got %v, want a refusal: %t", name, err, c.refused)
+		}
 	}
 }
 

@@ -72,3 +72,14 @@ func (p *SettingsPatch) Apply(s Settings) Settings {
 	s.setUnknown(p.unknown)
 	return s
 }
+
+// Only returns the part of the patch for whose settings keep is true. Settings of newer releases stay in it.
+func (p *SettingsPatch) Only(keep func(SettingField) bool) SettingsPatch {
+	part := *p
+	for _, f := range SettingFields {
+		if !keep(f) {
+			f.inPatch(&part).SetZero()
+		}
+	}
+	return part
+}

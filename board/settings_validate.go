@@ -106,14 +106,18 @@ func (s *Settings) validatePalette(errs *errorList) {
 	}
 }
 
-// ValidateChange checks that next may replace s. It must be valid and keep all palette entries. Any changes that it adds to the plan must be
-// valid when they fall due.
+// ValidateChange checks that next may replace s. It must be valid and keep all palette entries.
+// It must not add an impossible change to the plan, nor make a planned one impossible.
 func (s *Settings) ValidateChange(next *Settings) error {
+	return errors.Join(s.validateSuccessor(next), s.validatePlanChange(next))
+}
+
+// validateSuccessor is ValidateChange without a look at the future.
+func (s *Settings) validateSuccessor(next *Settings) error {
 	errs := errorList{next.Validate()}
 	if len(next.Palette) < len(s.Palette) {
 		errs.addf("palette shrinks from %d to %d colours: close entries instead", len(s.Palette), len(next.Palette))
 	}
-	errs = append(errs, s.validatePlanChange(next))
 	return errors.Join(errs...)
 }
 
@@ -155,19 +159,24 @@ func (s *Settings) dryRunPlan() map[string]error {
 	return dropped
 }
 
-// validatePlanChange checks the changes that next adds to the plan. Each must be valid when it falls due, and must not invalidate another.
-// An immediate change may still invalidate a planned one. Step then drops the planned one.
+// validatePlanChange checks that each planned change of next is valid when it falls due.
+// One that was impossible before blocks nothing. Step drops it.
 func (s *Settings) validatePlanChange(next *Settings) error {
-	added := slices.ContainsFunc(next.Plan, func(c PlannedChange) bool { return !s.hasPlanned(c.ID) })
-	if !added || next.validatePlan() != nil {
-		return nil // nothing new, or Validate reports the error
+	if len(next.Plan) == 0 || next.Validate() != nil {
+		return nil // validateSuccessor reports the error
 	}
-	droppedBefore := s.dryRunPlan()
-	var errs errorList
+	before := *s
+	before.Protected = next.Protected // no plan may keep a moderator from protecting an area
+	droppedBefore := before.dryRunPlan()
 	dropped := next.dryRunPlan()
+	var errs errorList
 	for i := range next.Plan {
 		id := next.Plan[i].ID
-		if err := dropped[id]; err != nil && droppedBefore[id] == nil {
+		switch err := dropped[id]; {
+		case err == nil || droppedBefore[id] != nil:
+		case s.hasPlanned(id):
+			errs.addf("planned change %q would be impossible by then, so cancel it first: %w", id, err)
+		default:
 			errs.addf("planned change %q would be impossible by then: %w", id, err)
 		}
 	}

@@ -110,10 +110,22 @@ func (s *Service) closeBoard(ctx context.Context, by, why string) error {
 	current := s.cfg.Settings().Settings
 	next := current
 	next.Version, next.Frozen, next.Paused = current.Version+1, true, false
-	next.Plan, next.Protected, next.Announcement, next.AnnouncementUntilMs = nil, []board.Rect{}, "", 0
+	next.Plan = operatorsPlan(current.Plan)
+	next.Protected, next.Announcement, next.AnnouncementUntilMs = []board.Rect{}, "", 0
 	next.OpenArea = board.Rect{}
 	_, err := s.cfg.Operator.ChangeSettings(ctx, current.Version, next, by, why)
 	return err
+}
+
+// operatorsPlan returns the part of a plan that only an operator may change, and so a host cannot cancel.
+func operatorsPlan(plan []board.PlannedChange) (kept []board.PlannedChange) {
+	for _, change := range plan {
+		change.Patch = change.Patch.Only(func(f board.SettingField) bool { return f.Role == board.RoleNone })
+		if !change.Patch.Empty() {
+			kept = append(kept, change)
+		}
+	}
+	return kept
 }
 
 // clearedTimeout bounds CheckCleared, which then lets the board open. A shard that does not answer must not keep it closed.

@@ -79,15 +79,16 @@ func TestPlanStepsHappenOnce(t *testing.T) {
 	}
 }
 
-// TestPlanStepsThatBecameImpossibleAreDropped: the history records why.
+// TestPlanStepsThatBecameImpossibleAreDropped: 0.4.0 can store such a plan. The history records why it is dropped.
 func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
 	f := newWriterFixture(t)
-	f.apply(f.change(1, func(s *board.Settings) {
-		s.AddPlan(board.PlannedChange{ID: "2", AtMs: coretest.StartMs + 10, By: "zoe", Patch: board.SettingsPatch{Palette: slices.Clone(s.Palette)}})
-	}))
-	f.apply(f.change(2, func(s *board.Settings) {
-		s.Palette = append(slices.Clone(s.Palette), board.PaletteEntry{Name: "night", RGB: 5})
-	}))
+	record := f.writer.rules.Record
+	patch := board.SettingsPatch{Palette: record.Palette}
+	record.AddPlan(board.PlannedChange{ID: "2", AtMs: coretest.StartMs + 10, By: "zoe", Patch: patch})
+	record.Palette = append(slices.Clone(record.Palette), board.PaletteEntry{Name: "night", RGB: 5})
+	record.Version++
+	f.put(record, 2)
+	f.writer = NewWriter(coretest.NodeA, f.writer.rules.Next(record), coretest.Random())
 	effects := f.apply(f.tick(coretest.StartMs + 10))
 	done := coretest.One[PlanStepDone](t, effects)
 	if done.Step.Dropped == nil || len(done.Record.Plan) != 0 || len(done.Record.Palette) != 17 || done.Record.By != "placed" ||

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -53,6 +54,21 @@ func TestPlan(t *testing.T) {
 	eventually(t, "the overdue change to apply", func() bool { return s.settings("get").CooldownMs == 88_000 })
 	if r := s.settings("get"); len(r.Plan) != 2 || !strings.HasPrefix(r.Why, "planned as ") {
 		t.Errorf("after the restart: got %+v, want the planned change applied and two left", r)
+	}
+}
+
+// A host cannot cancel the operator's plan to make the board private, not even by starting the next event.
+func TestPlansStayConsistent(t *testing.T) {
+	s := serve(t, "--width=20", "--height=20")
+	s.settings("plan", "add", "--at=+1h", "--private", "--cooldown=1s")
+	s.settings("plan", "add", "--at=+2h", "--open-area=0,0,15,15")
+	wantExit(t, s.ctl("settings", "set", "--width=14", "--yes"), 2, "cancel it first")
+	s.settings("set", "--width=15", "--yes")
+
+	s.mustCtl("event", "next", "--yes", "--wait")
+	plan := s.settings("get").Plan
+	if len(plan) != 1 || !reflect.DeepEqual(plan[0].Patch, board.SettingsPatch{Private: new(true)}) {
+		t.Errorf("got the plan %+v, want only that the board becomes private", plan)
 	}
 }
 
