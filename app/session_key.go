@@ -106,9 +106,9 @@ func hasNames(ctx context.Context, st store.Store) (bool, error) {
 	return false, nil
 }
 
-// carryKeyHash runs before a restored board gets the claims that it lacks. A board keeps a key that is newer than its backup.
+// CarryKeyHash runs before a restored board gets the claims that it lacks. A board keeps a key that is newer than its backup.
 // But a key that was made for another board must not pass as the key of an older backup.
-func carryKeyHash(ctx context.Context, from, to store.Store) error {
+func CarryKeyHash(ctx context.Context, from, to store.Store) error {
 	current, err := ReadKeyHash(ctx, from)
 	replaced, metaErr := from.Meta(ctx)
 	if current == nil || err != nil || metaErr != nil {

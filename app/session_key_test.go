@@ -26,7 +26,7 @@ func TestLostKeyOfAnOldBoard(t *testing.T) {
 	wantWarning(empty, made, 2, false)
 	name := store.ClaimKey{Partition: store.Claims(9), Key: store.UserPrefix + "Ada"}
 	_, err := name.Update(t.Context(), withNames, nil, store.Insert([]byte("Ada")))
-	if err = errors.Join(err, carryKeyHash(t.Context(), empty, restored)); err != nil {
+	if err = errors.Join(err, CarryKeyHash(t.Context(), empty, restored)); err != nil {
 		t.Fatal(err)
 	}
 	wantWarning(withNames, made, 2, true)

@@ -60,7 +60,13 @@ func (s *Service) CorrectEvent(ctx context.Context, number int, change board.Eve
 	if err := s.cfg.People.UseFeature(ctx, feature.EventCorrections); err != nil {
 		return err
 	}
-	if err := s.cfg.People.CorrectEvent(ctx, all[i], change, by, why); err != nil {
+	var previousEndMs int64
+	for _, job := range all {
+		if job.EndsEvent != 0 && job.EndsEvent == number-1 {
+			previousEndMs = job.AtMs
+		}
+	}
+	if err := s.cfg.People.CorrectEvent(ctx, previousEndMs, all[i], change, by, why); err != nil {
 		return err
 	}
 	s.cfg.Log.Info("finished event corrected", "event", number, "by", by, "why", why)

@@ -18,21 +18,46 @@ import (
 // carriedPerCommit is how many rows of the largest size fit into a commit.
 const carriedPerCommit = 48
 
-// CarryClaims copies the claims of a board that a restore or a reset replaces to the new board, and returns how many it copied.
-// It also copies the rows of package networks.
-// The new board must have the old one's events already. CarryClaims can be interrupted and called again.
-// It logs and skips what it cannot read of the old board, because damage may be the reason for the restore.
+// Carried counts what Carry has copied.
+type Carried struct {
+	Erasures, Renames, Removals, Undos int
+	RolesAndLinks                      int // changed roles, revoked and replaced links, and sign-outs
+	RoomCodes                          int
+	ClosedNetworks                     int
+	Reports                            int // that the staff has settled or dismissed
+	Names                              int // claims and invites
+	Corrections                        []Correction
+
+	// IsAhead is set if the new board had events that the other one lacks. So the other one is older, or unrelated.
+	IsAhead bool
+}
+
+// Carry gives a restored or reset board the people of a newer one: its events, its claims and its networks.
+// It can be interrupted and called again. It skips what it cannot read of the newer board, and calls unreadable.
+func Carry(ctx context.Context, from, to store.Store, unreadable func(error), log *slog.Logger) (Carried, error) {
+	var c Carried
+	err := c.carryEvents(ctx, from, to, unreadable)
+	if err != nil {
+		return c, err
+	}
+	c.ClosedNetworks, err = networks.CarryState(ctx, from, to, c.IsAhead, unreadable)
+	if err != nil {
+		return c, err
+	}
+	claims, err := carryClaims(ctx, from, to, unreadable, log)
+	c.Names += claims
+	return c, err
+}
+
+// carryClaims copies the claims that the new board lacks, and returns their number. That board has the other's events already.
 //
 // If the boards are unrelated, two people may have one name. The new board's user keeps the name, and the other user gets a suffix.
-func CarryClaims(ctx context.Context, from, to store.Store, log *slog.Logger) (int, error) {
+func carryClaims(ctx context.Context, from, to store.Store, unreadable func(error), log *slog.Logger) (int, error) {
 	s, err := Open(ctx, Config{Store: to, Log: log})
 	if err != nil {
 		return 0, err
 	}
 	defer s.Close()
-	if err := networks.CarryState(ctx, from, to, log); err != nil {
-		return 0, err
-	}
 	c := carrier{to: s, from: newRows(from, cachedRowsDefault)}
 	if err := c.separateJournalNames(ctx); err != nil {
 		return 0, err
@@ -42,7 +67,7 @@ func CarryClaims(ctx context.Context, from, to store.Store, log *slog.Logger) (i
 		var batch []store.Row
 		for row, err := range from.Rows(ctx, partition, "") {
 			if err != nil {
-				log.Warn("cannot read all names of the replaced board, so newer ones may be lost", "err", err)
+				unreadable(err)
 				break
 			}
 			if strings.HasPrefix(row.Key, store.BlobPrefix) {
@@ -65,10 +90,7 @@ func CarryClaims(ctx context.Context, from, to store.Store, log *slog.Logger) (i
 // CarryRemovalEnds gives the removals that a restore has carried out again the times at which they ended on the replaced board.
 // Otherwise they would also hide the groups and reports that their users have made since. It can be called again.
 func (s *Service) CarryRemovalEnds(ctx context.Context, from store.Store) error {
-	replaced, err := load(ctx, Config{Store: from})
-	if err != nil { // damage may be the reason for the restore; the events before it still count
-		s.cfg.Log.Warn("cannot read all moderation of the replaced board, so removals may hide newer groups and reports", "err", err)
-	}
+	replaced, _ := load(ctx, Config{Store: from}) // Carry has reported any damage. The events before it still count
 	for _, before := range replaced.registry.bulk.removed.all {
 		endsLater := func(a *hidingAction) bool {
 			return a.AtMs == before.AtMs && a.endMs > before.endMs && a.endMs != unfinishedMs

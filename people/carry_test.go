@@ -1,10 +1,13 @@
 package people
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -14,13 +17,13 @@ import (
 // restoreOver does to the people of two boards what a restore does, and opens the result. It carries twice, as after a crash.
 func restoreOver(t *testing.T, replaced, backup *mem.Data) *Service {
 	t.Helper()
-	for _, entry := range replaced.Journal(store.People(), 1) {
-		if _, err := store.Append(t.Context(), mem.NewShared(backup), store.People(), backup.Head(store.People()).Version+1, entry.Value); err != nil {
-			t.Fatal(err)
-		}
+	if _, err := mem.NewShared(backup).Meta(t.Context()); err != nil {
+		backup.Create(store.Meta{Format: store.FormatVersion})
 	}
 	for range 2 {
-		if _, err := CarryClaims(t.Context(), mem.NewShared(replaced), mem.NewShared(backup), slog.New(slog.DiscardHandler)); err != nil {
+		unreadable := func(err error) { t.Error(err) }
+		_, err := Carry(t.Context(), mem.NewShared(replaced), mem.NewShared(backup), unreadable, slog.New(slog.DiscardHandler))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -75,4 +78,48 @@ func TestRestoreDoesNotReviveAnAddress(t *testing.T) {
 	claim(t, openInMode(t, backup, "open"), c, nil)
 	mustUse(t, old, claim(t, old, c, nil).ID, "", "bot")
 	claim(t, restoreOver(t, replaced, backup), board.Claim{Name: "bot", Address: "a"}, board.ErrNameTaken)
+}
+
+// A revoked link stays revoked, and a link that is newer than the backup works.
+func TestRestoreKeepsTheNewerInvites(t *testing.T) {
+	replaced, backup := mem.NewData(), mem.NewData()
+	old := openInMode(t, replaced, "open")
+	invite := func(name board.UserID) string {
+		return makeInvites(t, old, board.InviteRequest{Names: []board.UserID{name}})[0].ID
+	}
+	revoked := invite("Ann")
+	restoreOver(t, replaced, backup).Close() // now the backup has that invite
+	if _, err := old.Revoke(t.Context(), []string{revoked}, "host", ""); err != nil {
+		t.Fatal(err)
+	}
+	newer := invite("Bob")
+	s := restoreOver(t, replaced, backup)
+	if _, err := s.UseLink(t.Context(), revoked, "", ""); !errors.Is(err, board.ErrEntryRevoked) {
+		t.Errorf("the revoked link gives %v", err)
+	}
+	mustUse(t, s, newer, "", "Bob")
+}
+
+// Two servers have continued one board. The older decision of the replaced one must not win by being appended last.
+func TestTheNewerRoomCodeOfDivergedBoardsWins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		setRoom := func(data *mem.Data, on bool) string {
+			time.Sleep(time.Second)
+			s := openInMode(t, data, "open")
+			if err := s.SetRoom(t.Context(), on, "host", ""); err != nil {
+				t.Fatal(err)
+			}
+			return s.RoomSeed()
+		}
+		replaced, backup := mem.NewData(), mem.NewData()
+		setRoom(replaced, false)
+		want := setRoom(backup, true)
+		if got := restoreOver(t, replaced, backup).RoomSeed(); got != want {
+			t.Errorf("got the seed %q, want the backup's newer one", got)
+		}
+		want = setRoom(replaced, true)
+		if got := restoreOver(t, replaced, backup).RoomSeed(); got != want {
+			t.Errorf("got the seed %q, want the replaced board's newer one", got)
+		}
+	})
 }

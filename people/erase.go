@@ -90,6 +90,16 @@ func (s *Service) RecentlyErased(user board.UserID) bool {
 	return erasedMs != 0 && time.Now().UnixMilli() < erasedMs+erasureGraceMs
 }
 
+// BlankErased blanks the rows of all erased users now. A restore calls it, so that no node starts with their names.
+func (s *Service) BlankErased(ctx context.Context) error {
+	for _, user := range s.Erased() {
+		if err := s.blank(ctx, user); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // finishErasures blanks the rows of the users who were erased since its last round. A day later, it removes their networks.
 func (s *Service) finishErasures(ctx context.Context) error {
 	for _, user := range s.Erased()[s.blanked:] {

@@ -43,7 +43,8 @@ type Registry struct {
 	bans    banHistory
 	bulk    bulkActions
 
-	corrections map[string]board.EventCorrection // of finished events, by the ID of the job that ended them
+	corrections   map[string]board.EventCorrection // of finished events, by the ID of the job that ended them
+	correctionLog []Correction                     // in the order of the journal
 }
 
 // hasRows reports whether players' claims may be in rows.

@@ -97,7 +97,7 @@ func TestRestoreCountsNewerBansAndRevocations(t *testing.T) {
 	s.mustCtl("invite", "create", "1", "--why", "late")
 	s.stop()
 	r := runPlaced(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
-	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, and 2 changes to names and invites") {
+	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans and unbans: 2\n  changed roles, withdrawn links and sign-outs: 1\n  new names and invites: 1\n") {
 		t.Fatalf("got %+v, want a restore that keeps the newer changes", r)
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/backup/replica"
@@ -99,7 +98,7 @@ func (n *node) startContinuousBackup(ctx context.Context) error {
 	}
 	n.backup.sender, err = replica.NewSender(replica.Config{
 		Store: n.copiedStore(), Bucket: n.backup.bucket, Epoch: n.system.Reader.Epoch(),
-		RestoredAt: time.UnixMilli(transfer.RestoredMs(history)),
+		RestoredAt: time.UnixMilli(restore.LastMs(history)),
 		Every:      n.BackupToEvery, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
 		IsUrgent: restore.Protects,
 	})

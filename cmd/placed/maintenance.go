@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
@@ -45,11 +46,8 @@ func (n *node) Reset(ctx context.Context, by, why string) error {
 	if _, ok := n.store.(*datadir.Store); !ok {
 		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on an empty store, such as another keyspace", board.ErrRefused, n.store.Capabilities().Name)
 	}
-	audit := backup.Audit{By: by, Why: "reset"}
-	if why != "" {
-		audit.Why += ": " + why
-	}
-	if err := (backup.DataDir{Dir: n.DataDir}).Reset(ctx, n.system.Reader.Settings(), audit, n.log); err != nil {
+	dir := backup.DataDir{Dir: n.DataDir}
+	if err := restore.Reset(ctx, dir, n.system.Reader.Settings().Settings, by, why, n.log); err != nil {
 		return asRefusal(err)
 	}
 	n.log.Info("the board was reset: the node restarts", "by", by, "why", why)

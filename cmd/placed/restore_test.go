@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -11,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -60,9 +57,9 @@ func wantStoredColours(t *testing.T, want ...board.Colour) {
 func TestRestoreAppliesNewerModeration(t *testing.T) {
 	s, archive := serveWithTrolls(t)
 	s.moderate()
-	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "applied to it: 1 removal, 1 rollback.", "leaves out 1 job")
+	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  removals: 1\n  rollbacks: 1\n", "Jobs left out: 1.")
 	wantStoredColours(t, 0, 0, 5)
-	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "applied to it: 1 removal, 1 rollback.")
+	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  removals: 1\n  rollbacks: 1\n")
 	wantStoredColours(t, 0, 0, 5)
 
 	s = serve(t)
@@ -105,24 +102,17 @@ func TestRestoreKeepsWhatARemovedPlayerMadeLater(t *testing.T) {
 	}
 }
 
-// The process dies before it applies the moderation, and then again before it swaps the boards.
+// A restore by 0.4.0 has died before it applied the moderation. The next start does that.
 func TestInterruptedRestoreKeepsModeration(t *testing.T) {
 	s, archive := serveWithTrolls(t)
 	s.moderate()
-	dir, log, died := backup.DataDir{Dir: s.dir}, slog.New(slog.DiscardHandler), errors.New("died")
-	if _, err := dir.Restore(t.Context(), backup.Archive(strings.NewReader(readText(t, archive))), backup.Audit{By: "op"}, log, nil); err != nil {
+	dir, log := backup.DataDir{Dir: s.dir}, slog.New(slog.DiscardHandler)
+	err := dir.StageDraft(log, func(draft string) error {
+		_, err := dir.Unpack(t.Context(), backup.Archive(strings.NewReader(readText(t, archive))), draft, log, nil)
+		return err
+	})
+	if err != nil {
 		t.Fatal(err)
-	}
-	for _, applies := range []bool{false, true} {
-		_, err := dir.FinishRestoreOrReset(func(ctx context.Context, from, to store.Store, c *backup.Carried, log *slog.Logger) error {
-			if applies {
-				return errors.Join(died, app.CarryOver(ctx, from, to, c, log))
-			}
-			return died
-		}, log)
-		if !errors.Is(err, died) {
-			t.Fatal(err)
-		}
 	}
 	wantStoredColours(t, 0, 0, 5)
 	s = serve(t)

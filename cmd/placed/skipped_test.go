@@ -27,7 +27,7 @@ func TestRestoreSaysThatItKeptTheSignIn(t *testing.T) {
 	serve(t).stop()
 	mustRun(t, "backup", archive)
 	serve(t, "--auth", "invite").stop()
-	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "keeps --auth=invite")
+	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  the sign-in mode\n")
 }
 
 func TestServeNamesFilesThatItCannotWrite(t *testing.T) {

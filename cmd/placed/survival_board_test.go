@@ -151,3 +151,14 @@ func (b *usedBoard) pauseWasSentOnce(a age) bool {
 	pauses := strings.Count(bodies, `"board.paused"`)
 	return pauses > int(a) && pauses <= int(newer)+1
 }
+
+// countPlans returns how many planned changes set a setting.
+func countPlans(s board.SettingsRecord, setting string) (count int) {
+	field, _ := board.SettingNamed(setting)
+	for _, change := range s.Plan {
+		if field.IsPatched(&change.Patch) {
+			count++
+		}
+	}
+	return count
+}

@@ -85,15 +85,25 @@ var storedStates = []storedState{
 		exists: func(b *usedBoard, a age) bool { return b.status().Epoch == b.noted["epoch"] },
 	},
 	{
-		row: "schedule, announcement, protected areas, open area", stores: "ClassSettings",
+		row: "schedule, announcement, open area", stores: "ClassSettings",
 		create: func(b *usedBoard, a age) {
-			b.do("settings set --protect-add %d,40,1,1 --announcement hello --open-area 0,0,49,49", a)
+			b.do("settings set --announcement hello --open-area 0,0,49,49")
 			b.do("settings plan add --at +1h --cooldown 1s")
 		},
 		exists: func(b *usedBoard, a age) bool {
 			s := b.settings("get")
-			return len(s.Protected) > int(a) && len(s.Plan) > int(a) && s.Announcement != "" && s.OpenArea.Valid()
+			return countPlans(s, "cooldown_ms") > int(a) && s.Announcement != "" && s.OpenArea.Valid()
 		},
+	},
+	{
+		row:    "protected areas",
+		create: func(b *usedBoard, a age) { b.do("settings set --protect-add %d,40,1,1", a) },
+		exists: func(b *usedBoard, a age) bool { return len(b.settings("get").Protected) > int(a) },
+	},
+	{
+		row:    "the operator's plans to protect the board",
+		create: func(b *usedBoard, a age) { b.do("settings plan add --at +%dh --sign-ins-per-hour %d", 2+a, 900-a) },
+		exists: func(b *usedBoard, a age) bool { return countPlans(b.settings("get"), "sign_ins_per_hour") > int(a) },
 	},
 	{
 		row: "other settings, with logo and rules", stores: "BlobPrefix",
@@ -305,6 +315,14 @@ var storedStates = []storedState{
 			}
 		},
 		exists: func(b *usedBoard, a age) bool { return a == older || b.settings("get").Private },
+	},
+	{
+		row:    "limits and other settings that protect",
+		create: func(b *usedBoard, a age) { b.do("settings set --connections-per-address %d", 900-a) },
+		exists: func(b *usedBoard, a age) bool {
+			limit := b.settings("get").ConnectionsPerAddress
+			return limit != 0 && limit <= 900-int(a)
+		},
 	},
 	{
 		row: "the hash of the session key", stores: "KeyPrefix", once: true,

@@ -49,6 +49,7 @@ var survivalColumns = []struct {
 	{"restore", func(b *usedBoard) {
 		b.start()
 		b.do("event next --yes --wait --why end%v", newer)
+		b.do("settings set --protect-add %d,40,1,1", newer) // the end of the event has removed it
 		b.stop()
 		mustRun(b.t, "restore", b.archive, "--yes")
 		b.start()
@@ -169,7 +170,8 @@ func (b *usedBoard) await(stopped bool, cell func(row string) string) {
 // readSurvivalTable returns the first word of each cell, by row. It stops the test unless the rows are those of storedStates.
 func readSurvivalTable(t *testing.T) map[string][]string {
 	table, link := map[string][]string{}, regexp.MustCompile(`\[(.*?)\]\(.*?\)`)
-	for line := range strings.Lines(readText(t, "../../"+survivalPage)) {
+	firstSection, _, _ := strings.Cut(readText(t, "../../"+survivalPage), "\n## ")
+	for line := range strings.Lines(firstSection) {
 		cells := strings.Split(strings.Trim(link.ReplaceAllString(line, "$1"), "| \n"), " | ")
 		if !strings.HasPrefix(line, "| ") || strings.HasPrefix(line, "| |") || cells[0] == "---" {
 			continue

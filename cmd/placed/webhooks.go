@@ -8,9 +8,9 @@ import (
 	"os"
 	"strings"
 
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/webhook"
 )
@@ -54,7 +54,7 @@ func (n *node) startWebhooks(ctx context.Context) error {
 		Claim: func(ctx context.Context, key, claimant string) (bool, error) {
 			return claimMessage(ctx, n.store, key, claimant)
 		},
-		Backup: n.ownBackupStatus, RestoredMs: transfer.RestoredMs(history), Transport: http.DefaultTransport, Log: n.log,
+		Backup: n.ownBackupStatus, RestoredMs: restore.LastMs(history), Transport: http.DefaultTransport, Log: n.log,
 	})
 	if err == nil {
 		n.services.Workers.Start(sender)

@@ -10,20 +10,20 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// CarryDecisions copies the staff's decisions from a board that a restore replaces, and returns how many were new.
+// CarryDecisions copies the staff's decisions from a newer board to a restored one, and returns how many were new.
 // Each keeps its author and time. It leaves out those about groups that this board lacks. It can be interrupted and called again.
-// It logs and skips what it cannot read of the old board, because damage may be the reason for the restore.
-func (s *Service) CarryDecisions(ctx context.Context, from store.Journals) (count int, _ error) {
+// It skips what it cannot read, and calls unreadable.
+func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unreadable func(error)) (count int, _ error) {
 	replaced, err := readDecisions(ctx, from)
 	if err != nil {
-		s.cfg.Log.Warn("cannot read all groups of the replaced board, so removed ones may be back", "err", err)
+		unreadable(err)
 	}
 	if len(replaced) == 0 {
 		return 0, nil
 	}
 	own, err := readDecisions(ctx, s.cfg.Store)
 	if err != nil {
-		s.cfg.Log.Warn("cannot read all groups of the backup, so removed ones may be back", "err", err)
+		unreadable(fmt.Errorf("the backup's own groups are damaged: %w", err))
 		return 0, nil
 	}
 	known := map[string]bool{}

@@ -137,7 +137,7 @@ func TestARestoreKeepsAHandover(t *testing.T) {
 	must(replaced.Decide(t.Context(), handover))
 
 	for _, want := range []int{1, 0} {
-		count, err := restored.CarryDecisions(t.Context(), replaced.cfg.Store)
+		count, err := restored.CarryDecisions(t.Context(), replaced.cfg.Store, func(err error) { t.Error(err) })
 		if editors := restored.Known(red).Editors; err != nil || count != want || fmt.Sprint(editors) != "[cy ann]" {
 			t.Errorf("got %d decisions, the editors %q and %v; want %d", count, editors, err, want)
 		}

@@ -55,7 +55,7 @@ type Config struct {
 	Reserve func(context.Context, board.ReserveRequest) (board.Reservation, error)
 	// Workers runs the background work. If it is nil, the service uses a group of its own.
 	Workers *worker.Group
-	// Restoring leaves erasures to the node's next start, and starts no background work. An erasure could otherwise
+	// Restoring starts no background work, so the caller has to call Poll. An erasure could otherwise
 	// dissolve a group before CarryDecisions has handed it over.
 	Restoring bool
 }
@@ -70,7 +70,7 @@ type Service struct {
 	stopWorkers func()
 	follows     chan waitingFollow
 	pictures    *lru.Cache // see Service.Picture
-	erasures    int        // how many of People.Erased are done. Only poll uses it
+	erasures    int        // how many of People.Erased are done. Only Poll uses it
 	renewedAt   time.Time  // see renewQuotasIfDue
 
 	mu        sync.RWMutex // guards state
@@ -92,7 +92,7 @@ func Open(cfg Config) *Service {
 		return s
 	}
 	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(
-		worker.Worker{Name: "groups", Round: s.poll, Every: journal.PollEvery, Outage: "cannot bring the groups up to date"},
+		worker.Worker{Name: "groups", Round: s.Poll, Every: journal.PollEvery, Outage: "cannot bring the groups up to date"},
 		worker.Worker{Name: "follows", Round: s.batchFollows, Outage: "players cannot follow groups"},
 	)
 	return s
@@ -109,9 +109,9 @@ func (s *Service) Reserve(ctx context.Context, request board.ReserveRequest) (bo
 	return s.cfg.Reserve(ctx, request)
 }
 
-// poll reads the records of other nodes, and then takes erased users out of their groups.
-// It checks all erased users after each start, so it also covers a restored backup.
-func (s *Service) poll(ctx context.Context) error {
+// Poll reads the records of other nodes, and then takes erased users out of their groups.
+// It checks all erased users after each start. Call it only if Config.Restoring is set; otherwise a worker does.
+func (s *Service) Poll(ctx context.Context) error {
 	if err := s.journal.Poll(ctx); err != nil {
 		return err
 	}

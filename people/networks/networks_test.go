@@ -361,13 +361,32 @@ func TestCarryStatePrefersTheReplacedBoard(t *testing.T) {
 		untilMs := closeFor(t, newer, place(t, newer, "troll", school), time.Hour)
 		closeFor(t, older, place(t, older, "ann", cafe), time.Hour)
 		for _, from := range []store.Store{replaced, mem.New()} { // an empty board has nothing newer
-			if err := CarryState(t.Context(), from, backup, discard); err != nil {
+			if _, err := CarryState(t.Context(), from, backup, false, func(err error) { t.Error(err) }); err != nil {
 				t.Fatal(err)
 			}
 			restored := open(t, backup)
 			wantRefused(t, "closed since", restored, school, untilMs)
 			wantRefused(t, "opened since", restored, cafe, 0)
 		}
+	})
+}
+
+// A server that started before the restore has a salt of its own. That must not open the backup's networks.
+func TestCarryStateOfAnUnrelatedBoardOnlyAdds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		replaced, backup := mem.New(), mem.New()
+		other, own := open(t, replaced), open(t, backup)
+		schoolMs := closeFor(t, other, place(t, other, "troll", school), time.Hour)
+		cafeMs := closeFor(t, own, place(t, own, "ann", cafe), 2*time.Hour)
+		for _, want := range []int{1, 0} {
+			closed, err := CarryState(t.Context(), replaced, backup, true, func(err error) { t.Error(err) })
+			if closed != want || err != nil {
+				t.Fatalf("got %d new closures and %v, want %d", closed, err, want)
+			}
+		}
+		restored := open(t, backup)
+		wantRefused(t, "closed on the replaced board", restored, school, schoolMs)
+		wantRefused(t, "closed in the backup", restored, cafe, cafeMs)
 	})
 }
 

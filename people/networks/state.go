@@ -1,16 +1,17 @@
 package networks
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -88,19 +89,51 @@ func (st *state) setClosed(id string, untilMs, nowMs int64) error {
 	return nil
 }
 
-// CarryState gives a board the salts and the closed networks of the board that it replaces in a restore or a reset.
-// Otherwise, a restore would open networks and bring back expired salts. It logs and skips a state that it cannot read.
-func CarryState(ctx context.Context, from, to store.Store, log *slog.Logger) error {
-	replaced, stored, err := stateRow.read(ctx, from)
+// CarryState gives a restored or reset board the salts and the closed networks of a newer board.
+// Otherwise, a restore would open networks and bring back expired salts. It returns how many closures were new.
+//
+// Set keepOwn if the other board lacks some of the restored board's history. It then only adds to the state.
+// CarryState skips a state that it cannot read, and calls unreadable.
+func CarryState(ctx context.Context, from, to store.Store, keepOwn bool, unreadable func(error)) (closed int, _ error) {
+	other, stored, err := stateRow.read(ctx, from)
 	if err != nil {
-		log.Warn("cannot read the closed networks of the replaced board, so they may be open again", "err", err)
+		unreadable(err)
 	}
 	if stored == nil {
-		return nil
+		return 0, nil
 	}
 	_, err = stateRow.update(ctx, to, func(st *state) error {
-		*st = replaced
+		closed = 0
+		for id, untilMs := range other.Closed {
+			if untilMs > st.Closed[id] {
+				closed++
+			}
+		}
+		if keepOwn {
+			st.add(&other)
+			st.expire(time.Now().UnixMilli())
+		} else {
+			*st = other
+		}
 		return nil
 	})
-	return err
+	return closed, err
+}
+
+// add adds the salts and the closures of another state, as far as there is room.
+func (st *state) add(other *state) {
+	for _, s := range other.Salts {
+		if !slices.Contains(st.Salts, s) {
+			st.Salts = append(st.Salts, s)
+		}
+	}
+	slices.SortStableFunc(st.Salts, func(a, b salt) int { return cmp.Compare(a.MadeMs, b.MadeMs) })
+	if st.Closed == nil {
+		st.Closed = map[string]int64{}
+	}
+	for id, untilMs := range other.Closed {
+		if len(st.Closed) < closedMax || st.Closed[id] != 0 {
+			st.Closed[id] = max(st.Closed[id], untilMs)
+		}
+	}
 }

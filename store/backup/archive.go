@@ -6,7 +6,8 @@
 //
 // A board in another store passes through a temporary embedded store, in both directions (copyBoard).
 //
-// Begin with Source.Write for backups, and with DataDir for restores and resets. Schedule makes backups at an interval.
+// Begin with Source.Write for backups, and with DataDir for restores. Schedule makes backups at an interval.
+// This package moves bytes. Package app/restore decides what a restored board keeps of a newer one.
 package backup
 
 import (

@@ -3,7 +3,6 @@ package backup
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -43,15 +42,26 @@ func mustClose(t testing.TB, st store.Store) {
 
 const oldEpoch = 77
 
-// newBoard makes a store with a first version of the settings.
+// restore stages a backup's board.
+func (d DataDir) restore(ctx context.Context, from Unpacker, confirm func(*Manifest) error) (m Manifest, err error) {
+	err = d.Stage(ctx, discardLog, func(dir string) error {
+		m, err = d.Unpack(ctx, from, dir, discardLog, confirm)
+		return err
+	})
+	return m, err
+}
+
+func (d DataDir) finish() (Replacement, error) {
+	return d.Finish(context.Background(), discardLog, leaveAsItIs)
+}
+
+func leaveAsItIs(string) error { return nil }
+
+// newBoard makes an empty board.
 func newBoard(t testing.TB, dir string) *pebble.Store {
 	t.Helper()
 	st := mustOpen(t, dir)
 	if err := st.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: oldEpoch, Shards: board.UserShards}); err != nil {
-		t.Fatal(err)
-	}
-	first := board.SettingsRecord{Settings: board.DefaultSettings(), By: "placed", Why: "created", AtMs: 1}
-	if err := commitSettings(t.Context(), st, first); err != nil {
 		t.Fatal(err)
 	}
 	return st
@@ -85,7 +95,7 @@ func checkJournal(t testing.TB, st store.Store) uint64 {
 }
 
 // TestBackupAndRestoreOfABusyStore writes an archive during commits. The restored board has every commit acknowledged
-// before, no torn ones, a new epoch and the reason for the restore.
+// before, no torn ones, and a new epoch.
 func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	dataDir := DataDir{t.TempDir()}
 	st := newBoard(t, dataDir.Board())
@@ -117,13 +127,13 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer lock.Close()
-	if _, err := other.Restore(t.Context(), Archive(bytes.NewReader(archive.Bytes())), Audit{"op", "restored"}, discardLog, nil); err != nil {
+	if _, err := other.restore(t.Context(), Archive(bytes.NewReader(archive.Bytes())), nil); err != nil {
 		t.Fatal(err)
 	}
 	if exists(other.Board()) {
-		t.Error("the board is there before FinishRestoreOrReset")
+		t.Error("the board is there before Finish")
 	}
-	if result, err := other.FinishRestoreOrReset(nothingElse, discardLog); err != nil || result.Replaced != "" {
+	if result, err := other.finish(); err != nil || result.Replaced != "" {
 		t.Fatalf("settle: %+v, %v", result, err)
 	}
 	restored := mustOpen(t, other.Board())
@@ -133,17 +143,6 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	meta, err := restored.Meta(t.Context())
 	if err != nil || meta.Epoch == oldEpoch || meta.Shards != board.UserShards {
 		t.Errorf("got meta %+v, %v, want a new epoch and the same shards", meta, err)
-	}
-	var records []board.SettingsRecord
-	for e, err := range restored.Journal(t.Context(), store.Settings(), 1) {
-		var r board.SettingsRecord
-		if err := errors.Join(err, json.Unmarshal(e.Value, &r)); err != nil {
-			t.Fatal(err)
-		}
-		records = append(records, r)
-	}
-	if len(records) != 2 || records[1].Version != 2 || records[1].By != "op" || records[1].Why != "restored" || records[1].Width != 1000 {
-		t.Errorf("got settings %+v, want a second version that records the restore", records)
 	}
 	if err := appendCommits(t.Context(), restored, checkJournal(t, restored)+1, checkJournal(t, restored)+5); err != nil {
 		t.Error(err)
@@ -196,22 +195,23 @@ func TestInterruptedRestores(t *testing.T) {
 		kept      bool   // the old board is kept
 	}{
 		"during extraction": {func(d DataDir) error {
-			return errors.Join(os.Rename(d.restored(), d.restoring()), os.Remove(filepath.Join(d.restoring(), "FORMAT")))
+			return errors.Join(os.Rename(d.ready(), d.restoring()), os.Remove(filepath.Join(d.restoring(), "FORMAT")))
 		}, 1, false},
-		"before it was staged":    {func(d DataDir) error { return os.Rename(d.restored(), d.restoring()) }, 1, false},
+		"before it was staged":    {func(d DataDir) error { return os.Rename(d.ready(), d.restoring()) }, 1, false},
 		"after it was staged":     {func(DataDir) error { return nil }, 3, true},
+		"staged as a draft":       {func(d DataDir) error { return os.Rename(d.ready(), d.draft()) }, 3, true},
 		"between the two renames": {func(d DataDir) error { return os.Rename(d.Board(), d.Board()+".replaced-1") }, 3, true},
 	} {
 		_, dataDir := smallArchive(t)
-		if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{"op", "test"}, discardLog, nil); err != nil {
+		if _, err := dataDir.restore(t.Context(), Archive(bytes.NewReader(archive)), nil); err != nil {
 			t.Fatal(err)
 		}
 		if err := c.interrupt(dataDir); err != nil {
 			t.Fatal(err)
 		}
-		for range 2 { // the second call must change nothing
-			if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil {
-				t.Errorf("%s: %v", name, err)
+		for _, discards := range []bool{!c.kept, false} { // the second call must change nothing
+			if result, err := dataDir.finish(); err != nil || result.Discarded != discards {
+				t.Errorf("%s: got %+v, %v", name, result, err)
 			}
 		}
 		st := mustOpen(t, dataDir.Board())
@@ -220,7 +220,7 @@ func TestInterruptedRestores(t *testing.T) {
 		}
 		mustClose(t, st)
 		kept := slices.ContainsFunc(dataDir.names(t), func(name string) bool { return strings.Contains(name, ".replaced-") })
-		if kept != c.kept || exists(dataDir.restoring()) || exists(dataDir.restored()) {
+		if kept != c.kept || exists(dataDir.restoring()) || dataDir.hasStaged() {
 			t.Errorf("%s: unexpected directory contents %v", name, dataDir.names(t))
 		}
 	}
@@ -265,20 +265,20 @@ func TestBackupErrors(t *testing.T) {
 func TestBoardInUseIsNotReplaced(t *testing.T) {
 	archive, dataDir := smallArchive(t)
 	st := mustOpen(t, dataDir.Board())
-	if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{}, discardLog, nil); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.restore(t.Context(), Archive(bytes.NewReader(archive)), nil); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("restoring an open board: got %v, want ErrLocked", err)
 	}
-	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
+	if err := dataDir.StageDraft(discardLog, leaveAsItIs); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.finish(); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("replacing an open board: got %v, want ErrLocked", err)
 	}
 	if n := checkJournal(t, st); n != 1 {
 		t.Errorf("got %d commits, want 1", n)
 	}
 	mustClose(t, st)
-	if result, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil || result.Replaced == "" {
+	if result, err := dataDir.finish(); err != nil || result.Replaced == "" {
 		t.Errorf("got %+v, %v, want a replaced board", result, err)
 	}
 }

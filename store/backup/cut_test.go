@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -266,7 +267,13 @@ func TestCopyHasABanBeforeTheCut(t *testing.T) {
 	ban := store.Ban{BannedUntilMs: board.BannedForever}
 	err := copyBoard(t.Context(), source, memLoader{copied}, func(phase string, done, total int64) {
 		if phase == "users" && done == total {
-			if _, err := carryBans(t.Context(), source, store.Shard(board.UserID("eve").Shard()), map[board.UserID]store.Ban{"eve": ban}); err != nil {
+			row := store.UserRow{Ban: ban}
+			_, err := source.Commit(t.Context(), &store.Commit{
+				Partition: store.Shard(board.UserID("eve").Shard()),
+				Head:      store.Head{Version: 1, Attempt: 1, State: (&store.ShardState{}).AppendTo(nil)},
+				Rows:      []store.Row{{Key: "eve", Value: row.AppendTo(nil)}},
+			})
+			if err := errors.Join(err, store.IndexBans(t.Context(), source, "eve")); err != nil {
 				t.Error(err)
 			}
 		}

@@ -34,10 +34,10 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 		t.Fatalf("the archive has the format %q, want one older than %q", old, currentFormat)
 	}
 	dataDir := DataDir{t.TempDir()}
-	if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{"op", "restored"}, discardLog, nil); err != nil {
+	if _, err := dataDir.restore(t.Context(), Archive(bytes.NewReader(archive)), nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := dataDir.FinishRestoreOrReset(nothingElse, discardLog); err != nil {
+	if _, err := dataDir.finish(); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := os.ReadFile(filepath.Join(dataDir.Board(), "FORMAT")); err != nil || !bytes.Equal(got, currentFormat) {

@@ -19,8 +19,8 @@ import (
 // copyMemTableBytes is the memtable of a temporary store. It is small, so that all memtables fit into the space that Load leaves free.
 const copyMemTableBytes = 16 << 20
 
-// reserveCopy returns an empty directory for a temporary store, and removes what a crash has left there. release removes the directory.
-func (d DataDir) reserveCopy() (dir string, release func() error, err error) {
+// ReserveCopy returns an empty directory for a temporary store, and removes what a crash has left there. release removes the directory.
+func (d DataDir) ReserveCopy() (dir string, release func() error, err error) {
 	parent := d.Board() + ".copy"
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return "", nil, err
@@ -49,7 +49,7 @@ func (s Source) filesForBackup(ctx context.Context, meta store.Meta) (files []st
 	if embedded, ok := s.Store.(store.BackupSource); ok {
 		return embedded.FilesForBackup(ctx)
 	}
-	dir, removeDir, err := s.DataDir.reserveCopy()
+	dir, removeDir, err := s.DataDir.ReserveCopy()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -84,33 +84,9 @@ type Target interface {
 	FinishRestore(ctx context.Context, id uint64, m store.Meta) error
 }
 
-// RestoreInto checks a backup, and then copies its board into a target, under a new epoch. If it is interrupted, call it again with the
-// same backup. The error wraps store.ErrExists if the target has a board. The data directory only holds a temporary copy.
-func (d DataDir) RestoreInto(ctx context.Context, to Target, from Unpacker, audit Audit, log *slog.Logger, progress Progress) (m Manifest, err error) {
-	if _, err := to.Meta(ctx); err == nil { // BeginRestore checks that too, but only after the archive was unpacked
-		return m, fmt.Errorf("restore: %w", store.ErrExists)
-	}
-	dir, release, err := d.reserveCopy()
-	if err != nil {
-		return m, fmt.Errorf("restore: %w", err)
-	}
-	defer func() { err = errors.Join(err, release()) }()
-	if m, err = d.unpack(ctx, from, dir, audit, log, nil); err == nil {
-		err = loadInto(ctx, to, dir, &m, log, progress)
-	}
-	if err != nil {
-		return m, fmt.Errorf("restore: %w", err)
-	}
-	return m, nil
-}
-
-// loadInto copies the unpacked board in dir.
-func loadInto(ctx context.Context, to Target, dir string, m *Manifest, log *slog.Logger, progress Progress) (err error) {
-	from, err := openBoard(dir, log)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, from.Close()) }()
+// Load copies an unpacked board into a target. If it is interrupted, call it again with the same backup.
+// It calls complete before nodes can serve the board. The error wraps store.ErrExists if the target has a board.
+func Load(ctx context.Context, from store.Store, to Target, m *Manifest, progress Progress, complete func(store.Store) error) error {
 	meta, err := from.Meta(ctx)
 	if err != nil {
 		return err
@@ -120,7 +96,11 @@ func loadInto(ctx context.Context, to Target, dir string, m *Manifest, log *slog
 	if err := to.BeginRestore(ctx, id, m.AtMs); err != nil {
 		return err
 	}
-	if err = copyBoard(ctx, from, to, progress); err == nil {
+	err = copyBoard(ctx, from, to, progress)
+	if err == nil {
+		err = complete(loadedBoard{to, meta})
+	}
+	if err == nil {
 		err = to.FinishRestore(ctx, id, meta)
 	}
 	if err != nil && !errors.Is(err, store.ErrExists) && !errors.Is(err, store.ErrFormat) {
@@ -128,3 +108,12 @@ func loadInto(ctx context.Context, to Target, dir string, m *Manifest, log *slog
 	}
 	return err
 }
+
+// loadedBoard is a target that has all of its board but the description.
+type loadedBoard struct {
+	store.Store
+	meta store.Meta
+}
+
+// Meta implements store.Store.
+func (b loadedBoard) Meta(context.Context) (store.Meta, error) { return b.meta, nil }

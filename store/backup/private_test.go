@@ -7,8 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"github.com/placed-board/placed/board"
 )
 
 func chmod(t *testing.T, path string, mode fs.FileMode) {
@@ -74,10 +72,10 @@ func TestOthersCannotReadTemporaryBoards(t *testing.T) {
 	if err := release(); err != nil {
 		t.Fatal(err)
 	}
-	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
+	if err := dataDir.StageDraft(discardLog, leaveAsItIs); err != nil {
 		t.Fatal(err)
 	}
-	if got := modeOf(t, dataDir.restored()); got != 0o700 {
+	if got := modeOf(t, dataDir.draft()); got != 0o700 {
 		t.Errorf("the staged board has mode %#o, want 0700", got)
 	}
 }

@@ -23,7 +23,7 @@ import (
 func TestDamagedArchivesChangeNothing(t *testing.T) {
 	archive, dataDir := smallArchive(t)
 	restore := func(b []byte) error {
-		_, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(b)), Audit{"op", ""}, discardLog, nil)
+		_, err := dataDir.restore(t.Context(), Archive(bytes.NewReader(b)), nil)
 		return err
 	}
 	damaged := map[string][]byte{"nothing": nil, "text": []byte("no archive"), "a manifest alone": archive[:2048]}
@@ -48,7 +48,7 @@ func TestDamagedArchivesChangeNothing(t *testing.T) {
 		}
 	}
 	refused := errors.New("no")
-	if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(archive)), Audit{}, discardLog, func(*Manifest) error { return refused }); !errors.Is(err, refused) {
+	if _, err := dataDir.restore(t.Context(), Archive(bytes.NewReader(archive)), func(*Manifest) error { return refused }); !errors.Is(err, refused) {
 		t.Errorf("not confirmed: %v", err)
 	}
 	if names := dataDir.names(t); !slices.Equal(names, []string{"board"}) {
@@ -122,7 +122,7 @@ func TestForgedArchives(t *testing.T) {
 		"too large":       {with(func(m *Manifest) { m.Files = []File{{"a", 1 << 60}} }), store.ErrFull},
 		"no store in it":  {with(func(m *Manifest) { m.Files = []File{{"MANIFEST-000001", 5}} }), store.ErrCorrupt},
 	} {
-		if _, err := dataDir.Restore(t.Context(), Archive(bytes.NewReader(c.archive)), Audit{}, discardLog, nil); !errors.Is(err, c.want) {
+		if _, err := dataDir.restore(t.Context(), Archive(bytes.NewReader(c.archive)), nil); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 		if names := dataDir.names(t); len(names) > 0 {
@@ -176,11 +176,11 @@ func TestArchivesCannotExpand(t *testing.T) {
 	}
 	defer file.Close()
 	confirm := func(*Manifest) error { t.Error("confirm was called for a damaged archive"); return nil }
-	_, err = dataDir.Restore(t.Context(), Archive(file), Audit{}, discardLog, confirm)
+	_, err = dataDir.restore(t.Context(), Archive(file), confirm)
 	if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(claimedBytes)) {
 		t.Errorf("from a file: got %v, want ErrDamaged with the claimed size", err)
 	}
-	_, err = dataDir.Restore(t.Context(), Archive(bytes.NewReader(sparse)), Audit{}, discardLog, nil)
+	_, err = dataDir.restore(t.Context(), Archive(bytes.NewReader(sparse)), nil)
 	if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
 		t.Errorf("from a stream: got %v, want ErrDamaged for a sparse file", err)
 	}
@@ -188,7 +188,7 @@ func TestArchivesCannotExpand(t *testing.T) {
 	w := gzip.NewWriter(&packed)
 	_, _ = w.Write(sparse)
 	_ = w.Close()
-	_, err = dataDir.Restore(t.Context(), Archive(&packed), Audit{}, discardLog, nil)
+	_, err = dataDir.restore(t.Context(), Archive(&packed), nil)
 	if err == nil || !strings.Contains(err.Error(), "unpack it with gzip") {
 		t.Errorf("compressed: got %v, want advice to unpack it", err)
 	}

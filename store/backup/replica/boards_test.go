@@ -234,10 +234,7 @@ func TestRestoredArchiveReplacesOnlyItsOwnBoard(t *testing.T) {
 	live.copied()
 	w.must(live.store.Close())
 	restoreArchive := func(dir backup.DataDir) *server {
-		_, err := dir.Restore(t.Context(), backup.Archive(bytes.NewReader(archive.Bytes())), backup.Audit{}, quiet, nil)
-		w.must(err)
-		_, err = dir.FinishRestoreOrReset(carryNothing, quiet)
-		w.must(err)
+		w.replace(dir, backup.Archive(bytes.NewReader(archive.Bytes())))
 		return w.start(dir.Board())
 	}
 	spare := restoreArchive(backup.DataDir{Dir: t.TempDir()})

@@ -76,11 +76,7 @@ func (c *catalog) describe(ctx context.Context, boards ...*line) ([]Board, error
 }
 
 // chooseBoard returns the board to which an ID leads. The ID may be empty if there is only one.
-func (c *catalog) chooseBoard(ctx context.Context, id string) (*line, error) {
-	boards, err := c.boards(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (c *catalog) chooseBoard(ctx context.Context, id string, boards []*line) (*line, error) {
 	if id == "" && len(boards) == 1 {
 		return boards[0], nil
 	}

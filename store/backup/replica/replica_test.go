@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store"
@@ -211,8 +212,8 @@ func TestResetContinuesTheBoard(t *testing.T) {
 	s := w.start(dir.Board())
 	s.copied()
 	before := w.now.Add(time.Second)
-	w.must(errors.Join(s.store.Close(), dir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, backup.Audit{By: "host"}, quiet)))
-	_, err := dir.FinishRestoreOrReset(carryNothing, quiet)
+	w.must(errors.Join(s.store.Close(), restore.Reset(t.Context(), dir, board.DefaultSettings(), "host", "", quiet)))
+	_, err := restore.Finish(t.Context(), dir, quiet)
 	w.must(err)
 	w.must(w.start(dir.Board()).roundAfter(time.Minute))
 	w.wantRestored(RestoreOptions{}, 0, 0)

@@ -36,6 +36,10 @@ type Restored struct {
 	Keys      map[string][]byte // by file name
 	Manifest  backup.Manifest   // its files are the downloaded ones
 	Avoided   []error           // damaged objects that the copy could do without
+	Others    int               // how many other boards the backup has
+
+	catalog *catalog
+	newer   []object // the last object of each newer copy of the board, oldest first
 }
 
 // Restore fills a directory with the store of a copy, still under its old epoch. It never settles for an older copy.
@@ -49,11 +53,16 @@ func restoreInto(ctx context.Context, b bucket.Bucket, o RestoreOptions, to targ
 	if err != nil {
 		return Restored{}, err
 	}
-	board, err := c.chooseBoard(ctx, o.Board)
+	boards, err := c.boards(ctx)
 	if err != nil {
 		return Restored{}, err
 	}
-	copies := slices.DeleteFunc(c.copies(board), func(last object) bool { return !o.At.IsZero() && last.at.After(o.At) })
+	board, err := c.chooseBoard(ctx, o.Board, boards)
+	if err != nil {
+		return Restored{}, err
+	}
+	all := c.copies(board)
+	copies := slices.DeleteFunc(slices.Clone(all), func(last object) bool { return !o.At.IsZero() && last.at.After(o.At) })
 	if len(copies) == 0 {
 		return Restored{}, fmt.Errorf("%s has %w from that time or earlier", b, ErrNoCopy)
 	}
@@ -66,12 +75,37 @@ func restoreInto(ctx context.Context, b bucket.Bucket, o RestoreOptions, to targ
 		return Restored{}, err
 	}
 	result := Restored{Board: board.id, Keys: p.Keys, Manifest: p.describe(last)}
+	result.catalog, result.newer = c, all[slices.Index(all, last)+1:]
+	result.Others = len(boards) - 1
 	result.Avoided = slices.Collect(maps.Values(c.damaged))
 	result.CurrentAt, err = c.currentAt(ctx, last)
 	if err != nil {
 		return Restored{}, err
 	}
 	return result, to.replay(ctx, p.logs, c.lineageAfter(board))
+}
+
+// RestoreNewest fills a directory with the newest whole copy of the same board that is newer than r. It ignores the
+// options At, Board and Patience. If there is none, the error is backup.ErrNoNewerCopy.
+// In both cases, Avoided of the result names the damage that has kept it from a newer copy.
+func (r *Restored) RestoreNewest(ctx context.Context, o RestoreOptions) (Restored, error) {
+	result := Restored{Board: r.Board}
+	to := directory(o.Dir)
+	for _, last := range slices.Backward(r.newer) {
+		p, err := r.catalog.downloadCopy(ctx, last, o, to)
+		if isDamage(err) {
+			if result.Avoided == nil {
+				result.Avoided = []error{err}
+			}
+			continue
+		}
+		if err != nil {
+			return result, err
+		}
+		result.Keys, result.Manifest = p.Keys, p.describe(last)
+		return result, to.replay(ctx, p.logs, nil)
+	}
+	return result, backup.ErrNoNewerCopy
 }
 
 // downloadCopy downloads the objects of a copy.

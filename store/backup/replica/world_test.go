@@ -221,14 +221,17 @@ func (w *world) restoreInto(dir backup.DataDir) *server {
 		restored, err := Restore(w.t.Context(), w, RestoreOptions{Dir: dir})
 		return restored.Manifest, err
 	}
-	_, err := dir.Restore(w.t.Context(), unpack, backup.Audit{}, quiet, nil)
-	w.must(err)
-	_, err = dir.FinishRestoreOrReset(carryNothing, quiet)
-	w.must(err)
+	w.replace(dir, unpack)
 	w.restoredAt = w.now
 	return w.start(dir.Board())
 }
 
-func carryNothing(context.Context, store.Store, store.Store, *backup.Carried, *slog.Logger) error {
-	return nil
+// replace puts a backup's board in the place of a directory's.
+func (w *world) replace(dir backup.DataDir, from backup.Unpacker) {
+	w.must(dir.Stage(w.t.Context(), quiet, func(staged string) error {
+		_, err := dir.Unpack(w.t.Context(), from, staged, quiet, nil)
+		return err
+	}))
+	_, err := dir.Finish(w.t.Context(), quiet, nil)
+	w.must(err)
 }

@@ -2,13 +2,14 @@
 package datadir
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
 
-	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
@@ -89,14 +90,11 @@ func open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger, r
 			err = errors.Join(err, lock.Close())
 		}
 	}()
-	result, err := dataDir.FinishRestoreOrReset(app.CarryOver, log)
+	result, err := restore.Finish(context.Background(), dataDir, log)
 	if err != nil {
 		return nil, err
 	}
-	if result.Replaced != "" {
-		log.Info("the board was replaced: delete the old one when you no longer need it", "old", result.Replaced, "newer_bans_kept", result.Bans,
-			"newer_invite_changes_kept", result.People, "newer_moderation_kept", result.Removals+result.Rollbacks+result.Undos+result.Groups)
-	}
+	logFinish(&result, log)
 	config := pebble.DefaultConfig(dataDir.Board())
 	config.Logger, config.CacheBytes, config.MemTableBytes = log, memory.StoreCacheBytes(), memory.MemTableBytes()
 	config.OpenFiles += spareFiles
@@ -107,6 +105,22 @@ func open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger, r
 	}
 	dataDir.KeepPrivate(log)
 	return &Store{Store: st, lock: lock}, nil
+}
+
+// logFinish says how a restore or a reset has ended that this process did not begin.
+func logFinish(r *restore.Result, log *slog.Logger) {
+	if r.Discarded {
+		log.Warn("a restore or a reset was interrupted, and has changed nothing: run it again if you still want it")
+	}
+	if r.Replaced != "" {
+		log.Info("the board was replaced: delete the old one when you no longer need it", "old", r.Replaced, "kept", r.Kept())
+	}
+	for _, reason := range r.Lost {
+		log.Warn("the new board may lack protections of the old one: check placed ctl ban list", "reason", reason)
+	}
+	for _, note := range r.Notes {
+		log.Info("the new board differs from the old one", "note", note)
+	}
 }
 
 // OpenQuietly is Open for commands other than serve. It logs only warnings and errors, to stderr.

@@ -7,9 +7,8 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 
-	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -26,24 +25,12 @@ type RestoreCommand struct {
 
 	DataDir string `default:"./placed-data" type:"path" help:"Data directory of the stopped node; created if missing. For Cassandra, it holds a temporary copy."`
 	List    bool   `env:"-" help:"Only list the copies in a continuous backup."`
+	Exact   bool   `env:"-" help:"Restore exactly what the backup has. This undoes newer erasures, bans and other protections."`
 	Yes     bool   `env:"-" help:"Replace an existing board without asking."`
 	By      string `env:"-" help:"Name to record in the audit log (default: your user name)."`
 	Why     string `env:"-" help:"Note for the settings history."`
 
 	storeFlags `embed:""`
-}
-
-// restoredWhy begins the note of the version of the settings that a restore adds.
-const restoredWhy = "restored"
-
-// RestoredMs returns when a board was last restored, or 0. history has all versions of its settings, oldest first.
-func RestoredMs(history []board.SettingsRecord) int64 {
-	for _, r := range slices.Backward(history) {
-		if first, _, _ := strings.Cut(r.Why, ":"); first == restoredWhy {
-			return r.AtMs
-		}
-	}
-	return 0
 }
 
 // Run restores a backup.
@@ -58,32 +45,37 @@ func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	if err != nil {
 		return terminal.Usagef("--by: %w", err)
 	}
-	audit := backup.Audit{By: string(by), Why: restoredWhy}
-	if c.Why != "" {
-		audit.Why += ": " + c.Why
-	}
-	if len(audit.Why) > board.WhyBytesMax {
-		return terminal.Usagef("--why: at most %d bytes", board.WhyBytesMax-len(restoredWhy+": "))
+	if len(c.Why) > restore.WhyBytesMax {
+		return terminal.Usagef("--why: at most %d bytes", restore.WhyBytesMax)
 	}
 	from, err := c.open(ctx, s)
 	if err != nil {
 		return err
 	}
 	defer from.close()
-	if c.inCassandra() {
-		return c.fillKeyspace(ctx, s, from, audit)
+	request := restore.Request{
+		Dir: backup.DataDir{Dir: c.DataDir}, From: from.unpack, Newer: from.unpackNewer, Exact: c.Exact,
+		By: string(by), Why: c.Why, Log: datadir.QuietLog(s.Err),
 	}
-	return c.replaceBoard(ctx, s, from, audit)
+	if c.inCassandra() {
+		err = c.fillKeyspace(ctx, s, from, request)
+	} else {
+		err = c.replaceBoard(ctx, s, from, request)
+	}
+	if errors.Is(err, restore.ErrNewerCopy) {
+		return fmt.Errorf("%w. Nothing was changed. To restore without newer protections, add --exact", err)
+	}
+	return err
 }
 
 // fillKeyspace restores into a keyspace that has no board.
-func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, from *source, audit backup.Audit) error {
+func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, from *source, request restore.Request) error {
 	st, err := c.openCassandra(ctx, s.Err)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	m, err := backup.DataDir{Dir: c.DataDir}.RestoreInto(ctx, keyspace{st}, from.unpack, audit, datadir.QuietLog(s.Err), from.bar.showCopy)
+	result, err := restore.IntoStore(ctx, request, keyspace{st}, from.bar.showCopy)
 	from.bar.clear()
 	if errors.Is(err, store.ErrExists) {
 		return c.boardExistsError()
@@ -92,8 +84,9 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 		return err
 	}
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
-		c.CassandraKeyspace, terminal.FormatTime(m.AtMs), c.serveFlags())
-	return c.restoreKeys(ctx, s, st, from.copied.Keys, "")
+		c.CassandraKeyspace, terminal.FormatTime(result.Manifest.AtMs), c.serveFlags())
+	c.printReport(s.Out, &result, from)
+	return c.restoreKeys(ctx, s, st, from.keys, "")
 }
 
 // keyspace is Cassandra as a backup.Target.
@@ -109,35 +102,27 @@ func (k keyspace) FinishRestore(ctx context.Context, id uint64, m store.Meta) er
 }
 
 // replaceBoard restores into the data directory. The old board is kept beside the new one.
-func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, from *source, audit backup.Audit) error {
-	dir := backup.DataDir{Dir: c.DataDir}
-	log := datadir.QuietLog(s.Err)
-	lock, err := datadir.Lock(dir, log)
+func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, from *source, request restore.Request) error {
+	lock, err := datadir.Lock(request.Dir, request.Log)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	if _, err := dir.FinishRestoreOrReset(app.CarryOver, log); err != nil {
-		return err
-	}
-	confirmReplace := func(m *backup.Manifest) error {
-		_, statErr := os.Stat(dir.Board())
+	request.Confirm = func(m *backup.Manifest) error {
+		_, statErr := os.Stat(request.Dir.Board())
 		if c.Yes || statErr != nil {
 			return nil
 		}
 		return terminal.Confirm(ctx, s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%s).",
 			c.DataDir, m.Epoch, terminal.FormatTime(m.AtMs), terminal.FormatBytes(m.Bytes())))
 	}
-	m, err := dir.Restore(ctx, from.unpack, audit, log, confirmReplace)
+	result, err := restore.IntoDataDir(ctx, request)
 	if err != nil {
 		return err
 	}
-	result, err := dir.FinishRestoreOrReset(app.CarryOver, log)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, terminal.FormatTime(m.AtMs))
-	printCarried(s.Out, &result.Carried)
+	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n",
+		c.DataDir, terminal.FormatTime(result.Manifest.AtMs))
+	c.printReport(s.Out, &result, from)
 	if result.Replaced != "" {
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
@@ -145,40 +130,33 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		fmt.Fprintln(s.Out, "The backup keeps its newer copy until somebody changes this board. "+
 			"Until then, another restore needs --at too.")
 	}
-	return c.restoreEmbeddedKeys(ctx, s, from.copied.Keys, result.Replaced)
+	return c.restoreEmbeddedKeys(ctx, s, from.keys, result.Replaced)
 }
 
-// printCarried says what a restore has taken from the replaced board.
-func printCarried(w io.Writer, c *backup.Carried) {
-	if c.Bans+c.People > 0 {
-		fmt.Fprintf(w, "These changes are newer than the backup, and still apply: the bans or unbans of %s, and %s to names and invites.\n",
-			terminal.FormatCount(c.Bans, "user"), terminal.FormatCount(c.People, "change"))
+// printReport says which newer protections the board has got, and which it may lack.
+func (c *RestoreCommand) printReport(w io.Writer, r *restore.Result, from *source) {
+	if c.Exact {
+		fmt.Fprintln(w, "Because of --exact, all newer erasures, bans and other protections are undone.")
+		return
 	}
-	var applied []string
-	add := func(count int, noun, rest string) {
-		if count > 0 {
-			applied = append(applied, terminal.FormatCount(count, noun)+rest)
-		}
+	printList(w, "These changes are newer than the backup, and were kept:", r.Kept())
+	for _, note := range r.Notes {
+		fmt.Fprintln(w, note)
 	}
-	add(c.Removals, "removal", "")
-	add(c.Rollbacks, "rollback", "")
-	add(c.Undos, "undo", "")
-	add(c.Groups, "decision", " about groups")
-	add(c.Reports, "decision", " about reports")
-	add(c.Corrections, "correction", " of finished events")
-	if len(applied) > 0 {
-		fmt.Fprintf(w, "This moderation is newer than the backup, and was applied to it: %s.\n", strings.Join(applied, ", "))
+	printList(w, "WARNING: the board may lack newer protections. Repeat erasures and bans that are missing.",
+		slices.Concat(from.unread, r.Lost))
+	if !r.ReplacedWasNewer {
+		knownMs := max(r.Manifest.AtMs, r.NewerCopyMs, from.copied.CurrentAt.UnixMilli())
+		fmt.Fprintf(w, "The backup has no protections from after %s. Repeat any later erasure or ban.\n",
+			terminal.FormatTime(knownMs))
 	}
-	if c.LostJobs > 0 {
-		fmt.Fprintf(w, "Newer clears, stamps and ends of events are not repeated. That leaves out %s.\n", terminal.FormatCount(c.LostJobs, "job"))
+}
+
+func printList(w io.Writer, heading string, lines []string) {
+	if len(lines) > 0 {
+		fmt.Fprintln(w, heading)
 	}
-	if c.SignIn != "" {
-		fmt.Fprintf(w, "The backup's sign-in mode was not restored, because it could let other people in. The board keeps --auth=%s.\n", c.SignIn)
-	}
-	if c.Private {
-		fmt.Fprintln(w, "The backup is from a time when everybody could see the board. The board stays private.")
-	}
-	if c.OldestRelease != "" {
-		fmt.Fprintf(w, "The backup needs %s or later. Older releases can no longer open the board, even if it was held for one.\n", c.OldestRelease)
+	for _, line := range lines {
+		fmt.Fprintln(w, "  "+line)
 	}
 }

@@ -2,7 +2,10 @@ package transfer
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
@@ -22,10 +25,15 @@ type sourceFlags struct {
 
 // source is a backup that is ready to be read.
 type source struct {
-	unpack backup.Unpacker
-	copied replica.Restored // set by unpack; zero for an archive
-	bar    *progressBar
-	close  func() error
+	unpack      backup.Unpacker
+	unpackNewer backup.Unpacker // see restore.Request.Newer
+	bar         *progressBar
+	close       func() error
+
+	// The two unpackers set what follows.
+	copied replica.Restored  // zero for an archive
+	keys   map[string][]byte // the newest ones, by file name
+	unread []string          // a sentence for each reason why the restore has not read a newer copy
 }
 
 // cleanFile reads the location as people type it. It leaves the name of an existing file as it is.
@@ -60,5 +68,44 @@ func (f *sourceFlags) open(ctx context.Context, s *terminal.Streams) (*source, e
 		return nil, err
 	}
 	from.unpack, from.close = backup.Archive(file), file.Close
+	from.unpackNewer = func(dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
+		return from.unpackNewerScheduled(f.File, dir, confirm)
+	}
 	return from, nil
+}
+
+// unpackNewerScheduled unpacks the newest scheduled backup after an archive that is not damaged.
+func (s *source) unpackNewerScheduled(archive, dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
+	paths, others, err := backup.NewerScheduled(archive)
+	if err != nil {
+		s.unreadf("The restore cannot look for newer scheduled backups: %v.", err)
+	}
+	if others > 0 {
+		s.unreadf("The folder has %s of another board, or from after a restore or a reset. The restore has not read them.",
+			terminal.FormatCount(others, "newer backup"))
+	}
+	for _, path := range paths {
+		m, err := unpackFile(path, dir, confirm)
+		if !errors.Is(err, backup.ErrDamaged) {
+			return m, err
+		}
+		s.unreadf("The restore cannot read %s: %v.", filepath.Base(path), err)
+		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
+			return m, err
+		}
+	}
+	return backup.Manifest{}, backup.ErrNoNewerCopy
+}
+
+func unpackFile(path, dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return backup.Manifest{}, err
+	}
+	defer file.Close()
+	return backup.Archive(file)(dir, confirm)
+}
+
+func (s *source) unreadf(format string, args ...any) {
+	s.unread = append(s.unread, fmt.Sprintf(format, args...))
 }

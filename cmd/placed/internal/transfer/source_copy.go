@@ -68,7 +68,7 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 		options.Dir, options.Confirm = dir, confirm
 		restored, err := replica.Restore(ctx, b, options)
 		from.bar.clear()
-		from.copied = restored
+		from.copied, from.keys = restored, restored.Keys
 		for _, damage := range restored.Avoided {
 			fmt.Fprintf(s.Err, "WARNING: the copy is complete, but older files had to replace a damaged one: %v\n", damage)
 		}
@@ -76,6 +76,21 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 			fmt.Fprintf(s.Err, "WARNING: %s.\n", bucket.VersionsWarning)
 		}
 		return restored.Manifest, adviseOnCopy(s.Err, err)
+	}
+	from.unpackNewer = func(dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
+		options.Dir, options.Confirm = dir, confirm
+		newest, err := from.copied.RestoreNewest(ctx, options)
+		from.bar.clear()
+		if err == nil { // the operator may have replaced a key that had leaked
+			from.keys = newest.Keys
+		}
+		for _, damage := range newest.Avoided {
+			from.unreadf("The restore cannot read the newest copy: %v.", damage)
+		}
+		if from.copied.Others > 0 {
+			from.unreadf("The backup also has %s, which the restore has not read.", terminal.FormatCount(from.copied.Others, "other board"))
+		}
+		return newest.Manifest, adviseOnCopy(s.Err, err)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -95,13 +96,11 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 // test restores a backup into an empty data directory, and verifies it there.
 func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from *source, dir backup.DataDir) (r backupReport, err error) {
 	log, began := datadir.QuietLog(s.Err), time.Now()
-	m, err := dir.Restore(ctx, from.unpack, backup.Audit{By: "test", Why: restoredWhy}, log, nil)
-	if err == nil {
-		_, err = dir.FinishRestoreOrReset(app.CarryOver, log)
-	}
+	result, err := restore.IntoDataDir(ctx, restore.Request{Dir: dir, From: from.unpack, Exact: true, By: "test", Log: log})
 	if err != nil {
 		return r, err
 	}
+	m := result.Manifest
 	st, err := datadir.OpenQuietly(dir.Dir, s.Err)
 	if err != nil {
 		return r, err
@@ -110,7 +109,7 @@ func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from 
 	r = backupReport{Epoch: m.Epoch, AtMs: m.AtMs, Bytes: m.Bytes(), Board: from.copied.Board}
 	r.CurrentAtMs = max(m.AtMs, from.copied.CurrentAt.UnixMilli())
 	r.TooOld = c.MaxAge > 0 && began.Sub(time.UnixMilli(r.CurrentAtMs)) > c.MaxAge
-	if _, err := datadir.WriteKeys(dir.Dir, from.copied.Keys, true, ""); err != nil {
+	if _, err := datadir.WriteKeys(dir.Dir, from.keys, true, ""); err != nil {
 		return r, err
 	}
 	if r.SessionKey, err = checkSessionKey(ctx, st, sessionKeyOf(dir.Dir)); err != nil {

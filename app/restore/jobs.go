@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"cmp"
@@ -15,31 +15,49 @@ import (
 // A rollback selects placements by user, area and time, so it means the same on a restored board. A restore copies its row,
 // with ID, author and time, and lets it start from the beginning. Clears and stamps paint, so they are lost like newer tiles.
 
-// readJobsToCarry returns the jobs of a replaced board that may concern a board with this time of creation, oldest first.
-// It leaves out the jobs of bulk actions, which package moderation starts again. After an error it returns what it could read.
-func readJobsToCarry(ctx context.Context, st store.Store, createdMs int64) (jobs []store.JobRow, failure error) {
-	meta, failure := st.Meta(ctx)
-	sameBoard := meta.CreatedAtMs == createdMs
+// readJobRows returns a board's jobs, oldest first. After an error it returns what it could read.
+func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, failure error) {
 	for row, err := range st.Rows(ctx, store.Shard(board.OpsShard), "") {
 		if err != nil {
 			failure = errors.Join(failure, err)
 			break
 		}
 		job, err := store.DecodeJobRow(row)
-		failure = errors.Join(failure, err)
-		// A player is the same on every board, but an area is not.
-		concerns := sameBoard || job.AtMs > createdMs && (job.Users != "" || job.Undoes != "")
-		if err == nil && job.Removal == "" && concerns {
-			jobs = append(jobs, job)
+		if err != nil {
+			failure = errors.Join(failure, err)
+			continue
 		}
+		jobs = append(jobs, job)
 	}
 	slices.SortFunc(jobs, func(a, b store.JobRow) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	return jobs, failure
 }
 
-// carryJobs writes the rollbacks that the store lacks, and the undos of the jobs that it then has.
-func (c *Carried) carryJobs(ctx context.Context, st store.Store, jobs []store.JobRow) error {
-	existing, err := store.ReadJobs(ctx, st)
+// keepJobs copies the jobs that may concern the new board. It leaves out those of bulk actions, which package moderation starts again.
+func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
+	meta, metaErr := from.Meta(ctx)
+	jobs, err := readJobRows(ctx, from)
+	if err := errors.Join(metaErr, err); err != nil {
+		k.unreadable("rollbacks", from)(err)
+	}
+	sameBoard := meta.CreatedAtMs == k.meta.CreatedAtMs
+	jobs = slices.DeleteFunc(jobs, func(job store.JobRow) bool {
+		// A player is the same on every board, but an area is not.
+		concerns := sameBoard || job.AtMs > k.meta.CreatedAtMs && (job.Users != "" || job.Undoes != "")
+		return job.Removal != "" || !concerns
+	})
+	return k.carryJobs(ctx, jobs)
+}
+
+func (k *keeper) noteLostJobs() {
+	if len(k.lostJobs) > 0 {
+		k.report.notef("Newer clears, stamps and ends of events are not repeated. Jobs left out: %d.", len(k.lostJobs))
+	}
+}
+
+// carryJobs writes the rollbacks that the new board lacks, and the undos of the jobs that it then has.
+func (k *keeper) carryJobs(ctx context.Context, jobs []store.JobRow) error {
+	existing, err := store.ReadJobs(ctx, k.to)
 	if err != nil {
 		return err
 	}
@@ -52,21 +70,21 @@ func (c *Carried) carryJobs(ctx context.Context, st store.Store, jobs []store.Jo
 		case known[job.Number]:
 			continue
 		case known[selection.Undoes]:
-			c.Undos++
+			k.report.Counts[Undos]++
 		case selection.Undoes != 0:
 			continue // the job that it undoes is lost
 		case selection.Paints() || revertsEndOfEvent(&selection, existing):
-			c.LostJobs++
+			k.lostJobs[job.Number] = true
 			continue
 		default:
-			c.Rollbacks++
+			k.report.Counts[Rollbacks]++
 		}
 		job.Cursor, job.Charged, job.Placed, job.Done = store.JobCursor{}, 0, 0, false
 		value, err := json.Marshal(job)
 		if err != nil {
 			return fmt.Errorf("job %s: %w", job.ID, err)
 		}
-		if err := commitToShard(ctx, st, store.Shard(board.OpsShard), store.Row{Key: job.ID, Value: value}); err != nil {
+		if err := commitToShard(ctx, k.to, store.Shard(board.OpsShard), store.Row{Key: job.ID, Value: value}); err != nil {
 			return err
 		}
 		known[job.Number] = true

@@ -1,4 +1,4 @@
-package backup
+package restore
 
 import (
 	"encoding/json"
@@ -26,20 +26,20 @@ func TestRestoreCopiesRollbacksAndUndos(t *testing.T) {
 		27: {Job: board.Job{Kind: rollback, Undoes: "26"}, UndoesNumber: 26},
 		28: {Job: board.Job{Kind: rollback, Users: board.NewUserList("eve"), Removal: "r"}},
 	}
-	with := func(numbers ...uint64) func(*pebble.Store) {
+	rows := func(numbers ...uint64) change {
 		return func(st *pebble.Store) {
 			for _, number := range numbers {
 				job := jobs[number]
 				job.ID, job.Number, job.AtMs, job.Done = fmt.Sprint(number), number, int64(number), true
 				value, _ := json.Marshal(job)
-				if err := commitToShard(t.Context(), st, store.Shard(board.OpsShard), store.Row{Key: job.ID, Value: value}); err != nil {
-					t.Fatal(err)
-				}
+				must(t, commitToShard(t.Context(), st, store.Shard(board.OpsShard), store.Row{Key: job.ID, Value: value}))
 			}
 		}
 	}
-	st, result := restoreOver(t, with(10, 20), with(10, 21, 22, 23, 24, 25, 26, 27, 28), discardLog, func(DataDir) {})
-	defer mustClose(t, st)
+	st := opened(t, newDataDir(t, rows(10, 20)))
+	from := opened(t, newDataDir(t, rows(10, 21, 22, 23, 24, 25, 26, 27, 28)))
+	k := keeper{to: st, meta: store.Meta{CreatedAtMs: 1}, report: &Report{}, lostJobs: map[uint64]bool{}}
+	must(t, k.keepJobs(t.Context(), newerBoard{Store: from}))
 	var waiting []string
 	for row := range st.Rows(t.Context(), store.Shard(board.OpsShard), "") {
 		if job, _ := store.DecodeJobRow(row); !job.Done {
@@ -49,7 +49,7 @@ func TestRestoreCopiesRollbacksAndUndos(t *testing.T) {
 	if want := []string{"22", "23", "24", "25"}; !slices.Equal(waiting, want) {
 		t.Errorf("the jobs %v wait, want %v", waiting, want)
 	}
-	if want := (Carried{Rollbacks: 2, Undos: 2, LostJobs: 2}); result.Carried != want {
-		t.Errorf("got %+v, want %+v", result.Carried, want)
+	if got := fmt.Sprint(k.report.Kept(), len(k.lostJobs)); got != "[rollbacks: 2 undos: 2] 2" {
+		t.Errorf("got %s, want two rollbacks, two undos and two lost jobs", got)
 	}
 }

@@ -1,0 +1,71 @@
+package restore
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// This file reads and writes a board on which no actors run.
+
+// ownerAddress marks the commits of a restore.
+const ownerAddress = "restore"
+
+// newestSettings returns the board's settings, with version 0 if it has none.
+func newestSettings(ctx context.Context, st store.Store) (board.SettingsRecord, error) {
+	head, err := st.Head(ctx, store.Settings())
+	if err != nil {
+		return board.SettingsRecord{}, err
+	}
+	return settingsAt(ctx, st, max(head.Version, 1))
+}
+
+// settingsAt returns one version of the settings, or the zero value if the board lacks it.
+func settingsAt(ctx context.Context, st store.Store, version uint64) (board.SettingsRecord, error) {
+	for entry, err := range st.Journal(ctx, store.Settings(), version) {
+		if err != nil {
+			return board.SettingsRecord{}, err
+		}
+		return store.DecodeSettings(entry.Value)
+	}
+	return board.SettingsRecord{}, nil
+}
+
+func commitSettings(ctx context.Context, st store.Store, r board.SettingsRecord) error {
+	value, err := store.EncodeSettings(r)
+	if err != nil {
+		return err
+	}
+	owner := store.Owner{Address: ownerAddress, Incarnation: rand.Uint64(), SettingsVersion: r.Version}
+	return commit(ctx, st, store.Settings(), store.Head{Version: r.Version, Owner: owner}, []store.Row{{Value: value}})
+}
+
+// commitToShard writes rows, and keeps the shard's outbox.
+func commitToShard(ctx context.Context, st store.Store, shard store.Partition, rows ...store.Row) error {
+	head, err := st.Head(ctx, shard)
+	if err != nil {
+		return fmt.Errorf("%v: %w", shard, err)
+	}
+	if head.Version == 0 {
+		head.State = (&store.ShardState{LastAtMs: time.Now().UnixMilli()}).AppendTo(nil)
+	}
+	owner := store.Owner{Address: ownerAddress, Incarnation: rand.Uint64(), SettingsVersion: max(head.Owner.SettingsVersion, 1)}
+	return commit(ctx, st, shard, store.Head{Version: head.Version + 1, Owner: owner, State: head.State}, rows)
+}
+
+// commit writes to a board that has no other writer, so a conflict is store.ErrCorrupt.
+func commit(ctx context.Context, st store.Store, p store.Partition, head store.Head, rows []store.Row) error {
+	head.Attempt = rand.Uint64() | 1
+	result, err := st.Commit(ctx, &store.Commit{Partition: p, Head: head, Rows: rows})
+	if err == nil && !result.Applied {
+		err = fmt.Errorf("version %d is there already: %w", head.Version, store.ErrCorrupt)
+	}
+	if err != nil {
+		return fmt.Errorf("%v: %w", p, err)
+	}
+	return nil
+}

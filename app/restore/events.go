@@ -1,0 +1,146 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/store"
+)
+
+// A host hides an event by naming the job that ended it. A backup from before that end has the same tiles, but not that
+// job. So this file recognises an event by its start, and ends it again if it has to be hidden.
+
+const (
+	// endTimeout is how long a restore tries to end a hidden event. After that, it reports that the event is public.
+	endTimeout = 30 * time.Second
+	// endRetryEvery is how often it tries, because overdue plans may change the settings at the same time.
+	endRetryEvery = 20 * time.Millisecond
+	// hiddenAgain is the reason in the moderators' log.
+	hiddenAgain = "it was hidden before the restore"
+)
+
+// event is an event of a board.
+type event struct {
+	number  int
+	startMs int64  // when the board was created, or when the event before it ended
+	endJob  string // "" for the current event
+}
+
+// readEvents returns the finished events of a board, and then the current one.
+func readEvents(ctx context.Context, st store.Store) ([]event, error) {
+	meta, err := st.Meta(ctx)
+	if err != nil {
+		return nil, err
+	}
+	jobs, err := readJobRows(ctx, st)
+	events := []event{{number: 1, startMs: meta.CreatedAtMs}}
+	for _, job := range jobs {
+		if job.EndsEvent != 0 {
+			events[len(events)-1].endJob = job.ID
+			events = append(events, event{number: job.EndsEvent + 1, startMs: job.AtMs})
+		}
+	}
+	return events, err
+}
+
+// keepHiddenEvents hides each event of the new board whose newest decision, on any of the boards, is to hide it.
+func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
+	events, err := readEvents(ctx, k.to)
+	if err != nil {
+		return err
+	}
+	decisions := k.newestVisibility(ctx, s.People.Corrections())
+	kept := map[string]bool{} // the corrected events that the new board has, by the jobs that ended them on any board
+	for _, e := range events {
+		kept[e.endJob] = true
+		decision, ok := decisions[e.startMs]
+		if !ok || !*decision.Hidden || isHidden(s, e) {
+			continue
+		}
+		kept[decision.EndJob] = true
+		if err := k.hide(ctx, s, e, decision); err != nil {
+			k.report.losef("Event %d was hidden, and is public again: %v. End it if it is not over, and hide it.", e.number, err)
+			continue
+		}
+		if !slices.ContainsFunc(k.corrections, func(c people.Correction) bool { return c.EndJob == decision.EndJob }) {
+			k.report.Counts[HiddenEvents]++
+		}
+	}
+	k.reportCorrections(kept)
+	return ctx.Err()
+}
+
+func isHidden(s *app.Offline, e event) bool {
+	hidden := s.People.EventCorrection(e.endJob).Hidden
+	return hidden != nil && *hidden
+}
+
+// newestVisibility returns the newest decision to hide or show each event, by the event's start.
+func (k *keeper) newestVisibility(ctx context.Context, corrections []people.Correction) map[int64]people.Correction {
+	starts := map[string]int64{} // by the job that ended the event
+	for _, from := range k.newer {
+		events, _ := readEvents(ctx, from) // keepJobs has reported the damage
+		for _, e := range events {
+			starts[e.endJob] = e.startMs
+		}
+	}
+	newest := map[int64]people.Correction{}
+	for _, c := range corrections {
+		startMs, known := c.StartMs, c.StartMs != 0
+		if !known { // 0.4.0 does not store it
+			startMs, known = starts[c.EndJob]
+		}
+		if known && c.Hidden != nil && c.AtMs >= newest[startMs].AtMs {
+			newest[startMs] = c
+		}
+	}
+	return newest
+}
+
+// hide repeats a decision for an event that another job has ended, or none.
+func (k *keeper) hide(ctx context.Context, s *app.Offline, e event, decision people.Correction) error {
+	if e.endJob == "" {
+		if err := endEvent(ctx, s, e.number, decision.By); err != nil {
+			return err
+		}
+		k.endedEvent = true
+		k.finishModeration(ctx, s)
+		k.report.notef("Event %d is hidden, and the backup is from before its end. So the restore has ended it again, "+
+			"and the board is empty and closed. To go on with that event, restore with --exact.", e.number)
+	}
+	correction := s.People.EventCorrection(decision.EndJob) // with its title
+	correction.Hidden = new(true)
+	return s.Moderation.CorrectEvent(ctx, e.number, correction, decision.By, hiddenAgain)
+}
+
+func endEvent(ctx context.Context, s *app.Offline, number int, by string) error {
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
+	for {
+		_, err := s.Moderation.EndEvent(ctx, number, by, hiddenAgain)
+		if !errors.Is(err, board.ErrConflict) || !worker.Sleep(ctx, endRetryEvery) {
+			return err
+		}
+	}
+}
+
+// reportCorrections counts the events whose newer corrections apply, and names the others.
+func (k *keeper) reportCorrections(kept map[string]bool) {
+	counted := map[string]bool{}
+	for _, c := range k.corrections {
+		switch {
+		case counted[c.EndJob]:
+		case kept[c.EndJob]:
+			counted[c.EndJob] = true
+			k.report.Counts[HiddenEvents]++
+		case c.AtMs > k.meta.CreatedAtMs: // the others are about events that a reset has deleted
+			k.report.notef("A correction of event %d is left out, because the backup has no such finished event.", c.Number)
+		}
+	}
+}

@@ -1,0 +1,177 @@
+package restore
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	// moderationTimeout is how long a restore waits for the newer moderation. After that it goes on, and the node does the rest.
+	moderationTimeout = 10 * time.Minute
+	// snapshotsTimeout is how long it then waits for snapshots. Without them, the node replays more of the journals.
+	snapshotsTimeout = 10 * time.Second
+)
+
+// keeper gives a new board the protections of newer ones.
+type keeper struct {
+	to     store.Store
+	meta   store.Meta // of to
+	newer  []newerBoard
+	report *Report
+	log    *slog.Logger
+
+	corrections []people.Correction // of finished events; those that the new board has got
+	lostJobs    map[uint64]bool     // the newer jobs that are not repeated, by number
+	endedEvent  bool                // the restore has ended the new board's current event
+}
+
+// keep first copies the decisions of the newer boards. Then it runs the new board without a server, until they have
+// taken effect. It can be interrupted and called again. It reports what it cannot read of a newer board, and goes on.
+func keep(ctx context.Context, to store.Store, newer []newerBoard, report *Report, log *slog.Logger) error {
+	if len(newer) == 0 {
+		return nil
+	}
+	meta, err := to.Meta(ctx)
+	if err != nil {
+		return err
+	}
+	k := &keeper{to: to, meta: meta, newer: newer, report: report, log: log, lostJobs: map[uint64]bool{}}
+	// The settings must be right before the board runs, because that carries out overdue plans.
+	err = k.fromEach(ctx, k.keepBans, k.keepSettings, k.keepAttachments, k.keepKeyHash, k.keepPeople, k.keepJobs)
+	if err != nil {
+		return err
+	}
+	k.noteLostJobs()
+	k.noteLevel(ctx)
+	if err := k.run(ctx); err != nil {
+		return err
+	}
+	if !k.endedEvent {
+		return nil
+	}
+	return k.fromEach(ctx, k.keepSettings) // the end of an event removes protected areas and plans
+}
+
+// fromEach runs the steps for each newer board.
+func (k *keeper) fromEach(ctx context.Context, steps ...func(context.Context, newerBoard) error) error {
+	for _, from := range k.newer {
+		for _, step := range steps {
+			if err := step(ctx, from); err != nil {
+				return fmt.Errorf("keep the protections of %s: %w", from.name, err)
+			}
+		}
+	}
+	return nil
+}
+
+// unreadable returns a function that reports a damaged part of a newer board.
+func (k *keeper) unreadable(part string, from newerBoard) func(error) {
+	return func(err error) { k.report.unreadable(fmt.Sprintf("all %s of %s", part, from.name), err) }
+}
+
+func (k *keeper) keepKeyHash(ctx context.Context, from newerBoard) error {
+	return app.CarryKeyHash(ctx, from, k.to)
+}
+
+func (k *keeper) keepPeople(ctx context.Context, from newerBoard) error {
+	carried, err := people.Carry(ctx, from, k.to, k.unreadable("names, roles and moderation", from), k.log)
+	if err != nil {
+		return err
+	}
+	r := k.report
+	r.Counts[Erasures] += carried.Erasures
+	r.Counts[Renames] += carried.Renames
+	r.Counts[Removals] += carried.Removals
+	r.Counts[Undos] += carried.Undos
+	r.Counts[RolesAndLinks] += carried.RolesAndLinks
+	r.Counts[RoomCode] += carried.RoomCodes
+	r.Counts[ClosedNetworks] += carried.ClosedNetworks
+	r.Reports += carried.Reports
+	r.Names += carried.Names
+	r.ReplacedWasNewer = from.name == replacedName && !carried.IsAhead
+	k.corrections = append(k.corrections, carried.Corrections...)
+	return nil
+}
+
+// noteLevel says so if a release that could open the replaced board cannot open the new one.
+func (k *keeper) noteLevel(ctx context.Context) {
+	last := k.newer[len(k.newer)-1]
+	if last.name != replacedName {
+		return
+	}
+	before, beforeErr := people.StoredLevel(ctx, last)
+	after, afterErr := people.StoredLevel(ctx, k.to)
+	if beforeErr == nil && afterErr == nil && after > before {
+		k.report.notef("The backup needs %s or later. Older releases can no longer open the board, even if it was held for one.",
+			feature.OldestRelease(after))
+	}
+}
+
+// run starts the new board's actors and services, and lets them apply the decisions.
+func (k *keeper) run(ctx context.Context) error {
+	config := actors.DefaultConfig()
+	config.Node = actors.Node{ID: 1, Address: ownerAddress, Incarnation: rand.Uint64()}
+	config.Store, config.Logger, config.Metrics = k.to, k.log, prometheus.NewRegistry()
+	system, err := actors.Start(ctx, config)
+	if err != nil { // returning it would keep the next restore from replacing this board
+		k.report.losef("The new board does not start, so it may lack newer moderation: %v.", err)
+		return ctx.Err()
+	}
+	defer func() {
+		ctx, cancel := context.WithTimeout(ctx, snapshotsTimeout)
+		defer cancel()
+		system.Stop(ctx)
+	}()
+	services, err := app.OpenOffline(ctx, app.Config{
+		Store: k.to, Reader: system.Reader, Operator: system.Operator, Log: k.log,
+		Owner: store.Owner{Address: ownerAddress, Incarnation: config.Node.Incarnation},
+	})
+	if err != nil {
+		return err
+	}
+	defer services.Close()
+	return k.apply(ctx, services)
+}
+
+func (k *keeper) apply(ctx context.Context, s *app.Offline) error {
+	keepGroups := func(ctx context.Context, from newerBoard) error {
+		count, err := s.Groups.CarryDecisions(ctx, from, k.unreadable("groups", from))
+		k.report.Counts[GroupDecisions] += count
+		return err
+	}
+	if err := k.fromEach(ctx, keepGroups); err != nil {
+		return err
+	}
+	k.finishModeration(ctx, s)
+	keepRemovalEnds := func(ctx context.Context, from newerBoard) error { return s.People.CarryRemovalEnds(ctx, from) }
+	if err := k.fromEach(ctx, keepRemovalEnds); err != nil {
+		return err
+	}
+	if err := s.People.BlankErased(ctx); err != nil {
+		k.log.Warn("erased names are only hidden until the node removes them", "err", err)
+	}
+	if err := s.Groups.Poll(ctx); err != nil {
+		k.log.Warn("erased players stay in their groups until the node removes them", "err", err)
+	}
+	return k.keepHiddenEvents(ctx, s)
+}
+
+// finishModeration waits until removals and other jobs have changed the tiles.
+func (k *keeper) finishModeration(ctx context.Context, s *app.Offline) {
+	ctx, cancel := context.WithTimeout(ctx, moderationTimeout)
+	defer cancel()
+	if err := s.Moderation.FinishRestore(ctx); err != nil {
+		k.report.notef("The newer moderation is not finished (%v). The node continues it: check placed ctl jobs.", err)
+	}
+}

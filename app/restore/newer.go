@@ -1,0 +1,131 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/pebble"
+)
+
+// This file opens the boards that may have newer protections.
+
+// The names of those boards in messages.
+const (
+	newerCopyName = "the newer copy"
+	replacedName  = "the replaced board"
+)
+
+// ErrNewerCopy wraps a failure to get a newer copy that may pass, such as a full disk or a bucket that does not answer.
+var ErrNewerCopy = errors.New("cannot read the protections in the newest copy")
+
+// newerBoard is a board whose protections a restore keeps.
+type newerBoard struct {
+	store.Store
+	name string
+}
+
+// newerBoards has the open boards, oldest first.
+type newerBoards struct {
+	boards  []newerBoard
+	copyDir string // of the newer copy; "" if there is none
+}
+
+// addCopy unpacks the newest copy into the new board's directory. So whatever discards that also discards the copy.
+func (n *newerBoards) addCopy(req *Request, boardDir string, r *Result) error {
+	dir := filepath.Join(boardDir, "newer")
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	m, err := req.Newer(dir, req.Dir.CheckSpace)
+	if errors.Is(err, backup.ErrNoNewerCopy) {
+		return os.RemoveAll(dir)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrNewerCopy, err)
+	}
+	st, err := openBoard(dir, req.Log)
+	if err != nil {
+		r.unreadable(newerCopyName, err)
+		return os.RemoveAll(dir)
+	}
+	r.NewerCopyMs = m.AtMs
+	n.copyDir = dir
+	n.boards = append(n.boards, newerBoard{st, newerCopyName})
+	return nil
+}
+
+// addReplaced opens the board of a data directory, if it has one. Damage is no error: it may be the reason for the restore.
+func (n *newerBoards) addReplaced(ctx context.Context, dir backup.DataDir, report *Report, log *slog.Logger) {
+	if _, err := os.Stat(dir.Board()); errors.Is(err, fs.ErrNotExist) {
+		return
+	}
+	st, err := openBoard(dir.Board(), log)
+	if err != nil {
+		report.unreadable(replacedName, err)
+		return
+	}
+	if _, err := st.Meta(ctx); errors.Is(err, store.ErrNotFound) { // a node has failed before it created a board
+		_ = st.Close()
+		return
+	}
+	n.boards = append(n.boards, newerBoard{st, replacedName})
+}
+
+func (n *newerBoards) hasReplaced() bool {
+	return slices.ContainsFunc(n.boards, func(b newerBoard) bool { return b.name == replacedName })
+}
+
+// close closes the boards, and deletes the newer copy.
+func (n *newerBoards) close() error {
+	for _, b := range n.boards {
+		_ = b.Close() // it was only read, and may be damaged
+	}
+	if n.copyDir == "" {
+		return nil
+	}
+	return os.RemoveAll(n.copyDir)
+}
+
+// openBoard opens a board for reading, or for a few writes.
+func openBoard(dir string, log *slog.Logger) (*pebble.Store, error) {
+	config := pebble.DefaultConfig(dir)
+	config.Logger, config.NoUpkeep = log, true
+	return pebble.Open(config)
+}
+
+// withBoard calls use with the board that openBoard opens.
+func withBoard(dir string, log *slog.Logger, use func(*pebble.Store) error) error {
+	st, err := openBoard(dir, log)
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(st), st.Close())
+}
+
+// keepIn is keep for the board in a directory.
+func (n *newerBoards) keepIn(ctx context.Context, dir string, report *Report, log *slog.Logger) (err error) {
+	if len(n.boards) == 0 {
+		return nil
+	}
+	config := pebble.DefaultConfig(dir)
+	config.Logger = log
+	st, err := pebble.Open(config)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, st.Close()) }()
+	// The continuous backup has the protections of its own copies. They must not turn a rehearsal into a takeover.
+	unchanged := st.Unchanged() && !n.hasReplaced()
+	if err := keep(ctx, st, n.boards, report, log); err != nil {
+		return err
+	}
+	return st.SetUnchanged(ctx, unchanged)
+}

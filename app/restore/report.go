@@ -1,0 +1,62 @@
+package restore
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Report says what a new board has got from the newer ones, and what it has not.
+type Report struct {
+	// Counts has the number of decisions of each Protection. For a setting, it is 1.
+	Counts [len(protections)]int
+	// Names counts the other changes to people: new names, invites and uses of links.
+	Names int
+	// Reports counts the staff's decisions about reports.
+	Reports int
+	// ReplacedWasNewer is set if the replaced board knew all that the backup knows about people.
+	// Otherwise, decisions may have been made that no board has.
+	ReplacedWasNewer bool
+
+	// Lost has a sentence for each reason why the board may lack protections.
+	Lost []string
+	// Notes has a sentence for each other thing that the operator would not expect.
+	Notes []string
+}
+
+// Kept returns a line for each kind of thing that was kept, such as "erasures: 2".
+func (r *Report) Kept() (lines []string) {
+	for p, count := range r.Counts {
+		switch {
+		case count == 0:
+		case protections[p].setting != nil:
+			lines = append(lines, Protection(p).String())
+		default:
+			lines = append(lines, fmt.Sprintf("%v: %d", Protection(p), count))
+		}
+	}
+	if r.Reports > 0 {
+		lines = append(lines, fmt.Sprintf("decisions about reports: %d", r.Reports))
+	}
+	if r.Names > 0 {
+		lines = append(lines, fmt.Sprintf("new names and invites: %d", r.Names))
+	}
+	return lines
+}
+
+// unreadable records that a part of a newer board cannot be read.
+func (r *Report) unreadable(what string, err error) {
+	r.losef("The restore cannot read %s: %v.", what, err)
+}
+
+func (r *Report) losef(format string, args ...any) { r.Lost = addSentence(r.Lost, format, args...) }
+
+func (r *Report) notef(format string, args ...any) { r.Notes = addSentence(r.Notes, format, args...) }
+
+// addSentence leaves out a repeated sentence, because two newer boards often have the same decisions.
+func addSentence(list []string, format string, args ...any) []string {
+	sentence := fmt.Sprintf(format, args...)
+	if slices.Contains(list, sentence) {
+		return list
+	}
+	return append(list, sentence)
+}
