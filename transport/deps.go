@@ -3,6 +3,7 @@ package transport
 import (
 	"context"
 	"log/slog"
+	"net"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -78,6 +79,8 @@ type Deps struct {
 	Workers     *worker.Group // runs the background work of the node, and knows its warnings
 	Log         *slog.Logger
 	Metrics     *prometheus.Registry
+	// Listen opens the listener for an address of the Config; nil listens on TCP.
+	Listen func(address string) (net.Listener, error)
 	// Certificates replaces Config.CertFile and Config.KeyFile.
 	Certificates Certificates
 	// Warnings returns what the status shows besides the warnings of the server itself; nil for none.

@@ -184,14 +184,12 @@ func (s *Server) Listen() error {
 	if s.publicLn != nil {
 		return nil
 	}
-	// The kernel's keep-alive probes are off: sessions have pings, requests have timeouts.
-	lc := net.ListenConfig{KeepAlive: -1}
-	ln, err := lc.Listen(context.Background(), "tcp", s.cfg.Listen)
+	ln, err := s.listenOn(s.cfg.Listen)
 	if err != nil {
 		return fmt.Errorf("transport: listen: %w", err)
 	}
 	if s.cfg.AdminListen != "" {
-		adminLn, err := lc.Listen(context.Background(), "tcp", s.cfg.AdminListen)
+		adminLn, err := s.listenOn(s.cfg.AdminListen)
 		if err != nil {
 			ln.Close()
 			return fmt.Errorf("%w: %w", ErrAdminListen, err)
@@ -199,12 +197,22 @@ func (s *Server) Listen() error {
 		s.adminLn = adminLn
 	}
 	if s.cfg.SecondListen != "" {
-		if s.secondLn, err = lc.Listen(context.Background(), "tcp", s.cfg.SecondListen); err != nil {
+		if s.secondLn, err = s.listenOn(s.cfg.SecondListen); err != nil {
 			s.log.Warn("cannot listen on the second public address: use the first one", "first", s.cfg.Listen, "err", err)
 		}
 	}
 	s.publicLn = ln
 	return nil
+}
+
+// listenOn opens one listener.
+func (s *Server) listenOn(address string) (net.Listener, error) {
+	if s.deps.Listen != nil {
+		return s.deps.Listen(address)
+	}
+	// The kernel's keep-alive probes are off: sessions have pings, requests have timeouts.
+	lc := net.ListenConfig{KeepAlive: -1}
+	return lc.Listen(context.Background(), "tcp", address)
 }
 
 // Addr returns the public listener's address, nil before Listen.
