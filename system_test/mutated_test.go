@@ -16,7 +16,7 @@ import (
 
 // mutantPatches are the changes that call the mutants of testdata/mutants from the product's code.
 var mutantPatches = []struct{ file, old, new string }{
-	{"cmd/placed/node.go", "\tconfig := n.actorsConfig()", "\tn.store = mutantStore(n.store)\n\tconfig := n.actorsConfig()"},
+	{"cmd/placed/serve.go", "\tdeps.Log = log", "\tdeps.Log, deps.WrapStore = log, mutantStore"},
 	{"actors/user/shard_outbox.go", "\treturn s.unconfirmed < ShardUnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < ShardUnconfirmedMax &&"},
 	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 }

@@ -12,13 +12,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport"
@@ -31,8 +31,9 @@ To see a busy board with simulated players, press Ctrl-C and run: placed demo
 `
 
 // announce prints the node's addresses and limits at startup.
-func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, system *actors.System, mode auth.Mode) {
-	settings := system.Reader.Settings()
+func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
+	server, scheme, mode := n.Server(), n.Scheme(), n.Auth()
+	settings := n.System().Reader.Settings()
 	fmt.Fprintf(s.Out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
 		time.Duration(settings.CooldownMs)*time.Millisecond, c.storeLocation())
 	c.warnIgnoredFlags(s, settings.Settings)
@@ -50,12 +51,12 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 	} else {
 		label := "board"
 		for _, host := range boardHosts(address) {
-			fmt.Fprintf(s.Out, "  %-10s %s%s%s\n", label, c.scheme(), net.JoinHostPort(host, port), c.BasePath)
+			fmt.Fprintf(s.Out, "  %-10s %s%s%s\n", label, scheme, net.JoinHostPort(host, port), c.BasePath)
 			label = ""
 		}
 	}
 	if a := server.AdminAddr(); a != nil {
-		c.announceAdmin(s, a)
+		c.announceAdmin(s, scheme, a)
 	}
 	if commit() != "" {
 		fmt.Fprintf(s.Out, "  commit     %s\n", commit())
@@ -68,7 +69,7 @@ func (c *serveCommand) announce(s *terminal.Streams, server *transport.Server, s
 	if settings.Private {
 		fmt.Fprintln(s.Out, "  private    only people who are signed in see the board")
 	}
-	c.announceSignIn(s, server)
+	c.announceSignIn(s, server, n.PageURL())
 	if warning := server.PrivacyWarning(); warning != "" {
 		fmt.Fprintf(s.Err, "WARNING: %s.\n", warning)
 	}
@@ -102,11 +103,11 @@ func boardHosts(address netip.Addr) []string {
 }
 
 // announceAdmin prints the address of the operators' listener, and a command that reaches it.
-func (c *serveCommand) announceAdmin(s *terminal.Streams, listener net.Addr) {
+func (c *serveCommand) announceAdmin(s *terminal.Streams, scheme string, listener net.Addr) {
 	url := "http://" + listener.String() // plain HTTP on loopback, even with a certificate
 	address, _ := netip.ParseAddrPort(listener.String())
 	if !address.Addr().IsLoopback() {
-		url = c.scheme() + listener.String()
+		url = scheme + listener.String()
 	}
 	example := ctl.Command{Admin: url, DataDir: c.DataDir}
 	if address.Addr().IsUnspecified() || strings.HasPrefix(c.AdminListen, "localhost:") {
@@ -119,7 +120,7 @@ func (c *serveCommand) announceAdmin(s *terminal.Streams, listener net.Addr) {
 func (c *serveCommand) warnIgnoredFlags(s *terminal.Streams, current board.Settings) {
 	var ignored []string
 	defaults := board.DefaultSettings() // the flags' defaults
-	initial, _ := c.initialSettings()   // runOnce has reported any error
+	initial, _ := c.initialSettings()   // nodeConfig has reported any error
 	for _, f := range []struct {
 		name           string
 		given, differs bool
@@ -184,7 +185,7 @@ func (c *serveCommand) storeLocation() string {
 const hostLinkFile = "host-link"
 
 // announceSignIn prints the addresses to register at account providers, and the first host's link until the board has a host.
-func (c *serveCommand) announceSignIn(s *terminal.Streams, server *transport.Server) {
+func (c *serveCommand) announceSignIn(s *terminal.Streams, server *transport.Server, page string) {
 	for _, provider := range server.Auth().Providers() {
 		fmt.Fprintf(s.Out, "  accounts   redirect address for %s: %s\n", provider.Title, server.Auth().RedirectURL(provider.ID))
 	}
@@ -193,7 +194,6 @@ func (c *serveCommand) announceSignIn(s *terminal.Streams, server *transport.Ser
 		os.Remove(path) // usually there is none
 		return
 	}
-	page := cmp.Or(strings.TrimRight(c.PublicURL, "/"), c.pageAddress(server.Addr()))
 	link := page + "/" + auth.LinkMark + code
 	if !terminal.IsTerminal(s.Out) {
 		where := "your link to the host's tools is in " + path
@@ -213,14 +213,4 @@ func (c *serveCommand) announceSignIn(s *terminal.Streams, server *transport.Ser
 		fmt.Fprintln(s.Out, "             Without HTTPS, others on this network could copy your sign-in.")
 	}
 	terminal.PrintQR(s, link)
-}
-
-// pageAddress returns the address of a listener that a phone is most likely to reach.
-func (c *serveCommand) pageAddress(listener net.Addr) string {
-	own, _ := netip.ParseAddrPort(listener.String())
-	host := "localhost"
-	if others := lan.Addresses(own.Addr()); !own.Addr().IsLoopback() && len(others) > 0 {
-		host = others[0].IP.String()
-	}
-	return c.scheme() + net.JoinHostPort(host, fmt.Sprint(own.Port())) + c.BasePath
 }

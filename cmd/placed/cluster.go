@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -34,7 +32,6 @@ type clusterFlags struct {
 	ClusterName string `default:"placed" help:"DNS name to expect in every node's certificate."`
 	Insecure    bool   `help:"Allow cluster traffic beyond loopback without keys and certificates. Anybody who reaches the ports can then join."`
 
-	secret cluster.Secret // nil if the node uses none
 	shared sharedSetup
 }
 
@@ -115,34 +112,11 @@ func (c *serveCommand) checkEdge() error {
 }
 
 // joinConfig returns what the flags say about the cluster.
-func (c *serveCommand) joinConfig(sessionKey []byte) join.Config {
+func (c *serveCommand) joinConfig(secret cluster.Secret) join.Config {
 	return join.Config{
 		Role: c.role(), EdgeOf: c.EdgeOf, GossipListen: c.GossipListen, RemoteListen: c.RemoteListen, Advertise: c.Advertise, Join: c.Join,
-		AdvertiseGossipPort: c.AdvertiseGossipPort, AdvertiseRemotePort: c.AdvertiseRemotePort, Secret: c.secret,
+		AdvertiseGossipPort: c.AdvertiseGossipPort, AdvertiseRemotePort: c.AdvertiseRemotePort, Secret: secret,
 		KeysFile: c.GossipKeys, CertFile: c.ClusterCert, KeyFile: c.ClusterKey, CAFile: c.ClusterCA, CertName: c.ClusterName, Insecure: c.Insecure,
-		DataDir: c.DataDir, SessionKey: sessionKey, Version: version(),
+		DataDir: c.DataDir, Version: version(),
 	}
-}
-
-// joinCluster calls join.Start. An owner keeps its ports for later restarts, so that its edges find it again even if the kernel chose them.
-func (c *serveCommand) joinCluster(ctx context.Context, a *actors.Config, sessionKey []byte) (*join.Node, error) {
-	n, err := join.Start(ctx, c.joinConfig(sessionKey), a)
-	switch {
-	case err == nil && c.role() == actors.RoleOwnerWithEdges:
-		c.GossipListen, c.RemoteListen = withChosenPort(c.GossipListen, n.GossipAddress()), withChosenPort(c.RemoteListen, n.Address())
-	case errors.Is(err, cluster.ErrOtherSecret):
-		err = fmt.Errorf("%w. %s", err, join.OtherSecretAdvice)
-	case err != nil && c.ClusterHost != "" && strings.Contains(err.Error(), "assign requested address"): // protoactor keeps only the text
-		err = fmt.Errorf("this machine does not have the address %s. If a router forwards it here, use --cluster-host 0.0.0.0 --advertise %[1]s", c.ClusterHost)
-	}
-	return n, err
-}
-
-// withChosenPort replaces port 0 of a listener's address by the port of the address that it got.
-func withChosenPort(address, got string) string {
-	host, free := strings.CutSuffix(address, ":0")
-	if !free {
-		return address
-	}
-	return host + got[strings.LastIndexByte(got, ':'):]
 }

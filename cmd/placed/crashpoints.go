@@ -14,8 +14,14 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/actors/crashpoint"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/store"
 )
+
+// faultDeps returns the crash points and the shifted clock that the environment asks for.
+func faultDeps() node.Deps {
+	return node.Deps{WrapPeopleStore: withPeopleCrashPoint, CrashPoint: crashPoint(), Clock: testClock()}
+}
 
 // afterPeopleCommit is the crash point after each commit of the registry of names. Every step of a claim, a rename or an erasure is one commit.
 const afterPeopleCommit = "after-people-commit"

@@ -2,15 +2,7 @@
 
 package main
 
-import (
-	"github.com/placed-board/placed/actors"
-	"github.com/placed-board/placed/store"
-)
+import "github.com/placed-board/placed/cmd/placed/internal/node"
 
-// crashPoint returns nil: only test builds have crash points.
-func crashPoint() func(point string) { return nil }
-
-// testClock returns nil: only test builds can shift the clock.
-func testClock() actors.Clock { return nil }
-
-func withPeopleCrashPoint(st store.Store) store.Store { return st }
+// faultDeps returns no faults: only test builds have crash points and a shifted clock.
+func faultDeps() node.Deps { return node.Deps{} }

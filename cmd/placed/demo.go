@@ -115,21 +115,21 @@ func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, onListenin
 	if own, err := net.ResolveTCPAddr("tcp", c.Listen); err == nil && own.IP != nil && !own.IP.IsUnspecified() {
 		proxies += "," + own.IP.String()
 	}
-	parser, err := newParser(ctx, &terminal.Streams{Out: io.Discard, Err: s.Err})
+	quiet := &terminal.Streams{Out: io.Discard, Err: s.Err}
+	parser, err := newParser(ctx, quiet)
 	if err != nil {
 		return err
 	}
 	command, err := parser.Parse([]string{
 		"serve", "--data-dir=" + c.dir, "--listen=" + c.Listen, "--admin-listen=" + c.AdminListen,
 		fmt.Sprint("--width=", demo.Width), fmt.Sprint("--height=", demo.Height), "--cooldown=0s",
-		"--trusted-proxies=" + proxies, "--log-level=error",
+		"--trusted-proxies=" + proxies, "--log-level=error", "--backup-to=" + noBackup,
 	})
 	if err != nil {
 		return terminal.UsageError(err)
 	}
-	node := command.Selected().Target.Addr().Interface().(*serveCommand)
-	node.temporary, node.onListening = true, onListening
-	return command.Run()
+	flags := command.Selected().Target.Addr().Interface().(*serveCommand)
+	return flags.serve(ctx, quiet, onListening)
 }
 
 // play starts the simulated players, prints the links, and lets the players paint until ctx ends.

@@ -2,10 +2,12 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -13,11 +15,18 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/admin"
 )
 
@@ -29,7 +38,10 @@ const (
 
 // deskNode is a whole node on a store in memory, which it may share with others.
 type deskNode struct {
-	*node
+	system   *actors.System
+	member   *join.Node
+	store    store.Store
+	dir      string
 	t        *testing.T
 	url      string
 	operator visitor
@@ -39,20 +51,18 @@ type deskNode struct {
 func startDeskNodes(t *testing.T, count int) []*deskNode {
 	t.Helper()
 	core := mem.NewData()
-	var members []*node
 	var nodes []*deskNode
 	for range count {
-		m := startMember(t, mem.NewShared(core), "open", members...)
-		members, nodes = append(members, m), append(nodes, serveMember(t, m))
-		awaitServing(t, members)
+		nodes = append(nodes, startDeskNode(t, mem.NewShared(core), nodes...))
+		awaitServing(t, nodes)
 	}
-	settings := members[0].system.Reader.Settings().Settings
+	settings := nodes[0].system.Reader.Settings().Settings
 	settings.CooldownMs = 0
-	record, err := members[0].system.Operator.ChangeSettings(t.Context(), settings.Version, settings, "setup", "")
+	record, err := nodes[0].system.Operator.ChangeSettings(t.Context(), settings.Version, settings, "setup", "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range members {
+	for _, m := range nodes {
 		eventually(t, "the node to be ready", func() bool {
 			return m.system.Reader.Readiness().Ready && m.system.Reader.Settings().Version == record.Version
 		})
@@ -61,7 +71,7 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 }
 
 // awaitServing waits until the members agree that all of them serve. Until then shards move, and a job can get the answer "unknown".
-func awaitServing(t *testing.T, members []*node) {
+func awaitServing(t *testing.T, members []*deskNode) {
 	t.Helper()
 	for _, m := range members {
 		eventually(t, "all members to serve", func() bool {
@@ -71,18 +81,38 @@ func awaitServing(t *testing.T, members []*node) {
 	}
 }
 
-// serveMember runs the remaining steps of runOnce.
-func serveMember(t *testing.T, n *node) *deskNode {
+// startDeskNode starts a node of a cluster. The store stands in for Cassandra.
+func startDeskNode(t *testing.T, st store.Store, others ...*deskNode) *deskNode {
 	t.Helper()
-	if mustStart(t, n, n.resolveAuth, n.openServices, n.listen, n.startWorkers); t.Failed() {
-		t.FailNow()
+	args := "--store cassandra --auth open --gossip-listen 127.0.0.1:0 --remote-listen 127.0.0.1:0"
+	args += " --allowed-origins " + allowedOrigin + " " + strings.Join(freePorts, " ")
+	for _, other := range others {
+		args += " --join " + other.member.GossipAddress()
 	}
+	flags := parseServeFlags(t, args)
+	flags.DataDir = t.TempDir()
+	log := slog.New(slog.DiscardHandler)
+	config, err := flags.nodeConfig(log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.Server.SessionKey = make([]byte, transport.SessionKeyBytes) // all nodes need the same
+	config.Cassandra.Open = func(context.Context, *slog.Logger, prometheus.Registerer) (store.Store, error) {
+		return st, nil
+	}
+	n, err := node.Start(t.Context(), config, node.Deps{Log: log}, &node.State{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { n.Close() })
+	server := n.Server()
 	var running sync.WaitGroup
-	running.Go(func() { n.server.Run(t.Context()) })
+	running.Go(func() { server.Run(t.Context()) }) // unlike Serve, this ends without a drain
 	t.Cleanup(running.Wait)
 	return &deskNode{
-		node: n, t: t, url: "http://" + n.server.Addr().String(),
-		operator: visitor{t: t, url: "http://" + n.server.AdminAddr().String(), token: n.config.AdminToken},
+		system: n.System(), member: n.Member(), store: st, dir: config.DataDir,
+		t: t, url: "http://" + server.Addr().String(),
+		operator: visitor{t: t, url: "http://" + server.AdminAddr().String(), token: config.Server.AdminToken},
 	}
 }
 

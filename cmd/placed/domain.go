@@ -1,13 +1,10 @@
 package main
 
 import (
-	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"log/slog"
 	"net"
 	"net/netip"
 	"net/url"
@@ -19,9 +16,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/neterr"
 	"github.com/placed-board/placed/internal/textfile"
-	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/domain"
 )
 
@@ -136,44 +131,6 @@ func (c *serveCommand) domainConfig() (domain.Config, error) {
 		}
 	}
 	return config, nil
-}
-
-// keepCertificate serves plain HTTP, which the authority needs for its checks, and renews the certificate.
-func (n *node) keepCertificate(manager *domain.Manager) error {
-	plain, err := net.Listen("tcp", n.HTTPListen)
-	if err != nil {
-		return domainListenError("--http-listen", n.HTTPListen, err)
-	}
-	stop := n.services.Workers.Start(worker.Worker{Name: "plain-http", Round: func(ctx context.Context) error {
-		n.server.ServePlain(ctx, plain, manager)
-		<-ctx.Done() // a listener that has failed cannot serve again
-		return nil
-	}})
-	n.onClose(func() { stop(); plain.Close() }) // the worker may stop before it has served
-	n.services.Workers.Start(worker.Worker{Name: "certificate-renewal", Round: func(ctx context.Context) error {
-		manager.Run(ctx, plain.Addr().(*net.TCPAddr))
-		return nil
-	}})
-	return nil
-}
-
-func (c *serveCommand) openDomain(log *slog.Logger) (*domain.Manager, error) {
-	config, err := c.domainConfig()
-	if err != nil {
-		return nil, err
-	}
-	return domain.Open(config, log)
-}
-
-// domainListenError is listenError for the ports of --domain, where choosing another port is rarely the answer.
-func domainListenError(flag, address string, err error) error {
-	switch {
-	case neterr.AddressInUse(err):
-		return fmt.Errorf("%s is in use. Stop the other web server or placed. If a router forwards the port, choose another address with %s", address, flag)
-	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the port of %s needs administrator rights. Use the systemd service, which has them, or forward the port to one above 1023 and set %s", address, flag)
-	}
-	return listenError(flag, address, err)
 }
 
 // announceDomain prints the public address, and the listeners behind it.

@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
@@ -125,18 +126,19 @@ func (c *serveCommand) joinNotes() (notes []string) {
 }
 
 // announceJoin saves the join command in the data directory. It prints the command only to a terminal, because logs must not keep secrets.
-func (c *serveCommand) announceJoin(s *terminal.Streams, member *join.Node, listener net.Addr) {
+func (c *serveCommand) announceJoin(s *terminal.Streams, n *node.Node) {
 	if c.EdgeOf != "" {
 		return
 	}
 	path := filepath.Join(c.DataDir, datadir.JoinCommandFile)
-	if member == nil || c.secret == nil {
+	member, secret := n.Member(), n.Config().Cluster.Secret
+	if member == nil || secret == nil {
 		os.Remove(path) // usually there is none
 		return
 	}
-	args := c.joinArgs(member, listener)
-	command := joinSecretVariable + "=" + c.secret.Text() + " placed " + strings.Join(args, " ")
-	notes := append(c.joinNotes(), windowsJoinNotes(c.secret.Text(), args)...)
+	args := c.joinArgs(member, n.Server().Addr())
+	command := joinSecretVariable + "=" + secret.Text() + " placed " + strings.Join(args, " ")
+	notes := append(c.joinNotes(), windowsJoinNotes(secret.Text(), args)...)
 	err := terminal.WriteLinkFile(path, func(w io.Writer) error {
 		_, err := fmt.Fprintln(w, strings.Join(append([]string{command}, notes...), "\n# "))
 		return err

@@ -29,34 +29,46 @@ func (c *clusterFlags) keysGiven() bool {
 	return c.GossipKeys != "" || c.ClusterCert != "" || c.Insecure
 }
 
-// loadSecrets sets c.secret if this node uses a join secret, and returns the session key.
-func (c *serveCommand) loadSecrets() (sessionKey []byte, err error) {
-	if c.secret, err = c.readJoinSecret(); err != nil {
-		return nil, err
+// loadSecrets returns the session key, and the join secret if this node uses one.
+func (c *serveCommand) loadSecrets() (sessionKey []byte, secret cluster.Secret, err error) {
+	secret, err = c.readJoinSecret()
+	if err != nil {
+		return nil, nil, err
 	}
-	makesSecret := c.secret == nil && c.ClusterHost != "" && c.EdgeOf == "" && !c.keysGiven()
+	makesSecret := secret == nil && c.ClusterHost != "" && c.EdgeOf == "" && !c.keysGiven()
 	switch {
-	case c.EdgeOf != "" && c.secret != nil:
-		return make([]byte, transport.SessionKeyBytes), nil // a placeholder: the owner hands over its key before the edge serves
+	case c.EdgeOf != "" && secret != nil:
+		// This is a placeholder: the owner hands over its key before the edge serves.
+		return make([]byte, transport.SessionKeyBytes), secret, nil
 
 	// Nodes on Cassandra start in any order and have no owner to ask, so their join secret is the session key.
 	case c.Store == "cassandra" && makesSecret:
-		c.secret, err = datadir.SessionKey(c.DataDir)
-		return c.secret, err
-	case c.Store == "cassandra" && c.secret != nil:
-		if os.Getenv("PLACED_SESSION_KEY") != "" {
-			if sessionKey, err = datadir.SessionKey(c.DataDir); err == nil && !bytes.Equal(sessionKey, c.secret) {
-				err = errors.New("on Cassandra the join secret holds the session key, and PLACED_SESSION_KEY has another one: leave out one of them")
-			}
-		}
-		return c.secret, err
+		sessionKey, err = datadir.SessionKey(c.DataDir)
+		return sessionKey, sessionKey, err
+	case c.Store == "cassandra" && secret != nil:
+		return secret, secret, c.checkSessionKeyVariable(secret)
 
 	case makesSecret:
-		if c.secret, err = datadir.JoinKey(c.DataDir); err != nil {
-			return nil, err
+		secret, err = datadir.JoinKey(c.DataDir)
+		if err != nil {
+			return nil, nil, err
 		}
 	}
-	return datadir.SessionKey(c.DataDir)
+	sessionKey, err = datadir.SessionKey(c.DataDir)
+	return sessionKey, secret, err
+}
+
+// checkSessionKeyVariable refuses a PLACED_SESSION_KEY that differs from the join secret of a node on Cassandra.
+func (c *serveCommand) checkSessionKeyVariable(secret cluster.Secret) error {
+	if os.Getenv("PLACED_SESSION_KEY") == "" {
+		return nil
+	}
+	sessionKey, err := datadir.SessionKey(c.DataDir)
+	if err != nil || bytes.Equal(sessionKey, secret) {
+		return err
+	}
+	return errors.New("on Cassandra the join secret holds the session key, and PLACED_SESSION_KEY has another one: " +
+		"leave out one of them")
 }
 
 // readJoinSecret returns the secret of the file, else that of the variable. Without both, it returns nil.

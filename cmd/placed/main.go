@@ -16,8 +16,10 @@
 // Every flag of serve has an environment variable, such as PLACED_DATA_DIR for --data-dir. The exit code is 0 for success, 1 for a failure
 // and 2 for wrong usage.
 //
-// This package has the flags and wiring of a node. Begin reading at serveCommand.runOnce in node.go. The rest is in internal/:
+// This package has the flags of a node, checks them, and prints what the node serves.
+// Begin reading at serveCommand.serve in serve.go. The rest is in internal/:
 //
+//	node      starts and stops a node, from the config that the flags become
 //	ctl       placed ctl
 //	demo      the simulated players of placed demo
 //	transfer  placed import, export, backup and restore
@@ -138,8 +140,8 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 		fmt.Fprintf(s.Err, "placed: %s\n", cmdline.Explain(err))
 		return usageExitCode(args)
 	}
-	if node, ok := command.Selected().Target.Addr().Interface().(*serveCommand); ok {
-		node.applyLogFormat(s)
+	if flags, ok := command.Selected().Target.Addr().Interface().(*serveCommand); ok {
+		flags.applyLogFormat(s)
 	}
 	cmdline.WarnUnknownVariables(s.Err, command.Selected(), unknown)
 	if err := command.Run(); err != nil {

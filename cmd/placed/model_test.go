@@ -22,6 +22,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/model"
 	"github.com/placed-board/placed/internal/testkit/testport"
@@ -66,7 +67,7 @@ func TestModel(t *testing.T) {
 	}
 }
 
-// modelNode implements model.Node. It runs the steps of runOnce, but serves on listeners in memory.
+// modelNode implements model.Node. It runs a whole node, on listeners in memory.
 type modelNode struct {
 	t           *testing.T
 	dir         string
@@ -77,7 +78,8 @@ type modelNode struct {
 	lostServers int    // how often that backup was restored
 	holdLevel   string // the flag for the next start; empty for none
 
-	node      *node // nil while it is stopped
+	node      *node.Node   // nil while it is stopped
+	drain     func() error // stops the node as a signal does, and waits until it no longer serves
 	edge      *testNode
 	fuse      *fusedStore
 	transport *http.Transport
@@ -95,7 +97,8 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	}
 	parser, release := borrowParser(m.t.Context(), terminal.NewStreams(io.Discard, io.Discard))
 	defer release()
-	args := slices.Concat(freePorts, m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s", "--backup-to=" + m.backupTo})
+	args := slices.Concat(m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s", "--backup-to=" + m.backupTo})
+	args = append(args, "--listen", modelListen, "--admin-listen", modelAdminListen)
 	args = append(args, "--width", strconv.Itoa(model.FirstSize.Width), "--height", strconv.Itoa(model.FirstSize.Height))
 	if m.holdLevel != "" {
 		args = append(args, "--hold-level", m.holdLevel)
@@ -109,25 +112,18 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 		return "", nil, err
 	}
 	flags := parsed.Selected().Target.Interface().(serveCommand)
-	n := flags.newNode(m.t.Context(), m.logger())
-	m.node, m.fuse, m.transport = n, &fusedStore{}, &http.Transport{}
-	if err := n.start(m.t.Context(), n.readFlags, n.openStore, n.prepareContinuousBackup); err != nil {
+	if err := m.serve(&flags); err != nil {
 		return "", nil, err
 	}
-	m.fuse.Store, n.store = n.store, m.fuse
-	err = n.start(m.t.Context(), n.startActors, n.storeHold, n.resolveAuth, n.openServices)
-	n.store = m.fuse.Store // a backup and a reset need the store itself
-	if err == nil {
-		err = n.start(m.t.Context(), n.listen, n.startContinuousBackup, n.startWorkers, m.serve)
-	}
-	admin := &client.Admin{URL: "http://admin", Token: n.config.AdminToken, By: "operator"}
+	n := m.node
+	admin := &client.Admin{URL: "http://admin", Token: n.Config().Server.AdminToken, By: "operator"}
 	admin.HTTPClient = &http.Client{Transport: m.transport}
-	if err != nil || !m.withEdge {
-		return "http://public", admin, err
+	if !m.withEdge {
+		return "http://public", admin, nil
 	}
-	m.edge = serve(m.t, "--edge-of", n.member.Cluster.Address())
+	m.edge = serve(m.t, "--edge-of", n.Member().Cluster.Address())
 	eventually(m.t, "the end of the wait for older nodes", func() bool { // until then, the node refuses a board's first use of newer features
-		waiting, _ := n.member.Gate().Waiting(0)
+		waiting, _ := n.Member().Gate().Waiting(0)
 		return len(waiting) == 0
 	})
 	return m.edge.board, admin, nil
@@ -141,12 +137,42 @@ func (m *modelNode) logger() *slog.Logger {
 	return slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 }
 
-// serve replaces node.serve. Its connections come from a loopback address, which has no rate limits.
-func (m *modelNode) serve(context.Context) error {
-	n := m.node
+// The addresses in the node's flags. They only tell its two listeners in memory apart.
+const (
+	modelListen      = "127.0.0.1:1"
+	modelAdminListen = "127.0.0.1:2"
+)
+
+// serve starts the node and lets it serve. Its connections come from a loopback address, which has no rate limits.
+func (m *modelNode) serve(flags *serveCommand) error {
+	config, err := flags.nodeConfig(m.logger())
+	if err != nil {
+		return err
+	}
 	public, admin := testport.NewPipeListener(), testport.NewPipeListener()
-	go n.server.Serve(public)
-	go n.server.ServeAdmin(admin)
+	listeners := map[string]net.Listener{modelListen: public, modelAdminListen: admin}
+	m.fuse, m.transport = &fusedStore{}, &http.Transport{}
+	deps := node.Deps{
+		Log:    m.logger(),
+		Listen: func(address string) (net.Listener, error) { return listeners[address], nil },
+		WrapStore: func(st store.Store) store.Store {
+			m.fuse.Store = st
+			return m.fuse
+		},
+	}
+	ctx, cancel := context.WithCancel(m.t.Context())
+	n, err := node.Start(ctx, config, deps, &node.State{})
+	if err != nil {
+		cancel()
+		return err
+	}
+	served := make(chan error, 1)
+	go func() { served <- n.Serve() }()
+	m.node = n
+	m.drain = func() error {
+		cancel()
+		return <-served
+	}
 	m.transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		switch address {
 		case "public:80":
@@ -170,9 +196,10 @@ func (m *modelNode) stop() error {
 	m.node, m.edge = nil, nil
 	m.transport.CloseIdleConnections()
 	if m.Crashed() {
-		n.stopTimeout = shortStopTimeout
+		n.Server().Close() // a crashed node does not drain
 	}
-	return n.close()
+	err := m.drain()
+	return errors.Join(err, n.Close())
 }
 
 func (m *modelNode) HoldLevel(release string) { m.holdLevel = release }
@@ -208,7 +235,7 @@ func (m *modelNode) Restore(archive []byte, overBoard bool) error {
 const lastAnswers = 2 * time.Second
 
 func (m *modelNode) CrashAfter(writes int) {
-	server := m.node.server
+	server := m.node.Server()
 	m.fuse.mu.Lock()
 	defer m.fuse.mu.Unlock()
 	if m.fuse.onCrash == nil {

@@ -42,13 +42,13 @@ func (s *rankerTrap) Journal(ctx context.Context, p store.Partition, from uint64
 func TestNodeSurvivesAPanicOfTheRanker(t *testing.T) {
 	t.Parallel()
 	st := &rankerTrap{Store: mem.NewShared(mem.NewData())}
-	n := serveMember(t, startMember(t, st, "open"))
+	n := startDeskNode(t, st)
 	n.player("ann").paint(0, 0, 5)
 	st.armed.Store(true)
 	api := &client.API{URL: n.url}
 	eventually(t, "the status to warn", func() bool {
 		api.Rankings(t.Context())
-		r := runPlaced(t.Context(), "ctl", "--admin", n.operator.url, "--data-dir", n.DataDir, "status")
+		r := runPlaced(t.Context(), "ctl", "--admin", n.operator.url, "--data-dir", n.dir, "status")
 		return strings.Contains(r.stdout, `the background worker "rankings" crashed`)
 	})
 	n.operator.send("GET", "/metrics", "").want(200, `placed_worker_panics_total{worker="rankings"} 1`, `placed_worker_failing{worker="checkpoints"} 0`)
@@ -59,7 +59,7 @@ func TestNodeSurvivesAPanicOfTheRanker(t *testing.T) {
 		return top.Event.Placements == 2 && len(top.Event.Standing.Players) == 2
 	})
 	eventually(t, "the node to save them", func() bool {
-		_, err := os.Stat(filepath.Join(n.DataDir, "cache", "rankings"))
+		_, err := os.Stat(filepath.Join(n.dir, "cache", "rankings"))
 		return err == nil
 	})
 }

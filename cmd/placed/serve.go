@@ -9,19 +9,20 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
-	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/gctune"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 )
 
+// serveCommand has the flags of placed serve. Nothing changes them after AfterApply.
 type serveCommand struct {
 	Listen      string `default:"localhost:8080" help:"Address for players; :8080 admits other machines."`
 	AdminListen string `default:"localhost:8081" help:"Address of the operators' listener, for placed ctl and /metrics. Empty turns it off."`
@@ -71,17 +72,15 @@ type serveCommand struct {
 
 	logFlags `embed:""`
 
-	memorySource string                  // where MemoryLimit comes from, for messages
-	temporary    bool                    // the board is the demo's
-	unsent       error                   // why the last run could not send its last changes to the continuous backup
-	onListening  func(*transport.Server) // if not nil, called each time that the listeners are open
+	memorySource string // where MemoryLimit comes from, for messages
 }
 
-// AfterApply is kong's hook after parsing. It applies the flags that change the defaults of others.
+// AfterApply is kong's hook after parsing. It fills in the defaults that depend on other flags or on the machine.
 func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	given := givenFlags(parsed)
 	c.shared = newSharedSetup(parsed, given)
-	return errors.Join(c.applyDomain(given), c.applyClusterHost(given))
+	c.resolveMemoryLimit()
+	return errors.Join(c.applyDomain(given), c.applyClusterHost(given), c.cleanBackupTo())
 }
 
 // useTwoThreads lets Go run two threads on a single core, unless the operator has set GOMAXPROCS.
@@ -94,7 +93,12 @@ func useTwoThreads() {
 
 // Run serves until SIGTERM or an interrupt, then shuts down gracefully.
 func (c *serveCommand) Run(ctx context.Context, s *terminal.Streams) error {
-	if err := c.resolveMemoryLimit(); err != nil {
+	return c.serve(ctx, s, func(*transport.Server) {})
+}
+
+// serve runs the node until ctx ends. It calls onListening each time that the listeners are open.
+func (c *serveCommand) serve(ctx context.Context, s *terminal.Streams, onListening func(*transport.Server)) error {
+	if err := c.checkMemoryLimit(); err != nil {
 		return err
 	}
 	defer c.MemoryLimit.Apply()()
@@ -102,18 +106,18 @@ func (c *serveCommand) Run(ctx context.Context, s *terminal.Streams) error {
 	pacing := gctune.DefaultConfig()
 	pacing.HeadroomMax = c.MemoryLimit.GarbageBytes()
 	go gctune.Pace(ctx, pacing)
-	for {
-		err := c.runOnce(ctx, s)
-		switch {
-		case errors.Is(err, join.ErrOwnerUnreachable):
-			join.AwaitNextPoll(ctx)
-		case !errors.Is(err, errRestart):
-			return err
-		}
-		if ctx.Err() != nil {
-			return c.unsent
-		}
-	}
+
+	log := c.logger(s)
+	deps := faultDeps()
+	deps.Log = log
+	configure := func() (node.Config, error) { return c.configure(log) }
+	return node.Run(ctx, configure, deps, func(n *node.Node) {
+		c.announce(s, n)
+		n.Member().Announce(s.Out)
+		c.announceJoin(s, n)
+		reportStarted(log)
+		onListening(n.Server())
+	})
 }
 
 // checkFlags returns all mistakes in the flags at once.
@@ -136,7 +140,7 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 			return b, err
 		}
 	}
-	if c.SavedTurns < 1 || c.SavedTurns > board.SavedTurnsMax { // saveTurnsOnNewBoard stores it
+	if c.SavedTurns < 1 || c.SavedTurns > board.SavedTurnsMax { // the node stores it later
 		return b, terminal.Usagef("%d saved turns are not possible: use 1 to %d", c.SavedTurns, board.SavedTurnsMax)
 	}
 	if err := b.Validate(); err != nil {
@@ -145,9 +149,12 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 	return b, nil
 }
 
-func buildInfo() prometheus.Collector {
-	labels := []string{"version", "commit"}
-	g := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "placed_build_info", Help: "Always 1."}, labels)
-	g.WithLabelValues(version(), commit()).Set(1)
-	return g
+// releaseFlag is a flag that names a release. It is the zero Release if the flag is not given.
+type releaseFlag feature.Release
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (f *releaseFlag) UnmarshalText(text []byte) error {
+	release, err := feature.ParseRelease(string(text))
+	*f = releaseFlag(release)
+	return err
 }

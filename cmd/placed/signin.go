@@ -2,21 +2,14 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/textfile"
-	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/jwt"
@@ -50,8 +43,8 @@ type accessFlags struct {
 }
 
 // apply copies the flags to config and checks their files, before anything is written.
-// Without --auth, resolveAuth sets the sign-in mode later.
-func (f *accessFlags) apply(config *transport.Config) (err error) {
+// Without a mode, the node takes the board's when it starts.
+func (f *accessFlags) apply(config *transport.Config, mode string) (err error) {
 	if config.Captcha, err = f.captchaConfig(); err != nil {
 		return err
 	}
@@ -59,8 +52,8 @@ func (f *accessFlags) apply(config *transport.Config) (err error) {
 	config.AuthRecheck, config.SignInURL, config.PublicURL = f.AuthRecheck, f.SignInURL, f.PublicURL
 	config.CertFile, config.KeyFile = f.TLSCert, f.TLSKey
 	config.TrustedProxies, config.DrainNotice = proxyPrefixes(f.TrustedProxies), f.DrainNotice
-	if f.Auth != "" {
-		if err := f.applyAuth(config, f.Auth); err != nil {
+	if mode != "" {
+		if err := f.applyAuth(config, mode); err != nil {
 			return err
 		}
 	}
@@ -75,6 +68,8 @@ func (f *accessFlags) apply(config *transport.Config) (err error) {
 
 // applyAuth configures a sign-in mode from its flags. An error names the missing flags.
 func (f *accessFlags) applyAuth(config *transport.Config, mode string) error {
+	defaults := transport.DefaultConfig()
+	config.JWT, config.Accounts = defaults.JWT, defaults.Accounts // config may have had another mode
 	config.Auth = auth.Mode(mode)
 	if config.Auth == auth.Proxy && slices.ContainsFunc(f.TrustedProxies, trustedProxy.isCDN) {
 		return terminal.Usagef("with --auth=proxy, any customer of a trusted CDN could name users: list only your own proxy in --trusted-proxies")
@@ -131,85 +126,4 @@ func (f *accessFlags) applyAccounts(config *transport.Config) error {
 		return terminal.Usagef("%s: %w", cmp.Or(f.AccountsFile, "--auth=accounts"), err)
 	}
 	return nil
-}
-
-const (
-	// authTimeout bounds how long a starting node tries to store the sign-in mode.
-	authTimeout = 10 * time.Second
-	// authPollEvery is how often a node checks whether another node has changed the sign-in mode.
-	authPollEvery = time.Second
-)
-
-// resolveAuth takes the sign-in mode from --auth, or else from the board.
-// It stores a changed mode in the settings, for other nodes and later starts. An unchanged mode creates no new version.
-func (n *node) resolveAuth(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, authTimeout)
-	defer cancel()
-	for {
-		settings := n.system.Reader.Settings()
-		stored, err := storedAuth(ctx, settings.Settings, n.store)
-		if err != nil {
-			return err
-		}
-		mode := n.Auth
-		if mode == "" {
-			mode = stored
-			if err := errors.Join(n.applyAuth(&n.config, mode), n.config.Validate()); err != nil {
-				return terminal.Usagef("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", mode, err)
-			}
-		}
-		if mode == stored {
-			break
-		}
-		next := settings.Settings
-		next.SignIn = mode
-		_, err = n.system.Operator.ChangeSettings(ctx, settings.Version, next, ctl.Operator(""), "started with --auth="+mode)
-		if errors.Is(err, board.ErrConflict) {
-			continue // the newest settings decide
-		}
-		if err != nil {
-			return fmt.Errorf("change the sign-in mode to %s: %w", mode, err)
-		}
-	}
-	n.Auth = "" // the flag applies only once: if the node restarts by itself, the settings decide
-	return nil
-}
-
-// storedAuth returns the board's sign-in mode. For boards older than that setting, it infers the mode from their invites.
-func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
-	if settings.SignIn != "" {
-		return settings.SignIn, nil
-	}
-	mode, err := people.FirstSignIn(ctx, st)
-	return cmp.Or(mode, string(auth.Open)), err
-}
-
-// restartOnAuthChange returns the work of restarting the node after another node was started with another --auth.
-// A node whose flags do not fit the new mode keeps the old one.
-func (n *node) restartOnAuthChange() worker.Worker {
-	poll := func(ctx context.Context) error {
-		mode, config := n.system.Reader.Settings().SignIn, n.config
-		if mode == "" || mode == string(config.Auth) {
-			return nil
-		}
-		if err := errors.Join(n.applyAuth(&config, mode), config.Validate()); err != nil {
-			return fmt.Errorf("restart it with flags that fit --auth=%s: %w", mode, err)
-		}
-		n.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
-		n.requestRestart()
-		<-ctx.Done()
-		return nil
-	}
-	return worker.Worker{
-		Name: "sign-in-mode", Outage: "the board's sign-in mode has changed, and this node keeps the old one",
-		Delay: authPollEvery, Every: authPollEvery, Round: poll,
-	}
-}
-
-// scheme returns the public listener's URL scheme, including "://".
-func (c *serveCommand) scheme() string {
-	if c.TLSCert != "" || c.Domain != "" {
-		return "https://"
-	}
-	return "http://"
 }

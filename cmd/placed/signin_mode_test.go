@@ -1,25 +1,15 @@
 package main
 
 import (
-	"context"
-	"io"
-	"log/slog"
 	"net/http"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/testjson"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
-	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport"
-	"github.com/placed-board/placed/transport/auth"
 )
 
 // signInMode returns the sign-in mode that the page sees.
@@ -107,73 +97,5 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 			t.Errorf("with its flags, but without --auth=%s: got mode %s", mode, got)
 		}
 		s.stop()
-	}
-}
-
-// startMember starts the actors of a cluster node on a shared store. It has neither services nor HTTP listeners yet.
-func startMember(t *testing.T, st store.Store, mode string, others ...*node) *node {
-	t.Helper()
-	args := append([]string{"--store", "cassandra", "--data-dir", t.TempDir(), "--auth", mode}, freePorts...)
-	args = append(args, "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0", "--allowed-origins", allowedOrigin)
-	for _, other := range others {
-		args = append(args, "--join", other.member.GossipAddress())
-	}
-	parser, _ := newParser(t.Context(), terminal.NewStreams(io.Discard, io.Discard))
-	parsed, err := parser.Parse(args)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := parsed.Selected().Target.Addr().Interface().(*serveCommand).newNode(t.Context(), slog.New(slog.DiscardHandler))
-	n.store = st
-	t.Cleanup(func() { n.close() })
-	mustStart(t, n, n.readFlags)
-	n.initial.SignIn = ""                                         // as on a board that is older than this setting
-	n.config.SessionKey = make([]byte, transport.SessionKeyBytes) // all nodes need the same
-	mustStart(t, n, n.startActors)
-	return n
-}
-
-// mustStart runs steps of runOnce. Any goroutine may call it.
-func mustStart(t *testing.T, n *node, steps ...func(context.Context) error) {
-	t.Helper()
-	if err := n.start(t.Context(), steps...); err != nil {
-		t.Error(err)
-	}
-}
-
-// TestNodesAgreeOnSignInMode: nodes start together and only one has --auth=invite; the others restart to follow it.
-// An old board with invites counts as invite-only.
-func TestNodesAgreeOnSignInMode(t *testing.T) {
-	t.Parallel()
-	core := mem.NewData()
-	members := []*node{startMember(t, mem.NewShared(core), "")}
-	members = append(members, startMember(t, mem.NewShared(core), "invite", members...))
-	members = append(members, startMember(t, mem.NewShared(core), "", members...))
-	var wg sync.WaitGroup
-	for _, m := range members {
-		wg.Go(func() { mustStart(t, m, m.resolveAuth) })
-	}
-	wg.Wait()
-	for i, m := range members {
-		if m.config.Auth == auth.Invite {
-			continue
-		}
-		stop := worker.NewGroup(m.log, nil).Start(m.restartOnAuthChange())
-		eventually(t, "the node to request a restart", func() bool { return context.Cause(m.running) == errRestart })
-		stop()
-		if mustStart(t, m, m.resolveAuth); m.config.Auth != auth.Invite {
-			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)
-		}
-	}
-	history, err := members[0].system.Operator.SettingsHistory(t.Context())
-	if err != nil || len(history) > 3 || history[len(history)-1].SignIn != "invite" {
-		t.Errorf("got history %+v, %v; want at most 3 versions, ending in invite", history, err)
-	}
-
-	old := mem.NewData()
-	old.Commit(&store.Commit{Partition: store.People(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"made","ids":["a"]}`)}}})
-	m := startMember(t, mem.NewShared(old), "")
-	if mustStart(t, m, m.resolveAuth); m.config.Auth != auth.Invite || m.system.Reader.Settings().Version != 1 {
-		t.Errorf("old board with invites: got mode %s at version %d, want invite at version 1", m.config.Auth, m.system.Reader.Settings().Version)
 	}
 }

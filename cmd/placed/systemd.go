@@ -1,12 +1,13 @@
 package main
 
 import (
-	"context"
 	"errors"
+	"log/slog"
 	"net"
 	"os"
 	"syscall"
 
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
@@ -26,7 +27,7 @@ func usageExitCode(args []string) int {
 }
 
 // reportStarted lets systemctl start succeed. Without systemd, it does nothing.
-func (n *node) reportStarted() {
+func reportStarted(log *slog.Logger) {
 	path := os.Getenv(notifyVariable)
 	if path == "" {
 		return
@@ -37,19 +38,19 @@ func (n *node) reportStarted() {
 		err = errors.Join(err, socket.Close())
 	}
 	if err != nil {
-		n.log.Warn("cannot tell systemd that the node has started", "error", err)
+		log.Warn("cannot tell systemd that the node has started", "error", err)
 	}
 }
 
-// configure is readFlags with what systemd needs. Every mistake counts as wrong usage, so that the unit does not restart.
+// configure is nodeConfig with what systemd needs. Every mistake counts as wrong usage, so that the unit does not restart.
 // An edge counts as started once its flags are right, because it waits for its owner without a limit.
-func (n *node) configure(ctx context.Context) error {
-	err := n.readFlags(ctx)
+func (c *serveCommand) configure(log *slog.Logger) (node.Config, error) {
+	config, err := c.nodeConfig(log)
 	if err != nil && os.Getenv(notifyVariable) != "" && !errors.Is(err, syscall.ENOSPC) {
-		return terminal.UsageError(err)
+		return config, terminal.UsageError(err)
 	}
-	if err == nil && n.EdgeOf != "" {
-		n.reportStarted()
+	if err == nil && c.EdgeOf != "" {
+		reportStarted(log)
 	}
-	return err
+	return config, err
 }

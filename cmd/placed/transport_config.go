@@ -1,25 +1,19 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
-	"log/slog"
 	"net/netip"
 	"net/url"
-	"os"
 	"strings"
 
 	"github.com/placed-board/placed/client/web"
-	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/transport"
-	"github.com/placed-board/placed/transport/auth"
 )
 
-// transportConfig returns the server's configuration, with secrets from the environment or the data directory.
-// It validates the flags before it writes anything.
-func (c *serveCommand) transportConfig(log *slog.Logger) (transport.Config, error) {
+// transportConfig returns the server's configuration for a sign-in mode, which may be "". It writes nothing.
+// The secrets are placeholders, so that Validate can check the flags before the real ones are created.
+func (c *serveCommand) transportConfig(mode string) (transport.Config, error) {
 	config := transport.DefaultConfig()
 	config.Listen, config.AdminListen, config.Version, config.Web = c.Listen, c.AdminListen, version(), web.FS()
 	config.SecondListen = c.secondListen
@@ -30,35 +24,13 @@ func (c *serveCommand) transportConfig(log *slog.Logger) (transport.Config, erro
 	config.DirectWatchersMax, config.Memory = c.DirectWatchersMax, c.MemoryLimit
 	config.BasePath, config.EmbedOrigins = c.BasePath, normaliseOrigins(c.EmbedOrigins)
 	config.AllowedOrigins, config.SecureCookies, config.PublicMetrics = normaliseOrigins(c.AllowedOrigins), c.SecureCookies, c.PublicMetrics
-	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.EdgeOf == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
-		c.Auth = string(auth.Open) // a new board: no settings say how people sign in
-	}
-	if err := c.accessFlags.apply(&config); err != nil {
+	if err := c.accessFlags.apply(&config, mode); err != nil {
 		return config, err
 	}
-	// Placeholders let Validate check the flags before the real secrets are created.
-	config.AdminToken, config.SessionKey = strings.Repeat("0", transport.AdminTokenBytesMin), make([]byte, transport.SessionKeyBytes)
+	config.AdminToken = strings.Repeat("0", transport.AdminTokenBytesMin)
+	config.SessionKey = make([]byte, transport.SessionKeyBytes)
 	if err := config.Validate(); err != nil {
 		return config, terminal.UsageError(err)
-	}
-	if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
-		return config, fmt.Errorf("data directory: %w", err)
-	}
-	var err error
-	if config.AdminToken, err = datadir.AdminToken(c.DataDir); err != nil {
-		return config, err
-	}
-	if config.MetricsToken, err = datadir.MetricsToken(c.DataDir); err != nil {
-		return config, err
-	}
-	if config.MetricsToken == "" {
-		log.Warn("cannot write a metrics token into the data directory, so /metrics needs the admin token: set PLACED_METRICS_TOKEN", "dir", c.DataDir)
-	}
-	if config.SessionKey, err = c.loadSecrets(); err != nil {
-		return config, err
-	}
-	if err := config.Validate(); err != nil {
-		return config, fmt.Errorf("%w. Secrets are in variables (PLACED_ADMIN_TOKEN, PLACED_METRICS_TOKEN, PLACED_SESSION_KEY), else in %s", err, c.DataDir)
 	}
 	return config, nil
 }

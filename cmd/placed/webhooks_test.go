@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
@@ -17,8 +16,6 @@ import (
 
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
 )
 
 const hookKey = "a key of at least 24 bytes"
@@ -103,27 +100,6 @@ func TestWebhooksOfTwoNodes(t *testing.T) {
 		t.Errorf("got %q, want %q", types, want)
 	}
 	wantContains(t, bodies, `"url":"https://board.example.org/?desk=reports"`, `"painter":"eve"`, `"title":"Spring"`)
-}
-
-// lostAnswer is a store that applies a commit, and then reports an unknown outcome.
-type lostAnswer struct{ store.Store }
-
-func (s lostAnswer) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
-	s.Store.Commit(ctx, c)
-	return store.Result{}, store.ErrUnknown
-}
-
-// Otherwise no node would send a message whose claim timed out.
-func TestClaimWithUnknownOutcome(t *testing.T) {
-	st := mem.New()
-	if mine, err := claimMessage(t.Context(), lostAnswer{st}, "key", "a"); mine || err == nil {
-		t.Errorf("got %v, %v; want an error", mine, err)
-	}
-	for claimant, want := range map[string]bool{"a": true, "b": false} {
-		if mine, err := claimMessage(t.Context(), st, "key", claimant); mine != want || err != nil {
-			t.Errorf("%s: got %v, %v", claimant, mine, err)
-		}
-	}
 }
 
 func TestTestWebhooks(t *testing.T) {

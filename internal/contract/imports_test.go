@@ -56,6 +56,7 @@ var nodeLayers = []string{"ops", "query", "membership", "router", "storeio", "no
 
 // commandImports has the packages below cmd/placed/internal/. For their other imports, see the row "cmd" of folderImports.
 var commandImports = map[string][]string{
+	"node":     {"ctl", "datadir", "join", "parse", "terminal", "transfer"},
 	"transfer": {"cassandraflags", "ctl", "datadir", "parse", "terminal"},
 	"ctl":      {"datadir", "parse", "terminal"},
 	"join":     {"datadir"},

@@ -1,8 +1,7 @@
-package main
+package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -40,13 +39,13 @@ type continuousBackup struct {
 }
 
 // copiedStore returns the store of a node that has a continuous backup.
-func (n *node) copiedStore() replica.Embedded {
+func (n *Node) copiedStore() replica.Embedded {
 	return replica.Embedded{Store: n.store.(*datadir.Store).Store}
 }
 
-// prepareContinuousBackup runs before the actors start. So close sends the last changes after they have stopped,
+// prepareContinuousBackup runs before the actors start. So Close sends the last changes after they have stopped,
 // and before the store closes.
-func (n *node) prepareContinuousBackup(ctx context.Context) error {
+func (n *Node) prepareContinuousBackup(ctx context.Context) error {
 	if n.backup.bucket == nil {
 		return nil
 	}
@@ -59,11 +58,11 @@ func (n *node) prepareContinuousBackup(ctx context.Context) error {
 }
 
 // sendLastChanges fails if no copy has the last changes, so that the program does not exit with 0.
-func (n *node) sendLastChanges() error {
+func (n *Node) sendLastChanges() error {
 	if n.backup.sender == nil {
 		return nil
 	}
-	restarts := errors.Is(context.Cause(n.running), errRestart)
+	restarts := n.restarts()
 	timeout := lastCopyTimeout
 	if restarts {
 		timeout = restartCopyTimeout
@@ -71,24 +70,24 @@ func (n *node) sendLastChanges() error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	err := n.backup.sender.LastRound(ctx)
-	n.unsent = nil
+	n.state.unsent = nil
 	if err != nil {
-		n.unsent = fmt.Errorf("the node has stopped, but the backup may lack its last changes. "+
+		n.state.unsent = fmt.Errorf("the node has stopped, but the backup may lack its last changes. "+
 			"Keep the data directory: %w", err)
 	}
 	if err != nil && restarts {
 		n.log.Warn("the backup may lack the last changes until the node has restarted", "error", err)
 		return nil
 	}
-	return n.unsent
+	return n.state.unsent
 }
 
 // startContinuousBackup starts sending changes, if the flags ask for that.
-func (n *node) startContinuousBackup(ctx context.Context) error {
+func (n *Node) startContinuousBackup(ctx context.Context) error {
 	if n.backup.bucket == nil {
 		return nil
 	}
-	keys, err := datadir.ReadKeys(n.DataDir)
+	keys, err := datadir.ReadKeys(n.config.DataDir)
 	if err != nil {
 		return fmt.Errorf("read the keys for the backup: %w", err)
 	}
@@ -99,7 +98,7 @@ func (n *node) startContinuousBackup(ctx context.Context) error {
 	n.backup.sender, err = replica.NewSender(replica.Config{
 		Store: n.copiedStore(), Bucket: n.backup.bucket, Epoch: n.system.Reader.Epoch(),
 		RestoredAt: time.UnixMilli(restore.LastMs(history)),
-		Every:      n.BackupToEvery, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
+		Every:      n.config.Continuous.Every, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
 		IsUrgent: restore.Protects,
 	})
 	if err != nil {
@@ -127,7 +126,7 @@ func (n *node) startContinuousBackup(ctx context.Context) error {
 }
 
 // awaitLoaded lets the first copy know the number of placements. An idle board sends no second one.
-func (n *node) awaitLoaded(ctx context.Context) {
+func (n *Node) awaitLoaded(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, backupGrace)
 	defer cancel()
 	for !n.system.Reader.Loaded() && ctx.Err() == nil {
@@ -136,7 +135,7 @@ func (n *node) awaitLoaded(ctx context.Context) {
 }
 
 // sendChanges is one round of the backup.
-func (n *node) sendChanges(ctx context.Context) error {
+func (n *Node) sendChanges(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -146,7 +145,7 @@ func (n *node) sendChanges(ctx context.Context) error {
 }
 
 // describeBoard returns the title and the number of placements, by which operators tell the boards in a backup apart.
-func (n *node) describeBoard(ctx context.Context) *replica.Summary {
+func (n *Node) describeBoard(ctx context.Context) *replica.Summary {
 	reader := n.system.Reader
 	if n.backup.isFinal.Load() || !reader.Loaded() {
 		return n.backup.summary.Load()

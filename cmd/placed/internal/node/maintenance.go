@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"context"
@@ -19,15 +19,15 @@ import (
 var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
 
 // Backup implements admin.Maintenance.
-func (n *node) Backup(ctx context.Context, w io.Writer) error {
+func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
 		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errEdgeHasNoData)
 	}
 	return asRefusal(n.backupSource().Write(ctx, w))
 }
 
-func (n *node) backupSource() backup.Source {
-	return backup.Source{Store: n.store, Version: version(), DataDir: backup.DataDir{Dir: n.DataDir}}
+func (n *Node) backupSource() backup.Source {
+	return backup.Source{Store: n.store, Version: n.config.Version, DataDir: backup.DataDir{Dir: n.config.DataDir}}
 }
 
 // asRefusal wraps an error in board.ErrRefused if the store refused the operation without changing anything.
@@ -39,14 +39,14 @@ func asRefusal(err error) error {
 }
 
 // Reset implements admin.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
-func (n *node) Reset(ctx context.Context, by, why string) error {
+func (n *Node) Reset(ctx context.Context, by, why string) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
 		return errEdgeHasNoData
 	}
 	if _, ok := n.store.(*datadir.Store); !ok {
 		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on an empty store, such as another keyspace", board.ErrRefused, n.store.Capabilities().Name)
 	}
-	dir := backup.DataDir{Dir: n.DataDir}
+	dir := backup.DataDir{Dir: n.config.DataDir}
 	if err := restore.Reset(ctx, dir, n.system.Reader.Settings().Settings, by, why, n.log); err != nil {
 		return asRefusal(err)
 	}

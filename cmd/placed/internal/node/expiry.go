@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"context"
@@ -19,8 +19,8 @@ import (
 // This file warns before a certificate from the operator's files expires.
 
 const (
-	// expiryNotice is how long before its end a certificate gets a warning. A short-lived one gets it for the last quarter of its life,
-	// because tools usually renew it when a third is left.
+	// expiryNotice is how long before its end a certificate gets a warning.
+	// A short-lived one gets it for the last quarter of its life, because tools usually renew it when a third is left.
 	expiryNotice = 30 * 24 * time.Hour
 	// expiryLogEvery is how often the log repeats the warnings.
 	expiryLogEvery = time.Hour
@@ -37,17 +37,18 @@ type certificateFile struct {
 type certificateFiles []certificateFile
 
 // watchCertificates exports when the node's certificates expire.
-func (c *serveCommand) watchCertificates(member *join.Node, metrics prometheus.Registerer) certificateFiles {
+func (c *Config) watchCertificates(member *join.Node, metrics prometheus.Registerer) certificateFiles {
 	const renew = "renew it. The node uses the new file without a restart"
 	var clusterChain, clusterAuthorities, cassandraChain, cassandraAuthority func() []*x509.Certificate
 	if member != nil && member.Certificates != nil {
 		clusterChain, clusterAuthorities = member.Certificates.Chain, member.Certificates.Authorities
 	}
-	if c.Store == "cassandra" {
-		cassandraChain, cassandraAuthority = followChain(c.CassandraCert, c.CassandraKey), lastAuthority(c.CassandraCA)
+	if c.Store == storeCassandra {
+		cassandraChain = followChain(c.Cassandra.CertFile, c.Cassandra.KeyFile)
+		cassandraAuthority = lastAuthority(c.Cassandra.CAFile)
 	}
 	files := certificateFiles{
-		{"tls-cert", renew, followChain(c.TLSCert, c.TLSKey)},
+		{"tls-cert", renew, followChain(c.Server.CertFile, c.Server.KeyFile)},
 		{"cluster-cert", renew, clusterChain},
 		{"cluster-ca", "renew it, or remove it from the file if no node needs it", clusterAuthorities},
 		{"cassandra-cert", renew, cassandraChain},
@@ -62,21 +63,23 @@ func (c *serveCommand) watchCertificates(member *join.Node, metrics prometheus.R
 	return files
 }
 
-// followChain returns the certificates of the last pair of files that matched, which are the ones in use. It returns nil if there are none.
+// followChain returns the certificates of the last pair of files that matched, which are the ones in use.
+// It returns nil if there are none.
 func followChain(certFile, keyFile string) func() []*x509.Certificate {
 	load := func() ([]*x509.Certificate, error) {
 		_, chain, err := textfile.ReadChain(certFile, keyFile)
 		return chain, err
 	}
-	chain, err := reload.Open(load, func(error) {}, certFile, keyFile) // the code that uses the files reports their errors
+	ignore := func(error) {} // the code that uses the files reports their errors
+	chain, err := reload.Open(load, ignore, certFile, keyFile)
 	if err != nil {
 		return nil
 	}
 	return chain.Get
 }
 
-// lastAuthority returns the authority of a file that expires last, as of now. The file may be a system's bundle, in which some have
-// always expired. It returns nil if there is none.
+// lastAuthority returns the authority of a file that expires last, as of now, or nil if there is none.
+// The file may be a system's bundle, in which some have always expired.
 func lastAuthority(file string) func() []*x509.Certificate {
 	all, err := textfile.ReadCertificates(file)
 	if err != nil {
@@ -108,7 +111,8 @@ func (files certificateFiles) warnings() (warnings []string) {
 		if left < 0 {
 			verb = "expired"
 		}
-		warnings = append(warnings, fmt.Sprintf("a certificate of --%s %s on %s: %s", f.flag, verb, first.NotAfter.UTC().Format("2006-01-02 at 15:04 UTC"), f.advice))
+		end := first.NotAfter.UTC().Format("2006-01-02 at 15:04 UTC")
+		warnings = append(warnings, fmt.Sprintf("a certificate of --%s %s on %s: %s", f.flag, verb, end, f.advice))
 	}
 	return warnings
 }

@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"fmt"
@@ -19,7 +19,7 @@ const noBackupWarning = "this board has no continuous backup: if its disk is los
 	"Set --backup-to (PLACED_BACKUP_TO) to a bucket, or to a folder on another disk"
 
 // backupWarnings says what keeps the board from being safe. The worker's group reports failed rounds.
-func (n *node) backupWarnings() (warnings []string) {
+func (n *Node) backupWarnings() (warnings []string) {
 	if n.needsBackup() {
 		warnings = append(warnings, noBackupWarning)
 	}
@@ -53,23 +53,24 @@ func otherBoardsWarning(s replica.Status, place string) string {
 }
 
 // needsBackup reports whether other machines play on a board that has no copy.
-func (n *node) needsBackup() bool {
-	if n.BackupTo != "" || n.Store != "pebble" || n.EdgeOf != "" || n.temporary {
+func (n *Node) needsBackup() bool {
+	if n.backup.bucket != nil || n.config.Continuous.Declined || n.config.Store != storePebble || n.config.isEdge() {
 		return false
 	}
 	listener, err := netip.ParseAddrPort(n.server.Addr().String())
-	return err == nil && !listener.Addr().IsLoopback() || n.PublicURL != "" || len(n.TrustedProxies) > 0
+	isOpen := err == nil && !listener.Addr().IsLoopback()
+	return isOpen || n.serverConfig.PublicURL != "" || len(n.serverConfig.TrustedProxies) > 0
 }
 
 // ownBackupStatus describes the backup that this node sends, or returns nil.
-func (n *node) ownBackupStatus() *board.BackupStatus {
+func (n *Node) ownBackupStatus() *board.BackupStatus {
 	if n.backup.sender == nil {
 		return nil
 	}
 	return n.describeBackup(n.backup.sender.Status())
 }
 
-func (n *node) describeBackup(s replica.Status) *board.BackupStatus {
+func (n *Node) describeBackup(s replica.Status) *board.BackupStatus {
 	status := &board.BackupStatus{
 		Copied: !s.Newest.IsZero(), BehindMs: s.Behind.Milliseconds(),
 		Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.Waiting,
@@ -82,20 +83,20 @@ func (n *node) describeBackup(s replica.Status) *board.BackupStatus {
 		status.Error = fileerr.Explain(s.Err).Error()
 	}
 	// The first copy of a large board may take long without any fault.
-	status.Failing = s.Behind > n.BackupToEvery+backupGrace && (status.Copied || s.Err != nil)
+	status.Failing = s.Behind > n.config.Continuous.Every+backupGrace && (status.Copied || s.Err != nil)
 	return status
 }
 
 // backupStatus is ownBackupStatus, but an edge describes the backup of its owner.
-func (n *node) backupStatus() *board.BackupStatus {
-	if n.EdgeOf != "" {
+func (n *Node) backupStatus() *board.BackupStatus {
+	if n.config.isEdge() {
 		return n.services.Warnings.Backup()
 	}
 	return n.ownBackupStatus()
 }
 
 // exportBackupStatus registers the metrics of ownBackupStatus.
-func (n *node) exportBackupStatus() {
+func (n *Node) exportBackupStatus() {
 	n.metrics.MustRegister(
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_seconds",
@@ -104,7 +105,7 @@ func (n *node) exportBackupStatus() {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_limit_seconds",
 			Help: "How far the continuous backup may be behind: its interval and a minute.",
-		}, (n.BackupToEvery+backupGrace).Seconds),
+		}, (n.config.Continuous.Every+backupGrace).Seconds),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
 		}, func() float64 { return float64(n.backup.sender.Status().Sent) }),

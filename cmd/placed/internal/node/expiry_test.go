@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"strings"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/worker"
 )
@@ -18,8 +19,9 @@ import (
 func TestCertificatesDoNotExpireSilently(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pair := testcert.Written(t, t.TempDir()) // valid for a day
-		c := serveCommand{Store: "cassandra"}
-		c.TLSCert, c.TLSKey, c.CassandraCert, c.CassandraKey, c.CassandraCA = pair.CertFile, pair.KeyFile, pair.CertFile, pair.KeyFile, pair.CertFile
+		c := Config{Store: storeCassandra}
+		c.Server.CertFile, c.Server.KeyFile = pair.CertFile, pair.KeyFile
+		c.Cassandra = Cassandra{CertFile: pair.CertFile, KeyFile: pair.KeyFile, CAFile: pair.CertFile}
 		var log testlog.Buffer
 		files := c.watchCertificates(nil, prometheus.NewRegistry())
 		defer worker.NewGroup(log.Logger(), nil).Start(files.logWarnings(log.Logger()))()
@@ -37,9 +39,18 @@ func TestCertificatesDoNotExpireSilently(t *testing.T) {
 		after(2*time.Hour, "--tls-cert expires on 2000-01-02 at 00:00 UTC", "--cassandra-cert expires", "--cassandra-ca expires")
 		wantContains(t, log.String(), "--tls-cert expires")
 
-		writeText(t, pair.CertFile, string(testcert.New(t, "", 2).CertPEM)+"\n") // does not match the key
+		testfile.Write(t, pair.CertFile, string(testcert.New(t, "", 2).CertPEM)+"\n") // does not match the key
 		after(6*time.Hour, "--tls-cert expired", "--cassandra-cert expired", "--cassandra-ca expired")
-		writeText(t, pair.CertFile, string(pair.Renewed(t).CertPEM)+strings.Repeat("\n", 20))
+		testfile.Write(t, pair.CertFile, string(pair.Renewed(t).CertPEM)+strings.Repeat("\n", 20))
 		after(reload.Every, "--cassandra-ca expired on 2000-01-02 at 00:00 UTC: add the new authority to the file, and restart")
 	})
+}
+
+func wantContains(t *testing.T, got string, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		if !strings.Contains(got, word) {
+			t.Errorf("got %q, want it to contain %q", got, word)
+		}
+	}
 }

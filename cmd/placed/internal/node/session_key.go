@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"context"
@@ -11,13 +11,14 @@ import (
 const keyCheckTimeout = 10 * time.Second
 
 // checkSessionKey warns in the log and in the status if the session key is not the board's.
-func (n *node) checkSessionKey(ctx context.Context) error {
-	if n.EdgeOf != "" || n.Store == "mem" { // an edge has its owner's key, and a board in memory is new
+func (n *Node) checkSessionKey(ctx context.Context) error {
+	if n.config.isEdge() || n.config.Store == storeMem { // an edge has its owner's key, and a board in memory is new
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, keyCheckTimeout)
 	defer cancel()
-	warning, err := app.CheckSessionKey(ctx, n.store, n.config.SessionKey, n.keyMadeMs, n.ForgetSessionKey)
+	key, madeMs := n.serverConfig.SessionKey, n.config.SessionKeyMadeMs
+	warning, err := app.CheckSessionKey(ctx, n.wrappedStore, key, madeMs, n.config.ForgetSessionKey)
 	if err != nil {
 		n.log.Warn("cannot check that the session key is this board's", "error", err)
 	}

@@ -1,33 +1,45 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"time"
 
-	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/store/backup/bucket"
 )
 
-// This file opens the place of the continuous backup, and warns if that place is a poor choice.
+// noBackup is the value of --backup-to for a board that needs no backup, and no warning about that.
+const noBackup = "none"
 
-const (
-	// noBackup is the value of --backup-to for a board that needs no backup, and no warning about that.
-	noBackup = "none"
-	// lookTimeout is how long the node waits for a look at the backup's folder. A share may never answer.
-	// The node then goes on without the answer, and the backup's own calls report the share.
-	lookTimeout = 2 * time.Second
+// backupFlags turn on scheduled backups.
+type backupFlags struct {
+	BackupEvery time.Duration `placeholder:"DURATION" help:"Back the board up at this interval, such as 6h (default: never)."`
+	BackupDir   string        `type:"path" placeholder:"DIR" help:"Directory of the scheduled backups (default: backups in --data-dir)."`
+	BackupKeep  int           `default:"7" placeholder:"N" help:"Number of scheduled backups to keep (default: 7)."`
+}
 
-	sameDiskWarning = "the backup is on the same disk as the board, so it does not protect against losing that disk. " +
-		"Set --backup-to to a bucket, or to a folder on another disk"
-)
+// checkBackups validates the flags before anything is written.
+func (c *serveCommand) checkBackups() error {
+	switch {
+	case c.BackupEvery == 0 && c.BackupDir != "":
+		return terminal.Usagef("--backup-dir does nothing without an interval: add one, such as --backup-every 6h")
+	case c.BackupEvery == 0:
+		return nil
+	case c.EdgeOf != "":
+		return terminal.Usagef("an edge has no data to back up: set --backup-every on its owner")
+	case c.BackupEvery < time.Second:
+		return terminal.Usagef("--backup-every %v: use at least 1s", c.BackupEvery)
+	case c.BackupKeep < 1:
+		return terminal.Usagef("--backup-keep %d: keep at least 1", c.BackupKeep)
+	}
+	return nil
+}
 
 // continuousFlags turn on the continuous backup.
 type continuousFlags struct {
@@ -37,14 +49,19 @@ type continuousFlags struct {
 	transfer.BucketFlags `embed:""`
 }
 
+// cleanBackupTo removes what a shell or a file of variables has left around --backup-to.
+func (f *continuousFlags) cleanBackupTo() error {
+	location, err := transfer.CleanLocation(f.BackupTo)
+	if err != nil {
+		return fmt.Errorf("--backup-to: %w", err)
+	}
+	f.BackupTo = location
+	return nil
+}
+
 // openBackupBucket checks the flags of the continuous backup.
 // It sends no request, so a bucket that is down does not stop the start.
 func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
-	location, err := transfer.CleanLocation(c.BackupTo)
-	if err != nil {
-		return nil, fmt.Errorf("--backup-to: %w", err)
-	}
-	c.BackupTo = location
 	switch {
 	case c.BackupTo == "" || c.BackupTo == noBackup:
 		return nil, nil
@@ -74,7 +91,7 @@ func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
 	return b, nil
 }
 
-// isFile reports whether something other than a folder is at a path. It returns false after lookTimeout.
+// isFile reports whether something other than a folder is at a path. It returns false after node.LookTimeout.
 func isFile(path string) bool {
 	answer := make(chan bool, 1)
 	go func() {
@@ -84,7 +101,7 @@ func isFile(path string) bool {
 	select {
 	case found := <-answer:
 		return found
-	case <-time.After(lookTimeout):
+	case <-time.After(node.LookTimeout):
 		return false
 	}
 }
@@ -96,53 +113,4 @@ func (c *serveCommand) describeBackup() string {
 		encryption = "not encrypted"
 	}
 	return fmt.Sprintf("%s, every %v, %s", c.BackupTo, c.BackupToEvery, encryption)
-}
-
-// placeWatch is what a node has learned about the place of its backup.
-type placeWatch struct {
-	looking  atomic.Bool // a look at the folder has not returned
-	sameDisk atomic.Bool // the folder is on the board's disk
-	versions atomic.Bool // the bucket keeps deleted objects
-}
-
-// look runs call, and waits for it until lookTimeout or the end of ctx. While an earlier call hangs, it does nothing.
-func (w *placeWatch) look(ctx context.Context, call func()) {
-	if w.looking.Swap(true) {
-		return
-	}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		defer w.looking.Store(false)
-		call()
-	}()
-	select {
-	case <-done:
-	case <-time.After(lookTimeout):
-	case <-ctx.Done():
-	}
-}
-
-// inspectBackupPlace runs after each round of the backup, because a mount can go away.
-func (n *node) inspectBackupPlace(ctx context.Context) {
-	watch, location := &n.backup.place, n.backup.bucket.String()
-	note := func(state *atomic.Bool, found bool, warning string) {
-		was := state.Swap(found)
-		if found && !was {
-			n.log.Warn(warning, "location", location)
-		}
-	}
-	note(&watch.versions, bucket.KeepsVersions(ctx, n.backup.bucket), bucket.VersionsWarning)
-	watch.look(ctx, func() { note(&watch.sameDisk, datadir.SameDisk(location, n.DataDir), sameDiskWarning) })
-}
-
-// backupPlaceWarnings says why the place of the backup is a poor choice.
-func (n *node) backupPlaceWarnings() (warnings []string) {
-	if n.backup.place.sameDisk.Load() {
-		warnings = append(warnings, sameDiskWarning)
-	}
-	if n.backup.place.versions.Load() {
-		warnings = append(warnings, bucket.VersionsWarning)
-	}
-	return warnings
 }

@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"context"
@@ -9,14 +9,16 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 )
 
-// saveTurnsTimeout bounds how long a starting node tries to store --saved-turns. After that, it warns and starts without.
+// saveTurnsTimeout bounds how long a starting node tries to store --saved-turns.
+// After that, it warns and starts without.
 const saveTurnsTimeout = 10 * time.Second
 
 // saveTurnsOnNewBoard applies --saved-turns if the board was created after this node started.
-// Saved turns need a higher level, which only an existing board can store. So the value goes into version 2 of the settings.
-func (n *node) saveTurnsOnNewBoard(ctx context.Context) error {
+// Saved turns need a higher level, which only an existing board can store.
+// So the value goes into version 2 of the settings.
+func (n *Node) saveTurnsOnNewBoard(ctx context.Context) error {
 	first := n.system.Reader.Settings()
-	if n.SavedTurns == 1 || first.Version != 1 || first.AtMs < n.startedAt.UnixMilli() {
+	if n.config.SavedTurns == 1 || first.Version != 1 || first.AtMs < n.startedAt.UnixMilli() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, saveTurnsTimeout)
@@ -24,7 +26,7 @@ func (n *node) saveTurnsOnNewBoard(ctx context.Context) error {
 	err := n.services.People.UseFeature(ctx, feature.SavedTurns)
 	if err == nil {
 		next := first.Settings
-		next.SavedTurns = n.SavedTurns
+		next.SavedTurns = n.config.SavedTurns
 		_, err = n.system.Operator.ChangeSettings(ctx, first.Version, next, first.By, "created with --saved-turns")
 	}
 	if err != nil && !errors.Is(err, board.ErrConflict) { // after a conflict, another new node has been faster

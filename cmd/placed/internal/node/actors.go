@@ -1,0 +1,98 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/store"
+)
+
+// startActors joins the cluster, if there is one, and starts the actors.
+func (n *Node) startActors(ctx context.Context) (err error) {
+	config := n.actorsConfig()
+	n.member, err = join.Start(ctx, n.joinConfig(), &config)
+	if err != nil {
+		return n.explainJoin(err)
+	}
+	n.onClose(n.member.Close)
+	n.keepClusterPorts()
+	n.system, err = actors.Start(ctx, config)
+	if err != nil {
+		return err
+	}
+	n.onClose(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), n.stopTimeout)
+		defer cancel()
+		n.system.Stop(ctx)
+	})
+	n.member.Attach(n.system)
+	n.owner = store.Owner{Address: config.Node.Address, Incarnation: config.Node.Incarnation}
+	return nil
+}
+
+// actorsConfig returns the configuration of a single node's actors. join.Start adapts it to a cluster.
+func (n *Node) actorsConfig() actors.Config {
+	config := actors.DefaultConfig()
+	address := n.serverConfig.Listen
+	config.Node = actors.Node{ID: xxhash.Sum64String(address), Address: address, Incarnation: rand.Uint64()}
+	if n.config.Store != storeCassandra {
+		config.Node.ID, config.Node.Address = 1, "alone" // an embedded store has one node, wherever it listens
+	}
+	config.Store, config.Logger, config.Metrics = n.wrappedStore, n.log, n.metrics
+	config.Board, config.Version, config.Commit = n.config.NewBoard, n.config.Version, n.config.Commit
+	config.CrashPoint = n.deps.CrashPoint
+	if n.deps.Clock != nil {
+		config.Clock = n.deps.Clock
+	}
+	return config
+}
+
+// joinConfig returns Config.Cluster with the session key and the kept ports.
+func (n *Node) joinConfig() join.Config {
+	config := n.config.Cluster
+	config.SessionKey = n.serverConfig.SessionKey
+	config.GossipListen = cmp.Or(n.state.gossipListen, config.GossipListen)
+	config.RemoteListen = cmp.Or(n.state.remoteListen, config.RemoteListen)
+	return config
+}
+
+// explainJoin adds advice to an error from joining the cluster.
+func (n *Node) explainJoin(err error) error {
+	host := n.config.ClusterHost
+	switch {
+	case errors.Is(err, cluster.ErrOtherSecret):
+		return fmt.Errorf("%w. %s", err, join.OtherSecretAdvice)
+	case host != "" && strings.Contains(err.Error(), "assign requested address"): // protoactor keeps only the text
+		return fmt.Errorf("this machine does not have the address %s. "+
+			"If a router forwards it here, use --cluster-host 0.0.0.0 --advertise %[1]s", host)
+	}
+	return err
+}
+
+// keepClusterPorts keeps an owner's ports for a restart, so that its edges find it again.
+func (n *Node) keepClusterPorts() {
+	asked := n.config.Cluster
+	if asked.Role != actors.RoleOwnerWithEdges {
+		return
+	}
+	n.state.gossipListen = withChosenPort(asked.GossipListen, n.member.GossipAddress())
+	n.state.remoteListen = withChosenPort(asked.RemoteListen, n.member.Address())
+}
+
+// withChosenPort replaces port 0 of a listener's address by the port of the address that it got.
+func withChosenPort(address, got string) string {
+	host, free := strings.CutSuffix(address, ":0")
+	if !free {
+		return address
+	}
+	return host + got[strings.LastIndexByte(got, ':'):]
+}

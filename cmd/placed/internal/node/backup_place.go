@@ -1,0 +1,84 @@
+package node
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/store/backup/bucket"
+)
+
+// This file opens the key of the continuous backup, and warns if its place is a poor choice.
+
+const (
+	// keyTimeout is how long a start waits for the bucket to open the key.
+	// After that, the backup's first round does it.
+	keyTimeout = 5 * time.Second
+	// LookTimeout is how long the node waits for a look at the backup's folder. A share may never answer.
+	// The node then goes on without the answer, and the backup's own calls report the share.
+	LookTimeout = 2 * time.Second
+
+	sameDiskWarning = "the backup is on the same disk as the board, so it does not protect against losing that disk. " +
+		"Set --backup-to to a bucket, or to a folder on another disk"
+)
+
+// openBackupKey opens the key before the board loads, because a memory limit may have no room for both.
+func (n *Node) openBackupKey(ctx context.Context) error {
+	if n.backup.bucket == nil || n.config.Memory == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, keyTimeout)
+	defer cancel()
+	_ = bucket.PrepareKey(ctx, n.backup.bucket) // the backup reports a failure that lasts
+	return nil
+}
+
+// placeWatch is what a node has learned about the place of its backup.
+type placeWatch struct {
+	looking  atomic.Bool // a look at the folder has not returned
+	sameDisk atomic.Bool // the folder is on the board's disk
+	versions atomic.Bool // the bucket keeps deleted objects
+}
+
+// look runs call, and waits for it until LookTimeout or the end of ctx. While an earlier call hangs, it does nothing.
+func (w *placeWatch) look(ctx context.Context, call func()) {
+	if w.looking.Swap(true) {
+		return
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer w.looking.Store(false)
+		call()
+	}()
+	select {
+	case <-done:
+	case <-time.After(LookTimeout):
+	case <-ctx.Done():
+	}
+}
+
+// inspectBackupPlace runs after each round of the backup, because a mount can go away.
+func (n *Node) inspectBackupPlace(ctx context.Context) {
+	watch, location := &n.backup.place, n.backup.bucket.String()
+	note := func(state *atomic.Bool, found bool, warning string) {
+		was := state.Swap(found)
+		if found && !was {
+			n.log.Warn(warning, "location", location)
+		}
+	}
+	note(&watch.versions, bucket.KeepsVersions(ctx, n.backup.bucket), bucket.VersionsWarning)
+	watch.look(ctx, func() { note(&watch.sameDisk, datadir.SameDisk(location, n.config.DataDir), sameDiskWarning) })
+}
+
+// backupPlaceWarnings says why the place of the backup is a poor choice.
+func (n *Node) backupPlaceWarnings() (warnings []string) {
+	if n.backup.place.sameDisk.Load() {
+		warnings = append(warnings, sameDiskWarning)
+	}
+	if n.backup.place.versions.Load() {
+		warnings = append(warnings, bucket.VersionsWarning)
+	}
+	return warnings
+}

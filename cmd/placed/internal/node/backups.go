@@ -1,0 +1,32 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// scheduleBackups starts the backups, if the config asks for them.
+func (n *Node) scheduleBackups(context.Context) error {
+	config := n.config.Scheduled
+	if config.Every == 0 {
+		return nil
+	}
+	schedule, err := backup.NewSchedule(backup.ScheduleConfig{
+		Source: n.backupSource(), Epoch: n.system.Reader.Epoch(),
+		Dir:   cmp.Or(config.Dir, filepath.Join(n.config.DataDir, "backups")),
+		Every: config.Every, Keep: config.Keep, Log: n.log, Metrics: n.metrics,
+	})
+	if err != nil {
+		return fmt.Errorf("%w. You can also choose another --backup-dir", err)
+	}
+	n.services.Workers.Start(worker.Worker{
+		Name: "backups", Outage: "The last scheduled backup failed, and the older ones are kept",
+		Round: schedule.BackUpWhenDue,
+	})
+	return nil
+}

@@ -1,0 +1,72 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// openTimeout bounds how long the store may take to open. Then the start fails. Edges wait without a limit.
+const openTimeout = 60 * time.Second
+
+// openStore opens the store, and checks that this release can read it.
+func (n *Node) openStore(ctx context.Context) (err error) {
+	if n.config.isEdge() {
+		n.store, err = n.connectToOwner(ctx)
+	} else {
+		n.store, err = n.openOwnStore(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	n.closers = append(n.closers, n.store.Close)
+	n.wrappedStore = wrap(n.store, n.deps.WrapStore)
+	return people.CheckLevel(ctx, n.store)
+}
+
+// wrap applies a wrapper, which may be nil.
+func wrap(st store.Store, wrapper func(store.Store) store.Store) store.Store {
+	if wrapper == nil {
+		return st
+	}
+	return wrapper(st)
+}
+
+// connectToOwner opens the store of an edge. An edge with a join secret also gets the session key from its owner.
+func (n *Node) connectToOwner(ctx context.Context) (store.Store, error) {
+	st, err := join.OpenEdgeStore(ctx, n.joinConfig(), n.log)
+	if err != nil {
+		return nil, err
+	}
+	n.serverConfig.SessionKey = st.SessionKey
+	return st, nil
+}
+
+// openOwnStore opens the store that the config chooses.
+func (n *Node) openOwnStore(ctx context.Context) (store.Store, error) {
+	shared := n.config.Cluster.Role == actors.RoleOwnerWithEdges // its edges also write invites to this store
+	switch n.config.Store {
+	case storeMem:
+		if shared {
+			return mem.NewShared(mem.NewData()), nil
+		}
+		return mem.New(), nil
+	case storeCassandra:
+		ctx, cancel := context.WithTimeout(ctx, openTimeout)
+		defer cancel()
+		return n.config.Cassandra.Open(ctx, n.log, n.metrics)
+	default:
+		st, err := datadir.Open(n.config.DataDir, n.config.Memory, n.config.SpareFiles, n.log)
+		if err != nil {
+			return nil, err
+		}
+		st.Shared = shared
+		return st, nil
+	}
+}
