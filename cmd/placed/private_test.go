@@ -69,3 +69,13 @@ func TestPrivateBoardThroughAnEdge(t *testing.T) {
 		}
 	}
 }
+
+// A reset restarts the node within its process. The flag must not undo what the host has chosen since the start.
+func TestPrivateFlagAppliesOnlyOnce(t *testing.T) {
+	s := serve(t, "--width=100", "--height=100", "--private=false")
+	s.settings("set", "--private")
+	s.mustCtl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "board.tar"))
+	if !s.isPrivate() {
+		t.Error("the restart has made the board public")
+	}
+}
