@@ -35,12 +35,11 @@ func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, fail
 
 // keepJobs copies the jobs that may concern the new board. It leaves out those of bulk actions, which package moderation starts again.
 func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
-	meta, metaErr := from.Meta(ctx)
 	jobs, err := readJobRows(ctx, from)
-	if err := errors.Join(metaErr, err); err != nil {
+	if err != nil {
 		k.unreadable("rollbacks", from)(err)
 	}
-	sameBoard := meta.CreatedAtMs == k.meta.CreatedAtMs
+	sameBoard := k.isSameBoard(ctx, from)
 	jobs = slices.DeleteFunc(jobs, func(job store.JobRow) bool {
 		// A player is the same on every board, but an area is not.
 		concerns := sameBoard || job.AtMs > k.meta.CreatedAtMs && (job.Users != "" || job.Undoes != "")
@@ -72,9 +71,13 @@ func (k *keeper) carryJobs(ctx context.Context, jobs []store.JobRow) error {
 		case known[selection.Undoes]:
 			k.report.Counts[Undos]++
 		case selection.Undoes != 0:
-			continue // the job that it undoes is lost
-		case selection.Paints() || revertsEndOfEvent(&selection, existing):
+			k.report.notef("The undo %s is left out, because the backup lacks the job that it undoes.", job.ID)
+			continue
+		case selection.Paints():
 			k.lostJobs[job.Number] = true
+			continue
+		case revertsEndOfEvent(&selection, existing):
+			k.report.losef("The rollback %s is left out, because its period includes the end of an event in the backup.", job.ID)
 			continue
 		default:
 			k.report.Counts[Rollbacks]++

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -49,7 +50,10 @@ func TestRestoreCopiesRollbacksAndUndos(t *testing.T) {
 	if want := []string{"22", "23", "24", "25"}; !slices.Equal(waiting, want) {
 		t.Errorf("the jobs %v wait, want %v", waiting, want)
 	}
-	if got := fmt.Sprint(k.report.Kept(), len(k.lostJobs)); got != "[rollbacks: 2 undos: 2] 2" {
-		t.Errorf("got %s, want two rollbacks, two undos and two lost jobs", got)
+	if got := fmt.Sprint(k.report.Kept(), k.lostJobs); got != "[rollbacks: 2 undos: 2] map[26:true]" {
+		t.Errorf("got %s, want two rollbacks, two undos and the lost clear", got)
+	}
+	if r := k.report; len(r.Lost) != 1 || !strings.Contains(r.Lost[0], "rollback 21") || len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "undo 27") {
+		t.Errorf("got %q and %q, want the rollback 21 and the undo 27", r.Lost, r.Notes)
 	}
 }

@@ -145,11 +145,7 @@ func (k *keeper) run(ctx context.Context) error {
 }
 
 func (k *keeper) apply(ctx context.Context, s *app.Offline) error {
-	keepGroups := func(ctx context.Context, from newerBoard) error {
-		count, err := s.Groups.CarryDecisions(ctx, from, k.unreadable("groups", from))
-		k.report.Counts[GroupDecisions] += count
-		return err
-	}
+	keepGroups := func(ctx context.Context, from newerBoard) error { return k.keepGroups(ctx, s, from) }
 	if err := k.fromEach(ctx, keepGroups); err != nil {
 		return err
 	}
@@ -165,6 +161,21 @@ func (k *keeper) apply(ctx context.Context, s *app.Offline) error {
 		k.log.Warn("erased players stay in their groups until the node removes them", "err", err)
 	}
 	return k.keepHiddenEvents(ctx, s)
+}
+
+func (k *keeper) keepGroups(ctx context.Context, s *app.Offline, from newerBoard) error {
+	carried, err := s.Groups.CarryDecisions(ctx, from, k.unreadable("groups", from))
+	k.report.Counts[GroupDecisions] += carried.Copied
+	if carried.LeftOut > 0 && k.isSameBoard(ctx, from) {
+		k.report.notef("Decisions about groups that the backup lacks are left out: %d.", carried.LeftOut)
+	}
+	return err
+}
+
+// isSameBoard reports whether the two boards began as one. A reset begins another board.
+func (k *keeper) isSameBoard(ctx context.Context, from newerBoard) bool {
+	meta, err := from.Meta(ctx)
+	return err == nil && meta.CreatedAtMs == k.meta.CreatedAtMs
 }
 
 // finishModeration waits until removals and other jobs have changed the tiles.

@@ -10,21 +10,26 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// CarryDecisions copies the staff's decisions from a newer board to a restored one, and returns how many were new.
-// Each keeps its author and time. It leaves out those about groups that this board lacks. It can be interrupted and called again.
-// It skips what it cannot read, and calls unreadable.
-func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unreadable func(error)) (count int, _ error) {
+// Carried counts the decisions of a newer board that a restored board lacked.
+type Carried struct {
+	Copied  int
+	LeftOut int // their groups are missing or removed on the restored board
+}
+
+// CarryDecisions copies the staff's decisions from a newer board to a restored one. Each keeps its author and time.
+// It can be interrupted and called again. It skips what it cannot read, and calls unreadable.
+func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unreadable func(error)) (c Carried, _ error) {
 	replaced, err := readDecisions(ctx, from)
 	if err != nil {
 		unreadable(err)
 	}
 	if len(replaced) == 0 {
-		return 0, nil
+		return c, nil
 	}
 	own, err := readDecisions(ctx, s.cfg.Store)
 	if err != nil {
 		unreadable(fmt.Errorf("the backup's own groups are damaged: %w", err))
-		return 0, nil
+		return c, nil
 	}
 	known := map[string]bool{}
 	for _, e := range own {
@@ -35,13 +40,16 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unrea
 			continue
 		}
 		err := s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return st.decideCarried(e) })
-		if err == nil {
-			count++
-		} else if !errors.Is(err, errNotConcerned) {
-			return count, err
+		switch {
+		case err == nil:
+			c.Copied++
+		case errors.Is(err, errNotConcerned):
+			c.LeftOut++
+		default:
+			return c, err
 		}
 	}
-	return count, nil
+	return c, nil
 }
 
 var errNotConcerned = errors.New("the decision does not concern this board")

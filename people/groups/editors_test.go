@@ -137,9 +137,9 @@ func TestARestoreKeepsAHandover(t *testing.T) {
 	must(replaced.Decide(t.Context(), handover))
 
 	for _, want := range []int{1, 0} {
-		count, err := restored.CarryDecisions(t.Context(), replaced.cfg.Store, func(err error) { t.Error(err) })
-		if editors := restored.Known(red).Editors; err != nil || count != want || fmt.Sprint(editors) != "[cy ann]" {
-			t.Errorf("got %d decisions, the editors %q and %v; want %d", count, editors, err, want)
+		carried, err := restored.CarryDecisions(t.Context(), replaced.cfg.Store, func(err error) { t.Error(err) })
+		if editors := restored.Known(red).Editors; err != nil || carried != (Carried{Copied: want}) || fmt.Sprint(editors) != "[cy ann]" {
+			t.Errorf("got %+v, the editors %q and %v; want %d", carried, editors, err, want)
 		}
 	}
 }
