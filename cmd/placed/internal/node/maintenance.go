@@ -21,7 +21,8 @@ var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: sen
 // Backup implements admin.Maintenance.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
-		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errEdgeHasNoData)
+		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, "+
+			"and download the backup there", errEdgeHasNoData)
 	}
 	return asRefusal(n.backupSource().Write(ctx, w))
 }
@@ -38,13 +39,14 @@ func asRefusal(err error) error {
 	return err
 }
 
-// Reset implements admin.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
+// Reset implements admin.Maintenance. After the restart, the node serves the new board, with the same protections.
 func (n *Node) Reset(ctx context.Context, by, why string) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
 		return errEdgeHasNoData
 	}
 	if _, ok := n.store.(*datadir.Store); !ok {
-		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on an empty store, such as another keyspace", board.ErrRefused, n.store.Capabilities().Name)
+		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on an empty store, such as another keyspace",
+			board.ErrRefused, n.store.Capabilities().Name)
 	}
 	dir := backup.DataDir{Dir: n.config.DataDir}
 	if err := restore.Reset(ctx, dir, n.system.Reader.Settings().Settings, by, why, n.log); err != nil {
