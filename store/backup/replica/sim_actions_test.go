@@ -22,6 +22,9 @@ func (w *simWorld) chooseActions() []func() {
 			actions = append(actions, action)
 		}
 	}
+	if w.seed%3 == 0 {
+		actions = append(actions, w.protect, w.protect)
+	}
 	if w.seed%50 == 7 {
 		actions = append(actions, w.keepLosing)
 	}

@@ -99,6 +99,9 @@ func (b simBucket) Put(ctx context.Context, name string, r io.Reader, _ int64) (
 		w.objects[name] = simObject{data, tag, writer}
 		b.process.stored(name)
 	})
+	if strings.HasSuffix(name, kindLog) {
+		b.process.triedLog(err)
+	}
 	return tag, err
 }
 
@@ -118,6 +121,9 @@ func (b simBucket) List(ctx context.Context, _ string) (list []bucket.Object, _ 
 			list = append(list, bucket.Object{Name: name, Size: int64(len(o.data)), Tag: o.tag})
 		}
 	})
+	if err == nil && b.process != nil && !worker.Sleep(ctx, b.world.paging) {
+		err = ctx.Err()
+	}
 	return list, err
 }
 

@@ -57,7 +57,8 @@ type simDisk struct {
 	unflushed []tile
 	files     int // the number of the last file
 	feed      *simFeed
-	watcher   chan struct{}
+	process   *simProcess   // the last one that has run on it
+	watcher   chan struct{} // of that process
 }
 
 type simTable struct {
@@ -146,7 +147,7 @@ func (d *simDisk) Position(context.Context) (uint64, error) {
 
 func (d *simDisk) Follow(context.Context, int) (Feed, error) {
 	defer d.world.lock()()
-	d.feed = &simFeed{disk: d, taken: d.position}
+	d.feed = &simFeed{disk: d, process: d.process, taken: d.position}
 	return d.feed, nil
 }
 
@@ -157,6 +158,7 @@ func (d *simDisk) Watch(func(*store.Commit) bool) <-chan struct{} {
 
 type simFeed struct {
 	disk       *simDisk
+	process    *simProcess
 	taken      uint64
 	tiles      []tile
 	overflowed bool
@@ -176,6 +178,7 @@ func (f *simFeed) Take(context.Context) (pebble.Changes, error) {
 	if f.overflowed {
 		return changes, pebble.ErrOverflow
 	}
+	f.process.madeLog()
 	changes.Data = encodeTiles(append(f.tiles, 0)) // never empty
 	f.taken, f.tiles = changes.To, nil
 	return changes, nil

@@ -44,6 +44,19 @@ var mutants = map[string][]testmutant.Patch{
 		"thin.go", "epochOf(other.id) == epochOf(r.id)", "OLD && (!MUTANT || other == r)",
 	}},
 
+	"urgent: a protection waits for the interval": {{"sender.go", "config.IsUrgent != nil", "OLD && !MUTANT"}},
+	"urgent: a protection waits for a listing":    {{"urgent.go", "if s.stream == nil {", "if s.stream == nil || MUTANT {"}},
+	"urgent: a protection during an upload is forgotten": {{
+		"sender.go", "s.urgent.finish(s.send.err", "if MUTANT { s.urgent.poll() }; OLD",
+	}},
+
+	"bounds: each protection has its own log": {{
+		"urgent.go", "u.pace.due = began.Add(urgentGap)", "if !MUTANT { OLD }",
+	}},
+	"bounds: no pause after a failed early log": {{
+		"sender.go", "task{pauseMax: urgentPauseMax}", "func() task { if MUTANT { return task{pauseMax: urgentGap} }; return OLD }()",
+	}},
+
 	"bounds: no pause after a failure":       {{"retry.go", "t.due = now.Add(t.pause)", "OLD; if MUTANT { t.due = now.Add(taskPauseMin) }"}},
 	"bounds: no pause between repairs":       {{"base.go", "s.newRun.backOff(now)", "if !MUTANT { OLD }"}},
 	"bounds: stored files are sent again":    {{"base.go", "entry, isStored := u.stored[label]", "OLD; isStored = isStored && !MUTANT"}},
@@ -59,7 +72,7 @@ func TestSimMutants(t *testing.T) {
 	for name := range mutants {
 		t.Run(name, func(t *testing.T) { broken[program.WantCaught(t, name, simMutantSeeds)] = true })
 	}
-	for _, rule := range []string{"green", "recovery", "others", "bounds"} {
+	for _, rule := range []string{"green", "recovery", "others", "urgent", "bounds"} {
 		if !broken[rule] {
 			t.Errorf("the rule %q has caught no mutant", rule)
 		}

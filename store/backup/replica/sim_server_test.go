@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store"
 )
 
 // simServer is a machine with a disk. It runs at most one process.
@@ -30,6 +31,7 @@ type simProcess struct {
 	calls       map[string][]time.Time // of the last day, by kind
 	uploaded    map[string]bool        // the labels of its files, and its runs with a base
 	writtenAt   time.Time              // of its last change
+	protections int                    // since its start
 }
 
 func (p *simProcess) awaitThaw(ctx context.Context) error {
@@ -44,13 +46,14 @@ func (p *simProcess) awaitThaw(ctx context.Context) error {
 
 func (w *simWorld) start(s *simServer) {
 	p := &simProcess{world: w, server: s, calls: map[string][]time.Time{}, uploaded: map[string]bool{}, writtenAt: time.Now()}
-	s.process, s.disk.feed = p, nil
+	s.process, s.disk.process, s.disk.feed = p, p, nil
 	s.disk.endRuns()
 	s.disk.write(1 + w.random.Uint64N(70)) // a starting node takes its shards over
 	var err error
 	s.sender, err = NewSender(Config{
 		Store: s.disk, Bucket: simBucket{w, p}, Epoch: s.disk.epoch, Every: w.every, Log: quiet,
 		RestoredAt: s.disk.restoredAt,
+		IsUrgent:   func(*store.Commit) bool { return true }, // the disk has no commits; see simWorld.protect
 		Describe:   func(context.Context) *Summary { return &Summary{Title: s.String()} },
 		Now:        func() time.Time { return time.Now().Add(s.clock) },
 	})
@@ -105,7 +108,7 @@ func (p *simProcess) count(kind, name string) {
 	case kind == "put" && strings.HasSuffix(name, kindBase):
 		p.limit("bases", time.Hour, basesAnHour)
 	case kind == "put" && !strings.HasSuffix(name, kindFile):
-		p.limit("logs", time.Hour, 2*intervals+basesAnHour) // each may fail once
+		p.limit("logs", time.Hour, 2*(intervals+p.earlyLogsAnHour())+basesAnHour) // each may fail once
 	case kind != "put":
 		p.limit(kind+" of "+name, time.Hour, listingsAnHour)
 	}

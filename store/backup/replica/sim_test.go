@@ -55,6 +55,7 @@ type simWorld struct {
 	random   *rand.Rand
 	every    time.Duration
 	latency  time.Duration // the longest of a request
+	paging   time.Duration // how long a listing goes on after it has seen the objects
 	servers  []*simServer
 	made     int            // servers
 	families map[string]int // by epoch
@@ -82,6 +83,9 @@ func newSimWorld(t *testing.T, seed uint64) *simWorld {
 	}
 	w.every = pick(w, 10*time.Second, 10*time.Second, time.Minute, 7*time.Minute)
 	w.latency = pick(w, 50*time.Millisecond, time.Second)
+	if seed%4 == 1 {
+		w.paging = 3 * time.Second
+	}
 	return w
 }
 
