@@ -69,7 +69,7 @@ func (s *Sender) sendBase(ctx context.Context) {
 	if u.at.After(s.status.Newest) {
 		s.status.Newest = u.at
 	}
-	s.sendChanges(ctx)
+	s.sendNow(ctx)
 	if s.stream != nil {
 		s.checkCopy(ctx)
 	}
