@@ -90,6 +90,7 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"crowd", "--edges=-1"},
 		{"crowd", "--sessions", "2000000000", "--edges", "0"},
 		{"loss", "--kills", "0"},
+		{"loss", "--ban-kills=-1"},
 		{"rehearsal", "--side", "150"},
 		{"rehearsal", "--rate", "1640"},
 		{"rehearsal", "--parts", "all"},

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -48,11 +49,15 @@ type backedUp struct {
 	lostAge       time.Duration // the worst of all losses
 	verified      int           // restored boards
 	restoreRatios []float64
+
+	banned      int             // names
+	lostBanAges []time.Duration // of the oldest lost ban, for each loss with bans
 }
 
 // Loss measures the continuous backup. The board of c and a larger one play side by side, without the backup and then with it.
 // Then the large board loses its server once, and the small one kills times. With a duration of 0, only these last losses happen.
-func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err error) {
+// At the end, the small board loses its server banKills times while the operator bans.
+func Loss(ctx context.Context, c Config, kills, banKills int, report *measure.Report) (err error) {
 	m, err := startMeter(ctx)
 	if err != nil {
 		return err
@@ -81,6 +86,9 @@ func Loss(ctx context.Context, c Config, kills int, report *measure.Report) (err
 	}
 	for i := 0; i < kills && err == nil; i++ {
 		err = small.lose(ctx)
+	}
+	for i := 0; i < banKills && err == nil; i++ {
+		err = small.loseBans(ctx)
 	}
 	if err == nil {
 		addLosses(report, boards)
@@ -164,11 +172,15 @@ func (b *backedUp) playWith(ctx context.Context) (err error) {
 
 // awaitCopy waits until the node has completed a copy.
 func (b *backedUp) awaitCopy(ctx context.Context) error {
+	return b.awaitStatus(ctx, func(s *board.BackupStatus) bool { return s.Copied })
+}
+
+func (b *backedUp) awaitStatus(ctx context.Context, isGood func(*board.BackupStatus) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, firstCopyTimeout)
 	defer cancel()
 	for {
 		status, err := b.admin.Status(ctx)
-		if err != nil || status.Backup != nil && status.Backup.Copied {
+		if err != nil || status.Backup != nil && isGood(status.Backup) {
 			return err
 		}
 		if err := sleep(ctx, retryAfter); err != nil {
@@ -204,10 +216,7 @@ func (b *backedUp) lose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := b.node.Start(ctx); err != nil {
-		return err
-	}
-	if b.admin, err = b.node.Admin(); err != nil {
+	if err := b.startRestored(ctx); err != nil {
 		return err
 	}
 	verdict, err := b.admin.Verify(ctx, nil)
@@ -216,6 +225,14 @@ func (b *backedUp) lose(ctx context.Context) error {
 	}
 	b.lostAge, b.restoreRatios = max(b.lostAge, lostAge), append(b.restoreRatios, restore.Seconds()/download.Seconds())
 	b.Logf("%s board: lost %.1f s; %d of %d verified", b.name, lostAge.Seconds(), b.verified, len(b.restoreRatios))
+	return err
+}
+
+func (b *backedUp) startRestored(ctx context.Context) (err error) {
+	if err := b.node.Start(ctx); err != nil {
+		return err
+	}
+	b.admin, err = b.node.Admin()
 	return err
 }
 
@@ -268,5 +285,9 @@ func addLosses(report *measure.Report, boards []*backedUp) {
 			measure.Zero(fmt.Sprintf("restored boards that fail verify, of %d%s", losses, of), losses-b.verified, ""),
 			measure.AtMost("time to restore / to download, median"+of, measure.Median(b.restoreRatios), restoreRatioMax, "%.2f"),
 		)
+		if len(b.lostBanAges) > 0 {
+			name := fmt.Sprintf("age of the oldest lost protection, worst of %d%s", len(b.lostBanAges), of)
+			report.AddChecks(measure.Within(name, slices.Max(b.lostBanAges), lostBanAgeMax))
+		}
 	}
 }
