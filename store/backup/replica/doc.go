@@ -11,6 +11,8 @@
 //
 // FROM and TO are positions of a pebble.Feed. Every object ends with the XXH64 of its name and content.
 //
+// A log is sent after each interval, and within a second of an urgent commit (Config.IsUrgent).
+//
 // A copy is a base, or a base with the logs up to some round. A run's lineage lists the runs that it continues.
 // A board is a run that no other run continues, together with its lineage.
 package replica
