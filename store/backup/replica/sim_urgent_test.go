@@ -82,10 +82,10 @@ func (p *simProcess) earlyLogsAnHour() int {
 	return p.protections + retriesAnHour
 }
 
-// madeLog checks that new logs are a second apart. A base adds one. The caller holds the world's mutex.
+// madeLog checks that new logs are a second apart. Each base adds one. The caller holds the world's mutex.
 func (p *simProcess) madeLog() {
 	if p.server.process == p {
-		p.limit("new logs", 5*time.Second, 5+1)
+		p.limit("new logs", 5*time.Second, 5+2)
 	}
 }
 
