@@ -68,7 +68,7 @@ func (b *backedUp) loseBans(ctx context.Context) error {
 		age = killedAt.Sub(lost[0].sentAt)
 	}
 	b.lostBanAges = append(b.lostBanAges, age)
-	b.Logf("%s board: lost %d of %d bans, the oldest %.2f s before the kill", b.name, len(lost), len(bans), age.Seconds())
+	b.Logf("%s board: lost %d of %d bans, the oldest %.2f s old", b.name, len(lost), len(bans), age.Seconds())
 	return nil
 }
 

@@ -19,7 +19,8 @@ var mutants = map[string][]testmutant.Patch{
 		{"check.go", "s.check.due = s.config.Now().Add(checkEvery)", "OLD; if MUTANT { s.check.due = s.check.due.Add(checkEvery) }"},
 	},
 	"green: the newest log may be missing": {{
-		"check.go", "last, isListed := c.objects[st.listedLog.name]", "OLD; if MUTANT && !isListed { return c.planFrom(ctx, base, base) }",
+		"check.go", "last, isListed := c.objects[st.listedLog.name]",
+		"OLD; if MUTANT && !isListed { return c.planFrom(ctx, base, base) }",
 	}},
 	"green: tags are ignored":                {{"check.go", "o.hasTag(known.tag)", "(OLD || MUTANT)"}},
 	"green: a log on its way counts as sent": {{"status.go", "!st.isTaking", "(OLD || MUTANT)"}},
@@ -45,7 +46,9 @@ var mutants = map[string][]testmutant.Patch{
 	}},
 
 	"urgent: a protection waits for the interval": {{"sender.go", "config.IsUrgent != nil", "OLD && !MUTANT"}},
-	"urgent: a protection waits for a listing":    {{"urgent.go", "if s.stream == nil {", "if s.stream == nil || MUTANT {"}},
+	"urgent: a protection waits for a listing": {{
+		"urgent.go", "if s.stream == nil {", "if s.stream == nil || MUTANT {",
+	}},
 	"urgent: a protection during an upload is forgotten": {{
 		"sender.go", "s.urgent.finish(s.send.err", "if MUTANT { s.urgent.poll() }; OLD",
 	}},
@@ -54,7 +57,8 @@ var mutants = map[string][]testmutant.Patch{
 		"urgent.go", "u.pace.due = began.Add(urgentGap)", "if !MUTANT { OLD }",
 	}},
 	"bounds: no pause after a failed early log": {{
-		"sender.go", "task{pauseMax: urgentPauseMax}", "func() task { if MUTANT { return task{pauseMax: urgentGap} }; return OLD }()",
+		"sender.go", "task{pauseMax: urgentPauseMax}",
+		"func() task { if MUTANT { return task{pauseMax: urgentGap} }; return OLD }()",
 	}},
 
 	"bounds: no pause after a failure":       {{"retry.go", "t.due = now.Add(t.pause)", "OLD; if MUTANT { t.due = now.Add(taskPauseMin) }"}},

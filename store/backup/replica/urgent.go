@@ -23,7 +23,7 @@ type urgency struct {
 	pace      task
 }
 
-// news returns the channel that announces an urgent commit. It is nil while one is pending, because more change nothing.
+// news returns the channel that announces an urgent commit. It is nil while one is pending already.
 func (u *urgency) news() <-chan struct{} {
 	if u.isPending {
 		return nil
