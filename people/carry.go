@@ -28,8 +28,8 @@ type Carried struct {
 	Names                              int // claims and invites
 	Corrections                        []Correction
 
-	// IsAhead is set if the new board had events that the other one lacks. So the other one is older, or unrelated.
-	IsAhead bool
+	// SourceIsBehind is set if the restored board had events that the source lacks. So the source is older, or unrelated.
+	SourceIsBehind bool
 }
 
 // Carry gives a restored or reset board the people of a newer one: its events, its claims and its networks.
@@ -40,7 +40,7 @@ func Carry(ctx context.Context, from, to store.Store, unreadable func(error), lo
 	if err != nil {
 		return c, err
 	}
-	c.ClosedNetworks, err = networks.CarryState(ctx, from, to, c.IsAhead, unreadable)
+	c.ClosedNetworks, err = networks.CarryState(ctx, from, to, c.SourceIsBehind, unreadable)
 	if err != nil {
 		return c, err
 	}

@@ -64,7 +64,7 @@ func (c *Carried) carryEvents(ctx context.Context, from, to store.Store, unreada
 		unreadable(err)
 	}
 	onlyOwn := missingIn(other, own)
-	c.IsAhead = len(onlyOwn) > 0
+	c.SourceIsBehind = len(onlyOwn) > 0
 	decidedMs := newestDecisions(onlyOwn)
 	version := uint64(len(own))
 	removals := map[string]bool{}

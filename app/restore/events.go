@@ -55,24 +55,23 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
 	if err != nil {
 		return err
 	}
-	decisions := k.newestVisibility(ctx, s.People.Corrections())
-	kept := map[string]bool{} // the corrected events that the new board has, by the jobs that ended them on any board
+	starts := k.readStarts(ctx)
+	decisions := newestVisibility(s.People.Corrections(), starts)
 	for _, e := range events {
-		kept[e.endJob] = true
 		decision, ok := decisions[e.startMs]
-		if !ok || !*decision.Hidden || isHidden(s, e) {
-			continue
+		isCorrected := slices.ContainsFunc(k.corrections, func(c people.Correction) bool { return c.EndJob == e.endJob })
+		if ok && *decision.Hidden && !isHidden(s, e) {
+			err := k.hide(ctx, s, e, decision)
+			if err != nil {
+				k.report.losef("Event %d was hidden, and is public again: %v. End it if it is not over, and hide it.", e.number, err)
+			}
+			isCorrected = err == nil
 		}
-		kept[decision.EndJob] = true
-		if err := k.hide(ctx, s, e, decision); err != nil {
-			k.report.losef("Event %d was hidden, and is public again: %v. End it if it is not over, and hide it.", e.number, err)
-			continue
-		}
-		if !slices.ContainsFunc(k.corrections, func(c people.Correction) bool { return c.EndJob == decision.EndJob }) {
+		if isCorrected {
 			k.report.Counts[HiddenEvents]++
 		}
 	}
-	k.reportCorrections(kept)
+	k.noteUnusedCorrections(events, starts)
 	return ctx.Err()
 }
 
@@ -81,21 +80,34 @@ func isHidden(s *app.Offline, e event) bool {
 	return hidden != nil && *hidden
 }
 
-// newestVisibility returns the newest decision to hide or show each event, by the event's start.
-func (k *keeper) newestVisibility(ctx context.Context, corrections []people.Correction) map[int64]people.Correction {
-	starts := map[string]int64{} // by the job that ended the event
+// eventStarts has the start of each event of the newer boards, by the job that ended it.
+type eventStarts map[string]int64
+
+func (k *keeper) readStarts(ctx context.Context) eventStarts {
+	starts := eventStarts{}
 	for _, from := range k.newer {
 		events, _ := readEvents(ctx, from) // keepJobs has reported the damage
 		for _, e := range events {
 			starts[e.endJob] = e.startMs
 		}
 	}
+	return starts
+}
+
+// of returns the start of a corrected event. 0.4.0 does not store it with the correction.
+func (starts eventStarts) of(c people.Correction) (startMs int64, known bool) {
+	if c.StartMs != 0 {
+		return c.StartMs, true
+	}
+	startMs, known = starts[c.EndJob]
+	return startMs, known
+}
+
+// newestVisibility returns the newest decision to hide or show each event, by the event's start.
+func newestVisibility(corrections []people.Correction, starts eventStarts) map[int64]people.Correction {
 	newest := map[int64]people.Correction{}
 	for _, c := range corrections {
-		startMs, known := c.StartMs, c.StartMs != 0
-		if !known { // 0.4.0 does not store it
-			startMs, known = starts[c.EndJob]
-		}
+		startMs, known := starts.of(c)
 		if known && c.Hidden != nil && c.AtMs >= newest[startMs].AtMs {
 			newest[startMs] = c
 		}
@@ -130,16 +142,20 @@ func endEvent(ctx context.Context, s *app.Offline, number int, by string) error 
 	}
 }
 
-// reportCorrections counts the events whose newer corrections apply, and names the others.
-func (k *keeper) reportCorrections(kept map[string]bool) {
-	counted := map[string]bool{}
+// noteUnusedCorrections names the newer corrections of events that the new board has not finished.
+func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
+	if !k.endedEvent {
+		events = events[:len(events)-1]
+	}
 	for _, c := range k.corrections {
+		startMs, known := starts.of(c)
+		concerns := func(e event) bool { return e.endJob == c.EndJob || known && e.startMs == startMs }
 		switch {
-		case counted[c.EndJob]:
-		case kept[c.EndJob]:
-			counted[c.EndJob] = true
-			k.report.Counts[HiddenEvents]++
-		case c.AtMs > k.meta.CreatedAtMs: // the others are about events that a reset has deleted
+		case slices.ContainsFunc(events, concerns):
+		case c.AtMs <= k.meta.CreatedAtMs: // a reset has deleted that event
+		case !known && c.Hidden != nil && *c.Hidden:
+			k.report.losef("An event with the number %d was hidden, and the restore cannot tell if the backup has it.", c.Number)
+		default:
 			k.report.notef("A correction of event %d is left out, because the backup has no such finished event.", c.Number)
 		}
 	}

@@ -50,7 +50,7 @@ func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 
 func (k *keeper) noteLostJobs() {
 	if len(k.lostJobs) > 0 {
-		k.report.notef("Newer clears, stamps and ends of events are not repeated. Jobs left out: %d.", len(k.lostJobs))
+		k.report.notef("Newer clears and stamps are left out, like other newer tiles: %d.", len(k.lostJobs))
 	}
 }
 
@@ -73,6 +73,8 @@ func (k *keeper) carryJobs(ctx context.Context, jobs []store.JobRow) error {
 		case selection.Undoes != 0:
 			k.report.notef("The undo %s is left out, because the backup lacks the job that it undoes.", job.ID)
 			continue
+		case job.EndsEvent != 0:
+			continue // keepHiddenEvents repeats it if that is necessary
 		case selection.Paints():
 			k.lostJobs[job.Number] = true
 			continue

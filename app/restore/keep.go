@@ -31,8 +31,9 @@ type keeper struct {
 	report *Report
 	log    *slog.Logger
 
+	backupKey   *app.KeyHash        // the hash of the backup's own session key; may be nil
 	corrections []people.Correction // of finished events; those that the new board has got
-	lostJobs    map[uint64]bool     // the newer jobs that are not repeated, by number
+	lostJobs    map[uint64]bool     // the newer clears and stamps, by number
 	endedEvent  bool                // the restore has ended the new board's current event
 }
 
@@ -47,8 +48,12 @@ func keep(ctx context.Context, to store.Store, newer []newerBoard, report *Repor
 		return err
 	}
 	k := &keeper{to: to, meta: meta, newer: newer, report: report, log: log, lostJobs: map[uint64]bool{}}
+	k.backupKey, err = app.ReadKeyHash(ctx, to)
+	if err != nil {
+		return err
+	}
 	// The settings must be right before the board runs, because that carries out overdue plans.
-	err = k.fromEach(ctx, k.keepBans, k.keepSettings, k.keepAttachments, k.keepKeyHash, k.keepPeople, k.keepJobs)
+	err = k.fromEach(ctx, k.keepBans, k.keepSettings, k.keepAttachments, k.keepKeyHash, k.keepPeople, k.keepJobs, k.noteReset)
 	if err != nil {
 		return err
 	}
@@ -68,7 +73,7 @@ func (k *keeper) fromEach(ctx context.Context, steps ...func(context.Context, ne
 	for _, from := range k.newer {
 		for _, step := range steps {
 			if err := step(ctx, from); err != nil {
-				return fmt.Errorf("keep the protections of %s: %w", from.name, err)
+				return fmt.Errorf("keep the protections of %v: %w", from, err)
 			}
 		}
 	}
@@ -77,10 +82,14 @@ func (k *keeper) fromEach(ctx context.Context, steps ...func(context.Context, ne
 
 // unreadable returns a function that reports a damaged part of a newer board.
 func (k *keeper) unreadable(part string, from newerBoard) func(error) {
-	return func(err error) { k.report.unreadable(fmt.Sprintf("all %s of %s", part, from.name), err) }
+	return func(err error) { k.report.unreadable(fmt.Sprintf("all %s of %v", part, from), err) }
 }
 
 func (k *keeper) keepKeyHash(ctx context.Context, from newerBoard) error {
+	hash, _ := app.ReadKeyHash(ctx, from)
+	if hash != nil && k.backupKey != nil && hash.ID == k.backupKey.ID {
+		return nil // it must not replace a newer key of the other board
+	}
 	return app.CarryKeyHash(ctx, from, k.to)
 }
 
@@ -99,7 +108,7 @@ func (k *keeper) keepPeople(ctx context.Context, from newerBoard) error {
 	r.Counts[ClosedNetworks] += carried.ClosedNetworks
 	r.Reports += carried.Reports
 	r.Names += carried.Names
-	r.ReplacedWasNewer = from.name == replacedName && !carried.IsAhead
+	r.ReplacedWasNewer = from.isReplaced && !carried.SourceIsBehind
 	k.corrections = append(k.corrections, carried.Corrections...)
 	return nil
 }
@@ -107,7 +116,7 @@ func (k *keeper) keepPeople(ctx context.Context, from newerBoard) error {
 // noteLevel says so if a release that could open the replaced board cannot open the new one.
 func (k *keeper) noteLevel(ctx context.Context) {
 	last := k.newer[len(k.newer)-1]
-	if last.name != replacedName {
+	if !last.isReplaced {
 		return
 	}
 	before, beforeErr := people.StoredLevel(ctx, last)
@@ -170,12 +179,6 @@ func (k *keeper) keepGroups(ctx context.Context, s *app.Offline, from newerBoard
 		k.report.notef("Decisions about groups that the backup lacks are left out: %d.", carried.LeftOut)
 	}
 	return err
-}
-
-// isSameBoard reports whether the two boards began as one. A reset begins another board.
-func (k *keeper) isSameBoard(ctx context.Context, from newerBoard) bool {
-	meta, err := from.Meta(ctx)
-	return err == nil && meta.CreatedAtMs == k.meta.CreatedAtMs
 }
 
 // finishModeration waits until removals and other jobs have changed the tiles.

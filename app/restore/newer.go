@@ -17,19 +17,21 @@ import (
 
 // This file opens the boards that may have newer protections.
 
-// The names of those boards in messages.
-const (
-	newerCopyName = "the newer copy"
-	replacedName  = "the replaced board"
-)
-
 // ErrNewerCopy wraps a failure to get a newer copy that may pass, such as a full disk or a bucket that does not answer.
 var ErrNewerCopy = errors.New("cannot read the protections in the newest copy")
 
 // newerBoard is a board whose protections a restore keeps.
 type newerBoard struct {
 	store.Store
-	name string
+	isReplaced bool // otherwise it is the newest copy of the same backup
+}
+
+// String names the board in messages.
+func (b newerBoard) String() string {
+	if b.isReplaced {
+		return "the replaced board"
+	}
+	return "the newest copy"
 }
 
 // newerBoards has the open boards, oldest first.
@@ -40,6 +42,9 @@ type newerBoards struct {
 
 // addCopy unpacks the newest copy into the new board's directory. So whatever discards that also discards the copy.
 func (n *newerBoards) addCopy(req *Request, boardDir string, r *Result) error {
+	if req.Newer == nil || req.Exact {
+		return nil
+	}
 	dir := filepath.Join(boardDir, "newer")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
@@ -49,16 +54,16 @@ func (n *newerBoards) addCopy(req *Request, boardDir string, r *Result) error {
 		return os.RemoveAll(dir)
 	}
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrNewerCopy, err)
+		return errors.Join(fmt.Errorf("%w: %w", ErrNewerCopy, err), os.RemoveAll(dir))
 	}
 	st, err := openBoard(dir, req.Log)
 	if err != nil {
-		r.unreadable(newerCopyName, err)
+		r.unreadable("the newest copy", err)
 		return os.RemoveAll(dir)
 	}
 	r.NewerCopyMs = m.AtMs
 	n.copyDir = dir
-	n.boards = append(n.boards, newerBoard{st, newerCopyName})
+	n.boards = append(n.boards, newerBoard{Store: st})
 	return nil
 }
 
@@ -69,18 +74,18 @@ func (n *newerBoards) addReplaced(ctx context.Context, dir backup.DataDir, repor
 	}
 	st, err := openBoard(dir.Board(), log)
 	if err != nil {
-		report.unreadable(replacedName, err)
+		report.unreadable("the replaced board", err)
 		return
 	}
 	if _, err := st.Meta(ctx); errors.Is(err, store.ErrNotFound) { // a node has failed before it created a board
 		_ = st.Close()
 		return
 	}
-	n.boards = append(n.boards, newerBoard{st, replacedName})
+	n.boards = append(n.boards, newerBoard{Store: st, isReplaced: true})
 }
 
 func (n *newerBoards) hasReplaced() bool {
-	return slices.ContainsFunc(n.boards, func(b newerBoard) bool { return b.name == replacedName })
+	return slices.ContainsFunc(n.boards, func(b newerBoard) bool { return b.isReplaced })
 }
 
 // close closes the boards, and deletes the newer copy.

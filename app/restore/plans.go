@@ -10,17 +10,28 @@ import (
 
 // This file keeps a restored board from becoming less protected later than the newer board would have been.
 
-// dropCancelledPlans removes the planned changes that newer lacks, if they would end one of its protections.
-// It returns their number.
+// endedBy returns the rules of the protections of s that a change would end, after all that s has planned before it.
+func endedBy(s *board.Settings, change board.PlannedChange) []*settingRule {
+	before := plannedFor(s, change.AtMs-1)
+	return stricterIn(before, change.Patch.Apply(before))
+}
+
+// dropCancelledPlans removes the parts of planned changes that would end a protection of newer, unless newer has them too.
+// It returns the number of those changes.
 func dropCancelledPlans(s, newer *board.Settings) (dropped int) {
+	var plan []board.PlannedChange
 	for _, change := range s.Plan {
-		before := plannedFor(newer, change.AtMs)
-		endsProtection := len(stricterIn(before, change.Patch.Apply(before))) > 0
-		if endsProtection && !hasChange(newer, change) {
-			s.RemovePlan(change.ID)
+		ended := endedBy(newer, change)
+		ending := board.PlannedChange{AtMs: change.AtMs, Patch: partFor(&change.Patch, ended)}
+		if len(ended) > 0 && !hasChange(newer, ending) {
+			change.Patch = change.Patch.Only(func(f board.SettingField) bool { return !concerns(ended, f) })
 			dropped++
 		}
+		if !change.Patch.Empty() {
+			plan = append(plan, change)
+		}
 	}
+	s.Plan = plan
 	return dropped
 }
 
@@ -53,9 +64,11 @@ func plannedFor(s *board.Settings, atMs int64) board.Settings {
 
 // partFor returns the part of a patch that concerns these rules.
 func partFor(patch *board.SettingsPatch, rules []*settingRule) board.SettingsPatch {
-	return patch.Only(func(f board.SettingField) bool {
-		return slices.ContainsFunc(rules, func(r *settingRule) bool { return slices.Contains(r.fields, f.Name) })
-	})
+	return patch.Only(func(f board.SettingField) bool { return concerns(rules, f) })
+}
+
+func concerns(rules []*settingRule, f board.SettingField) bool {
+	return slices.ContainsFunc(rules, func(r *settingRule) bool { return slices.Contains(r.fields, f.Name) })
 }
 
 // hasChange reports whether a plan has a change, perhaps as a part of a larger one. IDs can differ between boards.

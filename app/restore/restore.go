@@ -73,13 +73,18 @@ func IntoDataDir(ctx context.Context, req Request) (r Result, err error) {
 
 // fillDataDir builds the new board in dir.
 func (req *Request) fillDataDir(ctx context.Context, dir string, r *Result) (err error) {
-	newer, err := req.unpack(ctx, dir, r)
-	if err != nil {
+	if err := req.unpack(ctx, dir, r); err != nil || req.Exact {
 		return err
 	}
+	var newer newerBoards
 	defer func() { err = errors.Join(err, newer.close()) }()
-	if !req.Exact {
-		newer.addReplaced(ctx, req.Dir, &r.Report, req.Log)
+	copyErr := newer.addCopy(req, dir, r)
+	newer.addReplaced(ctx, req.Dir, &r.Report, req.Log)
+	if copyErr != nil {
+		if !newer.hasReplaced() || ctx.Err() != nil {
+			return copyErr
+		}
+		r.losef("The restore %v.", copyErr) // giving up would leave only Exact, which keeps less
 	}
 	return newer.keepIn(ctx, dir, &r.Report, req.Log)
 }
@@ -87,7 +92,7 @@ func (req *Request) fillDataDir(ctx context.Context, dir string, r *Result) (err
 // IntoStore restores into an empty store other than the embedded one. The data directory only holds a temporary copy.
 // If it is interrupted, call it again with the same backup. The error wraps store.ErrExists if the store has a board.
 func IntoStore(ctx context.Context, req Request, to backup.Target, progress backup.Progress) (r Result, err error) {
-	if _, err := to.Meta(ctx); err == nil { // Load checks that too, but only after the backup was unpacked
+	if _, err := to.Meta(ctx); err == nil { // the load checks that too, but only after the backup was unpacked
 		return r, fmt.Errorf("restore: %w", store.ErrExists)
 	}
 	dir, release, err := req.Dir.ReserveCopy()
@@ -95,37 +100,34 @@ func IntoStore(ctx context.Context, req Request, to backup.Target, progress back
 		return r, fmt.Errorf("restore: %w", err)
 	}
 	defer func() { err = errors.Join(err, release()) }()
-	newer, err := req.unpack(ctx, dir, &r)
-	if err != nil {
+	if err := req.unpack(ctx, dir, &r); err != nil {
 		return r, fmt.Errorf("restore: %w", err)
 	}
+	var newer newerBoards
 	defer func() { err = errors.Join(err, newer.close()) }()
+	if err := newer.addCopy(&req, dir, &r); err != nil {
+		return r, fmt.Errorf("restore: %w", err)
+	}
+	load := backup.Load{To: to, Manifest: r.Manifest, Progress: progress}
+	if req.Exact {
+		load.Variant = "exact" // an interrupted restore of the other kind may have stored protections
+	}
 	// The protections follow the load, because only the same bytes can be loaded again after an interruption.
-	complete := func(loaded store.Store) error { return keep(ctx, loaded, newer.boards, &r.Report, req.Log) }
-	err = withBoard(dir, req.Log, func(from *pebble.Store) error {
-		return backup.Load(ctx, from, to, &r.Manifest, progress, complete)
-	})
+	load.Complete = func(loaded store.Store) error { return keep(ctx, loaded, newer.boards, &r.Report, req.Log) }
+	err = withBoard(dir, req.Log, func(from *pebble.Store) error { return load.Run(ctx, from) })
 	if err != nil {
 		return r, fmt.Errorf("restore: %w", err)
 	}
 	return r, nil
 }
 
-// unpack writes the backup's board to dir, and opens the newest copy of the same backup.
-func (req *Request) unpack(ctx context.Context, dir string, r *Result) (_ *newerBoards, err error) {
+// unpack writes the backup's board to dir.
+func (req *Request) unpack(ctx context.Context, dir string, r *Result) (err error) {
 	r.Manifest, err = req.Dir.Unpack(ctx, req.From, dir, req.Log, req.Confirm)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	err = withBoard(dir, req.Log, func(st *pebble.Store) error { return req.addNote(ctx, st) })
-	if err != nil {
-		return nil, err
-	}
-	newer := &newerBoards{}
-	if req.Newer == nil || req.Exact {
-		return newer, nil
-	}
-	return newer, newer.addCopy(req, dir, r)
+	return withBoard(dir, req.Log, func(st *pebble.Store) error { return req.addNote(ctx, st) })
 }
 
 // addNote records the restore in the history of the settings.
@@ -147,12 +149,16 @@ func note(word, why string) string {
 	return word + ": " + why
 }
 
+// noteBeginsWith reports whether a restore or a reset has made a version. All releases mark those only by this word.
+func noteBeginsWith(r board.SettingsRecord, word string) bool {
+	first, _, _ := strings.Cut(r.Why, ":")
+	return first == word
+}
+
 // LastMs returns when a board was last restored, or 0. history has all versions of its settings, oldest first.
-// All releases mark a restore only by the first word of its note.
 func LastMs(history []board.SettingsRecord) int64 {
 	for _, r := range slices.Backward(history) {
-		word, _, _ := strings.Cut(r.Why, ":")
-		if word == restoredWord {
+		if noteBeginsWith(r, restoredWord) {
 			return r.AtMs
 		}
 	}

@@ -232,20 +232,41 @@ func TestRestoreOverADamagedBoard(t *testing.T) {
 	}
 }
 
-// A bucket that does not answer may still have an erasure.
-func TestRestoreChangesNothingWhileANewerCopyCannotBeRead(t *testing.T) {
-	dir := newDataDir(t, banning(t, "replaced"))
+// A bucket that does not answer may still have an erasure. Only a replaced board is reason enough to go on.
+func TestRestoreWhileANewerCopyCannotBeRead(t *testing.T) {
 	unreachable := func(string, func(*backup.Manifest) error) (backup.Manifest, error) {
 		return backup.Manifest{}, errors.New("no answer")
 	}
-	_, err := IntoDataDir(t.Context(), Request{Dir: dir, From: archiveOf(t, banning(t, "backup")), Newer: unreachable, Log: quiet})
-	if !errors.Is(err, ErrNewerCopy) {
-		t.Errorf("got %v, want ErrNewerCopy", err)
+	empty := backup.DataDir{Dir: t.TempDir()}
+	_, err := IntoDataDir(t.Context(), Request{Dir: empty, From: archiveOf(t, nothing), Newer: unreachable, Log: quiet})
+	if left, _ := os.ReadDir(empty.Dir); !errors.Is(err, ErrNewerCopy) || len(left) > 0 {
+		t.Errorf("got %v and the files %v, want ErrNewerCopy and none", err, left)
 	}
-	if result, err := Finish(t.Context(), dir, quiet); err != nil || result.Replacement != (backup.Replacement{}) {
-		t.Errorf("got %+v, %v; want nothing left to do", result.Replacement, err)
+
+	st, result := restored(t, Request{Dir: newDataDir(t, banning(t, "eve")), From: archiveOf(t, nothing), Newer: unreachable})
+	wantBanned(t, st, map[string]bool{"eve": true})
+	if len(result.Lost) != 1 || !strings.Contains(result.Lost[0], "no answer") {
+		t.Errorf("got %q, want the bucket's error", result.Lost)
 	}
-	wantBanned(t, opened(t, dir), map[string]bool{"replaced": true, "backup": false})
+}
+
+// The disk was set back, so the replaced board is newer than the backup, but older than the newest copy.
+func TestAnOutdatedBoardDoesNotOverrideTheNewestCopy(t *testing.T) {
+	until := func(modes ...string) change {
+		return func(st *pebble.Store) {
+			for _, mode := range modes {
+				r, _ := newestSettings(t.Context(), st)
+				r.Version, r.SignIn = r.Version+1, mode
+				must(t, commitSettings(t.Context(), st, r))
+			}
+		}
+	}
+	st, _ := restored(t, Request{
+		From: archiveOf(t, nothing), Dir: newDataDir(t, until("accounts")), Newer: archiveOf(t, until("accounts", "invite")),
+	})
+	if r, err := newestSettings(t.Context(), st); err != nil || r.SignIn != "invite" {
+		t.Errorf("got the mode %q, %v; want the newest copy's", r.SignIn, err)
+	}
 }
 
 // The node is killed after it has completed the new board, but before that is in place.

@@ -25,9 +25,10 @@ func higherIsStricter(name string) *settingRule {
 	return plainRule([]string{name}, func(own, other int64) bool { return other > own })
 }
 
-// lowerIsStricter returns the rule for limits that a node's flag sets while they are 0.
+// lowerIsStricter returns the rule for limits. 0 stands for the flag of a node, which may be higher or lower.
+// So the other value wins if either is 0.
 func lowerIsStricter(names ...string) *settingRule {
-	return plainRule(names, func(own, other int64) bool { return other != 0 && (own == 0 || other < own) })
+	return plainRule(names, func(own, other int64) bool { return other < own || own == 0 && other != 0 })
 }
 
 func plainRule(names []string, isStricter func(own, other int64) bool) *settingRule {
@@ -88,21 +89,24 @@ func stricterIn(a, b board.Settings) (rules []*settingRule) {
 func (k *keeper) keepSettings(ctx context.Context, from newerBoard) error {
 	newer, err := newestSettings(ctx, from)
 	if err != nil {
-		k.report.unreadable("the settings of "+from.name, err)
+		k.report.unreadable("the settings of "+from.String(), err)
 		return nil
 	}
 	current, err := newestSettings(ctx, k.to)
 	if err != nil || current.Version == 0 || newer.Version == 0 {
 		return err
 	}
-	known, err := settingsAt(ctx, k.to, newer.Version)
-	if err != nil || reflect.DeepEqual(known, newer) { // then the backup is the newer of the two
-		return err
+	if k.isOutdated(ctx, from, newer) {
+		return nil
 	}
+	isRelated := k.isRelated(ctx, from)
 	next := current
 	next.Version, next.Why = current.Version+1, keptWhy
 	changed := false
 	for p := range Protection(len(protections)) {
+		if !isRelated && p != Private && p != SignInMode {
+			continue // another board's defences, areas and plans say nothing about this one
+		}
 		candidate := next
 		count := adopt(p, &candidate.Settings, &newer.Settings)
 		if count == 0 {
@@ -115,10 +119,38 @@ func (k *keeper) keepSettings(ctx context.Context, from newerBoard) error {
 		next, changed = candidate, true
 		k.report.Counts[p] = max(k.report.Counts[p], count)
 	}
+	if isRelated {
+		k.noteSettings(&next.Settings, &newer.Settings)
+	}
 	if !changed {
 		return nil
 	}
 	return commitSettings(ctx, k.to, next)
+}
+
+// isOutdated reports whether the backup, or the newest copy, has a board's newest settings in its history.
+func (k *keeper) isOutdated(ctx context.Context, from newerBoard, newest board.SettingsRecord) bool {
+	histories := []store.Store{k.to}
+	if from.isReplaced && len(k.newer) > 1 {
+		histories = append(histories, k.newer[0])
+	}
+	return slices.ContainsFunc(histories, func(st store.Store) bool {
+		known, _ := settingsAt(ctx, st, newest.Version)
+		return reflect.DeepEqual(known, newest)
+	})
+}
+
+// noteSettings names the differences from the newer settings that an operator would not expect.
+func (k *keeper) noteSettings(kept, newer *board.Settings) {
+	if newer.Frozen && !kept.Frozen {
+		k.report.notef("The board was closed after the backup. Unless a plan closes it, it is open again.")
+	}
+	for _, change := range newer.Plan {
+		ends := partFor(&change.Patch, endedBy(newer, change))
+		if !ends.Empty() && !hasChange(kept, board.PlannedChange{AtMs: change.AtMs, Patch: ends}) {
+			k.report.notef("The plan %s would end a protection, and is newer than the backup. Plan it again if you want it.", change.ID)
+		}
+	}
 }
 
 // adopt gives s one protection of newer settings, and returns how many changes that took.

@@ -18,6 +18,7 @@ type edit func(*board.Settings)
 // boardWith returns a board with one more version of the settings for each edit.
 func boardWith(t *testing.T, edits ...edit) store.Store {
 	st := mem.New()
+	must(t, st.Create(t.Context(), store.Meta{Format: store.FormatVersion}))
 	r := board.SettingsRecord{Settings: board.DefaultSettings()}
 	must(t, commitSettings(t.Context(), st, r))
 	for _, apply := range edits {
@@ -71,6 +72,9 @@ func TestTheStricterSettingWins(t *testing.T) {
 		if !reflect.DeepEqual(got, want) || fmt.Sprint(report.Kept()) != "["+p.String()+"]" {
 			t.Errorf("%v on the newer board: got %+v and %q", p, got, report.Kept())
 		}
+		if p == AddressLimits {
+			continue // see TestLimitsThatAFlagSets
+		}
 		got, report = keptSettings(t, boardWith(t, edits[p]), boardWith(t, ordinary))
 		if !reflect.DeepEqual(got, want) || report.Kept() != nil {
 			t.Errorf("%v in the backup: got %+v and %q", p, got, report.Kept())
@@ -96,6 +100,48 @@ func TestSettingsThatStayAsInTheBackup(t *testing.T) {
 		got, report := keptSettings(t, boardWith(t, boards[0]...), boardWith(t, boards[1]...))
 		if int(got.Version) != 1+len(boards[0]) || report.Kept() != nil {
 			t.Errorf("%s: got %+v and %q", name, got, report.Kept())
+		}
+	}
+}
+
+// The restore does not know the node's flag, so it cannot tell which value is stricter. The newer one wins.
+func TestLimitsThatAFlagSets(t *testing.T) {
+	raised := func(s *board.Settings) { s.SignInsPerHour = 5000 }
+	backToTheFlag := func(s *board.Settings) { s.SignInsPerHour = 0 }
+	if got, _ := keptSettings(t, boardWith(t, raised), boardWith(t, raised, backToTheFlag)); got.SignInsPerHour != 0 {
+		t.Errorf("got the limit %d, want that of the flag", got.SignInsPerHour)
+	}
+}
+
+// A server that has started too early has the defaults of a new board. Only its access is kept.
+func TestAnUnrelatedBoardGivesOnlyItsAccess(t *testing.T) {
+	other := boardWith(t, func(s *board.Settings) { s.Private, s.KeepNames, s.Frozen, s.Paused = true, true, true, true })
+	k := keeper{to: boardWith(t), meta: store.Meta{CreatedAtMs: 7}, report: &Report{}}
+	must(t, k.keepSettings(t.Context(), newerBoard{Store: other}))
+	if got := fmt.Sprint(k.report.Kept(), k.report.Notes); got != "[being private] []" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestNotesAboutSettings(t *testing.T) {
+	pause := func(s *board.Settings) { s.Frozen, s.Paused = true, true }
+	resumeLater := func(s *board.Settings) {
+		s.AddPlan(board.PlannedChange{ID: "x", AtMs: 9, Patch: board.SettingsPatch{Frozen: new(false)}})
+	}
+	closed := func(s *board.Settings) { s.Frozen = true }
+	for _, c := range []struct {
+		backup, since []edit
+		want          string
+	}{
+		{nil, []edit{closed}, "it is open again"},
+		{nil, []edit{pause, resumeLater}, "The plan x would end a protection"},
+		{nil, []edit{pause}, ""},
+		{[]edit{pause, resumeLater}, []edit{otherTitle}, ""},
+		{[]edit{closed}, []edit{resumeLater}, ""},
+	} {
+		_, report := keptSettings(t, boardWith(t, c.backup...), boardWith(t, append(c.backup, c.since...)...))
+		if got := strings.Join(report.Notes, " "); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("got the notes %q, want %q", got, c.want)
 		}
 	}
 }
@@ -127,6 +173,7 @@ func TestPlansNeverWeakenTheNewerBoard(t *testing.T) {
 	closed := func(s *board.Settings) { s.Frozen = true }
 	pause := func(s *board.Settings) { s.Frozen, s.Paused = true, true }
 	publish := plan(9, board.SettingsPatch{Private: new(false)})
+	publishAndSlowDown := plan(9, board.SettingsPatch{Private: new(false), CooldownMs: new(int64(7))})
 	opening := plan(9, board.SettingsPatch{Frozen: new(false)})
 	captchaOn := plan(5, board.SettingsPatch{Captcha: new(true), CooldownMs: new(int64(7))})
 	captchaOff := plan(9, board.SettingsPatch{Captcha: new(false)})
@@ -139,6 +186,7 @@ func TestPlansNeverWeakenTheNewerBoard(t *testing.T) {
 		"publishing has happened":          {[]edit{private, publish}, []edit{carryOut}, ""},
 		"private again after publishing":   {[]edit{private, publish}, []edit{carryOut, private}, "private"},
 		"a pause after the opening":        {[]edit{closed, opening}, []edit{carryOut, pause}, "frozen"},
+		"only the ending part is dropped":  {[]edit{private, publishAndSlowDown}, []edit{carryOut, private}, "private cooldown"},
 		"a cancelled opening":              {[]edit{closed, opening}, []edit{cancelLast}, ""},
 		"the end of a captcha is put off":  {[]edit{captchaOn, captchaOff}, []edit{cancelLast}, "captcha cooldown"},
 		"a captcha is planned since":       {nil, []edit{captchaOn}, "captcha"},

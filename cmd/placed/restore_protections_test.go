@@ -15,7 +15,7 @@ import (
 
 const (
 	mayLackProtections = "WARNING: the board may lack newer protections"
-	endOfProtections   = "The backup has no protections from after"
+	endOfProtections   = "has found no decisions from after"
 )
 
 // thisMoment returns the time for --at, and waits until it is over.
@@ -156,7 +156,7 @@ func TestRestoreKeepsAnEventHidden(t *testing.T) {
 
 	s.mustCtl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "last.tar"))
 	s.stop()
-	wantContains(t, restoreOutput(t, archive), "has ended it again")
+	wantContains(t, restoreOutput(t, archive), "has ended it again", mayLackProtections, "was reset after this backup")
 	if got := events(); len(got) != 1 || !got[0].Hidden {
 		t.Fatalf("after a reset: got %+v, want one hidden event", got)
 	}

@@ -57,7 +57,7 @@ func wantStoredColours(t *testing.T, want ...board.Colour) {
 func TestRestoreAppliesNewerModeration(t *testing.T) {
 	s, archive := serveWithTrolls(t)
 	s.moderate()
-	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  removals: 1\n  rollbacks: 1\n", "Jobs left out: 1.")
+	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  removals: 1\n  rollbacks: 1\n", "like other newer tiles: 1.")
 	wantStoredColours(t, 0, 0, 5)
 	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  removals: 1\n  rollbacks: 1\n")
 	wantStoredColours(t, 0, 0, 5)

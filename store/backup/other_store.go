@@ -84,24 +84,34 @@ type Target interface {
 	FinishRestore(ctx context.Context, id uint64, m store.Meta) error
 }
 
-// Load copies an unpacked board into a target. If it is interrupted, call it again with the same backup.
-// It calls complete before nodes can serve the board. The error wraps store.ErrExists if the target has a board.
-func Load(ctx context.Context, from store.Store, to Target, m *Manifest, progress Progress, complete func(store.Store) error) error {
+// Load copies an unpacked board into a target.
+type Load struct {
+	To       Target
+	Manifest Manifest
+	Progress Progress                // may be nil
+	Complete func(store.Store) error // changes the loaded board, before nodes can serve it
+	Variant  string                  // names what Complete does; "" by default
+}
+
+// Run loads a board. If it is interrupted, only a load with the same Manifest and Variant can continue.
+// The error wraps store.ErrExists if the target has a board.
+func (l *Load) Run(ctx context.Context, from store.Store) error {
 	meta, err := from.Meta(ctx)
 	if err != nil {
 		return err
 	}
-	sum := sha256.Sum256(fmt.Append(nil, m.Epoch, m.AtMs, m.Files))
+	m := &l.Manifest
+	sum := sha256.Sum256(fmt.Append(nil, m.Epoch, m.AtMs, m.Files, l.Variant))
 	id := binary.BigEndian.Uint64(sum[:])
-	if err := to.BeginRestore(ctx, id, m.AtMs); err != nil {
+	if err := l.To.BeginRestore(ctx, id, m.AtMs); err != nil {
 		return err
 	}
-	err = copyBoard(ctx, from, to, progress)
+	err = copyBoard(ctx, from, l.To, l.Progress)
 	if err == nil {
-		err = complete(loadedBoard{to, meta})
+		err = l.Complete(loadedBoard{l.To, meta})
 	}
 	if err == nil {
-		err = to.FinishRestore(ctx, id, meta)
+		err = l.To.FinishRestore(ctx, id, meta)
 	}
 	if err != nil && !errors.Is(err, store.ErrExists) && !errors.Is(err, store.ErrFormat) {
 		return fmt.Errorf("%w. The restore has not finished: run the same command again", err)

@@ -36,7 +36,8 @@ type Restored struct {
 	Keys      map[string][]byte // by file name
 	Manifest  backup.Manifest   // its files are the downloaded ones
 	Avoided   []error           // damaged objects that the copy could do without
-	Others    int               // how many other boards the backup has
+
+	NewerBoards int // how many other boards in the backup have a newer copy
 
 	catalog *catalog
 	newer   []object // the last object of each newer copy of the board, oldest first
@@ -76,7 +77,11 @@ func restoreInto(ctx context.Context, b bucket.Bucket, o RestoreOptions, to targ
 	}
 	result := Restored{Board: board.id, Keys: p.Keys, Manifest: p.describe(last)}
 	result.catalog, result.newer = c, all[slices.Index(all, last)+1:]
-	result.Others = len(boards) - 1
+	for _, other := range boards {
+		if other != board && other.head.last.After(last.at) {
+			result.NewerBoards++
+		}
+	}
 	result.Avoided = slices.Collect(maps.Values(c.damaged))
 	result.CurrentAt, err = c.currentAt(ctx, last)
 	if err != nil {

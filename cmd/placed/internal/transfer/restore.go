@@ -63,7 +63,7 @@ func (c *RestoreCommand) Run(ctx context.Context, s *terminal.Streams) error {
 		err = c.replaceBoard(ctx, s, from, request)
 	}
 	if errors.Is(err, restore.ErrNewerCopy) {
-		return fmt.Errorf("%w. Nothing was changed. To restore without newer protections, add --exact", err)
+		return fmt.Errorf("%w. This run has changed nothing. To restore without newer protections, add --exact", err)
 	}
 	return err
 }
@@ -143,11 +143,14 @@ func (c *RestoreCommand) printReport(w io.Writer, r *restore.Result, from *sourc
 	for _, note := range r.Notes {
 		fmt.Fprintln(w, note)
 	}
-	printList(w, "WARNING: the board may lack newer protections. Repeat erasures and bans that are missing.",
-		slices.Concat(from.unread, r.Lost))
+	lost := slices.Concat(from.unread, r.Lost)
+	if !r.ReplacedWasNewer {
+		lost = append(lost, from.others...)
+	}
+	printList(w, "WARNING: the board may lack newer protections. Repeat those that are missing.", lost)
 	if !r.ReplacedWasNewer {
 		knownMs := max(r.Manifest.AtMs, r.NewerCopyMs, from.copied.CurrentAt.UnixMilli())
-		fmt.Fprintf(w, "The backup has no protections from after %s. Repeat any later erasure or ban.\n",
+		fmt.Fprintf(w, "The restore has found no decisions from after %s. Repeat any later erasure or ban.\n",
 			terminal.FormatTime(knownMs))
 	}
 }

@@ -87,8 +87,9 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 		for _, damage := range newest.Avoided {
 			from.unreadf("The restore cannot read the newest copy: %v.", damage)
 		}
-		if from.copied.Others > 0 {
-			from.unreadf("The backup also has %s, which the restore has not read.", terminal.FormatCount(from.copied.Others, "other board"))
+		if from.copied.NewerBoards > 0 {
+			from.others = append(from.others, fmt.Sprintf("The backup has newer copies of %s, which the restore has not read.",
+				terminal.FormatCount(from.copied.NewerBoards, "other board")))
 		}
 		return newest.Manifest, adviseOnCopy(s.Err, err)
 	}

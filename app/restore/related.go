@@ -1,0 +1,35 @@
+package restore
+
+import (
+	"context"
+
+	"github.com/placed-board/placed/store"
+)
+
+// This file says how a newer board is related to the restored one.
+
+// isSameBoard reports whether the two boards began as one. A reset begins another board.
+func (k *keeper) isSameBoard(ctx context.Context, from newerBoard) bool {
+	meta, err := from.Meta(ctx)
+	return err == nil && meta.CreatedAtMs == k.meta.CreatedAtMs
+}
+
+// isRelated reports whether the two boards are the same, or may be so but for a reset.
+func (k *keeper) isRelated(ctx context.Context, from newerBoard) bool {
+	return k.isSameBoard(ctx, from) || beganWithReset(ctx, from) || beganWithReset(ctx, k.to)
+}
+
+func beganWithReset(ctx context.Context, st store.Store) bool {
+	first, _ := settingsAt(ctx, st, 1) // keepSettings reports damage
+	return noteBeginsWith(first, resetWord)
+}
+
+// noteReset warns if a reset has deleted decisions that may be newer than the backup.
+func (k *keeper) noteReset(ctx context.Context, from newerBoard) error {
+	meta, _ := from.Meta(ctx)
+	if meta.CreatedAtMs > k.meta.CreatedAtMs && beganWithReset(ctx, from) {
+		k.report.losef("The board was reset after this backup. That has deleted the rollbacks, and the decisions about groups, " +
+			"from the time in between.")
+	}
+	return nil
+}
