@@ -42,8 +42,10 @@ const PseudonymKeyBytesMin = 16
 type ExportConfig struct {
 	Format Format
 	Span   history.Span
-	Public bool // leave out what was rolled back (see history.Rule)
-	Names  bool // export real names instead of pseudonyms
+	Public bool // leave out what the public may not see (history.Visibility)
+	// Corrections says which events are hidden, for Public. If it is nil, none is.
+	Corrections history.Corrections
+	Names       bool // export real names instead of pseudonyms
 	// NameOf returns a user's current name, for Names. If it is nil, the export has the users' IDs.
 	NameOf func(context.Context, board.UserID) (board.Name, error)
 	// PseudonymKey keys the pseudonyms: exports with the same key give a user the same one. If it is empty, a random key is
@@ -100,7 +102,7 @@ func Export(ctx context.Context, j history.Reader, w io.Writer, c ExportConfig) 
 	if c.Format == FormatCSV {
 		_, _ = out.WriteString(Header2017 + "\n") // Flush reports any error
 	}
-	for p, err := range placements(ctx, j, c.Span, c.Public) {
+	for p, err := range c.placements(ctx, j) {
 		if err != nil {
 			return e.report, err
 		}
@@ -122,11 +124,11 @@ func Export(ctx context.Context, j history.Reader, w io.Writer, c ExportConfig) 
 	return e.report, nil
 }
 
-func placements(ctx context.Context, j history.Reader, s history.Span, public bool) iter.Seq2[board.Placement, error] {
-	if public {
-		return history.PublicPlacements(ctx, j, s)
+func (c *ExportConfig) placements(ctx context.Context, j history.Reader) iter.Seq2[board.Placement, error] {
+	if c.Public {
+		return history.PublicPlacements(ctx, j, c.Span, c.Corrections)
 	}
-	return history.Placements(ctx, j, s)
+	return history.Placements(ctx, j, c.Span)
 }
 
 // PhaseExport is the one phase of an export.
@@ -152,7 +154,7 @@ func pictureOf(ctx context.Context, j history.Reader, c *ExportConfig) (*history
 		return history.BoardAt(ctx, j, c.Span.Rect, c.Span.ToMs-1)
 	}
 	picture := history.NewPicture(c.Span.Rect)
-	for dot, err := range Dots(ctx, j, c.Span.Rect, c.Span.ToMs, true) {
+	for dot, err := range Dots(ctx, j, *c) {
 		if err != nil {
 			return nil, err
 		}

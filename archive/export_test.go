@@ -216,7 +216,7 @@ func TestFilmOfPastBoards(t *testing.T) {
 		return all
 	}
 	got := frames(film.PastDots(t.Context(), past.New(st, nil, "", 0)))
-	if !slices.Equal(got, frames(Dots(t.Context(), st, film.Rect, 0, true))) || slices.Max(got) == 0 {
+	if !slices.Equal(got, frames(Dots(t.Context(), st, ExportConfig{Span: history.Span{Rect: film.Rect}, Public: true}))) || slices.Max(got) == 0 {
 		t.Error("the frames differ from those of the replay, or are empty")
 	}
 }
@@ -229,7 +229,7 @@ func TestFilm(t *testing.T) {
 	rect := board.Rect{X: 85, Y: 50, Width: 30, Height: 60}
 	film := Film{Rect: rect, TimesMs: every(t, 1490991480000-5000, 1490991480000+120_000, 2500)}
 	var out bytes.Buffer
-	if err := film.WriteGIF(&out, Dots(t.Context(), st, rect, 0, false), board.DefaultPalette(), 10); err != nil {
+	if err := film.WriteGIF(&out, Dots(t.Context(), st, ExportConfig{Span: history.Span{Rect: rect}}), board.DefaultPalette(), 10); err != nil {
 		t.Fatal(err)
 	}
 	g, err := gif.DecodeAll(&out)
@@ -342,7 +342,7 @@ func TestFilmsSkipIdleTime(t *testing.T) {
 		w.Add(board.Placement{User: "ann", AtMs: eventMs + i}, board.Point{X: 1})
 	}
 	const lastMs = eventMs + placements - 1
-	pace, err := PaceOf(Dots(t.Context(), w.Store, rect, 0, false), logoMs, 100)
+	pace, err := PaceOf(Dots(t.Context(), w.Store, ExportConfig{Span: history.Span{Rect: rect}}), logoMs, 100)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,10 +33,12 @@ type Dot struct {
 	Colour board.Colour
 }
 
-// Dots yields a Dot for each placement before toMs, in the order of history.Placements. If public is set, it leaves out what was rolled back.
-func Dots(ctx context.Context, j history.Reader, r board.Rect, toMs int64, public bool) iter.Seq2[Dot, error] {
+// Dots yields a Dot for each placement that an export selects, in the order of history.Placements.
+// It ignores the start of the span, because a picture needs the earlier placements too.
+func Dots(ctx context.Context, j history.Reader, c ExportConfig) iter.Seq2[Dot, error] {
+	c.Span.FromMs = 0
 	return func(yield func(Dot, error) bool) {
-		for p, err := range placements(ctx, j, history.Span{ToMs: toMs, Rect: r}, public) {
+		for p, err := range c.placements(ctx, j) {
 			if !yield(Dot{p.AtMs, p.Point(), p.Colour}, err) {
 				return
 			}

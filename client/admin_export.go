@@ -21,7 +21,7 @@ type ExportQuery struct {
 	Rect   *board.Rect // nil: everywhere
 	Names  bool        // export real names instead of pseudonyms
 	Key    []byte      // key for the pseudonyms; empty: the node picks a random one
-	Public bool        // leave out what was rolled back
+	Public bool        // leave out hidden events, tiles that never opened, and what was rolled back
 }
 
 // Export streams an export to w and returns the number of placements (0 for a picture). After an error, the output may

@@ -2381,7 +2381,7 @@ paths:
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
         - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
         - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
-        - {name: public, in: query, description: Leave out what was rolled back. A gif always does., schema: {type: boolean, default: false}}
+        - {name: public, in: query, description: "Leave out hidden events, tiles that never opened, and what was rolled back. A gif always does.", schema: {type: boolean, default: false}}
         - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
       responses:
         "200":
@@ -3276,7 +3276,7 @@ paths:
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
         - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
         - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
-        - {name: public, in: query, description: Leave out what was rolled back. A gif always does., schema: {type: boolean, default: false}}
+        - {name: public, in: query, description: "Leave out hidden events, tiles that never opened, and what was rolled back. A gif always does.", schema: {type: boolean, default: false}}
         - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
       responses:
         "200":

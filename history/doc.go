@@ -12,4 +12,5 @@
 //	Rollback           which tiles a rollback has to write
 //
 // Begin with OfTile, which is the simplest. Then read Rule, which says what is public after rollbacks, clears and undos.
+// Visibility adds hidden events and open areas to it.
 package history

@@ -18,15 +18,16 @@ import (
 // It needs the actual picture for clears. A clear skips tiles that already have colour 0. If a hidden placement set a tile to 0,
 // the public picture still shows an older colour there, and the filter has to clear that tile itself.
 type filter struct {
-	rule           *Rule
+	visibility     *Visibility
+	rule           *Rule // that of visibility, for the rectangle only
 	actual, public *Picture
 	clears         []*store.Job           // the active clears that the replay has not reached, oldest first
 	emit           func(*board.Placement) // gets each change of the public picture
 }
 
 // newFilter returns a filter for the empty rectangle.
-func newFilter(rule *Rule, rect board.Rect) *filter {
-	f := &filter{rule: rule.Within(rect), actual: NewPicture(rect), public: NewPicture(rect)}
+func newFilter(v *Visibility, rect board.Rect) *filter {
+	f := &filter{visibility: v, rule: v.rule.Within(rect), actual: NewPicture(rect), public: NewPicture(rect)}
 	f.clears = slices.Collect(maps.Values(f.rule.clears))
 	slices.SortFunc(f.clears, func(a, b *store.Job) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	return f
@@ -36,9 +37,15 @@ func newFilter(rule *Rule, rect board.Rect) *filter {
 func (f *filter) add(p *board.Placement) {
 	f.clearUpTo(p.AtMs - 1)
 	f.actual.Set(p.Point(), p.Colour)
-	if f.rule.Public(p) {
+	if f.rule.Public(p) && (!f.visibility.withholds(p) || f.clearsPublicTile(p)) {
 		f.show(p)
 	}
+}
+
+// clearsPublicTile reports whether a placement is a clear that the public picture needs.
+// The other tiles of a withheld clear would reveal the shape of what it has cleared.
+func (f *filter) clearsPublicTile(p *board.Placement) bool {
+	return p.Kind == board.KindClear && f.public.At(p.Point()) != 0
 }
 
 func (f *filter) show(p *board.Placement) {
@@ -61,13 +68,14 @@ func (f *filter) clearUpTo(atMs int64) {
 	}
 }
 
-// PublicPlacements is like Placements, but yields only what the public may see (see Rule). Replaying them gives the public past.
+// PublicPlacements is like Placements, but yields only what the public may see (see Visibility).
+// Replaying them gives the public past. If c is nil, no event is hidden.
 // It may yield extra placements for tiles that a clear skipped; these have no sequence number. It needs two more bytes of memory per tile.
-func PublicPlacements(ctx context.Context, j Reader, s Span) iter.Seq2[board.Placement, error] {
+func PublicPlacements(ctx context.Context, j Reader, s Span, c Corrections) iter.Seq2[board.Placement, error] {
 	return func(yield func(board.Placement, error) bool) {
-		f, err := filterOf(ctx, j, s.Rect)
+		f, err := filterOf(ctx, j, s.Rect, c)
 		if err != nil {
-			yield(board.Placement{}, fmt.Errorf("history: %w", err))
+			yield(board.Placement{}, err)
 			return
 		}
 		more := true
@@ -86,16 +94,19 @@ func PublicPlacements(ctx context.Context, j Reader, s Span) iter.Seq2[board.Pla
 }
 
 // filterOf returns a filter for the empty board. The zero rectangle stands for all blocks that have placements.
-func filterOf(ctx context.Context, j Reader, rect board.Rect) (*filter, error) {
+func filterOf(ctx context.Context, j Reader, rect board.Rect, c Corrections) (*filter, error) {
 	if rect == (board.Rect{}) {
 		blocks, err := j.Blocks(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("list blocks: %w", err)
+			return nil, fmt.Errorf("history: list blocks: %w", err)
 		}
 		for _, b := range blocks {
 			rect.Width, rect.Height = max(rect.Width, b.Rect().X+board.BlockSize), max(rect.Height, b.Rect().Y+board.BlockSize)
 		}
 	}
-	jobs, err := store.ReadJobs(ctx, j)
-	return newFilter(NewRule(jobs), rect), err
+	v, err := ReadVisibility(ctx, j, c)
+	if err != nil {
+		return nil, err
+	}
+	return newFilter(v, rect), nil
 }

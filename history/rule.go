@@ -103,9 +103,12 @@ func (r *Rule) Public(p *board.Placement) bool {
 	case !r.known[p.JobNumber()]:
 		return !r.reverted("", p.Point(), p.AtMs)
 	}
-	job := cmp.Or(r.clears[p.JobNumber()], r.stamps[p.JobNumber()])
+	job := r.painting(p.JobNumber())
 	return job != nil && !r.reverted("", p.Point(), job.AtMs)
 }
+
+// painting returns the active clear or stamp with a number, or nil.
+func (r *Rule) painting(number uint64) *store.Job { return cmp.Or(r.clears[number], r.stamps[number]) }
 
 // reverted reports whether an active rollback selects what a user placed on a tile; the user is "" for operators'
 // writes.

@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -20,6 +21,9 @@ type RuleCache struct {
 	rule      *Rule
 	version   uint64    // of the operators' shard, when rule was read
 	checkedAt time.Time // when the last successful check began
+
+	visibility *Visibility
+	stale      bool // a check has been made since visibility was last brought up to date
 }
 
 // NewRuleCache returns the RuleCache of the board in a store.
@@ -45,12 +49,10 @@ func (c *RuleCache) Latest(ctx context.Context) (*Rule, error) {
 }
 
 func (c *RuleCache) checkedAfter(ctx context.Context, earliest time.Time) (*Rule, error) {
-	select {
-	case c.lock <- struct{}{}:
-		defer func() { <-c.lock }()
-	case <-ctx.Done():
-		return nil, fmt.Errorf("history: %w: %w", board.ErrRollbacksUnknown, ctx.Err())
+	if err := c.acquire(ctx); err != nil {
+		return nil, err
 	}
+	defer c.release()
 	if !c.checkedAt.After(earliest) {
 		if err := c.check(ctx); err != nil {
 			return nil, fmt.Errorf("history: %w: %w", board.ErrRollbacksUnknown, err)
@@ -58,6 +60,54 @@ func (c *RuleCache) checkedAfter(ctx context.Context, earliest time.Time) (*Rule
 	}
 	return c.rule, nil
 }
+
+// Visibility returns a Visibility with the rule of Current, and with settings that are at least as new.
+// No event is hidden in it; see Visibility.Hiding. An error wraps board.ErrRollbacksUnknown.
+func (c *RuleCache) Visibility(ctx context.Context) (*Visibility, error) {
+	if _, err := c.Current(ctx); err != nil {
+		return nil, err
+	}
+	if err := c.acquire(ctx); err != nil {
+		return nil, err
+	}
+	defer c.release()
+	if c.stale {
+		if err := c.updateVisibility(ctx); err != nil {
+			return nil, fmt.Errorf("history: %w: %w", board.ErrRollbacksUnknown, err)
+		}
+	}
+	return c.visibility, nil
+}
+
+// updateVisibility reads the new versions of the settings. They matter only after a stamp or the end of an event.
+func (c *RuleCache) updateVisibility(ctx context.Context) (err error) {
+	var known, added []board.SettingsRecord
+	if c.visibility != nil {
+		known = c.visibility.settings
+	}
+	if slices.ContainsFunc(c.rule.jobs, func(j store.Job) bool { return j.Stamp != "" || j.EndsEvent != 0 }) {
+		added, err = store.ReadSettings(ctx, c.store, uint64(len(known)+1))
+	}
+	if err != nil {
+		return err
+	}
+	if c.visibility == nil || c.visibility.rule != c.rule || len(added) > 0 {
+		c.visibility = newVisibility(c.rule, slices.Concat(known, added))
+	}
+	c.stale = false
+	return nil
+}
+
+func (c *RuleCache) acquire(ctx context.Context) error {
+	select {
+	case c.lock <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("history: %w: %w", board.ErrRollbacksUnknown, ctx.Err())
+	}
+}
+
+func (c *RuleCache) release() { <-c.lock }
 
 // check reads the jobs again if the operators' shard has changed.
 func (c *RuleCache) check(ctx context.Context) error {
@@ -75,6 +125,6 @@ func (c *RuleCache) check(ctx context.Context) error {
 			c.rule = NewRule(jobs)
 		}
 	}
-	c.version, c.checkedAt = head.Version, began
+	c.version, c.checkedAt, c.stale = head.Version, began, true
 	return nil
 }

@@ -211,7 +211,7 @@ func (s *Server) checkPublicAt(r *http.Request, atMs int64) error {
 	return nil
 }
 
-// ruleVersion returns the part of a cache's key that changes with each new job.
+// ruleVersion returns the part of a cache's key that changes with each new job or open area.
 func (s *Server) ruleVersion(r *http.Request) (int, error) {
 	ctx, cancel := s.readContext(r)
 	defer cancel()

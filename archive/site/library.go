@@ -27,14 +27,8 @@ const (
 	// retryAfter is how long requests get the error of a failed build, so that visitors cannot keep a node busy with retries.
 	retryAfter = 10 * time.Second
 	// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
-	pageFormat = 4
+	pageFormat = 5
 )
-
-// Corrections knows how hosts have changed finished events (package people).
-type Corrections interface {
-	// EventCorrection returns the sum of the corrections of the event that a job has ended.
-	EventCorrection(endJob string) board.EventCorrection
-}
 
 // Library has the record of each finished event, and keeps its page as a ZIP file in a directory. The directory is only a cache.
 // The Library builds a file on the first request, and again whenever its content has to change. It is safe for concurrent use.
@@ -51,7 +45,7 @@ type Library struct {
 	rules  *history.RuleCache
 
 	groups      Groups
-	corrections Corrections
+	corrections history.Corrections
 	records     sync.Map // the records that the node has read, by history.Event.EndJob
 
 	mu   sync.Mutex    // guards last
@@ -89,7 +83,9 @@ type build struct {
 
 // NewLibrary returns the library of the board with this epoch.
 // It deletes the files of boards that a reset or a restore has replaced.
-func NewLibrary(dir string, epoch uint64, st store.Store, boards *past.Past, corrections Corrections, groups Groups) *Library {
+func NewLibrary(
+	dir string, epoch uint64, st store.Store, boards *past.Past, corrections history.Corrections, groups Groups,
+) *Library {
 	files, _ := filepath.Glob(filepath.Join(dir, "event-*-????????????????-*.zip"))
 	for _, file := range files {
 		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", epoch)) {
@@ -131,7 +127,7 @@ func (l *Library) FinishedEvents(ctx context.Context) ([]board.FinishedEvent, er
 		}
 		list = append(list, board.FinishedEvent{
 			Number: r.Number, Title: r.Title, StartMs: r.StartMs, EndMs: r.EndMs, Path: fmt.Sprintf("archive/%d/", r.Number),
-			X: r.X, Y: r.Y, Width: r.Width, Height: r.Height, Hidden: l.isHidden(e),
+			X: r.X, Y: r.Y, Width: r.Width, Height: r.Height, Hidden: e.Hidden(l.corrections),
 		})
 	}
 	return list, nil
@@ -146,30 +142,13 @@ func (l *Library) correctedRecord(ctx context.Context, e history.Event) (record,
 	return r, err
 }
 
-func (l *Library) isHidden(e history.Event) bool {
-	hidden := l.corrections.EventCorrection(e.EndJob).Hidden
-	return hidden != nil && *hidden
-}
-
 // HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.
-// That lasts until the board opens again, because the clear that ends an event takes a while.
 func (l *Library) HiddenAt(ctx context.Context, atMs int64) (bool, error) {
-	rule, err := l.rules.Current(ctx)
+	v, err := l.rules.Visibility(ctx)
 	if err != nil {
 		return false, err
 	}
-	var endMs int64 // of the last hidden event before atMs
-	for _, e := range rule.FinishedEvents() {
-		if e.StartMs <= atMs && l.isHidden(e) {
-			endMs = e.EndMs
-		}
-	}
-	if endMs == 0 || atMs <= endMs {
-		return endMs != 0, nil
-	}
-	versions, err := store.ReadSettings(ctx, l.store, 1)
-	opened := slices.ContainsFunc(versions, func(v board.SettingsRecord) bool { return !v.Frozen && endMs < v.AtMs && v.AtMs <= atMs })
-	return !opened, err
+	return v.Hiding(l.corrections).HiddenAt(atMs), nil
 }
 
 // OpenEvent returns the ZIP file of an event. The file's name changes whenever its content does. If ctx ends first, the build
@@ -181,7 +160,7 @@ func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os
 	}
 	events := rule.FinishedEvents()
 	i := slices.IndexFunc(events, func(e history.Event) bool { return e.Number == number })
-	if i < 0 || !forStaff && l.isHidden(events[i]) {
+	if i < 0 || !forStaff && events[i].Hidden(l.corrections) {
 		return nil, fmt.Errorf("site: event %d: %w", number, os.ErrNotExist)
 	}
 	r, err := l.correctedRecord(ctx, events[i])

@@ -171,7 +171,8 @@ func replay(
 	painters, seed := map[uint64]struct{}{}, maphash.MakeSeed() // hashes take a fifth of the memory of IDs
 	var p board.Placement                                       // declared once, because it escapes
 	var err error
-	for p, err = range history.PublicPlacements(ctx, st, history.Span{Rect: picture.Rect, ToMs: event.EndMs}) {
+	// The staff gets the page of a hidden event too. OpenEvent keeps it from the public.
+	for p, err = range history.PublicPlacements(ctx, st, history.Span{Rect: picture.Rect, ToMs: event.EndMs}, nil) {
 		if err != nil {
 			return sums, err
 		}

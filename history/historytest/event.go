@@ -225,3 +225,24 @@ func CommitEach(t *testing.T, st *mem.Store, placements []board.Placement) {
 		}
 	}
 }
+
+// Set stores the next version of the settings, a millisecond later. area is the open area, or zero for the whole board.
+func (e *Event) Set(area board.Rect, frozen bool) {
+	e.NowMs++
+	r := board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: e.NowMs}
+	r.Version = Must(e.Store.Head(e.T.Context(), store.Settings())).Version + 1
+	r.OpenArea, r.Frozen = area, frozen
+	e.Commit(store.Settings(), store.Row{Value: Must(json.Marshal(r))})
+}
+
+// Stamp fills a rectangle with a colour.
+func (e *Event) Stamp(r board.Rect, colour board.Colour) {
+	stamp := board.Stamp{Rect: r, Colours: slices.Repeat([]int16{int16(colour)}, r.Width*r.Height)}
+	e.Run(store.Job{Rect: r, Stamp: Must(e.PutStamp(&stamp))})
+}
+
+// End ends the event with a number as a host does, and clears the Stage.
+func (e *Event) End(number int) {
+	e.Set(board.Rect{}, true)
+	e.Run(store.Job{Clears: true, Rect: Stage, EndsEvent: number})
+}

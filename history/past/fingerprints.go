@@ -22,8 +22,12 @@ func (p *Past) Fingerprints(ctx context.Context, atMs int64, area board.Rect) (_
 	}
 	fingerprints := make(map[board.BlockID]uint64, len(ids))
 	read := func(b *block) (blockPicture, error) {
-		err := b.updatePatches(ctx, p.affected)
-		return blockPicture{fingerprint: b.fingerprint(atMs)}, err
+		v, err := p.rules.Visibility(ctx)
+		if err != nil {
+			return blockPicture{}, err
+		}
+		err = b.updatePatches(ctx, p.affected)
+		return blockPicture{fingerprint: b.visibleFingerprint(v, atMs)}, err
 	}
 	err = p.eachBlock(ctx, p.readers, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) {
 		if picture.fingerprint != 0 {
@@ -37,8 +41,12 @@ func (p *Past) Fingerprints(ctx context.Context, atMs int64, area board.Rect) (_
 // with the fingerprint of exactly that picture.
 func (p *Past) BlocksAt(ctx context.Context, atMs int64, ids []board.BlockID, visit func(board.BlockID, uint64, []board.PastChunk)) error {
 	read := func(b *block) (blockPicture, error) {
-		chunks, err := b.publicAt(ctx, p.affected, atMs)
-		return blockPicture{chunks, b.fingerprint(atMs)}, err
+		v, err := p.rules.Visibility(ctx)
+		if err != nil {
+			return blockPicture{}, err
+		}
+		chunks, err := b.visibleAt(ctx, p.affected, v, atMs)
+		return blockPicture{chunks, b.visibleFingerprint(v, atMs)}, err
 	}
 	w := *cmp.Or(p.watermark.Load(), &watermark{})
 	readers := 1 // so that a caller who rests between blocks stops all of the work

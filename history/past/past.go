@@ -64,17 +64,18 @@ func (p *Past) Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err er
 	return rule.EventTimes(ctx, p.store)
 }
 
-// RuleVersion returns the Version of the current rule. An error wraps board.ErrRollbacksUnknown.
+// RuleVersion returns the Version of the current history.Visibility. An error wraps board.ErrRollbacksUnknown.
 func (p *Past) RuleVersion(ctx context.Context) (int, error) {
-	rule, err := p.rules.Current(ctx)
+	v, err := p.rules.Visibility(ctx)
 	if err != nil {
 		return 0, err
 	}
-	return rule.Version(), nil
+	return v.Version(), nil
 }
 
 // BoardAt visits the public board at a time in Unix milliseconds: the painted chunks of the blocks that overlap a valid rectangle. Each tile
 // shows its last public placement, in journal order, with that timestamp or an earlier one. The caller may keep and change the tiles.
+// The caller must check that the time does not belong to a hidden event (history.Visibility.HiddenAt).
 // settled reports that the board is final: no placement of that time can still arrive.
 //
 // Cost: in each block it plays one clip. For a recent time, it first reads the new commits. The first call after a job
@@ -84,7 +85,14 @@ func (p *Past) BoardAt(ctx context.Context, atMs int64, area board.Rect, visit f
 	if err != nil {
 		return false, err
 	}
-	return p.eachChunk(ctx, ids, w, atMs, func(b *block) (*blockChunks, error) { return b.publicAt(ctx, p.affected, atMs) }, visit)
+	draw := func(b *block) (*blockChunks, error) {
+		v, err := p.rules.Visibility(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return b.visibleAt(ctx, p.affected, v, atMs)
+	}
+	return p.eachChunk(ctx, ids, w, atMs, draw, visit)
 }
 
 // Pictures yields a valid rectangle of the public board at each of some times, with the effect of every earlier job.

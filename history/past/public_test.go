@@ -85,7 +85,7 @@ func check(e *historytest.Event, past *Past, atMs int64) error {
 		return fmt.Errorf("the staff's board at %d is %v, want %v", atMs, got, want.Colours)
 	}
 	film := history.NewPicture(stage)
-	for p, err := range history.PublicPlacements(ctx, e.Store, history.Span{ToMs: atMs + 1}) {
+	for p, err := range history.PublicPlacements(ctx, e.Store, history.Span{ToMs: atMs + 1}, nil) {
 		p = must(p, err)
 		film.Set(p.Point(), p.Colour)
 	}

@@ -35,7 +35,7 @@ type ExportQuery struct {
 	Scale  int    // png and gif: the side of a tile in pixels; 0 means 1
 	Names  bool   // export real names instead of keyed hashes
 	Key    []byte // the hash key; random if empty
-	Public bool   // leave out what was rolled back; a gif always does
+	Public bool   // leave out what the public may not see; a gif always does
 }
 
 // Headers of an export.

@@ -150,7 +150,7 @@ func (g *game) readPast(got, want *lines) {
 			got.addBody(label, body)
 		}
 		if !g.hiddenAt(at) {
-			want.addPicture(label, g.settingsAt(at).size, g.pictureAt(at))
+			want.addPicture(label, g.settingsAt(at).size, g.publicPictureAt(at))
 		}
 	}
 }
@@ -234,9 +234,13 @@ func (g *game) readExport(got, want *lines) {
 			items = append(items, decode[board.HistoryItem]([]byte(line)))
 		}
 		g.addItems(got, label, items...)
-		g.addWrites(want, label, filter(g.writes, func(w write) bool { return !public || g.public(w) })...)
+		g.addWrites(want, label, filter(g.writes, func(w write) bool { return !public || g.exported(w) })...)
 		got.addReplay(label, g.pictureAt(0), items)
-		want.addReplay(label, g.pictureAt(forever), nil)
+		if public {
+			want.addReplay(label, g.publicPictureAt(forever), nil)
+		} else {
+			want.addReplay(label, g.pictureAt(forever), nil)
+		}
 	}
 }
 
@@ -353,7 +357,7 @@ func (g *game) readFinishedEvents(got, want *lines) {
 		title, size := g.record(e)
 		if want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y); !e.hidden {
 			want.add("%s, %q, has %d placements by %d painters", label, title, len(placements), len(painters))
-			colourAt := g.pictureAt(e.end - 1)
+			colourAt := g.publicPictureAt(e.end - 1)
 			want.addPicture(label, size, func(p board.Point) board.Colour {
 				return colourAt(board.Point{X: size.X + p.X, Y: size.Y + p.Y})
 			})
@@ -364,7 +368,7 @@ func (g *game) readFinishedEvents(got, want *lines) {
 // checkFilm checks that an event's film has the colours of its picture, and none that only hidden writes have.
 func (g *game) checkFilm(e board.FinishedEvent, picture *image.Paletted) {
 	frames := must(gif.DecodeAll(bytes.NewReader(g.get("/" + e.Path + "film.gif")))).Image
-	public := g.eventWrites(g.finished[e.Number-1].end - 1)
+	public := filter(g.eventWrites(g.finished[e.Number-1].end-1), g.opened)
 	for colour := board.Colour(1); colour < colours; colour++ {
 		has := func(frame *image.Paletted) bool { return bytes.IndexByte(frame.Pix, byte(colour)) >= 0 }
 		if has(picture) || !slices.ContainsFunc(public, func(w write) bool { return w.colour == colour }) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/secretfile"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -32,7 +34,7 @@ type ExportCommand struct {
 	To     string   `placeholder:"TIME" help:"Export placements before this time (default: up to the last one)."`
 	At     string   `placeholder:"TIME" help:"For png: show the board at this time (default: now)."`
 	Rect   string   `placeholder:"X,Y,WIDTH,HEIGHT" help:"Export only this area."`
-	Public bool     `help:"Leave out what was rolled back, as the public past does. Use it for anything that you publish."`
+	Public bool     `help:"Leave out hidden events, tiles that never opened, and what was rolled back. Use it for anything that you publish."`
 	Names  bool     `help:"Write user names instead of keyed hashes."`
 	Key    string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key for hashing user names, at least 16 bytes. The same key gives the same pseudonyms (default: a random key)."`
 	Films  struct { // for the formats gif and frames
@@ -64,7 +66,7 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	}
 	bar := &progressBar{out: s.Err, quiet: c.Quiet || c.Out == "-"}
 	config.Public, config.Progress = c.Public, bar.show
-	src, err := c.source(s)
+	src, err := c.source(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -250,7 +252,7 @@ func writeContent(w io.Writer, path string, fill func(io.Writer) error) error {
 }
 
 // source opens the board to export: a running node or a data directory.
-func (c *ExportCommand) source(s *terminal.Streams) (exportSource, error) {
+func (c *ExportCommand) source(ctx context.Context, s *terminal.Streams) (exportSource, error) {
 	if c.Admin != "" {
 		admin, err := ctl.NewAdmin(c.Admin, c.DataDir, "", c.AdminTrust)
 		if err != nil {
@@ -269,5 +271,12 @@ func (c *ExportCommand) source(s *terminal.Streams) (exportSource, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &localSource{st}, nil
+	local := &localSource{store: st}
+	if c.Names || c.Public {
+		local.people, err = people.Open(ctx, people.Config{Store: st, Log: slog.New(slog.DiscardHandler)})
+	}
+	if err != nil {
+		return nil, errors.Join(err, st.Close())
+	}
+	return local, nil
 }

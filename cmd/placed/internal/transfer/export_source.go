@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"iter"
-	"log/slog"
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
@@ -26,7 +25,10 @@ type exportSource interface {
 }
 
 // localSource exports from a store that no other process uses.
-type localSource struct{ store store.Store }
+type localSource struct {
+	store  store.Store
+	people *people.Service // has the names and the hidden events; nil if the export needs neither
+}
 
 func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
 	records, err := store.ReadSettings(ctx, l.store, 1)
@@ -52,14 +54,7 @@ func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
 }
 
 func (l *localSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
-	if c.Names {
-		names, err := people.Open(ctx, people.Config{Store: l.store, Log: slog.New(slog.DiscardHandler)})
-		if err != nil {
-			return archive.ExportReport{}, err
-		}
-		defer names.Close()
-		c.NameOf = names.NameOf
-	}
+	c.NameOf, c.Corrections = l.people.NameOf, l.people
 	return archive.Export(ctx, l.store, w, c)
 }
 
@@ -72,10 +67,16 @@ func (l *localSource) times(ctx context.Context) (firstMs, lastMs int64, err err
 }
 
 func (l *localSource) dots(ctx context.Context, r board.Rect, toMs int64, public bool) iter.Seq2[archive.Dot, error] {
-	return archive.Dots(ctx, l.store, r, toMs, public)
+	c := archive.ExportConfig{Span: history.Span{Rect: r, ToMs: toMs}, Public: public, Corrections: l.people}
+	return archive.Dots(ctx, l.store, c)
 }
 
-func (l *localSource) close() error { return l.store.Close() }
+func (l *localSource) close() error {
+	if l.people != nil {
+		l.people.Close()
+	}
+	return l.store.Close()
+}
 
 // remoteSource exports through a node's admin listener.
 type remoteSource struct{ admin *client.Admin }

@@ -39,7 +39,7 @@ const memoryWait = 30 * time.Second
 func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(query.Format), Span: history.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
-		Scale: max(query.Scale, 1), Public: query.Public, NameOf: e.names.NameOf,
+		Scale: max(query.Scale, 1), Public: query.Public, NameOf: e.names.NameOf, Corrections: e.names,
 	}
 	records, err := store.ReadSettings(ctx, e.store, 1)
 	if err != nil {
@@ -61,11 +61,16 @@ func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQue
 	if err := c.Validate(); err != nil {
 		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
+	if c.Public { // a host may just have hidden an event on another node
+		if err := e.names.Refresh(ctx); err != nil {
+			return 0, err
+		}
+	}
 	report, err := archive.Export(ctx, e.store, w, c)
 	return report.Placements, err
 }
 
-// film writes a time-lapse of the span as a GIF, without the placements that were rolled back. It leaves out earlier events.
+// film writes a time-lapse of the public past as a GIF. It leaves out earlier events, and so all hidden ones.
 func (e exporter) film(ctx context.Context, w io.Writer, span history.Span, palette []board.PaletteEntry, scale int) error {
 	waiting, cancel := context.WithTimeout(ctx, memoryWait)
 	defer cancel()
