@@ -12,5 +12,5 @@
 //	Rollback           which tiles a rollback has to write
 //
 // Begin with OfTile, which is the simplest. Then read Rule, which says what is public after rollbacks, clears and undos.
-// Visibility adds hidden events and open areas to it.
+// Visibility adds hidden events and open areas to it. Origin names the history that a derived file came from.
 package history

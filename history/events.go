@@ -16,8 +16,9 @@ type Event struct {
 	Number         int    // from 1
 	EndJob         string // the ID of the job that ended it. Unlike Number, it does not return after a reset
 	StartMs, EndMs int64
-	// Version grows with each job that may have changed the event's public past. Moderators can still roll back parts of a finished event.
-	Version int
+	// Jobs counts the jobs up to the last one that may have changed the event's public past; see Rule.Origin.
+	// Moderators can still roll back parts of a finished event.
+	Jobs int
 }
 
 // FinishedEvents returns the events before the current one, oldest first.
@@ -37,11 +38,12 @@ func (r *Rule) FinishedEvents() []Event {
 		}
 		for n := range events {
 			if reachesMs[j.Number] < events[n].EndMs {
-				events[n].Version++
+				events[n].Jobs = i + 1
 			}
 		}
 		if j.EndsEvent != 0 {
-			events = append(events, Event{Number: j.EndsEvent, EndJob: fmt.Sprintf("%016x", j.Number), StartMs: startMs, EndMs: j.AtMs})
+			endJob := fmt.Sprintf("%016x", j.Number)
+			events = append(events, Event{Number: j.EndsEvent, EndJob: endJob, StartMs: startMs, EndMs: j.AtMs, Jobs: i + 1})
 			startMs = j.AtMs
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -31,6 +32,7 @@ type Rule struct {
 	stamps  map[uint64]*store.Job         // the same for stamps
 	ofAll   []*store.Job                  // the active rollbacks of everybody's placements
 	ofUser  map[board.UserID][]*store.Job // the other active rollbacks, by the user they revert
+	origins func() []Origin               // see originsOf
 }
 
 // everywhere contains every board.
@@ -42,6 +44,7 @@ func NewRule(jobs []store.Job) *Rule { return newRule(jobs, everywhere) }
 // newRule returns a rule that is valid only for the tiles of a rectangle.
 func newRule(jobs []store.Job, rect board.Rect) *Rule {
 	r := &Rule{jobs: jobs, known: map[uint64]bool{}, clears: map[uint64]*store.Job{}, stamps: map[uint64]*store.Job{}, ofUser: map[board.UserID][]*store.Job{}}
+	r.origins = sync.OnceValue(func() []Origin { return originsOf(jobs) })
 	undos := map[uint64][]*store.Job{} // by the number of the job that they name
 	for i := range jobs {
 		if j := &jobs[i]; j.Undoes != 0 {

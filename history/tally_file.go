@@ -3,7 +3,6 @@ package history
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -21,7 +20,7 @@ import (
 
 const (
 	// tallyFormat must change with what is saved, and with how placements count. Nodes then ignore older files.
-	tallyFormat = "rankings 1"
+	tallyFormat = "rankings 2"
 	// A tally is saved when it has read 1/saveShare of its size, so saving costs each placement the same on all boards.
 	// It is also saved after unsavedMax placements, because a start reads those again.
 	saveShare  = 32
@@ -41,10 +40,11 @@ type tallyFile struct {
 
 // savedTally says what the saved counts were made from.
 type savedTally struct {
-	Jobs        int // how many the rule had
-	Blocks      map[board.BlockID]*tallied
-	Follows     followed
-	Fingerprint []byte
+	Format  string
+	Jobs    int // how many the rule had
+	Blocks  map[board.BlockID]*tallied
+	Follows followed
+	Origin  Origin
 }
 
 // saveDue reports whether the tally can be saved, and whether that is worth it.
@@ -52,33 +52,24 @@ func (t *tally) saveDue() bool {
 	return len(t.stale) == 0 && t.unsaved > min(t.counts.Size()/saveShare, unsavedMax)
 }
 
-// fingerprint hashes the epoch, the jobs and the last counted entry of each journal.
-// The entries reveal a store that has lost commits and kept its epoch, such as a disk that was set back.
-func (f tallyFile) fingerprint(ctx context.Context, st Reader, jobs []store.Job, saved *savedTally) ([]byte, error) {
-	hash := sha256.New()
-	fmt.Fprintf(hash, "%s %d %+v", tallyFormat, f.epoch, jobs)
-	add := func(p store.Partition, version uint64) error {
-		if version > 0 {
-			for entry, err := range st.Journal(ctx, p, version) {
-				hash.Write(entry.Value)
-				return err
-			}
-		}
-		return nil
-	}
+// origin returns the Origin that saved counts have in a store.
+func (f tallyFile) origin(ctx context.Context, st Reader, rule *Rule, saved *savedTally) (Origin, error) {
+	origin := BoardOrigin(f.epoch).With(rule.Origin(saved.Jobs))
 	for _, id := range slices.Sorted(maps.Keys(saved.Blocks)) {
-		if err := add(store.Block(id), max(saved.Blocks[id].Next, 1)-1); err != nil {
-			return nil, err
+		block, err := JournalOrigin(ctx, st, store.Block(id), max(saved.Blocks[id].Next, 1)-1)
+		if err != nil {
+			return 0, err
 		}
+		origin = origin.With(block)
 	}
-	err := add(store.Groups(), saved.Follows.Version)
-	return hash.Sum(nil), err
+	groups, err := JournalOrigin(ctx, st, store.Groups(), saved.Follows.Version)
+	return origin.With(groups), err
 }
 
 // save replaces the file. The tally must have no stale blocks.
 func (f tallyFile) save(ctx context.Context, t *tally) (err error) {
-	saved := savedTally{Jobs: len(t.rule.jobs), Blocks: t.blocks, Follows: t.follows}
-	if saved.Fingerprint, err = f.fingerprint(ctx, t.store, t.rule.jobs, &saved); err != nil {
+	saved := savedTally{Format: tallyFormat, Jobs: len(t.rule.jobs), Blocks: t.blocks, Follows: t.follows}
+	if saved.Origin, err = f.origin(ctx, t.store, t.rule, &saved); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
@@ -136,11 +127,11 @@ func (f tallyFile) load(ctx context.Context, t *tally, current *Rule) (unusable,
 		return unusable, nil
 	}
 	t.rule = NewRule(current.jobs[:min(saved.Jobs, len(current.jobs))])
-	fingerprint, err := f.fingerprint(ctx, t.store, t.rule.jobs, &saved)
+	origin, err := f.origin(ctx, t.store, current, &saved)
 	if err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(fingerprint, saved.Fingerprint) || !t.sameEvent(current) {
+	if saved.Format != tallyFormat || origin != saved.Origin || !t.sameEvent(current) {
 		return errOutdated, nil
 	}
 	if t.counts, unusable = ranking.Load(in); unusable != nil {

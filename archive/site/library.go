@@ -31,6 +31,7 @@ const (
 )
 
 // Library has the record of each finished event, and keeps its page as a ZIP file in a directory. The directory is only a cache.
+// A file's name has its history.Origin.
 // The Library builds a file on the first request, and again whenever its content has to change. It is safe for concurrent use.
 type Library struct {
 	// Memory makes builds wait while it is short. Set it before the first request.
@@ -167,7 +168,8 @@ func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os
 	if err != nil {
 		return nil, err
 	}
-	version := fmt.Sprintf("%d-%d", pageFormat, events[i].Version)
+	// The job that has ended the event stands for all placements before it.
+	version := fmt.Sprintf("%d-%016x", pageFormat, rule.Origin(events[i].Jobs))
 	pictures, err := l.open(ctx, job{
 		step: picturesStep, event: r, path: l.path(number, "pictures-"+version), replaces: l.path(number, "*"),
 		write: func(ctx context.Context, out *folder) error {

@@ -26,15 +26,21 @@ type block struct {
 	id    board.BlockID
 	step  int // placements between two checkpoints
 
-	mu       sync.Mutex      // the caller holds it; guards the fields below
-	loaded   bool            // load has succeeded
-	segments []store.Segment // of the stored checkpoints, in order
-	tail     store.Segment   // the commits after the last checkpoint
+	mu       sync.Mutex    // the caller holds it; guards the fields below
+	loaded   bool          // load has succeeded
+	segments []segment     // of the stored checkpoints, in order
+	tail     store.Segment // the commits after the last checkpoint
 	tailClip clip
 	complete watermark // all placements before it have been read
 	patches  blockPatches
 	unsaved  bool // the block's index file lacks a segment, a job or a patch
 	prepared int  // the segments before this one are known to have a file
+}
+
+// segment describes the commits before a checkpoint.
+type segment struct {
+	store.Segment
+	Origin history.Origin // of the block's journal up to the last of them
 }
 
 // startTail begins the segment after a checkpoint.
@@ -74,17 +80,22 @@ func (b *block) readTail(ctx context.Context) (replaced bool, _ error) {
 		if !writable || b.tailClip.count < b.step {
 			continue
 		}
-		_ = b.files.write(ctx, b.clipFile(len(b.segments), b.tail), b.tailClip.bytes) // prepare tries again
+		origin, err := b.originOf(ctx, b.tail.Version)
+		if err != nil {
+			return false, err
+		}
+		full := segment{b.tail, origin}
+		_ = b.files.write(ctx, b.clipFile(len(b.segments), full), b.tailClip.bytes) // prepare tries again
 		if found, err := b.readSegments(ctx); found || err != nil {
 			return found, err
 		}
-		writable = b.saveTail(ctx)
+		writable = b.saveTail(ctx, full)
 	}
 	return false, nil
 }
 
 // saveTail stores the tail as the next checkpoint, and reports whether the store took it.
-func (b *block) saveTail(ctx context.Context) bool {
+func (b *block) saveTail(ctx context.Context, full segment) bool {
 	if b.store.Health(ctx).LowSpace {
 		return false // accepted placements need the space that is left
 	}
@@ -97,7 +108,7 @@ func (b *block) saveTail(ctx context.Context) bool {
 	if err != nil || !applied {
 		return false
 	}
-	b.segments, b.unsaved = append(b.segments, b.tail), true
+	b.segments, b.unsaved = append(b.segments, full), true
 	b.startTail(&next)
 	return true
 }
@@ -106,14 +117,17 @@ func (b *block) saveTail(ctx context.Context) bool {
 func (b *block) readSegments(ctx context.Context) (found bool, _ error) {
 	segments := b.segments
 	for entry, err := range b.store.Journal(ctx, store.Checkpoints(b.id), uint64(len(segments)+1)) {
-		var segment store.Segment
+		var s segment
 		if err == nil {
-			segment, err = store.DecodeSegment(entry.Value)
+			s.Segment, err = store.DecodeSegment(entry.Value)
+		}
+		if err == nil {
+			s.Origin, err = b.originOf(ctx, s.Version)
 		}
 		if err != nil {
 			return false, fmt.Errorf("%v: %w", store.Checkpoints(b.id), err)
 		}
-		segments = append(segments, segment)
+		segments = append(segments, s)
 	}
 	if len(segments) == len(b.segments) {
 		return false, nil
@@ -166,7 +180,7 @@ func (b *block) at(ctx context.Context, atMs int64) (chunks *blockChunks, _ erro
 		}
 		c, err := b.clip(ctx, n)
 		if err == nil {
-			chunks, err = c.play(b.id, b.segments[n], chunks, atMs)
+			chunks, err = c.play(b.id, b.segments[n].Segment, chunks, atMs)
 		}
 		if err != nil {
 			return nil, err

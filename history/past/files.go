@@ -15,8 +15,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// fileFormat is part of each file's checksum. Raise it when the content of the files changes, or what history.Rule hides.
-const fileFormat = 1
+// fileFormat is part of the folder's name. Raise it when the content of the files changes, or what history.Rule hides.
+const fileFormat = 2
 
 // files keeps clips and indexes in the node's cache folder, in a folder for each block. They are derived from
 // the store, so a file that is missing, damaged or out of date only costs time. Writes are therefore not synced.
@@ -29,16 +29,16 @@ type files struct {
 // fileID identifies a file.
 type fileID struct {
 	name   string
-	source store.Segment // what a clip was derived from
+	source segment // what a clip was derived from
 }
 
-// newFiles deletes the files of boards that a reset, a restore or an import has replaced.
+// newFiles deletes the files of other releases, and of boards that a reset, a restore or an import has replaced.
 func newFiles(st history.Store, cacheDir string, epoch uint64) *files {
 	f := &files{store: st, epoch: epoch}
 	if cacheDir == "" {
 		return f
 	}
-	parent, name := filepath.Join(cacheDir, "past"), fmt.Sprintf("%016x", epoch)
+	parent, name := filepath.Join(cacheDir, "past"), fmt.Sprintf("%016x-%d", epoch, fileFormat)
 	boards, _ := os.ReadDir(parent)
 	for _, other := range boards {
 		if other.Name() != name {
@@ -68,8 +68,8 @@ func (p *Past) HasSpace(ctx context.Context) bool {
 }
 
 func (f *files) checksum(file fileID, content []byte) []byte {
-	origin := crc32.ChecksumIEEE(fmt.Appendln(nil, fileFormat, f.epoch, file.name, file.source))
-	return binary.LittleEndian.AppendUint32(nil, crc32.Update(origin, crc32.IEEETable, content))
+	identity := crc32.ChecksumIEEE(fmt.Appendln(nil, f.epoch, file.name, file.source))
+	return binary.LittleEndian.AppendUint32(nil, crc32.Update(identity, crc32.IEEETable, content))
 }
 
 // read returns a file's content. ok is false if it is missing or damaged, or was derived from something else.
@@ -109,17 +109,16 @@ func (f *files) write(ctx context.Context, file fileID, content []byte) error {
 
 func (b *block) indexFile() fileID { return fileID{name: fmt.Sprintf("%d/index", b.id)} }
 
-func (b *block) clipFile(n int, s store.Segment) fileID {
+func (b *block) clipFile(n int, s segment) fileID {
 	return fileID{name: fmt.Sprintf("%d/clip-%d", b.id, n), source: s}
 }
 
 // blockIndex is what a block needs to continue after a restart.
 type blockIndex struct {
-	Segments []store.Segment
+	Segments []segment
 	Patches  blockPatches
-	// The newest commit that had been read, and its checksum. They reveal a store that an older copy has replaced.
-	Version  uint64
-	Checksum uint32
+	Version  uint64         // of the newest commit that had been read
+	Origin   history.Origin // of the journal up to that commit
 }
 
 // load continues from the block's index file. If there is no valid one, it reads all checkpoints.
@@ -143,7 +142,7 @@ func (b *block) readIndex(ctx context.Context) (index blockIndex, last store.Che
 	if !ok || gob.NewDecoder(bytes.NewReader(content)).Decode(&index) != nil {
 		return index, last, store.ErrNotFound
 	}
-	checksum, err := b.checksumOf(ctx, index.Version)
+	origin, err := b.originOf(ctx, index.Version)
 	if err != nil {
 		return index, last, err
 	}
@@ -151,17 +150,15 @@ func (b *block) readIndex(ctx context.Context) (index blockIndex, last store.Che
 	if last, err = b.checkpoint(ctx, n); err != nil {
 		return index, last, err
 	}
-	if checksum != index.Checksum || n > 0 && last.Segment != index.Segments[n-1] {
+	if origin != index.Origin || n > 0 && last.Segment != index.Segments[n-1].Segment {
 		return index, last, store.ErrNotFound
 	}
 	return index, last, nil
 }
 
-func (b *block) checksumOf(ctx context.Context, version uint64) (uint32, error) {
-	for entry, err := range store.UpTo(b.store, version).Journal(ctx, store.Block(b.id), version) {
-		return crc32.ChecksumIEEE(entry.Value), err
-	}
-	return 0, store.ErrNotFound
+// originOf returns the origin of the block's journal up to a version.
+func (b *block) originOf(ctx context.Context, version uint64) (history.Origin, error) {
+	return history.JournalOrigin(ctx, b.store, store.Block(b.id), version)
 }
 
 // save writes the block's index file if that lacks something. If the disk refuses it, the next change tries again.
@@ -169,8 +166,8 @@ func (b *block) save(ctx context.Context) {
 	if !b.unsaved || !b.files.writable(ctx) {
 		return
 	}
-	checksum, err := b.checksumOf(ctx, b.tail.Version)
-	index := blockIndex{Segments: b.segments, Patches: b.patches, Version: b.tail.Version, Checksum: checksum}
+	origin, err := b.originOf(ctx, b.tail.Version)
+	index := blockIndex{Segments: b.segments, Patches: b.patches, Version: b.tail.Version, Origin: origin}
 	var content bytes.Buffer
 	if err == nil && gob.NewEncoder(&content).Encode(index) == nil {
 		_ = b.files.write(ctx, b.indexFile(), content.Bytes())

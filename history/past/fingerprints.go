@@ -63,7 +63,7 @@ func (b *block) fingerprint(atMs int64) uint64 {
 	var sources []byte
 	for _, s := range slices.Backward(b.segments) {
 		if s.EarliestMs <= atMs { // the last segment that counts stands for all before it
-			sources, _ = binary.Append(sources, binary.LittleEndian, []int64{int64(s.Version), s.EarliestMs, s.LatestMs})
+			sources = binary.LittleEndian.AppendUint64(sources, uint64(s.Origin))
 			break
 		}
 	}

@@ -55,18 +55,10 @@ func (all patches) end(tile blockTile, atMs, keepFromMs int64) {
 // blockPatches are the patches of a block, and what they were derived from.
 type blockPatches struct {
 	List    patches
-	Version uint64 // of the block's last commit that they reflect
-	Jobs    int    // how many of the board's jobs they reflect
-	LastJob jobID  // the last of those
+	Version uint64         // of the block's last commit that they reflect
+	Jobs    int            // how many of the board's jobs they reflect
+	Origin  history.Origin // of those jobs
 }
-
-// jobID identifies a job, even in a store that an older copy has replaced.
-type jobID struct {
-	Number uint64
-	AtMs   int64
-}
-
-func idOf(j *store.Job) jobID { return jobID{j.Number, j.AtMs} }
 
 // staleTiles are the tiles whose patches must be computed again.
 type staleTiles map[blockTile]staleTile
@@ -111,11 +103,15 @@ func (b *block) publicAt(ctx context.Context, affected *affectedCache, atMs int6
 func (b *block) updatePatches(ctx context.Context, affected *affectedCache) error {
 	// The rule is read after the commits. So if it lacks a job, what that job affects is found later, and includes them.
 	rule, err := affected.rules.Current(ctx)
-	if err != nil || len(rule.Jobs()) == 0 {
+	if err != nil {
 		return err
 	}
+	if len(rule.Jobs()) == 0 {
+		b.patches = blockPatches{} // a store that was set back may have lost all its jobs
+		return nil
+	}
 	old := b.patches
-	if old.Jobs == 0 || old.Jobs > len(rule.Jobs()) || old.LastJob != idOf(&rule.Jobs()[old.Jobs-1]) {
+	if old.Jobs == 0 || old.Origin != rule.Origin(old.Jobs) {
 		old = blockPatches{Version: b.versionBefore(affected.completeBefore())}
 	}
 	if old.Jobs == len(rule.Jobs()) && old.Version == b.tail.Version {
@@ -138,7 +134,7 @@ func (b *block) updatePatches(ctx context.Context, affected *affectedCache) erro
 	}
 	b.patches = blockPatches{
 		List:    slices.DeleteFunc(list, func(p patch) bool { return p.FromMs >= p.ToMs }),
-		Version: b.tail.Version, Jobs: len(rule.Jobs()), LastJob: idOf(&rule.Jobs()[len(rule.Jobs())-1]),
+		Version: b.tail.Version, Jobs: len(rule.Jobs()), Origin: rule.Origin(len(rule.Jobs())),
 	}
 	b.unsaved = b.unsaved || old.Jobs != len(rule.Jobs()) || len(stale) > 0
 	return nil

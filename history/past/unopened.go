@@ -53,7 +53,8 @@ func (b *block) visibleFingerprint(v *history.Visibility, atMs int64) uint64 {
 		return 0
 	}
 	for _, stamp := range v.UnopenedStamps(b.id.Rect(), atMs) {
-		sources := fmt.Appendln(nil, fingerprint, stamp, b.fingerprint(stamp.AtMs-1), v.Rule().Version())
+		jobs := v.Rule().Origin(len(v.Rule().Jobs()))
+		sources := fmt.Appendln(nil, fingerprint, stamp, b.fingerprint(stamp.AtMs-1), jobs)
 		fingerprint = xxhash.Sum64(sources)
 	}
 	return fingerprint
