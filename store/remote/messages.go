@@ -34,6 +34,7 @@ const (
 // request holds the arguments of one call. Each method uses only some fields.
 type request struct {
 	Board     string // see NewServer
+	Server    uint64 // the ID of the Server that the Store has accepted; 0 accepts any
 	Method    method
 	Partition store.Partition
 	Block     board.BlockID
@@ -47,6 +48,8 @@ type request struct {
 
 // reply holds the results of one call. A page may hold both items and the error that came after them.
 type reply struct {
+	Server    uint64 // the Server's ID; 0 from an older release
+	Restarted bool   // the request names another Server, so it was refused
 	Err       *storeError
 	Meta      store.Meta
 	Applied   bool

@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"sync/atomic"
 
 	"github.com/placed-board/placed/store"
@@ -19,6 +20,7 @@ const (
 
 // Server answers the requests of any number of Stores. It keeps no state between requests.
 type Server struct {
+	id       uint64 // random; see restart.go
 	board    string
 	store    store.Store
 	scans    atomic.Int64  // pages of scans, running or waiting
@@ -27,7 +29,7 @@ type Server struct {
 
 // NewServer returns a Server for a store. It refuses Stores with another boardID: they were opened before the board was replaced.
 func NewServer(boardID string, st store.Store) *Server {
-	return &Server{board: boardID, store: st, scanning: make(chan struct{}, 1)}
+	return &Server{id: rand.Uint64() | 1, board: boardID, store: st, scanning: make(chan struct{}, 1)}
 }
 
 // Handle answers one request. It fails only if the request does not decode; errors of the store travel in the reply.
@@ -40,6 +42,7 @@ func (s *Server) Handle(ctx context.Context, encoded []byte) ([]byte, error) {
 	if err != nil {
 		r.Err = newStoreError(err)
 	}
+	r.Server = s.id
 	return encode(&r), nil
 }
 
@@ -47,6 +50,9 @@ func (s *Server) Handle(ctx context.Context, encoded []byte) ([]byte, error) {
 func (s *Server) admit(ctx context.Context, q *request) (reply, error) {
 	if q.Board != s.board {
 		return reply{}, fmt.Errorf("remote: the board was replaced: %w", store.ErrClosed)
+	}
+	if q.Server != 0 && q.Server != s.id {
+		return reply{Restarted: true}, nil
 	}
 	if !q.isScan() {
 		return s.run(ctx, q)

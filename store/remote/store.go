@@ -7,6 +7,7 @@ import (
 	"iter"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -27,8 +28,16 @@ type Call func(ctx context.Context, request []byte) (reply []byte, err error)
 
 // Store is the store of another process. It implements store.Store.
 type Store struct {
+	// CheckRestart gets the store of a server that has restarted. Until it returns nil, all calls fail with
+	// store.ErrClosed and its error. It is optional. Set it before the first call.
+	CheckRestart func(ctx context.Context, restarted store.Store) error
+
 	board string
 	send  Call
+
+	server   atomic.Uint64 // the ID of the accepted Server; 0 before its first reply
+	checking sync.Mutex    // guards check
+	check    *restartCheck // the one that is running, or nil
 
 	mu     sync.RWMutex // read-locked during calls, so that Close waits for them
 	closed bool
@@ -50,10 +59,7 @@ func (s *Store) call(ctx context.Context, q request) (r reply, err error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	q.Board = s.board
-	b, err := s.send(ctx, encode(&q))
-	if err == nil {
-		err = decode(b, &r)
-	}
+	r, err = s.exchange(ctx, q)
 	switch {
 	case err != nil && q.Method == methodCommit && !errors.Is(err, store.ErrClosed):
 		return reply{}, fmt.Errorf("remote: %w: %w", store.ErrUnknown, err)

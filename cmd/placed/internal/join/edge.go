@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/remote"
@@ -34,7 +35,7 @@ var ErrOwnerUnreachable = errors.New("the owner does not answer")
 
 // EdgeStore is the store of an edge. It sends every call to the owner's embedded store.
 type EdgeStore struct {
-	*remote.Store
+	*history.Witness
 	SessionKey []byte // the owner's
 
 	client *cluster.Client
@@ -81,7 +82,9 @@ func OpenEdgeStore(ctx context.Context, c Config, log *slog.Logger) (*EdgeStore,
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("--edge-of %s: %w", c.EdgeOf, err), o.client.Close())
 	}
-	o.Store = remote.New(o.info.boardID(), o.call)
+	st := remote.New(o.info.boardID(), o.call)
+	o.Witness = history.NewWitness(st)
+	st.CheckRestart = o.Check
 	return o, nil
 }
 
@@ -154,7 +157,7 @@ func (o *EdgeStore) startEdge(ctx context.Context, n *Node, config cluster.Confi
 }
 
 // FollowOwner returns the work of polling the owner. It joins again when either has lost the other, and restarts the edge when the
-// board was replaced. While the owner is away, the edge keeps its sessions.
+// board was replaced or set back. While the owner is away, the edge keeps its sessions.
 func (o *EdgeStore) FollowOwner(n *Node, metrics prometheus.Registerer, restart func()) worker.Worker {
 	connected := prometheus.NewGauge(prometheus.GaugeOpts{Name: "placed_edge_connected", Help: "1 while this edge reaches its owner, else 0."})
 	connected.Set(1)
@@ -163,6 +166,12 @@ func (o *EdgeStore) FollowOwner(n *Node, metrics prometheus.Registerer, restart 
 		info, err := fetchOwnerInfo(ctx, o.client)
 		if err == nil && info.ownerIdentity != o.info.ownerIdentity || errors.Is(err, cluster.ErrOtherSecret) {
 			n.log.Warn("the owner has another board, version, session key or join secret now: this edge restarts", "owner", o.info.Address)
+			restart()
+			<-ctx.Done()
+			return nil
+		}
+		if err == nil && o.wasSetBack(ctx) {
+			n.log.Warn("the owner's data was set back: this edge restarts", "owner", o.info.Address)
 			restart()
 			<-ctx.Done()
 			return nil
@@ -181,6 +190,17 @@ func (o *EdgeStore) FollowOwner(n *Node, metrics prometheus.Registerer, restart 
 		Name: "owner", Outage: "cannot reach the owner, so people can watch but not place",
 		Delay: ownerPollEvery, Every: ownerPollEvery, Round: poll,
 	}
+}
+
+// wasSetBack reports whether the owner has restarted without something that this edge has seen.
+// Placements and settings reach an edge as messages, so it shows the Witness their newest entries.
+// Other errors do not matter, because the next poll tries again.
+func (o *EdgeStore) wasSetBack(ctx context.Context) bool {
+	err := o.SeeNewest(ctx, store.Events())
+	if err == nil {
+		err = o.SeeNewest(ctx, store.Settings())
+	}
+	return errors.Is(err, history.ErrOtherHistory)
 }
 
 // stayJoined joins the owner again, unless both have each other in their views. It fails if messages cannot get through.
