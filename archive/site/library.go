@@ -31,8 +31,8 @@ const (
 )
 
 // Library has the record of each finished event, and keeps its page as a ZIP file in a directory. The directory is only a cache.
-// A file's name has its history.Origin.
-// The Library builds a file on the first request, and again whenever its content has to change. It is safe for concurrent use.
+// The Library builds a file on the first request, and again whenever its content has to change.
+// A file's name has its history.Origin. The Library is safe for concurrent use.
 type Library struct {
 	// Memory makes builds wait while it is short. Set it before the first request.
 	Memory memlimit.Limit

@@ -170,6 +170,8 @@ func TestNoNodeServesAnotherHistory(t *testing.T) {
 	const early, lost, instead = 3, 5, 7
 	const edgeRestarts = "this edge restarts"
 	b := startOwnerWithEdge(t)
+	b.change("event", "next", "--yes", "--wait") // right after a restart, the first use of that feature would have to wait
+	b.change("settings", "set", "--yes", "--no-frozen")
 	b.paint("ann", 1, 1, early)
 	b.owner.stop()
 	stored, older := filepath.Join(b.dir, "board"), t.TempDir()
@@ -192,15 +194,14 @@ func TestNoNodeServesAnotherHistory(t *testing.T) {
 		}
 		return etag
 	}
-	eventually(t, "the atlas", func() bool { return getStatus(b.edge.board+"/archive/1/") == http.StatusOK })
-	etag := want("/archive/1/board.png", early, lost)
+	etag := want("/archive/2/board.png", early, lost)
 	want(pastBoard, early, lost)
 
 	b.owner.stop()
 	files := derivedFiles(b.dir)
 	b.startOwner()
 	want(pastBoard, early, lost)
-	if want("/archive/1/board.png", early, lost) != etag || len(files) < 3 || !maps.Equal(files, derivedFiles(b.dir)) {
+	if want("/archive/2/board.png", early, lost) != etag || len(files) < 3 || !maps.Equal(files, derivedFiles(b.dir)) {
 		t.Errorf("a normal restart has changed the files from %v to %v", files, derivedFiles(b.dir))
 	}
 	eventually(t, "the edge to use the store", func() bool { return getStatus(b.edge.board+"/archive/") == http.StatusOK })
@@ -215,7 +216,7 @@ func TestNoNodeServesAnotherHistory(t *testing.T) {
 	b.startOwner()
 	b.paint("bob", 5, 5, instead)
 	b.change("event", "next", "--yes", "--wait")
-	if want("/archive/1/board.png", early, instead) == etag {
+	if want("/archive/2/board.png", early, instead) == etag {
 		t.Error("caches keep the atlas of the lost history")
 	}
 	want(pastBoard, early)
