@@ -216,7 +216,8 @@ func TestFilmOfPastBoards(t *testing.T) {
 		return all
 	}
 	got := frames(film.PastDots(t.Context(), past.New(st, nil, "", 0)))
-	if !slices.Equal(got, frames(Dots(t.Context(), st, ExportConfig{Span: history.Span{Rect: film.Rect}, Public: true}))) || slices.Max(got) == 0 {
+	public := ExportConfig{Span: history.Span{Rect: film.Rect}, Public: true}
+	if !slices.Equal(got, frames(Dots(t.Context(), st, public))) || slices.Max(got) == 0 {
 		t.Error("the frames differ from those of the replay, or are empty")
 	}
 }
@@ -229,7 +230,8 @@ func TestFilm(t *testing.T) {
 	rect := board.Rect{X: 85, Y: 50, Width: 30, Height: 60}
 	film := Film{Rect: rect, TimesMs: every(t, 1490991480000-5000, 1490991480000+120_000, 2500)}
 	var out bytes.Buffer
-	if err := film.WriteGIF(&out, Dots(t.Context(), st, ExportConfig{Span: history.Span{Rect: rect}}), board.DefaultPalette(), 10); err != nil {
+	dots := Dots(t.Context(), st, ExportConfig{Span: history.Span{Rect: rect}})
+	if err := film.WriteGIF(&out, dots, board.DefaultPalette(), 10); err != nil {
 		t.Fatal(err)
 	}
 	g, err := gif.DecodeAll(&out)

@@ -43,7 +43,8 @@ func (r *Rule) FinishedEvents() []Event {
 		}
 		if j.EndsEvent != 0 {
 			endJob := fmt.Sprintf("%016x", j.Number)
-			events = append(events, Event{Number: j.EndsEvent, EndJob: endJob, StartMs: startMs, EndMs: j.AtMs, Jobs: i + 1})
+			ended := Event{Number: j.EndsEvent, EndJob: endJob, StartMs: startMs, EndMs: j.AtMs, Jobs: i + 1}
+			events = append(events, ended)
 			startMs = j.AtMs
 		}
 	}

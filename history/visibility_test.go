@@ -62,10 +62,12 @@ func TestTilesThatNeverOpenedAreNotPublic(t *testing.T) {
 		then func(*historytest.Event)
 		want string
 	}{
-		"the area stays":   {func(*historytest.Event) {}, before},
-		"the area grows":   {func(e *historytest.Event) { e.Set(bothArea, false) }, before + " R7"},
-		"it shrinks again": {func(e *historytest.Event) { e.Set(bothArea, false); e.Set(leftArea, false) }, before + " R7"},
-		"the event ends":   {func(e *historytest.Event) { e.End(1) }, before + " L0 R0"},
+		"the area stays": {func(*historytest.Event) {}, before},
+		"the area grows": {func(e *historytest.Event) { e.Set(bothArea, false) }, before + " R7"},
+		"it shrinks again": {
+			func(e *historytest.Event) { e.Set(bothArea, false); e.Set(leftArea, false) }, before + " R7",
+		},
+		"the event ends": {func(e *historytest.Event) { e.End(1) }, before + " L0 R0"},
 		"the next event opens the tile": {
 			func(e *historytest.Event) { e.End(1); e.Set(board.Rect{}, false) }, before + " L0 R0",
 		},

@@ -16,7 +16,8 @@ import (
 // recordEvery is how often a node looks for finished events without a stored record.
 const recordEvery = 10 * time.Second
 
-// record is the stored row of a finished event, as JSON. It never changes: history.Corrections has what hosts have changed since.
+// record is the stored row of a finished event, as JSON.
+// It never changes: history.Corrections has what hosts have changed since.
 //
 // The job that ends the event decides the record, because the journals before that job are final. So a reader that finds
 // no row computes the same values. That covers a crash, and events that an older release has ended (ADR 0026).

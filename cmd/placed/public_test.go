@@ -126,7 +126,8 @@ func TestOneRuleSaysWhatIsPublic(t *testing.T) {
 			"png": {painted, surprise},
 		} {
 			for flag, want := range map[string][]uint8{"--public": public, "--public=false": complete} {
-				args := append([]string{"export", flag, "--format", format, "--rect", "0,0,20,20", "--to", paintedMs}, source...)
+				args := []string{"export", flag, "--format", format, "--rect", "0,0,20,20", "--to", paintedMs}
+				args = append(args, source...)
 				r := runPlaced(t.Context(), args...)
 				if r.code != 0 {
 					t.Fatalf("%v: %s", args, r.stderr)
@@ -170,7 +171,7 @@ func TestNoNodeServesAnotherHistory(t *testing.T) {
 	const early, lost, instead = 3, 5, 7
 	const edgeRestarts = "this edge restarts"
 	b := startOwnerWithEdge(t)
-	b.change("event", "next", "--yes", "--wait") // right after a restart, the first use of that feature would have to wait
+	b.change("event", "next", "--yes", "--wait") // after a restart, the first use of this feature would wait
 	b.change("settings", "set", "--yes", "--no-frozen")
 	b.paint("ann", 1, 1, early)
 	b.owner.stop()
@@ -204,7 +205,7 @@ func TestNoNodeServesAnotherHistory(t *testing.T) {
 	if want("/archive/2/board.png", early, lost) != etag || len(files) < 3 || !maps.Equal(files, derivedFiles(b.dir)) {
 		t.Errorf("a normal restart has changed the files from %v to %v", files, derivedFiles(b.dir))
 	}
-	eventually(t, "the edge to use the store", func() bool { return getStatus(b.edge.board+"/archive/") == http.StatusOK })
+	b.edge.download("/archive/") // it needs the owner's store
 	if log := b.edge.stderr.String(); strings.Contains(log, edgeRestarts) {
 		t.Errorf("a normal restart has ended the edge's sessions: %s", log)
 	}

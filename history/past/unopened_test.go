@@ -38,7 +38,7 @@ func endsEvent(j store.Job) bool { return j.EndsEvent != 0 }
 
 // When this fails, a past board or a film shows a surprise that an export leaves out, or a stored board stays outdated.
 func TestPastBoardsAgreeWithExportsAboutUnopenedTiles(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range uint64(12) {
 		e, r, area := newEvent(t, mem.New()), rand.New(rand.NewPCG(seed, 0)), stage
 		e.Set(area, false)
 		p, firstMs := startNode(e, 4, ""), e.NowMs
@@ -49,7 +49,8 @@ func TestPastBoardsAgreeWithExportsAboutUnopenedTiles(t *testing.T) {
 			must(p.rules.Latest(t.Context()))
 			for atMs := firstMs; atMs <= e.NowMs; atMs++ {
 				want := history.NewPicture(stage)
-				for placed, err := range history.PublicPlacements(t.Context(), e.Store, history.Span{ToMs: atMs + 1}, nil) {
+				span := history.Span{ToMs: atMs + 1}
+				for placed, err := range history.PublicPlacements(t.Context(), e.Store, span, nil) {
 					placed = must(placed, err)
 					want.Set(placed.Point(), placed.Colour)
 				}

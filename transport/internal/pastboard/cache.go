@@ -39,7 +39,8 @@ var errTooManyOpen = errors.New("pastboard: too many files are open")
 type Source interface {
 	// SettingsAt returns the settings that were active at a time.
 	SettingsAt(ctx context.Context, atMs int64) (board.Settings, error)
-	// RuleVersion returns a number that changes whenever a job or an open area may have changed what is public. It is quick.
+	// RuleVersion returns a number that changes whenever a job or an open area may have changed what is public.
+	// It is quick.
 	RuleVersion(ctx context.Context) (int, error)
 	// Fingerprints returns those of the painted blocks that overlap an area. settled reports that no placement of that time can still arrive.
 	Fingerprints(ctx context.Context, atMs int64, area board.Rect) (_ map[board.BlockID]uint64, settled bool, err error)
