@@ -38,7 +38,7 @@ function pathOf({ settings }: Desk, kind: Kind): string {
   return {
     picture: `export?format=png&scale=${scale(PICTURE_PX)}`,
     film: `export?format=gif&scale=${scale(FILM_PX)}`,
-    table: "export?format=csv&public=1",
+    table: "export?format=csv",
     backup: "backup",
   }[kind];
 }
