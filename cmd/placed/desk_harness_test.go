@@ -84,12 +84,12 @@ func awaitServing(t *testing.T, members []*deskNode) {
 // startDeskNode starts a node of a cluster. The store stands in for Cassandra.
 func startDeskNode(t *testing.T, st store.Store, others ...*deskNode) *deskNode {
 	t.Helper()
-	args := "--store cassandra --auth open --gossip-listen 127.0.0.1:0 --remote-listen 127.0.0.1:0"
-	args += " --allowed-origins " + allowedOrigin + " " + strings.Join(freePorts, " ")
+	args := []string{"--store cassandra --auth open --gossip-listen 127.0.0.1:0 --remote-listen 127.0.0.1:0"}
+	args = append(args, "--allowed-origins", allowedOrigin)
 	for _, other := range others {
-		args += " --join " + other.member.GossipAddress()
+		args = append(args, "--join", other.member.GossipAddress())
 	}
-	flags := parseServeFlags(t, args)
+	flags := parseServeFlags(t, strings.Join(append(args, freePorts...), " "))
 	flags.DataDir = t.TempDir()
 	log := slog.New(slog.DiscardHandler)
 	config, err := flags.nodeConfig(log)
