@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -38,16 +39,17 @@ func (e Event) includes(atMs int64) bool { return e.StartMs < atMs && atMs <= e.
 type Visibility struct {
 	rule     *Rule
 	settings []board.SettingsRecord // all versions, in order
+	changes  int                    // how many of them change what is shown, or open or close the board
 	events   []Event
 	hidden   []Event
-	areas    map[uint64]openAreas // by the number of each active stamp and clear
-	unopened []UnopenedStamp      // oldest first
+	areas    map[uint64]rects // by the number of each active stamp and clear
+	unopened []UnopenedStamp  // oldest first
 }
 
-// openAreas are the open areas of some versions of the settings.
-type openAreas []board.Rect
+// rects is a part of the board, such as the open areas of some versions of the settings.
+type rects []board.Rect
 
-func (all openAreas) contain(at board.Point) bool {
+func (all rects) contain(at board.Point) bool {
 	return slices.ContainsFunc(all, func(r board.Rect) bool { return r.Contains(at) })
 }
 
@@ -56,7 +58,15 @@ func (all openAreas) contain(at board.Point) bool {
 type UnopenedStamp struct {
 	Rect        board.Rect
 	AtMs, EndMs int64 // EndMs is not included
-	areas       openAreas
+	areas       rects
+
+	followsEnd    bool  // it began between the end of an event and the next opening
+	earlierStamps rects // since that end
+}
+
+// WasBlank reports whether a tile counts as blank before the stamp, even if the last event was still being cleared.
+func (s *UnopenedStamp) WasBlank(at board.Point) bool {
+	return s.followsEnd && !s.earlierStamps.contain(at)
 }
 
 // Opened reports whether a tile of the stamp has opened.
@@ -64,7 +74,7 @@ func (s *UnopenedStamp) Opened(at board.Point) bool { return s.areas.contain(at)
 
 // newVisibility returns a Visibility in which no event is hidden.
 func newVisibility(rule *Rule, settings []board.SettingsRecord) *Visibility {
-	v := &Visibility{rule: rule, settings: settings, events: rule.FinishedEvents(), areas: map[uint64]openAreas{}}
+	v := &Visibility{rule: rule, settings: settings, events: rule.FinishedEvents(), areas: map[uint64]rects{}}
 	for i := range rule.jobs {
 		j := &rule.jobs[i]
 		if rule.painting(j.Number) == nil {
@@ -74,10 +84,31 @@ func newVisibility(rule *Rule, settings []board.SettingsRecord) *Visibility {
 		v.areas[j.Number] = areas
 		inOneArea := slices.ContainsFunc(areas, func(r board.Rect) bool { return r.Union(j.Rect) == r })
 		if !j.Clears && !inOneArea {
-			v.unopened = append(v.unopened, UnopenedStamp{j.Rect, j.AtMs, v.goneMs(j.AtMs), areas})
+			v.unopened = append(v.unopened, v.newUnopenedStamp(j, areas))
+		}
+	}
+	for i := 1; i < len(settings); i++ {
+		if settings[i].Shown() != settings[i-1].Shown() || settings[i].Frozen != settings[i-1].Frozen {
+			v.changes++
 		}
 	}
 	return v
+}
+
+func (v *Visibility) newUnopenedStamp(j *store.Job, areas rects) UnopenedStamp {
+	s := UnopenedStamp{Rect: j.Rect, AtMs: j.AtMs, EndMs: v.goneMs(j.AtMs), areas: areas}
+	var endMs int64
+	for _, e := range v.events {
+		if e.EndMs < j.AtMs {
+			endMs, s.followsEnd = e.EndMs, j.AtMs < v.reopenedMs(e)
+		}
+	}
+	for _, other := range v.rule.jobs {
+		if s.followsEnd && v.rule.stamps[other.Number] != nil && endMs < other.AtMs && other.AtMs < j.AtMs {
+			s.earlierStamps = append(s.earlierStamps, other.Rect)
+		}
+	}
+	return s
 }
 
 // ReadVisibility returns the present Visibility of the board in a store. If c is nil, no event is hidden.
@@ -104,7 +135,7 @@ func (v *Visibility) Hiding(c Corrections) *Visibility {
 func (v *Visibility) Rule() *Rule { return v.rule }
 
 // Version returns a number that grows whenever a job or a new open area may have changed the public past.
-func (v *Visibility) Version() int { return v.rule.Version() + len(v.settings) }
+func (v *Visibility) Version() int { return v.rule.Version() + v.changes }
 
 // HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.
 // That lasts until the board opens again, because the clear that ends an event takes a while.
@@ -149,10 +180,10 @@ func (v *Visibility) finishedAt(atMs int64) (_ Event, ok bool) {
 }
 
 // areasFrom returns the open areas from a time to the end of its event.
-func (v *Visibility) areasFrom(atMs int64) (areas openAreas) {
+func (v *Visibility) areasFrom(atMs int64) (areas rects) {
 	versions := v.settings
 	if len(versions) == 0 {
-		return openAreas{everywhere}
+		return rects{everywhere}
 	}
 	if e, ok := v.finishedAt(atMs); ok {
 		versions = upToEnd(versions, e)
@@ -167,16 +198,26 @@ func (v *Visibility) areasFrom(atMs int64) (areas openAreas) {
 }
 
 // upToEnd returns the versions of the settings up to the end of an event, and at least the first.
-// It leaves out the version that ends the event. That one removes the open area only for the next event.
+// It leaves out the version that ends the event, and its repeats. They remove the open area only for the next event.
 func upToEnd(versions []board.SettingsRecord, e Event) []board.SettingsRecord {
 	n := len(versions)
 	for n > 1 && versions[n-1].AtMs > e.EndMs {
 		n--
 	}
-	if last := &versions[n-1]; n > 1 && last.Frozen && !last.OpenArea.Valid() {
+	ending := versions[n-1]
+	if !ending.Frozen || ending.OpenArea.Valid() {
+		return versions[:n]
+	}
+	for n > 1 && isRepeat(versions[n-1], ending) {
 		n--
 	}
 	return versions[:n]
+}
+
+// isRepeat reports whether the same request has made two versions.
+func isRepeat(a, b board.SettingsRecord) bool {
+	a.Version, a.AtMs = b.Version, b.AtMs
+	return reflect.DeepEqual(a, b)
 }
 
 // reopenedMs returns when the board opened again after an event, or math.MaxInt64.

@@ -68,6 +68,9 @@ func TestTilesThatNeverOpenedAreNotPublic(t *testing.T) {
 			func(e *historytest.Event) { e.Set(bothArea, false); e.Set(leftArea, false) }, before + " R7",
 		},
 		"the event ends": {func(e *historytest.Event) { e.End(1) }, before + " L0 R0"},
+		"ending it takes two attempts": {
+			func(e *historytest.Event) { e.Set(board.Rect{}, true); e.End(1) }, before + " L0 R0",
+		},
 		"the next event opens the tile": {
 			func(e *historytest.Event) { e.End(1); e.Set(board.Rect{}, false) }, before + " L0 R0",
 		},

@@ -113,6 +113,9 @@ func (b *block) saveTail(ctx context.Context, full segment) bool {
 	return true
 }
 
+// originReaders is how many origins of checkpoints a block reads at once. Each is a round trip to the store.
+const originReaders = 8
+
 // readSegments reads the checkpoints that other processes have stored, and restarts the tail from the newest one.
 func (b *block) readSegments(ctx context.Context) (found bool, _ error) {
 	segments := b.segments
@@ -121,16 +124,21 @@ func (b *block) readSegments(ctx context.Context) (found bool, _ error) {
 		if err == nil {
 			s.Segment, err = store.DecodeSegment(entry.Value)
 		}
-		if err == nil {
-			s.Origin, err = b.originOf(ctx, s.Version)
-		}
 		if err != nil {
 			return false, fmt.Errorf("%v: %w", store.Checkpoints(b.id), err)
 		}
 		segments = append(segments, s)
 	}
-	if len(segments) == len(b.segments) {
+	added := segments[len(b.segments):]
+	if len(added) == 0 {
 		return false, nil
+	}
+	err := worker.InParallel(originReaders, len(added), func(i int) (err error) {
+		added[i].Origin, err = b.originOf(ctx, added[i].Version)
+		return err
+	})
+	if err != nil {
+		return false, fmt.Errorf("%v: %w", store.Checkpoints(b.id), err)
 	}
 	newest, err := b.checkpoint(ctx, len(segments))
 	if err != nil {

@@ -40,7 +40,8 @@ func (b *block) putBack(chunks, before *blockChunks, stamp *history.UnopenedStam
 			continue
 		}
 		chunk.Tiles[tile.tile()] = 0
-		if old := before[tile.chunk()]; old != nil && rule.NextClearMs(at, stamp.AtMs) > atMs {
+		old := before[tile.chunk()]
+		if old != nil && !stamp.WasBlank(at) && rule.NextClearMs(at, stamp.AtMs) > atMs {
 			chunk.Tiles[tile.tile()] = old.Tiles[tile.tile()]
 		}
 	}

@@ -64,3 +64,23 @@ func TestPastBoardsAgreeWithExportsAboutUnopenedTiles(t *testing.T) {
 		}
 	}
 }
+
+// A host stamps the next surprise while the last event is still being cleared. Its tiles must not come back.
+func TestAStampDuringTheEndOfAnEventRevealsNothing(t *testing.T) {
+	e := newEvent(t, mem.New())
+	first := board.Rect{X: stage.X, Y: stage.Y, Width: 1, Height: 1}
+	e.Set(stage, false)
+	for _, tile := range historytest.TilesOf(stage) {
+		e.Paint("ann", tile, 3)
+	}
+	e.Set(board.Rect{}, true)
+	e.Run(store.Job{Clears: true, Rect: first, EndsEvent: 1}) // it has got this far
+	e.Set(first, true)
+	e.Stamp(stage, 7)
+	e.Set(first, false)
+	want := make([]board.Colour, stage.Width*stage.Height)
+	want[0] = 7
+	if got := stageOf(must(publicAt(t.Context(), startNode(e, 4, ""), e.NowMs))); !slices.Equal(got, want) {
+		t.Errorf("got %v, want only the open tile of the stamp", got)
+	}
+}

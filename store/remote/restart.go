@@ -3,16 +3,12 @@ package remote
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/placed-board/placed/store"
 )
 
 // A process may have kept what it read before the server restarted, and the server's data may have been set back since.
 // So each Server has a random ID, and refuses the requests of a Store that knows another one.
-
-// restartCheckTimeout limits one attempt of Store.CheckRestart. The next call begins another.
-const restartCheckTimeout = time.Minute
 
 // restartCheck is a run of Store.CheckRestart. err is set before done is closed.
 type restartCheck struct {
@@ -62,11 +58,9 @@ func (s *Store) accept(ctx context.Context, server uint64) error {
 
 func (s *Store) runCheck(check *restartCheck, server uint64) {
 	if s.CheckRestart != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), restartCheckTimeout)
-		defer cancel()
 		restarted := New(s.board, s.send)
 		restarted.server.Store(server)
-		check.err = s.CheckRestart(ctx, restarted)
+		check.err = s.CheckRestart(context.Background(), restarted) // each of its calls has a time limit
 	}
 	s.checking.Lock()
 	defer s.checking.Unlock()

@@ -170,14 +170,15 @@ func (o *EdgeStore) FollowOwner(n *Node, metrics prometheus.Registerer, restart 
 			<-ctx.Done()
 			return nil
 		}
-		if err == nil && o.wasSetBack(ctx) {
+		answers := err == nil
+		if answers { // first, because placements need it, and the check below may take a while
+			err = n.stayJoined(&info)
+		}
+		if answers && o.wasSetBack(ctx) {
 			n.log.Warn("the owner's data was set back: this edge restarts", "owner", o.info.Address)
 			restart()
 			<-ctx.Done()
 			return nil
-		}
-		if err == nil {
-			err = n.stayJoined(&info)
 		}
 		if err != nil {
 			connected.Set(0)
