@@ -77,13 +77,15 @@ func serve(t *testing.T, flags ...string) *testNode {
 	return startPlaced(t, slices.Concat(freePorts, flags)...)
 }
 
-// startPlaced starts a node and waits until it is ready. It uses a temporary data directory, unless PLACED_DATA_DIR is set.
+// startPlaced starts a node and waits until it is ready. It uses a temporary data directory, unless one is named.
 func startPlaced(t *testing.T, args ...string) *testNode {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &testNode{t: t, dir: filepath.Join(t.TempDir(), "data"), cancel: cancel, code: make(chan int, 1)}
 	if dir := os.Getenv("PLACED_DATA_DIR"); dir != "" {
 		s.dir = dir
+	} else if i := slices.Index(args, "--data-dir"); i >= 0 {
+		s.dir = args[i+1]
 	} else {
 		args = append(args, "--data-dir", s.dir)
 	}

@@ -16,14 +16,19 @@ import (
 // playInRealTime plays each scene of the model test on another set-up. The seeds mostly wait, so several run at once.
 func playInRealTime(t *testing.T, pause time.Duration, setUp func(*modelNode), without ...string) {
 	const atOnce = 4
+	captcha := startModelCaptcha(t)
 	var games errgroup.Group
 	games.SetLimit(atOnce)
 	for seed := 1; seed <= model.SeedsForAllScenes(); seed++ {
 		games.Go(func() error {
 			t.Run(strconv.Itoa(seed), func(t *testing.T) {
-				node := newModelNode(t)
+				node := newModelNode(t, captcha)
+				steps := model.Steps(seed, without...)
 				setUp(node)
-				if err := model.Play(t.Context(), node, model.Steps(seed, without...), pause); err != nil {
+				if node.emptyStore == nil { // only the embedded store has a continuous backup
+					node.prepareFor(seed, steps)
+				}
+				if err := model.Play(t.Context(), node, steps, pause); err != nil {
 					t.Fatalf("\n%v", err)
 				}
 			})
@@ -33,12 +38,12 @@ func playInRealTime(t *testing.T, pause time.Duration, setUp func(*modelNode), w
 	_ = games.Wait()
 }
 
-// Cassandra has no reset, and takes a backup only into an empty keyspace.
+// Cassandra has no reset and no folder to copy, and takes a backup only into an empty keyspace.
 func TestModelOnCassandra(t *testing.T) {
 	playInRealTime(t, 20*time.Millisecond, func(m *modelNode) {
 		m.emptyStore = func() []string { return append(newKeyspace(m.t), "--create-schema") }
 		m.storeFlags = m.emptyStore()
-	}, "restore", "reset")
+	}, "restore", "restore --exact", "back up with a plan", "reset", "copy the disk")
 }
 
 // An edge polls for some changes once a second.

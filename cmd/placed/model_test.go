@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"io"
-	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -27,7 +24,6 @@ import (
 	"github.com/placed-board/placed/internal/testkit/model"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/backup"
 )
 
 var (
@@ -38,6 +34,7 @@ var (
 // TestModel plays random actions against a whole node and a naive model (package model), in virtual time.
 // A failure lists the fewest actions that cause it. With -short, it saves that search and lists all.
 func TestModel(t *testing.T) {
+	captcha := startModelCaptcha(t)
 	for seed := *firstSeed; seed < *firstSeed+*modelSeeds; seed++ {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			play := func(steps []model.Step) (err error) {
@@ -45,10 +42,8 @@ func TestModel(t *testing.T) {
 					time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // virtual time begins in 2000
 					// The actor library's log has a timer that outlives a node by a second, and the bubble must outlive that.
 					t.Cleanup(func() { time.Sleep(time.Minute) })
-					node := newModelNode(t)
-					if seed%2 == 0 && slices.ContainsFunc(steps, model.Step.Moves) { // the other seeds move with an archive
-						node.backupTo = t.TempDir()
-					}
+					node := newModelNode(t, captcha)
+					node.prepareFor(seed, steps)
 					err = model.Play(t.Context(), node, steps, 2*time.Millisecond)
 				})
 				// Two collections empty all sync.Pools. A channel in one of them would panic outside the bubble that made it.
@@ -69,14 +64,15 @@ func TestModel(t *testing.T) {
 
 // modelNode implements model.Node. It runs a whole node, on listeners in memory.
 type modelNode struct {
-	t           *testing.T
-	dir         string
-	withEdge    bool            // players use an edge of the node
-	emptyStore  func() []string // returns the flags of a new store; nil for the embedded one
-	storeFlags  []string
-	backupTo    string // the folder of the continuous backup; empty for none
-	lostServers int    // how often that backup was restored
-	holdLevel   string // the flag for the next start; empty for none
+	t          *testing.T
+	dir        string
+	edgeDir    string          // keeps the edge's derived files, whatever happens to the node
+	withEdge   bool            // players use an edge of the node
+	emptyStore func() []string // returns the flags of a new store; nil for the embedded one
+	storeFlags []string
+	backupTo   string // the folder of the continuous backup; empty for none
+	captcha    modelCaptcha
+	holdLevel  string // the flag for the next start; empty for none
 
 	node      *node.Node   // nil while it is stopped
 	drain     func() error // stops the node as a signal does, and waits until it no longer serves
@@ -85,8 +81,9 @@ type modelNode struct {
 	transport *http.Transport
 }
 
-func newModelNode(t *testing.T) *modelNode {
-	m := &modelNode{t: t, dir: filepath.Join(t.TempDir(), "data")}
+func newModelNode(t *testing.T, captcha modelCaptcha) *modelNode {
+	dir := t.TempDir()
+	m := &modelNode{t: t, captcha: captcha, dir: filepath.Join(dir, "data"), edgeDir: filepath.Join(dir, "edge")}
 	t.Cleanup(func() { m.stop() })
 	return m
 }
@@ -100,6 +97,7 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	args := slices.Concat(m.storeFlags, []string{"--data-dir", m.dir, "--cooldown", "0s", "--backup-to=" + m.backupTo})
 	args = append(args, "--listen", modelListen, "--admin-listen", modelAdminListen)
 	args = append(args, "--width", strconv.Itoa(model.FirstSize.Width), "--height", strconv.Itoa(model.FirstSize.Height))
+	args = slices.Concat(args, m.captcha.flags, []string{"--backup-to-every", "1h"})
 	if m.holdLevel != "" {
 		args = append(args, "--hold-level", m.holdLevel)
 		m.holdLevel = ""
@@ -121,7 +119,8 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	if !m.withEdge {
 		return "http://public", admin, nil
 	}
-	m.edge = serve(m.t, "--edge-of", n.Member().Cluster.Address())
+	edgeFlags := []string{"--edge-of", n.Member().Cluster.Address(), "--data-dir", m.edgeDir}
+	m.edge = serve(m.t, append(edgeFlags, m.captcha.flags...)...)
 	eventually(m.t, "the end of the wait for older nodes", func() bool { // until then, the node refuses a board's first use of newer features
 		waiting, _ := n.Member().Gate().Waiting(0)
 		return len(waiting) == 0
@@ -203,33 +202,6 @@ func (m *modelNode) stop() error {
 }
 
 func (m *modelNode) HoldLevel(release string) { m.holdLevel = release }
-
-func (m *modelNode) HasContinuousBackup() bool { return m.backupTo != "" }
-
-func (m *modelNode) Restore(archive []byte, overBoard bool) error {
-	if archive == nil {
-		m.lostServers++
-	}
-	if archive == nil && m.lostServers%2 == 0 { // the stopping node has to notice that, and send everything again
-		if err := os.Rename(m.backupTo, filepath.Join(m.t.TempDir(), "lost")); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	file, err := tempFile(m.t, "backup.tar", string(archive)), m.stop()
-	switch {
-	case overBoard:
-	case archive == nil:
-		file, err = m.backupTo, errors.Join(err, os.RemoveAll(m.dir))
-	case m.emptyStore != nil:
-		m.storeFlags = m.emptyStore()
-	default:
-		err = errors.Join(err, os.RemoveAll(backup.DataDir{Dir: m.dir}.Board()))
-	}
-	if r := runPlaced(m.t.Context(), append([]string{"restore", file, "--data-dir", m.dir, "--yes"}, m.storeFlags...)...); r.code != 0 {
-		return fmt.Errorf("placed restore: %s", r.stderr)
-	}
-	return err
-}
 
 // lastAnswers is how long a crashed node can still answer the requests whose writes were stored. Then it drops its connections.
 const lastAnswers = 2 * time.Second

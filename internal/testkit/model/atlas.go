@@ -16,7 +16,7 @@ var atlasData = regexp.MustCompile(`type="application/json">(.*)</script>`)
 // readAtlases compares the frames and the works on the pages of finished events.
 func (g *game) readAtlases(got, want *lines) {
 	for i, e := range g.finished {
-		if e.hidden {
+		if g.corrected(e).hidden {
 			continue
 		}
 		path := fmt.Sprintf("/archive/%d/", i+1)
@@ -27,7 +27,7 @@ func (g *game) readAtlases(got, want *lines) {
 				Last int
 			}
 		}](atlasData.FindSubmatch(g.get(path))[1])
-		lastFrame, public := len(atlas.FramesMs)-1, g.eventWrites(e.end-1)
+		lastFrame, public := len(atlas.FramesMs)-1, filter(g.eventWrites(e.end-1), g.opened)
 		for frame := range lastFrame {
 			picture := must(png.Decode(bytes.NewReader(g.get(fmt.Sprintf("%sframe-%d.png", path, frame))))).(*image.Paletted)
 			for colour := board.Colour(1); colour < colours; colour++ {
@@ -49,7 +49,7 @@ func (g *game) readAtlases(got, want *lines) {
 }
 
 // works returns a group's name for each of its works on an event's last picture. Players paint only the first tile of a template.
-func (g *game) works(e *event) (names []string) {
+func (g *game) works(e event) (names []string) {
 	var first write // the one that gave the first tile its colour
 	for _, w := range onTile(g.eventWrites(e.end-1), board.Point{}) {
 		if w.colour != first.colour {

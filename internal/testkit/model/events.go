@@ -9,26 +9,61 @@ import (
 
 // This file has the actions that end and correct events.
 
+// event is a finished event. Two histories can end an event with the same start at different times.
+type event struct {
+	start int64 // the end of the event before it, or else the creation of the board
+	end   int64
+}
+
+// correction is a host's newest word on the title of a finished event, and on whether it is hidden.
+type correction struct {
+	event
+	title  string
+	hidden bool
+}
+
+// corrected returns the newest correction of an event, or the zero value.
+func (m *model) corrected(e event) correction {
+	return last(filter(m.corrections, func(c correction) bool { return c.event == e }))
+}
+
+// currentStart returns the start of the current event.
+func (h *history) currentStart() int64 { return max(h.created, h.eventStart(forever)) }
+
 func (g *game) nextEvent() {
 	g.tell("start the next event")
 	g.startJob(func(why string) (board.Job, error) { return g.admin.NextEvent(g.ctx, len(g.finished)+1, why) })
-	g.addSettings(func(s *settings) { s.closed, s.area = true, board.Rect{} })
-	g.finished = append(g.finished, &event{end: g.now})
+	g.endEvent()
 }
 
-func (g *game) correctEvent() {
-	e := pick(g, g.finished)
-	if e == nil {
+// endEvent ends the current event of the model.
+func (g *game) endEvent() {
+	next := g.current()
+	next.closed, next.paused = true, false
+	next.area, next.protected = board.Rect{}, tileSet{}
+	next.plans = next.operatorsPlans()
+	g.addSettings(next)
+	g.finished = append(g.finished, event{start: g.currentStart(), end: g.now})
+}
+
+func (g *game) correctEvent() { g.correct(pick(g, g.finished), g.roll(2) == 1) }
+
+func (g *game) hideEvent() { g.correct(pick(g, g.finished), true) }
+
+func (g *game) correct(e event, hidden bool) {
+	number := slices.Index(g.finished, e) + 1
+	if number == 0 {
 		return
 	}
-	number := slices.Index(g.finished, e) + 1
-	title, hidden := fmt.Sprint("Title ", g.number(g.now)), g.roll(2) == 1
-	g.tell("call event %d %q (hidden: %t)", number, title, hidden)
-	address := fmt.Sprint(g.admin.URL, "/admin/v1/finished-events/", number)
-	correct := func() ([]byte, error) {
-		return g.call(g.admin.Token, "POST", address, map[string]any{"title": title, "hidden": hidden})
+	c := correction{e, fmt.Sprint("Title ", g.number(g.now)), hidden}
+	g.tell("call event %d %q (hidden: %t)", number, c.title, hidden)
+	_, done := send(g, !g.held, func() (board.FinishedEvent, error) {
+		return g.admin.CorrectEvent(g.ctx, number, board.EventCorrection{Title: &c.title, Hidden: &hidden}, "")
+	})
+	if done {
+		g.corrections = append(g.corrections, c)
 	}
-	if _, done := send(g, !g.held, correct); done {
-		e.title, e.hidden = title, hidden
+	if done && hidden {
+		g.protect()
 	}
 }

@@ -183,6 +183,9 @@ func (g *game) changeGroup(c groupChange, allowed bool, method, path string, bod
 	if _, done := send(g, allowed, func() ([]byte, error) { return g.call(token, method, base+path, body) }); done {
 		c.at = g.now
 		g.groupChanges = append(g.groupChanges, c)
+		if c.by == nil {
+			g.protect()
+		}
 	}
 }
 

@@ -20,7 +20,7 @@ func (g *game) someGuest() *guest {
 	found := pick(g, filter(g.guests, func(v *guest) bool { return !v.signedOut }))
 	if found == nil {
 		g.tell("a guest arrives")
-		in, _ := send(g, true, func() (client.SignedIn, error) { return g.api(nil).Anonymous(g.ctx) })
+		in := g.signUp()
 		found = &guest{name: string(in.User), token: in.Token}
 		g.guests = append(g.guests, found)
 	}
@@ -62,6 +62,7 @@ func (g *game) signOutGuest() {
 	g.tell("sign the guest %s out", v.name)
 	send(g, true, func() ([]client.Invitation, error) { return g.admin.RevokeInvites(g.ctx, []string{v.name}, "") })
 	v.signedOut = true
+	g.protect()
 }
 
 func (g *game) readGuests(got, want *lines) {

@@ -45,8 +45,12 @@ func (g *game) paint(rect board.Rect, w write, start func(why string) (board.Job
 	}
 }
 
-func (g *game) stamp() {
-	rect, colour := g.area(), g.colour()
+func (g *game) stamp() { g.stampOn(g.area()) }
+
+func (g *game) stampAllOver() { g.stampOn(g.current().size) }
+
+func (g *game) stampOn(rect board.Rect) {
+	colour := g.colour()
 	g.tell("stamp colour %d on %v", colour, rect)
 	rgb := board.DefaultSettings().Palette[colour].RGB
 	picture := image.NewNRGBA(image.Rect(0, 0, rect.Width, rect.Height))
@@ -115,6 +119,7 @@ func (g *game) rollBack(asked selection) {
 	}
 	g.tell("roll back %q in %v, from action %d to %d", request.User, asked.rect, g.number(asked.since), g.number(asked.until))
 	g.revert(request, asked, decision{hides: &hides})
+	g.protect()
 }
 
 // revert previews and starts a rollback or an undo.

@@ -2,17 +2,13 @@ package model
 
 import (
 	"io"
-	"slices"
+	"time"
 )
 
 // This file has the actions that stop the node.
 
-// backup is an archive, with the model's history at that time.
-type backup struct {
-	history
-	at      int64
-	archive []byte
-}
+// protectionDelay is how long a protection may take to reach the continuous backup.
+const protectionDelay = 2 * time.Second
 
 func (g *game) download() []byte {
 	archive, _ := send(g, true, func() ([]byte, error) {
@@ -25,51 +21,157 @@ func (g *game) download() []byte {
 
 func (g *game) backUp() {
 	g.tell("back up")
-	g.backups = append(g.backups, backup{g.clone(), g.now, g.download()})
+	b := g.snapshot()
+	b.archive = g.download()
+	g.backups = append(g.backups, b)
 }
 
-// restore restores a backup over the board. That keeps the people, the reports and all newer moderation.
+// restore restores a backup over the board.
 func (g *game) restore() {
 	b := pick(g, g.backups)
 	if b.archive == nil {
 		return
 	}
 	g.tell("restore the backup of action %d", g.number(b.at))
-	check(g.node.Restore(b.archive, true))
-	replaced := g.history
-	g.history = b.clone()
-	has := func(id string) bool {
-		return slices.ContainsFunc(g.decisions, func(d decision) bool { return d.id == id })
-	}
-	for _, d := range replaced.decisions {
-		if !has(d.id) && (has(d.undoes) || d.hides != nil && g.fits(d.hides, replaced.created)) {
-			g.decisions = append(g.decisions, d)
-		}
-	}
-	for _, c := range replaced.groupChanges {
-		if c.verb == handsOver && g.groupAt(c.group, b.at).dissolved {
-			continue
-		}
-		if c.by == nil && !slices.Contains(g.groupChanges, c) && slices.Contains(g.groupIDs(), c.group) {
-			g.groupChanges = append(g.groupChanges, c)
-		}
-	}
+	check(g.node.Restore(Restore{Archive: b.archive, OverBoard: true}))
+	g.restoreHistory(b, g.history)
 	g.startNewEpoch()
 }
 
-// fits reports whether a rollback on another board means the same on this one. An area belongs to one board and one event.
-func (h *history) fits(s *selection, created int64) bool {
-	return s.player != nil || created == h.created && s.since >= h.eventStart(s.until)
+func (g *game) restoreExactly() { g.restoreOnly(Restore{OverBoard: true, Exact: true}) }
+
+func (g *game) restoreIntoEmptyStore() { g.restoreOnly(Restore{}) }
+
+// restoreOnly restores a backup in a way that keeps nothing newer.
+func (g *game) restoreOnly(how Restore) {
+	b := pick(g, g.backups)
+	if b.archive == nil {
+		return
+	}
+	g.tell("restore only the backup of action %d (--exact: %t)", g.number(b.at), how.Exact)
+	how.Archive = b.archive
+	check(g.node.Restore(how))
+	g.goBack(b)
+	g.addSettings(g.current())
+	g.emptyContinuousBackup()
+	g.startNewEpoch()
 }
 
-// move takes the board to an empty store, which changes nothing. Neither does losing a server that has a continuous backup.
+// move takes the board to an empty store, which changes nothing.
+// Neither does losing a stopped server that has a continuous backup.
 func (g *game) move() {
 	g.tell("move to an empty store")
 	archive := g.download() // also starts a node that has crashed
 	if g.node.HasContinuousBackup() {
 		archive = nil
 	}
-	check(g.node.Restore(archive, false))
+	if g.roll(2) == 1 { // the stopping node has to notice that, and send everything again
+		g.emptyContinuousBackup()
+	}
+	check(g.node.Restore(Restore{Archive: archive}))
+	g.addSettings(g.current())
+	g.startNewEpoch()
+}
+
+// emptyContinuousBackup is also needed after the board has gone back by itself. It would be a second board there.
+func (g *game) emptyContinuousBackup() {
+	check(g.node.EmptyContinuousBackup())
+	g.copies = nil
+}
+
+// protect notes that the current action is a protection.
+func (g *game) protect() { g.protectedAt = g.now }
+
+// awaitCopy gives the continuous backup the time to get all changes. They go with a protection, so the last one must be one.
+func (g *game) awaitCopy() snapshot {
+	if g.protectedAt != g.times[len(g.times)-2] {
+		g.change(newTitle(g))
+		g.nextMoment()
+	}
+	g.tell("wait for the continuous backup")
+	for waits := true; waits; waits = g.recoverFromCrash() {
+		time.Sleep(protectionDelay + g.pause)
+	}
+	s := g.snapshot()
+	s.copyAt = time.Now().UnixMilli()
+	return s
+}
+
+// noteCopy remembers a time for restore --at.
+func (g *game) noteCopy() {
+	if g.node.HasContinuousBackup() {
+		g.copies = append(g.copies, g.awaitCopy())
+	}
+}
+
+// restoreCopy restores an earlier copy, on a new server or over the board. Both keep the same.
+func (g *game) restoreCopy() {
+	c := pick(g, g.copies)
+	if c.copyAt == 0 {
+		return
+	}
+	how := Restore{At: time.UnixMilli(c.copyAt), OverBoard: g.roll(3) == 2}
+	g.tell("restore the copy of action %d (over the board: %t)", g.number(c.at), how.OverBoard)
+	check(g.node.Restore(how))
+	g.restoreHistory(c, g.history)
+	g.startNewEpoch()
+	g.nextMoment()
+	g.change(newTitle(g)) // until its first change, the board sends nothing
+}
+
+// loseServer loses a running server, with a tile that the continuous backup lacks.
+func (g *game) loseServer() {
+	if !g.node.HasContinuousBackup() {
+		return
+	}
+	if g.crashIsComing { // a restart would send the tile
+		g.tell("restart")
+		g.start()
+	}
+	copied := g.awaitCopy()
+	g.nextMoment()
+	g.placeAs(g.somebody(), pick(g, g.openTiles()), g.colour())
+	g.nextMoment()
+	g.tell("lose the server, and restore the continuous backup")
+	check(g.node.Restore(Restore{Unsent: true}))
+	g.goBack(copied)
+	g.addSettings(g.current())
+	g.startNewEpoch()
+}
+
+func (g *game) copyDisk() {
+	g.tell("stop, copy the disk, and start")
+	d := g.snapshot()
+	d.disk = must(g.node.CopyDisk())
+	g.disks = append(g.disks, d)
+	g.start()
+}
+
+// setDiskBack keeps even the epoch of that time. The derived files stay as they are now.
+func (g *game) setDiskBack() {
+	d := pick(g, g.disks)
+	if d.disk == "" {
+		return
+	}
+	g.tell("set the disk back to action %d", g.number(d.at))
+	check(g.node.SetDiskBack(d.disk))
+	g.goBack(d)
+	g.emptyContinuousBackup()
+	g.startNewEpoch()
+}
+
+// repairDisk restores a new backup over a disk that was set back. Here the replaced board is the older one.
+func (g *game) repairDisk() {
+	d := pick(g, g.disks)
+	if d.disk == "" {
+		return
+	}
+	g.tell("back up, set the disk back to action %d, and restore", g.number(d.at))
+	archive := g.download()
+	check(g.node.SetDiskBack(d.disk))
+	check(g.node.Restore(Restore{Archive: archive, OverBoard: true}))
+	g.restoreHistory(g.snapshot(), d.history)
+	g.emptyContinuousBackup()
 	g.startNewEpoch()
 }
 
@@ -77,7 +179,9 @@ func (g *game) move() {
 func (g *game) reset() {
 	g.tell("reset the board")
 	check(g.admin.Reset(g.ctx, must(g.admin.Status(g.ctx)).Epoch, ""))
-	g.history = history{created: g.now, settings: []settings{g.current()}}
+	kept := g.current()
+	g.history = history{created: g.now}
+	g.addSettings(kept)
 	g.startNewEpoch()
 }
 
@@ -85,9 +189,13 @@ func (g *game) reset() {
 func (g *game) startNewEpoch() {
 	g.loseReports()
 	g.start()
+	g.carryOutPlans()
 	g.awaitJobs()
 	g.listen()
 }
 
 // crash lets the node die in the middle of one of the next actions, or of the work that follows it.
-func (g *game) crash() { g.node.CrashAfter(g.roll(8)) }
+func (g *game) crash() {
+	g.crashIsComing = true
+	g.node.CrashAfter(g.roll(8))
+}

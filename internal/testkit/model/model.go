@@ -4,6 +4,7 @@
 // Each reader of the node must then show what the model computes from these lists. The package knows the node only through HTTP.
 //
 // Begin with the type model. Then read the tables in actions.go, scenes.go and readers.go.
+// restores.go says what a restore keeps.
 // run.go plays them, and cmd/placed/model_test.go starts the node.
 package model
 
@@ -42,7 +43,9 @@ type model struct {
 	bans     []ban
 	removals []*removal
 	reports  []*report
-	held     bool // the operator holds the board for heldRelease, so newer features must be refused
+
+	corrections []correction
+	held        bool // the operator holds the board for heldRelease, so newer features must be refused
 }
 
 // history is the part of the model that a restore takes from the backup. Its lists only grow.
@@ -51,7 +54,7 @@ type history struct {
 	settings     []settings
 	writes       []write
 	decisions    []decision
-	finished     []*event
+	finished     []event
 	groupChanges []groupChange
 }
 
@@ -60,23 +63,6 @@ func (h history) clone() history {
 	h.settings, h.writes, h.decisions = slices.Clone(h.settings), slices.Clone(h.writes), slices.Clone(h.decisions)
 	h.finished, h.groupChanges = slices.Clone(h.finished), slices.Clone(h.groupChanges)
 	return h
-}
-
-type settings struct {
-	at     int64
-	size   board.Rect
-	area   board.Rect // the open area, or zero
-	title  string
-	closed bool
-}
-
-func (s settings) shown() board.Rect { return cmp.Or(s.area, s.size) }
-
-// event is a finished event. Backups share it, because a restore keeps what a host has corrected.
-type event struct {
-	end    int64
-	title  string // "" unless it was corrected
-	hidden bool
 }
 
 // write is a player's placement, or one tile of a stamp or a clear.
@@ -152,21 +138,22 @@ func last[T any](list []T) (item T) {
 
 // settingsAt returns the settings of a time, or else the first ones.
 func (m *model) settingsAt(at int64) settings {
-	return last(filter(m.settings, func(s settings) bool { return s.at <= at || s == m.settings[0] }))
+	return last(filter(m.settings, func(s settings) bool { return s.at <= max(at, m.settings[0].at) }))
 }
 
 func (m *model) current() settings { return last(m.settings) }
 
 func (m *model) visibleTiles() []board.Point { return filter(tiles, m.current().size.Contains) }
 
-func (m *model) openTiles() []board.Point { return filter(tiles, m.current().shown().Contains) }
+// openTiles returns the tiles that players may paint while the board is open.
+func (m *model) openTiles() []board.Point {
+	s := m.current()
+	return filter(tiles, func(tile board.Point) bool { return s.shown().Contains(tile) && !s.protected.has(tile) })
+}
 
 // eventStart returns when the event began that was under way at a time.
 func (h *history) eventStart(at int64) int64 {
-	if previous := last(filter(h.finished, func(e *event) bool { return e.end <= at })); previous != nil {
-		return previous.end
-	}
-	return 0
+	return last(filter(h.finished, func(e event) bool { return e.end <= at })).end
 }
 
 // undone reports whether an undo names a job, and is not undone itself.
@@ -228,14 +215,16 @@ func (m *model) artist(tile board.Point) *player {
 	return standing.player
 }
 
-// closing returns when the board closed, or forever while it is open.
+// closing returns when the board closed, or forever unless it stays closed.
 func (m *model) closing() int64 {
 	at := int64(forever)
 	for _, s := range slices.Backward(m.settings) {
-		if !s.closed {
+		if !s.closed || !m.current().staysClosed() {
 			break
 		}
-		at = s.at
+		if s.staysClosed() {
+			at = s.at
+		}
 	}
 	return at
 }
@@ -243,14 +232,14 @@ func (m *model) closing() int64 {
 // resultIsFinal reports whether the current event has opened, and is closed now.
 func (m *model) resultIsFinal() bool {
 	opened := func(s settings) bool { return !s.closed && s.at >= m.eventStart(forever) }
-	return m.current().closed && slices.ContainsFunc(m.settings, opened)
+	return m.current().staysClosed() && slices.ContainsFunc(m.settings, opened)
 }
 
 // record returns the title and the size of a finished event. What a host sets after the closing is for the next event.
-func (m *model) record(e *event) (title string, size board.Rect) {
+func (m *model) record(e event) (title string, size board.Rect) {
 	start := m.eventStart(e.end - 1)
 	closing := last(filter(m.settings, func(s settings) bool { return !s.closed && start <= s.at && s.at < e.end }))
-	if closing == (settings{}) { // it has never opened
+	if !closing.size.Valid() { // it has never opened
 		closing = m.settingsAt(e.end)
 	}
 	size = closing.shown()
@@ -260,13 +249,13 @@ func (m *model) record(e *event) (title string, size board.Rect) {
 			size = size.Union(s.shown())
 		}
 	}
-	return cmp.Or(e.title, closing.title), size
+	return cmp.Or(m.corrected(e).title, closing.title), size
 }
 
 // hiddenAt reports whether a time belongs to a hidden event. That lasts until the board opens again.
 func (m *model) hiddenAt(at int64) bool {
-	return slices.ContainsFunc(m.finished, func(e *event) bool {
+	return slices.ContainsFunc(m.finished, func(e event) bool {
 		reopens := func(s settings) bool { return !s.closed && e.end < s.at && s.at <= at }
-		return e.hidden && m.eventStart(e.end-1) <= at && !slices.ContainsFunc(m.settings, reopens)
+		return m.corrected(e).hidden && m.eventStart(e.end-1) <= at && !slices.ContainsFunc(m.settings, reopens)
 	})
 }

@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -23,7 +24,7 @@ func (g *game) painter() *player {
 func (g *game) join() {
 	p := &player{joined: g.now, erased: forever, name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
 	g.tell("%s joins", p.name)
-	guest, _ := send(g, true, func() (client.SignedIn, error) { return g.api(nil).Anonymous(g.ctx) })
+	guest := g.signUp()
 	named, _ := send(g, true, func() ([]byte, error) { return g.call(guest.Token, "POST", g.url+"/api/login/"+p.name, nil) })
 	p.token = decode[client.SignedIn](named).Token
 	g.players = append(g.players, p)
@@ -47,7 +48,7 @@ func (g *game) repeatColour() {
 func (g *game) placeAs(p *player, tile board.Point, colour board.Colour) {
 	w := write{at: g.now, tile: tile, colour: colour, player: p}
 	g.tell("%s places colour %d on %v", p.name, w.colour, tile)
-	allowed := g.current().shown().Contains(tile) && !g.current().closed && !g.banned(p)
+	allowed := slices.Contains(g.openTiles(), tile) && !g.current().closed && !g.banned(p)
 	request := client.PostRequest{X: tile.X, Y: tile.Y, Colour: int(w.colour)}
 	post := func() (client.PostOutcome, error) { return g.api(p).PostPlacement(g.ctx, fmt.Sprint(w.at), request) }
 	if outcome, done := send(g, allowed, post); done {
@@ -68,12 +69,13 @@ func (g *game) rename() {
 	p.name = name
 }
 
-// erase erases a player. Another one joins, so that somebody can always play.
+// erase erases a player. Another one joins first, so that somebody can always play.
 func (g *game) erase() {
 	p := g.somebody()
+	g.join()
+	g.nextMoment()
 	g.tell("erase %s", p.name)
 	answer, _ := send(g, true, func() (client.PersonChanged, error) { return g.admin.Erase(g.ctx, p.name, "") })
 	p.name, p.erased = string(answer.User), g.now
-	g.nextMoment()
-	g.join()
+	g.protect()
 }

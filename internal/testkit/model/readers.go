@@ -26,6 +26,8 @@ type reader struct {
 
 var readers = []reader{
 	{"board", (*game).readBoard},
+	{"settings", (*game).readSettings},
+	{"stranger", (*game).readAsStranger},
 	{"past", (*game).readPast},
 	{"tile details", (*game).readTiles},
 	{"histories", (*game).readHistories},
@@ -137,8 +139,8 @@ func (g *game) readBoard(got, want *lines) {
 	isProtected := func(p board.Point) bool {
 		return slices.ContainsFunc(shown.Protected, func(r board.Rect) bool { return r.Contains(p) })
 	}
-	isOutside := func(p board.Point) bool { return !g.current().shown().Contains(p) }
-	got.add("open area %v, protected %v", shown.OpenArea, filter(tiles, isProtected))
+	isOutside := func(p board.Point) bool { return !slices.Contains(g.openTiles(), p) }
+	got.add("open area %v, protected %v", shown.OpenArea, filter(g.visibleTiles(), isProtected))
 	want.add("open area %v, protected %v", g.current().area, filter(g.visibleTiles(), isOutside))
 }
 
@@ -333,7 +335,7 @@ func (g *game) readFinishedEvents(got, want *lines) {
 	for _, e := range must(g.admin.FinishedEvents(g.ctx)) {
 		label := fmt.Sprint("event ", e.Number)
 		got.add("%s is listed as %q at (%d,%d)", label, e.Title, e.X, e.Y)
-		file, err := g.call("", http.MethodGet, g.url+"/"+e.Path+"totals.json", nil)
+		file, err := g.call(g.visitor(), http.MethodGet, g.url+"/"+e.Path+"totals.json", nil)
 		if !found(err) {
 			continue
 		}
@@ -355,7 +357,7 @@ func (g *game) readFinishedEvents(got, want *lines) {
 		label, placements := fmt.Sprint("event ", i+1), byPlayers(g.eventWrites(e.end-1))
 		painters := filter(g.players, func(p *player) bool { return len(byPlayer(placements, p)) > 0 })
 		title, size := g.record(e)
-		if want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y); !e.hidden {
+		if want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y); !g.corrected(e).hidden {
 			want.add("%s, %q, has %d placements by %d painters", label, title, len(placements), len(painters))
 			colourAt := g.publicPictureAt(e.end - 1)
 			want.addPicture(label, size, func(p board.Point) board.Colour {

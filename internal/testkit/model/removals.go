@@ -21,6 +21,9 @@ func (g *game) banOrUnban() {
 		return g.admin.Ban(g.ctx, board.UserID(p.name), board.BannedForever, "")
 	})
 	g.bans = append(g.bans, b)
+	if !b.lifts {
+		g.protect()
+	}
 }
 
 func (g *game) remove() { g.removePlayer(g.painter(), g.since()) }
@@ -49,6 +52,7 @@ func (g *game) removePlayer(p *player, since int64) {
 	g.previewRemoval(decide, func() (board.RemovalPlan, error) { return g.admin.PlanRemoval(g.ctx, request) })
 	answer, _ := send(g, true, func() (board.Removal, error) { return g.admin.Remove(g.ctx, request) })
 	r.id = answer.ID
+	g.protect()
 }
 
 func (g *game) undoRemoval() {

@@ -1,13 +1,8 @@
 package model
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -28,17 +23,33 @@ const (
 type Node interface {
 	// Start stops the node if it runs, starts it, and returns where players and operators reach it.
 	Start() (publicURL string, admin *client.Admin, _ error)
-	// Restore stops the node, and restores a backup over its board, or else into an empty store.
-	// Without an archive, it deletes all of the node's files, and restores the continuous backup.
-	Restore(archive []byte, overBoard bool) error
-	// HasContinuousBackup reports whether Restore can do without an archive.
+	// Restore stops the node, and restores a backup.
+	Restore(Restore) error
+	// HasContinuousBackup reports whether Restore can do without an archive. Its timer never fires during a game.
 	HasContinuousBackup() bool
+	// EmptyContinuousBackup deletes all copies, if there are any.
+	EmptyContinuousBackup() error
+	// CopyDisk stops the node, and returns a copy of its folder "board".
+	CopyDisk() (string, error)
+	// SetDiskBack stops the node, and replaces its folder "board" by such a copy.
+	SetDiskBack(disk string) error
+	// SolveCaptcha returns the token of a solved captcha.
+	SolveCaptcha() string
 	// HoldLevel gives the next Start, and no later one, the flag --hold-level.
 	HoldLevel(release string)
 	// CrashAfter lets the store take this many more writes. It loses all later ones, until the next Start.
 	CrashAfter(writes int)
 	// Crashed reports whether the store has lost a write.
 	Crashed() bool
+}
+
+// Restore says what to restore, and where.
+type Restore struct {
+	Archive   []byte    // nil for the continuous backup
+	At        time.Time // of a copy in that; zero for the newest
+	Unsent    bool      // the server is lost, so the node sends nothing when it stops
+	OverBoard bool      // otherwise the store is empty. Without an archive, so is the whole data directory
+	Exact     bool
 }
 
 // Step is an action with the random numbers for its choices.
@@ -50,6 +61,11 @@ type Step struct {
 
 // Moves reports whether the step takes the board to an empty store.
 func (s Step) Moves() bool { return s.action.name == "move" }
+
+// NeedsContinuousBackup reports whether the step does nothing on a node without one.
+func (s Step) NeedsContinuousBackup() bool {
+	return s.action.name == "restore --at" || s.action.name == "lose the server"
+}
 
 // Steps returns the steps of a seed from 1 up, without the actions that have one of these names.
 func Steps(seed int, without ...string) []Step {
@@ -98,11 +114,16 @@ type game struct {
 	dice  []int   // what is left for the current action
 	story []string
 
-	backups []backup
+	backups, copies, disks []snapshot
+
 	seconds []int64 // at which the past is compared
 	stream  listener
 
-	lastCrash int64 // when the node last lost writes
+	watcher string // the token with which visitors see a private board
+
+	protectedAt   int64 // when the last protection was made
+	crashIsComing bool
+	lastCrash     int64 // when the node last lost writes
 }
 
 // failure is the panic value that ends a game, or one attempt of a reader.
@@ -140,6 +161,7 @@ func Play(ctx context.Context, node Node, steps []Step, pause time.Duration) err
 	g.settings = []settings{{size: FirstSize}}
 	err := try(func() {
 		g.startNewEpoch()
+		g.watcher = g.signUp().Token
 		for range 3 {
 			g.play(Step{action: action{run: (*game).join}})
 		}
@@ -211,6 +233,7 @@ func (g *game) start() {
 	var err error
 	g.url, g.admin, err = g.node.Start()
 	check(err)
+	g.crashIsComing = false
 	g.eventually(func() { g.get("/readyz") })
 }
 
@@ -239,74 +262,4 @@ func (g *game) awaitJobs() {
 			}
 		}
 	})
-}
-
-// send sends the request of an action, and returns the node's answer. The node must refuse it exactly if the model does.
-// If a crash has prevented the answer, send repeats the request, as a person would.
-func send[T any](g *game, allowed bool, request func() (T, error)) (answer T, done bool) {
-	attempt := func() error { return try(func() { answer = must(request()) }) }
-	err := attempt()
-	if g.recoverFromCrash() && err != nil {
-		if err = attempt(); allowed && statusOf(err) == http.StatusNotFound {
-			err = nil // the first attempt has deleted it; if not, a reader will notice
-		}
-	}
-	switch status := statusOf(err); {
-	case allowed:
-		check(err)
-	case status == 0 || status >= http.StatusInternalServerError:
-		check(fmt.Errorf("the node must refuse this, but the error is %v", err))
-	default:
-		g.story[len(g.story)-1] += " (refused)"
-	}
-	return answer, allowed
-}
-
-// statusOf returns the HTTP status in an error, or 0.
-func statusOf(err error) int {
-	if problem, ok := errors.AsType[*client.Problem](err); ok {
-		return problem.Status
-	}
-	return 0
-}
-
-// api returns the client of a player, or of a visitor if p is nil.
-func (g *game) api(p *player) *client.API {
-	api := &client.API{URL: g.url, HTTPClient: g.admin.HTTPClient}
-	if p != nil {
-		api.SetToken(p.token)
-	}
-	return api
-}
-
-// call sends a request for which the Go client has no method. An error status gives a *client.Problem.
-func (g *game) call(token, method, url string, body any) ([]byte, error) {
-	var content []byte
-	if body != nil {
-		content = must(json.Marshal(body))
-	}
-	request := must(http.NewRequestWithContext(g.ctx, method, url, bytes.NewReader(content)))
-	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Origin", g.url) // as the page does
-	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
-	}
-	response, err := g.admin.HTTPClient.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if response.StatusCode >= http.StatusBadRequest {
-		return nil, fmt.Errorf("%s %s: %w", method, url, &client.Problem{Status: response.StatusCode, Title: string(answer)})
-	}
-	return answer, err
-}
-
-// get returns what a visitor gets for a path.
-func (g *game) get(path string) []byte { return must(g.call("", http.MethodGet, g.url+path, nil)) }
-
-func decode[T any](text []byte) (v T) {
-	check(json.Unmarshal(text, &v))
-	return v
 }

@@ -53,6 +53,32 @@ var scenes = []string{
 	// Rollbacks reach stamps and clears. A job writes nothing on a tile that has the right colour already.
 	"place, stamp, roll back an area, look, undo, undo, look, place, remove, clear, undo a removal, look, undo",
 	"repeat a colour, clear, look, place, join, repeat a colour, look, roll back",
+
+	// A restore weakens no defence, neither at once nor by a plan.
+	"private or public, back up with a plan, restore, look, plan, back up, cancel a plan, restore",
+	"back up, captcha on or off, let newcomers wait, limit sign-ins, pause or go on, protect an area, restore, look, join",
+	"back up, plan, restore, look, plan and wait, restore into an empty store",
+	"private or public, captcha on or off, copy the disk, private or public, captcha on or off, repair the disk",
+
+	// A protection is in the continuous backup at once, and each restore finds it there.
+	"place, erase, lose the server, look, place, remove, lose the server, look, private or public, lose the server",
+	"place, ban or unban, lose the server, look, next event, hide an event, lose the server",
+	"place, note a copy, ban or unban, erase, private or public, restore --at, look, place, restore --at",
+
+	// A hidden event stays hidden, however it ends. Only an exact restore forgets that.
+	"place, back up, next event, hide an event, restore, look, correct an event, look, restore",
+	"place, note a copy, next event, hide an event, reset, restore --at",
+	"place, back up, ban or unban, erase, private or public, next event, hide an event, restore --exact",
+
+	// Derived files follow the history. Nothing public has a hidden event, or a tile that has never opened.
+	"place, copy the disk, place, next event, look, set the disk back, place, place, next event",
+	"place, copy the disk, join, place, look, set the disk back, place",
+	"place, next event, hide an event, place",
+	"place, set the open area, stamp all over, place, next event",
+
+	// Plans stay possible, and the next event keeps the operator's.
+	"plan, next event",
+	"plan an open area, resize, look, cancel a plan, resize",
 }
 
 // SeedsForAllScenes returns how many seeds it takes to play each scene once.

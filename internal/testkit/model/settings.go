@@ -1,63 +1,140 @@
 package model
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 )
 
-// This file has the actions that change the settings.
+// This file has the model of the settings, their actions and their reader.
 
-// change changes the settings of the node and of the model, unless the open area would not fit on the board, or has to wait.
-func (g *game) change(patch client.SettingsPatch, apply func(*settings)) {
-	next := g.current()
-	apply(&next)
-	fits := next.size.Union(next.area) == next.size
-	waits := g.held && next.area != board.Rect{}
-	_, done := send(g, fits && !waits, func() (board.SettingsRecord, error) {
-		return g.admin.ChangeSettings(g.ctx, must(g.admin.Settings(g.ctx)).Version, patch, "")
-	})
-	if done {
-		g.addSettings(apply)
-	}
+// settings is one version of the settings. The lists in it never change.
+type settings struct {
+	defences
+
+	at     int64
+	size   board.Rect
+	area   board.Rect // the open area, or zero
+	title  string
+	closed bool // also during a pause
+	plans  []plan
 }
 
-func (g *game) addSettings(apply func(*settings)) {
-	next := g.current()
+// patch changes one setting. A request or a plan has a list of them.
+type patch = client.SettingsPatch
+
+func (s settings) shown() board.Rect { return cmp.Or(s.area, s.size) }
+
+func (s settings) isValid() bool { return s.size.Union(s.area) == s.size }
+
+// with returns the settings after some patches.
+func (s settings) with(patches ...patch) settings {
+	for _, p := range patches {
+		switch {
+		case p.Width != nil:
+			s.size = board.Rect{Width: *p.Width, Height: *p.Height}
+		case p.OpenArea != nil:
+			s.area = *p.OpenArea
+		case p.Title != nil:
+			s.title = *p.Title
+		case p.Frozen != nil:
+			s.closed, s.paused = *p.Frozen, p.Paused != nil
+		case p.Protected != nil:
+			s.protected = tilesIn(*p.Protected...)
+		case p.Private != nil:
+			s.private = *p.Private
+		case p.Captcha != nil:
+			s.captcha = *p.Captcha
+		case p.NewcomerWaitMs != nil:
+			s.waitMs = *p.NewcomerWaitMs
+		case p.SignInsPerHour != nil:
+			s.signIns = *p.SignInsPerHour
+		}
+	}
+	return s
+}
+
+// merged returns one patch that does all that some patches do.
+func merged(patches []patch) (all patch) {
+	for _, p := range patches {
+		check(json.Unmarshal(must(json.Marshal(p)), &all))
+	}
+	return all
+}
+
+func describe(patches ...patch) string { return string(must(json.Marshal(merged(patches)))) }
+
+// waitsForUpgrade reports whether a held board must refuse a patch, now or as a plan.
+func waitsForUpgrade(p patch) bool {
+	s := settings{}.with(p)
+	return s.private || s.captcha || s.area != board.Rect{}
+}
+
+// addSettings adds a version to the model.
+func (g *game) addSettings(next settings) {
 	next.at = g.now
-	apply(&next)
 	g.settings = append(g.settings, next)
 }
 
-func (g *game) resize() {
+// change changes the settings of the node and of the model, unless that must be refused.
+func (g *game) change(p patch) {
+	g.tell("set %s", describe(p))
+	next := g.current().with(p)
+	allowed := g.current().mayBecome(next) && (!g.held || !waitsForUpgrade(p))
+	_, done := send(g, allowed, func() (board.SettingsRecord, error) {
+		return g.admin.ChangeSettings(g.ctx, must(g.admin.Settings(g.ctx)).Version, p, "")
+	})
+	if done {
+		g.addSettings(next)
+		g.protect()
+	}
+}
+
+// chooser chooses a patch that would change the current settings.
+type chooser func(*game) patch
+
+// changing returns the action that changes a setting at once.
+func changing(choose chooser) func(*game) { return func(g *game) { g.change(choose(g)) } }
+
+func otherSize(g *game) patch {
 	size := pick(g, filter(sizes, func(r board.Rect) bool { return r != g.current().size }))
-	g.tell("resize to %dx%d", size.Width, size.Height)
-	g.change(client.SettingsPatch{Width: &size.Width, Height: &size.Height}, func(s *settings) { s.size = size })
+	return patch{Width: &size.Width, Height: &size.Height}
 }
 
-func (g *game) setOpenArea() {
-	area := pick(g, openAreas)
-	g.tell("set the open area %v", area)
-	g.change(client.SettingsPatch{OpenArea: &area}, func(s *settings) { s.area = area })
-}
+func someOpenArea(g *game) patch { return patch{OpenArea: new(pick(g, openAreas))} }
 
-func (g *game) setTitle() {
-	title := fmt.Sprint("Title ", g.number(g.now))
-	g.tell("set the title %q", title)
-	g.change(client.SettingsPatch{Title: &title}, func(s *settings) { s.title = title })
-}
+func newTitle(g *game) patch { return patch{Title: new(fmt.Sprint("Title ", g.number(g.now)))} }
 
-func (g *game) closeOrOpen() {
-	closed := !g.current().closed
-	g.tell("%s the board", map[bool]string{true: "close", false: "open"}[closed])
-	g.change(client.SettingsPatch{Frozen: &closed}, func(s *settings) { s.closed = closed })
-}
+func closedOrOpen(g *game) patch { return patch{Frozen: new(!g.current().closed)} }
 
 // open opens the board if it is closed, as an action of its own.
 func (g *game) open() {
 	if g.current().closed {
-		g.closeOrOpen()
+		g.change(closedOrOpen(g))
 		g.nextMoment()
 	}
+}
+
+// readSettings compares what operators see of the settings.
+func (g *game) readSettings(got, want *lines) {
+	const format = "size %v, open area %v, title %q, closed %t, %+v"
+	node, s := must(g.admin.Settings(g.ctx)), g.current()
+	got.add(format, node.Bounds(), node.OpenArea, node.Title, node.Frozen, defencesOf(&node.Settings))
+	want.add(format, s.size, s.area, s.title, s.closed, s.defences)
+	for _, p := range node.Plan {
+		got.add("%s is planned for %d", describe(p.Patch), p.AtMs)
+	}
+	for _, p := range s.plans {
+		want.add("%s is planned for %d", describe(p.patches...), p.due)
+	}
+}
+
+// staysClosed reports whether the board is closed, without a pause or a planned opening.
+func (s settings) staysClosed() bool {
+	opens := func(future settings) bool { return !future.closed }
+	return s.closed && !s.paused && !slices.ContainsFunc(s.future(), opens)
 }

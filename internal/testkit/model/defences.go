@@ -1,0 +1,110 @@
+package model
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+// This file has the settings that protect people, and what strangers may do under them.
+
+// defences are the settings that no restore may weaken.
+type defences struct {
+	private, captcha, paused bool
+
+	waitMs    int64 // of newcomers
+	signIns   int   // the limit per hour, or 0 for the node's flag
+	protected tileSet
+}
+
+func defencesOf(s *board.Settings) defences {
+	return defences{s.Private, s.Captcha, s.Paused, s.NewcomerWaitMs, s.SignInsPerHour, tilesIn(s.Protected...)}
+}
+
+// tileSet says for each item of tiles whether it is in the set.
+type tileSet [6]bool
+
+func tilesIn(areas ...board.Rect) (set tileSet) {
+	for i, tile := range tiles {
+		set[i] = slices.ContainsFunc(areas, func(r board.Rect) bool { return r.Contains(tile) })
+	}
+	return set
+}
+
+func (set tileSet) has(tile board.Point) bool { return set[slices.Index(tiles, tile)] }
+
+// tightened returns the settings with each defence at least as strict as in other.
+func (s settings) tightened(other settings) settings {
+	s.private = s.private || other.private
+	s.captcha = s.captcha || other.captcha
+	s.waitMs = max(s.waitMs, other.waitMs)
+	if other.signIns != 0 && (s.signIns == 0 || other.signIns < s.signIns) {
+		s.signIns = other.signIns
+	}
+	if other.paused && !s.closed {
+		s.closed, s.paused = true, true
+	}
+	for i := range tiles {
+		s.protected[i] = s.protected[i] || other.protected[i]
+	}
+	return s
+}
+
+// lacksDefenceOf reports whether other is stricter in some way.
+func (s settings) lacksDefenceOf(other settings) bool {
+	return s.tightened(other).defences != s.defences
+}
+
+// protectedAreas leave a tile of each open area free.
+var protectedAreas = []board.Rect{{Y: 1, Width: 1, Height: 1}, {X: 100, Width: 2, Height: 1}, {X: 50, Width: 1, Height: 1}}
+
+func privateOrPublic(g *game) patch { return patch{Private: new(!g.current().private)} }
+
+func captchaOnOrOff(g *game) patch { return patch{Captcha: new(!g.current().captcha)} }
+
+func pausedOrOpen(g *game) patch {
+	if g.current().paused {
+		return patch{Frozen: new(false)}
+	}
+	return patch{Frozen: new(true), Paused: new(true)}
+}
+
+func otherProtectedArea(g *game) patch {
+	differs := func(r board.Rect) bool { return tilesIn(r) != g.current().protected }
+	return patch{Protected: &[]board.Rect{pick(g, filter(protectedAreas, differs))}}
+}
+
+// otherWait chooses a wait that is over before the next action.
+func otherWait(g *game) patch { return patch{NewcomerWaitMs: new((g.current().waitMs + 1) % 3)} }
+
+// otherLimit chooses a limit that is below the default of the node's flag.
+func otherLimit(g *game) patch { return patch{SignInsPerHour: new((g.current().signIns + 50) % 150)} }
+
+// signUp gets a new identity. It solves the captcha only while that is on.
+func (g *game) signUp() client.SignedIn {
+	answer, _ := send(g, true, func() ([]byte, error) {
+		request := g.newRequest("", http.MethodPost, g.url+"/api/v1/anonymous", nil)
+		if g.current().captcha {
+			request.Header.Set("Placed-Captcha", g.node.SolveCaptcha())
+		}
+		return g.do(request)
+	})
+	return decode[client.SignedIn](answer)
+}
+
+// readAsStranger compares what is refused to somebody who has no identity, and solves no captcha.
+func (g *game) readAsStranger(got, want *lines) {
+	for _, path := range []string{"/api/v1/config", "/api/v1/rankings", "/archive/"} {
+		_, err := g.call("", http.MethodGet, g.url+path, nil)
+		got.add("%s needs a sign-in: %t", path, statusOf(err) == http.StatusUnauthorized)
+		want.add("%s needs a sign-in: %t", path, g.current().private)
+	}
+	_, err := g.api(nil).Anonymous(g.ctx)
+	if statusOf(err) != http.StatusForbidden {
+		check(err)
+	}
+	got.add("a newcomer needs a captcha: %t", err != nil)
+	want.add("a newcomer needs a captcha: %t", g.current().captcha)
+}

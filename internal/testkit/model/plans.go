@@ -1,0 +1,202 @@
+package model
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+// This file has planned changes. A plan falls due within the action that makes it, or else after the game.
+// So the model always knows the order of plans and actions.
+
+// plan is a planned change. No two have the same time.
+type plan struct {
+	due     int64
+	patches []patch
+}
+
+func (s settings) hasPlan(p plan) bool {
+	return slices.ContainsFunc(s.plans, func(other plan) bool { return other.due == p.due })
+}
+
+func (s settings) withPlan(p plan) settings {
+	s.plans = append(slices.Clone(s.plans), p)
+	slices.SortFunc(s.plans, func(a, b plan) int { return cmp.Compare(a.due, b.due) })
+	return s
+}
+
+func (s settings) withoutPlan(p plan) settings {
+	s.plans = filter(s.plans, func(other plan) bool { return other.due != p.due })
+	return s
+}
+
+// afterFirstPlan returns the settings after the earliest plan. An invalid one is dropped.
+func (s settings) afterFirstPlan() settings {
+	first := s.plans[0]
+	if next := s.with(first.patches...); next.isValid() {
+		return next.withoutPlan(first)
+	}
+	return s.withoutPlan(first)
+}
+
+// plannedFor returns the settings after all plans up to a time.
+func (s settings) plannedFor(at int64) settings {
+	for len(s.plans) > 0 && s.plans[0].due <= at {
+		s = s.afterFirstPlan()
+	}
+	return s
+}
+
+// future returns the settings after each plan.
+func (s settings) future() (versions []settings) {
+	for len(s.plans) > 0 {
+		s = s.afterFirstPlan()
+		versions = append(versions, s)
+	}
+	return versions
+}
+
+// invalidPlans returns the times of the plans that will be dropped.
+func (s settings) invalidPlans() (times []int64) {
+	for ; len(s.plans) > 0; s = s.afterFirstPlan() {
+		if !s.with(s.plans[0].patches...).isValid() {
+			times = append(times, s.plans[0].due)
+		}
+	}
+	return times
+}
+
+// mayBecome reports whether next is valid, and has no invalid plan that was not invalid before.
+func (s settings) mayBecome(next settings) bool {
+	isNew := func(due int64) bool { return !slices.Contains(s.invalidPlans(), due) }
+	return next.isValid() && !slices.ContainsFunc(next.invalidPlans(), isNew)
+}
+
+// operatorsPlans returns what only an operator may change of each plan.
+func (s settings) operatorsPlans() (kept []plan) {
+	for _, p := range s.plans {
+		p.patches = filter(p.patches, func(p patch) bool { return p.Private != nil || p.SignInsPerHour != nil })
+		if p.patches != nil {
+			kept = append(kept, p)
+		}
+	}
+	return kept
+}
+
+// plannable are the settings that plans change. Scenes choose the last one.
+var plannable = []chooser{
+	otherLimit, otherWait, otherProtectedArea, pausedOrOpen, closedOrOpen, otherSize, someOpenArea, captchaOnOrOff, privateOrPublic,
+}
+
+// somePatches returns a patch of any setting and, half of the time, a new title.
+func (g *game) somePatches() []patch {
+	patches := []patch{pick(g, plannable)(g)}
+	if g.roll(2) == 0 {
+		patches = append(patches, newTitle(g))
+	}
+	return patches
+}
+
+// inSomeDays returns a time after the game. A later action may get an earlier one.
+func (g *game) inSomeDays() int64 { return g.now + int64(1+g.roll(2))*(24*time.Hour).Milliseconds() }
+
+func (g *game) planAhead() { g.addPlan(plan{g.inSomeDays(), g.somePatches()}) }
+
+func (g *game) planOpenArea() { g.addPlan(plan{g.inSomeDays(), []patch{someOpenArea(g)}}) }
+
+func (g *game) addPlan(p plan) {
+	g.tell("plan %s for %d", describe(p.patches...), p.due)
+	next := g.current().withPlan(p)
+	allowed := g.current().mayBecome(next) && (!g.held || !slices.ContainsFunc(p.patches, waitsForUpgrade))
+	g.changePlans(p, next, allowed)
+}
+
+func (g *game) cancelSomePlan() { g.cancelPlan(pick(g, g.current().plans)) }
+
+func (g *game) cancelPlan(p plan) {
+	if g.current().hasPlan(p) {
+		g.tell("cancel the plan for %d", p.due)
+		next := g.current().withoutPlan(p)
+		g.changePlans(p, next, g.current().mayBecome(next))
+	}
+}
+
+// changePlans adds a plan if next has it, and otherwise cancels it.
+func (g *game) changePlans(p plan, next settings, allowed bool) {
+	_, done := send(g, allowed, func() (board.SettingsRecord, error) {
+		now := must(g.admin.Settings(g.ctx))
+		id := last(filter(now.Plan, func(c board.PlannedChange) bool { return c.AtMs == p.due })).ID
+		change := client.SettingsChange{Base: now.Version}
+		switch {
+		case next.hasPlan(p) == (id != ""): // the attempt before a crash has done it
+			return now, nil
+		case id == "":
+			change.PlanAdd = []client.PlannedChange{{AtMs: p.due, Patch: merged(p.patches)}}
+		default:
+			change.PlanRemove = []string{id}
+		}
+		return g.admin.Change(g.ctx, change)
+	})
+	if done {
+		g.addSettings(next)
+		g.protect()
+	}
+}
+
+// planSoon plans a change that leaves time for a few actions. The caller must then call awaitPlan.
+func (g *game) planSoon() plan {
+	if g.crashIsComing { // it would take an unknown time
+		g.tell("restart")
+		g.start()
+		g.nextMoment()
+	}
+	p := plan{g.now + (3*time.Second + 4*g.pause).Milliseconds(), g.somePatches()}
+	g.addPlan(p)
+	g.nextMoment()
+	return p
+}
+
+// awaitPlan waits until the time of a plan has passed.
+func (g *game) awaitPlan(p plan) {
+	g.tell("wait until %d", p.due)
+	time.Sleep(time.Until(time.UnixMilli(p.due)))
+	g.carryOutPlans()
+}
+
+// applyDuePlans applies the plans that are due to the model.
+func (g *game) applyDuePlans() {
+	for len(g.current().plans) > 0 && g.current().plans[0].due <= time.Now().UnixMilli() {
+		g.now++ // after the version that a restore has added
+		g.addSettings(g.current().afterFirstPlan())
+	}
+}
+
+// carryOutPlans also waits until the node has applied them.
+func (g *game) carryOutPlans() {
+	g.applyDuePlans()
+	g.compare(reader{"settings", (*game).readSettings})
+}
+
+// planAndWait lets a plan happen, sometimes with a crash.
+func (g *game) planAndWait() {
+	p := g.planSoon()
+	if g.roll(3) == 2 {
+		g.crash()
+	}
+	g.awaitPlan(p)
+}
+
+// backUpWithPlan makes a backup whose plan is overdue at each restore. On the board, it is cancelled or happens.
+func (g *game) backUpWithPlan() {
+	p := g.planSoon()
+	g.backUp()
+	g.nextMoment()
+	if g.roll(2) == 0 {
+		g.cancelPlan(p)
+		g.nextMoment()
+	}
+	g.awaitPlan(p)
+}
