@@ -23,7 +23,11 @@ type PlannedChange struct {
 }
 
 // AddPlan schedules a change, after any others with the same time. It copies the plan, so other copies of s do not change.
+// An ID that is taken gets a suffix. IDs are versions, and those begin again after a reset.
 func (s *Settings) AddPlan(c PlannedChange) {
+	for s.hasPlanned(c.ID) {
+		c.ID += ".1"
+	}
 	s.Plan = append(slices.Clone(s.Plan), c)
 	slices.SortStableFunc(s.Plan, func(a, b PlannedChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
 }

@@ -141,9 +141,8 @@ func TestInvalidPlannedChanges(t *testing.T) {
 	wantRefused := func(wantErr string, plan ...PlannedChange) {
 		t.Helper()
 		next := s
-		for _, c := range plan {
-			next.AddPlan(c)
-		}
+		next.Plan = slices.Concat(s.Plan, plan)
+		slices.SortStableFunc(next.Plan, func(a, b PlannedChange) int { return int(a.AtMs - b.AtMs) })
 		if err := s.ValidateChange(&next); err == nil || !strings.Contains(err.Error(), wantErr) {
 			t.Errorf("got error %v, want %q", err, wantErr)
 		}
@@ -236,5 +235,16 @@ func TestPlanTimes(t *testing.T) {
 		if err := s.CheckTimes(&next, now); (err == nil) != (wantErr == "") || err != nil && !strings.Contains(err.Error(), wantErr) {
 			t.Errorf("got error %v, want %q", err, wantErr)
 		}
+	}
+}
+
+// When this fails, a plan from before a reset keeps the operator from planning another change.
+func TestAddPlanWithTakenID(t *testing.T) {
+	s := DefaultSettings()
+	for i := range int64(3) {
+		s.AddPlan(planned("2", i, setCooldown(i)))
+	}
+	if _, ids := runPlan(s, 10); ids != "2 2.1 2.1.1" {
+		t.Errorf("the plan has the changes %q", ids)
 	}
 }

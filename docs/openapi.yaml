@@ -3704,7 +3704,7 @@ components:
         patch: {$ref: "#/components/schemas/SettingsPatch"}
         plan_add:
           type: array
-          description: Changes to schedule. Each gets the new settings version as its ID, followed by .1, .2 and so on if there are several.
+          description: Changes to schedule. Each gets the new settings version as its ID, followed by .1, .2 and so on if there are several, or if that ID is taken.
           items:
             type: object
             required: [at_ms, patch]
