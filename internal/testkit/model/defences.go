@@ -40,7 +40,7 @@ func (s settings) tightened(other settings) settings {
 	s.private = s.private || other.private
 	s.captcha = s.captcha || other.captcha
 	s.waitMs = max(s.waitMs, other.waitMs)
-	if other.signIns != 0 && (s.signIns == 0 || other.signIns < s.signIns) {
+	if s.signIns == 0 || other.signIns < s.signIns { // nobody knows if a node's flag is lower, so other wins with a 0
 		s.signIns = other.signIns
 	}
 	if other.paused && !s.closed {

@@ -56,16 +56,18 @@ func (g *game) keepGroupDecisions(newer history, backupAt int64) {
 // A plan is weighed against what the newer board would have at that time.
 func (s settings) keeping(newer settings) settings {
 	kept := s.tightened(newer)
-	for _, p := range s.plans {
-		then := newer.plannedFor(p.due)
-		if !newer.hasPlan(p) && then.with(p.patches...).lacksDefenceOf(then) {
-			kept = kept.withoutPlan(p)
+	for _, p := range filter(s.plans, func(p plan) bool { return !newer.hasPlan(p) }) {
+		then := newer.plannedFor(p.due - 1)
+		kept = kept.withoutPlan(p)
+		p.patches = filter(p.patches, func(p patch) bool { return !then.with(p).lacksDefenceOf(then) })
+		if p.patches != nil {
+			kept = kept.withPlan(p)
 		}
 	}
 	for _, p := range newer.plans {
 		then := newer.plannedFor(p.due - 1)
 		p.patches = filter(p.patches, func(p patch) bool { return then.lacksDefenceOf(then.with(p)) })
-		if !s.hasPlan(p) && p.patches != nil {
+		if !kept.hasPlan(p) && p.patches != nil {
 			kept = kept.withPlan(p)
 		}
 	}

@@ -77,7 +77,7 @@ var scenes = []string{
 	"place, set the open area, stamp all over, place, next event",
 
 	// Plans stay possible, and the next event keeps the operator's.
-	"plan, next event",
+	"plan, next event, reset, plan, reset, plan",
 	"plan an open area, resize, look, cancel a plan, resize",
 }
 
