@@ -32,6 +32,9 @@ func (g *game) restore() {
 	if b.archive == nil {
 		return
 	}
+	if last(b.settings).hasDuePlan() && g.newestCorrection(b.currentStart()).hidden {
+		return // no promise says whether the plan comes before the end of the event, which would drop it
+	}
 	g.tell("restore the backup of action %d", g.number(b.at))
 	check(g.node.Restore(Restore{Archive: b.archive, OverBoard: true}))
 	g.restoreHistory(b, g.history)

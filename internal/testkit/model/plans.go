@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,24 +13,37 @@ import (
 // This file has planned changes. A plan falls due within the action that makes it, or else after the game.
 // So the model always knows the order of plans and actions.
 
-// plan is a planned change. No two have the same time.
+// plan is a planned change.
 type plan struct {
 	due     int64
 	patches []patch
 }
 
-func (s settings) hasPlan(p plan) bool {
-	return slices.ContainsFunc(s.plans, func(other plan) bool { return other.due == p.due })
+func (p plan) String() string { return fmt.Sprintf("%s for %d", describe(p.patches...), p.due) }
+
+func (p plan) equals(other plan) bool { return p.String() == other.String() }
+
+func (s settings) hasPlan(p plan) bool { return slices.ContainsFunc(s.plans, p.equals) }
+
+// plansPatch reports whether a patch is planned for a time, perhaps with others.
+func (s settings) plansPatch(due int64, p patch) bool {
+	same := func(other patch) bool { return describe(other) == describe(p) }
+	return slices.ContainsFunc(s.plans, func(all plan) bool {
+		return all.due == due && slices.ContainsFunc(all.patches, same)
+	})
 }
+
+// planOf returns a plan of the node. It is only good for comparing.
+func planOf(c board.PlannedChange) plan { return plan{c.AtMs, []patch{c.Patch}} }
 
 func (s settings) withPlan(p plan) settings {
 	s.plans = append(slices.Clone(s.plans), p)
-	slices.SortFunc(s.plans, func(a, b plan) int { return cmp.Compare(a.due, b.due) })
+	slices.SortStableFunc(s.plans, func(a, b plan) int { return cmp.Compare(a.due, b.due) })
 	return s
 }
 
 func (s settings) withoutPlan(p plan) settings {
-	s.plans = filter(s.plans, func(other plan) bool { return other.due != p.due })
+	s.plans = filter(s.plans, func(other plan) bool { return !p.equals(other) })
 	return s
 }
 
@@ -108,7 +122,7 @@ func (g *game) planAhead() { g.addPlan(plan{g.inSomeDays(), g.somePatches()}) }
 func (g *game) planOpenArea() { g.addPlan(plan{g.inSomeDays(), []patch{someOpenArea(g)}}) }
 
 func (g *game) addPlan(p plan) {
-	g.tell("plan %s for %d", describe(p.patches...), p.due)
+	g.tell("plan %v", p)
 	next := g.current().withPlan(p)
 	allowed := g.current().mayBecome(next) && (!g.held || !slices.ContainsFunc(p.patches, waitsForUpgrade))
 	g.changePlans(p, next, allowed)
@@ -118,7 +132,7 @@ func (g *game) cancelSomePlan() { g.cancelPlan(pick(g, g.current().plans)) }
 
 func (g *game) cancelPlan(p plan) {
 	if g.current().hasPlan(p) {
-		g.tell("cancel the plan for %d", p.due)
+		g.tell("cancel the plan %v", p)
 		next := g.current().withoutPlan(p)
 		g.changePlans(p, next, g.current().mayBecome(next))
 	}
@@ -128,7 +142,7 @@ func (g *game) cancelPlan(p plan) {
 func (g *game) changePlans(p plan, next settings, allowed bool) {
 	_, done := send(g, allowed, func() (board.SettingsRecord, error) {
 		now := must(g.admin.Settings(g.ctx))
-		id := last(filter(now.Plan, func(c board.PlannedChange) bool { return c.AtMs == p.due })).ID
+		id := last(filter(now.Plan, func(c board.PlannedChange) bool { return p.equals(planOf(c)) })).ID
 		change := client.SettingsChange{Base: now.Version}
 		switch {
 		case next.hasPlan(p) == (id != ""): // the attempt before a crash has done it
@@ -166,17 +180,17 @@ func (g *game) awaitPlan(p plan) {
 	g.carryOutPlans()
 }
 
-// applyDuePlans applies the plans that are due to the model.
-func (g *game) applyDuePlans() {
-	for len(g.current().plans) > 0 && g.current().plans[0].due <= time.Now().UnixMilli() {
+// hasDuePlan reports whether the time of a plan has come.
+func (s settings) hasDuePlan() bool {
+	return len(s.plans) > 0 && s.plans[0].due <= time.Now().UnixMilli()
+}
+
+// carryOutPlans applies the plans that are due to the model, and waits until the node has done the same.
+func (g *game) carryOutPlans() {
+	for g.current().hasDuePlan() {
 		g.now++ // after the version that a restore has added
 		g.addSettings(g.current().afterFirstPlan())
 	}
-}
-
-// carryOutPlans also waits until the node has applied them.
-func (g *game) carryOutPlans() {
-	g.applyDuePlans()
 	g.compare(reader{"settings", (*game).readSettings})
 }
 

@@ -14,7 +14,6 @@ func (g *game) restoreHistory(backup snapshot, newer history) {
 		keepSettings = func() { g.addSettings(g.current()) } // the backup is the newer of the two
 	}
 	keepSettings()
-	g.applyDuePlans()
 	if g.newestCorrection(g.currentStart()).hidden {
 		g.now++ // the settings so far belong to the event that ends
 		g.endEvent()
@@ -56,21 +55,22 @@ func (g *game) keepGroupDecisions(newer history, backupAt int64) {
 // A plan is weighed against what the newer board would have at that time.
 func (s settings) keeping(newer settings) settings {
 	kept := s.tightened(newer)
-	for _, p := range filter(s.plans, func(p plan) bool { return !newer.hasPlan(p) }) {
+	kept.plans = nil
+	for _, p := range s.plans {
 		then := newer.plannedFor(p.due - 1)
-		kept = kept.withoutPlan(p)
-		p.patches = filter(p.patches, func(p patch) bool { return !then.with(p).lacksDefenceOf(then) })
-		if p.patches != nil {
-			kept = kept.withPlan(p)
-		}
+		p.patches = filter(p.patches, func(part patch) bool {
+			return newer.plansPatch(p.due, part) || !then.with(part).lacksDefenceOf(then)
+		})
+		kept = kept.withPlan(p)
 	}
 	for _, p := range newer.plans {
 		then := newer.plannedFor(p.due - 1)
-		p.patches = filter(p.patches, func(p patch) bool { return then.lacksDefenceOf(then.with(p)) })
-		if !kept.hasPlan(p) && p.patches != nil {
-			kept = kept.withPlan(p)
-		}
+		p.patches = filter(p.patches, func(part patch) bool {
+			return !kept.plansPatch(p.due, part) && then.lacksDefenceOf(then.with(part))
+		})
+		kept = kept.withPlan(p)
 	}
+	kept.plans = filter(kept.plans, func(p plan) bool { return p.patches != nil })
 	return kept
 }
 

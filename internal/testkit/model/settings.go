@@ -126,10 +126,10 @@ func (g *game) readSettings(got, want *lines) {
 	got.add(format, node.Bounds(), node.OpenArea, node.Title, node.Frozen, defencesOf(&node.Settings))
 	want.add(format, s.size, s.area, s.title, s.closed, s.defences)
 	for _, p := range node.Plan {
-		got.add("%s is planned for %d", describe(p.Patch), p.AtMs)
+		got.add("the plan %v", planOf(p))
 	}
 	for _, p := range s.plans {
-		want.add("%s is planned for %d", describe(p.patches...), p.due)
+		want.add("the plan %v", p)
 	}
 }
 
