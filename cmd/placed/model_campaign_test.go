@@ -14,8 +14,7 @@ import (
 )
 
 // playInRealTime plays each scene of the model test on another set-up. The seeds mostly wait, so several run at once.
-func playInRealTime(t *testing.T, pause time.Duration, setUp func(*modelNode), without ...string) {
-	const atOnce = 4
+func playInRealTime(t *testing.T, atOnce int, pause time.Duration, setUp func(*modelNode), without ...string) {
 	captcha := startModelCaptcha(t)
 	var games errgroup.Group
 	games.SetLimit(atOnce)
@@ -40,7 +39,7 @@ func playInRealTime(t *testing.T, pause time.Duration, setUp func(*modelNode), w
 
 // Cassandra has no reset and no folder to copy, and takes a backup only into an empty keyspace.
 func TestModelOnCassandra(t *testing.T) {
-	playInRealTime(t, 20*time.Millisecond, func(m *modelNode) {
+	playInRealTime(t, 4, 20*time.Millisecond, func(m *modelNode) {
 		m.emptyStore = func() []string { return append(newKeyspace(m.t), "--create-schema") }
 		m.storeFlags = m.emptyStore()
 	}, "restore", "restore --exact", "back up with a plan", "reset", "copy the disk")
@@ -49,5 +48,5 @@ func TestModelOnCassandra(t *testing.T) {
 // An edge polls for some changes once a second.
 func TestModelThroughAnEdge(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
-	playInRealTime(t, 1500*time.Millisecond, func(m *modelNode) { m.withEdge = true })
+	playInRealTime(t, 8, 1500*time.Millisecond, func(m *modelNode) { m.withEdge = true })
 }

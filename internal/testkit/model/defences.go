@@ -58,7 +58,9 @@ func (s settings) lacksDefenceOf(other settings) bool {
 }
 
 // protectedAreas leave a tile of each open area free.
-var protectedAreas = []board.Rect{{Y: 1, Width: 1, Height: 1}, {X: 100, Width: 2, Height: 1}, {X: 50, Width: 1, Height: 1}}
+var protectedAreas = []board.Rect{
+	{Y: 1, Width: 1, Height: 1}, {X: 100, Width: 2, Height: 1}, {X: 50, Width: 1, Height: 1},
+}
 
 func privateOrPublic(g *game) patch { return patch{Private: new(!g.current().private)} }
 

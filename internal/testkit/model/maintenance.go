@@ -85,7 +85,8 @@ func (g *game) emptyContinuousBackup() {
 // protect notes that the current action is a protection.
 func (g *game) protect() { g.protectedAt = g.now }
 
-// awaitCopy gives the continuous backup the time to get all changes. They go with a protection, so the last one must be one.
+// awaitCopy gives the continuous backup the time to get all changes.
+// They go with a protection, so the last one must be one.
 func (g *game) awaitCopy() snapshot {
 	if g.protectedAt != g.times[len(g.times)-2] {
 		g.change(newTitle(g))

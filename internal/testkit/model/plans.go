@@ -102,7 +102,8 @@ func (s settings) operatorsPlans() (kept []plan) {
 
 // plannable are the settings that plans change. Scenes choose the last one.
 var plannable = []chooser{
-	otherLimit, otherWait, otherProtectedArea, pausedOrOpen, closedOrOpen, otherSize, someOpenArea, captchaOnOrOff, privateOrPublic,
+	otherLimit, otherWait, otherProtectedArea, pausedOrOpen, closedOrOpen,
+	otherSize, someOpenArea, captchaOnOrOff, privateOrPublic,
 }
 
 // somePatches returns a patch of any setting and, half of the time, a new title.

@@ -34,7 +34,8 @@ func (g *game) keepDecisions(newer history) {
 	}
 }
 
-// fits reports whether a rollback on another board means the same on this one. An area belongs to one board and one event.
+// fits reports whether a rollback on another board means the same on this one.
+// An area belongs to one board and one event.
 func (h *history) fits(s *selection, created int64) bool {
 	return s.player != nil || created == h.created && s.since >= h.eventStart(s.until)
 }

@@ -56,7 +56,8 @@ var scenes = []string{
 
 	// A restore weakens no defence, neither at once nor by a plan.
 	"private or public, back up with a plan, restore, look, plan, back up, cancel a plan, restore, look, restore",
-	"back up, captcha on or off, let newcomers wait, limit sign-ins, pause or go on, protect an area, restore, look, join",
+	"back up, captcha on or off, let newcomers wait, limit sign-ins, pause or go on, protect an area, " +
+		"restore, look, join",
 	"back up, plan, restore, look, plan and wait, restore into an empty store",
 	"private or public, captcha on or off, copy the disk, private or public, captcha on or off, repair the disk",
 
