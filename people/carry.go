@@ -49,7 +49,8 @@ func Carry(ctx context.Context, from, to store.Store, unreadable func(error), lo
 	return c, err
 }
 
-// carryClaims copies the claims that the new board lacks, and returns their number. That board has the other's events already.
+// carryClaims copies the claims that the new board lacks, and returns their number.
+// That board has the other's events already.
 //
 // If the boards are unrelated, two people may have one name. The new board's user keeps the name, and the other user gets a suffix.
 func carryClaims(ctx context.Context, from, to store.Store, unreadable func(error), log *slog.Logger) (int, error) {

@@ -29,7 +29,9 @@ func (e *event) correction() Correction { return Correction{*e.Correction, e.AtM
 
 // CorrectEvent stores a correction of the event that a job has ended. The caller has used feature.EventCorrections.
 // previousEndMs is 0 for the first event.
-func (s *Service) CorrectEvent(ctx context.Context, previousEndMs int64, end board.Job, change board.EventCorrection, by, why string) error {
+func (s *Service) CorrectEvent(
+	ctx context.Context, previousEndMs int64, end board.Job, change board.EventCorrection, by, why string,
+) error {
 	return s.submit(ctx, func(reg *Registry, nowMs int64) (*event, error) {
 		startMs := cmp.Or(previousEndMs, reg.createdMs)
 		c := &correction{EndJob: end.ID, Number: end.EndsEvent, StartMs: startMs, EventCorrection: change}

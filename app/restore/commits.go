@@ -15,6 +15,10 @@ import (
 // ownerAddress marks the commits of a restore.
 const ownerAddress = "restore"
 
+func newOwner(settingsVersion uint64) store.Owner {
+	return store.Owner{Address: ownerAddress, Incarnation: rand.Uint64(), SettingsVersion: settingsVersion}
+}
+
 // newestSettings returns the board's settings, with version 0 if it has none.
 func newestSettings(ctx context.Context, st store.Store) (board.SettingsRecord, error) {
 	head, err := st.Head(ctx, store.Settings())
@@ -40,8 +44,8 @@ func commitSettings(ctx context.Context, st store.Store, r board.SettingsRecord)
 	if err != nil {
 		return err
 	}
-	owner := store.Owner{Address: ownerAddress, Incarnation: rand.Uint64(), SettingsVersion: r.Version}
-	return commit(ctx, st, store.Settings(), store.Head{Version: r.Version, Owner: owner}, []store.Row{{Value: value}})
+	head := store.Head{Version: r.Version, Owner: newOwner(r.Version)}
+	return commit(ctx, st, store.Settings(), head, []store.Row{{Value: value}})
 }
 
 // commitToShard writes rows, and keeps the shard's outbox.
@@ -53,8 +57,8 @@ func commitToShard(ctx context.Context, st store.Store, shard store.Partition, r
 	if head.Version == 0 {
 		head.State = (&store.ShardState{LastAtMs: time.Now().UnixMilli()}).AppendTo(nil)
 	}
-	owner := store.Owner{Address: ownerAddress, Incarnation: rand.Uint64(), SettingsVersion: max(head.Owner.SettingsVersion, 1)}
-	return commit(ctx, st, shard, store.Head{Version: head.Version + 1, Owner: owner, State: head.State}, rows)
+	next := store.Head{Version: head.Version + 1, Owner: newOwner(max(head.Owner.SettingsVersion, 1)), State: head.State}
+	return commit(ctx, st, shard, next, rows)
 }
 
 // commit writes to a board that has no other writer, so a conflict is store.ErrCorrupt.

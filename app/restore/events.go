@@ -63,7 +63,8 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
 		if ok && *decision.Hidden && !isHidden(s, e) {
 			err := k.hide(ctx, s, e, decision)
 			if err != nil {
-				k.report.losef("Event %d was hidden, and is public again: %v. End it if it is not over, and hide it.", e.number, err)
+				k.report.losef("Event %d was hidden, and is public again: %v. End it if it is not over, and hide it.",
+					e.number, err)
 			}
 			isCorrected = err == nil
 		}
@@ -124,7 +125,8 @@ func (k *keeper) hide(ctx context.Context, s *app.Offline, e event, decision peo
 		k.endedEvent = true
 		k.finishModeration(ctx, s)
 		k.report.notef("Event %d is hidden, and the backup is from before its end. So the restore has ended it again, "+
-			"and the board is empty and closed. To go on with that event, restore with --exact.", e.number)
+			"and the board is empty and closed. To go on with that event instead, run placed ctl event show %[1]d, "+
+			"and repeat the restore.", e.number)
 	}
 	correction := s.People.EventCorrection(decision.EndJob) // with its title
 	correction.Hidden = new(true)
@@ -154,7 +156,7 @@ func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
 		case slices.ContainsFunc(events, concerns):
 		case c.AtMs <= k.meta.CreatedAtMs: // a reset has deleted that event
 		case !known && c.Hidden != nil && *c.Hidden:
-			k.report.losef("An event with the number %d was hidden, and the restore cannot tell if the backup has it.", c.Number)
+			k.report.losef("An event %d was hidden, and the restore cannot tell if the backup has it.", c.Number)
 		default:
 			k.report.notef("A correction of event %d is left out, because the backup has no such finished event.", c.Number)
 		}

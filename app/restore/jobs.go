@@ -12,8 +12,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A rollback selects placements by user, area and time, so it means the same on a restored board. A restore copies its row,
-// with ID, author and time, and lets it start from the beginning. Clears and stamps paint, so they are lost like newer tiles.
+// A rollback selects placements by user, area and time, so it means the same on a restored board.
+// A restore copies its row, with ID, author and time, and lets it start from the beginning.
+// Clears and stamps paint, so they are lost like newer tiles.
 
 // readJobRows returns a board's jobs, oldest first. After an error it returns what it could read.
 func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, failure error) {
@@ -33,7 +34,8 @@ func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, fail
 	return jobs, failure
 }
 
-// keepJobs copies the jobs that may concern the new board. It leaves out those of bulk actions, which package moderation starts again.
+// keepJobs copies the jobs that may concern the new board.
+// It leaves out those of bulk actions, which package moderation starts again.
 func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 	jobs, err := readJobRows(ctx, from)
 	if err != nil {
@@ -79,7 +81,7 @@ func (k *keeper) carryJobs(ctx context.Context, jobs []store.JobRow) error {
 			k.lostJobs[job.Number] = true
 			continue
 		case revertsEndOfEvent(&selection, existing):
-			k.report.losef("The rollback %s is left out, because its period includes the end of an event in the backup.", job.ID)
+			k.report.losef("The rollback %s is left out, because it would revert the end of an event.", job.ID)
 			continue
 		default:
 			k.report.Counts[Rollbacks]++
@@ -97,8 +99,8 @@ func (k *keeper) carryJobs(ctx context.Context, jobs []store.JobRow) error {
 	return nil
 }
 
-// revertsEndOfEvent reports whether a rollback would bring a finished event's tiles back. That can only happen if an earlier
-// restore took the replaced board back to before that event's end.
+// revertsEndOfEvent reports whether a rollback would bring a finished event's tiles back.
+// That can only happen if an earlier restore took the replaced board back to before that event's end.
 func revertsEndOfEvent(rollback *store.Job, jobs []store.Job) bool {
 	return len(rollback.Users) == 0 && rollback.SinceMs < store.EventStartMs(jobs, rollback.EndMs())
 }

@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// moderationTimeout is how long a restore waits for the newer moderation. After that it goes on, and the node does the rest.
+	// moderationTimeout is how long a restore waits for the newer moderation.
+	// After that it goes on, and the node does the rest.
 	moderationTimeout = 10 * time.Minute
 	// snapshotsTimeout is how long it then waits for snapshots. Without them, the node replays more of the journals.
 	snapshotsTimeout = 10 * time.Second
@@ -53,7 +54,8 @@ func keep(ctx context.Context, to store.Store, newer []newerBoard, report *Repor
 		return err
 	}
 	// The settings must be right before the board runs, because that carries out overdue plans.
-	err = k.fromEach(ctx, k.keepBans, k.keepSettings, k.keepAttachments, k.keepKeyHash, k.keepPeople, k.keepJobs, k.noteReset)
+	err = k.fromEach(ctx,
+		k.keepBans, k.keepSettings, k.keepAttachments, k.keepKeyHash, k.keepPeople, k.keepJobs, k.noteReset)
 	if err != nil {
 		return err
 	}
@@ -122,8 +124,8 @@ func (k *keeper) noteLevel(ctx context.Context) {
 	before, beforeErr := people.StoredLevel(ctx, last)
 	after, afterErr := people.StoredLevel(ctx, k.to)
 	if beforeErr == nil && afterErr == nil && after > before {
-		k.report.notef("The backup needs %s or later. Older releases can no longer open the board, even if it was held for one.",
-			feature.OldestRelease(after))
+		k.report.notef("The backup needs %s or later. "+
+			"Older releases can no longer open the board, even if it was held for one.", feature.OldestRelease(after))
 	}
 }
 

@@ -14,9 +14,16 @@ func (k *keeper) isSameBoard(ctx context.Context, from newerBoard) bool {
 	return err == nil && meta.CreatedAtMs == k.meta.CreatedAtMs
 }
 
-// isRelated reports whether the two boards are the same, or may be so but for a reset.
+// isRelated reports whether the two boards are the same, or if the later one may come from a reset of the other.
 func (k *keeper) isRelated(ctx context.Context, from newerBoard) bool {
-	return k.isSameBoard(ctx, from) || beganWithReset(ctx, from) || beganWithReset(ctx, k.to)
+	meta, _ := from.Meta(ctx)
+	switch {
+	case meta.CreatedAtMs > k.meta.CreatedAtMs:
+		return beganWithReset(ctx, from)
+	case meta.CreatedAtMs < k.meta.CreatedAtMs:
+		return beganWithReset(ctx, k.to)
+	}
+	return true
 }
 
 func beganWithReset(ctx context.Context, st store.Store) bool {
@@ -28,8 +35,8 @@ func beganWithReset(ctx context.Context, st store.Store) bool {
 func (k *keeper) noteReset(ctx context.Context, from newerBoard) error {
 	meta, _ := from.Meta(ctx)
 	if meta.CreatedAtMs > k.meta.CreatedAtMs && beganWithReset(ctx, from) {
-		k.report.losef("The board was reset after this backup. That has deleted the rollbacks, and the decisions about groups, " +
-			"from the time in between.")
+		k.report.losef("The board was reset after this backup. " +
+			"That has deleted the rollbacks, and the decisions about groups, from the time in between.")
 	}
 	return nil
 }

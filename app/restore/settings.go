@@ -148,7 +148,8 @@ func (k *keeper) noteSettings(kept, newer *board.Settings) {
 	for _, change := range newer.Plan {
 		ends := partFor(&change.Patch, endedBy(newer, change))
 		if !ends.Empty() && !hasChange(kept, board.PlannedChange{AtMs: change.AtMs, Patch: ends}) {
-			k.report.notef("The plan %s would end a protection, and is newer than the backup. Plan it again if you want it.", change.ID)
+			k.report.notef("The plan %s would end a protection, and is newer than the backup. "+
+				"Plan it again if you want it.", change.ID)
 		}
 	}
 }
@@ -171,7 +172,8 @@ func checkStorable(r board.SettingsRecord) error {
 	return errors.Join(err, r.Validate())
 }
 
-// keepAttachments copies the rules, links and logo that the new board's settings name. A reset copies only the settings themselves.
+// keepAttachments copies the rules, links and logo that the new board's settings name.
+// A reset copies only the settings themselves.
 func (k *keeper) keepAttachments(ctx context.Context, from newerBoard) error {
 	settings, err := newestSettings(ctx, k.to)
 	if err != nil {

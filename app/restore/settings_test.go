@@ -116,7 +116,9 @@ func TestLimitsThatAFlagSets(t *testing.T) {
 // A server that has started too early has the defaults of a new board. Only its access is kept.
 func TestAnUnrelatedBoardGivesOnlyItsAccess(t *testing.T) {
 	other := boardWith(t, func(s *board.Settings) { s.Private, s.KeepNames, s.Frozen, s.Paused = true, true, true, true })
-	k := keeper{to: boardWith(t), meta: store.Meta{CreatedAtMs: 7}, report: &Report{}}
+	wasReset := mem.New()
+	must(t, commitSettings(t.Context(), wasReset, board.SettingsRecord{Settings: board.DefaultSettings(), Why: resetWord}))
+	k := keeper{to: wasReset, meta: store.Meta{CreatedAtMs: -1}, report: &Report{}}
 	must(t, k.keepSettings(t.Context(), newerBoard{Store: other}))
 	if got := fmt.Sprint(k.report.Kept(), k.report.Notes); got != "[being private] []" {
 		t.Errorf("got %s", got)

@@ -104,6 +104,22 @@ func TestAnEarlierCopyWithADamagedNewerOne(t *testing.T) {
 	serve(t).wantProtections(true, false)
 }
 
+// Two servers have continued the board. The restore must say that it has not read the other one's decisions.
+func TestRestoreNamesNewerCopiesOfAnotherBoard(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "copy")
+	first := serve(t, backedUpFlags(folder)...)
+	first.paint("ann", 0, 5)
+	firstID := first.awaitGreenBackup().Board
+	first.stop()
+	second := serve(t, backedUpFlags(folder)...)
+	second.paint("bob", 0, 5)
+	secondID := second.awaitGreenBackup().Board
+	second.stop()
+	restore := func(id string) string { return restoreOutput(t, folder, "--board", id, "--data-dir", t.TempDir()) }
+	wantContains(t, restore(firstID), mayLackProtections, "newer copies of 1 other board")
+	wantLacks(t, restore(secondID), mayLackProtections)
+}
+
 // Scheduled backups are all that a board on Cassandra has.
 func TestAScheduledBackupKeepsTheProtectionsOfLaterOnes(t *testing.T) {
 	s, archive := serveWithTrolls(t)

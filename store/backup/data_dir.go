@@ -93,7 +93,8 @@ func (d DataDir) hasStaged() bool { return exists(d.draft()) || exists(d.ready()
 func (d DataDir) makeReady(ctx context.Context, dir string, log *slog.Logger) error {
 	history, err := d.history(ctx, log)
 	if err != nil { // damage may be the reason for the restore
-		log.Warn("cannot read which copies belong to the replaced board, so its continuous backup may show two boards", "error", err)
+		log.Warn("cannot read which copies belong to the replaced board, so its backup may show two boards",
+			"error", err)
 	}
 	if len(history.Lineage) > 0 {
 		err := withBoard(dir, log, func(st *pebble.Store) error { return st.Inherit(ctx, history) })

@@ -25,7 +25,9 @@ func Archive(r io.Reader) Unpacker {
 
 // Unpack checks a backup, and writes its board to dir. The board gets a new epoch, so that clients discard their copies.
 // If confirm is not nil, it gets the manifest before any file is written, and can abort with an error.
-func (d DataDir) Unpack(ctx context.Context, from Unpacker, dir string, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
+func (d DataDir) Unpack(
+	ctx context.Context, from Unpacker, dir string, log *slog.Logger, confirm func(*Manifest) error,
+) (Manifest, error) {
 	m, err := from(dir, func(m *Manifest) error {
 		if confirm != nil {
 			if err := confirm(m); err != nil {

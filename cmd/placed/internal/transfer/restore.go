@@ -144,8 +144,8 @@ func (c *RestoreCommand) printReport(w io.Writer, r *restore.Result, from *sourc
 		fmt.Fprintln(w, note)
 	}
 	lost := slices.Concat(from.unread, r.Lost)
-	if !r.ReplacedWasNewer {
-		lost = append(lost, from.others...)
+	if from.others != "" && !r.ReplacedWasNewer {
+		lost = append(lost, from.others)
 	}
 	printList(w, "WARNING: the board may lack newer protections. Repeat those that are missing.", lost)
 	if !r.ReplacedWasNewer {

@@ -33,7 +33,7 @@ type source struct {
 	// The two unpackers set what follows.
 	copied replica.Restored  // zero for an archive
 	keys   map[string][]byte // the newest ones, by file name
-	others []string          // a sentence for the newer copies of other boards, which the restore does not read
+	others string            // a sentence about the newer copies of other boards, which the restore does not read; or ""
 	unread []string          // a sentence for each reason why the restore has not read a newer copy
 }
 
@@ -82,8 +82,8 @@ func (s *source) unpackNewerScheduled(archive, dir string, confirm func(*backup.
 		s.unreadf("The restore cannot look for newer scheduled backups: %v.", err)
 	}
 	if others > 0 {
-		s.others = append(s.others, fmt.Sprintf("The restore has not read %s of another board, or from after a restore or a reset.",
-			terminal.FormatCount(others, "newer scheduled backup")))
+		s.others = fmt.Sprintf("The restore has not read %s of another board, or from after a restore or a reset.",
+			terminal.FormatCount(others, "newer scheduled backup"))
 	}
 	for _, path := range paths {
 		m, err := unpackFile(path, dir, confirm)

@@ -88,8 +88,8 @@ func (f *sourceFlags) openCopy(ctx context.Context, s *terminal.Streams, from *s
 			from.unreadf("The restore cannot read the newest copy: %v.", damage)
 		}
 		if from.copied.NewerBoards > 0 {
-			from.others = append(from.others, fmt.Sprintf("The backup has newer copies of %s, which the restore has not read.",
-				terminal.FormatCount(from.copied.NewerBoards, "other board")))
+			from.others = fmt.Sprintf("The backup has newer copies of %s, which the restore has not read.",
+				terminal.FormatCount(from.copied.NewerBoards, "other board"))
 		}
 		return newest.Manifest, adviseOnCopy(s.Err, err)
 	}
