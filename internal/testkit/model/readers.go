@@ -357,7 +357,8 @@ func (g *game) readFinishedEvents(got, want *lines) {
 		label, placements := fmt.Sprint("event ", i+1), byPlayers(g.eventWrites(e.end-1))
 		painters := filter(g.players, func(p *player) bool { return len(byPlayer(placements, p)) > 0 })
 		title, size := g.record(e)
-		if want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y); !g.corrected(e).hidden {
+		want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y)
+		if !g.corrected(e).hidden {
 			want.add("%s, %q, has %d placements by %d painters", label, title, len(placements), len(painters))
 			colourAt := g.publicPictureAt(e.end - 1)
 			want.addPicture(label, size, func(p board.Point) board.Colour {
