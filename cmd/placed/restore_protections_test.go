@@ -1,14 +1,19 @@
 package main
 
 import (
+	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/store"
 )
 
 // These tests go back in time, and check that no protection is undone.
@@ -30,7 +35,11 @@ func thisMoment(t *testing.T) string {
 func lostServer(t *testing.T) (folder, at string) {
 	folder = filepath.Join(t.TempDir(), "copy")
 	s := serve(t, backedUpFlags(folder)...)
-	s.paint("Annabel", 0, 5)
+	ann := visitor{t: t, url: s.board} // she chooses her name as the page does, so it is stored
+	for _, path := range []string{"/api/v1/anonymous", "/api/login/Annabel"} {
+		ann.token = decodeReply[client.SignedIn](ann.send("POST", path, "").want(200)).Token
+	}
+	ann.paint(0, 0, 5)
 	s.paint("troll", 1, 5)
 	s.awaitGreenBackup()
 	at = thisMoment(t)
@@ -67,12 +76,29 @@ func (s *testNode) wantProtections(erasedAndRemoved, private bool) {
 	s.verify()
 }
 
+// storedClaims returns the values of all claims of the board in the data directory, on which no node runs.
+func storedClaims(t *testing.T) string {
+	st, err := datadir.OpenQuietly(os.Getenv("PLACED_DATA_DIR"), t.Output())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer st.Close()
+	var all []byte
+	for n := range math.MaxUint8 + 1 {
+		for row := range st.Rows(t.Context(), store.Claims(uint8(n)), "") {
+			all = append(all, row.Value...)
+		}
+	}
+	return string(all)
+}
+
 func TestAnEarlierCopyKeepsNewerProtections(t *testing.T) {
 	folder, at := lostServer(t)
 	output := restoreOutput(t, folder, "--at", at)
 	wantContains(t, output, "  erasures: 1\n", "  removals: 1\n", "  being private\n", endOfProtections)
 	wantLacks(t, output, mayLackProtections)
 	wantStoredColours(t, 5, 0, 0)
+	wantLacks(t, storedClaims(t), "Annabel")
 	s := serve(t, backedUpFlags(folder)...)
 	s.wantProtections(true, true)
 	if !s.awaitGreenBackup().Waiting {
@@ -83,6 +109,7 @@ func TestAnEarlierCopyKeepsNewerProtections(t *testing.T) {
 	output = restoreOutput(t, folder, "--at", at, "--exact")
 	wantContains(t, output, "Because of --exact")
 	wantStoredColours(t, 5, 5, 0)
+	wantContains(t, storedClaims(t), "Annabel")
 	serve(t).wantProtections(false, false)
 }
 
@@ -102,6 +129,30 @@ func TestAnEarlierCopyWithADamagedNewerOne(t *testing.T) {
 	}
 	restoreOutput(t, folder, "--at", at)
 	serve(t).wantProtections(true, false)
+}
+
+// The operator has replaced a key that had leaked. Neither an earlier copy nor an old disk may bring it back.
+func TestAnEarlierCopyKeepsTheNewerSessionKey(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "copy")
+	s := serve(t, backedUpFlags(folder)...)
+	s.paint("ann", 0, 5)
+	s.stop()
+	at, oldDisk := thisMoment(t), copyDataDir(t, s.dir)
+	t.Setenv("PLACED_DATA_DIR", s.dir)
+	keyFile := filepath.Join(s.dir, datadir.SessionKeyFile)
+	if err := os.Remove(keyFile); err != nil {
+		t.Fatal(err)
+	}
+	s = serve(t, backedUpFlags(folder)...)
+	forget := regexp.MustCompile(`--forget-session-key \w+`).FindString(s.mustCtl("status").stdout)
+	s.stop()
+	serve(t, append(backedUpFlags(folder), strings.Fields(forget)...)...).stop()
+	for _, dir := range []string{t.TempDir(), oldDisk} {
+		wantLacks(t, restoreOutput(t, folder, "--at", at, "--data-dir", dir), "WARNING")
+		if readText(t, filepath.Join(dir, datadir.SessionKeyFile)) != readText(t, keyFile) {
+			t.Errorf("%s has the old key", dir)
+		}
+	}
 }
 
 // Two servers have continued the board. The restore must say that it has not read the other one's decisions.
