@@ -2,6 +2,7 @@ package main
 
 import (
 	"math"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -35,7 +36,7 @@ func thisMoment(t *testing.T) string {
 func lostServer(t *testing.T) (folder, at string) {
 	folder = filepath.Join(t.TempDir(), "copy")
 	s := serve(t, backedUpFlags(folder)...)
-	ann := visitor{t: t, url: s.board} // she chooses her name as the page does, so it is stored
+	ann := visitor{t: t, url: s.board, header: http.Header{"Origin": {s.board}}} // as the page, so her name is stored
 	for _, path := range []string{"/api/v1/anonymous", "/api/login/Annabel"} {
 		ann.token = decodeReply[client.SignedIn](ann.send("POST", path, "").want(200)).Token
 	}
