@@ -35,6 +35,7 @@ type keeper struct {
 	backupKey   *app.KeyHash        // the hash of the backup's own session key; may be nil
 	corrections []people.Correction // of finished events; those that the new board has got
 	lostJobs    map[uint64]bool     // the newer clears and stamps, by number
+	reopened    bool                // the new board is open, although a newer one is closed
 	endedEvent  bool                // the restore has ended the new board's current event
 }
 
@@ -64,10 +65,13 @@ func keep(ctx context.Context, to store.Store, newer []newerBoard, report *Repor
 	if err := k.run(ctx); err != nil {
 		return err
 	}
-	if !k.endedEvent {
-		return nil
+	if k.endedEvent {
+		return k.fromEach(ctx, k.keepSettings) // the end of an event removes protected areas and plans
 	}
-	return k.fromEach(ctx, k.keepSettings) // the end of an event removes protected areas and plans
+	if k.reopened {
+		k.report.notef("The board was closed after the backup. Unless a plan closes it, it is open again.")
+	}
+	return nil
 }
 
 // fromEach runs the steps for each newer board.

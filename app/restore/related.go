@@ -31,12 +31,12 @@ func beganWithReset(ctx context.Context, st store.Store) bool {
 	return noteBeginsWith(first, resetWord)
 }
 
-// noteReset warns if a reset has deleted decisions that may be newer than the backup.
+// noteReset says so if a reset may have deleted decisions that are newer than the backup.
 func (k *keeper) noteReset(ctx context.Context, from newerBoard) error {
 	meta, _ := from.Meta(ctx)
 	if meta.CreatedAtMs > k.meta.CreatedAtMs && beganWithReset(ctx, from) {
-		k.report.losef("The board was reset after this backup. " +
-			"That has deleted the rollbacks, and the decisions about groups, from the time in between.")
+		k.report.notef("The board was reset after this backup. Any rollbacks and decisions about groups from in between " +
+			"are only in the backup that the reset has made.")
 	}
 	return nil
 }

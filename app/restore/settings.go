@@ -142,9 +142,7 @@ func (k *keeper) isOutdated(ctx context.Context, from newerBoard, newest board.S
 
 // noteSettings names the differences from the newer settings that an operator would not expect.
 func (k *keeper) noteSettings(kept, newer *board.Settings) {
-	if newer.Frozen && !kept.Frozen {
-		k.report.notef("The board was closed after the backup. Unless a plan closes it, it is open again.")
-	}
+	k.reopened = newer.Frozen && !kept.Frozen
 	for _, change := range newer.Plan {
 		ends := partFor(&change.Patch, endedBy(newer, change))
 		if !ends.Empty() && !hasChange(kept, board.PlannedChange{AtMs: change.AtMs, Patch: ends}) {

@@ -135,7 +135,6 @@ func TestNotesAboutSettings(t *testing.T) {
 		backup, since []edit
 		want          string
 	}{
-		{nil, []edit{closed}, "it is open again"},
 		{nil, []edit{pause, resumeLater}, "The plan x would end a protection"},
 		{nil, []edit{pause}, ""},
 		{[]edit{pause, resumeLater}, []edit{otherTitle}, ""},

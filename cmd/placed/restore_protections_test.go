@@ -21,7 +21,7 @@ import (
 
 const (
 	mayLackProtections = "WARNING: the board may lack newer protections"
-	endOfProtections   = "has found no decisions from after"
+	endOfProtections   = "cannot know what happened after"
 )
 
 // thisMoment returns the time for --at, and waits until it is over.
@@ -217,6 +217,8 @@ func TestRestoreKeepsAnEventHidden(t *testing.T) {
 	wantContains(t, output, "  hidden or corrected events: 1\n", "has ended it again", "event 2 is left out")
 	wantLacks(t, output, mayLackProtections)
 	wantLacks(t, output, endOfProtections)
+	wantLacks(t, output, "open again")
+	wantLacks(t, output, "was reset")
 	wantStoredColours(t, 0, 0, 0)
 	if got := events(); len(got) != 1 || !got[0].Hidden || got[0].Title != "Spring" || len(s.settings("get").Protected) != 1 {
 		t.Fatalf("got %+v and %+v, want Spring hidden, and the protected area", got, s.settings("get"))
@@ -224,13 +226,15 @@ func TestRestoreKeepsAnEventHidden(t *testing.T) {
 
 	s.mustCtl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "last.tar"))
 	s.stop()
-	wantContains(t, restoreOutput(t, archive), "has ended it again", mayLackProtections, "was reset after this backup")
+	wantContains(t, restoreOutput(t, archive), "has ended it again", "was reset after this backup")
 	if got := events(); len(got) != 1 || !got[0].Hidden {
 		t.Fatalf("after a reset: got %+v, want one hidden event", got)
 	}
 
 	s.mustCtl("event", "show", "1")
 	s.stop()
-	wantLacks(t, restoreOutput(t, archive), "has ended it again")
+	output = restoreOutput(t, archive)
+	wantContains(t, output, "it is open again")
+	wantLacks(t, output, "has ended it again")
 	wantStoredColours(t, 5, 5, 5)
 }

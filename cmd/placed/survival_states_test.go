@@ -101,7 +101,7 @@ var storedStates = []storedState{
 		exists: func(b *usedBoard, a age) bool { return len(b.settings("get").Protected) > int(a) },
 	},
 	{
-		row:    "the operator's plans to protect the board",
+		row:    "plans to make the board private, or to lower a limit",
 		create: func(b *usedBoard, a age) { b.do("settings plan add --at +%dh --sign-ins-per-hour %d", 2+a, 900-a) },
 		exists: func(b *usedBoard, a age) bool { return countPlans(b.settings("get"), "sign_ins_per_hour") > int(a) },
 	},

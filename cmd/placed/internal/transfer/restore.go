@@ -127,8 +127,7 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", result.Replaced)
 	}
 	if c.At != "" && result.Replaced == "" {
-		fmt.Fprintln(s.Out, "The backup keeps its newer copy until somebody changes this board. "+
-			"Until then, another restore needs --at too.")
+		fmt.Fprintln(s.Out, "Until somebody changes this board, a restore without --at still brings back the newer state.")
 	}
 	return c.restoreEmbeddedKeys(ctx, s, from.keys, result.Replaced)
 }
@@ -150,7 +149,7 @@ func (c *RestoreCommand) printReport(w io.Writer, r *restore.Result, from *sourc
 	printList(w, "WARNING: the board may lack newer protections. Repeat those that are missing.", lost)
 	if !r.ReplacedWasNewer {
 		knownMs := max(r.Manifest.AtMs, r.NewerCopyMs, from.copied.CurrentAt.UnixMilli())
-		fmt.Fprintf(w, "The restore has found no decisions from after %s. Repeat any later erasure or ban.\n",
+		fmt.Fprintf(w, "The restore cannot know what happened after %s. Repeat any later erasure, ban or other protection.\n",
 			terminal.FormatTime(knownMs))
 	}
 }
