@@ -115,13 +115,15 @@ func (b simBucket) Get(ctx context.Context, name string) (io.ReadCloser, error) 
 }
 
 func (b simBucket) List(ctx context.Context, _ string) (list []bucket.Object, _ error) {
+	var paging time.Duration
 	err := b.call(ctx, "list", "", func() {
+		paging = b.world.paging
 		for _, name := range slices.Sorted(maps.Keys(b.world.objects)) {
 			o := b.world.objects[name]
 			list = append(list, bucket.Object{Name: name, Size: int64(len(o.data)), Tag: o.tag})
 		}
 	})
-	if err == nil && b.process != nil && !worker.Sleep(ctx, b.world.paging) {
+	if err == nil && b.process != nil && !worker.Sleep(ctx, paging) {
 		err = ctx.Err()
 	}
 	return list, err

@@ -26,7 +26,9 @@ func TestFailedEarlyLogIsSentAgain(t *testing.T) {
 	for outage, delayMax := range map[time.Duration]time.Duration{time.Second: 2 * time.Second, time.Hour: time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			w, s := protectedWorld(t)
+			unlock := w.lock()
 			w.fault = simFault{calls: "put", percent: 100, until: time.Now().Add(outage)}
+			unlock()
 			protection := w.protectOnce(s)
 			w.pass(outage + delayMax + w.latency)
 			if !w.restorable()[protection] {
@@ -40,8 +42,11 @@ func TestFailedEarlyLogIsSentAgain(t *testing.T) {
 func TestEarlyLogDuringACheckIsNoDamage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, s := protectedWorld(t)
+		unlock := w.lock()
 		w.paging = 5 * time.Second
-		w.pass(s.sender.check.due.Sub(s.sender.config.Now()) + time.Second)
+		unlock()
+		nextCheck := s.sender.Status().Checked.Add(checkEvery)
+		w.pass(nextCheck.Sub(s.sender.config.Now()) + time.Second)
 		run := s.sender.stream
 		protection := w.protectOnce(s)
 		w.pass(protectionAgeMax)
