@@ -224,7 +224,7 @@ export type SettingsChange = {
         readonly [key: string]: unknown;
     };
     readonly patch?: SettingsPatch;
-    /** @description Changes to schedule. Each gets the new settings version as its ID, followed by .1, .2 and so on if there are several. */
+    /** @description Changes to schedule. Each gets the new settings version as its ID, followed by .1, .2 and so on if there are several, or if that ID is taken. */
     readonly plan_add?: readonly {
         /** @description Unix milliseconds. */
         readonly at_ms: number;
