@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
@@ -60,7 +61,8 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
 	for _, e := range events {
 		decision, ok := decisions[e.startMs]
 		isCorrected := slices.ContainsFunc(k.corrections, func(c people.Correction) bool { return c.EndJob == e.endJob })
-		if ok && *decision.Hidden && !isHidden(s, e) {
+		isHidden := history.Event{EndJob: e.endJob}.Hidden(s.People)
+		if ok && *decision.Hidden && !isHidden {
 			err := k.hide(ctx, s, e, decision)
 			if err != nil {
 				k.report.losef("Event %d was hidden, and is public again: %v. End it if it is not over, and hide it.",
@@ -74,11 +76,6 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
 	}
 	k.noteUnusedCorrections(events, starts)
 	return ctx.Err()
-}
-
-func isHidden(s *app.Offline, e event) bool {
-	hidden := s.People.EventCorrection(e.endJob).Hidden
-	return hidden != nil && *hidden
 }
 
 // eventStarts has the start of each event of the newer boards, by the job that ended it.
@@ -156,7 +153,7 @@ func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
 		case slices.ContainsFunc(events, concerns):
 		case c.AtMs <= k.meta.CreatedAtMs: // a reset has deleted that event
 		case !known && c.Hidden != nil && *c.Hidden:
-			k.report.losef("An event %d was hidden, and the restore cannot tell if the backup has it.", c.Number)
+			k.report.losef("Event %d was hidden, and the restore cannot tell if the backup has that event.", c.Number)
 		default:
 			k.report.notef("A correction of event %d is left out, because the backup has no such finished event.", c.Number)
 		}

@@ -17,7 +17,7 @@ import (
 
 // This file opens the boards that may have newer protections.
 
-// ErrNewerCopy wraps a failure to get a newer copy that may pass, such as a full disk or a bucket that does not answer.
+// ErrNewerCopy wraps a failure to get a newer copy that may be temporary, such as a full disk or a bucket that does not answer.
 var ErrNewerCopy = errors.New("cannot read the protections in the newest copy")
 
 // newerBoard is a board whose protections a restore keeps.
@@ -56,7 +56,7 @@ func (n *newerBoards) addCopy(req *Request, boardDir string, r *Result) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("%w: %w", ErrNewerCopy, err), os.RemoveAll(dir))
 	}
-	st, err := openBoard(dir, req.Log)
+	st, err := backup.OpenBoard(dir, req.Log)
 	if err != nil {
 		r.unreadable("the newest copy", err)
 		return os.RemoveAll(dir)
@@ -72,7 +72,7 @@ func (n *newerBoards) addReplaced(ctx context.Context, dir backup.DataDir, repor
 	if _, err := os.Stat(dir.Board()); errors.Is(err, fs.ErrNotExist) {
 		return
 	}
-	st, err := openBoard(dir.Board(), log)
+	st, err := backup.OpenBoard(dir.Board(), log)
 	if err != nil {
 		report.unreadable("the replaced board", err)
 		return
@@ -97,22 +97,6 @@ func (n *newerBoards) close() error {
 		return nil
 	}
 	return os.RemoveAll(n.copyDir)
-}
-
-// openBoard opens a board for reading, or for a few writes.
-func openBoard(dir string, log *slog.Logger) (*pebble.Store, error) {
-	config := pebble.DefaultConfig(dir)
-	config.Logger, config.NoUpkeep = log, true
-	return pebble.Open(config)
-}
-
-// withBoard calls use with the board that openBoard opens.
-func withBoard(dir string, log *slog.Logger, use func(*pebble.Store) error) error {
-	st, err := openBoard(dir, log)
-	if err != nil {
-		return err
-	}
-	return errors.Join(use(st), st.Close())
 }
 
 // keepIn is keep for the board in a directory.

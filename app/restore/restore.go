@@ -114,7 +114,7 @@ func IntoStore(ctx context.Context, req Request, to backup.Target, progress back
 	}
 	// The protections follow the load, because only the same bytes can be loaded again after an interruption.
 	load.Complete = func(loaded store.Store) error { return keep(ctx, loaded, newer.boards, &r.Report, req.Log) }
-	err = withBoard(dir, req.Log, func(from *pebble.Store) error { return load.Run(ctx, from) })
+	err = backup.WithBoard(dir, req.Log, func(from *pebble.Store) error { return load.Run(ctx, from) })
 	if err != nil {
 		return r, fmt.Errorf("restore: %w", err)
 	}
@@ -127,7 +127,7 @@ func (req *Request) unpack(ctx context.Context, dir string, r *Result) (err erro
 	if err != nil {
 		return err
 	}
-	return withBoard(dir, req.Log, func(st *pebble.Store) error { return req.addNote(ctx, st) })
+	return backup.WithBoard(dir, req.Log, func(st *pebble.Store) error { return req.addNote(ctx, st) })
 }
 
 // addNote records the restore in the history of the settings.
@@ -178,7 +178,7 @@ func Reset(ctx context.Context, dir backup.DataDir, settings board.Settings, by,
 		}
 		return commitSettings(ctx, st, first)
 	}
-	err := dir.StageDraft(log, func(draft string) error { return withBoard(draft, log, create) })
+	err := dir.StageDraft(log, func(draft string) error { return backup.WithBoard(draft, log, create) })
 	if err != nil {
 		return fmt.Errorf("reset: %w", err)
 	}

@@ -69,7 +69,7 @@ func must(t testing.TB, err error) {
 func newDataDir(t *testing.T, c change) backup.DataDir {
 	t.Helper()
 	dir := backup.DataDir{Dir: t.TempDir()}
-	must(t, withBoard(dir.Board(), quiet, func(st *pebble.Store) error {
+	must(t, backup.WithBoard(dir.Board(), quiet, func(st *pebble.Store) error {
 		must(t, st.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 77, Shards: board.UserShards, CreatedAtMs: 1}))
 		must(t, commitSettings(t.Context(), st, board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: 1}))
 		c(st)
@@ -99,7 +99,7 @@ func restored(t *testing.T, req Request) (*pebble.Store, Result) {
 
 func opened(t *testing.T, dir backup.DataDir) *pebble.Store {
 	t.Helper()
-	st, err := openBoard(dir.Board(), quiet)
+	st, err := backup.OpenBoard(dir.Board(), quiet)
 	must(t, err)
 	t.Cleanup(func() { _ = st.Close() })
 	return st
@@ -273,7 +273,7 @@ func TestAnOutdatedBoardDoesNotOverrideTheNewestCopy(t *testing.T) {
 func TestInterruptedReset(t *testing.T) {
 	dir := newDataDir(t, banning(t, "eve"))
 	must(t, Reset(t.Context(), dir, board.DefaultSettings(), "op", "again", quiet))
-	must(t, withBoard(dir.Board(), quiet, func(st *pebble.Store) error { // the node keeps running until it has drained
+	must(t, backup.WithBoard(dir.Board(), quiet, func(st *pebble.Store) error { // the node keeps running until it has drained
 		writeRow(t, st, "late", store.UserRow{Turn: 3, Ban: banned(6)})
 		return nil
 	}))

@@ -97,7 +97,7 @@ func (d DataDir) makeReady(ctx context.Context, dir string, log *slog.Logger) er
 			"error", err)
 	}
 	if len(history.Lineage) > 0 {
-		err := withBoard(dir, log, func(st *pebble.Store) error { return st.Inherit(ctx, history) })
+		err := WithBoard(dir, log, func(st *pebble.Store) error { return st.Inherit(ctx, history) })
 		if err != nil {
 			return err
 		}
@@ -110,7 +110,7 @@ func (d DataDir) history(ctx context.Context, log *slog.Logger) (history pebble.
 	if !exists(d.Board()) {
 		return history, nil
 	}
-	err = withBoard(d.Board(), log, func(st *pebble.Store) (err error) {
+	err = WithBoard(d.Board(), log, func(st *pebble.Store) (err error) {
 		history, err = st.History(ctx)
 		return err
 	})
@@ -185,11 +185,16 @@ func (d DataDir) build(log *slog.Logger, fill func(dir string) error) error {
 	return nil
 }
 
-// withBoard opens the board in dir for the time of one brief call.
-func withBoard(dir string, log *slog.Logger, use func(*pebble.Store) error) error {
+// OpenBoard opens the board in dir for reading, or for a few writes.
+func OpenBoard(dir string, log *slog.Logger) (*pebble.Store, error) {
 	config := pebble.DefaultConfig(dir)
 	config.Logger, config.NoUpkeep = log, true
-	st, err := pebble.Open(config)
+	return pebble.Open(config)
+}
+
+// WithBoard calls use with the board that OpenBoard opens, and closes it.
+func WithBoard(dir string, log *slog.Logger, use func(*pebble.Store) error) error {
+	st, err := OpenBoard(dir, log)
 	if err != nil {
 		return err
 	}

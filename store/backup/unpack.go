@@ -39,7 +39,7 @@ func (d DataDir) Unpack(
 	if err != nil {
 		return m, err
 	}
-	return m, withBoard(dir, log, func(st *pebble.Store) error {
+	return m, WithBoard(dir, log, func(st *pebble.Store) error {
 		if err := st.EndRuns(ctx); err != nil {
 			return err
 		}
