@@ -1,8 +1,6 @@
 package site
 
 import (
-	"archive/zip"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,21 +9,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
 const (
-	// buildTimeout limits the time to build one event's files. A slower build fails.
-	buildTimeout = time.Hour
-	// retryAfter is how long requests get the error of a failed build, so that visitors cannot keep a node busy with retries.
-	retryAfter = 10 * time.Second
 	// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
 	pageFormat = 5
 )
@@ -54,32 +46,6 @@ type Library struct {
 
 	indexing sync.Mutex     // guards indexes
 	indexes  map[int]*index // by the number of the event
-}
-
-// step is one of the two steps that make a page. They run independently, so a long replay delays no other event's page.
-type step int
-
-const (
-	picturesStep step = iota
-	pageStep
-	steps // how many there are
-)
-
-// job says how to make one ZIP file of an event.
-type job struct {
-	step     step
-	event    record
-	path     string
-	replaces string // a glob pattern for the files that become obsolete
-	write    func(context.Context, *folder) error
-}
-
-// build is an attempt to make a file. err and endedAt are set before done is closed.
-type build struct {
-	path    string
-	done    chan struct{}
-	err     error
-	endedAt time.Time
 }
 
 // NewLibrary returns the library of the board with this epoch.
@@ -203,77 +169,4 @@ func (l *Library) openPage(ctx context.Context, r record, version, pictures stri
 		path: l.path(r.Number, fmt.Sprintf("page-%s-%x", version, x.sum[:8])), replaces: l.path(r.Number, "page-*"),
 		write: func(_ context.Context, out *folder) error { return x.writePage(out) },
 	})
-}
-
-// open opens the file of a job. If the file is missing, it waits for a build.
-func (l *Library) open(ctx context.Context, j job) (*os.File, error) {
-	for {
-		if file, err := os.Open(j.path); err == nil {
-			return file, nil
-		}
-		b := l.start(j)
-		select {
-		case <-b.done:
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-		if b.path == j.path && b.err != nil {
-			return nil, buildError(j.event, b.err)
-		}
-	}
-}
-
-// buildError does not wrap its cause, because a missing directory must not look like a missing event.
-func buildError(event record, cause error) error {
-	return fmt.Errorf("site: make the page of event %d: %v", event.Number, cause)
-}
-
-func (l *Library) path(event int, version string) string {
-	return filepath.Join(l.dir, fmt.Sprintf("event-%d-%016x-%s.zip", event, l.epoch, version))
-}
-
-// start returns the step's running build, which may be for another file, or a recently failed build of this file.
-// Otherwise it starts a new build.
-func (l *Library) start(j job) *build {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if b := l.last[j.step]; b != nil && (b.endedAt.IsZero() || b.path == j.path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
-		return b
-	}
-	b := &build{path: j.path, done: make(chan struct{})}
-	l.last[j.step] = b
-	go func() {
-		err := worker.Catch(func() error { return l.save(j) })
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		b.err, b.endedAt = err, time.Now()
-		close(b.done)
-	}()
-	return b
-}
-
-// save writes a job's file, and deletes those that it replaces. Several nodes may share the directory.
-func (l *Library) save(j job) error {
-	ctx, cancel := context.WithTimeout(l.ctx, buildTimeout)
-	defer cancel()
-	if err := os.MkdirAll(l.dir, 0o700); err != nil {
-		return err
-	}
-	file, err := os.CreateTemp(l.dir, "unfinished-")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(file.Name())
-	out := &folder{Writer: zip.NewWriter(file), modified: time.UnixMilli(j.event.EndMs)}
-	err = j.write(ctx, out)
-	if err = errors.Join(cmp.Or(err, out.err), out.Close(), file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	others, _ := filepath.Glob(j.replaces)
-	for _, other := range others {
-		if other != j.path { // another node may be reading this file
-			_ = os.Remove(other) // the next build tries again
-		}
-	}
-	return os.Rename(file.Name(), j.path)
 }
