@@ -28,12 +28,12 @@ type work struct {
 	Version     artwork.Version
 	First, Last int        // the first and the last of these frames
 	Best        int        // the last one in which it was most complete
-	Tiles       int        // how many of its tiles the followers had in that frame; 0 if it never was a work
+	Tiles       int        // how many tiles it had in that frame; 0 if it never was a work
 	Outline     board.Rect // encloses these tiles
 
 	onBoard bool
-	// changesNeeded is how many of the group's tiles in the template must change before the next comparison.
-	// After fewer changes, it cannot have become a work. So a template that nobody paints is never compared.
+	// changesNeeded is how many of the group's tiles in the template must change before it can be a work.
+	// So a template that its followers do not paint is never compared with the board.
 	changesNeeded int
 }
 
@@ -51,6 +51,7 @@ type workFinder struct {
 	byGroup   [][]work // each version of each template, even if it is not a work yet
 	following map[board.UserID]groupIndex
 	owners    map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]groupIndex
+	changed   map[board.ChunkID]bool // since the last frame
 }
 
 // newWorkFinder returns a finder for the templates and followers at an event's closing. The replay updates the picture.
@@ -60,7 +61,8 @@ func newWorkFinder(
 	versions, following, err := groups.TemplatesAt(ctx, closedMs)
 	f := &workFinder{
 		groups: groups, picture: picture, palette: palette, byGroup: [][]work{nil},
-		following: map[board.UserID]groupIndex{}, owners: map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]groupIndex{},
+		following: map[board.UserID]groupIndex{}, changed: map[board.ChunkID]bool{},
+		owners: map[board.ChunkID]*[board.ChunkSize * board.ChunkSize]groupIndex{},
 	}
 	indexOf := map[board.GroupID]groupIndex{}
 	for _, version := range versions {
@@ -81,7 +83,11 @@ func newWorkFinder(
 // player is "" unless a player has made it during the event.
 func (f *workFinder) place(p *board.Placement, player board.UserID) {
 	at, owner, owners := p.Point(), f.following[player], f.owners[p.Chunk]
-	if f.picture.At(at) == p.Colour || owner == 0 && owners == nil {
+	if f.picture.At(at) == p.Colour {
+		return
+	}
+	f.changed[p.Chunk] = true
+	if owner == 0 && owners == nil {
 		return
 	}
 	if owners == nil {
@@ -103,7 +109,7 @@ func (f *workFinder) inspect(ctx context.Context, frame int) error {
 	for g, works := range f.byGroup {
 		for i := range works {
 			w := &works[i]
-			if w.changesNeeded <= 0 {
+			if w.changesNeeded <= 0 && f.changedIn(w.Version.Template.Rect) {
 				if err := errors.Join(ctx.Err(), f.compare(w, groupIndex(g), frame)); err != nil {
 					return err
 				}
@@ -113,10 +119,24 @@ func (f *workFinder) inspect(ctx context.Context, frame int) error {
 			}
 		}
 	}
+	clear(f.changed)
 	return nil
 }
 
-// compare counts the tiles of a template that its group has painted, and updates the work.
+// changedIn reports whether a chunk that overlaps a rectangle has changed since the last frame.
+func (f *workFinder) changedIn(r board.Rect) bool {
+	r = r.Intersect(f.picture.Rect)
+	for y := r.Y - r.Y%board.ChunkSize; y < r.Y+r.Height; y += board.ChunkSize {
+		for x := r.X - r.X%board.ChunkSize; x < r.X+r.Width; x += board.ChunkSize {
+			if f.changed[board.Point{X: x, Y: y}.Chunk()] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// compare compares a template with the picture, and updates the work.
 func (f *workFinder) compare(w *work, g groupIndex, frame int) error {
 	wanted, err := f.groups.TemplatePicture(w.Version.Template)
 	if errors.Is(err, store.ErrNotFound) { // one lost picture must not fail the whole page
@@ -125,22 +145,19 @@ func (f *workFinder) compare(w *work, g groupIndex, frame int) error {
 	} else if err != nil {
 		return err
 	}
-	var outline board.Rect
 	art := artwork.Artwork{Rect: w.Version.Template.Rect, Picture: wanted, Palette: f.palette}
-	painted, needed := art.Painted(func(at board.Point, colour board.Colour) bool {
-		if f.picture.At(at) != colour || f.owners[at.Chunk()] == nil || f.owners[at.Chunk()][at.Tile()] != g {
-			return false
-		}
-		outline = outline.Union(board.Rect{X: at.X, Y: at.Y, Width: 1, Height: 1})
-		return true
+	progress := art.Progress(f.picture.At, func(at board.Point) bool {
+		owners := f.owners[at.Chunk()]
+		return owners != nil && owners[at.Tile()] == g
 	})
-	w.changesNeeded = max(needed-painted, 1)
-	w.onBoard = painted >= needed && outline.Width*outline.Height <= painted*outlinePerTileMax
+	part := progress.Work()
+	w.changesNeeded = progress.FollowersLack()
+	w.onBoard = part.Tiles > 0 && part.Outline.Width*part.Outline.Height <= part.Tiles*outlinePerTileMax
 	if w.onBoard && w.Tiles == 0 {
 		w.First = frame
 	}
-	if w.onBoard && painted >= w.Tiles {
-		w.Best, w.Tiles, w.Outline = frame, painted, outline
+	if w.onBoard && part.Tiles >= w.Tiles {
+		w.Best, w.Tiles, w.Outline = frame, part.Tiles, part.Outline
 	}
 	return nil
 }

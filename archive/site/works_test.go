@@ -50,6 +50,8 @@ func TestWorksAreWhatFollowersPainted(t *testing.T) {
 	groups.add("owls", board.Rect{X: 10, Width: 10, Height: 1})
 	groups.add("owls", board.Rect{X: 10, Width: 4, Height: 2}) // a newer version, which nobody finishes
 	groups.add("cats", board.Rect{X: 30, Width: 4, Height: 1})
+	groups.add("bees", board.Rect{X: 40, Width: 20, Height: 1})
+	groups.add("copiers", board.Rect{X: 60, Width: 40, Height: 1})
 	groups.add("thieves", whole)
 	for i := range 10_000 {
 		groups.add(board.GroupID(fmt.Sprint("idle", i)), whole)
@@ -70,6 +72,10 @@ func TestWorksAreWhatFollowersPainted(t *testing.T) {
 		{"others", 40, 110, red},
 		{"thieves", 10, 110, red}, // most of these tiles are red already
 		{"others", 30, 33, 1},
+		{"others", 40, 63, 1},
+		{"copiers", 60, 63, red}, // too little of a picture that others have painted
+		{"bees", 40, 42, red},
+		{"others", 42, 60, red}, // helpers finish the bees' picture
 	} {
 		for x := stroke.from; x < stroke.to; x++ {
 			at := board.Point{X: x}
@@ -82,10 +88,11 @@ func TestWorksAreWhatFollowersPainted(t *testing.T) {
 	}
 	got, err := visibleWorks(t.Context(), groups, finder.works(), board.Point{X: whole.X})
 	want := []atlasWork{
-		{ID: "owls-a", Name: "owls", Rect: board.Rect{X: 4, Width: 6, Height: 1}, First: 2, Last: 5, Best: 2},
-		{ID: "cats-a", Name: "cats", Rect: board.Rect{X: 20, Width: 4, Height: 1}, First: 0, Last: 4, Best: 1},
+		{ID: "bees-a", Name: "bees", Rect: board.Rect{X: 30, Width: 20, Height: 1}, First: 9, Last: 9, Best: 9},
+		{ID: "owls-a", Name: "owls", Rect: board.Rect{Width: 10, Height: 1}, First: 2, Last: 9, Best: 9},
+		{ID: "cats-a", Name: "cats", Rect: board.Rect{X: 20, Width: 4, Height: 1}, First: 0, Last: 4, Best: 4},
 	}
-	if err != nil || !slices.Equal(got, want) || groups.reads > 5 {
+	if err != nil || !slices.Equal(got, want) || groups.reads > 30 {
 		t.Errorf("got %+v, %v after %d reads, want %+v", got, err, groups.reads, want)
 	}
 }

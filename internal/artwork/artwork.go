@@ -47,18 +47,58 @@ func (a Artwork) Percent(area board.Rect, colourAt func(board.Point) board.Colou
 	return 100 * right / max(all, 1)
 }
 
-// Painted counts the template's tiles that its group's followers have painted, and how many a work needs: half of them.
-// Blank tiles do not count, because nobody has to paint them.
-// placedByFollower reports whether a follower has given the tile this colour.
-func (a Artwork) Painted(placedByFollower func(at board.Point, colour board.Colour) bool) (painted, needed int) {
-	all := 0
+// Progress says how much of a template is on the board. Blank tiles do not count, because nobody has to paint them.
+type Progress struct {
+	Wanted      int  // all tiles of the template
+	Right       Part // those that have the right colour
+	ByFollowers Part // those to which a follower of the group has given it
+}
+
+// Part is a number of tiles, and the rectangle around them.
+type Part struct {
+	Tiles   int
+	Outline board.Rect
+}
+
+func (p *Part) add(at board.Point) {
+	p.Tiles++
+	p.Outline = p.Outline.Union(board.Rect{X: at.X, Y: at.Y, Width: 1, Height: 1})
+}
+
+// Progress compares the template with the board. byFollower reports whether a follower has given a tile its colour.
+func (a Artwork) Progress(colourAt func(board.Point) board.Colour, byFollower func(board.Point) bool) Progress {
+	var p Progress
 	for at, colour := range a.tiles(a.Rect) {
 		if colour == 0 {
 			continue
 		}
-		if all++; placedByFollower(at, colour) {
-			painted++
+		p.Wanted++
+		if colourAt(at) != colour {
+			continue
+		}
+		p.Right.add(at)
+		if byFollower(at) {
+			p.ByFollowers.add(at)
 		}
 	}
-	return painted, max((all+1)/2, 1)
+	return p
+}
+
+// FollowersLack returns how many more tiles the followers must paint before the template can be a work.
+// They need a tenth of it. So a group gets no credit for copying other people's art into a template.
+func (p Progress) FollowersLack() int { return max(p.Wanted/10, 1) - p.ByFollowers.Tiles }
+
+// Work returns the part of the template that counts as the group's work. It is empty if there is none.
+// A finished template counts whole, even if others have helped. Otherwise the followers' tiles count, if they are half.
+func (p Progress) Work() Part {
+	finished := 10*p.Right.Tiles >= 9*p.Wanted
+	switch {
+	case p.FollowersLack() > 0:
+		return Part{}
+	case finished:
+		return p.Right
+	case 2*p.ByFollowers.Tiles >= p.Wanted:
+		return p.ByFollowers
+	}
+	return Part{}
 }
