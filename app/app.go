@@ -89,14 +89,17 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Groups = groups.Open(s.groupsConfig(&cfg))
 	s.Rankings = s.startRankings(&cfg)
 	s.Past = past.New(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
-	s.Archive = site.NewLibrary(cfg.ArchiveDir, cfg.Reader.Epoch(), cfg.Store, s.Past, s.People, siteGroups{s.Groups, cfg.Reader.Settings})
-	s.Archive.Memory = cfg.Memory
+	s.Archive = site.NewLibrary(site.Config{
+		Dir: cfg.ArchiveDir, Epoch: cfg.Reader.Epoch(), Store: cfg.Store, Past: s.Past, Corrections: s.People,
+		Groups: siteGroups{s.Groups, cfg.Reader.Settings}, Settings: cfg.Reader.Settings, Memory: cfg.Memory,
+	})
 	if cfg.Memory != 0 {
 		s.Workers.Start(cfg.Memory.Worker())
 	}
 	if !cfg.Edge { // an edge reads the checkpoints and the event stream that its owner writes
 		s.Workers.Start(s.Past.Worker(cfg.Reader.RunsJobs))
 		s.Workers.Start(s.Archive.Worker())
+		s.Workers.Start(s.Archive.ClosingWorker())
 		s.Workers.Start(history.NewFollower(cfg.Store).Worker(cfg.Reader))
 	}
 	if cfg.Cluster != nil && !cfg.Edge { // an edge has no shards

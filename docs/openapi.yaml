@@ -432,7 +432,7 @@ paths:
     get:
       tags: [board]
       operationId: getArchivePage
-      summary: The page of a finished event
+      summary: The page of a finished event, or of the current one while it is closed
       description: The answer is 503 busy while the node makes the page's files.
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
@@ -3454,6 +3454,7 @@ components:
       properties:
         first_ms: {type: integer, format: int64, description: Time of the first placement in Unix milliseconds.}
         last_ms: {type: integer, format: int64, description: Time of the last placement in Unix milliseconds.}
+        event: {type: integer, description: "The number of the current event. While the board is closed, its page is under /archive."}
         previous_event: {type: integer, description: "The number of the last finished event, whose page is under /archive. Omitted if it is hidden, and once the current event has a placement."}
     SignedIn:
       type: object

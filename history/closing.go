@@ -44,7 +44,7 @@ func (e *CurrentEvent) StartMs(ctx context.Context) (int64, error) {
 // It returns nil if the board is open or paused, if an opening is planned, or if the event has not opened yet.
 func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, error) {
 	current := e.settings()
-	if !staysClosed(&current.Settings) {
+	if !StaysClosed(&current.Settings) {
 		return nil, nil
 	}
 	c := e.cached.Load()
@@ -63,8 +63,8 @@ func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, erro
 	return c.closed, nil
 }
 
-// staysClosed reports whether the page shows the ending under these settings.
-func staysClosed(s *board.Settings) bool {
+// StaysClosed reports whether the page shows the ending under these settings.
+func StaysClosed(s *board.Settings) bool {
 	_, opens := s.NextOpeningOrClosing()
 	return s.Frozen && !s.Paused && !opens
 }
@@ -78,7 +78,7 @@ func lastClosing(versions []board.SettingsRecord) *closing {
 			c.openMs = v.AtMs
 			return c
 		}
-		if staysClosed(&v.Settings) {
+		if StaysClosed(&v.Settings) {
 			c.closed = &v
 		}
 	}

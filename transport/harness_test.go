@@ -94,7 +94,9 @@ func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 		Names:    registry,
 		Groups:   openGroups(t, registry),
 		Networks: openNetworks(t, mem.New()),
-		Archive:  site.NewLibrary(t.TempDir(), testEpoch, mem.New(), nil, registry, nil),
+		Archive: site.NewLibrary(site.Config{
+			Dir: t.TempDir(), Epoch: testEpoch, Store: mem.New(), Corrections: registry, Settings: fake.Settings,
+		}),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
 		History: fake, Events: &fakeJournal{}, Past: fake, Rankings: fakeRankings{}, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: &fakeMaintenance{}, Metrics: reg,
 		Workers: worker.NewGroup(logs.Logger(), reg), Log: logs.Logger(),

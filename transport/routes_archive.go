@@ -17,11 +17,11 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Archive has the pages of finished events (package archive/site).
+// Archive has the pages of finished events, and of the current one while it is closed (package archive/site).
 type Archive interface {
 	admin.Events
 	// OpenEvent returns a ZIP file with the folder of an event. Its name changes whenever its content does.
-	// The error wraps os.ErrNotExist if no such event has finished, or if it is hidden and forStaff is false.
+	// The error wraps os.ErrNotExist if the event has no page, or if it is hidden and forStaff is false.
 	// If ctx ends before the file is made, the work goes on.
 	OpenEvent(ctx context.Context, number int, forStaff bool) (*os.File, error)
 	// HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.

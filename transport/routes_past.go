@@ -45,6 +45,8 @@ type Past interface {
 type pastSpan struct {
 	FirstMs int64 `json:"first_ms"` // of the first placement, Unix milliseconds
 	LastMs  int64 `json:"last_ms"`  // of the last one
+	// Event is the number of the current event. Its page is under /archive while the board is closed.
+	Event int `json:"event"`
 	// PreviousEvent is the number of the last finished event, until the next one has a placement. Pages show its ending meanwhile.
 	// It is 0 if that event is hidden.
 	PreviousEvent int `json:"previous_event,omitempty"`
@@ -73,15 +75,14 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return slowResponse{}, err
 		}
-		span := pastSpan{FirstMs: first, LastMs: last}
-		if !used {
-			finished, err := s.deps.Archive.FinishedEvents(ctx)
-			if err != nil {
-				return slowResponse{}, err
-			}
-			if n := len(finished); n > 0 && !finished[n-1].Hidden {
-				span.PreviousEvent = n
-			}
+		finished, err := s.deps.Archive.FinishedEvents(ctx)
+		if err != nil {
+			return slowResponse{}, err
+		}
+		n := len(finished)
+		span := pastSpan{FirstMs: first, LastMs: last, Event: n + 1}
+		if !used && n > 0 && !finished[n-1].Hidden {
+			span.PreviousEvent = n
 		}
 		body, err := json.Marshal(span)
 		return slowResponse{body: body}, err

@@ -32,7 +32,7 @@ const (
 // job says how to make one ZIP file of an event.
 type job struct {
 	step     step
-	event    record
+	edition  edition
 	path     string
 	replaces string // a glob pattern for the files that become obsolete
 	write    func(context.Context, *folder) error
@@ -44,6 +44,10 @@ type build struct {
 	done    chan struct{}
 	err     error
 	endedAt time.Time
+}
+
+func (b *build) failedRecently() bool {
+	return b.err != nil && !errors.Is(b.err, errOutdated) && time.Since(b.endedAt) < retryAfter
 }
 
 // open opens the file of a job. If the file is missing, it waits for a build.
@@ -58,19 +62,23 @@ func (l *Library) open(ctx context.Context, j job) (*os.File, error) {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		if b.path == j.path && b.err != nil {
-			return nil, buildError(j.event, b.err)
+		switch {
+		case b.path != j.path || b.err == nil:
+		case errors.Is(b.err, errOutdated):
+			return nil, errOutdated
+		default:
+			return nil, buildError(j.edition, b.err)
 		}
 	}
 }
 
 // buildError does not wrap its cause, because a missing directory must not look like a missing event.
-func buildError(event record, cause error) error {
-	return fmt.Errorf("site: make the page of event %d: %v", event.Number, cause)
+func buildError(e edition, cause error) error {
+	return fmt.Errorf("site: make the page of event %d: %v", e.Number, cause)
 }
 
 func (l *Library) path(event int, version string) string {
-	return filepath.Join(l.dir, fmt.Sprintf("event-%d-%016x-%s.zip", event, l.epoch, version))
+	return filepath.Join(l.cfg.Dir, fmt.Sprintf("event-%d-%016x-%s.zip", event, l.cfg.Epoch, version))
 }
 
 // start returns the step's running build, which may be for another file, or a recently failed build of this file.
@@ -78,8 +86,9 @@ func (l *Library) path(event int, version string) string {
 func (l *Library) start(j job) *build {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if b := l.last[j.step]; b != nil && (b.endedAt.IsZero() || b.path == j.path && b.err != nil && time.Since(b.endedAt) < retryAfter) {
-		return b
+	last := l.last[j.step]
+	if last != nil && (last.endedAt.IsZero() || last.path == j.path && last.failedRecently()) {
+		return last
 	}
 	b := &build{path: j.path, done: make(chan struct{})}
 	l.last[j.step] = b
@@ -97,15 +106,15 @@ func (l *Library) start(j job) *build {
 func (l *Library) save(j job) error {
 	ctx, cancel := context.WithTimeout(l.ctx, buildTimeout)
 	defer cancel()
-	if err := os.MkdirAll(l.dir, 0o700); err != nil {
+	if err := os.MkdirAll(l.cfg.Dir, 0o700); err != nil {
 		return err
 	}
-	file, err := os.CreateTemp(l.dir, "unfinished-")
+	file, err := os.CreateTemp(l.cfg.Dir, "unfinished-")
 	if err != nil {
 		return err
 	}
 	defer os.Remove(file.Name())
-	out := &folder{Writer: zip.NewWriter(file), modified: time.UnixMilli(j.event.EndMs)}
+	out := &folder{Writer: zip.NewWriter(file), modified: j.edition.modified}
 	err = j.write(ctx, out)
 	if err = errors.Join(cmp.Or(err, out.err), out.Close(), file.Sync(), file.Close()); err != nil {
 		return err

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -17,29 +17,34 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-const (
-	// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
-	pageFormat = 5
-)
+// pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
+const pageFormat = 6
 
-// Library has the record of each finished event, and keeps its page as a ZIP file in a directory. The directory is only a cache.
-// The Library builds a file on the first request, and again whenever its content has to change.
+// Config is what a Library needs.
+type Config struct {
+	Dir         string // only a cache
+	Epoch       uint64
+	Store       store.Store
+	Past        *past.Past // draws the films
+	Corrections history.Corrections
+	Groups      Groups
+	Settings    func() board.SettingsRecord // the node's
+	Memory      memlimit.Limit              // makes builds wait while it is short
+}
+
+// Library has the record of each finished event. It keeps their pages as ZIP files, and also the page of the current
+// event while that is closed. It builds a file again whenever its content has to change.
 // A file's name has its history.Origin. The Library is safe for concurrent use.
 type Library struct {
-	// Memory makes builds wait while it is short. Set it before the first request.
-	Memory memlimit.Limit
+	cfg     Config
+	ctx     context.Context // ends at Close
+	cancel  context.CancelFunc
+	rules   *history.RuleCache
+	current *history.CurrentEvent
+	bans    *banList
+	records sync.Map // the records that the node has read, by history.Event.EndJob
 
-	ctx    context.Context // ends at Close
-	cancel context.CancelFunc
-	dir    string
-	epoch  uint64
-	store  store.Store
-	past   *past.Past // draws the films
-	rules  *history.RuleCache
-
-	groups      Groups
-	corrections history.Corrections
-	records     sync.Map // the records that the node has read, by history.Event.EndJob
+	lastClosed atomic.Pointer[checkedEdition]
 
 	mu   sync.Mutex    // guards last
 	last [steps]*build // only one build of each step runs at a time
@@ -48,22 +53,21 @@ type Library struct {
 	indexes  map[int]*index // by the number of the event
 }
 
-// NewLibrary returns the library of the board with this epoch.
-// It deletes the files of boards that a reset or a restore has replaced.
-func NewLibrary(
-	dir string, epoch uint64, st store.Store, boards *past.Past, corrections history.Corrections, groups Groups,
-) *Library {
-	files, _ := filepath.Glob(filepath.Join(dir, "event-*-????????????????-*.zip"))
+// NewLibrary returns the library of a board. It deletes the files of boards that a reset or a restore has replaced.
+func NewLibrary(cfg Config) *Library {
+	files, _ := filepath.Glob(filepath.Join(cfg.Dir, "event-*-????????????????-*.zip"))
 	for _, file := range files {
-		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", epoch)) {
+		if !strings.Contains(filepath.Base(file), fmt.Sprintf("-%016x-", cfg.Epoch)) {
 			_ = os.Remove(file) // the next start tries again
 		}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Library{
-		ctx: ctx, cancel: cancel, dir: dir, epoch: epoch,
-		store: st, past: boards, rules: history.NewRuleCache(st), corrections: corrections,
-		groups: groups, indexes: map[int]*index{},
+		cfg: cfg, ctx: ctx, cancel: cancel,
+		rules:   history.NewRuleCache(cfg.Store),
+		current: history.NewCurrentEvent(cfg.Store, cfg.Settings),
+		bans:    newBanList(ctx, cfg.Store),
+		indexes: map[int]*index{},
 	}
 }
 
@@ -78,6 +82,7 @@ func (l *Library) Close() {
 			<-b.done
 		}
 	}
+	l.bans.wait()
 }
 
 // FinishedEvents returns the events before the current one, oldest first. It includes hidden ones.
@@ -88,25 +93,26 @@ func (l *Library) FinishedEvents(ctx context.Context) ([]board.FinishedEvent, er
 	}
 	list := []board.FinishedEvent{}
 	for _, e := range rule.FinishedEvents() {
-		r, err := l.correctedRecord(ctx, e)
+		r, err := l.record(ctx, e)
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, board.FinishedEvent{
-			Number: r.Number, Title: r.Title, StartMs: r.StartMs, EndMs: r.EndMs, Path: fmt.Sprintf("archive/%d/", r.Number),
-			X: r.X, Y: r.Y, Width: r.Width, Height: r.Height, Hidden: e.Hidden(l.corrections),
+			Number: r.Number, Title: l.correctedTitle(e, r.Title), Path: fmt.Sprintf("archive/%d/", r.Number),
+			StartMs: r.StartMs, EndMs: r.EndMs, Hidden: e.Hidden(l.cfg.Corrections),
+			X: r.X, Y: r.Y, Width: r.Width, Height: r.Height,
 		})
 	}
 	return list, nil
 }
 
-// correctedRecord returns an event's record with its present title.
-func (l *Library) correctedRecord(ctx context.Context, e history.Event) (record, error) {
-	r, err := l.record(ctx, e)
-	if title := l.corrections.EventCorrection(e.EndJob).Title; title != nil {
-		r.Title = *title
+// correctedTitle returns the title that a host has given a finished event, or else the recorded one.
+func (l *Library) correctedTitle(e history.Event, recorded string) string {
+	title := l.cfg.Corrections.EventCorrection(e.EndJob).Title
+	if title == nil {
+		return recorded
 	}
-	return r, err
+	return *title
 }
 
 // HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.
@@ -115,58 +121,64 @@ func (l *Library) HiddenAt(ctx context.Context, atMs int64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return v.Hiding(l.corrections).HiddenAt(atMs), nil
+	return v.Hiding(l.cfg.Corrections).HiddenAt(atMs), nil
 }
 
-// OpenEvent returns the ZIP file of an event. The file's name changes whenever its content does. If ctx ends first, the build
-// continues in the background. The error wraps os.ErrNotExist if no such event has finished, or if it is hidden and forStaff is false.
+// OpenEvent returns the ZIP file of an event. The file's name changes whenever its content does.
+// If ctx ends first, the build continues in the background.
+//
+// The error wraps os.ErrNotExist if the event has no page. A finished event has one, but if it is hidden, only the
+// staff gets it. The current event has one while it is closed, if somebody has painted.
 func (l *Library) OpenEvent(ctx context.Context, number int, forStaff bool) (*os.File, error) {
-	rule, err := l.rules.Current(ctx)
-	if err != nil {
-		return nil, err
+	for {
+		e, err := l.edition(ctx, number)
+		if err != nil {
+			return nil, err
+		}
+		if !forStaff && e.Hidden(l.cfg.Corrections) {
+			return nil, noPage(number)
+		}
+		page, err := l.openEdition(ctx, e)
+		if !errors.Is(err, errOutdated) {
+			return page, err
+		}
 	}
-	events := rule.FinishedEvents()
-	i := slices.IndexFunc(events, func(e history.Event) bool { return e.Number == number })
-	if i < 0 || !forStaff && events[i].Hidden(l.corrections) {
-		return nil, fmt.Errorf("site: event %d: %w", number, os.ErrNotExist)
-	}
-	r, err := l.correctedRecord(ctx, events[i])
-	if err != nil {
-		return nil, err
-	}
-	// The job that has ended the event stands for all placements before it.
-	version := fmt.Sprintf("%d-%016x", pageFormat, rule.Origin(events[i].Jobs))
-	pictures, err := l.open(ctx, job{
-		step: picturesStep, event: r, path: l.path(number, "pictures-"+version), replaces: l.path(number, "*"),
-		write: func(ctx context.Context, out *folder) error {
-			if err := l.Memory.Await(ctx); err != nil {
-				return err
-			}
-			return l.writePictures(ctx, out, r)
-		},
-	})
+}
+
+func noPage(number int) error { return fmt.Errorf("site: event %d: %w", number, os.ErrNotExist) }
+
+// openEdition opens the page of an edition. It returns errOutdated if the edition was replaced meanwhile.
+func (l *Library) openEdition(ctx context.Context, e edition) (*os.File, error) {
+	pictures, err := l.open(ctx, l.picturesJob(e))
 	if err != nil {
 		return nil, err
 	}
 	defer pictures.Close()
-	page, err := l.openPage(ctx, r, version, pictures.Name())
-	if err != nil && ctx.Err() == nil {
-		if _, gone := os.Stat(pictures.Name()); errors.Is(gone, os.ErrNotExist) { // a newer version has just replaced it
-			return l.OpenEvent(ctx, number, forStaff)
-		}
+	page, err := l.openPage(ctx, e, pictures.Name())
+	if err != nil && ctx.Err() == nil && !exists(pictures.Name()) {
+		return nil, errOutdated
 	}
 	return page, err
 }
 
 // openPage opens the file with an event's pictures and its current index.
-func (l *Library) openPage(ctx context.Context, r record, version, pictures string) (*os.File, error) {
-	x, err := l.index(ctx, r, pictures)
+func (l *Library) openPage(ctx context.Context, e edition, pictures string) (*os.File, error) {
+	x, err := l.index(ctx, e, pictures)
 	if err != nil {
-		return nil, buildError(r, err)
+		return nil, buildError(e, err)
+	}
+	if e.isCurrent() && !x.manifest.painted() {
+		return nil, noPage(e.Number)
 	}
 	return l.open(ctx, job{
-		step: pageStep, event: r,
-		path: l.path(r.Number, fmt.Sprintf("page-%s-%x", version, x.sum[:8])), replaces: l.path(r.Number, "page-*"),
-		write: func(_ context.Context, out *folder) error { return x.writePage(out) },
+		step: pageStep, edition: e,
+		path:     l.path(e.Number, fmt.Sprintf("page-%s-%x", e.version, x.sum[:8])),
+		replaces: l.path(e.Number, "page-*"),
+		write:    func(_ context.Context, out *folder) error { return x.writePage(out) },
 	})
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return !errors.Is(err, os.ErrNotExist)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -18,7 +19,7 @@ func TestFilesOfAReplacedBoardAreDeleted(t *testing.T) {
 	for name := range kept {
 		testfile.Write(t, filepath.Join(dir, name), "")
 	}
-	NewLibrary(dir, 7, mem.New(), nil, nil, nil)
+	NewLibrary(Config{Dir: dir, Epoch: 7, Store: mem.New()})
 	for name, want := range kept {
 		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
 			t.Errorf("%s: %v, want kept: %v", name, err, want)
@@ -28,7 +29,7 @@ func TestFilesOfAReplacedBoardAreDeleted(t *testing.T) {
 
 // The list of events starts a replay of each. When this fails, a page that is nearly ready waits minutes for the others.
 func TestAPageDoesNotWaitForAnotherEventsReplay(t *testing.T) {
-	l := NewLibrary(t.TempDir(), 7, mem.New(), nil, nil, &fakeGroups{})
+	l := NewLibrary(Config{Dir: t.TempDir(), Store: mem.New(), Corrections: corrections{}, Groups: &fakeGroups{}})
 	defer l.Close()
 	pictures := job{step: picturesStep, path: l.path(1, "pictures"), write: func(_ context.Context, out *folder) error {
 		out.addJSON(manifestName, nil)
@@ -41,7 +42,7 @@ func TestAPageDoesNotWaitForAnotherEventsReplay(t *testing.T) {
 	}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	page, err := l.openPage(ctx, record{Number: 1}, "0", pictures.path)
+	page, err := l.openPage(ctx, edition{Event: history.Event{Number: 1, EndJob: "7"}}, pictures.path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"html/template"
-	"io/fs"
+	"io"
+	"maps"
 	"slices"
 	"time"
 
@@ -53,54 +54,89 @@ type atlasWork struct {
 type index struct {
 	pictures string // the path of the ZIP file with the pictures
 	manifest manifest
+	banned   map[playerHash]bool
+	totals   totals // without the banned players, and with the present title
 	html     []byte
 	sum      [sha256.Size]byte // of html
 	madeAt   time.Time
 }
 
-// index returns an event's index with the current title and groups. pictures is a file that writePictures wrote.
-func (l *Library) index(ctx context.Context, event record, pictures string) (*index, error) {
+// index returns an event's index with the present title, bans and groups. pictures is a file of writePictures.
+func (l *Library) index(ctx context.Context, e edition, pictures string) (*index, error) {
 	l.indexing.Lock()
 	defer l.indexing.Unlock()
-	x, old := &index{pictures: pictures}, l.indexes[event.Number]
+	old := l.indexes[e.Number]
 	if old == nil || old.pictures != pictures {
-		if err := readManifest(pictures, &x.manifest); err != nil {
+		old = &index{pictures: pictures}
+		decode := func(file io.Reader) error { return json.NewDecoder(file).Decode(&old.manifest) }
+		if err := readFile(pictures, manifestName, decode); err != nil {
 			return nil, err
 		}
-	} else if old.manifest.Totals.Title == event.Title && time.Since(old.madeAt) < indexTTL {
+		old.totals = old.manifest.Totals
+	}
+	title := l.correctedTitle(e.Event, old.manifest.Totals.Title)
+	if old.totals.Title == title && time.Since(old.madeAt) < indexTTL {
 		return old, nil
-	} else {
-		x.manifest = old.manifest
 	}
-	x.manifest.Totals.Title = event.Title
-	works, err := visibleWorks(ctx, l.groups, x.manifest.Works, board.Point{X: event.X, Y: event.Y})
-	if err != nil {
+	x := *old
+	if err := x.leaveOutBanned(ctx, l.bans, e); err != nil {
 		return nil, err
 	}
-	var html bytes.Buffer
-	err = indexTemplate.Execute(&html, struct {
-		manifest
-		Atlas atlas
-	}{x.manifest, atlas{event.Width, event.Height, x.manifest.FramesMs, works}})
-	if err != nil {
+	x.totals.Title = title
+	if err := x.render(ctx, l.cfg.Groups, e); err != nil {
 		return nil, err
 	}
-	x.html, x.sum, x.madeAt = html.Bytes(), sha256.Sum256(html.Bytes()), time.Now()
-	l.indexes[event.Number] = x
-	return x, nil
+	l.indexes[e.Number] = &x
+	return &x, nil
 }
 
-func readManifest(pictures string, m *manifest) error {
-	files, err := zip.OpenReader(pictures)
+// leaveOutBanned counts the totals again if the bans have changed.
+func (x *index) leaveOutBanned(ctx context.Context, bans *banList, e edition) error {
+	if !x.manifest.painted() {
+		return nil
+	}
+	banned, err := bans.banned(ctx, x.manifest.ClosedMs, e.EndMs)
+	if err != nil || maps.Equal(banned, x.banned) {
+		return err
+	}
+	x.banned = banned
+	return readFile(x.pictures, playersName, func(file io.Reader) (err error) {
+		x.totals, err = x.manifest.Totals.without(banned, file)
+		return err
+	})
+}
+
+// render makes the HTML, with the works that visitors may see now.
+func (x *index) render(ctx context.Context, groups Groups, e edition) error {
+	m := &x.manifest
+	works, err := visibleWorks(ctx, groups, m.Works, m.Corner)
+	if err != nil {
+		return err
+	}
+	data := atlas{Width: x.totals.Width, Height: x.totals.Height, FramesMs: m.FramesMs, Works: works}
+	var html bytes.Buffer
+	err = indexTemplate.Execute(&html, struct {
+		Totals                    totals
+		HasLogo, HasFilm, Current bool
+		Atlas                     atlas
+	}{x.totals, m.HasLogo, m.HasFilm, e.isCurrent(), data})
+	x.html, x.sum, x.madeAt = html.Bytes(), sha256.Sum256(html.Bytes()), time.Now()
+	return err
+}
+
+// readFile passes one file of a ZIP file to read.
+func readFile(zipPath, name string, read func(io.Reader) error) error {
+	files, err := zip.OpenReader(zipPath)
 	if err != nil {
 		return err
 	}
 	defer files.Close()
-	content, err := fs.ReadFile(files, manifestName)
+	file, err := files.Open(name)
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(content, m)
+	defer file.Close()
+	return read(file)
 }
 
 // visibleWorks returns the works that visitors may see, with their groups' names.
@@ -129,8 +165,8 @@ func visibleWorks(ctx context.Context, groups Groups, works []work, corner board
 // writePage writes the folder that visitors get.
 func (x *index) writePage(out *folder) error {
 	out.addBytes("index.html", x.html)
-	out.addJSON("totals.json", x.manifest.Totals)
-	for _, name := range []string{"style.css", "texts.js", "viewer.js", "page.js"} {
+	out.addJSON("totals.json", x.totals)
+	for _, name := range []string{"style.css", "texts.js", "viewer.js", "thumbnails.js", "page.js"} {
 		content, _ := pageFiles.ReadFile("page/" + name) // it is embedded
 		out.addBytes(name, content)
 	}
@@ -140,7 +176,7 @@ func (x *index) writePage(out *folder) error {
 	}
 	defer pictures.Close()
 	for _, file := range pictures.File {
-		if file.Name != manifestName && err == nil {
+		if file.Name != manifestName && file.Name != playersName && err == nil {
 			err = out.Copy(file)
 		}
 	}

@@ -3,12 +3,10 @@ package site
 import (
 	"archive/zip"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"image"
 	"image/png"
 	"io"
@@ -35,27 +33,20 @@ const (
 	framesMin      = 8
 )
 
-// totals is the file totals.json. Rolled-back placements, imported pictures and imported areas do not count.
-// Times are Unix milliseconds, and 0 if nobody has painted.
-type totals struct {
-	Title      string `json:"title"`
-	Width      int    `json:"width"`
-	Height     int    `json:"height"`
-	Placements int    `json:"placements"`
-	Painters   int    `json:"painters"`
-	FirstMs    int64  `json:"first_ms"`
-	LastMs     int64  `json:"last_ms"`
-}
-
 // manifest describes an event's pictures. It has user IDs and unlisted groups, so visitors must not get it.
 type manifest struct {
-	Totals           totals
+	Totals           totals // with banned players, and with the title at the closing
+	Corner           board.Point
+	ClosedMs         int64 // when the result became final
 	HasLogo, HasFilm bool
 	FramesMs         []int64 // the times of frame-0.png, frame-1.png and so on, and then of board.png
 	Works            []work
 }
 
 const manifestName = "manifest.json"
+
+// painted reports whether a player or an import has painted during the event.
+func (m *manifest) painted() bool { return m.Totals.LastMs > 0 }
 
 // folder writes a ZIP file without compression, so that the server can send each file as it is. It keeps the first error.
 type folder struct {
@@ -89,40 +80,85 @@ func (f *folder) addJSON(name string, value any) {
 	f.add(name, func(w io.Writer) error { return json.NewEncoder(w).Encode(value) })
 }
 
-// writePictures replays an event, and writes its pictures and its manifest.
-func (l *Library) writePictures(ctx context.Context, out *folder, event record) error {
-	settings, closedMs, err := pageSettings(ctx, l.store, event)
+// writePictures replays an edition, and writes its pictures and its manifest.
+// If nobody has painted in the current event, it writes only an empty manifest.
+func (l *Library) writePictures(ctx context.Context, out *folder, e edition) error {
+	if err := l.cfg.Memory.Await(ctx); err != nil {
+		return err
+	}
+	if !e.isCurrent() {
+		event, err := l.record(ctx, e.Event)
+		if err != nil {
+			return err
+		}
+		return l.writeEvent(ctx, out, event)
+	}
+	painted, err := hasPlacements(ctx, l.cfg.Store, e.Event)
+	if err != nil || !painted {
+		out.addJSON(manifestName, manifest{})
+		return err
+	}
+	event, err := computeRecord(ctx, l.cfg.Store, e.Event)
 	if err != nil {
 		return err
 	}
-	picture := history.NewPicture(settings.Shown())
-	finder, err := newWorkFinder(ctx, l.groups, closedMs, picture, settings.Palette)
-	if err != nil {
-		return err
-	}
-	m, err := l.writeFrames(ctx, out, event, finder)
-	if err != nil {
-		return err
-	}
-	side, last := max(event.Width, event.Height), archive.Image(picture, settings.Palette)
-	out.addPNG("board.png", archive.Enlarge(last, picturePixels/side))
-	out.addPNG("preview.png", archive.Enlarge(shrink(last, (side+previewPixels-1)/previewPixels), previewPixels/side))
+	return l.writeEvent(ctx, out, event)
+}
 
-	logo, err := store.ReadBlob(ctx, l.store, settings.LogoID)
+// hasPlacements reports whether a player or an import has painted since an event began.
+func hasPlacements(ctx context.Context, st history.Reader, e history.Event) (bool, error) {
+	for p, err := range history.Placements(ctx, st, history.Span{FromMs: e.StartMs + 1}) {
+		if err != nil || history.InUserHistory(&p) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// writeEvent writes the pictures and the manifest of the event that a record describes.
+func (l *Library) writeEvent(ctx context.Context, out *folder, event record) error {
+	closing, err := readClosing(ctx, l.cfg.Store, event)
+	if err != nil {
+		return err
+	}
+	palette := closing.settings.Palette
+	picture := history.NewPicture(closing.settings.Shown())
+	finder, err := newWorkFinder(ctx, l.cfg.Groups, closing.stoppedMs, picture, palette)
+	if err != nil {
+		return err
+	}
+	framesMs, counts, err := l.writeFrames(ctx, out, event, finder)
+	if err != nil {
+		return err
+	}
+	m := manifest{
+		Totals: counts.totals(event), Corner: board.Point{X: event.X, Y: event.Y}, ClosedMs: closing.closedMs,
+		FramesMs: framesMs, Works: finder.works(),
+	}
+	out.add(playersName, counts.writePlayers)
+
+	side, last := max(event.Width, event.Height), archive.Image(picture, palette)
+	small := shrink(last, (side+previewPixels-1)/previewPixels)
+	out.addPNG("board.png", archive.Enlarge(last, picturePixels/side))
+	out.addPNG("preview.png", archive.Enlarge(small, previewPixels/side))
+
+	logo, err := store.ReadBlob(ctx, l.cfg.Store, closing.settings.LogoID)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	if logo, m.HasLogo = bytes.CutPrefix(logo, board.AttachmentLogo.Header()); m.HasLogo {
+	logo, m.HasLogo = bytes.CutPrefix(logo, board.AttachmentLogo.Header())
+	if m.HasLogo {
 		out.addBytes("logo.png", logo)
 	}
-	if m.HasFilm = m.Totals.LastMs > 0; m.HasFilm {
+	m.HasFilm = m.painted()
+	if m.HasFilm {
 		out.add("film.gif", func(w io.Writer) error {
-			endMs := event.EndMs - 1 // a stamp or a clear may follow the last placement
-			film, err := archive.ShortFilm(ctx, l.past, picture.Rect, m.Totals.FirstMs, endMs, max(filmPixels/side, 1))
+			scale := max(filmPixels/side, 1)
+			film, err := archive.ShortFilm(ctx, l.cfg.Past, picture.Rect, counts.firstMs, counts.changedMs, scale)
 			if err != nil {
 				return err
 			}
-			return film.WriteGIF(w, film.PastDots(ctx, l.past), settings.Palette, archive.ShortFilmDelay)
+			return film.WriteGIF(w, film.PastDots(ctx, l.cfg.Past), palette, archive.ShortFilmDelay)
 		})
 	}
 	out.addJSON(manifestName, m)
@@ -130,22 +166,25 @@ func (l *Library) writePictures(ctx context.Context, out *folder, event record) 
 }
 
 // writeFrames replays an event into the finder's picture, and writes all frames but the last.
-// The frames are evenly spaced by the number of placements, not by time.
-func (l *Library) writeFrames(ctx context.Context, out *folder, event record, finder *workFinder) (m manifest, _ error) {
+// It returns the times of all frames. They are evenly spaced by the number of placements.
+func (l *Library) writeFrames(
+	ctx context.Context, out *folder, event record, finder *workFinder,
+) (framesMs []int64, _ *counts, _ error) {
 	picture := finder.picture
 	count := min(max(framePixelsMax/len(picture.Colours), framesMin), framesMax)
-	pace, err := l.past.Pace(ctx, history.Span{FromMs: event.StartMs + 1, ToMs: event.EndMs, Rect: picture.Rect}, count)
+	span := history.Span{FromMs: event.StartMs + 1, ToMs: event.EndMs, Rect: picture.Rect}
+	pace, err := l.cfg.Past.Pace(ctx, span, count)
 	if err != nil {
-		return m, err
+		return nil, nil, err
 	}
 	var dueMs []int64
 	if len(pace) > 0 {
 		dueMs = slices.Compact(pace.Frames(pace[0]-1, event.EndMs, count))
 	}
-	m.Totals, err = replay(ctx, l.store, event, picture, func(p *board.Placement, player board.UserID) error {
+	counts, err := replay(ctx, l.cfg.Store, event, picture, func(p *board.Placement, player board.UserID) error {
 		for ; len(dueMs) > 0 && p.AtMs > dueMs[0]; dueMs = dueMs[1:] {
-			frame := len(m.FramesMs)
-			m.FramesMs = append(m.FramesMs, dueMs[0])
+			frame := len(framesMs)
+			framesMs = append(framesMs, dueMs[0])
 			out.addPNG(fmt.Sprintf("frame-%d.png", frame), archive.Image(picture, finder.palette))
 			if err := finder.inspect(ctx, frame); err != nil {
 				return err
@@ -154,44 +193,37 @@ func (l *Library) writeFrames(ctx context.Context, out *folder, event record, fi
 		finder.place(p, player)
 		return out.err
 	})
-	if err == nil {
-		err = finder.inspect(ctx, len(m.FramesMs))
+	if err != nil {
+		return nil, nil, err
 	}
-	m.FramesMs, m.Works = append(m.FramesMs, m.Totals.LastMs), finder.works()
-	return m, err
+	err = finder.inspect(ctx, len(framesMs))
+	return append(framesMs, counts.lastMs), counts, err
 }
 
-// replay paints an event's public placements into a picture, and returns its totals. It calls visit before it paints each.
+// replay paints an event's public placements into a picture, and counts them. It calls visit before it paints each.
 // player is "" unless a player has made the placement during this event.
 func replay(
 	ctx context.Context, st history.Reader, event record, picture *history.Picture,
 	visit func(p *board.Placement, player board.UserID) error,
-) (totals, error) {
-	sums := totals{Width: event.Width, Height: event.Height}
-	painters, seed := map[uint64]struct{}{}, maphash.MakeSeed() // hashes take a fifth of the memory of IDs
-	var p board.Placement                                       // declared once, because it escapes
+) (*counts, error) {
+	c := &counts{byPlayer: map[playerHash]uint32{}}
+	var p board.Placement // declared once, because it escapes
 	var err error
 	// The staff gets the page of a hidden event too. OpenEvent keeps it from the public.
 	for p, err = range history.PublicPlacements(ctx, st, history.Span{Rect: picture.Rect, ToMs: event.EndMs}, nil) {
 		if err != nil {
-			return sums, err
+			return nil, err
 		}
 		var player board.UserID
-		if p.AtMs > event.StartMs && history.InUserHistory(&p) {
-			sums.FirstMs, sums.LastMs = cmp.Or(sums.FirstMs, p.AtMs), max(sums.LastMs, p.AtMs)
-			if history.ByPlayer(&p) {
-				player = p.User
-				sums.Placements++
-				painters[maphash.String(seed, string(player))] = struct{}{}
-			}
+		if p.AtMs > event.StartMs {
+			player = c.add(&p)
 		}
 		if err := visit(&p, player); err != nil {
-			return sums, err
+			return nil, err
 		}
 		picture.Set(p.Point(), p.Colour)
 	}
-	sums.Painters = len(painters)
-	return sums, nil
+	return c, nil
 }
 
 // shrink keeps every nth pixel of every nth row.

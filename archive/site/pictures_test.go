@@ -18,8 +18,12 @@ func TestImportedPicturesAndAreasAreNotInTheTotals(t *testing.T) {
 		w.Add(p, board.Point{X: x})
 	}
 	picture := history.NewPicture(board.Rect{Width: 3, Height: 1})
-	sums, err := replay(t.Context(), st, record{EndMs: 9}, picture, func(*board.Placement, board.UserID) error { return nil })
-	if err != nil || sums.Placements != 1 || sums.Painters != 1 || sums.LastMs != 3 || picture.At(board.Point{X: 2}) != 3 {
-		t.Errorf("got %+v, %v", sums, err)
+	counts, err := replay(t.Context(), st, record{EndMs: 9}, picture, func(*board.Placement, board.UserID) error { return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	sums := counts.totals(record{})
+	if sums.Placements != 1 || sums.Painters != 1 || sums.LastMs != 3 || picture.At(board.Point{X: 2}) != 3 {
+		t.Errorf("got %+v", sums)
 	}
 }

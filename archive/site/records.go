@@ -58,7 +58,7 @@ func (l *Library) storeRecords(ctx context.Context) error {
 		r, err := l.record(ctx, e)
 		if err == nil && !r.stored {
 			value, _ := json.Marshal(r) // strings and numbers only
-			_, err = recordKey(e).Update(ctx, l.store, nil, store.Insert(value))
+			_, err = recordKey(e).Update(ctx, l.cfg.Store, nil, store.Insert(value))
 			l.records.Delete(e.EndJob)
 		}
 		if err != nil {
@@ -73,9 +73,9 @@ func (l *Library) record(ctx context.Context, e history.Event) (r record, _ erro
 	if known, ok := l.records.Load(e.EndJob); ok {
 		return known.(record), nil
 	}
-	value, err := recordKey(e).Read(ctx, l.store)
+	value, err := recordKey(e).Read(ctx, l.cfg.Store)
 	if err == nil && (value == nil || json.Unmarshal(value, &r) != nil) {
-		r, err = computeRecord(ctx, l.store, e)
+		r, err = computeRecord(ctx, l.cfg.Store, e)
 	}
 	if err != nil {
 		return r, fmt.Errorf("site: read the record of event %d: %w", e.Number, err)
@@ -92,8 +92,8 @@ func computeRecord(ctx context.Context, st history.Reader, e history.Event) (rec
 		return record{}, err
 	}
 	versions = upToClosing(versions, e)
-	closing := &versions[len(versions)-1]
-	shown := closing.Shown()
+	lastOpen := &versions[len(versions)-1]
+	shown := lastOpen.Shown()
 	if history.UnionAfter(versions, e.StartMs, (*board.Settings).Shown) != shown { // a size counts only if the painting had begun
 		firstMs, err := firstTileMs(ctx, st, e)
 		if err != nil {
@@ -102,8 +102,8 @@ func computeRecord(ctx context.Context, st history.Reader, e history.Event) (rec
 		shown = history.UnionAfter(versions, firstMs, (*board.Settings).Shown)
 	}
 	return record{
-		Number: e.Number, StartMs: e.StartMs, EndMs: e.EndMs, Title: closing.Title,
-		X: shown.X, Y: shown.Y, Width: shown.Width, Height: shown.Height, SettingsVersion: closing.Version,
+		Number: e.Number, StartMs: e.StartMs, EndMs: e.EndMs, Title: lastOpen.Title,
+		X: shown.X, Y: shown.Y, Width: shown.Width, Height: shown.Height, SettingsVersion: lastOpen.Version,
 	}, nil
 }
 
@@ -131,22 +131,33 @@ func firstTileMs(ctx context.Context, st history.Reader, e history.Event) (int64
 	return e.EndMs, nil
 }
 
-// pageSettings returns the settings with which an event's page is drawn, and when the board closed.
-func pageSettings(ctx context.Context, st history.Reader, r record) (_ board.Settings, closedMs int64, _ error) {
+// closing describes the board when an event closed.
+type closing struct {
+	settings  board.Settings // with which the event's page is drawn
+	stoppedMs int64          // when the painting stopped
+	closedMs  int64          // when the result became final. That is later if a pause came first
+}
+
+// readClosing returns the closing of the event that a record describes.
+func readClosing(ctx context.Context, st history.Reader, r record) (closing, error) {
 	versions, err := store.ReadSettings(ctx, st, r.SettingsVersion)
 	if err != nil {
-		return board.Settings{}, 0, err
+		return closing{}, err
 	}
 	if len(versions) == 0 {
-		return board.Settings{}, 0, fmt.Errorf("version %d of the settings: %w", r.SettingsVersion, store.ErrNotFound)
+		return closing{}, fmt.Errorf("version %d of the settings: %w", r.SettingsVersion, store.ErrNotFound)
 	}
-	settings := versions[0].Settings
-	settings.Width, settings.Height = r.X+r.Width, r.Y+r.Height
-	settings.OpenArea = board.Rect{X: r.X, Y: r.Y, Width: r.Width, Height: r.Height}
-	added := history.SettingsAt(versions, r.EndMs).Palette[len(settings.Palette):] // a stamp after the closing may use them
-	settings.Palette = slices.Concat(settings.Palette, added)
-	if closedMs = r.EndMs; len(versions) > 1 {
-		closedMs = min(closedMs, versions[1].AtMs)
+	c := closing{settings: versions[0].Settings, stoppedMs: r.EndMs, closedMs: r.EndMs}
+	c.settings.Width, c.settings.Height = r.X+r.Width, r.Y+r.Height
+	c.settings.OpenArea = board.Rect{X: r.X, Y: r.Y, Width: r.Width, Height: r.Height}
+	// A stamp after the closing may use colours that were added since.
+	added := history.SettingsAt(versions, r.EndMs).Palette[len(c.settings.Palette):]
+	c.settings.Palette = slices.Concat(c.settings.Palette, added)
+	for _, later := range versions[1:] {
+		c.stoppedMs = min(c.stoppedMs, later.AtMs)
+		if history.StaysClosed(&later.Settings) {
+			c.closedMs = min(c.closedMs, later.AtMs)
+		}
 	}
-	return settings, closedMs, nil
+	return c, nil
 }

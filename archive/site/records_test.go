@@ -71,7 +71,7 @@ func TestTitleAndSizeOfAnEvent(t *testing.T) {
 		"it was never open":         {{1, 10, "", true}, {60, 20, "Spring", true}, {110, 30, "Autumn", true}},
 		"the next event has opened": {{1, 20, "Spring", false}, {endMs, 20, "Spring", true}, {110, 30, "Autumn", false}},
 	} {
-		e := onlyEvent(t, NewLibrary(t.TempDir(), 1, endedBoard(t, versions...), nil, corrections{}, nil))
+		e := onlyEvent(t, NewLibrary(Config{Store: endedBoard(t, versions...), Corrections: corrections{}}))
 		if e.Title != "Spring" || e.Width != 20 || e.Height != 20 || e.EndMs != endMs {
 			t.Errorf("%s: the event is %+v, want Spring with 20x20 tiles", name, e)
 		}
@@ -82,7 +82,7 @@ func TestTitleAndSizeOfAnEvent(t *testing.T) {
 func TestRecordIsStoredOnce(t *testing.T) {
 	st := endedBoard(t, version{1, 20, "Spring", false})
 	for range 2 {
-		if err := NewLibrary(t.TempDir(), 1, st, nil, corrections{}, nil).storeRecords(t.Context()); err != nil {
+		if err := NewLibrary(Config{Store: st, Corrections: corrections{}}).storeRecords(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -95,7 +95,7 @@ func TestRecordIsStoredOnce(t *testing.T) {
 	if _, err := key.Update(t.Context(), st, value, func([]byte) []byte { return encode(t, want) }); err != nil {
 		t.Fatal(err)
 	}
-	if e := onlyEvent(t, NewLibrary(t.TempDir(), 1, st, nil, corrections{}, nil)); e.Title != "Stored" {
+	if e := onlyEvent(t, NewLibrary(Config{Store: st, Corrections: corrections{}})); e.Title != "Stored" {
 		t.Errorf("the event is %+v", e)
 	}
 }
@@ -104,7 +104,7 @@ func TestRecordIsStoredOnce(t *testing.T) {
 func TestHiddenAt(t *testing.T) {
 	st := endedBoard(t, version{1, 20, "", false}, version{endMs, 20, "", true}, version{200, 20, "", false})
 	for job, hiddenUntilMs := range map[string]int64{"0000000000000007": 200, "a job from before a reset": 0} {
-		l := NewLibrary(t.TempDir(), 1, st, nil, corrections{job: {Hidden: new(true)}}, nil)
+		l := NewLibrary(Config{Store: st, Corrections: corrections{job: {Hidden: new(true)}}})
 		for _, atMs := range []int64{0, firstTileAtMs, endMs, 199, 200, 300} {
 			if hidden, err := l.HiddenAt(t.Context(), atMs); err != nil || hidden != (atMs < hiddenUntilMs) {
 				t.Errorf("%s: hidden at %d is %v: %v", job, atMs, hidden, err)

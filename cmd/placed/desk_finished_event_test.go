@@ -83,7 +83,7 @@ func TestCorrectFinishedEvent(t *testing.T) {
 		guest.send("GET", path, "").want(404)
 	}
 	guest.send("GET", "/archive/", "").want(200, "no earlier events")
-	guest.send("GET", past, "").want(200, `"last_ms":0}`) // without previous_event, pages show no ending
+	guest.send("GET", past, "").want(200, `"last_ms":0,"event":2}`) // without previous_event, pages show no ending
 	eventually(t, "the staff's copy", func() bool {
 		r := hal.desk("GET", "/finished-events/1/board.png", "")
 		return r.status == http.StatusOK && r.header.Get("Cache-Control") == "private, no-store"

@@ -44,7 +44,7 @@ const playButton = one("#play", HTMLButtonElement);
 const copyButton = one("#copy", HTMLButtonElement);
 const outlines = one("#outlines", HTMLInputElement);
 const search = one("#search", HTMLInputElement);
-const canvas = one("canvas", HTMLCanvasElement);
+const canvas = one("#stage canvas", HTMLCanvasElement);
 const viewer = new Viewer(canvas, { x: 0, y: 0, width: atlas.width, height: atlas.height }, choose);
 /** The frame on the screen. Until the first one has loaded, the picture is missing or the preview. */
 const shown = { frame: -1, image: /** @type {HTMLImageElement | null} */ (null), loading: false };
@@ -66,6 +66,12 @@ function load(file) {
   });
 }
 
+/** @param {number} frame */
+const loadFrame = (frame) => load(frame === lastFrame ? "board.png" : `frame-${frame}.png`);
+
+/** @type {(work: Work) => number} The last frame, or if the work was painted over, the one in which it was most complete. */
+const frameOf = (work) => (work.last === lastFrame ? lastFrame : work.best);
+
 /** Shows the slider's frame. Only one picture loads at a time, so dragging the slider skips those in between. */
 async function followSlider() {
   const time = new Date(atlas.frames_ms[slider.valueAsNumber]);
@@ -76,7 +82,7 @@ async function followSlider() {
   while (slider.valueAsNumber !== shown.frame) {
     const frame = slider.valueAsNumber;
     setLoading(true);
-    const image = await load(frame === lastFrame ? "board.png" : `frame-${frame}.png`);
+    const image = await loadFrame(frame);
     setLoading(false);
     one("#missing", HTMLElement).hidden = image !== null;
     if (!image) return setPlaying(false);
@@ -134,7 +140,7 @@ function followAddress() {
   choose(work);
   if (!work) return;
   setPlaying(false);
-  goTo(work.last === lastFrame ? lastFrame : work.best);
+  goTo(frameOf(work));
   viewer.fit(work);
   canvas.scrollIntoView({ block: "nearest" });
 }
@@ -146,7 +152,8 @@ function listWorks() {
   one("ul", HTMLElement).replaceChildren(...found.slice(0, ROWS_MAX).map((work) => {
     const row = document.createElement("li");
     const link = row.appendChild(Object.assign(document.createElement("a"), { href: `#${work.id}` }));
-    link.append(Object.assign(document.createElement("bdi"), { textContent: work.name }), ` ${work.width}×${work.height}`);
+    const name = Object.assign(document.createElement("bdi"), { textContent: work.name });
+    link.append(thumbnail(work, () => loadFrame(frameOf(work)), atlas.width), name);
     link.addEventListener("click", () => work === chosen && followAddress()); // the address does not change
     return row;
   }));
@@ -176,7 +183,8 @@ addEventListener("hashchange", followAddress);
 Object.assign(slider, { max: lastFrame, value: lastFrame });
 Object.assign(search, { placeholder: search.getAttribute("aria-label"), hidden: atlas.works.length <= ROWS_MAX / 3 });
 const onNode = /\/archive\/\d+\/(index\.html)?$/.test(location.pathname) && location.protocol !== "file:";
-Object.assign(one("#events", HTMLAnchorElement), { href: "../", hidden: !onNode });
+const wayBack = one("#events", HTMLAnchorElement);
+Object.assign(wayBack, { href: wayBack.dataset["path"], hidden: !onNode });
 copyButton.hidden = !navigator.clipboard; // it needs HTTPS. The address bar has the link too
 one("#time", HTMLElement).hidden = lastFrame === 0;
 one("#works", HTMLElement).hidden = atlas.works.length === 0;

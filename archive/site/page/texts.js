@@ -13,6 +13,7 @@ const TEXTS = { // oxlint-disable-line no-unused-vars -- page.js uses it
     works: "Werke der Gruppen", outlines: "Umrisse", search: "Gruppen suchen",
     more: "Mit der Suche findest du weitere.", none: "Keine Gruppe heißt so.",
     picture: "Bild speichern", film: "Film speichern", events: "Frühere Veranstaltungen",
+    back: "Zurück zum Brett",
   },
   es: {
     over: "Esto es lo que se pintó entre todos.", board: "El tablero. Las flechas lo mueven; + y - acercan y alejan.",
@@ -23,6 +24,7 @@ const TEXTS = { // oxlint-disable-line no-unused-vars -- page.js uses it
     works: "Obras de los grupos", outlines: "Contornos", search: "Buscar grupos",
     more: "Busca para encontrar más.", none: "Ningún grupo se llama así.",
     picture: "Guardar imagen", film: "Guardar película", events: "Eventos anteriores",
+    back: "Volver al tablero",
   },
   fr: {
     over: "Voici ce qui a été peint ensemble.", board: "Le tableau. Les flèches le déplacent, + et - zooment.",
@@ -33,6 +35,7 @@ const TEXTS = { // oxlint-disable-line no-unused-vars -- page.js uses it
     works: "Œuvres des groupes", outlines: "Contours", search: "Chercher un groupe",
     more: "Cherchez pour en trouver d’autres.", none: "Aucun groupe ne porte ce nom.",
     picture: "Enregistrer l’image", film: "Enregistrer le film", events: "Événements précédents",
+    back: "Retour au tableau",
   },
   pl: {
     over: "Oto wspólnie namalowany obraz.", board: "Plansza. Strzałki ją przesuwają, a + i - zmieniają powiększenie.",
@@ -43,5 +46,6 @@ const TEXTS = { // oxlint-disable-line no-unused-vars -- page.js uses it
     works: "Prace grup", outlines: "Kontury", search: "Szukaj grup",
     more: "Wyszukaj, aby znaleźć więcej.", none: "Żadna grupa się tak nie nazywa.",
     picture: "Zapisz obraz", film: "Zapisz film", events: "Poprzednie wydarzenia",
+    back: "Wróć do planszy",
   },
 };

@@ -42,7 +42,7 @@ const percentCovered = () => page.evaluate((colours) => {
 
 /** Moves fingers sideways, each [from, to] in pixels from the canvas's middle. Returns the mean cost of a frame. */
 async function swipe(...fingers) {
-  const { x, y, width, height } = await page.locator("canvas").boundingBox();
+  const { x, y, width, height } = await page.locator("#stage canvas").boundingBox();
   const touch = (type, share) => cdp.send("Input.dispatchTouchEvent", {
     type,
     touchPoints: fingers.map(([from, to]) => ({ x: x + width / 2 + from + (to - from) * share, y: y + height / 2 })),
@@ -95,7 +95,7 @@ check("outlines and names leave most of a crowded picture visible", async () => 
 
 check("a work's link shows its tiles, and a pinch zooms around them", async () => {
   await page.fill("#search", "crew 9999");
-  await page.getByRole("link", { name: "Crew 9999 30×20" }).tap();
+  await page.getByRole("link", { name: "Crew 9999" }).tap();
   await page.waitForURL(/#/);
   await page.reload().then(waitDrawn);
   await shot(page, "atlas-work");

@@ -68,17 +68,19 @@ check("a latecomer gets the ending of the finished event, and the menu leads to 
 });
 
 /** Waits until the atlas shows a colour in its middle. */
-const waitMiddle = (atlas, colour) => atlas.waitForFunction((want) => {
-  const canvas = document.querySelector("canvas");
+const waitMiddle = (atlas, colour, selector = "#stage canvas") => atlas.waitForFunction(([want, where]) => {
+  const canvas = document.querySelector(where);
   return canvas.getContext("2d").getImageData(canvas.width / 2, canvas.height / 2, 1, 1).data.slice(0, 3).join() === want;
-}, colour);
+}, [colour, selector]);
 
 check("the finished event is an atlas, in which a work has a link", async () => {
   [page] = await Promise.all([host.context().waitForEvent("page"), host.locator("#desk li a").tap()]);
   page.on("pageerror", (e) => faults.push(String(e)));
   await page.getByRole("heading", { name: TITLE, exact: true }).waitFor();
   await waitMiddle(page, WHITE);
-  await page.getByRole("link", { name: "Night owls 2×2" }).tap();
+  await page.getByRole("link", { name: "Night owls" }).scrollIntoViewIfNeeded();
+  await waitMiddle(page, RED, "li canvas");
+  await page.getByRole("link", { name: "Night owls" }).tap();
   await waitMiddle(page, RED);
   await page.getByRole("group", { name: "Night owls" }).waitFor();
   await shot(page, "finished-event");
@@ -98,14 +100,14 @@ check("the finished event is an atlas, in which a work has a link", async () => 
   await page.locator('#atlas:has(#play[aria-pressed="false"]) canvas[aria-busy="false"]').waitFor();
   await waitMiddle(page, RED);
   await page.tap("#close");
-  await page.click("canvas");
+  await page.click("#stage canvas");
   await page.waitForURL(new RegExp(`#${group}-square$`));
   await page.keyboard.press("0");
   await waitMiddle(page, WHITE);
 });
 
 check("a double tap zooms the atlas", async () => {
-  const { x, y, width, height } = await page.locator("canvas").boundingBox();
+  const { x, y, width, height } = await page.locator("#stage canvas").boundingBox();
   const waitLeftEdge = (alpha) => page.waitForFunction((want) => {
     const canvas = document.querySelector("canvas");
     return canvas.getContext("2d").getImageData(0, canvas.height / 2, 1, 1).data[3] === want;
@@ -129,7 +131,7 @@ check("a work's name stays off its neighbours", async () => {
 
 check("a copy of that page works without the node, in the visitor's language", async () => {
   const folder = mkdtempSync(join(tmpdir(), "event-"));
-  for (const file of ["index.html", "style.css", "texts.js", "viewer.js", "page.js", "board.png", "frame-0.png"]) {
+  for (const file of ["index.html", "style.css", "texts.js", "viewer.js", "thumbnails.js", "page.js", "board.png", "frame-0.png"]) {
     writeFileSync(join(folder, file), Buffer.from(await (await fetch(new URL(file, page.url()))).arrayBuffer()));
   }
   const context = await page.context().browser().newContext({ locale: "pl-PL" });

@@ -106,6 +106,7 @@ func (p *player) existsAt(at int64) bool { return p.erased == forever || p.erase
 
 // ban is a ban for ever, or its lifting.
 type ban struct {
+	at      int64
 	player  *player
 	lifts   bool
 	removal *removal // if the ban belongs to one
@@ -189,8 +190,13 @@ func byPlayers(writes []write) []write {
 	return filter(writes, func(w write) bool { return w.player != nil })
 }
 
+// newestBan returns a player's last ban or lifting that is not undone, or the zero value.
+func (m *model) newestBan(p *player) ban {
+	return last(filter(m.bans, func(b ban) bool { return b.player == p && (b.removal == nil || !b.removal.undone) }))
+}
+
 func (m *model) banned(p *player) bool {
-	newest := last(filter(m.bans, func(b ban) bool { return b.player == p && (b.removal == nil || !b.removal.undone) }))
+	newest := m.newestBan(p)
 	return newest.player != nil && !newest.lifts
 }
 

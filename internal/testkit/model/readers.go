@@ -1,13 +1,9 @@
 package model
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"image"
-	"image/gif"
-	"image/png"
 	"net/http"
 	"slices"
 	"strings"
@@ -325,6 +321,9 @@ func (g *game) readRankings(got, want *lines) {
 		want.addScores(label, players)
 		want.addScores(label, groups)
 	}
+	got.add("%d placements by %d players", rankings.Event.Placements, rankings.Event.Players)
+	placements, players := g.totals(event{end: forever})
+	want.add("%d placements by %d players", placements, players)
 	compare("placed", rankings.Event.Placed, placed)
 	compare("standing", rankings.Event.Standing, standing)
 	compare("placed in the last hour", rankings.Hour.Placed, placed) // no game lasts longer
@@ -333,50 +332,10 @@ func (g *game) readRankings(got, want *lines) {
 
 func (g *game) readFinishedEvents(got, want *lines) {
 	for _, e := range must(g.admin.FinishedEvents(g.ctx)) {
-		label := fmt.Sprint("event ", e.Number)
-		got.add("%s is listed as %q at (%d,%d)", label, e.Title, e.X, e.Y)
-		file, err := g.call(g.visitor(), http.MethodGet, g.url+"/"+e.Path+"totals.json", nil)
-		if !found(err) {
-			continue
-		}
-		totals := decode[struct {
-			Title                               string
-			Width, Height, Placements, Painters int
-		}](file)
-		got.add("%s, %q, has %d placements by %d painters", label, totals.Title, totals.Placements, totals.Painters)
-		picture := must(png.Decode(bytes.NewReader(g.get("/" + e.Path + "board.png")))).(*image.Paletted)
-		scale := picture.Rect.Dx() / totals.Width
-		got.addPicture(label, board.Rect{Width: totals.Width, Height: totals.Height}, func(tile board.Point) board.Colour {
-			return board.Colour(picture.ColorIndexAt(tile.X*scale, tile.Y*scale))
-		})
-		if totals.Placements > 0 { // otherwise it has no film
-			g.checkFilm(e, picture)
-		}
+		got.add("event %d is listed as %q at (%d,%d) under %s", e.Number, e.Title, e.X, e.Y, e.Path)
 	}
 	for i, e := range g.finished {
-		label, placements := fmt.Sprint("event ", i+1), byPlayers(g.eventWrites(e.end-1))
-		painters := filter(g.players, func(p *player) bool { return len(byPlayer(placements, p)) > 0 })
 		title, size := g.record(e)
-		want.add("%s is listed as %q at (%d,%d)", label, title, size.X, size.Y)
-		if !g.corrected(e).hidden {
-			want.add("%s, %q, has %d placements by %d painters", label, title, len(placements), len(painters))
-			colourAt := g.publicPictureAt(e.end - 1)
-			want.addPicture(label, size, func(p board.Point) board.Colour {
-				return colourAt(board.Point{X: size.X + p.X, Y: size.Y + p.Y})
-			})
-		}
-	}
-}
-
-// checkFilm checks that an event's film has the colours of its picture, and none that only hidden writes have.
-func (g *game) checkFilm(e board.FinishedEvent, picture *image.Paletted) {
-	frames := must(gif.DecodeAll(bytes.NewReader(g.get("/" + e.Path + "film.gif")))).Image
-	public := filter(g.eventWrites(g.finished[e.Number-1].end-1), g.opened)
-	for colour := board.Colour(1); colour < colours; colour++ {
-		has := func(frame *image.Paletted) bool { return bytes.IndexByte(frame.Pix, byte(colour)) >= 0 }
-		if has(picture) || !slices.ContainsFunc(public, func(w write) bool { return w.colour == colour }) {
-			what := fmt.Sprintf("colour %d in the film of event %d", colour, e.Number)
-			check(equal(what, slices.ContainsFunc(frames, has), has(picture)))
-		}
+		want.add("event %d is listed as %q at (%d,%d) under archive/%[1]d/", i+1, title, size.X, size.Y)
 	}
 }

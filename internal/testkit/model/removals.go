@@ -12,7 +12,7 @@ func (g *game) banOrUnban() {
 	if p == nil {
 		return
 	}
-	b := ban{player: p, lifts: g.banned(p)}
+	b := ban{at: g.now, player: p, lifts: g.banned(p)}
 	g.tell("%s %s", map[bool]string{true: "unban", false: "ban"}[b.lifts], p.name)
 	send(g, true, func() (board.UserID, error) {
 		if b.lifts {
@@ -45,7 +45,7 @@ func (g *game) removePlayer(p *player, since int64) {
 	request := client.RemovalRequest{Users: []board.UserID{board.UserID(r.player.name)}, SinceMs: r.since}
 	if bans {
 		request.BanUntilMs = board.BannedForever
-		g.bans = append(g.bans, ban{player: r.player, removal: r})
+		g.bans = append(g.bans, ban{at: g.now, player: r.player, removal: r})
 	}
 	g.tell("remove %s from action %d on (ban: %t)", r.player.name, g.number(r.since), bans)
 	decide := func() { g.removals = append(g.removals, r) }

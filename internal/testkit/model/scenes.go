@@ -26,6 +26,10 @@ var scenes = []string{
 	"stamp, place, join, place, next event, undo, place, remove, look, undo a removal",
 	"set the open area, place, stamp, next event, place, roll back an area",
 
+	// The closed event has an atlas, with the totals of the rankings.
+	"found a group, put a template, paint for a group, join, place, close or open, look, ban or unban, look, remove, look, " +
+		"stamp, look, close or open, look, place, close or open, look, next event, look, ban or unban",
+
 	// Reports name the author, and a removal hides all that its player has made.
 	"place, join, report, place, remove, look, undo a removal",
 	"place, join, place, roll back, report, look, roll back an area, report",

@@ -9,6 +9,8 @@ export type PastSpan = {
     readonly first_ms: number;
     /** @description Time of the last placement in Unix milliseconds. */
     readonly last_ms: number;
+    /** @description The number of the current event. While the board is closed, its page is under /archive. */
+    readonly event?: number;
     /** @description The number of the last finished event, whose page is under /archive. Omitted if it is hidden, and once the current event has a placement. */
     readonly previous_event?: number;
 };
