@@ -63,6 +63,9 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 	}
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	fmt.Fprintf(s.Out, "  memory     %s\n", c.describeMemoryLimit())
+	if c.memoryWarning != "" {
+		fmt.Fprintf(s.Err, "WARNING: %s\n", c.memoryWarning)
+	}
 	if c.BackupTo != "" && c.BackupTo != noBackup {
 		fmt.Fprintf(s.Out, "  backup     %s\n", c.describeBackup())
 	}

@@ -72,14 +72,15 @@ type serveCommand struct {
 
 	logFlags `embed:""`
 
-	memorySource string // where MemoryLimit comes from, for messages
+	memorySource  string // where MemoryLimit comes from, for messages
+	memoryWarning string // set if the flag is above the real limit
 }
 
 // AfterApply is kong's hook after parsing. It fills in the defaults that depend on other flags or on the machine.
 func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	given := givenFlags(parsed)
 	c.shared = newSharedSetup(parsed, given)
-	c.resolveMemoryLimit()
+	c.resolveMemoryLimit(memlimit.FromCgroup(os.DirFS("/")), memlimit.FromGoLimit(memlimit.GoLimit))
 	return errors.Join(c.applyDomain(given), c.applyClusterHost(given), c.cleanBackupTo())
 }
 

@@ -21,10 +21,13 @@ func FromCgroup(root fs.FS) Limit {
 		controllers, group, _ := strings.Cut(rest, ":")
 		switch {
 		case controllers == "": // version 2. Above memory.high, the kernel throttles the process
-			limits = append(limits, readLimits(root, "sys/fs/cgroup", group, "memory.max")...)
-			limits = append(limits, readLimits(root, "sys/fs/cgroup", group, "memory.high")...)
+			limits = append(limits, readLimits(root, "sys/fs/cgroup", group, "memory.max", "")...)
+			limits = append(limits, readLimits(root, "sys/fs/cgroup", group, "memory.high", "")...)
 		case slices.Contains(strings.Split(controllers, ","), "memory"):
-			limits = append(limits, readLimits(root, "sys/fs/cgroup/memory", group, "memory.limit_in_bytes")...)
+			const mountPoint = "sys/fs/cgroup/memory"
+			limits = append(limits, readLimits(root, mountPoint, group, "memory.limit_in_bytes", "")...)
+			// A container cannot see the folders of its parents, such as a task of Amazon ECS. This line includes them.
+			limits = append(limits, readLimits(root, mountPoint, group, "memory.stat", "hierarchical_memory_limit ")...)
 		}
 	}
 	if len(limits) == 0 {
@@ -33,13 +36,17 @@ func FromCgroup(root fs.FS) Limit {
 	return slices.Min(limits)
 }
 
-// readLimits returns the limits in one file of a group and its parents. It skips missing folders,
+// readLimits returns the limits that follow a label in one file of a group and its parents. It skips missing folders,
 // because a container may see its own group at the mount point, while the group's name is that on the host.
-func readLimits(root fs.FS, mountPoint, group, file string) (limits []Limit) {
+func readLimits(root fs.FS, mountPoint, group, file, label string) (limits []Limit) {
 	for dir := path.Join("/", group); ; dir = path.Dir(dir) {
 		text, _ := fs.ReadFile(root, path.Join(mountPoint, dir, file))
-		if bytes, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil && bytes > 0 && bytes < noLimitBytes {
-			limits = append(limits, Limit(bytes))
+		for line := range strings.Lines(string(text)) {
+			number, found := strings.CutPrefix(strings.TrimSpace(line), label)
+			bytes, err := strconv.ParseInt(number, 10, 64)
+			if found && err == nil && bytes > 0 && bytes < noLimitBytes {
+				limits = append(limits, Limit(bytes))
+			}
 		}
 		if dir == "/" {
 			return limits

@@ -11,6 +11,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -82,6 +83,20 @@ func (l Limit) goBytes() int64 {
 	return bytes
 }
 
+// GoLimit is the value of GOMEMLIMIT in bytes. Without that variable, it is math.MaxInt64.
+var GoLimit = debug.SetMemoryLimit(-1) // only reads it, before Apply changes it
+
+// FromGoLimit returns the limit of a process that leaves goBytes to the Go runtime, in whole MiB.
+// It returns 0 if goBytes sets no limit.
+func FromGoLimit(goBytes int64) Limit {
+	const mibMax = 1 << 30
+	mib := sort.Search(mibMax, func(mib int) bool { return (Limit(mib) << 20).goBytes() >= goBytes })
+	if mib == mibMax {
+		return 0
+	}
+	return Limit(mib) << 20
+}
+
 // Apply makes the garbage collector keep the process within the limit, until restore is called. A lower GOMEMLIMIT stays.
 func (l Limit) Apply() (restore func()) {
 	before := debug.SetMemoryLimit(-1) // only reads it
@@ -92,13 +107,14 @@ func (l Limit) Apply() (restore func()) {
 }
 
 // Short reports whether the data in use leaves too little room for work that can wait.
-func (l Limit) Short() bool {
-	if l == 0 {
-		return false
-	}
+func (l Limit) Short() bool { return l != 0 && l.spareBytes() < 0 }
+
+// spareBytes returns how much more data fits before memory is short, as of the last collection.
+func (l Limit) spareBytes() int64 {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
 	metrics.Read(samples)
-	return int64(samples[0].Value.Uint64()+samples[1].Value.Uint64()) > l.goBytes()/100*shortPercent
+	inUse := int64(samples[0].Value.Uint64() + samples[1].Value.Uint64())
+	return min(l.goBytes(), GoLimit)/100*shortPercent - inUse
 }
 
 // Await waits until memory is not short. It fails if ctx ends first.

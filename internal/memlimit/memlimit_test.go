@@ -2,6 +2,7 @@ package memlimit
 
 import (
 	"context"
+	"math"
 	"runtime"
 	"runtime/debug"
 	"testing"
@@ -24,6 +25,14 @@ func TestFromCgroup(t *testing.T) {
 		"version 1": {"5:cpu:/b\n4:memory:/a\n0::/\n", map[string]string{
 			v1 + "a/memory.limit_in_bytes": "500\n", v1 + "b/memory.limit_in_bytes": "300\n",
 		}, 500},
+		"version 1 with a hidden parent": {"4:memory:/ecs/task/7f\n", map[string]string{
+			v1 + "memory.limit_in_bytes": "9223372036854771712\n",
+			v1 + "memory.stat":           "cache 7\nhierarchical_memory_limit 300\nhierarchical_memsw_limit 200\n",
+		}, 300},
+		"version 1 with parents that have no limit": {"4:memory:/\n", map[string]string{
+			v1 + "memory.stat": "cache 7\nhierarchical_memory_limit 9223372036854771712\n",
+		}, 0},
+		"a grandparent":             {"0::/a/b/c\n", map[string]string{v2 + "a/b/c/memory.max": "max\n", v2 + "a/memory.max": "300\n"}, 300},
 		"version 1 in a container":  {"4:cpu,memory:/docker/7f\n", map[string]string{v1 + "memory.limit_in_bytes": "500\n"}, 500},
 		"version 1 without a limit": {"4:memory:/\n", map[string]string{v1 + "memory.limit_in_bytes": "9223372036854771712\n"}, 0},
 	} {
@@ -34,6 +43,18 @@ func TestFromCgroup(t *testing.T) {
 		if got := FromCgroup(root); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+// GOMEMLIMIT must not be lowered a second time: operators have already left room beside it.
+func TestFromGoLimit(t *testing.T) {
+	for _, want := range []Limit{Min, 512 << 20, 64 << 30} {
+		if got := FromGoLimit(want.goBytes()); got != want {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+	if got := FromGoLimit(math.MaxInt64); got != 0 {
+		t.Errorf("without GOMEMLIMIT: got %v", got)
 	}
 }
 
