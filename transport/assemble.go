@@ -45,7 +45,7 @@ func (s *Server) assemble() error {
 		Registry: deps.Names, Players: deps.Placer, Auth: s.auth, Clients: s.clients, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, GuestURL: s.guestURL, DeskTimeout: cfg.QueryTimeout, WriteTimeout: responseTimeout,
 		GuestAddresses: s.guestAddresses, Moderation: deps.Moderation, Groups: deps.Groups, Events: deps.Archive,
-		Attachments: s.attachments, ParsePalette: deps.ParsePalette, AddDelays: deps.AddDelays,
+		Attachments: s.attachments, ParsePalette: deps.ParsePalette, AddDelays: deps.AddDelays, Memory: cfg.Memory,
 	})
 	s.groupsAPI = groups.New(groups.Deps{
 		Groups: deps.Groups, Names: deps.Names, Clients: s.clients,

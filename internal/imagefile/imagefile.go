@@ -18,6 +18,7 @@ const (
 	// PixelsMax is the same in the page. Photos of phones fit.
 	PixelsMax = 64_000_000
 	// NodeMemoryMax is the number of bytes that a node, which also serves players, spends on a picture's pixels.
+	// A memory limit may allow less; see CheckBudget.
 	NodeMemoryMax = 400 << 20
 )
 
@@ -47,10 +48,8 @@ func Decode(file []byte, memoryMax int64) (*Picture, error) {
 	case err != nil || config.Width == 0 || config.Height == 0:
 		return nil, errDamaged
 	}
-	pixelsMax := min(PixelsMax, int64(float64(memoryMax)/bytesPerPixel(file, format, config)))
-	if int64(config.Width)*int64(config.Height) > pixelsMax {
-		return nil, fmt.Errorf("the picture has %dx%d pixels: scale it down to at most %d megapixels",
-			config.Width, config.Height, pixelsMax/1e6)
+	if err := checkPixels(config, pixelsThatFit(file, format, config, memoryMax)); err != nil {
+		return nil, err
 	}
 	picture := &Picture{stored: image.Pt(config.Width, config.Height), turn: orientationOf(file, format)}
 	if format == "webp" {

@@ -2,12 +2,16 @@ package imagefile
 
 import (
 	"bytes"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
 	"image"
 	"image/color"
 	"image/color/palette"
 	"image/gif"
 	"image/jpeg"
 	"image/png"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -93,12 +97,50 @@ func TestFilesOfOtherPrograms(t *testing.T) {
 
 // A phone's photo must fit, and a progressive file of the same size must not exhaust a node's memory.
 func TestMemoryDependsOnTheEncoding(t *testing.T) {
-	for name, want := range map[string]float64{"progressive.jpg": 7.5, "cmyk.jpg": 8, "animated.png": 4} {
+	for name, want := range map[string]float64{"progressive.jpg": 7.5, "cmyk.jpg": 8, "animated.png": 4.25} {
 		file, _ := os.ReadFile("testdata/" + name)
 		need := int64(32 * 32 * want)
 		_, enough := Decode(file, need)
 		if _, short := Decode(file, need-1); enough != nil || short == nil {
 			t.Errorf("%s with %d bytes: %v; with one less: %v", name, need, enough, short)
+		}
+	}
+}
+
+// pngHeader returns the beginning of a PNG file, which has no pixels.
+func pngHeader(width, height uint32, depth, colourType, interlaced byte) []byte {
+	chunk := binary.BigEndian.AppendUint32([]byte("IHDR"), width)
+	chunk = binary.BigEndian.AppendUint32(chunk, height)
+	chunk = append(chunk, depth, colourType, 0, 0, interlaced)
+	chunk = binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(chunk))
+	return append([]byte("\x89PNG\r\n\x1a\n\x00\x00\x00\x0d"), chunk...)
+}
+
+// A picture that exceeds its budget gets a small node killed.
+func TestCheckBudget(t *testing.T) {
+	const budget, rgba = 64 << 20, 6
+	plain := pngHeader(4000, 3000, 8, rgba, 0)
+	for name, c := range map[string]struct {
+		file []byte
+		want string
+	}{
+		"12 megapixels":    {plain, ""},
+		"48 megapixels":    {pngHeader(8000, 6000, 8, rgba, 0), "at most 13 megapixels"},
+		"16 bits":          {pngHeader(4000, 3000, 16, rgba, 0), "at most 6 megapixels"},
+		"interlaced":       {pngHeader(4000, 3000, 8, rgba, 1), "at most 6 megapixels"},
+		"a single row":     {pngHeader(12e6, 1, 8, rgba, 0), "at most 4 megapixels"},
+		"a large file":     {append(plain, make([]byte, 4<<20)...), "at most 9 megapixels"},
+		"a huge file":      {append(plain, make([]byte, 14<<20)...), "about 1000x500"},
+		"GIF":              {[]byte("GIF89a\x00\x20\x00\x10\x00\x00\x00"), "at most 27 megapixels"},
+		"no picture":       {[]byte("<svg/>"), ""},
+		"a picture of 0x0": {[]byte("GIF89a\x00\x00\x00\x00\x00\x00\x00"), ""},
+	} {
+		err := CheckBudget(c.file, budget)
+		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %v, want %q", name, err, c.want)
+		}
+		if err := CheckBudget(c.file, math.MaxInt64); err != nil {
+			t.Errorf("%s without a limit: %v", name, err)
 		}
 	}
 }

@@ -29,6 +29,8 @@ const (
 	codeBytes = 32 << 20
 	// Memory is short when data in use fills shortPercent of Go's limit. Beyond that, the collector runs so often that it slows placements.
 	shortPercent = 80
+	// A picture may take pictureBytesMin even while memory is short. That is enough for those that the desk sends.
+	pictureBytesMin = 24 << 20
 	// checkEvery is how often Await and the worker look at the memory. The figure changes only with each collection.
 	checkEvery = time.Second
 )
@@ -115,6 +117,16 @@ func (l Limit) spareBytes() int64 {
 	metrics.Read(samples)
 	inUse := int64(samples[0].Value.Uint64() + samples[1].Value.Uint64())
 	return min(l.goBytes(), GoLimit)/100*shortPercent - inUse
+}
+
+// PictureBytes returns how much memory a picture may take now. Without a limit, it returns math.MaxInt64.
+// It collects the garbage first, because a decoder allocates all of its memory at once.
+func (l Limit) PictureBytes() int64 {
+	if l == 0 {
+		return math.MaxInt64
+	}
+	debug.FreeOSMemory()
+	return max(l.spareBytes(), pictureBytesMin)
 }
 
 // Await waits until memory is not short. It fails if ctx ends first.

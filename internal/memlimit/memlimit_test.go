@@ -77,7 +77,13 @@ func TestMemoryIsShortWhileDataFillsIt(t *testing.T) {
 	if Min.Await(ended) == nil || Min.Worker().Round(ended) == nil || Limit(0).Short() {
 		t.Error("memory must be short under the limit, and only there")
 	}
+	if got := Min.PictureBytes(); got != pictureBytesMin {
+		t.Errorf("while memory is short, a picture gets %d bytes", got)
+	}
 	runtime.KeepAlive(data)
+	if got := Min.PictureBytes(); got <= pictureBytesMin || got > int64(Min)/2 {
+		t.Errorf("while memory is free, a picture gets %d bytes", got)
+	}
 	runtime.GC()
 	if Min.Await(ended) != nil || Min.Worker().Round(ended) != nil {
 		t.Error("memory is still short")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/groups"
@@ -63,6 +64,7 @@ type Deps struct {
 
 	GuestAddresses func(*http.Request) []GuestAddress // the alternatives to GuestURL
 
+	Memory       memlimit.Limit // bounds logos and stamps
 	Attachments  *attachment.Store
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error) // nil refuses palette files
 

@@ -17,11 +17,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Bounds of a request for a stamp. Beyond them it fails.
-const (
-	stampTimeout = 50 * time.Second // phones upload slowly
-	stampBodyMax = board.StampBytesMax*4/3 + BodyBytesMax
-)
+// stampTimeout is how long a request for a stamp may take, since phones upload slowly. Then it fails.
+const stampTimeout = 50 * time.Second
 
 // stampRequest is the body of POST /stamp.
 type stampRequest struct {
@@ -47,7 +44,11 @@ func (a *API) postStamp(w http.ResponseWriter, r *http.Request) error {
 	defer a.endDecoding()
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(stampTimeout)) // if that fails, the server's shorter timeout applies
 	var body stampRequest
-	if err := readChange(w, r, stampBodyMax, &body); err != nil {
+	budget := a.pictureBudget()
+	if err := readChange(w, r, budget.fileBytesMax()*4/3+BodyBytesMax, &body); err != nil {
+		return a.explainFileSize(err, budget)
+	}
+	if err := a.checkPicture(body.Picture, budget); err != nil {
 		return err
 	}
 	settings := a.deps.Board.Settings().Settings

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"runtime/debug"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -28,11 +27,15 @@ func (a *API) uploadRoutes() []route.Route {
 // postAttachment answers POST /attachments/{kind} with the ID of the stored rules, links or logo.
 func (a *API) postAttachment(w http.ResponseWriter, r *http.Request) error {
 	kind := board.Attachment(r.PathValue("kind"))
+	var file []byte
+	var err error
 	if kind == board.AttachmentLogo {
 		a.decoding.Lock() // before the body is read, so that waiting uploads take no memory
 		defer a.endDecoding()
+		file, err = a.readLogo(w, r)
+	} else {
+		file, err = readUpload(w, r, kind.BytesMax())
 	}
-	file, err := readUpload(w, r, kind.BytesMax())
 	if err != nil {
 		return err
 	}
@@ -43,10 +46,14 @@ func (a *API) postAttachment(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, map[string]string{"id": id})
 }
 
-// endDecoding frees the memory of a picture before it admits the next one. Otherwise the heap would grow to hold both.
-func (a *API) endDecoding() {
-	debug.FreeOSMemory()
-	a.decoding.Unlock()
+// readLogo returns the request's body, if the node has the memory to decode it.
+func (a *API) readLogo(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	budget := a.pictureBudget()
+	file, err := readUpload(w, r, budget.fileBytesMax())
+	if err != nil {
+		return nil, a.explainFileSize(err, budget)
+	}
+	return file, a.checkPicture(file, budget)
 }
 
 // paletteFileBytesMax is the size of the largest palette file. A larger one is refused.

@@ -2,7 +2,10 @@ package admin
 
 import (
 	"context"
+	"encoding/base64"
 	"io"
+	"log/slog"
+	"net/http"
 	"net/http/httptest"
 	"runtime"
 	"strings"
@@ -10,8 +13,13 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/route"
 )
 
 const onePixelGIF = "GIF89a\x01\x00\x01\x00\x80\x00\x00\x00\x00\x00\xff\xff\xff,\x00\x00\x00\x00\x01\x00\x01\x00\x00\x02\x02D\x01\x00;"
@@ -58,3 +66,59 @@ func TestPicturesAreDecodedOneAtATime(t *testing.T) {
 	}
 	all.Wait()
 }
+
+// A picture that a small node decodes in spite of its limit ends the event.
+func TestPicturesObeyTheMemoryLimit(t *testing.T) {
+	const logo, stamp = "/attachments/logo", "/stamp"
+	const poster = "GIF89a\x40\x1f\x70\x17\x00\x00\x00" // only the header, of 8000x6000 pixels
+	padded := onePixelGIF + strings.Repeat("\x00", 7<<20)
+	for name, c := range map[string]struct {
+		limit      memlimit.Limit
+		path, file string
+		want       string // in the refusal for memory
+	}{
+		"a small logo":                 {memlimit.Min, logo, onePixelGIF, ""},
+		"a logo with many pixels":      {memlimit.Min, logo, poster, "8000x6000 pixels: scale it down"},
+		"a stamp with many pixels":     {memlimit.Min, stamp, poster, "8000x6000 pixels: scale it down"},
+		"a logo in a large file":       {memlimit.Min, logo, padded, "choose a file of at most"},
+		"a stamp in a large file":      {memlimit.Min, stamp, padded, "choose a file of at most"},
+		"many pixels on a larger node": {512 << 20, logo, poster, ""},
+		"many pixels without a limit":  {0, logo, poster, ""},
+		"a large file without a limit": {0, logo, padded, ""},
+	} {
+		var log strings.Builder
+		api := New(Deps{
+			Memory: c.limit, Attachments: &attachment.Store{Blobs: discardedBlobs{}},
+			Log: slog.New(slog.NewTextHandler(&log, nil)),
+		})
+		body := c.file
+		if c.path == stamp {
+			encoded := base64.StdEncoding.EncodeToString([]byte(c.file))
+			body = `{"dry_run":true,"picture":"` + encoded + `"}`
+		}
+		answer := postAsOperator(api, c.path, body)
+		refused := c.want != ""
+		if (answer.Code == http.StatusRequestEntityTooLarge) != refused || !strings.Contains(answer.Body.String(), c.want) {
+			t.Errorf("%s: got %d %s, want %q", name, answer.Code, answer.Body, c.want)
+		}
+		if strings.Contains(log.String(), "give the node more memory") != refused {
+			t.Errorf("%s: the log has %q", name, log.String())
+		}
+	}
+}
+
+func postAsOperator(api *API, path, body string) *httptest.ResponseRecorder {
+	mux := route.NewMux(problem.NewWriter(slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()}))
+	identify := func(http.ResponseWriter, *http.Request, route.Role) (route.Caller, error) {
+		return route.Caller{Role: route.Operator}, nil
+	}
+	mux.Add(route.Mount{Identify: identify}, append(api.uploadRoutes(), api.jobRoutes()...)...)
+	request, answer := httptest.NewRequest("POST", path, strings.NewReader(body)), httptest.NewRecorder()
+	request.Header.Set("Content-Type", "application/json")
+	mux.ServeHTTP(answer, request)
+	return answer
+}
+
+type discardedBlobs struct{ attachment.Blobs }
+
+func (discardedBlobs) PutBlob(context.Context, []byte) (string, error) { return "id", nil }

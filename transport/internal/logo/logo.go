@@ -7,6 +7,7 @@ import (
 	"image/png"
 
 	"golang.org/x/image/draw"
+	"golang.org/x/image/math/f64"
 
 	"github.com/placed-board/placed/internal/imagefile"
 )
@@ -31,11 +32,13 @@ func Clean(file []byte) ([]byte, error) {
 	if size.X > limit.X || size.Y > limit.Y {
 		size = fit(size, limit)
 	}
-	// The smooth scaler needs much memory for a photo, so shrink that by a whole factor first.
+	// The smooth scaler is too slow for a photo, so shrink that by a whole factor first.
 	factor := max(1, max(picture.Size().X/widthMax, picture.Size().Y/heightMax)/2)
 	medium := picture.Shrink(image.Pt(max(1, picture.Size().X/factor), max(1, picture.Size().Y/factor)))
 	small := image.NewRGBA(image.Rectangle{Max: size})
-	draw.BiLinear.Scale(small, small.Rect, medium, medium.Rect, draw.Src, nil)
+	scaleX, scaleY := float64(size.X)/float64(medium.Rect.Dx()), float64(size.Y)/float64(medium.Rect.Dy())
+	// Scale would be faster, but needs a buffer of up to 16 MiB.
+	draw.BiLinear.Transform(small, f64.Aff3{scaleX, 0, 0, 0, scaleY, 0}, medium, medium.Rect, draw.Src, nil)
 	return encode(small)
 }
 

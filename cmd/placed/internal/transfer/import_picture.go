@@ -3,12 +3,14 @@ package transfer
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"regexp"
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/imagefile"
+	"github.com/placed-board/placed/internal/memlimit"
 )
 
 // Limits of an imported picture. A larger one is refused.
@@ -37,6 +39,10 @@ func (c *ImportCommand) picture(config *archive.ImportConfig) (offPalette int, e
 	file, err := imagefile.Read(c.Files[0], pictureBytesMax)
 	if err != nil {
 		return 0, err
+	}
+	memory := memlimit.FromCgroup(os.DirFS("/"))
+	if err := imagefile.CheckBudget(file, memory.PictureBytes()); err != nil {
+		return 0, fmt.Errorf("%s: %w, or give the container more than its %v of memory", c.Files[0], err, memory)
 	}
 	picture, err := imagefile.Decode(file, pictureMemoryMax)
 	if err != nil {
