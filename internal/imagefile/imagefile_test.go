@@ -27,7 +27,7 @@ func TestTilesAreThoseOfThePage(t *testing.T) {
 		Palette []board.PaletteEntry
 		Cases   []struct {
 			Width, Height int
-			Dotted        bool
+			Dotted, Flat  bool
 			TilesWide     int `json:"tiles_wide"`
 			Colours       []int16
 		}
@@ -44,6 +44,9 @@ func TestTilesAreThoseOfThePage(t *testing.T) {
 			if !c.Dotted || x%3+y%3 == 0 {
 				picture.SetNRGBA(x, y, color.NRGBA{R: uint8(noise), G: uint8(noise >> 8), B: uint8(noise >> 16), A: uint8(noise >> 24)})
 			}
+		}
+		if c.Flat {
+			picture = diamond(c.Width)
 		}
 		if got, _ := Tiles(pictureOf(picture), c.TilesWide, golden.Palette); !slices.Equal(got.Colours, c.Colours) {
 			t.Errorf("%d pixels to %d tiles:\n got %v\nwant %v", c.Width, c.TilesWide, got.Colours, c.Colours)

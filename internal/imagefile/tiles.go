@@ -48,24 +48,53 @@ func Tiles(picture *Picture, width int, palette []board.PaletteEntry) (tiles boa
 // scale returns a picture with one pixel per tile. In a dotted picture, a tile is the average of all its opaque pixels.
 // Otherwise only its middle counts, because its border may hold a grid line or a neighbour's colour.
 func scale(picture *Picture, width int) *image.NRGBA {
-	tiles, painted, solid := average(picture, width, 1, 0)
+	part := 1.0
+	tiles, painted, solid := average(picture, width, part, 0)
 	if float64(solid) >= solidShareMin*float64(painted) {
-		tiles, _, _ = average(picture, width, 0.5, 0.5)
+		part = 0.5
+		tiles, _, _ = average(picture, width, part, 0.5)
+	}
+	if width < picture.Size().X {
+		unmixTiles(findFlatArt(picture), tiles, part)
 	}
 	return tiles
 }
 
-// average averages the opaque pixels in the middle of each tile. part is the share of each side that it looks at. A tile stays transparent if
-// less than opaqueMin of those pixels is opaque. It also counts the tiles that it painted, and those without a transparent pixel.
-func average(picture *Picture, width int, part, opaqueMin float64) (tiles *image.NRGBA, painted, solid int) {
+// unmixTiles replaces the averages that mix the colours of flat art. part is the one that average has used.
+func unmixTiles(art flatArt, tiles *image.NRGBA, part float64) {
+	if len(art.colours) == 0 {
+		return
+	}
+	columns, rows := tilePoints(art.Picture, tiles.Rect.Dx(), part, 0)
+	aroundColumns, aroundRows := tilePoints(art.Picture, tiles.Rect.Dx(), part, marginPixels)
+	for y, ys := range rows {
+		for x, xs := range columns {
+			mean := tiles.NRGBAAt(x, y)
+			if mean.A != 0 {
+				tiles.SetNRGBA(x, y, art.unmix(mean, xs, ys, aroundColumns[x], aroundRows[y]))
+			}
+		}
+	}
+}
+
+// tilePoints returns the pixels in the middle part of each column and row of tiles, and margin more on each side.
+func tilePoints(picture *Picture, width int, part, margin float64) (columns, rows [][]int) {
 	size, height := picture.Size(), HeightAt(picture, width)
 	tileWidth, tileHeight := float64(size.X)/float64(width), float64(size.Y)/float64(height)
 	if size.X%width == 0 { // probably enlarged pixel art: keep the tiles square, even if rows are left over
 		tileHeight = tileWidth
 	}
-	tiles = image.NewNRGBA(image.Rect(0, 0, width, height))
-	columns := samplePoints(width, tileWidth, part, size.X)
-	for row, ys := range samplePoints(height, tileHeight, part, size.Y) {
+	columns = samplePoints(width, tileWidth, part+2*margin/tileWidth, size.X)
+	rows = samplePoints(height, tileHeight, part+2*margin/tileHeight, size.Y)
+	return columns, rows
+}
+
+// average averages the opaque pixels in the middle of each tile. part is the share of each side that it looks at. A tile stays transparent if
+// less than opaqueMin of those pixels is opaque. It also counts the tiles that it painted, and those without a transparent pixel.
+func average(picture *Picture, width int, part, opaqueMin float64) (tiles *image.NRGBA, painted, solid int) {
+	columns, rows := tilePoints(picture, width, part, 0)
+	tiles = image.NewNRGBA(image.Rect(0, 0, len(columns), len(rows)))
+	for row, ys := range rows {
 		for column, xs := range columns {
 			var r, g, b, opaque int
 			for _, y := range ys {
@@ -94,7 +123,7 @@ func samplePoints(count int, side, part float64, size int) [][]int {
 	points := make([][]int, count)
 	for i := range points {
 		centre := float64((float64(i) + 0.5) * side) // the conversion forbids a fused multiply-add, which would round differently from the page
-		from := round(centre - side*part/2)
+		from := max(0, round(centre-side*part/2))
 		length := min(size, round(centre+side*part/2)) - from
 		if length <= 1 {
 			points[i] = []int{min(size-1, int(centre))}

@@ -143,10 +143,31 @@ test("a colour profile applies unless the stored values are the board's colours"
   assert.deepEqual(read(photo, gamma(photo, 0.45)).tiles(12), gamma(photo, 0.45), "a photo");
 });
 
+/** A yellow diamond on blue with a smooth, noisy border, and a transparent corner. imagefile_test.go draws the same. */
+function diamond(side: number): Pixels {
+  return draw(side, side, (x, y) => {
+    if (x + y < side / 4) return 0;
+    const inside = 2 * side - 5 * Math.abs(x - side / 2) - 4 * Math.abs(y - side / 2);
+    const share = Math.max(0, Math.min(8, inside + 4));
+    const noise = Math.abs(inside) < 12 ? (7 * x + 13 * y) % 16 : 0;
+    const mix = (blue: number, yellow: number) => ((blue * (8 - share) + yellow * share) >> 3) + noise;
+    return word((mix(0x00, 0xe5) << 16) | (mix(0x83, 0xd9) << 8) | mix(0xc7, 0x00));
+  });
+}
+
+test("flat art of two colours gets two colours at every width", () => {
+  const reader = read(diamond(200));
+  const palette = [...[0x0083c7, 0xe5d900].map((rgb) => ({ name: "", rgb, closed: false })), ...PALETTE];
+  for (let width = 8; width < 200; width += 7) {
+    const colours = new Set(matchPixels(reader.tiles(width).data, palette));
+    assert.deepEqual(colours, new Set([NO_COLOUR, 0, 1]), `${width} tiles`);
+  }
+});
+
 test("the page and placed ctl stamp make the same tiles of a picture", () => {
-  for (const { width, height, dotted, tiles_wide, colours } of golden.cases) {
+  for (const { width, height, dotted, flat, tiles_wide, colours } of golden.cases) {
     const noise = (x: number, y: number) => Math.imul(y * width + x + 1, 0x9e3779b1) | (x < width / 2 ? 0x80000000 : 0);
-    const picture = draw(width, height, (x, y) => (dotted && (x % 3 > 0 || y % 3 > 0) ? 0 : noise(x, y)));
+    const picture = flat ? diamond(width) : draw(width, height, (x, y) => (dotted && (x % 3 > 0 || y % 3 > 0) ? 0 : noise(x, y)));
     const tiles = new PictureReader(() => picture, golden.palette).tiles(tiles_wide);
     assert.deepEqual([...matchPixels(tiles.data, golden.palette)], colours, `${width} pixels to ${tiles_wide} tiles`);
   }

@@ -61,11 +61,14 @@ export function gridAt(picture: Size, width: number): Grid {
 /**
  * Returns a picture with one pixel per tile. In a dotted picture, a tile is the average of all its opaque pixels, as in Pxls.
  * Otherwise only its middle counts, because its border may hold a grid line or a neighbour's colour.
+ * `part` is the share of each side of a tile that has counted.
  */
-export function sampleTiles(picture: Pixels, grid: Grid): Pixels {
+export function sampleTiles(picture: Pixels, grid: Grid): { tiles: Pixels; part: number } {
   const whole = average(picture, grid, 1, 0);
-  const { tiles } = whole.solid < SOLID_SHARE_MIN * whole.painted ? whole : average(picture, grid, 0.5, 0.5);
-  return { width: grid.width, height: grid.height, data: new Uint8ClampedArray(tiles.buffer) };
+  const isDotted = whole.solid < SOLID_SHARE_MIN * whole.painted;
+  const part = isDotted ? 1 : 0.5;
+  const { tiles } = isDotted ? whole : average(picture, grid, part, 0.5);
+  return { tiles: { width: grid.width, height: grid.height, data: new Uint8ClampedArray(tiles.buffer) }, part };
 }
 
 /**
@@ -101,10 +104,10 @@ function average(picture: Pixels, grid: Grid, part: number, opaqueMin: number): 
 }
 
 /** Returns, for each of `count` tiles along one side, the pixels whose centres lie in its middle `part`. Each tile gets at least one. */
-function samplePoints(count: number, side: number, part: number, size: number): number[][] {
+export function samplePoints(count: number, side: number, part: number, size: number): number[][] {
   return Array.from({ length: count }, (_, i) => {
     const centre = (i + 0.5) * side;
-    const from = Math.round(centre - (side * part) / 2);
+    const from = Math.max(0, Math.round(centre - (side * part) / 2));
     const length = Math.min(size, Math.round(centre + (side * part) / 2)) - from;
     if (length <= 1) return [Math.min(size - 1, Math.floor(centre))];
     const samples = Math.min(length, SAMPLES_MAX);

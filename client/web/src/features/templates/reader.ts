@@ -2,6 +2,7 @@
 
 import type { PaletteEntry } from "../../protocol/settings.ts";
 import { findGrid } from "./find-grid.ts";
+import { unmixTiles } from "./flat.ts";
 import { gridAt, offPalette, sampleTiles, type Grid, type Pixels } from "./pixels.ts";
 
 /** Any picture up to this width starts at one tile per pixel. A wider photo starts at PHOTO_WIDTH tiles. */
@@ -38,7 +39,10 @@ export class PictureReader {
   /** Returns the picture with one pixel per tile. */
   tiles(width: number): Pixels {
     if (width === this.#pixels.width) return this.#pixels;
-    return sampleTiles(this.#pixels, this.#grid?.width === width ? this.#grid : gridAt(this.#pixels, width));
+    const grid = this.#grid?.width === width ? this.#grid : gridAt(this.#pixels, width);
+    const { tiles, part } = sampleTiles(this.#pixels, grid);
+    if (width < this.#pixels.width) unmixTiles(this.#pixels, grid, tiles, part);
+    return tiles;
   }
 
   get #grid(): Grid | null {
