@@ -108,7 +108,8 @@ func TestPicturesObeyTheMemoryLimit(t *testing.T) {
 }
 
 func postAsOperator(api *API, path, body string) *httptest.ResponseRecorder {
-	mux := route.NewMux(problem.NewWriter(slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()}))
+	metrics := &counters.Set{Registry: prometheus.NewRegistry()}
+	mux := route.NewMux(problem.NewWriter(slog.New(slog.DiscardHandler), metrics))
 	identify := func(http.ResponseWriter, *http.Request, route.Role) (route.Caller, error) {
 		return route.Caller{Role: route.Operator}, nil
 	}

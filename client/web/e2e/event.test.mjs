@@ -20,6 +20,13 @@ async function chooseFile(button, name, mimeType, content) {
   await chooser.setFiles({ name, mimeType, buffer: Buffer.from(content) });
 }
 
+/** Returns a JPEG of 800x600 pixels whose Exif data says that the phone stood upright. */
+async function sidewaysPhoto() {
+  const jpeg = Buffer.from((await photo(host)).split(",")[1], "base64");
+  const exif = Buffer.from("ffe100224578696600004d4d002a00000008000101120003000000010006000000000000", "hex");
+  return Buffer.concat([jpeg.subarray(0, 2), exif, jpeg.subarray(2)]);
+}
+
 /** Founds a group with a red template, and a template that has two blue tiles. */
 async function foundGroup(palette) {
   const token = await tokenOf(host);
@@ -43,11 +50,14 @@ check("the host's link opens the guide, and bad input gets a clear message", asy
   await chooseFile("Choose a logo…", "logo.png", "image/png", '<svg onload="alert(1)"/>');
   await waitVisible(host, "export it as PNG");
   ignoreFaults(/422/);
-  const padding = Buffer.alloc(3 * 2 ** 20); // makes the page scale the picture down itself
+  const padding = Buffer.alloc(3 * 2 ** 20); // too large to leave to the server
   await chooseFile("Choose a logo…", "logo.heic", "image/heic", padding);
   await host.getByText("HEIC").waitFor();
-  await chooseFile("Choose a logo…", "logo.jpg", "image/jpeg", Buffer.concat([Buffer.from((await photo(host)).split(",")[1], "base64"), padding]));
+  await chooseFile("Choose a logo…", "logo.jpg", "image/jpeg", await sidewaysPhoto());
   await host.locator(".setup-logo img").waitFor();
+  const sizeOf = (img) => img.decode().then(() => [img.naturalWidth, img.naturalHeight]);
+  const sent = await host.locator(".setup-logo img").evaluate(sizeOf);
+  assert.deepEqual(sent, [384, 512], "a small server gets the photo upright and small");
   await press(host, "Add a link");
   await field("Label").fill("<i>Chat</i>");
   await field("Web or mail address").fill("javascript:alert(1)");

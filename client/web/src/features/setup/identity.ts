@@ -7,6 +7,7 @@ import { fetchRulesAndLinks, type RulesAndLinks } from "../about/attachments.ts"
 import type { Desk } from "../desk/desk.ts";
 import { closeButton, field, hint, row, section, stack, type Child, type Part } from "../desk/widgets.ts";
 import { linkAddress } from "./link-address.ts";
+import { smallLogo } from "./small-logo.ts";
 import { fileButton, upload } from "./upload.ts";
 
 // The server's limits (board/attachment.go).
@@ -14,11 +15,6 @@ export const TITLE_CHARS_MAX = 60;
 const RULES_CHARS_MAX = 4000;
 const LINKS_MAX = 5;
 const LABEL_CHARS_MAX = 40;
-
-/** A larger file is scaled down before it is sent, because phones upload slowly and proxies refuse large bodies. */
-const LOGO_SENT_BYTES_MAX = 2 * 2 ** 20;
-/** The longer side of a scaled-down logo. The server keeps at most half of that. */
-const LOGO_SENT_PX = 1024;
 
 export const identityKey = ({ settings: s }: Desk) => [s.title, s.rules_id, s.links_id, s.logo_id];
 
@@ -77,26 +73,12 @@ function logoField(desk: Desk, id: HTMLInputElement): HTMLElement {
   const choose = fileButton(desk, t("setup.chooseLogo"), "image/png,image/jpeg,image/gif,image/webp", Infinity, async (file) => {
     if (file.type === "image/svg+xml") throw new Refused(t("setup.noSvg"), "");
     const isNewest = choices.ask();
-    const logo = file.size > LOGO_SENT_BYTES_MAX ? await scaledDown(file) : file;
+    const logo = await smallLogo(file);
     const attached = await attach(desk, "logo", logo);
     if (isNewest()) show(attached, URL.createObjectURL(logo));
   });
   show(id.value, url(`attachments/logo/${id.value}`).href);
   return h("div", { class: "setup-logo" }, picture, row(choose, remove), id);
-}
-
-/** Returns a picture as a small, upright PNG. An error carries a message for the host. */
-async function scaledDown(file: File): Promise<Blob> {
-  const image = await createImageBitmap(file).catch(() => null);
-  if (image === null) throw new Refused(t("setup.broken"), "");
-  const scale = Math.min(1, LOGO_SENT_PX / Math.max(image.width, image.height));
-  const [width, height] = [Math.ceil(image.width * scale), Math.ceil(image.height * scale)];
-  const canvas = h("canvas", { width, height });
-  const ctx = canvas.getContext("2d")!;
-  ctx.imageSmoothingQuality = "high";
-  ctx.drawImage(image, 0, 0, width, height);
-  image.close();
-  return new Promise((resolve) => canvas.toBlob((png) => resolve(png ?? file)));
 }
 
 /** Fields for all possible links. Those that are not in use are hidden. */

@@ -41,17 +41,22 @@ function decode(source: CanvasImageSource, pixels: Pixels): Pixels {
   const rows = Math.min(height, Math.ceil(STRIP_PIXELS / width));
   const ctx = h("canvas", { width, height: rows }).getContext("2d", { willReadFrequently: true });
   if (ctx === null) throw new Error(t("template.broken"));
-  // Some browsers return made-up pixels to resist fingerprinting. A known colour detects that.
-  ctx.fillStyle = css(PROBE_RGB);
-  ctx.fillRect(0, 0, 1, 1);
-  const [probe] = new Uint32Array(ctx.getImageData(0, 0, 1, 1).data.buffer);
-  if (difference(probe!, word(PROBE_RGB)) > NOISE_MAX) throw new Error(t("template.hidden"));
+  if (hidesPixels(ctx)) throw new Error(t("template.hidden"));
   for (let top = 0; top < height; top += rows) {
     ctx.clearRect(0, 0, width, rows);
     ctx.drawImage(source, 0, -top, width, height);
     data.set(ctx.getImageData(0, 0, width, Math.min(rows, height - top)).data, 4 * width * top);
   }
   return pixels;
+}
+
+/** Reports whether the browser returns made-up pixels to resist fingerprinting. It needs an empty canvas. */
+export function hidesPixels(ctx: CanvasRenderingContext2D): boolean {
+  ctx.fillStyle = css(PROBE_RGB);
+  ctx.fillRect(0, 0, 1, 1);
+  const [probe] = new Uint32Array(ctx.getImageData(0, 0, 1, 1).data.buffer);
+  ctx.clearRect(0, 0, 1, 1);
+  return difference(probe!, word(PROBE_RGB)) > NOISE_MAX;
 }
 
 /** Draws a template in the palette. With `only`, tiles of other colours stay transparent. */
