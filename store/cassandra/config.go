@@ -134,13 +134,24 @@ func (c *Config) problem() string {
 	return ""
 }
 
+// consistency returns the level of plain statements, and of the last step of conditional ones.
+// With SERIAL, Store.quorum asks a majority of all data centres. That majority need not overlap a local one, so
+// LOCAL_QUORUM is raised to QUORUM.
+func (c *Config) consistency() gocql.Consistency {
+	level := consistencies[c.Consistency]
+	if level == gocql.LocalQuorum && serialConsistencies[c.SerialConsistency] == gocql.Serial {
+		return gocql.Quorum
+	}
+	return level
+}
+
 // cluster makes the driver's settings. There is no retry policy and no speculative execution: the driver would send a
 // conditional write twice and report only the second result.
 func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, error) {
 	cl := gocql.NewCluster(c.Hosts...)
 	cl.ProtoVersion = protoVersion
 	cl.Keyspace = keyspace
-	cl.Consistency = consistencies[c.Consistency]
+	cl.Consistency = c.consistency()
 	cl.SerialConsistency = serialConsistencies[c.SerialConsistency]
 	cl.Timeout = max(c.Timeout, c.requestTimeout)
 	cl.ConnectTimeout = c.Timeout

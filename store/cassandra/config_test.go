@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gocql/gocql"
+
 	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
@@ -71,6 +73,28 @@ func TestInvalidConfig(t *testing.T) {
 		wantErrorLine(t, cfg.Validate(), c.wantText)
 		if _, err := Open(t.Context(), cfg); err == nil {
 			t.Errorf("%s: opened", c.wantText)
+		}
+	}
+}
+
+// With two data centres, a QUORUM read can miss a name that was written with LOCAL_QUORUM.
+func TestWritesOverlapPlainReads(t *testing.T) {
+	for _, c := range []struct {
+		serial, given string
+		want          gocql.Consistency
+	}{
+		{"LOCAL_SERIAL", "LOCAL_QUORUM", gocql.LocalQuorum},
+		{"SERIAL", "LOCAL_QUORUM", gocql.Quorum},
+		{"SERIAL", "EACH_QUORUM", gocql.EachQuorum},
+	} {
+		cfg := DefaultConfig()
+		cfg.SerialConsistency, cfg.Consistency = c.serial, c.given
+		cluster, err := cfg.cluster("", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if cluster.Consistency != c.want {
+			t.Errorf("%s with %s: writes use %v, want %v", c.serial, c.given, cluster.Consistency, c.want)
 		}
 	}
 }
