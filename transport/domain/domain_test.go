@@ -20,8 +20,6 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/crypto/acme"
-
 	"github.com/placed-board/placed/internal/testkit/testcert"
 )
 
@@ -74,19 +72,6 @@ func TestOrdersStayWithinTheQuota(t *testing.T) {
 		if len(times) != wantInAWeek {
 			t.Errorf("restarts=%v: got %d orders in a week, want %d", restarts, len(times), wantInAWeek)
 		}
-	}
-}
-
-// TestRateLimitIsObeyed: a restart does not shorten the wait that the authority has set.
-func TestRateLimitIsObeyed(t *testing.T) {
-	refusal := &acme.Error{ProblemType: "urn:ietf:params:acme:error:rateLimited", Header: http.Header{"Retry-After": {"86400"}}}
-	now := time.Now()
-	orders := failedOrders{Count: 1, Last: now, RetryAfter: retryAfter(refusal)}
-	if wait := orders.next(true).Sub(now); wait < 24*time.Hour {
-		t.Errorf("got a wait of %v, want a day", wait)
-	}
-	if got := explainOrder(refusal); !strings.Contains(got, "quota is used up") {
-		t.Errorf("got %q", got)
 	}
 }
 

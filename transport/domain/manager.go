@@ -20,8 +20,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/crypto/acme"
-
 	"github.com/placed-board/placed/internal/worker"
 )
 
@@ -41,9 +39,11 @@ type Config struct {
 	QuietMax time.Duration
 }
 
+const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
+
 // DefaultConfig returns the defaults, which use Let's Encrypt.
 func DefaultConfig() Config {
-	return Config{Directory: acme.LetsEncryptURL, Patience: 2 * time.Minute, QuietMax: 3 * time.Minute}
+	return Config{Directory: letsEncrypt, Patience: 2 * time.Minute, QuietMax: 3 * time.Minute}
 }
 
 // Run pauses between two steps. After a failure, the pause doubles from pauseMin to pauseMax. Orders have longer waits: see orderWaits.
@@ -148,12 +148,11 @@ func (m *Manager) renew(ctx context.Context, port int) error {
 		m.failingSince = time.Now()
 	}
 	if !time.Now().Before(m.nextOrder()) {
-		// Reading the directory costs no quota, and shows whether the authority is up. A client reads it only once, so each attempt needs a new one.
-		client := newClient(m.cfg, m.key)
-		if _, err := client.Discover(ctx); err != nil {
+		ca, err := contactAuthority(ctx, m.cfg)
+		if err != nil {
 			return explainUnreachable(m.cfg.Directory, err)
 		}
-		if err := m.recordAndOrder(ctx, client); err != nil || m.orders.Count == 0 {
+		if err := m.recordAndOrder(ctx, ca); err != nil || m.orders.Count == 0 {
 			return err
 		}
 	}
@@ -177,7 +176,7 @@ func (m *Manager) nextOrder() time.Time {
 }
 
 // recordAndOrder places one order, and leaves its outcome in m.orders. It returns an error only if it cannot write its files.
-func (m *Manager) recordAndOrder(ctx context.Context, client *acme.Client) error {
+func (m *Manager) recordAndOrder(ctx context.Context, ca *authority) error {
 	// The order counts as failed until it has succeeded, so a node that crashes in a loop also backs off.
 	start := time.Now()
 	attempt := failedOrders{Count: m.orders.Count + 1, Last: start, Reason: "the last order was interrupted"}
@@ -185,7 +184,7 @@ func (m *Manager) recordAndOrder(ctx context.Context, client *acme.Client) error
 		return err
 	}
 	m.orders, m.mayBeFixed = attempt, false
-	certificate, err := m.order(ctx, client)
+	certificate, err := m.order(ctx, ca)
 	if err == nil {
 		m.certificate.Store(certificate)
 		m.log.Info("got a certificate", "expires", certificate.Leaf.NotAfter)
@@ -200,7 +199,7 @@ func (m *Manager) recordAndOrder(ctx context.Context, client *acme.Client) error
 	case err == nil:
 		m.orders, m.failingSince = failedOrders{}, time.Time{}
 	case ctx.Err() == nil:
-		m.orders.Reason, m.orders.RetryAfter = explainOrder(err), retryAfter(err)
+		m.orders.Reason, m.orders.RetryAfter = explainOrder(err), ca.retryAfter(err)
 	}
 	return m.files.saveFailedOrders(m.orders)
 }

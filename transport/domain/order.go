@@ -2,96 +2,95 @@ package domain
 
 import (
 	"context"
-	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
-	"strings"
 	"time"
 
-	"golang.org/x/crypto/acme"
+	"github.com/mholt/acmez/v3/acme"
+
+	"github.com/placed-board/placed/internal/worker"
 )
 
-// Limits for requests to the authority. When one is reached, the attempt has failed.
-const (
-	orderTimeout   = 3 * time.Minute
-	requestTimeout = 30 * time.Second
-	requestRetries = 3 // after a server error or a stale nonce
-	requestPause   = time.Second
-)
-
-func newClient(cfg Config, accountKey crypto.Signer) *acme.Client {
-	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: cfg.Roots}, DisableKeepAlives: true}
-	return &acme.Client{
-		Key: accountKey, DirectoryURL: cfg.Directory, UserAgent: "placed",
-		HTTPClient: &http.Client{Transport: transport, Timeout: requestTimeout},
-		RetryBackoff: func(n int, _ *http.Request, response *http.Response) time.Duration {
-			if n > requestRetries || response.StatusCode == http.StatusTooManyRequests {
-				return 0 // gives up
-			}
-			return requestPause
-		},
-	}
-}
+// orderTimeout bounds all requests of an order. When it is reached, the order has failed.
+const orderTimeout = 3 * time.Minute
 
 // order gets a certificate with a new key.
-func (m *Manager) order(ctx context.Context, client *acme.Client) (*tls.Certificate, error) {
+func (m *Manager) order(ctx context.Context, ca *authority) (*tls.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	accept := func(terms string) bool {
+	if terms := ca.directory.Meta.TermsOfService; terms != "" {
 		m.log.Info("ordering a certificate under the authority's terms", "terms", terms)
-		return true
 	}
-	if _, err := client.Register(ctx, &acme.Account{}, accept); err != nil && !errors.Is(err, acme.ErrAccountAlreadyExists) {
-		return nil, err
-	}
-	order, err := client.AuthorizeOrder(ctx, acme.DomainIDs(m.cfg.Name))
+	// If the authority knows the key, it answers with the existing account.
+	account, err := ca.client.NewAccount(ctx, acme.Account{PrivateKey: m.key, TermsOfServiceAgreed: true})
 	if err != nil {
 		return nil, err
 	}
-	for _, url := range order.AuthzURLs {
-		if err := m.authorize(ctx, client, url); err != nil {
+	order, err := m.newOrder(ctx, ca, account)
+	if err != nil {
+		return nil, err
+	}
+	for _, url := range order.Authorizations {
+		if err := m.authorize(ctx, ca.client, account, url); err != nil {
 			return nil, err
 		}
 	}
-	if _, err := client.WaitOrder(ctx, order.URI); err != nil {
-		return nil, err
+	return m.finalize(ctx, ca.client, account, order)
+}
+
+// newOrder places an order. If the authority offers ARI, a renewal names the certificate that it replaces (RFC 9773,
+// section 5). Let's Encrypt exempts such orders from its quotas.
+func (m *Manager) newOrder(ctx context.Context, ca *authority, account acme.Account) (acme.Order, error) {
+	plain := acme.Order{Identifiers: []acme.Identifier{{Type: "dns", Value: m.cfg.Name}}}
+	current := m.Certificate()
+	if current == nil || ca.directory.RenewalInfo == "" {
+		return ca.client.NewOrder(ctx, account, plain)
 	}
-	return m.finalize(ctx, client, order)
+	renewal := plain
+	renewal.Replaces = certificateID(current.Leaf)
+	order, err := ca.client.NewOrder(ctx, account, renewal)
+	if err == nil || isRateLimit(err) {
+		return order, err
+	}
+	// The certificate may be replaced already, be unknown, or belong to another account. Only the first case has a
+	// standard error type, so any failure counts.
+	m.log.Info("the authority refuses to replace the certificate, so the node orders a new one", "err", err)
+	return ca.client.NewOrder(ctx, account, plain)
 }
 
 // authorize proves that this node serves the name, unless the authority remembers an earlier proof.
-func (m *Manager) authorize(ctx context.Context, client *acme.Client, url string) error {
-	authorization, err := client.GetAuthorization(ctx, url)
+func (m *Manager) authorize(ctx context.Context, client *acme.Client, account acme.Account, url string) error {
+	authorization, err := client.GetAuthorization(ctx, account, url)
 	if err != nil || authorization.Status == acme.StatusValid {
 		return err
 	}
-	i := slices.IndexFunc(authorization.Challenges, func(c *acme.Challenge) bool { return c.Type == "http-01" })
+	i := slices.IndexFunc(authorization.Challenges, func(c acme.Challenge) bool {
+		return c.Type == acme.ChallengeTypeHTTP01
+	})
 	if i < 0 {
 		return errors.New("the authority does not offer the challenge http-01. Name another one with --acme-directory")
 	}
 	challenge := authorization.Challenges[i]
-	answer, err := client.HTTP01ChallengeResponse(challenge.Token)
-	if err != nil {
-		return err
-	}
-	m.answers.Store(challenge.Token, answer)
+	m.answers.Store(challenge.Token, challenge.KeyAuthorization)
 	defer m.answers.Delete(challenge.Token)
-	if _, err := client.Accept(ctx, challenge); err != nil {
+	if _, err := client.InitiateChallenge(ctx, account, challenge); err != nil {
 		return err
 	}
-	_, err = client.WaitAuthorization(ctx, url)
+	_, err = client.PollAuthorization(ctx, account, authorization)
 	return err
 }
 
 // finalize has the authority sign a new key.
-func (m *Manager) finalize(ctx context.Context, client *acme.Client, order *acme.Order) (*tls.Certificate, error) {
+func (m *Manager) finalize(
+	ctx context.Context, client *acme.Client, account acme.Account, order acme.Order,
+) (*tls.Certificate, error) {
 	key, err := newKey()
 	if err != nil {
 		return nil, err
@@ -100,25 +99,42 @@ func (m *Manager) finalize(ctx context.Context, client *acme.Client, order *acme
 	if err != nil {
 		return nil, err
 	}
-	chain, _, err := client.CreateOrderCert(ctx, order.FinalizeURL, request, true)
-	if err != nil {
-		// The certificate may exist anyway. CreateOrderCert also fails if the authority signs later and does not repeat the order's URL.
-		done, waitErr := client.WaitOrder(ctx, order.URI)
-		if waitErr != nil || done.Status != acme.StatusValid {
+	// An authority may need a moment to see that the proofs are complete.
+	for order.Status == acme.StatusPending {
+		order, err = client.GetOrder(ctx, account, order)
+		if err != nil {
 			return nil, err
 		}
-		if chain, err = client.FetchCert(ctx, done.CertURL, true); err != nil {
+		if order.Status == acme.StatusPending && !worker.Sleep(ctx, pauseMin) {
+			return nil, ctx.Err()
+		}
+	}
+	done, err := client.FinalizeOrder(ctx, account, order, request)
+	if err != nil {
+		// The certificate may exist anyway, if only the answer was lost.
+		done, _ = client.GetOrder(ctx, account, order)
+		if done.Status != acme.StatusValid {
 			return nil, err
 		}
 	}
-	leaf, err := x509.ParseCertificate(chain[0])
+	chains, err := client.GetCertificateChain(ctx, account, done.Certificate)
 	if err != nil {
 		return nil, err
 	}
-	if !key.PublicKey.Equal(leaf.PublicKey) {
-		return nil, errors.New("the authority has sent a certificate for another key")
+	return withKey(chains[0].ChainPEM, key) // the first chain is the authority's default
+}
+
+// withKey parses a chain of certificates, and checks that it is for the key.
+func withKey(chainPEM []byte, key *ecdsa.PrivateKey) (*tls.Certificate, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return nil, err
 	}
-	return &tls.Certificate{Certificate: chain, PrivateKey: key, Leaf: leaf}, nil
+	certificate, err := tls.X509KeyPair(chainPEM, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
+	if err != nil {
+		return nil, fmt.Errorf("the authority has sent an unusable certificate: %w", err)
+	}
+	return &certificate, nil
 }
 
 func newKey() (*ecdsa.PrivateKey, error) { return ecdsa.GenerateKey(elliptic.P256(), rand.Reader) }
@@ -133,31 +149,20 @@ func explainUnreachable(directory string, err error) error {
 
 // explainOrder says why an order has failed, and what to do.
 func explainOrder(err error) string {
-	if failed, ok := errors.AsType[*acme.AuthorizationError](err); ok && len(failed.Errors) > 0 {
-		err = failed.Errors[0]
-	}
-	problem, ok := errors.AsType[*acme.Error](err)
+	problem, ok := errors.AsType[acme.Problem](err)
 	if !ok {
 		return "the last order failed: " + err.Error()
 	}
 	format := "the authority refused the last order (%s)"
-	switch strings.TrimPrefix(problem.ProblemType, "urn:ietf:params:acme:error:") {
-	case "connection":
+	switch problem.Type {
+	case acme.ProblemTypeConnection:
 		format = "the authority could not connect to port 80 (%s). Allow that port in every firewall and router, and check the name's A and AAAA records"
-	case "dns":
+	case acme.ProblemTypeDNS:
 		format = "the authority could not look up the name (%s). Check its records at your domain's provider"
-	case "unauthorized", "incorrectResponse":
+	case acme.ProblemTypeUnauthorized, acme.ProblemTypeIncorrectResponse:
 		format = "the authority did not accept the proof (%s). Check that the name's A and AAAA records point only to this machine"
-	case "rateLimited":
+	case acme.ProblemTypeRateLimited:
 		format = "the authority's quota is used up (%s). Wait, or choose another name"
 	}
 	return fmt.Sprintf(format, problem.Detail)
-}
-
-// retryAfter returns the time that the authority has set for the next order, or zero.
-func retryAfter(err error) time.Time {
-	if wait, ok := acme.RateLimit(err); ok {
-		return time.Now().Add(wait)
-	}
-	return time.Time{}
 }

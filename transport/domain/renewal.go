@@ -4,12 +4,9 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
-	"io"
 	"math/rand/v2"
 	"net/http"
-	"strconv"
 	"time"
 )
 
@@ -18,7 +15,6 @@ const (
 	adviceEvery    = 6 * time.Hour  // after a failure, and without Retry-After
 	adviceEveryMin = time.Minute    // a shorter Retry-After is raised to this
 	adviceEveryMax = 24 * time.Hour // a longer one is lowered to this
-	adviceBytesMax = 64 << 10       // a longer answer is ignored
 )
 
 // advice is what the authority has said about the renewal of one certificate.
@@ -61,14 +57,14 @@ func (m *Manager) untilRenewal(ctx context.Context) time.Duration {
 
 // refresh chooses a random moment in the window that the authority suggests. After an error, the earlier advice stays.
 func (a *advice) refresh(ctx context.Context, cfg Config) error {
-	var directory struct{ RenewalInfo string }
-	if _, err := getJSON(ctx, cfg, cfg.Directory, &directory); err != nil || directory.RenewalInfo == "" {
+	ca, err := contactAuthority(ctx, cfg)
+	if err != nil || ca.directory.RenewalInfo == "" {
 		return err
 	}
 	var info struct {
 		SuggestedWindow struct{ Start, End time.Time }
 	}
-	header, err := getJSON(ctx, cfg, directory.RenewalInfo+"/"+certificateID(a.leaf), &info)
+	header, err := ca.getJSON(ctx, ca.directory.RenewalInfo+"/"+certificateID(a.leaf), &info)
 	if err != nil {
 		return err
 	}
@@ -80,13 +76,11 @@ func (a *advice) refresh(ctx context.Context, cfg Config) error {
 	return nil
 }
 
-// adviceInterval returns the time until the next request. Retry-After is a number of seconds or a date.
+// adviceInterval returns the time until the next request.
 func adviceInterval(header http.Header) time.Duration {
-	wait, value := adviceEvery, header.Get("Retry-After")
-	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
-		wait = time.Duration(seconds) * time.Second
-	} else if at, err := http.ParseTime(value); err == nil {
-		wait = time.Until(at)
+	wait, ok := parseRetryAfter(header)
+	if !ok {
+		return adviceEvery
 	}
 	return min(max(wait, adviceEveryMin), adviceEveryMax)
 }
@@ -95,18 +89,4 @@ func adviceInterval(header http.Header) time.Duration {
 func certificateID(leaf *x509.Certificate) string {
 	serial := leaf.SerialNumber.FillBytes(make([]byte, leaf.SerialNumber.BitLen()/8+1)) // DER keeps room for a sign bit
 	return base64.RawURLEncoding.EncodeToString(leaf.AuthorityKeyId) + "." + base64.RawURLEncoding.EncodeToString(serial)
-}
-
-func getJSON(ctx context.Context, cfg Config, url string, value any) (http.Header, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil, err
-	}
-	request.Header.Set("User-Agent", "placed")
-	response, err := newClient(cfg, nil).HTTPClient.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	return response.Header, json.NewDecoder(io.LimitReader(response.Body, adviceBytesMax)).Decode(value)
 }
