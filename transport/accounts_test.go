@@ -160,6 +160,13 @@ func TestThrowawayAccountsAreToldWhy(t *testing.T) {
 	phone.follow(phone.agree("discord", id), "/#sign-in=outsider", "")
 	discord.SetFault(testprovider.Fault{Path: testprovider.DiscordMember, Answer: testprovider.Down})
 	phone.follow(phone.agree("discord", id), "/#sign-in=away", "")
+
+	discord.SetFault(testprovider.Fault{Path: testprovider.DiscordMember, Answer: func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "300")
+		w.Header().Set("X-RateLimit-Scope", "user")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}})
+	phone.follow(phone.agree("discord", id), "/#sign-in=limited", "")
 }
 
 // Otherwise the first guest of an event would find the mistake.

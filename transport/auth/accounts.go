@@ -41,6 +41,7 @@ const (
 	fragmentExpired        = "#sign-in=expired"
 	fragmentProviderFailed = "#sign-in=away"
 	fragmentBusy           = "#sign-in=busy"
+	fragmentLimited        = "#sign-in=limited"
 	fragmentRevoked        = "#sign-in=revoked"
 	fragmentNotMember      = "#sign-in=outsider"
 	fragmentTooNew         = "#sign-in=new&days=" // followed by the required age
@@ -150,6 +151,8 @@ func (a *Authenticator) getAccountCallback(w http.ResponseWriter, r *http.Reques
 	case errors.Is(err, oauth.ErrNotMember):
 		a.metrics.accountsRefused[refusedNotMember].Inc()
 		return fragmentNotMember
+	case errors.Is(err, oauth.ErrPersonLimited):
+		return fragmentLimited
 	case query.Has(waitedParameter) && oauth.IsCodeRefused(err): // it has expired, or was used before the wait
 		return a.getAccount(w, r, provider)
 	case err != nil:

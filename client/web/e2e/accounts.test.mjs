@@ -20,7 +20,8 @@ check("an account keeps its name, and failures at the provider are explained", a
   await visit(phone, "oauth2", "Yes");
   await waitDialogText(phone, "did not answer properly");
   await checkDialog(phone, "providers");
-  for (const [reason, text] of [["new&days=30", "at least 30 days old"], ["outsider", "Only members"]]) {
+  const reasons = [["new&days=30", "at least 30 days old"], ["outsider", "Only members"], ["limited", "too many requests"]];
+  for (const [reason, text] of reasons) {
     await phone.evaluate((hash) => (location.hash = hash), `#sign-in=${reason}`);
     await waitDialogText(phone, text);
   }

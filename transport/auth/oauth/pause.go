@@ -1,6 +1,7 @@
 package oauth
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -15,9 +16,13 @@ const (
 	pauseMax = time.Hour
 	// pauseMin is the shortest pause, and the wait if the provider names none.
 	pauseMin = time.Second
-	// holdMax is how long one request waits out pauses and is sent again. After that, it fails with a *BusyError.
+	// holdMax is how long one request waits out pauses and is sent again. After that, it fails with a *BusyError
+	// or ErrPersonLimited.
 	holdMax = 3 * time.Second
 )
+
+// ErrPersonLimited says that one person has used up their own rate limit at the provider. Others can still sign in.
+var ErrPersonLimited = errors.New("this person's rate limit at the provider is used up")
 
 // BusyError says that a sign-in has to be repeated later.
 type BusyError struct {
@@ -28,9 +33,12 @@ type BusyError struct {
 // Error implements error.
 func (e *BusyError) Error() string { return fmt.Sprintf("%s: wait %v", e.Reason, e.Wait) }
 
-// pausingTransport obeys Retry-After. One such answer pauses all requests to the provider.
+// pausingTransport obeys Retry-After. One such answer pauses all requests to the provider, unless it is about one
+// person's limit.
 type pausingTransport struct {
 	next http.RoundTripper
+	// limitsEachPerson says that the provider counts all requests with a person's token against that person.
+	limitsEachPerson bool
 
 	mu    sync.Mutex // guards until
 	until time.Time
@@ -69,16 +77,24 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		wait, asked := retryAfter(response.Header)
-		limited := response.StatusCode == http.StatusTooManyRequests
-		if !limited && (!asked || response.StatusCode < http.StatusBadRequest) {
+		if !isLimit(response) {
 			return response, nil
 		}
 		response.Body.Close()
-		if !asked {
-			return nil, &BusyError{Wait: pauseMin, Reason: "the provider has answered 429"}
+		wait, asked := retryAfter(response.Header)
+		personal := t.isPersonal(r, response)
+		switch {
+		case personal && (!asked || wait > time.Until(giveUp)):
+			return nil, ErrPersonLimited
+		case personal:
+			if !worker.Sleep(r.Context(), wait) {
+				return nil, r.Context().Err()
+			}
+		case !asked:
+			return nil, &BusyError{Wait: pauseMin, Reason: "the provider has answered " + response.Status}
+		default:
+			t.pause(wait)
 		}
-		t.pause(wait)
 		if r.GetBody != nil {
 			r = r.Clone(r.Context())
 			if r.Body, err = r.GetBody(); err != nil {
@@ -86,6 +102,27 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 			}
 		}
 	}
+}
+
+// isLimit reports whether a response asks for fewer requests. GitHub may say so with 403, and without Retry-After.
+func isLimit(response *http.Response) bool {
+	_, asked := retryAfter(response.Header)
+	usedUp := response.Header.Get("X-RateLimit-Remaining") == "0"
+	status := response.StatusCode
+	return status == http.StatusTooManyRequests ||
+		status == http.StatusForbidden && usedUp ||
+		status >= http.StatusBadRequest && asked
+}
+
+// isPersonal reports whether a limit is known to concern only the person whose token the request carries.
+// Discord names the scope. Its 429 without one may be a ban of this node's address.
+func (t *pausingTransport) isPersonal(r *http.Request, response *http.Response) bool {
+	// A POST goes to the token endpoint, and carries the application's secret.
+	hasToken := r.Method == http.MethodGet && r.Header.Get("Authorization") != ""
+	if !hasToken || response.StatusCode >= http.StatusInternalServerError {
+		return false
+	}
+	return t.limitsEachPerson || response.Header.Get("X-RateLimit-Scope") == "user"
 }
 
 // retryAfter returns the wait in Retry-After, which is a number of seconds or a date. A date is read by the provider's own clock.

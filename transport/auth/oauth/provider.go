@@ -61,7 +61,7 @@ type Provider struct {
 
 func newProvider(c Config) *Provider {
 	bounded := boundedTransport{tlsOnly: strings.HasPrefix(c.Issuer, "https:"), userAgent: c.userAgent}
-	transport := &pausingTransport{next: bounded}
+	transport := &pausingTransport{next: bounded, limitsEachPerson: c.Provider == "github"}
 	return &Provider{cfg: c, slots: make(chan struct{}, callsMax), transport: transport, client: &http.Client{
 		Timeout:       timeout,
 		Transport:     transport,
@@ -101,6 +101,7 @@ func (p *Provider) Begin(ctx context.Context, a Attempt) (address string, err er
 
 // Finish exchanges the code that the browser brought back, and returns who signed in. It discards the provider's tokens.
 // If the person does not meet the operator's requirements, the error is ErrNotMember or a *TooNewError.
+// If their own rate limit is used up, it is ErrPersonLimited.
 // After a *BusyError, call it again later. The code may have been used or have expired by then; see IsCodeRefused.
 func (p *Provider) Finish(ctx context.Context, a Attempt, code string) (person Person, err error) {
 	err = p.call(ctx, a, func(ctx context.Context, flow *oauth2.Config) error {
