@@ -713,7 +713,7 @@ paths:
       parameters: [{name: provider, in: path, required: true, schema: {type: string}}]
       responses:
         "200": {description: "The provider is busy. This page repeats the request later.", content: {text/html: {}}}
-        "303": {description: "Redirects to the page. A new account gets #name=PROPOSAL. A failure gets #sign-in=REASON, which is denied, expired, away, busy, revoked, outsider (no member of the Discord server), or new (followed by &days= and the required age of the account)."}
+        "303": {description: "Redirects to the page. A new account gets #name=PROPOSAL. A failure gets #sign-in=REASON, which is denied, expired, away, busy, limited (the person's own rate limit at the provider), revoked, outsider (no member of the Discord server), or new (followed by &days= and the required age of the account)."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/accounts/name:
     post:
@@ -3303,7 +3303,7 @@ components:
       in: header
       description: >-
         The token of a solved Turnstile widget. A newcomer needs it while the captcha is on.
-        A missing, false, expired or used token gets 403 captcha. If the node cannot check it, the answer is 503 captcha_unavailable.
+        A missing, false, expired or used token gets 403 captcha, and so does one from another site. If the node cannot check it, the answer is 503 captcha_unavailable.
       schema: {type: string, maxLength: 2048}
     Room: {name: Placed-Room, in: header, description: Required if the board has a room code. A missing or wrong code gets 403 room., schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: Cached ETags. A match gets 304 without a body., schema: {type: string}}

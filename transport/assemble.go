@@ -86,15 +86,17 @@ func limitConfig(cfg *Config) limit.Config {
 
 func authConfig(cfg *Config) auth.Config {
 	return auth.Config{
-		Mode:          cfg.Auth,
-		SessionKey:    cfg.SessionKey,
-		AuthHeader:    cfg.AuthHeader,
-		JWTCookie:     cfg.JWTCookie,
-		SecureCookies: cfg.SecureCookies || strings.HasPrefix(strings.ToLower(cfg.PublicURL), "https://"),
-		BasePath:      cfg.BasePath,
-		EmbedOrigins:  cfg.EmbedOrigins,
-		QueryTimeout:  cfg.QueryTimeout,
-		Captcha:       cfg.Captcha,
+		Mode:           cfg.Auth,
+		SessionKey:     cfg.SessionKey,
+		AuthHeader:     cfg.AuthHeader,
+		JWTCookie:      cfg.JWTCookie,
+		SecureCookies:  cfg.SecureCookies || strings.HasPrefix(strings.ToLower(cfg.PublicURL), "https://"),
+		BasePath:       cfg.BasePath,
+		PublicURL:      cfg.PublicURL,
+		AllowedOrigins: cfg.AllowedOrigins,
+		EmbedOrigins:   cfg.EmbedOrigins,
+		QueryTimeout:   cfg.QueryTimeout,
+		Captcha:        cfg.Captcha,
 	}
 }
 

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
@@ -182,6 +183,66 @@ func TestCaptchaOutageRefusesOnlyNewcomers(t *testing.T) {
 	mistyped.patchSettings(`"captcha":true`)
 	wantProblem(t, "a wrong secret", mistyped.anonymous(solved(provider)), 503, problem.CaptchaUnavailable)
 	wantContain(t, mistyped.auth.CaptchaWarning(), "does not accept the secret key")
+}
+
+// A captcha from another site is refused, but each name under which people reach the board works.
+func TestCaptchaMustBeSolvedAtTheBoard(t *testing.T) {
+	const sameOrigin = "Sec-Fetch-Site: same-origin"
+	provider := testcaptcha.Start(t)
+	keys := captchaKeys(provider, testcaptcha.Secret)
+	unnamed := startNamed(t, mem.NewData(), auth.Open, keys)
+	named := startNamed(t, mem.NewData(), auth.Open, func(cfg *Config) {
+		keys(cfg)
+		cfg.PublicURL = "https://board.example/place"
+		cfg.AllowedOrigins, cfg.EmbedOrigins = []string{"https://friend.example"}, []string{"https://frame.example"}
+	})
+	unnamed.patchSettings(`"captcha":true`)
+	named.patchSettings(`"captcha":true`)
+	for _, c := range []struct {
+		node             *harness
+		solvedAt, header string
+		want             int
+	}{
+		{named, "board.example", sameOrigin, 200},
+		{named, "friend.example", sameOrigin, 200},
+		{named, "frame.example", sameOrigin, 200},
+		{named, "127.0.0.1", sameOrigin, 200}, // the request's Host
+		{named, "other.example", "Origin: https://other.example", 403},
+		{named, "other.example", "X-Forwarded-Host: other.example", 403},
+		{unnamed, "proxy.example", "Origin: https://proxy.example", 200},
+		{unnamed, "proxy.example", "X-Forwarded-Host: proxy.example", 200},
+		{unnamed, "other.example", "Origin: https://proxy.example", 403},
+	} {
+		provider.Before.Store(new(func(w http.ResponseWriter) bool {
+			fmt.Fprintf(w, `{"success":true,"hostname":%q}`, c.solvedAt)
+			return false
+		}))
+		res := c.node.newGuest(solved(provider), sameOrigin, c.header)
+		wantStatus(t, c.solvedAt+" with "+c.header, res, c.want)
+		if c.want == 403 {
+			wantContain(t, string(res.body), "was solved at")
+		}
+	}
+}
+
+func TestStatusWarnsOfUselessCaptchaKeys(t *testing.T) {
+	h, provider := startCaptcha(t)
+	h.patchSettings(`"captcha":true`)
+	for range 10 {
+		h.newGuest("Placed-Captcha: invented")
+	}
+	wantContain(t, strings.Join(h.Warnings(), "\n"), "rejected every recent captcha")
+	wantStatus(t, "a person", h.newGuest(solved(provider)), 200)
+	if warning := h.auth.CaptchaWarning(); warning != "" || h.logs.Count("test keys") > 0 {
+		t.Errorf("with working keys: got the warning %q, or one about test keys in the log", warning)
+	}
+
+	h = startNamed(t, mem.NewData(), auth.Open, captchaKeys(provider, "1x0000000000000000000000000000000AA"))
+	if warning := h.auth.CaptchaWarning(); warning != "" || h.logs.Count("test keys") != 1 {
+		t.Errorf("test keys while the captcha is off: got the warning %q, want only a line in the log", warning)
+	}
+	h.patchSettings(`"captcha":true`)
+	wantContain(t, strings.Join(h.Warnings(), "\n"), "test keys")
 }
 
 func TestPageNamesTheProviderOnlyWhileTheCaptchaIsOn(t *testing.T) {

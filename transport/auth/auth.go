@@ -39,15 +39,17 @@ func (m Mode) HasNewcomers() bool { return m == Open || m == Accounts }
 
 // Config says how people sign in. transport.Config describes and validates each field.
 type Config struct {
-	Mode          Mode
-	SessionKey    []byte
-	AuthHeader    string
-	JWTCookie     string
-	SecureCookies bool
-	BasePath      string
-	EmbedOrigins  []string
-	QueryTimeout  time.Duration
-	Captcha       captcha.Config
+	Mode           Mode
+	SessionKey     []byte
+	AuthHeader     string
+	JWTCookie      string
+	SecureCookies  bool
+	BasePath       string
+	PublicURL      string
+	AllowedOrigins []string
+	EmbedOrigins   []string
+	QueryTimeout   time.Duration
+	Captcha        captcha.Config
 }
 
 // Users looks up the users of the board.
@@ -102,7 +104,7 @@ type Authenticator struct {
 func New(cfg Config, deps Deps) *Authenticator {
 	return &Authenticator{
 		cfg: cfg, deps: deps, metrics: newMetrics(deps.Metrics),
-		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(), captcha: newCaptchaState(cfg.Captcha),
+		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(), captcha: newCaptchaState(cfg.Captcha, deps.Log),
 	}
 }
 

@@ -1,12 +1,14 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/transport/auth/captcha"
@@ -24,26 +26,22 @@ const (
 	// A token counts while it is being checked, so the number also fits a crowd that arrives at once.
 	rejectedTokensMax  = 1000
 	rejectedTokenEvery = time.Second
-	// captchaWarningTTL is how long the status warns of a failed check, unless a later one works.
-	captchaWarningTTL = 5 * time.Minute
 )
 
 // captchaState is what an Authenticator keeps for the captcha.
 type captchaState struct {
 	verifier *captcha.Verifier
+	health   *captcha.Health
 	rejected *limit.Quota[netip.Prefix]
-	outage   atomic.Pointer[captchaOutage] // nil once a token has been accepted
 }
 
-// captchaOutage describes the last check that got no verdict.
-type captchaOutage struct {
-	err error
-	at  time.Time
-}
-
-func newCaptchaState(cfg captcha.Config) *captchaState {
+func newCaptchaState(cfg captcha.Config, log *slog.Logger) *captchaState {
+	if warning := cfg.TestKeyWarning(); warning != "" {
+		log.Warn(warning)
+	}
 	return &captchaState{
 		verifier: captcha.New(cfg),
+		health:   captcha.NewHealth(log),
 		rejected: limit.NewQuota[netip.Prefix](rejectedTokensMax, rejectedTokenEvery, "too many captchas from your network have failed"),
 	}
 }
@@ -63,17 +61,16 @@ func (a *Authenticator) Captcha() *captcha.Widget {
 	return a.cfg.Captcha.Widget()
 }
 
-// CaptchaWarning says why the captcha keeps all newcomers out, or returns "".
+// CaptchaWarning says why the captcha keeps all newcomers out, or none. Otherwise it returns "".
 func (a *Authenticator) CaptchaWarning() string {
-	switch outage := a.captcha.outage.Load(); {
+	switch {
 	case !a.captchaOn():
+		return ""
 	case !a.HasCaptchaKeys():
 		return "newcomers cannot join, because the captcha is on and this node has no keys for it. " +
 			"Start the node with --captcha-site-key and the secret key, or turn the captcha off"
-	case outage != nil && time.Since(outage.at) < captchaWarningTTL:
-		return "newcomers cannot join, because their captchas cannot be checked: " + outage.err.Error() + ". Turn the captcha off, or hand out invites"
 	}
-	return ""
+	return cmp.Or(a.cfg.Captcha.TestKeyWarning(), a.captcha.health.Warning(time.Now()))
 }
 
 // captchaVerdictKey is the key of a func() error in a request's context, which answers in place of checkCaptcha.
@@ -117,16 +114,26 @@ func (a *Authenticator) checkCaptcha(r *http.Request) error {
 // verifyCaptcha asks the provider, and records whether it is working.
 func (a *Authenticator) verifyCaptcha(r *http.Request, token string) error {
 	// A visitor who hangs up does not end the call. That would look like an outage, and a false token would cost no quota.
-	err := a.captcha.verifier.Verify(context.WithoutCancel(r.Context()), token)
+	err := a.captcha.verifier.Verify(context.WithoutCancel(r.Context()), token, a.captchaSites(r))
+	a.captcha.health.Note(err, time.Now())
+	otherSite, isOtherSite := errors.AsType[*captcha.OtherSiteError](err)
 	switch {
 	case err == nil:
-		a.captcha.outage.Store(nil)
 		return nil
+	case isOtherSite:
+		return problem.New(problem.Captcha, otherSite.Error())
 	case errors.Is(err, captcha.ErrRejected):
 		return problem.New(problem.Captcha, "this captcha is false, has expired, or was used before: solve a new one")
 	}
-	if last := a.captcha.outage.Swap(&captchaOutage{err, time.Now()}); last == nil || time.Since(last.at) > captchaWarningTTL {
-		a.deps.Log.Warn("newcomers cannot join, because their captchas cannot be checked", "err", err)
-	}
 	return problem.New(problem.CaptchaUnavailable, "")
+}
+
+// captchaSites lists where the captcha of a request may have been solved. Host is among them, because a board may have
+// several names. A node without a public URL may sit behind a proxy that changes Host, so it believes the request.
+func (a *Authenticator) captchaSites(r *http.Request) []string {
+	sites := slices.Concat([]string{r.Host}, a.cfg.AllowedOrigins, a.cfg.EmbedOrigins)
+	if a.cfg.PublicURL != "" {
+		return append(sites, a.cfg.PublicURL)
+	}
+	return append(sites, r.Header.Get("Origin"), r.Header.Get("X-Forwarded-Host"))
 }

@@ -18,6 +18,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/auth/oauth"
 )
 
@@ -28,12 +31,21 @@ const (
 	answerBytesMax = 64 * 1024
 	// callsMax is how many calls a node makes at once. More wait for their turn.
 	callsMax = 256
-	// timeout bounds a check, including the wait for its turn. Then the check fails, as in an outage.
+	// timeout bounds a check, including its retries and the wait for its turn. Then the check fails, as in an outage.
 	timeout = 10 * time.Second
+	// After a passing error, a check makes up to attemptsMax calls, retryPause apart. Then it fails, as in an outage.
+	attemptsMax = 3
+	retryPause  = 300 * time.Millisecond
 )
 
 // ErrRejected says that a token is false, has expired, or was used before. Every other error of Verify is not the visitor's fault.
 var ErrRejected = errors.New("captcha: the token is not valid")
+
+// errNotAsked is the ErrRejected of a token that the provider never saw.
+var errNotAsked = fmt.Errorf("%w: it is too long, or is being checked", ErrRejected)
+
+// passingError is a failure after which the same call may succeed.
+type passingError struct{ error }
 
 // rejections are the provider's error codes that blame the token.
 var rejections = []string{"missing-input-response", "invalid-input-response", "timeout-or-duplicate"}
@@ -48,9 +60,19 @@ type Config struct {
 // HasKeys reports whether the node can check captchas.
 func (c Config) HasKeys() bool { return c.SiteKey != "" }
 
+// TestKeyWarning returns a warning if a key is one of Cloudflare's published test keys, or else "".
+func (c Config) TestKeyWarning() string {
+	if !testKeyPattern.MatchString(c.SiteKey) && !testKeyPattern.MatchString(c.Secret) {
+		return ""
+	}
+	return "the captcha has Cloudflare's test keys, which let everybody in, or nobody. " +
+		"Start the node with the keys of your own widget"
+}
+
 var (
-	keyPattern    = regexp.MustCompile(`^[\w-]+$`)
-	originPattern = regexp.MustCompile(`^https?://[A-Za-z0-9.-]+(:[0-9]+)?$`) // what a Content-Security-Policy can name
+	testKeyPattern = regexp.MustCompile(`^[123]x0{20,}[A-Z]{2}$`)
+	keyPattern     = regexp.MustCompile(`^[\w-]+$`)
+	originPattern  = regexp.MustCompile(`^https?://[A-Za-z0-9.-]+(:[0-9]+)?$`) // what a Content-Security-Policy can name
 )
 
 // Validate reports the first invalid value.
@@ -95,14 +117,15 @@ func New(cfg Config) *Verifier {
 	return &Verifier{cfg: cfg, client: &http.Client{CheckRedirect: keepSecret}, slots: make(chan struct{}, callsMax)}
 }
 
-// Verify uses up a token. It returns nil if the provider accepts it.
-func (v *Verifier) Verify(ctx context.Context, token string) error {
+// Verify uses up a token. It returns nil if the provider accepts it, and it was solved on a page of one of the sites.
+// A site is a URL, or a host name with or without a port.
+func (v *Verifier) Verify(ctx context.Context, token string, sites []string) error {
 	if len(token) > tokenBytesMax {
-		return ErrRejected
+		return errNotAsked
 	}
 	// The provider's servers need a moment to agree that a token is used up. So they must not get copies of it at the same time.
 	if _, isCopy := v.checking.LoadOrStore(token, nil); isCopy {
-		return ErrRejected
+		return errNotAsked
 	}
 	defer v.checking.Delete(token)
 
@@ -111,39 +134,65 @@ func (v *Verifier) Verify(ctx context.Context, token string) error {
 	select {
 	case v.slots <- struct{}{}:
 		defer func() { <-v.slots }()
-		return v.ask(ctx, token)
 	case <-ctx.Done():
 		return fmt.Errorf("wait for earlier checks: %w", ctx.Err())
 	}
+	hostname, err := v.askWithRetries(ctx, token)
+	if err != nil || testKeyPattern.MatchString(v.cfg.Secret) { // the answer to a test key has a made-up host name
+		return err
+	}
+	return checkHostname(hostname, sites)
 }
 
-// ask makes the call. It reads the answer whatever its status, because a refusal may come with a status of 400.
-func (v *Verifier) ask(ctx context.Context, token string) error {
-	form := url.Values{"secret": {v.cfg.Secret}, "response": {token}}.Encode()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, v.cfg.Origin+"/turnstile/v0/siteverify", strings.NewReader(form))
+// askWithRetries repeats ask after a passing error.
+func (v *Verifier) askWithRetries(ctx context.Context, token string) (hostname string, err error) {
+	// The provider repeats its verdict for the same key. So the key is random, and belongs to this check alone.
+	// A key that was derived from the token would let that token pass any number of times.
+	form := url.Values{"secret": {v.cfg.Secret}, "response": {token}, "idempotency_key": {uuid.NewString()}}
+	for attempt := 1; ; attempt++ {
+		hostname, err = v.ask(ctx, form)
+		_, passing := errors.AsType[passingError](err)
+		if !passing || attempt == attemptsMax || !worker.Sleep(ctx, retryPause) {
+			return hostname, err
+		}
+	}
+}
+
+// ask makes one call, and returns where the captcha was solved. It reads the answer whatever its status, because a
+// refusal may come with a status of 400.
+func (v *Verifier) ask(ctx context.Context, form url.Values) (hostname string, _ error) {
+	address := v.cfg.Origin + "/turnstile/v0/siteverify"
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, strings.NewReader(form.Encode()))
 	if err != nil {
-		return err
+		return "", err
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	response, err := v.client.Do(request)
 	if err != nil {
-		return err
+		return "", passingError{err}
 	}
 	defer response.Body.Close()
 
 	var answer struct {
-		Success bool     `json:"success"`
-		Codes   []string `json:"error-codes"`
+		Success  bool     `json:"success"`
+		Hostname string   `json:"hostname"`
+		Codes    []string `json:"error-codes"`
 	}
-	switch err := json.NewDecoder(io.LimitReader(response.Body, answerBytesMax)).Decode(&answer); {
+	status := response.StatusCode
+	err = json.NewDecoder(io.LimitReader(response.Body, answerBytesMax)).Decode(&answer)
+	switch {
 	case err != nil:
-		return fmt.Errorf("the provider has answered %d without a verdict", response.StatusCode)
-	case answer.Success && response.StatusCode == http.StatusOK:
-		return nil
+		return "", passingError{fmt.Errorf("the provider has answered %d without a verdict", status)}
+	case answer.Success && status == http.StatusOK:
+		return answer.Hostname, nil
 	case slices.Contains(answer.Codes, "invalid-input-secret"):
-		return errors.New("the provider does not accept the secret key")
+		return "", errors.New("the provider does not accept the secret key")
 	case slices.ContainsFunc(answer.Codes, func(code string) bool { return slices.Contains(rejections, code) }):
-		return ErrRejected
+		return "", ErrRejected
 	}
-	return fmt.Errorf("the provider has answered %d with the errors %.200q", response.StatusCode, strings.Join(answer.Codes, ", "))
+	err = fmt.Errorf("the provider has answered %d with the errors %.200q", status, strings.Join(answer.Codes, ", "))
+	if status >= http.StatusInternalServerError || slices.Contains(answer.Codes, "internal-error") {
+		return "", passingError{err}
+	}
+	return "", err
 }
