@@ -7,6 +7,11 @@ import { check, DESKTOP, ignoreFaults, open, PHONE, shot, suite, waitLive } from
 
 const PROVIDER = process.env.PLACED_CAPTCHA_URL;
 const solve = (page) => page.frameLocator("#captcha iframe").getByRole("button").click();
+/** Lets the widget report errors. */
+async function fail(page, ...codes) {
+  await page.waitForSelector("#captcha iframe");
+  await page.evaluate((list) => list.forEach((code) => window.failCaptcha(code)), codes);
+}
 let early;
 
 check("a host turns the captcha on", async () => {
@@ -29,14 +34,20 @@ check("a player who has joined takes a name without it", async () => {
   await signedInAs(early, "Ann");
 });
 
-check("a page from before the captcha reloads to show it", async () => {
+check("a page from before the captcha reloads to show it, and outlasts its passing errors", async () => {
   await early.click("#account");
   await early.click("#sign-out");
   await early.waitForSelector('#account[data-user=""]');
   await early.click("#account");
   await Promise.all([early.waitForEvent("load"), early.click("#sign-in-submit")]);
   await waitLive(early);
+  for (const codes of [["110200"], ["300030", "600010", "300030"]]) { // a lasting error, and too many passing ones
+    await early.click("#sign-in-submit");
+    await fail(early, ...codes);
+    await waitDialogText(early, "The check has failed");
+  }
   await early.click("#sign-in-submit");
+  await fail(early, "300030", "110600");
   await solve(early);
   await signedInAs(early, "anon-");
   ignoreFaults(new RegExp(`status of 403|${PROVIDER}`));

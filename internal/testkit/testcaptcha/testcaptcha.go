@@ -70,12 +70,14 @@ func (s *Server) verify(w http.ResponseWriter, r *http.Request) {
 }
 
 // script shows the widget in a frame of the stand-in's origin, as Turnstile does. So a page needs the same Content-Security-Policy.
+// A test reports an error of the widget with failCaptcha(code).
 const script = `
 window.turnstile = {
   render(container, options) {
     const frame = Object.assign(document.createElement("iframe"), { src: %q + "/widget/" + options.sitekey, title: "Captcha" });
     Object.assign(frame, options.size === "compact" ? { width: 150, height: 140 } : { width: 300, height: 65 });
     addEventListener("message", (e) => e.source === frame.contentWindow && options.callback(e.data));
+    window.failCaptcha = options["error-callback"];
     container.append(frame);
     return (frame.id = "widget");
   },

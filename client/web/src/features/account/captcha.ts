@@ -9,6 +9,14 @@ import { post } from "./server.ts";
 const LOAD_MS_MAX = 15_000;
 /** The width of the normal widget. A narrower dialog gets the compact one. */
 const WIDGET_PX = 300;
+/** The widget tries again by itself after an error, RETRY_MS later. The player hears only of the last of ATTEMPTS_MAX. */
+const ATTEMPTS_MAX = 3;
+const RETRY_MS = 2000;
+/**
+ * How the codes begin that no retry helps: a wrong key or host name, an unsupported browser, a wrong clock.
+ * See https://developers.cloudflare.com/turnstile/troubleshooting/client-side-errors/error-codes/.
+ */
+const LASTING_ERROR = /^(100|105|110[1-5]|120|2000|2001|400)/;
 /** Marks a tab that has reloaded for the captcha, so that it does not do so for ever. */
 const RELOADED = "#sign-in=captcha";
 
@@ -45,8 +53,11 @@ async function solve(scriptURL: string, sitekey: string): Promise<string> {
   let widget: string | undefined;
   const solved = load(scriptURL).then((turnstile) => new Promise<string>((resolve, reject) => {
     if (!box.isConnected) return; // the player has closed the dialog
-    const fail = () => {
-      reject(failure("account.captchaFailed"));
+    const fail = () => reject(failure("account.captchaFailed"));
+    let errors = 0;
+    const noteError = (code: string) => {
+      errors++;
+      if (errors >= ATTEMPTS_MAX || LASTING_ERROR.test(code)) fail();
       return true; // tells the widget that the error is handled
     };
     widget = turnstile.render(box.appendChild(h("div", {})), {
@@ -54,7 +65,8 @@ async function solve(scriptURL: string, sitekey: string): Promise<string> {
       language: document.documentElement.lang,
       size: box.clientWidth < WIDGET_PX ? "compact" : "normal",
       callback: resolve,
-      "error-callback": fail,
+      "retry-interval": RETRY_MS,
+      "error-callback": noteError,
       "unsupported-callback": fail,
     });
   }));
