@@ -86,6 +86,24 @@ func TestCaptchaAsksNobodyElse(t *testing.T) {
 	}
 }
 
+// Without keep_names, a name is an identity of its own. One captcha must not give one such name on each node.
+func TestCaptchaGivesOneIdentityOnAllNodes(t *testing.T) {
+	provider, core := testcaptcha.Start(t), mem.NewData()
+	keys := captchaKeys(provider, testcaptcha.Secret)
+	first, second := startNamed(t, core, auth.Open, keys), startNamed(t, core, auth.Open, keys)
+	first.patchSettings(`"captcha":true,"keep_names":false`)
+	second.patchSettings(`"captcha":true,"keep_names":false`)
+	used := solved(provider)
+	guest := first.authHeader(first.newGuest(used))
+	for _, node := range []*harness{first, second} {
+		wantProblem(t, "a name without a captcha", node.login("Ann", guest), 403, problem.Captcha)
+		wantProblem(t, "a name with the same captcha", node.login("Ann", guest, used), 403, problem.Captcha)
+	}
+	ann := first.authHeader(first.login("Ann", guest, solved(provider)))
+	second.wantMe(ann, "Ann/")
+	wantProblem(t, "another name on another node", second.login("Bob", guest), 403, problem.Captcha)
+}
+
 func TestNewAccountSolvesOneCaptcha(t *testing.T) {
 	accounts, provider := testprovider.Start(t), testcaptcha.Start(t)
 	ann := startAccountsAt(t, accounts, accounts.Accounts(), captchaKeys(provider, testcaptcha.Secret))

@@ -144,6 +144,12 @@ func (a *Authenticator) useFreeName(r *http.Request, current Identity, name boar
 			return Identity{}, err
 		}
 	}
+	// The name becomes a second ID. Other nodes do not learn that, so the anonymous token could get a name at each of them.
+	if current.Anonymous {
+		if err := a.checkCaptcha(r); err != nil {
+			return Identity{}, err
+		}
+	}
 	// An anonymous visitor's first name costs no sign-in quota. replacedSet allows only one such name.
 	who, err := a.become(r, current, name.Short(), current.Anonymous)
 	if err == nil && current.Anonymous && !a.replaced.add(current.User) {
