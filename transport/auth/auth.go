@@ -104,7 +104,8 @@ type Authenticator struct {
 func New(cfg Config, deps Deps) *Authenticator {
 	return &Authenticator{
 		cfg: cfg, deps: deps, metrics: newMetrics(deps.Metrics),
-		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(), captcha: newCaptchaState(cfg.Captcha, deps.Log),
+		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(),
+		captcha: newCaptchaState(cfg.Captcha, deps.Log),
 	}
 }
 

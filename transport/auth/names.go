@@ -144,7 +144,7 @@ func (a *Authenticator) useFreeName(r *http.Request, current Identity, name boar
 			return Identity{}, err
 		}
 	}
-	// The name becomes a second ID. Other nodes do not learn that, so the anonymous token could get a name at each of them.
+	// The name becomes a second ID. Other nodes do not learn that, so one token could get a name at each of them.
 	if current.Anonymous {
 		if err := a.checkCaptcha(r); err != nil {
 			return Identity{}, err

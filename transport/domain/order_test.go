@@ -13,14 +13,15 @@ import (
 	"time"
 )
 
-// TestRateLimitIsObeyed: a refused renewal is not repeated, and a restart does not shorten the wait that the authority has set.
+// TestRateLimitIsObeyed: a refused renewal is not repeated, and a restart does not shorten the authority's wait.
 func TestRateLimitIsObeyed(t *testing.T) {
 	var orders atomic.Int32
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Replay-Nonce", "nonce")
 		if r.URL.Path != "/order" { // one answer serves as directory and account
 			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, `{"newNonce":%[1]q,"newAccount":%[1]q,"renewalInfo":%[1]q,"newOrder":"%[1]s/order"}`, "https://"+r.Host)
+			const directory = `{"newNonce":%[1]q,"newAccount":%[1]q,"renewalInfo":%[1]q,"newOrder":"%[1]s/order"}`
+			fmt.Fprintf(w, directory, "https://"+r.Host)
 			return
 		}
 		orders.Add(1)

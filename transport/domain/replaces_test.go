@@ -46,7 +46,8 @@ func (o *orderWatcher) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // TestRenewalSaysWhatItReplaces: a renewal names its predecessor, and gets a certificate even if the authority objects.
-// Debian's Pebble 2.4 lacks ARI and ignores the field, so the test then refuses in its place. A newer one refuses by itself.
+// Debian's Pebble 2.4 lacks ARI and ignores the field, so the test refuses in its place.
+// A newer Pebble refuses by itself.
 func TestRenewalSaysWhatItReplaces(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { checkDialog, signedInAs, SMALL_PHONE, submit, waitDialogText } from "./account.mjs";
 import { checkDesk, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { check, DESKTOP, ignoreFaults, open, PHONE, shot, suite, waitLive } from "./harness.mjs";
+import { check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, suite, waitLive } from "./harness.mjs";
 
 const PROVIDER = process.env.PLACED_CAPTCHA_URL;
 const solve = (page) => page.frameLocator("#captcha iframe").getByRole("button").click();
@@ -74,4 +74,14 @@ check("a newcomer hears of an outage, and then solves one captcha, even if their
   await submit(phone, "#name", "Bob");
   await signedInAs(phone, "Bob");
   ignoreFaults(new RegExp(`status of 40[39]|ERR_FAILED|requested ${PROVIDER}`));
+});
+
+check("a newcomer with a name solves one captcha, even if names are not kept", async () => {
+  await settings({ keep_names: false });
+  const page = (suite.pages.unkept = await open(DESKTOP, ""));
+  await page.click("#account");
+  await submit(page, "#name", "Cyd");
+  await solve(page);
+  await signedInAs(page, "Cyd");
+  ignoreFaults(new RegExp(`status of 403|requested ${PROVIDER}`));
 });

@@ -9,7 +9,7 @@ import { post } from "./server.ts";
 const LOAD_MS_MAX = 15_000;
 /** The width of the normal widget. A narrower dialog gets the compact one. */
 const WIDGET_PX = 300;
-/** The widget tries again by itself after an error, RETRY_MS later. The player hears only of the last of ATTEMPTS_MAX. */
+/** After an error, the widget tries again RETRY_MS later. The player is told when ATTEMPTS_MAX have failed. */
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 2000;
 /**

@@ -108,7 +108,8 @@ class Steps {
   /** Enters the room anonymously, and then takes the name. If that answer is lost, the anonymous cookie proves whose name it is. */
   async #enterAs(name: string): Promise<void> {
     if (name === "") return this.#send("anonymous");
-    if (this.#state.captcha && !this.#state.keep_names) return this.#takeName(name); // two identities would cost two captchas
+    // Without keep_names, the name would be a second identity, and so cost a second captcha.
+    if (this.#state.captcha && !this.#state.keep_names) return this.#takeName(name);
     if (!this.#entered) await postAsNewcomer("anonymous"); // asking again would replace that proof
     this.#entered = true;
     try {
