@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,7 +21,7 @@ import (
 // Times without a zone are local.
 type When struct {
 	at       time.Time     // an absolute time
-	clock    time.Time     // a time of day; its date is ignored
+	clock    time.Time     // a time of day, as parseClock returns it
 	duration time.Duration // distance from the reference time
 	sign     int           // of the duration: 1, -1, or 0 without one
 }
@@ -47,6 +48,9 @@ var (
 	slashedDate   = regexp.MustCompile(`^\d{1,2}/\d{1,2}/\d{2,4}\b`)
 	namedZone     = regexp.MustCompile(`\d(?::\d\d|\s?[ap]m) ([a-z]{3,}\S*|[a-z]t)$`)
 	offsetZone    = regexp.MustCompile(`(?::\d\d(?:\.\d+)?|[ap]m)\s*[+-]\d\d(:?\d\d)?$`)
+	noonWord      = regexp.MustCompile(`\bnoon\b`)
+	endOfDay      = regexp.MustCompile(`^24(:00(?::00(?:\.0+)?)?(?:[+-].*)?)$`)
+	weekday       = regexp.MustCompile(`\b((mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?)\b`)
 	unixTime      = regexp.MustCompile(`^(\d{9,})(?:\.\d+)?$`)
 )
 
@@ -60,6 +64,13 @@ func (w *When) UnmarshalText(text []byte) error {
 // Time parses a time. Words such as "today" are relative to now.
 func Time(text string, now time.Time) (When, error) {
 	lower := strings.Join(strings.Fields(strings.ToLower(text)), " ")
+	lower = noonWord.ReplaceAllString(lower, "12:00")
+	if strings.Contains(lower, "midnight") {
+		lower = strings.Replace(lower, "midnight", "24:00", 1)
+		if _, alone := parseClock(lower); !alone {
+			return When{}, fmt.Errorf("%q could be the start or the end of a day: write the day, then 0:00 or 24:00", text)
+		}
+	}
 	if unix := unixTime.FindStringSubmatch(lower); unix != nil {
 		return unixWhen(unix[1])
 	}
@@ -72,7 +83,7 @@ func Time(text string, now time.Time) (When, error) {
 			return When{}, fmt.Errorf("%q: %q is not a time of day, such as 22:00", text, day[2])
 		}
 		days := map[string]int{"yesterday": -1, "tomorrow": 1}[day[1]]
-		return When{at: onDay(now, days, clock)}, nil
+		return When{at: onDay(now, days, clock)[0]}, nil
 	}
 	if clock, ok := parseClock(lower); ok {
 		return When{clock: clock}, nil
@@ -92,16 +103,24 @@ func Time(text string, now time.Time) (When, error) {
 	if w.duration, err = Duration(number); err == nil && w.duration > 0 {
 		return w, nil
 	}
+	return When{}, notATime(text, lower, number)
+}
+
+// notATime returns the advice for a text that Time cannot read. lower is the text in lower case, and number is lower
+// without its sign.
+func notATime(text, lower, number string) error {
 	switch {
+	case weekday.MatchString(lower):
+		return fmt.Errorf(`%q: weekdays are not understood: write "tomorrow 20:00" or "2026-12-24 20:00"`, text)
 	case namedZone.MatchString(lower) && !universalZone.MatchString(lower):
-		return When{}, fmt.Errorf("%q: the time zone %q is not understood: write 22:00 UTC or 22:00 +01:00, or set TZ",
+		return fmt.Errorf("%q: the time zone %q is not understood: write 22:00 UTC or 22:00 +01:00, or set TZ",
 			text, strings.ToUpper(namedZone.FindStringSubmatch(lower)[1]))
 	case slashedDate.MatchString(lower):
-		return When{}, fmt.Errorf("%q could be day/month or month/day: write it like 2026-12-24", text)
+		return fmt.Errorf("%q could be day/month or month/day: write it like 2026-12-24", text)
 	case onlyDigits.MatchString(number) && number != "0" && len(number) < 4:
-		return When{}, fmt.Errorf("%q has no unit: write %sm for minutes, or %s:00 for a time of day", text, number, number)
+		return fmt.Errorf("%q has no unit: write %sm for minutes, or %s:00 for a time of day", text, number, number)
 	}
-	return When{}, fmt.Errorf("%q is not a time: write it like %s", text, timeExample)
+	return fmt.Errorf("%q is not a time: write it like %s", text, timeExample)
 }
 
 // checkZone returns an error if the variable TZ names a zone that Go has not found. Go then silently uses UTC.
@@ -137,16 +156,18 @@ func unixWhen(digits string) (When, error) {
 	return When{at: time.Unix(0, n)}, nil
 }
 
-// parseClock reads a time of day in lower case. 24:00 is midnight. Without a zone, the result is in noZone.
+// parseClock reads a time of day in lower case. The result is on 1 January of the year 0, or on 2 January for 24:00.
+// Without a zone, it is in noZone.
 func parseClock(text string) (time.Time, bool) {
 	text = clockSpace.ReplaceAllString(universalZone.ReplaceAllString(text, "${1}+00"), "$1$2")
-	if rest, ok := strings.CutPrefix(text, "24:00"); ok {
-		text = "00:00" + rest
+	days := 0
+	if end := endOfDay.FindStringSubmatch(text); end != nil {
+		text, days = "00"+end[1], 1
 	}
 	for _, form := range clockForms {
 		for _, zone := range zoneForms {
 			if t, err := time.ParseInLocation(form+zone, text, noZone); err == nil {
-				return t, true
+				return t.AddDate(0, 0, days), true
 			}
 		}
 	}
@@ -159,28 +180,55 @@ func parseDate(text string) (time.Time, bool) {
 	if universalZone.MatchString(text) {
 		text, location = universalZone.ReplaceAllString(text, "$1"), time.UTC
 	}
-	text = clockSpace.ReplaceAllString(dateSeparator.ReplaceAllString(text, "$1 $2"), "$1$2")
-	for _, date := range dateForms {
-		if t, err := time.ParseInLocation(date, text, location); err == nil {
-			return t, true
+	words := strings.Fields(dateSeparator.ReplaceAllString(text, "$1 $2"))
+	for _, form := range dateForms {
+		dateWords := min(len(strings.Fields(form)), len(words))
+		date, err := time.Parse(form, strings.Join(words[:dateWords], " "))
+		if err != nil {
+			continue
 		}
-		for _, clock := range clockForms {
-			for _, zone := range zoneForms {
-				if t, err := time.ParseInLocation(date+" "+clock+zone, text, location); err == nil {
-					return t, true
-				}
-			}
+		clock, ok := parseClock(cmp.Or(strings.Join(words[dateWords:], " "), "0:00"))
+		if ok {
+			return occurrences(date, clock, zoneOf(clock, location))[0], true
 		}
 	}
 	return time.Time{}, false
 }
 
-// onDay returns clock's time of day on the date t plus days, in clock's zone if it has one, or else in t's.
-func onDay(t time.Time, days int, clock time.Time) time.Time {
-	if clock.Location() != noZone {
-		t = t.In(clock.Location())
+// zoneOf returns the zone that was typed with a time of day, or else the fallback.
+func zoneOf(clock time.Time, fallback *time.Location) *time.Location {
+	if clock.Location() == noZone {
+		return fallback
 	}
-	return time.Date(t.Year(), t.Month(), t.Day()+days, clock.Hour(), clock.Minute(), clock.Second(), 0, t.Location())
+	return clock.Location()
+}
+
+// onDay returns the occurrences of a time of day on the date t plus days, in clock's zone if it has one, or else in t's.
+func onDay(t time.Time, days int, clock time.Time) []time.Time {
+	zone := zoneOf(clock, t.Location())
+	year, month, day := t.In(zone).Date()
+	return occurrences(time.Date(year, month, day+days, 0, 0, 0, 0, time.UTC), clock, zone)
+}
+
+// occurrences returns the moments at which the clocks of a zone show a time of day on a date, the earliest first.
+// There are two in the hour that repeats in autumn. A time that is skipped in spring moves forward with the clocks, as
+// it does in a browser. time.Date promises neither.
+func occurrences(date, clock time.Time, zone *time.Location) []time.Time {
+	shown := time.Date(date.Year(), date.Month(), date.Day()+clock.Day()-1,
+		clock.Hour(), clock.Minute(), clock.Second(), clock.Nanosecond(), time.UTC)
+	offsetAt := func(t time.Time) time.Duration {
+		_, seconds := t.In(zone).Zone()
+		return time.Duration(seconds) * time.Second
+	}
+	before, after := offsetAt(shown.AddDate(0, 0, -1)), offsetAt(shown.AddDate(0, 0, 1))
+	first, second := shown.Add(-before).In(zone), shown.Add(-after).In(zone)
+	switch {
+	case before == after, offsetAt(second) != after:
+		return []time.Time{first}
+	case offsetAt(first) != before:
+		return []time.Time{second}
+	}
+	return []time.Time{first, second}
 }
 
 // IsSet reports whether w holds a time.
@@ -197,10 +245,13 @@ func (w *When) After(start time.Time) time.Time {
 	case w.duration != 0:
 		return start.Add(w.duration * time.Duration(cmp.Or(w.sign, 1)))
 	}
-	if t := onDay(start, 0, w.clock); t.After(start) {
-		return t
+	for days := -1; ; days++ {
+		for _, t := range onDay(start, days, w.clock) {
+			if t.After(start) {
+				return t
+			}
+		}
 	}
-	return onDay(start, 1, w.clock)
 }
 
 // Before resolves w as a past time. A time of day means its last occurrence up to end.
@@ -211,10 +262,13 @@ func (w *When) Before(end time.Time) time.Time {
 	case w.duration != 0:
 		return end.Add(w.duration * time.Duration(cmp.Or(w.sign, -1)))
 	}
-	if t := onDay(end, 0, w.clock); !t.After(end) {
-		return t
+	for days := 0; ; days-- {
+		for _, t := range slices.Backward(onDay(end, days, w.clock)) {
+			if !t.After(end) {
+				return t
+			}
+		}
 	}
-	return onDay(end, -1, w.clock)
 }
 
 // ResolvePair resolves a time of day that is paired with an absolute time to its next occurrence after that time. Other pairs are unchanged.

@@ -1,6 +1,8 @@
 package parse
 
 import (
+	"cmp"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -59,6 +61,23 @@ func TestTimes(t *testing.T) {
 		"yesterday 8pm":  {"2026-12-22T20:00:00+01:00", ""},
 		"today 23:00":    {"2026-12-23T23:00:00+01:00", ""},
 
+		"midnight":             {"2026-12-24T00:00:00+01:00", "2026-12-23T00:00:00+01:00"},
+		"midnight UTC":         {"2026-12-24T01:00:00+01:00", "2026-12-23T01:00:00+01:00"},
+		"12am":                 {"2026-12-24T00:00:00+01:00", "2026-12-23T00:00:00+01:00"},
+		"12pm":                 {"2026-12-24T12:00:00+01:00", "2026-12-23T12:00:00+01:00"},
+		"today 24:00":          {"2026-12-24T00:00:00+01:00", ""},
+		"tomorrow 24:00":       {"2026-12-25T00:00:00+01:00", ""},
+		"tomorrow 24:00 UTC":   {"2026-12-25T01:00:00+01:00", ""},
+		"yesterday 24:00:00":   {"2026-12-23T00:00:00+01:00", ""},
+		"tomorrow 0:00":        {"2026-12-24T00:00:00+01:00", ""},
+		"tomorrow 12am":        {"2026-12-24T00:00:00+01:00", ""},
+		"tomorrow 12:30 am":    {"2026-12-24T00:30:00+01:00", ""},
+		"tomorrow noon":        {"2026-12-24T12:00:00+01:00", ""},
+		"31.12.2026 24:00":     {"2027-01-01T00:00:00+01:00", ""},
+		"Dec 24, 2026 24:00":   {"2026-12-25T00:00:00+01:00", ""},
+		"2026-12-24T24:00:00Z": {"2026-12-25T01:00:00+01:00", ""},
+		"2026-12-24 24:00 +03": {"2026-12-24T22:00:00+01:00", ""},
+
 		"2026-12-24 20:00":              {"2026-12-24T20:00:00+01:00", ""},
 		"2026-12-24T20:00":              {"2026-12-24T20:00:00+01:00", ""},
 		"2026-12-24, 20:00":             {"2026-12-24T20:00:00+01:00", ""},
@@ -93,6 +112,9 @@ func TestTimes(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "22:00", "+": "22:00", "+0s": "22:00", "soon": "22:00", "tomorrow": "22:00", "tomorrow evening": "not a time of day", "25:00": "22:00", "2017": "22:00", "2026-13-24": "22:00",
 		"20": "20:00", "+2": "2m", "12/24/2026": "2026-12-24", "2026-12-24 20:00 CET": "22:00",
+		"tomorrow midnight": "0:00 or 24:00", "2026-12-24 midnight": "0:00 or 24:00", "midnight tomorrow": "0:00 or 24:00",
+		"24:00pm": "not a time", "24:00:30": "not a time", "tomorrow 24:30": "not a time of day",
+		"Friday 24:00": "weekdays", "sat 8pm": "weekdays", "1 month": "not a time",
 	} {
 		if w, err := Time(text, now); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q parses as %+v, %v; want an error with %q", text, w, err, want)
@@ -131,5 +153,41 @@ func TestTimeZones(t *testing.T) {
 	}
 	if checkZone("Europe/Munich", time.UTC) == nil || checkZone("UTC", time.UTC) != nil {
 		t.Error("checkZone must refuse just the zones that became UTC by mistake")
+	}
+}
+
+// A board must not close early, and a rollback must not reach back a day, because the clocks change.
+func TestTimesWhenTheClocksChange(t *testing.T) {
+	useWarsawTime(t)
+	for _, c := range []struct{ zone, now, text, next, last string }{
+		{"Europe/Warsaw", "2026-10-24T12:00:00+02:00", "tomorrow 24:00", "10-26 00:00+01", ""},
+		{"Europe/Warsaw", "2026-03-28T12:00:00+01:00", "tomorrow 24:00", "03-30 00:00+02", ""},
+		// 02:30 comes twice.
+		{"Europe/Warsaw", "2026-10-25T02:40:00+02:00", "2:30", "10-25 02:30+01", "10-25 02:30+02"},
+		{"Europe/Warsaw", "2026-10-25T02:40:00+01:00", "2:30", "10-26 02:30+01", "10-25 02:30+01"},
+		{"Europe/Warsaw", "2026-10-24T12:00:00+02:00", "2026-10-25 2:30", "10-25 02:30+02", ""},
+		{"Europe/Warsaw", "2026-10-24T12:00:00+02:00", "2026-10-25 2:30 +01:00", "10-25 02:30+01", ""},
+		{"America/New_York", "2026-11-01T01:40:00-05:00", "1:30", "11-02 01:30-05", "11-01 01:30-05"},
+		// 02:30 is skipped.
+		{"Europe/Warsaw", "2026-03-28T12:00:00+01:00", "tomorrow 2:30", "03-29 03:30+02", ""},
+		{"America/New_York", "2026-03-07T12:00:00-05:00", "tomorrow 2:30", "03-08 03:30-04", ""},
+		// Midnight is skipped.
+		{"America/Santiago", "2024-09-07T12:00:00-04:00", "today 24:00", "09-08 01:00-03", ""},
+		{"America/Santiago", "2024-09-07T12:00:00-04:00", "2024-09-08", "09-08 01:00-03", ""},
+		{"America/Santiago", "2024-09-07T23:30:00-04:00", "24:00", "09-08 01:00-03", "09-07 00:00-04"},
+	} {
+		zone, errZone := time.LoadLocation(c.zone)
+		now, errNow := time.Parse(time.RFC3339, c.now)
+		if err := errors.Join(errZone, errNow); err != nil {
+			t.Fatal(err)
+		}
+		time.Local = zone
+		now = now.In(zone)
+		w, err := Time(c.text, now)
+		const form = "01-02 15:04-07"
+		next, last := w.After(now).In(zone).Format(form), w.Before(now).In(zone).Format(form)
+		if err != nil || next != c.next || last != cmp.Or(c.last, c.next) {
+			t.Errorf("%+v: %s for a plan and %s for --since, %v", c, next, last, err)
+		}
 	}
 }
