@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -78,7 +80,28 @@ func paletteJSON(text []byte) ([]board.PaletteEntry, error) {
 			return nil, fmt.Errorf("colour %d: %w", i, err)
 		}
 	}
+	if slices.ContainsFunc(list, hasChannels) && mayBeFractions(palette) {
+		return nil, fmt.Errorf("no value is above 1, so [1, 1, 1] could be white or nearly black: %w", errChannels)
+	}
 	return palette, nil
+}
+
+// hasChannels reports whether an entry of a JSON list is a list itself, or holds one.
+func hasChannels(value any) bool {
+	if fields, ok := value.(map[string]any); ok {
+		return slices.ContainsFunc(slices.Collect(maps.Values(fields)), hasChannels)
+	}
+	_, ok := value.([]any)
+	return ok
+}
+
+// mayBeFractions reports whether the highest red, green or blue of a palette is 1. Some programs count from 0 to 1.
+func mayBeFractions(palette []board.PaletteEntry) bool {
+	var bits uint32
+	for _, entry := range palette {
+		bits |= entry.RGB
+	}
+	return bits != 0 && bits&^0x010101 == 0
 }
 
 // namedColours converts an object like {"red": "#FF0000"} to a list of entries, in the order of its text.
@@ -111,7 +134,8 @@ func newEntry(name string, rgb uint32) board.PaletteEntry {
 
 // paletteEntry reads an entry of a JSON list: an object, or the colour alone.
 func paletteEntry(value any) (board.PaletteEntry, error) {
-	if _, ok := value.(string); ok {
+	switch value.(type) {
+	case string, []any:
 		rgb, err := parseColour(value)
 		return newEntry("", rgb), err
 	}
@@ -182,17 +206,22 @@ func parseColour(value any) (uint32, error) {
 			return uint32(rgb), nil
 		}
 	case []any:
-		rgb := uint32(0)
-		for _, part := range v {
-			channel, ok := part.(float64)
-			if !ok || channel < 0 || channel > 255 || channel != math.Trunc(channel) || len(v) != 3 {
-				return 0, errInvalid
-			}
-			rgb = rgb<<8 | uint32(channel)
-		}
-		if len(v) == 3 {
+		if rgb, ok := joinChannels(v); ok {
 			return rgb, nil
 		}
+		return 0, fmt.Errorf("%s is not a colour: write it like [255, 0, 0], with three whole numbers from 0 to 255", encoded)
 	}
 	return 0, errInvalid
+}
+
+// joinChannels returns the colour of a JSON list of red, green and blue.
+func joinChannels(list []any) (rgb uint32, ok bool) {
+	for _, part := range list {
+		channel, ok := part.(float64)
+		if !ok || channel < 0 || channel > 255 || channel != math.Trunc(channel) {
+			return 0, false
+		}
+		rgb = rgb<<8 | uint32(channel)
+	}
+	return rgb, len(list) == 3
 }
