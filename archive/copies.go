@@ -10,14 +10,14 @@ import (
 // Copy is a duplicate file that an import skips, because its rows are a prefix of those in the file Of.
 type Copy struct{ Path, Of string }
 
-// skipCopies drops files that were given twice, such as a file and its compressed copy. Otherwise their placements
-// would be imported twice. It compares rows, so names and encodings do not matter.
+// skipCopies drops files that were given twice, such as a file and its compressed copy, or a log of Pxls and its public
+// copy. Otherwise their placements would be imported twice. It compares rows, so names and encodings do not matter.
 func (im *importer) skipCopies(ctx context.Context) error {
-	paths := im.config.Paths
-	skipped := make([]bool, len(paths))
+	sources := im.sources
+	skipped := make([]bool, len(sources))
 	byFirstRow := map[Row][]int{} // files by their first row
-	for i, path := range paths {
-		first, err := im.firstRow(path)
+	for i, s := range sources {
+		first, err := im.firstRow(s)
 		if errors.Is(err, io.EOF) {
 			continue
 		}
@@ -28,53 +28,66 @@ func (im *importer) skipCopies(ctx context.Context) error {
 			if skipped[j] {
 				continue
 			}
-			isPrefix, hasPrefix, err := im.compare(ctx, path, paths[j])
+			isCopy, hasCopy, err := im.compare(ctx, s, sources[j])
 			if err != nil {
 				return err
 			}
-			if isPrefix {
+			if isCopy {
 				skipped[i] = true
-				im.report.Copies = append(im.report.Copies, Copy{Path: path, Of: paths[j]})
+				im.report.Copies = append(im.report.Copies, Copy{Path: s.name, Of: sources[j].name})
 				break
 			}
-			if hasPrefix {
+			if hasCopy {
 				skipped[j] = true
-				im.report.Copies = append(im.report.Copies, Copy{Path: paths[j], Of: path})
+				im.report.Copies = append(im.report.Copies, Copy{Path: sources[j].name, Of: s.name})
 			}
 		}
 		byFirstRow[first] = append(byFirstRow[first], i)
 	}
-	for i, path := range paths {
+	im.sources = nil
+	for i, s := range sources {
 		if !skipped[i] {
-			im.paths = append(im.paths, path)
+			im.sources = append(im.sources, s)
 		}
 	}
 	return nil
 }
 
-// firstRow returns the first good row of a file, without its position; io.EOF if there is none.
-func (im *importer) firstRow(path string) (Row, error) {
-	r, err := OpenReader(path, 1, im.config.Layout)
+// firstRow returns the first good row of a file, without its position; io.EOF if there is none. The row of a Pxls
+// log also lacks its user.
+func (im *importer) firstRow(s source) (Row, error) {
+	r, err := s.open(1, im.config.Layout)
 	if err != nil {
 		return Row{}, err
 	}
 	row, err := r.nextGood()
+	if r.Shape() == ShapePxls {
+		row = withoutUser(row)
+	}
 	return row, errors.Join(err, r.Close())
 }
 
-// compare reports whether the rows of path are a prefix of those of other (isPrefix), or the reverse (hasPrefix).
-func (im *importer) compare(ctx context.Context, path, other string) (isPrefix, hasPrefix bool, err error) {
-	info, err := os.Stat(path)
+// withoutUser returns a row as the public copy of a Pxls log has it.
+func withoutUser(row Row) Row {
+	row.User, row.Unranked = pxlsHidden, true
+	return row
+}
+
+// compare reports whether the rows of s are a prefix of those of other (isCopy), or the reverse (hasCopy). Of a log
+// and its public copy with the same number of rows, the one without names is the copy.
+func (im *importer) compare(ctx context.Context, s, other source) (isCopy, hasCopy bool, err error) {
+	info, err := os.Stat(s.path)
 	if err != nil {
 		return false, false, err
 	}
 	var readers [2]*Reader
-	for i, p := range []string{path, other} {
-		if readers[i], err = OpenReader(p, 1, im.config.Layout); err != nil {
+	for i, each := range []source{s, other} {
+		if readers[i], err = each.open(1, im.config.Layout); err != nil {
 			return false, false, err
 		}
 		defer readers[i].Close() // it was only read
 	}
+	hasMoreNames := false
 	for n := 0; ; n++ {
 		if n%progressRows == 0 {
 			im.progress(PhaseCompare, readers[0].ReadBytes(), info.Size())
@@ -84,13 +97,18 @@ func (im *importer) compare(ctx context.Context, path, other string) (isPrefix, 
 		}
 		a, errA := readers[0].nextGood()
 		b, errB := readers[1].nextGood()
-		isPrefix, hasPrefix = errors.Is(errA, io.EOF), errors.Is(errB, io.EOF)
+		endA, endB := errors.Is(errA, io.EOF), errors.Is(errB, io.EOF)
 		switch {
-		case isPrefix || hasPrefix:
-			return isPrefix, hasPrefix, nil
+		case endA && endB:
+			return !hasMoreNames, hasMoreNames, nil
+		case endA || endB:
+			return endA, endB, nil
 		case errA != nil || errB != nil:
 			return false, false, errors.Join(errA, errB)
-		case a != b:
+		case a == b, a == withoutUser(b):
+		case b == withoutUser(a):
+			hasMoreNames = true
+		default:
 			return false, false, nil
 		}
 	}

@@ -1,10 +1,12 @@
 package archive
 
 import (
+	"archive/tar"
 	"archive/zip"
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -12,6 +14,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/klauspost/compress/zstd"
+	"github.com/ulikunitz/xz"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
@@ -154,6 +157,43 @@ func zstandard(content string) string {
 	return string(w.EncodeAll([]byte(content), nil))
 }
 
+func xzipped(content string) string {
+	var b bytes.Buffer
+	w, _ := xz.WriterConfig{DictCap: 4096}.NewWriter(&b)
+	_, _ = w.Write([]byte(content))
+	_ = w.Close()
+	return b.String()
+}
+
+// tarred returns a tar file. Its arguments are pairs of a name and a content.
+func tarred(files ...string) string {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	for file := range slices.Chunk(files, 2) {
+		_ = w.WriteHeader(&tar.Header{Name: file[0], Size: int64(len(file[1]))})
+		_, _ = w.Write([]byte(file[1]))
+	}
+	_ = w.Close()
+	return b.String()
+}
+
+// A download that broke off must not give a part of the history, wherever it ends.
+func TestEveryCutOfAnXZFileIsNoticed(t *testing.T) {
+	var b bytes.Buffer
+	w, _ := xz.WriterConfig{DictCap: 4096, BlockSize: 64}.NewWriter(&b)
+	_, _ = w.Write([]byte(Header2017 + "\n" + strings.Repeat("1,a,1,2,3\n", 10)))
+	_ = w.Close()
+	for size := len(xzMagic); size <= b.Len(); size++ {
+		r, err := NewReader("test", bytes.NewReader(b.Bytes()[:size]), 1, nil)
+		for err == nil {
+			_, err = r.nextGood()
+		}
+		if errors.Is(err, io.EOF) != (size == b.Len()) {
+			t.Errorf("%d of %d bytes: %v", size, b.Len(), err)
+		}
+	}
+}
+
 // zipped returns a zip file with files of that content.
 func zipped(content string, names ...string) string {
 	var b bytes.Buffer
@@ -170,7 +210,9 @@ func TestCompressedHistories(t *testing.T) {
 	content := Header2017 + "\n1491077462000,AAA,9,2,11\n"
 	for name, compressed := range map[string]string{
 		"gzip": gzipped(content), "zstd": zstandard(content), "zip": zipped(content, "__MACOSX/._A.CSV", "a/A.CSV"),
-		"bzip2":          "\x42\x5a\x68\x39\x31\x41\x59\x26\x53\x59\x21\xfb\x57\x20\x00\x00\x1e\xdf\x80\x00\x10\x00\x04\x75\xa0\x20\x00\x00\x00\xae\x25\x9e\x60\x20\x00\x50\xa0\x00\x68\x19\x32\x06\x93\x29\xa7\xa9\xea\x32\x68\x34\xf1\x4f\x74\xab\x6e\xb8\xca\x9a\x0d\x54\x2b\x35\x38\xb5\x6c\x7b\x55\x2c\x0e\x67\xe0\x9d\x0c\x08\x1d\xe4\x43\x87\x28\x42\x7a\x05\x99\x0f\x72\xfc\x5d\xc9\x14\xe1\x42\x40\x87\xed\x5c\x80",
+		"bzip2": "\x42\x5a\x68\x39\x31\x41\x59\x26\x53\x59\x21\xfb\x57\x20\x00\x00\x1e\xdf\x80\x00\x10\x00\x04\x75\xa0\x20\x00\x00\x00\xae\x25\x9e\x60\x20\x00\x50\xa0\x00\x68\x19\x32\x06\x93\x29\xa7\xa9\xea\x32\x68\x34\xf1\x4f\x74\xab\x6e\xb8\xca\x9a\x0d\x54\x2b\x35\x38\xb5\x6c\x7b\x55\x2c\x0e\x67\xe0\x9d\x0c\x08\x1d\xe4\x43\x87\x28\x42\x7a\x05\x99\x0f\x72\xfc\x5d\xc9\x14\xe1\x42\x40\x87\xed\x5c\x80",
+		"xz":    xzipped(content), "tar": tarred("README", "", "./._a.csv", "", "./a.csv", content),
+		"tar in xz": xzipped(tarred("a.csv", content)), "tar in gzip": gzipped(tarred("a.csv", content)),
 		"zstd of UTF-16": zstandard(toUTF16(content)),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -187,10 +229,13 @@ func TestCompressedHistories(t *testing.T) {
 		"zip cut short":  {zipped(many, "a.csv")[:20000], ErrTruncated.Error()},
 		"zstd bomb":      {zstandard(bomb), ErrBomb.Error()},
 		"zip bomb":       {zipped(bomb, "a.csv"), ErrBomb.Error()},
-		"two in a zip":   {zipped(many, "a.csv", "b.csv"), "holds 2 CSV files"},
 		"Excel":          {zipped(many, "[Content_Types].xml", "xl/workbook.xml"), "save it as CSV"},
-		"xz":             {"\xfd7zXZ\x00\x00\x04", "unxz"},
-		"tar in gzip":    {gzipped("a.csv" + strings.Repeat("\x00", 252) + "ustar\x00"), "tar"},
+		"xz cut short":   {xzipped(content)[:60], ErrTruncated.Error()},
+		"tar cut short":  {tarred("a.csv", many)[:20000], ErrTruncated.Error()},
+		"tar bomb":       {zstandard(tarred("a.csv", content, "filler", bomb)), ErrBomb.Error()},
+		"no history":     {tarred("README", content), "holds no *.csv"},
+		"packed twice":   {tarred("a.csv", content, "b.csv.gz", gzipped(many)), `compressed file "b.csv.gz"`},
+		"too many":       {zipped(content, slices.Repeat([]string{"a.csv"}, membersMax+1)...), "more than 16 histories"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, _, err := readRows(t, testfile.Temp(t, "history", c.content)); err == nil || !strings.Contains(err.Error(), c.want) {

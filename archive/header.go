@@ -53,19 +53,31 @@ var (
 	valueNames      = []string{"pixel_color", "pixel_colour"}
 )
 
-// detectHeader finds the names of the columns in the first lines of a file. Without a header, it infers the columns from
-// the first row. The error wraps ErrHeader.
+// detectHeader finds the format of a file from its first lines. A log of Pxls may begin with bad rows.
 func detectHeader(head string) (header, error) {
+	table, err := detectTable(head)
+	switch {
+	case err == nil && table.lines > 0:
+		return table, nil
+	case hasPxlsRow(head):
+		return header{columnsPxls, '\t', 0}, nil
+	case err != nil && pxlsTrace.MatchString(head):
+		return header{}, fmt.Errorf("its first rows cannot be read: %w. Import the pixels.log that Pxls wrote", errPxlsRow)
+	}
+	return table, err
+}
+
+// detectTable finds the names of the columns in the first lines of a file. Without a header, it infers the columns from
+// the first row. The error wraps ErrHeader.
+func detectTable(head string) (header, error) {
 	notFound, lineNumber := ErrEmpty, 0
 	for line := range strings.Lines(head) {
 		line = strings.TrimRight(line, "\r\n")
 		lineNumber++
+		shown := withoutAddresses(line)
 		first := notFound == ErrEmpty && strings.TrimSpace(line) != ""
-		if first && isPxlsRow(line) {
-			return header{columnsPxls, '\t', 0}, nil
-		}
 		if first {
-			notFound = fmt.Errorf("line %d: %w: %.80q; write a line like %q above the rows", lineNumber, ErrHeader, line, Header2017)
+			notFound = fmt.Errorf("line %d: %w: %.80q; write a line like %q above the rows", lineNumber, ErrHeader, shown, Header2017)
 		}
 		for _, separator := range []byte{',', ';', '\t', '|'} {
 			fields, err := splitRow(line, separator, nil)
@@ -83,7 +95,7 @@ func detectHeader(head string) (header, error) {
 				return header{c, separator, 0}, nil
 			}
 			if len(missing) < 3 {
-				return header{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q", lineNumber, ErrHeader, line, strings.Join(missing, " and the "), Header2017)
+				return header{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q", lineNumber, ErrHeader, shown, strings.Join(missing, " and the "), Header2017)
 			}
 		}
 		if lineNumber == headerLinesMax {

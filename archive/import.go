@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,7 +59,7 @@ type Phase string
 
 // The phases of an import.
 const (
-	PhaseCompare Phase = "comparing" // looks for duplicate files
+	PhaseCompare Phase = "comparing" // looks into archives, and for duplicate files
 	PhaseRead    Phase = "reading"
 	PhaseWrite   Phase = "writing"
 	PhaseUsers   Phase = "users"
@@ -83,7 +84,8 @@ type ImportReport struct {
 	LastMs     int64
 	Resumed    bool // an interrupted import of the same files was continued
 	Epoch      uint64
-	Copies     []Copy // files that were left out
+	Copies     []Copy      // files that were left out
+	ClocksBack []ClockBack // logs in which the clock goes back
 }
 
 // Errors of Import.
@@ -102,8 +104,8 @@ var (
 // which then resumes. All files are read and sorted before the first write, so bad files leave the store unchanged. The
 // board is then created in board.StateLoading with a new epoch, filled, and opened by the last commit.
 //
-// Placements are sorted by time; ties keep the order of the files. Memory is bounded by SortRowsMax, and by about 100
-// bytes a user.
+// Placements are sorted by time; ties keep the order of the files. The rows of a Pxls log keep their order (see
+// logClock). Memory is bounded by SortRowsMax, and by about 100 bytes a user.
 func Import(ctx context.Context, st store.Store, c ImportConfig) (ImportReport, error) {
 	if err := c.Validate(); err != nil {
 		return ImportReport{}, fmt.Errorf("archive: import: %w", err)
@@ -116,12 +118,12 @@ func Import(ctx context.Context, st store.Store, c ImportConfig) (ImportReport, 
 }
 
 type importer struct {
-	store  store.Store
-	config *ImportConfig
-	paths  []string // config.Paths without duplicates
-	report ImportReport
-	layout Layout
-	sorter *sorter
+	store   store.Store
+	config  *ImportConfig
+	sources []source // the histories in config.Paths; skipCopies removes the duplicates
+	report  ImportReport
+	layout  Layout
+	sorter  *sorter
 
 	userNumbers map[board.UserID]uint32 // while reading
 	users       []board.UserID          // by number
@@ -170,8 +172,8 @@ func (im *importer) run(ctx context.Context) (err error) {
 
 // checkFiles looks at the beginning of every file, so that a wrong one ends the import at once.
 func (im *importer) checkFiles() error {
-	for i, path := range im.config.Paths {
-		r, err := OpenReader(path, i+1, im.config.Layout)
+	for i, s := range im.sources {
+		r, err := s.open(i+1, im.config.Layout)
 		if err != nil {
 			return err
 		}
@@ -180,7 +182,8 @@ func (im *importer) checkFiles() error {
 			return err
 		}
 		if im.report.Shape != "" && shape != im.report.Shape {
-			return fmt.Errorf("%s has the format of %s, but %s has that of %s: import them separately", path, shape, im.config.Paths[0], im.report.Shape)
+			return fmt.Errorf("%s has the format of %s, but %s has that of %s: import them separately",
+				s.name, shape, im.sources[0].name, im.report.Shape)
 		}
 		im.report.Shape = shape
 	}
@@ -200,7 +203,14 @@ func (im *importer) settings(state board.State) board.Settings {
 }
 
 // read reads every file into the sorter.
-func (im *importer) read(ctx context.Context) error {
+func (im *importer) read(ctx context.Context) (err error) {
+	im.sources, err = sourcesOf(im.config.Paths, func(done, total int64) error {
+		im.progress(PhaseCompare, done, total)
+		return ctx.Err()
+	})
+	if err != nil {
+		return cmp.Or(ctx.Err(), err)
+	}
 	if err := im.checkFiles(); err != nil {
 		return err
 	}
@@ -208,20 +218,24 @@ func (im *importer) read(ctx context.Context) error {
 		return err
 	}
 	var total, before int64
-	for _, path := range im.paths {
-		info, err := os.Stat(path)
+	for _, s := range im.sources {
+		info, err := os.Stat(s.path)
 		if err != nil {
 			return err
 		}
 		total += info.Size()
 	}
-	for i, path := range im.paths {
-		r, err := OpenReader(path, i+1, &im.layout)
+	for i, s := range im.sources {
+		r, err := s.open(i+1, &im.layout)
 		if err != nil {
 			return err
 		}
 		err = im.readFile(ctx, r, func() { im.progress(PhaseRead, before+r.ReadBytes(), total) })
 		before += r.ReadBytes()
+		if back := r.clock.back; back.Rows > 0 {
+			back.Path = s.name
+			im.report.ClocksBack = append(im.report.ClocksBack, back)
+		}
 		if err = errors.Join(err, r.Close()); err != nil {
 			return err
 		}
@@ -340,7 +354,7 @@ func (im *importer) progress(phase Phase, done, total int64) {
 
 // begin creates the board in state loading, or checks that the existing one belongs to this import.
 func (im *importer) begin(ctx context.Context, existing []board.SettingsRecord) (board.SettingsRecord, error) {
-	source := fmt.Sprintf("%d files of %s", len(im.paths), im.report.Shape)
+	source := fmt.Sprintf("%d files of %s", len(im.sources), im.report.Shape)
 	if im.config.Picture != nil {
 		source = "a picture"
 	}

@@ -31,25 +31,44 @@ var (
 
 // Reader reads one history row by row. It accepts the encodings of package textfile, and the compressed files that unpack knows.
 type Reader struct {
-	path     string
-	file     *os.File // nil for a stream
-	input    countingReader
-	unpacker io.ReadCloser // nil if there is nothing to close
-	lines    *bufio.Reader
-	encoding textfile.Encoding // detected at the first non-ASCII character; "" until then
-	parser   *parser
-	header   header
-	number   int
-	line     int64
-	fields   [columnsMax + 1]string
+	path      string
+	file      *os.File // nil for a stream
+	input     countingReader
+	unpackers []io.Closer
+	lines     *bufio.Reader
+	encoding  textfile.Encoding // detected at the first non-ASCII character; "" until then
+	parser    *parser
+	header    header
+	clock     logClock // of a Pxls log
+	number    int
+	line      int64
+	fields    [columnsMax + 1]string
 }
 
 // OpenReader opens a file and detects its format from its column names, or from its first row. number identifies the file in the positions of
-// its rows. A nil layout means that of the shape.
+// its rows. A nil layout means that of the shape. Of a zip or tar file, it reads the first history.
 func OpenReader(path string, number int, layout *Layout) (*Reader, error) {
+	return source{path: path, name: path}.open(number, layout)
+}
+
+// open is OpenReader for any history in a file.
+func (s source) open(number int, layout *Layout) (*Reader, error) {
+	file, _, err := openFile(s.path)
+	if err != nil {
+		return nil, err
+	}
+	r := &Reader{path: s.name, file: file, input: countingReader{r: file}, number: number}
+	if err := r.open(s.member, layout); err != nil {
+		return nil, errors.Join(fmt.Errorf("archive: %s: %w", s.name, err), r.Close())
+	}
+	return r, nil
+}
+
+// openFile opens a regular file, and returns its size.
+func openFile(path string) (*os.File, int64, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("archive: %w", err)
+		return nil, 0, fmt.Errorf("archive: %w", err)
 	}
 	info, err := file.Stat()
 	switch {
@@ -60,32 +79,27 @@ func OpenReader(path string, number int, layout *Layout) (*Reader, error) {
 		err = errors.New("is a pipe or device: save its content as a file first")
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("archive: %s: %w", path, err), file.Close())
+		return nil, 0, errors.Join(fmt.Errorf("archive: %s: %w", path, err), file.Close())
 	}
-	r, err := NewReader(path, file, number, layout)
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	r.file = file
-	return r, nil
+	return file, info.Size(), nil
 }
 
 // NewReader reads a stream as OpenReader reads a file. The name appears in errors.
 func NewReader(name string, in io.Reader, number int, layout *Layout) (*Reader, error) {
 	r := &Reader{path: name, number: number}
 	r.input.r = in
-	if err := r.open(layout); err != nil {
+	if err := r.open(0, layout); err != nil {
 		return nil, errors.Join(fmt.Errorf("archive: %s: %w", name, err), r.Close())
 	}
 	return r, nil
 }
 
-func (r *Reader) open(layout *Layout) error {
-	content, err := r.unpack(bufio.NewReaderSize(&r.input, readBytes))
+func (r *Reader) open(member int, layout *Layout) error {
+	content, err := r.content(member)
 	if err != nil {
 		return err
 	}
-	r.lines = bufio.NewReaderSize(content, readBytes)
+	r.lines = content
 	if head, _ := r.lines.Peek(headBytes); needsDecoding(head) {
 		r.lines = bufio.NewReaderSize(textfile.NewReader(r.lines), readBytes)
 	}
@@ -138,8 +152,8 @@ func (r *Reader) ReadBytes() int64 { return r.input.n }
 // Close closes the file. It does not close a stream passed to NewReader.
 func (r *Reader) Close() error {
 	var err error
-	if r.unpacker != nil {
-		err = r.unpacker.Close()
+	for _, unpacker := range r.unpackers {
+		err = errors.Join(err, unpacker.Close())
 	}
 	if r.file != nil {
 		err = errors.Join(err, r.file.Close())
@@ -175,6 +189,13 @@ func (r *Reader) Next(row *Row) error {
 			return fmt.Errorf("archive: %s", bad) // not wrapped, so that it is fatal: later rows have the same date format
 		}
 		return bad
+	}
+	if r.Shape() == ShapePxls {
+		atMs, err := r.clock.next(row.AtMs, r.line)
+		if err != nil {
+			return fmt.Errorf("archive: %s:%d: %w", r.path, r.line, err)
+		}
+		row.AtMs = atMs
 	}
 	row.Position = uint64(r.number)<<positionLineBits | uint64(r.line)
 	return nil
@@ -303,8 +324,13 @@ func cutQuoted(text string, separator byte) (field, rest string, err error) {
 // layout means that of each file's shape.
 func Rows(paths []string, layout *Layout) iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
-		for i, path := range paths {
-			r, err := OpenReader(path, i+1, layout)
+		sources, err := sourcesOf(paths, func(_, _ int64) error { return nil })
+		if err != nil {
+			yield(Row{}, err)
+			return
+		}
+		for i, s := range sources {
+			r, err := s.open(i+1, layout)
 			if err != nil {
 				yield(Row{}, err)
 				return

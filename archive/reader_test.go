@@ -199,6 +199,9 @@ func FuzzReader(f *testing.F) {
 	f.Add(header2022 + "2022-04-03 17:38:22.252 UTC,a,#FF3881,\"0,0,1,1\"\n")
 	f.Add(header2023 + "2023-07-20 13:00:26.088,a,\"{X: 424, Y: 336, R: 3}\",#FFFFFF\n\"\"\"\n")
 	f.Add(gzipped(Header2017 + "\n1,a,1,2,3\n")[:30])
+	f.Add(autumnLog + "2018-01-01 10:00:00,000 ann 1 2 3 ::1  (mod)\n2020-05-01 10:00:00,000\tjo\t1\t2\t3\t\trollback\n")
+	f.Add(tarred("pixels.log", autumnLog, "pixels.sanit.log", autumnLog))
+	f.Add(xzipped(tarred("pixels.log", autumnLog)))
 	file, err := os.Create(filepath.Join(f.TempDir(), "history")) // creating a file for each input would take most of the time
 	if err != nil {
 		f.Fatal(err)

@@ -55,8 +55,10 @@ type RowError struct {
 	Err  error
 }
 
-// Error returns "file:line: what is wrong".
-func (e *RowError) Error() string { return fmt.Sprintf("%s:%d: %v", e.File, e.Line, e.Err) }
+// Error returns "file:line: what is wrong". It hides any IP address that it quotes from the row.
+func (e *RowError) Error() string {
+	return fmt.Sprintf("%s:%d: %s", e.File, e.Line, withoutAddresses(e.Err.Error()))
+}
 
 // Unwrap returns what is wrong.
 func (e *RowError) Unwrap() error { return e.Err }

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"archive/zip"
 	"bufio"
 	"bytes"
 	"compress/bzip2"
@@ -9,12 +8,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
-	"path"
+	"iter"
 	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+	"github.com/ulikunitz/xz"
 
 	"github.com/placed-board/placed/internal/textfile"
 )
@@ -25,7 +24,7 @@ const (
 	UnpackRatioMax = 200      // maximum compression ratio, once UnpackFreeBytes is exceeded
 	// UnpackFreeBytes is the decompressed size up to which any ratio is allowed.
 	UnpackFreeBytes = 16 << 20
-	zstdWindowMax   = 128 << 20 // bytes of memory; the zstd command has the same limit
+	windowMax       = 128 << 20 // bytes of memory for zstd and xz. The zstd command has the same limit, and xz -9 needs half
 )
 
 // Errors that make a compressed file unreadable.
@@ -36,99 +35,106 @@ var (
 	errDamaged = errors.New("the compressed data is damaged: download or copy the file again")
 )
 
-// unpack returns the content of a file that was compressed by gzip, zstd, bzip2 or zip. Any other file is returned as it is.
-func (r *Reader) unpack(in *bufio.Reader) (io.Reader, error) {
-	magic, err := in.Peek(4)
-	if len(magic) == 0 {
-		if errors.Is(err, io.EOF) {
-			return nil, ErrEmpty
-		}
+const xzMagic = "\xfd7zXZ\x00"
+
+// content returns the text of the history with that index in the file.
+func (r *Reader) content(index int) (*bufio.Reader, error) {
+	content, members, err := r.unpack()
+	if err != nil || members == nil {
+		return content, err
+	}
+	history, err := openMember(members, index)
+	if err != nil {
 		return nil, err
 	}
+	r.unpackers = append(r.unpackers, history)
+	return bufio.NewReaderSize(&unpackLimit{r: history, input: &r.input}, readBytes), nil
+}
+
+// unpack returns the members of a zip or tar file, or else the content of the file. It undoes any compression.
+func (r *Reader) unpack() (*bufio.Reader, iter.Seq2[member, error], error) {
+	in := bufio.NewReaderSize(&r.input, readBytes)
+	magic, err := in.Peek(len(xzMagic))
+	switch {
+	case len(magic) == 0 && errors.Is(err, io.EOF):
+		return nil, nil, ErrEmpty
+	case len(magic) == 0:
+		return nil, nil, err
+	case bytes.HasPrefix(magic, []byte("PK\x03\x04")):
+		members, err := r.zipMembers()
+		return nil, members, err
+	}
+	limit, err := r.decompress(string(magic), in)
+	if err != nil {
+		return nil, nil, unpackError(err)
+	}
+	content := bufio.NewReaderSize(limit, readBytes)
+	if isTar(content) {
+		return nil, tarMembers(content), nil
+	}
+	return content, nil, nil
+}
+
+// decompress undoes gzip, zstd, bzip2 or xz. Any other file is returned as it is.
+func (r *Reader) decompress(magic string, in *bufio.Reader) (_ *unpackLimit, err error) {
 	limit := &unpackLimit{r: in, input: &r.input}
 	switch {
-	case bytes.HasPrefix(magic, []byte{0x1f, 0x8b}):
+	case strings.HasPrefix(magic, "\x1f\x8b"):
 		limit.r, err = gzip.NewReader(in)
-	case string(magic) == "\x28\xb5\x2f\xfd":
-		var decoder *zstd.Decoder
-		if decoder, err = zstd.NewReader(in, zstd.WithDecoderMaxWindow(zstdWindowMax), zstd.WithDecoderConcurrency(1)); err == nil {
-			r.unpacker = decoder.IOReadCloser()
-			limit.r = r.unpacker
-		}
-	case string(magic[:min(3, len(magic))]) == "BZh":
-		limit.r = bzip2.NewReader(in)
-	case string(magic) == "PK\x03\x04":
-		if r.unpacker, err = r.unzip(); err != nil {
+	case strings.HasPrefix(magic, "\x28\xb5\x2f\xfd"):
+		decoder, err := zstd.NewReader(in, zstd.WithDecoderMaxWindow(windowMax), zstd.WithDecoderConcurrency(1))
+		if err != nil {
 			return nil, err
 		}
-		limit.r = r.unpacker
+		limit.r = decoder
+		r.unpackers = append(r.unpackers, decoder.IOReadCloser())
+	case strings.HasPrefix(magic, "BZh"):
+		limit.r = bzip2.NewReader(in)
+	case magic == xzMagic:
+		limit.r, err = xz.ReaderConfig{DictCap: windowMax}.NewReader(bufio.NewReader(&xzInput{r: in}))
 	default:
 		limit.input = nil
 	}
-	if err != nil {
-		return nil, unpackError(err)
-	}
-	return limit, nil
+	return limit, err
 }
 
-// unzip opens the one history in a zip file.
-func (r *Reader) unzip() (io.ReadCloser, error) {
-	file, ok := r.input.r.(*os.File)
-	if !ok {
-		return nil, errors.New("a zip file cannot be read as a stream: unpack it first")
+// xzInput fails at the end of an xz file that lacks its footer. The decoder takes a cut between blocks for the end.
+type xzInput struct {
+	r    io.Reader
+	last [2]byte // the last bytes read, without zeros, which may pad the file
+}
+
+// Read implements io.Reader.
+func (x *xzInput) Read(b []byte) (int, error) {
+	n, err := x.r.Read(b)
+	data := bytes.TrimRight(b[:n], "\x00")
+	for _, c := range data[max(len(data)-2, 0):] {
+		x.last = [2]byte{x.last[1], c}
 	}
-	info, err := file.Stat()
-	if err != nil {
-		return nil, err
+	if errors.Is(err, io.EOF) && string(x.last[:]) != "YZ" {
+		return n, io.ErrUnexpectedEOF
 	}
-	archive, err := zip.NewReader(&r.input, info.Size())
-	if err != nil {
-		return nil, fmt.Errorf("%w, or damaged: %w", ErrTruncated, err) // the list of its files is at the end
-	}
-	var found []*zip.File
-	for _, f := range archive.File {
-		switch name := path.Base(f.Name); {
-		case f.Name == "[Content_Types].xml", f.Name == "mimetype":
-			return nil, errSpreadsheet
-		case strings.HasPrefix(name, "."), f.FileInfo().IsDir(): // macOS adds hidden files
-		case strings.HasSuffix(strings.ToLower(name), ".csv"), strings.HasSuffix(strings.ToLower(name), ".tsv"), pxlsLogName.MatchString(name):
-			found = append(found, f)
-		}
-	}
-	if len(found) != 1 {
-		return nil, fmt.Errorf("the zip file holds %d CSV files, not one: unpack it, and import the folder", len(found))
-	}
-	if found[0].Flags&1 != 0 {
-		return nil, errors.New("the zip file has a password: unpack it first")
-	}
-	content, err := found[0].Open()
-	if err != nil {
-		return nil, fmt.Errorf("%w: unpack the zip file first", err)
-	}
-	return content, nil
+	return n, err
 }
 
 var errSpreadsheet = errors.New("this is a spreadsheet: save it as CSV")
 
 // unsupportedFiles lists the magic bytes of file types that placed cannot read.
 var unsupportedFiles = []struct {
-	offset int
-	magic  string
-	err    error
+	magic string
+	err   error
 }{
-	{0, "\xfd7zXZ\x00", errors.New("placed does not read xz files: unpack it first, with unxz")},
-	{0, "7z\xbc\xaf\x27\x1c", errors.New("placed does not read 7z files: unpack it first")},
-	{0, "Rar!", errors.New("placed does not read rar files: unpack it first")},
-	{0, "\x04\x22\x4d\x18", errors.New("placed does not read lz4 files: unpack it first, with unlz4")},
-	{257, "ustar", errors.New("placed does not read tar files: unpack it first, and import the folder")},
-	{0, "PAR1", errors.New("placed does not read Parquet files: save it as CSV")},
-	{0, "\xd0\xcf\x11\xe0", errSpreadsheet}, // of Excel before 2007
+	{"7z\xbc\xaf\x27\x1c", errors.New("placed does not read 7z files: unpack it first")},
+	{"Rar!", errors.New("placed does not read rar files: unpack it first")},
+	{"\x04\x22\x4d\x18", errors.New("placed does not read lz4 files: unpack it first, with unlz4")},
+	{"PAR1", errors.New("placed does not read Parquet files: save it as CSV")},
+	{"\xd0\xcf\x11\xe0", errSpreadsheet}, // of Excel before 2007
 }
 
 // unsupported returns an error with advice for such a file, or nil for text.
 func unsupported(head []byte) error {
 	for _, f := range unsupportedFiles {
-		if len(head) > f.offset && bytes.HasPrefix(head[f.offset:], []byte(f.magic)) {
+		if bytes.HasPrefix(head, []byte(f.magic)) {
 			return f.err
 		}
 	}
@@ -138,9 +144,13 @@ func unsupported(head []byte) error {
 	return nil
 }
 
-// unpackError maps a decompressor's error to ErrTruncated or errDamaged. It leaves io.EOF and file errors unchanged.
+// unpackError maps a decompressor's error to ErrTruncated or errDamaged. It leaves io.EOF, file errors and
+// its own results unchanged.
 func unpackError(err error) error {
 	if _, disk := errors.AsType[*fs.PathError](err); disk || errors.Is(err, io.EOF) {
+		return err
+	}
+	if errors.Is(err, ErrTruncated) || errors.Is(err, ErrBomb) || errors.Is(err, errDamaged) {
 		return err
 	}
 	if errors.Is(err, io.ErrUnexpectedEOF) {
@@ -151,12 +161,18 @@ func unpackError(err error) error {
 
 // countingReader counts what was read.
 type countingReader struct {
-	r io.Reader
-	n int64
+	r        io.Reader
+	n        int64
+	progress func(n int64) error // called before each Read, which then fails with its error. It may be nil
 }
 
 // Read implements io.Reader.
 func (c *countingReader) Read(b []byte) (int, error) {
+	if c.progress != nil {
+		if err := c.progress(c.n); err != nil {
+			return 0, err
+		}
+	}
 	n, err := c.r.Read(b)
 	c.n += int64(n)
 	return n, err

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,13 +27,13 @@ import (
 
 // ImportCommand is placed import.
 type ImportCommand struct {
-	Files   []string `arg:"" optional:"" type:"path" help:"A PNG, JPEG, GIF or WebP picture. Or CSV files in the 2017, 2022 or 2023 format, optionally compressed, or folders of them."`
+	Files   []string `arg:"" optional:"" type:"path" help:"A PNG, JPEG, GIF or WebP picture. Or CSV files in the 2017, 2022 or 2023 format or logs of Pxls, optionally compressed, or folders of them."`
 	DataDir string   `default:"./placed-data" type:"path" help:"Data directory; it must not hold a board yet."`
 
 	Origin  string `placeholder:"X,Y" help:"Coordinate in the files that becomes tile (0,0): --origin=-1500,-1000 for 2023, else 0,0."`
 	Width   int    `help:"Width in tiles, 1 to 10000 (2017: 1000, 2022: 2000, 2023: 3000). A picture is scaled to it."`
 	Height  int    `help:"Height in tiles, 1 to 10000 (2017: 1000, 2022 and 2023: 2000)."`
-	Palette string `type:"path" aliases:"palette-file" placeholder:"FILE" help:"Palette file, as for settings set --palette-file (default: the 16 colours of 2017, or the 32 of 2022)."`
+	Palette string `type:"path" aliases:"palette-file" placeholder:"FILE" help:"Palette file, as for settings set --palette-file (default: the 16 colours of 2017, or the 32 of 2022). For a log of Pxls, the site's /info, which also gives the size."`
 
 	Cooldown   time.Duration `default:"5m" help:"Cooldown of the new board, 0 to 24h."`
 	RegionSize int           `default:"100" help:"Region size of the new board in tiles, a multiple of 100."`
@@ -96,7 +95,7 @@ func (c *ImportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	}
 	if report.Shape == archive.ShapePxls && c.Palette == "" {
 		fmt.Fprintln(s.Err, "A log of Pxls has only the numbers of its colours, so this board has the default palette. "+
-			"For the right colours, save the site's /info as a file, and import again with --palette FILE.")
+			"For the right colours and size, save the site's /info as a file, and import again with --palette FILE.")
 	}
 	if report.Resumed {
 		fmt.Fprintln(s.Out, "resumed an interrupted import of the same files")
@@ -138,6 +137,10 @@ func (c *ImportCommand) cacheDir() string {
 func printHistoryReport(s *terminal.Streams, report *archive.ImportReport, took time.Duration) {
 	for _, duplicate := range report.Copies {
 		fmt.Fprintf(s.Out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
+	}
+	for _, back := range report.ClocksBack {
+		fmt.Fprintf(s.Out, "the clock goes back at %s:%d; %s got a later time, to keep the log's order\n",
+			back.Path, back.Line, terminal.FormatCount(back.Rows, "row"))
 	}
 	if report.Outside > 0 {
 		fmt.Fprintf(s.Out, "skipped %s outside this part of the board\n", terminal.FormatCount(report.Outside, "row"))
@@ -217,13 +220,20 @@ func (c *ImportCommand) layout(config *archive.ImportConfig) error {
 			return terminal.Usagef("--origin %q is not a point: write it like --origin=-1500,-1000", c.Origin)
 		}
 	}
-	layout.Width = cmp.Or(c.Width, layout.Width)
-	layout.Height = cmp.Or(c.Height, layout.Height)
-	if c.Palette != "" {
-		if layout.Palette, err = parse.PaletteFile(c.Palette); err != nil {
-			return err
-		}
+	var info parse.PxlsInfo
+	switch {
+	case c.Palette == "":
+	case first.Shape() == archive.ShapePxls:
+		info, err = parse.PxlsInfoFile(c.Palette)
+		layout.Palette = info.Palette
+	default:
+		layout.Palette, err = parse.PaletteFile(c.Palette)
 	}
+	if err != nil {
+		return err
+	}
+	layout.Width = cmp.Or(c.Width, info.Width, layout.Width)
+	layout.Height = cmp.Or(c.Height, info.Height, layout.Height)
 	s := config.Settings
 	s.Width, s.Height, s.Palette = layout.Width, layout.Height, layout.Palette
 	if err := s.Validate(); err != nil {
@@ -233,8 +243,8 @@ func (c *ImportCommand) layout(config *archive.ImportConfig) error {
 	return nil
 }
 
-// historyName matches the names of history files, ignoring case.
-var historyName = regexp.MustCompile(`(?i)(\.csv|\.tsv|^pixels.*\.log)(\.(gz|gzip|zst|bz2|zip))?$`)
+// historyNames says which names archive.IsHistoryName accepts.
+const historyNames = "*.csv, *.tsv or pixels*.log (also with .gz, .zst, .bz2, .xz, .tar or .zip)"
 
 // historyFiles expands each folder in names to its history files, sorted by name. It reports skipped files to out.
 func historyFiles(names []string, out io.Writer) ([]string, error) {
@@ -253,17 +263,17 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 		for _, e := range entries {
 			switch n := e.Name(); {
 			case strings.HasPrefix(n, "."): // hidden, such as the ._ files of macOS
-			case historyName.MatchString(n) && !e.IsDir():
+			case archive.IsHistoryName(n) && !e.IsDir():
 				paths = append(paths, filepath.Join(name, n))
 			default:
 				others = append(others, n)
 			}
 		}
 		if len(paths) == before {
-			return nil, terminal.Usagef("no *.csv, *.csv.gz, *.csv.zst, *.csv.bz2 or *.csv.zip in %s: it has %s", name, cmp.Or(terminal.FormatList(others), "no files"))
+			return nil, terminal.Usagef("no %s in %s: it has %s", historyNames, name, cmp.Or(terminal.FormatList(others), "no files"))
 		}
 		if len(others) > 0 {
-			fmt.Fprintf(out, "not imported from %s: %s. Histories end in .csv, or in .csv.gz, .csv.zst, .csv.bz2 or .csv.zip\n", name, terminal.FormatList(others))
+			fmt.Fprintf(out, "not imported from %s: %s. Histories are named %s\n", name, terminal.FormatList(others), historyNames)
 		}
 	}
 	return paths, nil
