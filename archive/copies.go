@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 )
@@ -74,7 +75,8 @@ func withoutUser(row Row) Row {
 }
 
 // compare reports whether the rows of s are a prefix of those of other (isCopy), or the reverse (hasCopy). Of a log
-// and its public copy with the same number of rows, the one without names is the copy.
+// and its public copy with the same number of rows, the one without names is the copy. Logs that begin alike and then
+// differ are an error.
 func (im *importer) compare(ctx context.Context, s, other source) (isCopy, hasCopy bool, err error) {
 	info, err := os.Stat(s.path)
 	if err != nil {
@@ -108,6 +110,9 @@ func (im *importer) compare(ctx context.Context, s, other source) (isCopy, hasCo
 		case a == b, a == withoutUser(b):
 		case b == withoutUser(a):
 			hasMoreNames = true
+		case n > 1 && readers[0].Shape() == ShapePxls: // two logs do not share rows to the millisecond by chance
+			return false, false, fmt.Errorf("%s:%d differs from %s:%d, but the rows above are the same: "+
+				"import only one of these copies of a log", s.name, readers[0].line, other.name, readers[1].line)
 		default:
 			return false, false, nil
 		}

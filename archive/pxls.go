@@ -34,7 +34,7 @@ var (
 	pxlsSpacedRow = regexp.MustCompile(`^(` + pxlsTime + `) (\S+) (\d+) (\d+) (-?\d+)(?: +[^\s(<]\S*)?` +
 		`((?: +(?:\((?:mod|rollback|undo|user undo)\)|<nuke action>))*)\s*$`)
 	// pxlsSpacedTime matches a time and the next field, if a space separates them.
-	pxlsSpacedTime = regexp.MustCompile(`^(` + pxlsTime + `) (\S+)$`)
+	pxlsSpacedTime = regexp.MustCompile(`^` + pxlsTime + ` \S+$`)
 	// pxlsTrace matches text that comes from a log, even if no row of it can be read.
 	pxlsTrace = regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}[\t ]|user place`)
 	// address matches an IPv4 or IPv6 address, but no time of day.
@@ -88,10 +88,9 @@ func inCurrentLayout(fields []string) []string {
 	if len(fields) == 1 {
 		return spacedRowFields(fields[0])
 	}
-	if len(fields) > 0 && strings.Count(fields[0], " ") == 2 { // a space, not a tab, may follow the time
-		if parts := pxlsSpacedTime.FindStringSubmatch(fields[0]); parts != nil {
-			fields = slices.Concat(parts[1:], fields[1:])
-		}
+	if len(fields) == 5 || len(fields) == 6 && hasUserAfterTime(fields[0]) {
+		space := strings.LastIndexByte(fields[0], ' ') // a space, not a tab, follows the time
+		fields = append([]string{fields[0][:max(space, 0)], fields[0][space+1:]}, fields[1:]...)
 	}
 	if len(fields) != 7 {
 		return fields
@@ -100,6 +99,11 @@ func inCurrentLayout(fields []string) []string {
 		return slices.Delete(fields, 5, 6)
 	}
 	return slices.Delete(fields, 1, 2) // the user's number precedes the name
+}
+
+// hasUserAfterTime reports whether the first field of a row holds the user too.
+func hasUserAfterTime(field string) bool {
+	return strings.Count(field, " ") == 2 && pxlsSpacedTime.MatchString(field) // counting is faster, and mostly decides
 }
 
 // spacedRowFields returns the fields of a row that matches pxlsSpacedRow, or else nil.

@@ -134,12 +134,18 @@ func TestPublicCopyOfALogCountsOnce(t *testing.T) {
 		"other players":     {[]string{file(autumnLog), file(names.ReplaceAllString(autumnLog, "eve"))}, 10, 4, 0},
 	} {
 		report, err := Import(t.Context(), mem.New(), importConfig(c.paths...))
-		if err != nil || int(report.Placements) != c.placements || int(report.Users) != c.users || len(report.Copies) != c.copies {
+		counts := [3]int{int(report.Placements), int(report.Users), len(report.Copies)}
+		if err != nil || counts != [3]int{c.placements, c.users, c.copies} {
 			t.Errorf("%s: %+v, %v", name, report, err)
 		}
 		want := []Copy{{packed + "/pixels.sanit.log", packed + "/pixels.log"}}
 		if c.paths[0] == packed && !slices.Equal(report.Copies, want) {
 			t.Errorf("left out %v, want %v", report.Copies, want)
 		}
+	}
+	edited := strings.Replace(public, "\t3\tuser place", "\t9\tuser place", 1)
+	_, err := Import(t.Context(), mem.New(), importConfig(file(autumnLog), file(edited)))
+	if err == nil || !strings.Contains(err.Error(), "pixels.log:4 differs") {
+		t.Errorf("an edited copy must not double the log: %v", err)
 	}
 }

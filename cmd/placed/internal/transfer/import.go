@@ -270,10 +270,12 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 			}
 		}
 		if len(paths) == before {
-			return nil, terminal.Usagef("no %s in %s: it has %s", historyNames, name, cmp.Or(terminal.FormatList(others), "no files"))
+			return nil, terminal.Usagef("no %s in %s: it has %s",
+				historyNames, name, cmp.Or(terminal.FormatList(others), "no files"))
 		}
 		if len(others) > 0 {
-			fmt.Fprintf(out, "not imported from %s: %s. Histories are named %s\n", name, terminal.FormatList(others), historyNames)
+			fmt.Fprintf(out, "not imported from %s: %s. Histories are named %s\n",
+				name, terminal.FormatList(others), historyNames)
 		}
 	}
 	return paths, nil

@@ -28,7 +28,8 @@ func TestSizeOfAPxlsBoard(t *testing.T) {
 		{history: "1,ann,2,2,1\n", info: `{"width": 20, "height": 10, ` + colours, width: 1000, height: 1000},
 	} {
 		command := ImportCommand{Palette: testfile.Temp(t, "info.json", c.info), Width: c.widthFlag}
-		config := archive.ImportConfig{Paths: []string{testfile.Temp(t, "history", c.history)}, Settings: board.DefaultSettings()}
+		path := testfile.Temp(t, "history", c.history)
+		config := archive.ImportConfig{Paths: []string{path}, Settings: board.DefaultSettings()}
 		err := command.layout(&config)
 		if c.err != "" && err != nil && strings.Contains(err.Error(), c.err) {
 			continue
