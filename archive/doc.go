@@ -1,4 +1,5 @@
-// Package archive imports the public CSV files of r/place and the logs of Pxls, and exports a board as rows, pictures and films. Begin with Import or Export.
+// Package archive imports the public CSV files of r/place and the logs of Pxls, and exports a board as rows, pictures
+// and films. Begin with Import or Export.
 //
 // A Shape is the CSV format of one year's public files. A Layout is the size, origin and palette of the board that a file describes.
 //

@@ -62,7 +62,8 @@ func detectHeader(head string) (header, error) {
 	case hasPxlsRow(head):
 		return header{columnsPxls, '\t', 0}, nil
 	case err != nil && pxlsTrace.MatchString(head):
-		return header{}, fmt.Errorf("its first rows cannot be read: %w. Import the pixels.log that Pxls wrote", errPxlsRow)
+		return header{}, fmt.Errorf("its first rows cannot be read: %w. Import the pixels.log that Pxls wrote",
+			errPxlsRow)
 	}
 	return table, err
 }
@@ -77,7 +78,8 @@ func detectTable(head string) (header, error) {
 		shown := withoutAddresses(line)
 		first := notFound == ErrEmpty && strings.TrimSpace(line) != ""
 		if first {
-			notFound = fmt.Errorf("line %d: %w: %.80q; write a line like %q above the rows", lineNumber, ErrHeader, shown, Header2017)
+			notFound = fmt.Errorf("line %d: %w: %.80q; write a line like %q above the rows",
+				lineNumber, ErrHeader, shown, Header2017)
 		}
 		for _, separator := range []byte{',', ';', '\t', '|'} {
 			fields, err := splitRow(line, separator, nil)
@@ -95,7 +97,8 @@ func detectTable(head string) (header, error) {
 				return header{c, separator, 0}, nil
 			}
 			if len(missing) < 3 {
-				return header{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q", lineNumber, ErrHeader, shown, strings.Join(missing, " and the "), Header2017)
+				return header{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q",
+					lineNumber, ErrHeader, shown, strings.Join(missing, " and the "), Header2017)
 			}
 		}
 		if lineNumber == headerLinesMax {

@@ -233,7 +233,6 @@ func (im *importer) read(ctx context.Context) (err error) {
 		err = im.readFile(ctx, r, func() { im.progress(PhaseRead, before+r.ReadBytes(), total) })
 		before += r.ReadBytes()
 		if back := r.clock.back; back.Rows > 0 {
-			back.Path = s.name
 			im.report.ClocksBack = append(im.report.ClocksBack, back)
 		}
 		if err = errors.Join(err, r.Close()); err != nil {

@@ -66,7 +66,7 @@ func pxlsFields(fields []string) (_ []string, unranked bool, _ error) {
 	}
 	action := strings.TrimSpace(fields[5])
 	if !slices.Contains(pxlsActions, action) {
-		return nil, false, fmt.Errorf("the last column is not one of the actions of Pxls: %s", strings.Join(pxlsActions, ", "))
+		return nil, false, fmt.Errorf("the last column is not an action of Pxls: %s", strings.Join(pxlsActions, ", "))
 	}
 	user := strings.TrimSpace(fields[1])
 	if pxlsHash.MatchString(user) || strings.ContainsAny(user, ".:") && address.MatchString(user) {

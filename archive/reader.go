@@ -99,7 +99,7 @@ func (r *Reader) open(member int, layout *Layout) error {
 	if err != nil {
 		return err
 	}
-	r.lines = content
+	r.lines, r.clock.back.Path = content, r.path
 	if head, _ := r.lines.Peek(headBytes); needsDecoding(head) {
 		r.lines = bufio.NewReaderSize(textfile.NewReader(r.lines), readBytes)
 	}

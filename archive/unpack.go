@@ -24,7 +24,7 @@ const (
 	UnpackRatioMax = 200      // maximum compression ratio, once UnpackFreeBytes is exceeded
 	// UnpackFreeBytes is the decompressed size up to which any ratio is allowed.
 	UnpackFreeBytes = 16 << 20
-	windowMax       = 128 << 20 // bytes of memory for zstd and xz. The zstd command has the same limit, and xz -9 needs half
+	windowMax       = 128 << 20 // bytes of memory for zstd and xz; the zstd command has the same limit
 )
 
 // Errors that make a compressed file unreadable.

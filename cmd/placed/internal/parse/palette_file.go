@@ -209,7 +209,8 @@ func parseColour(value any) (uint32, error) {
 		if rgb, ok := joinChannels(v); ok {
 			return rgb, nil
 		}
-		return 0, fmt.Errorf("%s is not a colour: write it like [255, 0, 0], with three whole numbers from 0 to 255", encoded)
+		return 0, fmt.Errorf("%s is not a colour: write it like [255, 0, 0], with three whole numbers from 0 to 255",
+			encoded)
 	}
 	return 0, errInvalid
 }

@@ -68,7 +68,7 @@ func Time(text string, now time.Time) (When, error) {
 	if strings.Contains(lower, "midnight") {
 		lower = strings.Replace(lower, "midnight", "24:00", 1)
 		if _, alone := parseClock(lower); !alone {
-			return When{}, fmt.Errorf("%q could be the start or the end of a day: write the day, then 0:00 or 24:00", text)
+			return When{}, fmt.Errorf("%q could be the start or the end of a day: write 0:00 or 24:00 after it", text)
 		}
 	}
 	if unix := unixTime.FindStringSubmatch(lower); unix != nil {

@@ -112,8 +112,9 @@ func TestTimes(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "22:00", "+": "22:00", "+0s": "22:00", "soon": "22:00", "tomorrow": "22:00", "tomorrow evening": "not a time of day", "25:00": "22:00", "2017": "22:00", "2026-13-24": "22:00",
 		"20": "20:00", "+2": "2m", "12/24/2026": "2026-12-24", "2026-12-24 20:00 CET": "22:00",
-		"tomorrow midnight": "0:00 or 24:00", "2026-12-24 midnight": "0:00 or 24:00", "midnight tomorrow": "0:00 or 24:00",
-		"24:00pm": "not a time", "24:00:30": "not a time", "tomorrow 24:30": "not a time of day",
+		"tomorrow midnight": "0:00 or 24:00", "2026-12-24 midnight": "0:00 or 24:00",
+		"midnight tomorrow": "0:00 or 24:00",
+		"24:00pm":           "not a time", "24:00:30": "not a time", "tomorrow 24:30": "not a time of day",
 		"Friday 24:00": "weekdays", "sat 8pm": "weekdays", "1 month": "not a time",
 	} {
 		if w, err := Time(text, now); err == nil || !strings.Contains(err.Error(), want) {
