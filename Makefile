@@ -82,7 +82,7 @@ test-background: race-build check
 	@code=0; out=$$(PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} $(MAKE) fuzz-short sim 2>&1) || code=$$?; echo "$$out"; exit $$code
 
 .PHONY: check
-check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types, oxlint, ruff
+check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types and web APIs, oxlint, ruff
 	@unformatted=$$(find . -name '*.go' -not -path '*/node_modules/*' -not -path './.cache/*' -print0 | xargs -0 $(TOOL) gofumpt -l); \
 		if [ -n "$$unformatted" ]; then printf 'not formatted (gofumpt -w):\n%s\n' "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
@@ -94,6 +94,7 @@ check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go
 	@if [ ! -d client/web/node_modules ]; then echo 'the page cannot be checked yet: run make deps'; exit 1; fi
 	node client/web/apitypes/generate.mjs --check
 	npm --prefix client/web run check
+	npm --prefix client/web run compat
 	client/web/node_modules/.bin/oxlint .
 	.cache/venv/bin/ruff check .
 

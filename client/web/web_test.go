@@ -45,7 +45,7 @@ func TestDistIsBuiltFromTheSources(t *testing.T) {
 }
 
 func TestHashCoversEverySource(t *testing.T) {
-	names := []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"}
+	names := []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json", "browsers.json"}
 	dir := fstest.MapFS{}
 	for _, name := range names {
 		dir[name] = &fstest.MapFile{Data: []byte("old")}

@@ -69,7 +69,14 @@ func bundle(assets string) error {
 	for _, index := range features {
 		featureArgs = append(featureArgs, index, filepath.Join(filepath.Dir(index), "style.css"))
 	}
-	common := []string{"--bundle", "--minify", "--charset=utf8", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
+	target, err := esbuildTarget()
+	if err != nil {
+		return err
+	}
+	common := []string{
+		"--bundle", "--minify", "--charset=utf8", "--target=" + target, "--log-level=warning", "--legal-comments=none",
+		"--supported:regexp-unicode-property-escapes=true", // esbuild counts only browsers with the newest Unicode tables
+	}
 	for _, args := range [][]string{
 		{"src/app.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
 		{"src/engine/polling/index.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "polling", "index.js")},
@@ -83,6 +90,21 @@ func bundle(assets string) error {
 		}
 	}
 	return nil
+}
+
+// esbuildTarget returns the oldest supported browsers in esbuild's notation, such as "safari15.6,chrome108".
+// The other browsers in browsers.json have the engine of one of these.
+func esbuildTarget() (string, error) {
+	body, err := os.ReadFile("browsers.json")
+	if err != nil {
+		return "", err
+	}
+	var oldest map[string]string
+	if err := json.Unmarshal(body, &oldest); err != nil {
+		return "", fmt.Errorf("browsers.json: %w", err)
+	}
+	return fmt.Sprintf("safari%s,ios%s,chrome%s,firefox%s",
+		oldest["safari"], oldest["safari_ios"], oldest["chrome"], oldest["firefox"]), nil
 }
 
 // copyTranslations minifies and copies the translations. English is bundled into the script instead.

@@ -19,9 +19,10 @@ const Dist = "dist"
 const HashName = "SOURCE_HASH"
 
 // Files returns the slash-separated names of the sources below dir (the folder client/web), sorted: everything in src, and
-// the page's texts, markup, style, icon and manifest. Generated types are left out, because they leave no trace in the built page.
+// the page's texts, markup, style, icon, manifest and browsers.
+// Generated types are left out, because they leave no trace in the built page.
 func Files(dir fs.FS) ([]string, error) {
-	names := []string{"icon.svg", "index.html", "manifest.webmanifest", "style.css"}
+	names := []string{"browsers.json", "icon.svg", "index.html", "manifest.webmanifest", "style.css"}
 	for _, folder := range []string{"src", "lang"} {
 		err := fs.WalkDir(dir, folder, func(name string, d fs.DirEntry, err error) error {
 			if err == nil && !d.IsDir() && slices.Contains([]string{".ts", ".css", ".json"}, path.Ext(name)) && !strings.HasSuffix(name, ".gen.ts") {

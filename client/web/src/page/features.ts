@@ -4,6 +4,7 @@ import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import type { AccountPage } from "./account.ts";
+import { h } from "./base/dom.ts";
 import type { UI } from "./base/ui.ts";
 import type { Palette } from "./board/palette.ts";
 import type { Placing } from "./board/placing.ts";
@@ -148,7 +149,7 @@ export function openWhenLoaded<Code>(code: Promise<Code>, open: (code: Code) => 
 async function fetchFeature(name: string): Promise<unknown> {
   // Browsers remember a failed import, so a retry needs another address.
   const address = (file: string) => new URL(`features/${name}/${file}${failures > 0 ? `?retry=${failures}` : ""}`, import.meta.url).href;
-  const style = Object.assign(document.createElement("link"), { rel: "stylesheet", href: address("style.css") });
+  const style = h("link", { rel: "stylesheet", href: address("style.css") });
   try {
     await new Promise((onload, onerror) => document.head.append(Object.assign(style, { onload, onerror })));
     return await import(address("index.js"));

@@ -1,6 +1,7 @@
 // The desk's requests, and the summary that it polls.
 
 import { problem, Refused, t, url, userWords } from "../../app.js";
+import { abortAfter } from "../../engine/timeout.ts";
 import type { DeskOverview, SettingsRecord } from "../../protocol/api.gen.ts";
 import type { Change } from "./schedule.ts";
 import { conflicts } from "./schedule.ts";
@@ -43,7 +44,7 @@ export class Server {
 
   async send<T>(method: string, path: string, body?: object, writes?: boolean): Promise<T> {
     const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-    const r = await this.fetch(path, { method, signal: AbortSignal.timeout(REQUEST_MS_MAX), ...content }, writes);
+    const r = await this.fetch(path, { method, signal: abortAfter(REQUEST_MS_MAX), ...content }, writes);
     return (r.status === 204 ? null : await r.json()) as T;
   }
 

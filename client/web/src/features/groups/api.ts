@@ -1,6 +1,7 @@
 // The requests about groups, and the sentences for their refusals.
 
 import { problem, Refused, t, url } from "../../app.js";
+import { abortAfter } from "../../engine/timeout.ts";
 import type { Group, GroupActivity, MyGroups } from "../../protocol/api.gen.ts";
 import type { GroupSource } from "./tracker.ts";
 
@@ -21,7 +22,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
 
 async function request(method: string, path: string, body?: object, ms = REQUEST_MS_MAX): Promise<Response> {
   const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-  const r = await fetch(url(path), { method, signal: AbortSignal.timeout(ms), ...content });
+  const r = await fetch(url(path), { method, signal: abortAfter(ms), ...content });
   if (!r.ok) throw await problem(r);
   return r;
 }

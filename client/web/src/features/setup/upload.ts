@@ -1,6 +1,7 @@
 // Sends a host's files to the server, which checks and decodes them.
 
 import { h, Refused, t } from "../../app.js";
+import { abortAfter } from "../../engine/timeout.ts";
 import type { Desk } from "../desk/desk.ts";
 import { messageOf } from "../desk/server.ts";
 
@@ -9,7 +10,7 @@ const UPLOAD_MS_MAX = 60_000;
 
 /** Posts a file to a route of the desk. Until the settings name the answer, nothing has changed. */
 export async function upload<T>(desk: Desk, path: string, body: Blob | string): Promise<T> {
-  const r = await desk.server.fetch(path, { method: "POST", body, signal: AbortSignal.timeout(UPLOAD_MS_MAX) }, false);
+  const r = await desk.server.fetch(path, { method: "POST", body, signal: abortAfter(UPLOAD_MS_MAX) }, false);
   return (await r.json()) as T;
 }
 

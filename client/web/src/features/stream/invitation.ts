@@ -4,6 +4,14 @@
 export const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
 const hasName = (address: string) => !isLocal(address) && !/^([\d.]+|\[.*\])$/.test(new URL(address).hostname);
 
+function isWebAddress(text: string): boolean {
+  try {
+    return /^https?:$/.test(new URL(text).protocol);
+  } catch {
+    return false;
+  }
+}
+
 /** Returns the projector's link on the page at `base`. `join` is the address for guests, and `code` a room code to show, or "". */
 export function projectorLink(base: string, join: string, code: string): string {
   const choices = new URLSearchParams({ ...(join !== base && { join }), ...(code !== "" && { code }) }).toString();
@@ -18,7 +26,7 @@ export function invitationOf(href: string, announced: string): { address: string
   const choices = new URLSearchParams(new URL(href).hash.slice(1));
   const [join, code] = [choices.get("join") ?? "", choices.get("code") ?? ""];
   // A link must not make a public board advertise another site.
-  const mayJoin = !hasName(href) && /^https?:\/\//.test(join) && URL.canParse(join);
+  const mayJoin = !hasName(href) && isWebAddress(join);
   const found = [...(mayJoin ? [join] : []), href, announced].find((address) => !isLocal(address));
   const address = found === undefined ? "" : new URL(found).origin + new URL(found).pathname;
   return { address, code: /^[A-Z\d]{4}-[A-Z\d]{4}$/.test(code) ? code : "" };

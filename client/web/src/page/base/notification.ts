@@ -13,7 +13,7 @@ export async function notify(body: string, tag: string): Promise<void> {
   const options = { body, tag, icon: document.querySelector<HTMLLinkElement>("link[rel=apple-touch-icon]")!.href };
   try {
     const worker = await navigator.serviceWorker?.getRegistration();
-    if (worker?.active) {
+    if (worker?.active && worker.showNotification) { // Safari 15 lacks that method
       await worker.showNotification(title, options); // service-worker.ts handles the click
       setTimeout(() => void worker.getNotifications({ tag }).then((all) => all.forEach((n) => n.close())), NOTIFICATION_MS);
       return;
