@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
 import {
-  assertAccessible, BLUE, check, DESKTOP, endCooldowns, faults, goTo, open, pixel, placeAs, RED, shot, text, until, WAIT,
+  assertAccessible, BLUE, check, DESKTOP, endCooldowns, faults, goTo, ignoreFaults, open, pixel, placeAs, RED, shot, text, until, WAIT,
   waitIdle, waitLive, waitPixel, waitReady,
 } from "./harness.mjs";
 import { injectScript, workerOf } from "./picture.mjs";
@@ -134,6 +134,25 @@ check("a blocked websocket is logged and retried", async () => {
   await waitReady(page);
   assert.deepEqual(faults.splice(0).map((f) => /insecure/.test(f)), [true]);
   await page.context().close();
+});
+
+check("only a browser that is too old gets a sentence about it", async () => {
+  const page = await open(DESKTOP, "");
+  assert.ok(await page.isHidden("#outdated"), "a supported browser");
+
+  await page.route(/\/app\.css$/, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replaceAll(":modal", ":unknown") });
+  });
+  await page.route(/\/app\.js$/, (route) => route.fulfill({ contentType: "text/javascript", body: "not a script" }));
+  await page.reload(WAIT);
+  assert.match(await text(page, "#outdated"), /This browser is too old/);
+  assert.ok(await page.isVisible("#outdated"));
+  assert.equal(await page.evaluate(() => sessionStorage.getItem("placed-reloads")), null, "it must not reload");
+  await page.click("#outdated summary");
+  assert.ok(await page.isHidden("#outdated"));
+  await page.context().close();
+  ignoreFaults(/SyntaxError/);
 });
 
 check("forced colours keep the palette, and reduced motion turns off animations", async () => {

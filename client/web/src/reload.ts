@@ -11,6 +11,7 @@ const root = document.documentElement; // in the engine's worker this fails, and
 
 addEventListener("load", () => {
   if (root.dataset["ownScript"] && getComputedStyle(root).getPropertyValue("--own-style")) return;
+  if (document.getElementById("outdated")?.offsetHeight) return; // this browser is too old to run the script
   const reloads = Number(sessionStorage.getItem("placed-reloads")) + 1;
   if (reloads > RELOADS_MAX) return;
   sessionStorage.setItem("placed-reloads", String(reloads));
