@@ -31,6 +31,7 @@ var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="darkreader-lock">
 <title data-t="archive.title">Earlier events</title>
 <link rel="icon" href="{{.Root}}assets/icon.svg">
 <link rel="stylesheet" href="{{.Root}}assets/features/archive/style.css">

@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
 import {
   assertAccessible, BLUE, check, DESKTOP, endCooldowns, faults, goTo, ignoreFaults, open, pixel, placeAs, RED, shot, text, until, WAIT,
-  waitIdle, waitLive, waitPixel, waitReady,
+  waitIdle, waitLive, waitPixel, waitReady, WHITE,
 } from "./harness.mjs";
-import { injectScript, workerOf } from "./picture.mjs";
+import { darkenEverySite, injectScript, shownRow, workerOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;
 
@@ -153,6 +153,25 @@ check("only a browser that is too old gets a sentence about it", async () => {
   assert.ok(await page.isHidden("#outdated"));
   await page.context().close();
   ignoreFaults(/SyntaxError/);
+});
+
+check("swatches keep their colours and an edge in every dark mode", async () => {
+  const page = await open(DESKTOP, "", darkenEverySite);
+  for (const [colorScheme, forcedColors, edge] of [
+    ["light", "none", "90,101,119"],
+    ["dark", "none", "165,175,191"],
+    ["dark", "active", "165,175,191"],
+  ]) {
+    await page.emulateMedia({ colorScheme, forcedColors });
+    for (const [name, colour] of [["white", WHITE], ["black", "34,34,34"], ["red", RED]]) {
+      const row = await shownRow(page, `label[title="${name}"] .chip`);
+      const what = `${name}, ${colorScheme}, forced colours ${forcedColors}`;
+      assert.equal(row[row.length >> 1], colour, what);
+      assert.ok(row.includes(edge), `the edge of ${what}: ${row.slice(0, 3).join(" ")}`);
+    }
+  }
+  assert.equal(await page.locator('meta[name="darkreader-lock"]').count(), 1, "the extension Dark Reader must leave the page alone");
+  await page.context().close();
 });
 
 check("forced colours keep the palette, and reduced motion turns off animations", async () => {

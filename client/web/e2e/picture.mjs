@@ -60,3 +60,21 @@ export async function pixel(page, x, y) {
   await waitPainted(page);
   return (await page.evaluate((point) => window.colours_([point]), [x, y]))[0];
 }
+
+/** Makes Chromium darken the page, as its auto dark mode does on a phone. */
+export async function darkenEverySite(page) {
+  const session = await page.context().newCDPSession(page);
+  await session.send("Emulation.setAutoDarkModeOverride", { enabled: true });
+}
+
+/** Returns the colours that the screen shows along the middle row of an element, as "r,g,b". */
+export async function shownRow(page, selector) {
+  const png = await page.locator(selector).screenshot();
+  return page.evaluate(async (bytes) => {
+    const image = await createImageBitmap(new Blob([new Uint8Array(bytes)]));
+    const copy = new OffscreenCanvas(image.width, image.height).getContext("2d");
+    copy.drawImage(image, 0, 0);
+    const { data } = copy.getImageData(0, image.height >> 1, image.width, 1);
+    return Array.from({ length: image.width }, (_, x) => data.slice(4 * x, 4 * x + 3).join());
+  }, [...png]);
+}

@@ -8,6 +8,7 @@ import {
   waitReady, WHITE, WIFI,
 } from "./harness.mjs";
 import { assertFits, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, inEveryLanguage, TOUCH, waitExactText } from "./panels.mjs";
+import { darkenEverySite, shownRow } from "./picture.mjs";
 
 const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 const HEART = [".rr.rr.", "rrrrrrr", "rrrrrrr", ".rrrrr.", "..rrr..", "...r..."];
@@ -51,7 +52,7 @@ async function share(extension) {
 const saveCode = (page, link) => page.locator("#stream-qr canvas").screenshot({ path: `${PLACED_ARTIFACTS}/qr-${encodeURIComponent(link)}.png` });
 
 check("the stream view has no controls, follows the action, and invites people in", async () => {
-  const page = await open({ ...TOUCH, ...WIFI, viewport: { width: 1280, height: 800 } }, ""); // large enough for a grid
+  const page = await open({ ...TOUCH, ...WIFI, viewport: { width: 1280, height: 800 } }, "", darkenEverySite); // large enough for a grid
   await page.goto(`${WIFI.url}/?view=stream`, WAIT);
   await waitExactText(page, "#stream-clock", /\d:\d\d/);
   await waitExactText(page, "#online-text", /^\d$/);
@@ -68,6 +69,8 @@ check("the stream view has no controls, follows the action, and invites people i
   await page.reload(WAIT);
   await waitExactText(page, "#stream-join span", "Ask the host for the room code.");
   await saveCode(page, `${WIFI.url}/`);
+  const codeRow = (await shownRow(page, "#stream-qr canvas")).slice(2, -2); // the box may begin between two pixels
+  assert.deepEqual([...new Set(codeRow)], [WHITE, "0,0,0"], "the code is black on white");
   await page.context().clearCookies(); // a projector needs no sign-in
   await followLink(page, `#code=${code}`);
   await page.reload(WAIT);

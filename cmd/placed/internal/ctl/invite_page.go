@@ -16,13 +16,15 @@ var invitePage = template.Must(template.New("invites").Parse(`<!doctype html>
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
+<meta name="darkreader-lock">
 <meta name="referrer" content="no-referrer">
 <title>{{or .Title "Invites"}}</title>
 <style>
+:root { color-scheme: only light; }
 body { font: 11pt/1.3 sans-serif; margin: 8mm; }
 main { display: grid; grid-template-columns: repeat(3, 1fr); }
 section { border: 1px dashed #999; padding: 4mm; text-align: center; break-inside: avoid; }
-svg { width: 38mm; height: 38mm; }
+svg { width: 38mm; height: 38mm; forced-color-adjust: none; }
 h2 { font-size: 1em; margin: 0 0 2mm; overflow-wrap: anywhere; }
 b { display: block; min-height: 1.3em; }
 small { display: block; font-size: 7pt; overflow-wrap: anywhere; }
