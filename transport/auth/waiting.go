@@ -6,8 +6,9 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"strings"
 	"time"
+
+	"github.com/placed-board/placed/transport/internal/language"
 )
 
 const (
@@ -46,21 +47,10 @@ func writeWaitingPage(w http.ResponseWriter, r *http.Request, wait time.Duration
 	seconds := (min(wait, waitingPageMax)+rand.N(waitingSpread))/time.Second + 1
 	query := r.URL.Query()
 	query.Set(waitedParameter, "1")
-	language := waitingLanguage(r)
+	code := language.Of(r, waitingTexts)
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
 	w.Header().Set("Referrer-Policy", "no-referrer") // the address has the code
-	page := fmt.Sprintf(waitingPage, language, int(seconds), html.EscapeString("?"+query.Encode()), waitingTexts[language])
+	page := fmt.Sprintf(waitingPage, code, int(seconds), html.EscapeString("?"+query.Encode()), waitingTexts[code])
 	_, _ = io.WriteString(w, page) // the browser may have left
-}
-
-// waitingLanguage returns the first of the browser's languages that has a text. Browsers list them by preference.
-func waitingLanguage(r *http.Request) string {
-	for tag := range strings.SplitSeq(strings.ToLower(r.Header.Get("Accept-Language")), ",") {
-		tag, _, _ = strings.Cut(strings.TrimSpace(tag), ";")
-		if language, _, _ := strings.Cut(tag, "-"); waitingTexts[language] != "" {
-			return language
-		}
-	}
-	return "en"
 }
