@@ -177,6 +177,20 @@ func TestOpenPagesCanLoadFeatures(t *testing.T) {
 	}
 }
 
+// TestManualNamesTheOldestBrowsers keeps the manual from promising a browser that nothing checks.
+func TestManualNamesTheOldestBrowsers(t *testing.T) {
+	var oldest map[string]string
+	testjson.Decode(t, readFile(t, sources, "browsers.json"), &oldest)
+	manual := readFile(t, os.DirFS("../../docs"), "playing.md")
+	for browser, version := range oldest {
+		name, _, _ := strings.Cut(strings.Replace(browser, "internet", " internet", 1), "_")
+		row := regexp.MustCompile(`(?i)\|[^|]*` + name + `[^|]*\| ` + regexp.QuoteMeta(version) + ` \|`)
+		if !row.Match(manual) {
+			t.Errorf("docs/playing.md has no row for %s %s", name, version)
+		}
+	}
+}
+
 func TestPageSize(t *testing.T) {
 	for kind, limit := range map[string]int{"js": scriptGzipBytesMax, "css": styleGzipBytesMax} {
 		names, err := fs.Glob(FS(), "assets/*."+kind)
