@@ -713,7 +713,7 @@ paths:
       parameters: [{name: provider, in: path, required: true, schema: {type: string}}]
       responses:
         "200": {description: "The provider is busy. This page repeats the request later.", content: {text/html: {}}}
-        "303": {description: "Redirects to the page. A new account gets #name=PROPOSAL. A failure gets #sign-in=REASON, which is denied, expired, away, busy, limited (the person's own rate limit at the provider), revoked, outsider (no member of the Discord server), or new (followed by &days= and the required age of the account)."}
+        "303": {description: "Redirects to the page. A known account gets #sign-in=done. A new account gets #name=PROPOSAL. A failure gets #sign-in=REASON, which is denied, expired, away, busy, limited (the person's own rate limit at the provider), revoked, outsider (no member of the Discord server), or new (followed by &days= and the required age of the account)."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/accounts/name:
     post:
@@ -936,6 +936,11 @@ paths:
           content:
             text/html: {schema: {type: string}}
             text/plain: {schema: {type: string}}
+        "303":
+          description: >-
+            The query's `next` names a page below /archive/, and the browser may see the board.
+            Or an app has encoded the # of the link, and the answer leads to the repaired link.
+          content: {text/html: {schema: {type: string}}}
         "304": {$ref: "#/components/responses/NotModified"}
         default: {$ref: "#/components/responses/Problem"}
 
@@ -3365,7 +3370,7 @@ components:
       content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/GroupSummary"}}}}
     NotModified: {description: The client's cached copy is current.}
     Problem:
-      description: An error.
+      description: An error. A browser that navigates to the address gets a page with the same status instead.
       headers: {Cache-Control: {required: true, schema: {const: "private, no-store"}}}
       content:
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}

@@ -40,8 +40,8 @@ func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed r
 func (s *Server) refusePlayer(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
 	case opensPage(r) && problem.From(err).Status == http.StatusUnauthorized:
-		http.Redirect(w, r, s.cfg.BasePath+"/", http.StatusSeeOther)
-	case slices.ContainsFunc(s.routes2017(), func(old route.Route) bool { return old.Pattern() == r.Pattern }):
+		s.redirectToSignIn(w, r)
+	case !problem.Navigates(r) && slices.ContainsFunc(s.routes2017(), func(old route.Route) bool { return old.Pattern() == r.Pattern }):
 		s.failLegacy(w, err)
 	default:
 		s.problems.Write(w, r, err)

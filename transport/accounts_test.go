@@ -98,7 +98,7 @@ func TestAccountKeepsItsName(t *testing.T) {
 	wantProblem(t, "no room code", eve.choose("Eve"), 403, problem.Room)
 
 	phone := ann.another()
-	phone.follow(phone.agree("oidc", "1"), "/#", "Ann")
+	phone.follow(phone.agree("oidc", "1"), "/#sign-in=done", "Ann")
 	for _, node := range ann.nodes {
 		node.admin("POST", "/admin/v1/invites/revoke", `{"invites":["Ann"]}`)
 	}

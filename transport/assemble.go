@@ -23,6 +23,7 @@ func (s *Server) assemble() error {
 	set := &counters.Set{Registry: deps.Metrics}
 	s.metrics = newMetrics(set, s.certificateExpiry)
 	s.problems = problem.NewWriter(s.log, set)
+	s.problems.Home = s.homeOf
 	s.clients = limit.NewClients(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
 
 	if err := s.assembleAuth(set); err != nil {

@@ -120,7 +120,7 @@ func TestNewAccountSolvesOneCaptcha(t *testing.T) {
 	eve.follow(eve.agree("oidc", "3"), "/#name=Ann+Lee", "Eve")
 	wantProblem(t, "another account in the same browser", eve.choose("Mal"), 403, problem.Captcha)
 	phone := ann.another()
-	phone.follow(phone.agree("oidc", "1"), "/#", "Ann")
+	phone.follow(phone.agree("oidc", "1"), "/#sign-in=done", "Ann")
 }
 
 func TestCaptchaWaitsForOlderNodes(t *testing.T) {

@@ -3,7 +3,7 @@
 //
 // It assembles these packages, each of which imports only those listed before it:
 //
-//   - problem: error responses
+//   - problem: error responses, as JSON for programs and as a page for people
 //   - httpjson: JSON bodies
 //   - route: routes, their roles, and handlers that return errors
 //   - limit: limits per client address, and trusted proxies

@@ -216,7 +216,7 @@ func TestClosedNetworkRefusesOnlyNewAccounts(t *testing.T) {
 	eve, phone := ann.another(), ann.another()
 	eve.follow(eve.agree("oidc", "2"), "/#name=Ann+Lee", "")
 	wantProblem(t, "a new account", eve.choose("Eve"), 403, problem.Network)
-	phone.follow(phone.agree("oidc", "1"), "/#", "Ann")
+	phone.follow(phone.agree("oidc", "1"), "/#sign-in=done", "Ann")
 }
 
 func TestPaintersInAPeriod(t *testing.T) {

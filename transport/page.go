@@ -153,6 +153,9 @@ func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) error {
 		s.serveFile(w, r, s.page.gate, cachePrivate)
 		return nil
 	}
+	if s.redirectToNext(w, r) {
+		return nil
+	}
 	poll, cache := s.pagesPoll(), cachePrivate
 	if !poll {
 		s.auth.Welcome(w, r)

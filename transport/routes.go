@@ -126,6 +126,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header()["X-Content-Type-Options"] = valueNosniff
 	w.Header()["Cache-Control"] = valueCacheNone
 	closeUnlessUpgraded(w, r)
+	if repairLink(w, r) {
+		return
+	}
 	r, ok := s.stripBasePath(w, r)
 	if !ok {
 		return
@@ -207,7 +210,7 @@ func (s *Server) checkSite(r *http.Request) error {
 
 // refuse sends a problem found before routing. Paths of the 2017 API get it in that API's format.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
-	if s.legacy == nil || !strings.HasPrefix(r.URL.Path, prefix2017) {
+	if s.legacy == nil || !strings.HasPrefix(r.URL.Path, prefix2017) || problem.Navigates(r) {
 		s.problems.Write(w, r, err)
 		return
 	}

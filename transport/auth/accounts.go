@@ -47,6 +47,9 @@ const (
 	fragmentTooNew         = "#sign-in=new&days=" // followed by the required age
 )
 
+// fragmentDone tells the page to go on to the address from which the sign-in began.
+const fragmentDone = "#sign-in=done"
+
 // Provider describes a place to sign in, for the page.
 type Provider struct {
 	ID    string `json:"id"`
@@ -178,7 +181,7 @@ func (a *Authenticator) signInAccount(w http.ResponseWriter, r *http.Request, pe
 	}
 	a.metrics.signIns[signInAccount].Inc()
 	a.issue(w, r, identityOf(entry))
-	return "#"
+	return fragmentDone
 }
 
 func (a *Authenticator) providerFailed(provider *oauth.Provider, err error) string {

@@ -15,6 +15,9 @@ import (
 
 // Writer sends problems and counts them by code.
 type Writer struct {
+	// Home returns the address to which the page of a problem links, or "" for no link. It may be nil. Set it before the first Write.
+	Home func(*http.Request) string
+
 	log      *slog.Logger
 	refusals map[string]prometheus.Counter
 }
@@ -31,8 +34,13 @@ func NewWriter(log *slog.Logger, set *counters.Set) *Writer {
 func (pw *Writer) Count(code string) { pw.refusals[code].Inc() }
 
 // Write answers with the problem for an error, counts it, and logs its cause. Caches may keep only a problem that is marked by ForAll.
+// A browser that navigates gets a page, and everybody else gets JSON.
 func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := From(err)
+	if Navigates(r) {
+		pw.writePage(w, r, *p)
+		return
+	}
 	pw.WriteHeader(w, r, p, "application/problem+json")
 	body, _ := json.Marshal(p) // strings and numbers only
 	w.Write(append(body, '\n'))

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { ask, checkDialog, signedInAs, waitDialogText } from "./account.mjs";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, ignoreFaults, open, PHONE, waitReady } from "./harness.mjs";
+import { adminApi, check, DESKTOP, ignoreFaults, open, PHONE, WAIT, waitReady } from "./harness.mjs";
 
 async function visit(page, provider, answer) {
   await page.getByRole("link", { name: `Sign in with ${provider}` }).click();
@@ -32,9 +32,11 @@ check("an account keeps its name, and failures at the provider are explained", a
   await signedInAs(phone, "Ann Lee");
   await waitReady(phone);
 
-  desktop = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
+  desktop = await open({ ...DESKTOP, serviceWorkers: "allow" }, "", undefined, "#70,30,24");
   await desktop.click("#account");
+  await visit(desktop, "oidc", "No");
   await visit(desktop, "oidc", "Yes");
+  await desktop.waitForURL(/\/#70,30,24$/, WAIT); // the spot of the link outlasts both visits
   await signedInAs(desktop, "Ann Lee");
   await phone.context().close();
   ignoreFaults(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`));

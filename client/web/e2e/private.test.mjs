@@ -39,3 +39,22 @@ for (const [kind, device, polling] of [["websocket", DESKTOP, false], ["polling"
     ignoreFaults(/status of 401|WebSocket/);
   });
 }
+
+check("a link leads to its page after the sign-in, also if an app has encoded its #", async () => {
+  await settings({ private: false, polling: false });
+  const page = await open(PHONE, "");
+  await settings({ private: true });
+  const [invite] = await adminApi("invites", "POST", { names: ["guest"], by: "e2e", why: "test" });
+  await page.goto(new URL("/archive/%23work", page.url()).href);
+  await page.tap("#gate-sign-in");
+  await page.fill("#invite", invite.link);
+  await page.tap("#sign-in-submit");
+  await page.waitForURL(/\/archive\/#work$/, WAIT);
+
+  await page.context().clearCookies();
+  await page.goto(new URL(`/${new URL(invite.link).hash.replace("#", "%23")}`, page.url()).href);
+  await signedInAs(page, "guest");
+  assert.doesNotMatch(page.url(), /invite/);
+  await page.context().close();
+  ignoreFaults(/status of 401|WebSocket/);
+});

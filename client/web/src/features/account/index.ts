@@ -5,6 +5,7 @@ import type { AccountPage, Change } from "../../page/account.ts";
 import type { SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
 import { noteLink, postAsNewcomer } from "./captcha.ts";
+import { goToDestination, restoreDestination, saveDestination } from "./destination.ts";
 import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
 import { hideGate } from "./gate.ts";
@@ -21,6 +22,8 @@ const FAILURES = ["denied", "expired", "away", "busy", "limited", "revoked", "ou
 
 /** Opens the dialog, or acts on the fragment of a sign-in link. */
 export async function open(page: AccountPage, hash: string): Promise<void> {
+  if (/^#(name|sign-in)=/.test(hash)) restoreDestination();
+  if (hash === "#sign-in=done") return goToDestination();
   const state = await fetchState();
   noteLink(hash);
   const changed = (change?: Change) => {
@@ -159,7 +162,7 @@ class Steps {
   #chooseProvider(): void {
     if (window.top !== window) return show({ text: t("account.byTab"), parts: [], submit: async () => this.#signInByTab() });
     const links = (this.#state.accounts ?? []).map(({ id, title }) =>
-      h("a", { class: "primary", href: url(`accounts/${id}`).href }, t("account.with", { provider: title })));
+      h("a", { class: "primary", href: url(`accounts/${id}`).href, click: saveDestination }, t("account.with", { provider: title })));
     show({ text: t("account.byAccount"), parts: links });
   }
 
@@ -217,6 +220,7 @@ class Steps {
       const answer = await postAsNewcomer<Answer>(path, body);
       close();
       this.#page.changed(change);
+      if (path !== "../logout") goToDestination();
       return answer;
     } catch (err) {
       if (refusedAs(err, "room")) document.getElementById("room-code")?.parentElement?.removeAttribute("hidden");

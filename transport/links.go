@@ -1,0 +1,93 @@
+package transport
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// How a browser gets to where its link leads: although an app has damaged the link, or although it has to sign in first.
+
+const encodedHash = "%23"
+
+// knownFragment matches an encoded # before a spot or one of the page's fields. Any other %23 in a query belongs to a value.
+var knownFragment = regexp.MustCompile(`%23(\d+(,|%2[Cc])\d|(invite|room|template|join|code|x|y)(=|%3[Dd]))`)
+
+// decodeSeparators undoes what an app does that encodes a whole fragment. It leaves all other escapes, so the result is a valid URL.
+var decodeSeparators = strings.NewReplacer("%3D", "=", "%3d", "=", "%26", "&", "%2C", ",", "%2c", ",", "%25", "%")
+
+// repairLink redirects a browser whose link has %23 in place of #, as some chat apps write it. It reports whether it has answered.
+// The fragment may be an invite, so call it before anything that logs the path.
+func repairLink(w http.ResponseWriter, r *http.Request) bool {
+	if r.Method != http.MethodGet || !problem.Navigates(r) {
+		return false
+	}
+	location := repairedLink(r.URL.EscapedPath(), r.URL.RawQuery)
+	if location == "" {
+		return false
+	}
+	w.Header().Set("Location", location)
+	w.WriteHeader(http.StatusSeeOther)
+	return true
+}
+
+// repairedLink returns the link with its #, or "" if it needs no repair. path and query are still escaped.
+// The result is relative and begins with "./", so it stays on this host and keeps a proxy's prefix.
+func repairedLink(path, query string) string {
+	link := strings.TrimSuffix(path+"?"+query, "?")
+	at := strings.Index(path, encodedHash)
+	if at < 0 {
+		match := knownFragment.FindStringIndex(query)
+		if match == nil {
+			return ""
+		}
+		at = len(path) + len("?") + match[0]
+	}
+	pagePath := path[:min(at, len(path))]
+	if strings.Contains(pagePath, "/api/") { // a name may have a #
+		return ""
+	}
+	fragment := link[at+len(encodedHash):]
+	if !strings.Contains(fragment, "=") {
+		fragment = decodeSeparators.Replace(fragment)
+	}
+	up := strings.Repeat("../", strings.Count(path[len(pagePath):], "/")) // a template's address has slashes
+	file := link[strings.LastIndex(pagePath, "/")+1 : at]
+	return "./" + up + file + "#" + fragment
+}
+
+// nextParameter is the index's query parameter with the page that a stranger wanted to see.
+// The page reloads the index after a sign-in (client/web/src/features/account/destination.ts).
+const nextParameter = "next"
+
+// returnPath matches the pages to which people return after signing in. All who may see the index may see them.
+var returnPath = regexp.MustCompile(`^/archive/(\d+/([\w-]+\.\w+)?)?$`)
+
+// redirectToSignIn sends a stranger on a private board to the index. Browsers carry the fragment along.
+func (s *Server) redirectToSignIn(w http.ResponseWriter, r *http.Request) {
+	index := s.cfg.BasePath + "/"
+	if returnPath.MatchString(r.URL.Path) {
+		index += "?" + nextParameter + "=" + r.URL.Path
+	}
+	http.Redirect(w, r, index, http.StatusSeeOther)
+}
+
+// redirectToNext sends somebody who has signed in from the index to the page that they wanted. It reports whether it has answered.
+func (s *Server) redirectToNext(w http.ResponseWriter, r *http.Request) bool {
+	next := r.URL.Query().Get(nextParameter)
+	if !returnPath.MatchString(next) {
+		return false
+	}
+	http.Redirect(w, r, s.cfg.BasePath+next, http.StatusSeeOther)
+	return true
+}
+
+// homeOf returns the address of the board's page for the link on a problem's page. The operators' listener has none.
+func (s *Server) homeOf(r *http.Request) string {
+	if r.Context().Value(http.ServerContextKey) == s.admin {
+		return ""
+	}
+	return s.cfg.BasePath + "/"
+}
