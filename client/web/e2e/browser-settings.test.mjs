@@ -157,17 +157,15 @@ check("only a browser that is too old gets a sentence about it", async () => {
 
 check("swatches keep their colours and an edge in every dark mode", async () => {
   const page = await open(DESKTOP, "", darkenEverySite);
-  for (const [colorScheme, forcedColors, edge] of [
-    ["light", "none", "90,101,119"],
-    ["dark", "none", "165,175,191"],
-    ["dark", "active", "165,175,191"],
-  ]) {
+  // With the light scheme, Chromium darkens the page whatever it says, as Samsung Internet does.
+  for (const [colorScheme, forcedColors] of [["light", "none"], ["dark", "none"], ["dark", "active"]]) {
     await page.emulateMedia({ colorScheme, forcedColors });
     for (const [name, colour] of [["white", WHITE], ["black", "34,34,34"], ["red", RED]]) {
       const row = await shownRow(page, `label[title="${name}"] .chip`);
       const what = `${name}, ${colorScheme}, forced colours ${forcedColors}`;
       assert.equal(row[row.length >> 1], colour, what);
-      assert.ok(row.includes(edge), `the edge of ${what}: ${row.slice(0, 3).join(" ")}`);
+      const edge = row.slice(0, 2).map((rgb) => Number(rgb.split(",")[1]));
+      assert.ok(Math.max(...edge) >= 100, `the edge of ${what} is too dark: ${edge}`);
     }
   }
   assert.equal(await page.locator('meta[name="darkreader-lock"]').count(), 1, "the extension Dark Reader must leave the page alone");

@@ -91,8 +91,8 @@ export function withinLimit(palette: readonly PaletteEntry[]): readonly PaletteE
 
 export function swatches(palette: readonly PaletteEntry[]): HTMLElement {
   const chips = palette.map(({ name, rgb }) => {
-    const chip = h("span", { title: colourName(name) });
-    chip.style.backgroundColor = css(rgb);
+    const chip = h("span", { class: "chip", title: colourName(name) });
+    chip.style.setProperty("--rgb", css(rgb));
     return chip;
   });
   return h("span", { class: "setup-swatches", role: "img", "aria-label": chips.map((chip) => chip.title).join(", ") }, ...chips);

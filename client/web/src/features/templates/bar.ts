@@ -16,8 +16,8 @@ export class Bar {
   readonly #name = h("strong");
   readonly #group = h("span", { id: "template-group", class: "group-mark" });
   readonly #progress = h("span", { id: "template-progress" });
-  readonly #only = h("span", { class: "template-swatch" });
-  readonly #swatch = h("span", { class: "template-swatch", role: "img" });
+  readonly #only = h("span", { class: "chip template-swatch" });
+  readonly #swatch = h("span", { class: "chip template-swatch", role: "img" });
   readonly #action = h("span");
   readonly #next: HTMLButtonElement;
   readonly #skip: HTMLButtonElement;
@@ -89,10 +89,10 @@ export class Bar {
     this.#next.ariaDisabled = ready && blocked ? "true" : null;
     this.#root.style.setProperty("--done", `${progress?.right ? percentOf(progress) : 0}%`);
     this.#root.dataset["at"] = target === null ? "" : `${target.x},${target.y}`;
-    this.#only.style.background = only === null ? "" : palette.css(only);
+    this.#only.style.setProperty("--rgb", only === null ? "" : palette.css(only));
     this.#swatch.hidden = !ready;
     if (target === null) return;
-    this.#swatch.style.background = palette.css(target.colour);
+    this.#swatch.style.setProperty("--rgb", palette.css(target.colour));
     this.#swatch.setAttribute("aria-label", palette.name(target.colour));
   }
 
@@ -109,8 +109,8 @@ export class Bar {
     const guide = this.#guide;
     const progress = this.#list.current?.template.progress;
     const option = (colour: number | null, left: number) => {
-      const swatch = h("span", { class: "template-swatch" });
-      if (colour !== null) swatch.style.background = palette.css(colour);
+      const swatch = h("span", { class: "chip template-swatch" });
+      if (colour !== null) swatch.style.setProperty("--rgb", palette.css(colour));
       const click = () => {
         dialog.close();
         this.#list.only = colour;

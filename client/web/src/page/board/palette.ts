@@ -99,7 +99,7 @@ export class Palette {
   /** Returns a small square of the colour, for lists. */
   chip(colour: number): HTMLElement {
     const chip = h("span", { class: "chip" });
-    chip.style.backgroundColor = this.css(colour);
+    chip.style.setProperty("--rgb", this.css(colour));
     return chip;
   }
 
@@ -137,8 +137,9 @@ export class Palette {
     const entries = this.#entries;
     if (entries.length === 0) return;
     const legend = this.#group.querySelector("legend")!;
-    const open = entries.flatMap((e, i) => (e.closed ? [] : [this.#option(String(i), this.name(i), this.css(i))]));
-    this.#group.replaceChildren(legend, this.#option(LOOK, t("palette.look"), null), ...open);
+    const open = entries.flatMap((e, i) => (e.closed ? [] : [this.#option(String(i), this.name(i), this.chip(i))]));
+    const eye = h("span", { class: "chip look" }, element("eye", HTMLTemplateElement).content.cloneNode(true));
+    this.#group.replaceChildren(legend, this.#option(LOOK, t("palette.look"), eye), ...open);
     // Rows of about the same length, whatever the number of colours.
     for (const [name, max] of [["--columns", COLUMNS_MAX], ["--columns-narrow", COLUMNS_NARROW_MAX], ["--columns-phone", COLUMNS_PHONE_MAX]] as const) {
       const count = open.length + 1;
@@ -155,13 +156,10 @@ export class Palette {
     this.#select(null);
   }
 
-  #option(value: string, name: string, css: string | null): HTMLLabelElement {
+  #option(value: string, name: string, chip: HTMLElement): HTMLLabelElement {
     const checked = value === (this.#colour === null ? LOOK : String(this.#colour));
     const input = h("input", { type: "radio", name: "colour", value, checked, "aria-label": name });
-    const chip = h("span", { class: css === null ? "chip look" : "chip" });
-    if (css !== null) chip.style.backgroundColor = css;
-    else chip.append(element("eye", HTMLTemplateElement).content.cloneNode(true));
-    if (this.#symbols && css !== null) chip.dataset["symbol"] = symbolOf(Number(value));
+    if (this.#symbols && value !== LOOK) chip.dataset["symbol"] = symbolOf(Number(value));
     const key = value === LOOK ? undefined : COLOUR_KEYS[Number(value)];
     if (key !== undefined) input.setAttribute("aria-keyshortcuts", key);
     return h("label", { title: name }, input, chip);
@@ -170,7 +168,7 @@ export class Palette {
   #select(colour: number | null): void {
     this.#colour = colour;
     setText(this.#caption, colour === null ? "" : this.name(colour));
-    this.#swatch.style.background = colour === null ? "" : this.css(colour);
+    this.#swatch.style.setProperty("--rgb", colour === null ? "" : this.css(colour));
     this.onChange();
   }
 }

@@ -68,7 +68,7 @@ export class TileCard {
     if (this.#tile === null) return;
     const { x, y } = this.#tile;
     this.element.dataset["at"] = `${x},${y}`;
-    this.#chip.style.backgroundColor = this.#palette.css(colour);
+    this.#chip.style.setProperty("--rgb", this.#palette.css(colour));
     setText(this.#title, `(${x}, ${y}) ${this.#palette.name(colour)}`);
     this.#labelUserButton();
   }
