@@ -49,12 +49,17 @@ func repairedLink(path, query string) string {
 	if strings.Contains(pagePath, "/api/") { // a name may have a #
 		return ""
 	}
+	file := link[strings.LastIndex(pagePath, "/")+1 : at]
 	fragment := link[at+len(encodedHash):]
+	if at < len(path) && query != "" && !strings.Contains(fragment, "template") {
+		// The app has added a query, such as ?fbclid=1. Only a template's address can have one of its own.
+		file += "?" + query
+		fragment = path[at+len(encodedHash):]
+	}
 	if !strings.Contains(fragment, "=") {
 		fragment = decodeSeparators.Replace(fragment)
 	}
 	up := strings.Repeat("../", strings.Count(path[len(pagePath):], "/")) // a template's address has slashes
-	file := link[strings.LastIndex(pagePath, "/")+1 : at]
 	return "./" + up + file + "#" + fragment
 }
 

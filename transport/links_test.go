@@ -21,6 +21,8 @@ func TestRepairedLink(t *testing.T) {
 		"/%2370%2C30%2c24":                       "/#70,30,24",
 		"/%23invite=abc-_":                       "/#invite=abc-_",
 		"/%23invite%3Dabc":                       "/#invite=abc",
+		"/%2370,30,24?fbclid=x":                  "/?fbclid=x#70,30,24",
+		"/b/%23invite%3Dabc?from=a/b":            "/b/?from=a/b#invite=abc",
 		"/%23room=ABCD2345":                      "/#room=ABCD2345",
 		"/%23x%3D1%26y%3D2":                      "/#x=1&y=2",
 		"/play/board/%23invite=abc":              "/play/board/#invite=abc",

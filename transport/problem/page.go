@@ -89,7 +89,12 @@ func Navigates(r *http.Request) bool {
 	if !strings.Contains(accept, "text/html") {
 		return false
 	}
-	return r.Header.Get("Sec-Fetch-Mode") == "navigate" || strings.Contains(accept, "application/xhtml+xml")
+	mode := r.Header.Get("Sec-Fetch-Mode")
+	if mode != "" {
+		return mode == "navigate"
+	}
+	// A bot may have copied a browser's Accept. The page posts no form.
+	return r.Method == http.MethodGet && strings.Contains(accept, "application/xhtml+xml")
 }
 
 // writePage answers with a problem as a page for people. It has the status of the JSON form.

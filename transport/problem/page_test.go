@@ -33,12 +33,21 @@ func TestOnlyBrowsersGetAPage(t *testing.T) {
 		"a browser that says so":    {http.Header{"Accept": {"text/html"}, "Sec-Fetch-Mode": {"navigate"}}, "text/html"},
 		"fetch":                     {http.Header{"Accept": {"*/*"}, "Sec-Fetch-Mode": {"cors"}}, "application/problem+json"},
 		"Java":                      {http.Header{"Accept": {"text/html, image/gif, image/jpeg, */*; q=0.2"}}, "application/problem+json"},
+		"a bot with copied headers": {http.Header{"Accept": {acceptOfBrowsers}, "Sec-Fetch-Mode": {"cors"}}, "application/problem+json"},
 		"no header":                 {http.Header{}, "application/problem+json"},
 	} {
 		w := answer(New(NotFound, ""), c.header)
 		if got := w.Header().Get("Content-Type"); w.Code != 404 || !strings.HasPrefix(got, c.mediaType) {
 			t.Errorf("%s: got %d %s, want 404 %s", who, w.Code, got, c.mediaType)
 		}
+	}
+}
+
+func TestABotThatPostsWithABrowsersAcceptGetsNoPage(t *testing.T) {
+	r := httptest.NewRequest("POST", "/api/v1/placements", nil)
+	r.Header.Set("Accept", acceptOfBrowsers)
+	if Navigates(r) {
+		t.Error("it counts as a browser")
 	}
 }
 
