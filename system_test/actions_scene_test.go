@@ -149,7 +149,12 @@ func (s *scene) read() string {
 		}
 		fmt.Fprintln(&state, line, answer.status, randomNames.ReplaceAllString(shown, "$1"))
 	}
-	fmt.Fprintln(&state, "the event's page", s.fetch("GET", "/archive/1/", "").status)
+	var status int
+	eventually(s.t, waitTimeout, "the event's page to be built, or to be missing", func() bool {
+		status = s.fetch("GET", "/archive/1/", "").status
+		return status != http.StatusServiceUnavailable
+	})
+	fmt.Fprintln(&state, "the event's page", status)
 	return state.String()
 }
 

@@ -55,7 +55,7 @@ func TestPastSpan(t *testing.T) {
 	h := start(t, nil)
 	path := strings.TrimSuffix(pastPath, "/board")
 	res := h.do("GET", path, "")
-	if res.StatusCode != 200 || string(res.body) != `{"first_ms":4000,"last_ms":6000}` || res.Header.Get("Cache-Control") != "public, max-age=4" {
+	if res.StatusCode != 200 || string(res.body) != `{"first_ms":4000,"last_ms":6000,"event":1}` || res.Header.Get("Cache-Control") != "public, max-age=4" {
 		t.Errorf("unexpected response: %d %v %s", res.StatusCode, res.Header, res.body)
 	}
 	wantProblem(t, "another board", h.do("GET", "/api/v1/past/0123456789abcdee", ""), 404, problem.NotFound)

@@ -127,6 +127,7 @@ func (l *Library) ClosingWorker() worker.Worker {
 	round := func(ctx context.Context) error {
 		e, err := l.closedEdition(ctx)
 		if errors.Is(err, os.ErrNotExist) {
+			tried = "" // the edition returns if the host cancels a planned opening
 			return nil
 		}
 		if err != nil {

@@ -12,10 +12,6 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// outlinePerTileMax is how many tiles an outline may enclose for each tile of its work.
-// Without it, two dots in opposite corners would put a group's name on everybody's art.
-const outlinePerTileMax = 50
-
 // Groups is what the pages need from package people/groups, which documents the methods.
 type Groups interface {
 	TemplatesAt(ctx context.Context, closedMs int64) ([]artwork.Version, map[board.UserID]board.GroupID, error)
@@ -152,7 +148,7 @@ func (f *workFinder) compare(w *work, g groupIndex, frame int) error {
 	})
 	part := progress.Work()
 	w.changesNeeded = progress.FollowersLack()
-	w.onBoard = part.Tiles > 0 && part.Outline.Width*part.Outline.Height <= part.Tiles*outlinePerTileMax
+	w.onBoard = part.Tiles > 0
 	if w.onBoard && w.Tiles == 0 {
 		w.First = frame
 	}

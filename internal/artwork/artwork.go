@@ -7,6 +7,10 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
+// outlinePerTileMax is how many tiles an outline may enclose for each tile of its work.
+// Without it, two dots in opposite corners would put a group's name on everybody's art.
+const outlinePerTileMax = 50
+
 // Artwork is a template with its picture, which has the size of the rectangle.
 type Artwork struct {
 	board.Rect
@@ -65,6 +69,10 @@ func (p *Part) add(at board.Point) {
 	p.Outline = p.Outline.Union(board.Rect{X: at.X, Y: at.Y, Width: 1, Height: 1})
 }
 
+func (p Part) fillsOutline() bool {
+	return p.Outline.Width*p.Outline.Height <= p.Tiles*outlinePerTileMax
+}
+
 // Progress compares the template with the board. byFollower reports whether a follower has given a tile its colour.
 func (a Artwork) Progress(colourAt func(board.Point) board.Colour, byFollower func(board.Point) bool) Progress {
 	var p Progress
@@ -95,9 +103,9 @@ func (p Progress) Work() Part {
 	switch {
 	case p.FollowersLack() > 0:
 		return Part{}
-	case finished:
+	case finished && p.Right.fillsOutline():
 		return p.Right
-	case 2*p.ByFollowers.Tiles >= p.Wanted:
+	case 2*p.ByFollowers.Tiles >= p.Wanted && p.ByFollowers.fillsOutline():
 		return p.ByFollowers
 	}
 	return Part{}

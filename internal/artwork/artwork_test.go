@@ -28,3 +28,14 @@ func TestWhatCountsAsAWork(t *testing.T) {
 		}
 	}
 }
+
+func TestScatteredTilesAreNoWork(t *testing.T) {
+	dense := Part{Tiles: 2, Outline: board.Rect{Width: 2, Height: 1}}
+	scattered := Part{Tiles: 4, Outline: board.Rect{Width: 100, Height: 100}}
+	if got := (Progress{Wanted: 4, Right: scattered, ByFollowers: scattered}).Work(); got.Tiles != 0 {
+		t.Errorf("four dots enclose %v", got.Outline)
+	}
+	if got := (Progress{Wanted: 4, Right: scattered, ByFollowers: dense}).Work(); got != dense {
+		t.Errorf("distant tiles of others have turned the work into %+v", got)
+	}
+}
