@@ -89,9 +89,11 @@ func Navigates(r *http.Request) bool {
 	if !strings.Contains(accept, "text/html") {
 		return false
 	}
-	mode := r.Header.Get("Sec-Fetch-Mode")
-	if mode != "" {
-		return mode == "navigate"
+	switch r.Header.Get("Sec-Fetch-Mode") { // a navigation through a service worker may say "same-origin"
+	case "navigate":
+		return true
+	case "cors", "no-cors":
+		return false
 	}
 	// A bot may have copied a browser's Accept. The page posts no form.
 	return r.Method == http.MethodGet && strings.Contains(accept, "application/xhtml+xml")
