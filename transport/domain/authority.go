@@ -89,8 +89,17 @@ func (ca *authority) getJSON(ctx context.Context, url string, value any) (http.H
 }
 
 func isRateLimit(err error) bool {
-	problem, ok := errors.AsType[acme.Problem](err)
+	problem, ok := problemOf(err)
 	return ok && problem.Type == acme.ProblemTypeRateLimited
+}
+
+// problemOf returns the authority's problem in an error. acmez wraps that of an invalid order as a pointer.
+func problemOf(err error) (acme.Problem, bool) {
+	pointer, _ := errors.AsType[*acme.Problem](err)
+	if pointer != nil {
+		return *pointer, true
+	}
+	return errors.AsType[acme.Problem](err)
 }
 
 // parseRetryAfter returns the wait in Retry-After, which is a number of seconds or a date.

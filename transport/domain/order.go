@@ -149,7 +149,7 @@ func explainUnreachable(directory string, err error) error {
 
 // explainOrder says why an order has failed, and what to do.
 func explainOrder(err error) string {
-	problem, ok := errors.AsType[acme.Problem](err)
+	problem, ok := problemOf(err)
 	if !ok {
 		return "the last order failed: " + err.Error()
 	}
