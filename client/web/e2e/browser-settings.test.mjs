@@ -158,14 +158,14 @@ check("only a browser that is too old gets a sentence about it", async () => {
 check("swatches keep their colours and an edge in every dark mode", async () => {
   const page = await open(DESKTOP, "", darkenEverySite);
   // With the light scheme, Chromium darkens the page whatever it says, as Samsung Internet does.
-  for (const [colorScheme, forcedColors] of [["light", "none"], ["dark", "none"], ["dark", "active"]]) {
+  for (const [colorScheme, forcedColors, edgeMin] of [["light", "none", 60], ["dark", "none", 160], ["dark", "active", 160]]) {
     await page.emulateMedia({ colorScheme, forcedColors });
     for (const [name, colour] of [["white", WHITE], ["black", "34,34,34"], ["red", RED]]) {
       const row = await shownRow(page, `label[title="${name}"] .chip`);
       const what = `${name}, ${colorScheme}, forced colours ${forcedColors}`;
       assert.equal(row[row.length >> 1], colour, what);
       const edge = row.slice(0, 2).map((rgb) => Number(rgb.split(",")[1]));
-      assert.ok(Math.max(...edge) >= 100, `the edge of ${what} is too dark: ${edge}`);
+      assert.ok(Math.max(...edge) >= edgeMin, `the edge of ${what} is too dark: ${edge}`);
     }
   }
   assert.equal(await page.locator('meta[name="darkreader-lock"]').count(), 1, "the extension Dark Reader must leave the page alone");

@@ -49,7 +49,7 @@ check("a link leads to its page after the sign-in, also if an app has encoded it
   await page.tap("#gate-sign-in");
   await page.fill("#invite", invite.link);
   await page.tap("#sign-in-submit");
-  await page.waitForURL(/\/archive\/#work$/, WAIT);
+  await page.waitForURL(({ pathname, hash }) => pathname + hash === "/archive/#work", WAIT);
 
   await page.context().clearCookies();
   await page.goto(new URL(`/${new URL(invite.link).hash.replace("#", "%23")}`, page.url()).href);
