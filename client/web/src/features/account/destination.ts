@@ -17,11 +17,13 @@ export function saveDestination(): void {
   }
 }
 
-/** Call this when the browser has come back from a provider, whatever the outcome. */
+/**
+ * Call this when the browser has come back from a provider, whatever the outcome.
+ * The address stays stored, because the captcha may reload the page.
+ */
 export function restoreDestination(): void {
   try {
     departure ||= sessionStorage.getItem(KEY) ?? "";
-    sessionStorage.removeItem(KEY);
   } catch {
     // Storage is blocked.
   }
