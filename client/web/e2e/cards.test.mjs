@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import {
   adminApi, ANIMATED, api, assertControlsApart, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pickColour, placeAs, RED,
-  settings, shot, text, WAIT, waitDelivered, waitIdle, waitPixel, waitReady,
+  settings, shot, text, WAIT, waitDelivered, waitPixel, waitReady,
 } from "./harness.mjs";
 import { assertFits, fromMenu, inEveryLanguage, pixelArt } from "./panels.mjs";
 import { resize, tapAndWait, waitText } from "./screens.mjs";
@@ -156,39 +156,6 @@ check("a phone says in full why a tile cannot be placed", async () => {
   await shot(page, "phone-banned");
   await page.reload(WAIT);
   await waitBanner();
-  await page.context().close();
-});
-
-check("the camera follows the action until the user moves the view", async () => {
-  const page = await open({ ...DESKTOP, ...ANIMATED }, "");
-  const follows = () => page.evaluate(() => document.getElementById("show-follow").checked);
-  const inputs = {
-    wheel: () => page.mouse.wheel(0, -300),
-    drag: async () => {
-      await page.mouse.down();
-      await page.mouse.move(660, 330, { steps: 4 });
-      await page.mouse.up();
-    },
-    "zoom button": () => page.click("#zoom-in"),
-    "zoom key": () => page.keyboard.press("-"),
-    "pan key": async () => {
-      await page.keyboard.down("w");
-      await page.evaluate(() => window.frame_()); // a key pans only if it is down during a frame
-      await page.keyboard.up("w");
-    },
-  };
-  for (const [input, move] of Object.entries(inputs)) {
-    await page.click("#menu-open");
-    await page.locator("#show-follow").check();
-    await page.waitForSelector("#menu", { state: "hidden", ...WAIT });
-    await waitIdle(page);
-    assert.ok(await follows(), "it follows");
-    await page.mouse.move(600, 300);
-    await move();
-    await page.waitForFunction(() => !document.getElementById("show-follow").checked, null, WAIT).catch((err) => {
-      throw new Error(`still following after: ${input}`, { cause: err });
-    });
-  }
   await page.context().close();
 });
 

@@ -27,7 +27,7 @@ interface Flight {
 }
 
 export class Camera {
-  /** Called when the user pans or zooms directly. Animations (flights) do not call it. */
+  /** Does nothing. The templates feature of 0.4.0 calls it, and a page may load that during an upgrade. */
   onUserMove: () => void = () => {};
   /** Makes fit fill a wide viewport with the board, even behind the panels. flyToFit clears it. */
   fills = false;
@@ -131,7 +131,6 @@ export class Camera {
 
   /** Drags the board by (dx, dy) px. */
   panBy(dx: number, dy: number): void {
-    this.onUserMove();
     this.#flight = null;
     this.#fitted = false;
     const { x, y, zoom } = this.view;
@@ -140,7 +139,6 @@ export class Camera {
 
   /** Zooms so that the board's point under (px, py) stays under it. */
   zoomAt(px: number, py: number, zoom: number): void {
-    this.onUserMove();
     this.#flight = null;
     this.#fitted = false;
     this.#set(this.#anchored(px, py, zoom));

@@ -21,7 +21,6 @@ import { UI } from "./base/ui.ts";
 import { isConnected, momentWords, refusalWords, stateWords } from "./base/words.ts";
 import { isStream } from "./board/address.ts";
 import { Countdowns } from "./board/countdowns.ts";
-import { Follower } from "./board/follower.ts";
 import type { Key } from "./board/keys.ts";
 import { OfflineBoard } from "./board/offline-board.ts";
 import { Palette } from "./board/palette.ts";
@@ -50,7 +49,6 @@ class Page {
   readonly #palette = new Palette();
   readonly #placing: Placing;
   readonly #actions: MenuActions;
-  readonly #follower: Follower;
   readonly #address: ViewAddress;
   readonly #templates: TemplateLoader;
   readonly #history: HistoryLoader;
@@ -93,16 +91,13 @@ class Page {
     this.#session.onEvent = (event) => this.#onEvent(event);
     this.#stage = new Stage(new Renderer(this.#session.board, send), {
       moved: (hover, middle) => this.#moved(hover, middle),
-      tap: (tap, tile) => {
-        this.#follower.stop();
-        this.#placing.tap(tap, tile);
-      },
+      tap: (tap, tile) => this.#placing.tap(tap, tile),
       stroke: (from, to) => this.#placing.stroke(from, to),
       key: (key) => this.#key(key),
     });
     this.#ui = new UI({
       retry: () => this.#session.retryNow(),
-      zoom: (step) => this.#zoom(step),
+      zoom: (step) => this.#stage.zoom(step),
     });
     const sender = new Sender(this.#session, this.#ui, prefs, (code) => this.#showRefusal(code));
     this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, sender);
@@ -120,11 +115,9 @@ class Page {
     this.#results = new Results(parts);
     this.#visits = this.#createVisits(parts);
     this.#armedTile = new ArmedTile(parts);
-    this.#follower = new Follower(this.#session, this.#stage, this.#ui);
     this.#address = new ViewAddress(this.#stage);
-    window.addEventListener("hashchange", () => this.#follower.stop()); // or it would leave the spot of the link
     this.#templates = new TemplateLoader(parts);
-    this.#actions = new MenuActions(parts, prefs, this.#follower, {
+    this.#actions = new MenuActions(parts, prefs, {
       relabel: () => this.relabel(),
       history: () => this.#history.open(),
       templates: () => this.#templates.open(),
@@ -371,11 +364,6 @@ class Page {
     this.#history.view?.moved();
   }
 
-  #zoom(step: "in" | "out" | "fit"): void {
-    this.#follower.stop();
-    this.#stage.zoom(step);
-  }
-
   /** Cancels or closes one thing, the most urgent first. */
   #escape(): void {
     const busy = this.#session.armed !== null || this.#placing.selected !== null || this.#placing.marking;
@@ -386,11 +374,10 @@ class Page {
   #key(key: Key): void {
     switch (key.kind) {
       case "zoomIn":
-        return this.#zoom("in");
+        return this.#stage.zoom("in");
       case "zoomOut":
-        return this.#zoom("out");
+        return this.#stage.zoom("out");
       case "move":
-        this.#follower.stop();
         return this.#placing.moveCursor(key.dx, key.dy);
       case "colour":
         return this.#palette.pick(key.index);
@@ -402,7 +389,6 @@ class Page {
       case "inspect":
         return this.#placing.inspect();
       case "escape":
-        this.#follower.stop();
         return this.#escape();
       case "menu":
         return this.#actions.menu.open();

@@ -5,15 +5,14 @@ import { browserClock } from "../engine/clock.ts";
 import { HEAT_CELL } from "../engine/heat.ts";
 import { url } from "../engine/http.ts";
 import type { Point } from "../protocol/grid.ts";
-import { sentWhole, shownArea, type Settings } from "../protocol/settings.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { fetchPicture } from "./base/api.ts";
 import { copyLink } from "./base/copy.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
 import { savePrefs, type Prefs } from "./base/prefs.ts";
 import type { UI } from "./base/ui.ts";
-import { isStream, linkTo, randomTile } from "./board/address.ts";
-import type { Follower } from "./board/follower.ts";
+import { isStream, linkTo } from "./board/address.ts";
 import { Minimap } from "./board/minimap.ts";
 import { Overview } from "./board/overview.ts";
 import type { Palette } from "./board/palette.ts";
@@ -42,7 +41,6 @@ export class MenuActions {
   });
   readonly #stream = isStream(location.href);
   readonly #parts: PageParts;
-  readonly #follower: Follower;
   readonly #stage: Stage;
   readonly #palette: Palette;
   readonly #ui: UI;
@@ -54,33 +52,28 @@ export class MenuActions {
   #snapshotShown = false; // a past or saved board is shown
   #settings: Settings | null = null;
 
-  constructor(parts: PageParts, prefs: Prefs, follower: Follower, events: MenuEvents) {
+  constructor(parts: PageParts, prefs: Prefs, events: MenuEvents) {
     const { stage, palette, ui } = parts;
     document.documentElement.toggleAttribute("data-stream", this.#stream);
     this.#parts = parts;
-    this.#follower = follower;
     this.#stage = stage;
     this.#palette = palette;
     this.#ui = ui;
     this.#prefs = prefs;
     this.#events = events;
     this.#minimap = new Minimap(stage.renderer.scene, stage.camera, (x, y) => {
-      this.#follower.stop();
       stage.goTo({ x, y, zoom: stage.camera.view.zoom });
     });
     this.menu = new Menu(prefs, {
       size: () => this.#settings,
       goTo: (tile) => this.goTo(tile),
-      random: () => this.random(),
       share: () => this.#use("share", (f) => f.openShare(parts)),
       copyLink: () => void this.copyLink(),
       save: () => void this.#save(),
       template: () => events.templates(),
       history: () => events.history(),
-      follow: (on) => (on ? follower.start() : follower.stop()),
       prefChanged: (name) => this.#prefChanged(name),
     });
-    follower.onChange = (on) => this.menu.setFollowing(on);
     // Browsers count a touch as a user gesture only when it ends.
     for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.readyAlert.sound && this.readyAlert.prepare(), { once: true });
     this.#apply();
@@ -127,16 +120,8 @@ export class MenuActions {
   }
 
   goTo(tile: Point): void {
-    this.#follower.stop();
     this.#stage.goTo({ x: tile.x + 0.5, y: tile.y + 0.5, zoom: Math.max(ZOOM_CLOSE, this.#stage.camera.view.zoom) });
     this.#ui.say(this.#palette.describe(this.#stage.renderer.board, tile));
-  }
-
-  random(): void {
-    if (this.#settings === null) return;
-    const shown = shownArea(this.#settings);
-    const { x, y } = randomTile(shown.width, shown.height, Math.random);
-    this.goTo({ x: shown.x + x, y: shown.y + y });
   }
 
   async copyLink(): Promise<void> {

@@ -13,13 +13,11 @@ export interface MenuEvents {
   /** The board's size, for validating coordinates. */
   size(): { width: number; height: number } | null;
   goTo(tile: Point): void;
-  random(): void;
   share(): void;
   copyLink(): void;
   save(): void;
   template(): void;
   history(): void;
-  follow(on: boolean): void;
   /** Called after a preference has changed. */
   prefChanged(name: keyof Prefs): void;
 }
@@ -35,7 +33,6 @@ export class Menu {
   readonly #modes = element("colour-mode", HTMLSelectElement);
   readonly #language = element("language", HTMLSelectElement);
   readonly #hold = element("hold", HTMLSelectElement);
-  readonly #follow = element("show-follow", HTMLInputElement);
   readonly #text = element("goto-text", HTMLInputElement);
   readonly #error = element("goto-error", HTMLElement);
   readonly #archive = element("archive-open", HTMLElement);
@@ -59,16 +56,11 @@ export class Menu {
       });
     addAction("share-open", () => events.share());
     addAction("copy-link", () => events.copyLink());
-    addAction("go-random", () => events.random());
     addAction("save-png", () => events.save());
     addAction("template-open", () => events.template());
     addAction("templates-tab", () => events.template());
     addAction("history-open", () => events.history());
     addAction("archive-open", () => window.open(archiveURL())); // leaving the page would drop the queued tiles
-    this.#follow.addEventListener("change", () => {
-      events.follow(this.#follow.checked);
-      if (this.#follow.checked) this.#dialog.close();
-    });
     for (const [name, id] of Object.entries(SWITCHES) as [keyof typeof SWITCHES, string][]) {
       element(id, HTMLInputElement).addEventListener("change", (e) => {
         prefs[name] = (e.target as HTMLInputElement).checked;
@@ -111,10 +103,6 @@ export class Menu {
     this.#modes.value = this.#prefs.colours;
     this.#hold.value = String(this.#prefs.holdS);
     this.#language.value = this.#prefs.language;
-  }
-
-  setFollowing(on: boolean): void {
-    this.#follow.checked = on;
   }
 
   relabel(): void {

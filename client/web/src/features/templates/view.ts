@@ -34,7 +34,6 @@ function freeArea(): { top: number; bottom: number } {
 /** Flies so that a point of the board is in the middle of the free area. */
 function centre(stage: Stage, x: number, y: number, zoom: number): void {
   const { top, bottom } = freeArea();
-  stage.camera.onUserMove(); // stops following the action
   stage.goTo({ x, y: y + (stage.camera.height - top - bottom) / 2 / zoom, zoom });
 }
 

@@ -111,11 +111,6 @@ export class Input {
     window.addEventListener("blur", () => this.#keys.clear());
   }
 
-  /** Stops the inertia. */
-  stopGlide(): void {
-    this.#glide.stop();
-  }
-
   /** Moves the camera by inertia and held keys. Returns false if neither is active. */
   step(nowMs: number): boolean {
     if (this.#camera.flying) this.#glide.stop(); // a flight overrides inertia

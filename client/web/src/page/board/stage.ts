@@ -134,11 +134,6 @@ export class Stage {
     this.moved();
   }
 
-  /** Stops the inertia. */
-  stopGlide(): void {
-    this.#input.stopGlide();
-  }
-
   goTo(view: View): void {
     this.camera.flyTo(view, performance.now(), this.flightMs);
     this.moved();
