@@ -7,7 +7,7 @@ import { t } from "./base/i18n.ts";
 import { isAnonymous } from "./base/names.ts";
 import { saveObject } from "./base/prefs.ts";
 import { isNamed, userWords } from "./base/words.ts";
-import { loadFeature } from "./features.ts";
+import { loadFeature, type AccountPage, type Change } from "./features.ts";
 import { askedToPoll, tellTabs } from "./watcher.ts";
 
 /** A personal link, a room code, or the result of signing in at a provider. */
@@ -21,9 +21,6 @@ const HOLD_MS_MAX = 60_000;
 /** A guest's tile waits this long for the session to connect as the new user. Then it is refused. */
 const JOIN_MS_MAX = 15_000;
 
-/** "named": an anonymous player has chosen a name, and keeps their things. "erased": the player is gone. */
-export type Change = "named" | "erased";
-
 /** What the account button needs of the page. */
 export interface AccountHost {
   /** Reconnects after signing in or out. */
@@ -33,12 +30,6 @@ export interface AccountHost {
   /** The dialog opens. It may find a user of whom a session that polls knows nothing. */
   opening(): void;
   toast(text: string): void;
-}
-
-/** What the dialog needs of the page. */
-export interface AccountPage extends Omit<AccountHost, "hold" | "opening"> {
-  /** Runs a request that ends the current cookie, and then reconnects. change applies if it succeeds. */
-  disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T>;
 }
 
 export class Account {

@@ -3,14 +3,12 @@
 import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
-import type { AccountPage } from "./account.ts";
 import { h } from "./base/dom.ts";
 import type { UI } from "./base/ui.ts";
 import type { Palette } from "./board/palette.ts";
 import type { Placing } from "./board/placing.ts";
 import type { RemoteSession } from "./board/remote.ts";
 import type { Stage } from "./board/stage.ts";
-import type { HistoryLoader } from "./history-loader.ts";
 
 /** The parts of the running page that features work with. */
 export interface PageParts {
@@ -49,9 +47,29 @@ export interface Features {
   "user-history": { UserHistory: new (stage: Stage, palette: Palette, goTo: (tile: Point) => void) => UserHistoryCard };
 }
 
+/** "named": an anonymous player has chosen a name, and keeps their things. "erased": the player is gone. */
+export type Change = "named" | "erased";
+
+/** What the account dialog needs of the page. */
+export interface AccountPage {
+  /** Reconnects after signing in or out. */
+  changed(change?: Change): void;
+  /** Runs a request that ends the current cookie, and then reconnects. change applies if it succeeds. */
+  disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T>;
+  toast(text: string): void;
+}
+
+/** What the desk needs of the history. history-loader.ts describes the members. */
+export interface HistoryControls {
+  readonly isOpen: boolean;
+  readonly atMs: number | undefined;
+  setComplete(complete: boolean): void;
+  reload(): void;
+}
+
 /** What the desk needs of the page. A page that was opened before an upgrade may lack the optional parts. */
 export interface DeskPage extends PageParts {
-  readonly history?: HistoryLoader;
+  readonly history?: HistoryControls;
   /** Switches the histories of tiles and users to the staff's, or back. */
   setCompleteHistories?(on: boolean): void;
 }

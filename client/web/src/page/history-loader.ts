@@ -2,9 +2,9 @@
 
 import type { Settings } from "../protocol/settings.ts";
 import { t } from "./base/i18n.ts";
-import { loadFeature, type HistoryView, type PageParts } from "./features.ts";
+import { loadFeature, type HistoryControls, type HistoryView, type PageParts } from "./features.ts";
 
-export class HistoryLoader {
+export class HistoryLoader implements HistoryControls {
   /** Null until it is first opened. */
   view: HistoryView | null = null;
 

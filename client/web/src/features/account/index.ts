@@ -1,7 +1,7 @@
 // Signing in and out: by a chosen name, a personal link, a room code, or an account at a provider.
 
 import { addTexts, h, Refused, t, url, userWords } from "../../app.js";
-import type { AccountPage, Change } from "../../page/account.ts";
+import type { AccountPage, Change } from "../../page/features.ts";
 import type { SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
 import { noteLink, postAsNewcomer } from "./captcha.ts";

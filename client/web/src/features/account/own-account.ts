@@ -1,7 +1,7 @@
 // What players do to their own account: replacing its link, and erasing it.
 
 import { h, Refused, t } from "../../app.js";
-import type { AccountPage } from "../../page/account.ts";
+import type { AccountPage } from "../../page/features.ts";
 import { isErased } from "../../page/base/names.ts";
 import { button, close, confirm, linkPanel, show, unsaved, type Part } from "./dialog.ts";
 import { fetchState, localLink, post, type State } from "./server.ts";

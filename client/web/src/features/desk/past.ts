@@ -1,7 +1,7 @@
 // The staff's tools in the history bar: a switch that shows what was rolled back, and the steps that mark a part of the past.
 
 import { h, setText, t } from "../../app.js";
-import type { HistoryLoader } from "../../page/history-loader.ts";
+import type { HistoryControls } from "../../page/features.ts";
 import type { Rect } from "../../protocol/api.gen.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
@@ -9,7 +9,7 @@ import { BEGINNING_MS, DEFAULT_PERIOD_MS, periodText, type Period } from "./scop
 import { check, hint, row } from "./widgets.ts";
 
 /** Returns the row for the history bar. open opens the desk, and use gets what the moderator has marked. */
-export function pastTools(desk: Desk, history: HistoryLoader, open: () => void, use: (area: Rect, period: Period) => void): HTMLElement {
+export function pastTools(desk: Desk, history: HistoryControls, open: () => void, use: (area: Rect, period: Period) => void): HTMLElement {
   const complete = h("input", { type: "checkbox", change: () => history.setComplete(complete.checked) });
   const mark = () => {
     open();
@@ -19,7 +19,7 @@ export function pastTools(desk: Desk, history: HistoryLoader, open: () => void, 
 }
 
 /** Lets the moderator set both ends of a period with the history's slider. It starts as the time that leads up to the board on screen. */
-function pickPeriod(desk: Desk, history: HistoryLoader, area: Rect, use: (period: Period) => void): void {
+function pickPeriod(desk: Desk, history: HistoryControls, area: Rect, use: (period: Period) => void): void {
   const sliderMs = () => Math.max(BEGINNING_MS, Math.min(history.atMs ?? Infinity, desk.nowMs));
   const leadingUpTo = (ms: number) => Math.max(BEGINNING_MS, ms - DEFAULT_PERIOD_MS);
   const text = h("strong", { role: "status" });
