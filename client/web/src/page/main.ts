@@ -1,16 +1,13 @@
 // Creates the parts of the page, and routes the session's events and the player's input to them.
 
-import { AnswerOrder } from "../engine/answer-order.ts";
 import { browserClock } from "../engine/clock.ts";
-import type { SessionState } from "../engine/session-deps.ts";
 import { startEngine } from "../engine/start-engine.ts";
 import type { EngineEvent } from "../engine/worker-messages.ts";
 import type { Point } from "../protocol/grid.ts";
 import { Code, type Refusal } from "../protocol/refusals.ts";
 import type { Settings } from "../protocol/settings.ts";
-import { Account } from "./account.ts";
 import { ArmedTile } from "./armed-tile.ts";
-import { fetchConfig, setCompleteHistories } from "./base/api.ts";
+import { setCompleteHistories, type Config } from "./base/api.ts";
 import { element, translate } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
@@ -18,10 +15,9 @@ import { isErased } from "./base/names.ts";
 import { loadPrefs, type Prefs } from "./base/prefs.ts";
 import { Presence, watch } from "./base/presence.ts";
 import { UI } from "./base/ui.ts";
-import { isConnected, momentWords, refusalWords, stateWords } from "./base/words.ts";
+import { refusalWords } from "./base/words.ts";
 import { isStream } from "./board/address.ts";
 import { Countdowns } from "./board/countdowns.ts";
-import type { Key } from "./board/keys.ts";
 import { OfflineBoard } from "./board/offline-board.ts";
 import { Palette } from "./board/palette.ts";
 import { Placing } from "./board/placing.ts";
@@ -30,14 +26,16 @@ import { Renderer } from "./board/renderer.ts";
 import { Sender } from "./board/sender.ts";
 import { Stage } from "./board/stage.ts";
 import { cameByLink, ViewAddress } from "./board/view-address.ts";
+import { ConnectionStatus } from "./connection-status.ts";
 import { EventInfo } from "./event-info.ts";
 import { loadFeature, type PageParts, type UserHistoryCard } from "./features.ts";
 import { FirstView } from "./first-view.ts";
 import { HistoryLoader } from "./history-loader.ts";
 import { MenuActions } from "./menu-actions.ts";
-import { Moderation } from "./moderation.ts";
 import { NextStep } from "./next-step.ts";
+import { Player } from "./player.ts";
 import { Results } from "./results.ts";
+import { pressKey } from "./shortcuts.ts";
 import { TemplateLoader } from "./template-loader.ts";
 import { Visits } from "./visits.ts";
 import { startSession, tellTabs } from "./watcher.ts";
@@ -46,28 +44,15 @@ class Page {
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #ui: UI;
-  readonly #palette = new Palette();
+  readonly #palette: Palette;
   readonly #placing: Placing;
   readonly #actions: MenuActions;
   readonly #address: ViewAddress;
   readonly #templates: TemplateLoader;
   readonly #history: HistoryLoader;
   #userHistory: UserHistoryCard | undefined; // loads on first use
-  readonly #moderation: Moderation;
-  readonly #account = new Account({
-    changed: (change) => {
-      if (change === "named") this.#session.expectRename();
-      if (change === "erased") this.#forgetUser();
-      this.#moderation.show(""); // the role may change while the name stays
-      this.#session.connect();
-    },
-    opening: () => this.#session.checkUser(),
-    hold: () => {
-      this.#session.hold();
-      this.#showUser();
-    },
-    toast: (text) => this.#ui.toast(text),
-  });
+  readonly #player: Player;
+  readonly #status: ConnectionStatus;
   readonly #nextStep: NextStep;
   readonly #firstView: FirstView;
   readonly #eventInfo: EventInfo;
@@ -76,40 +61,30 @@ class Page {
   readonly #armedTile: ArmedTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
-  readonly #configRequests = new AnswerOrder();
-  #viewChosen = cameByLink() || isStream(location.href); // until the first board: the address decides what the page shows
-  #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
-  #connected = false; // connected, with the board loaded
-  #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
+  #viewChosen: boolean; // until the first board: the address decides what the page shows
 
   constructor(prefs: Prefs) {
     translate(document);
-    const send = startEngine(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.receive(r));
-    this.#session = new RemoteSession(browserClock, (call) => send([{ kind: "call", call }]));
-    startSession(this.#session, prefs, (tile) => this.#onEvent({ kind: "placedElsewhere", tile }));
-    this.#session.join = async () => (this.#account.guest ? this.#account.join() : undefined);
-    this.#session.onEvent = (event) => this.#onEvent(event);
-    this.#stage = new Stage(new Renderer(this.#session.board, send), {
-      moved: (hover, middle) => this.#moved(hover, middle),
-      tap: (tap, tile) => this.#placing.tap(tap, tile),
-      stroke: (from, to) => this.#placing.stroke(from, to),
-      key: (key) => this.#key(key),
-    });
-    this.#ui = new UI({
-      retry: () => this.#session.retryNow(),
-      zoom: (step) => this.#stage.zoom(step),
-    });
-    const sender = new Sender(this.#session, this.#ui, prefs, (code) => this.#showRefusal(code));
-    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, sender);
-    this.#placing.onWhose = (user) => this.#openUserHistory(user);
-    const loadTemplates = () => this.#templates.load();
-    const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing, loadFeature, loadTemplates };
+    const parts = this.#createParts(prefs);
+    this.#session = parts.session;
+    this.#stage = parts.stage;
+    this.#palette = parts.palette;
+    this.#ui = parts.ui;
+    this.#placing = parts.placing;
     this.#history = new HistoryLoader(parts, (on) => {
       this.#setSnapshotShown(on);
-      this.#showState(this.#session.state);
+      this.#showState();
     });
-    this.#nextStep = new NextStep(parts, prefs, () => this.#account.open());
-    this.#placing.onSelect = () => this.#nextStep.show();
+    this.#player = new Player({ ...parts, history: this.#history, setCompleteHistories }, {
+      held: () => this.#onUser(),
+      erased: () => this.#forgetUser(),
+    });
+    this.#viewChosen = cameByLink() || isStream(location.href); // Player has removed a sign-in link from the address
+    this.#status = new ConnectionStatus(parts, {
+      connected: () => this.#onConnected(),
+      configured: (config) => this.#onConfig(config),
+    });
+    this.#nextStep = new NextStep(parts, prefs, () => this.#player.account.open());
     this.#firstView = new FirstView(parts);
     this.#eventInfo = new EventInfo(parts);
     this.#results = new Results(parts);
@@ -122,7 +97,59 @@ class Page {
       history: () => this.#history.open(),
       templates: () => this.#templates.open(),
     });
-    this.#moderation = new Moderation({ ...parts, history: this.#history, setCompleteHistories });
+    this.#listen();
+    this.#countdowns = new Countdowns(this.#session, this.#ui, {
+      tick: () => this.#showState(),
+      timer: (words) => {
+        this.#placing.setTimer(words);
+        this.#nextStep.show(words.state);
+      },
+      ready: (text) => this.#actions.readyAlert.ring(text),
+    });
+    // Created before Presence, so that it saves the board before the connection closes.
+    this.#offline = new OfflineBoard(this.#session, this.#stage, (stored) => {
+      if (stored !== null && this.#session.settings === null) this.#applySettings(stored.settings);
+      this.#setSnapshotShown(stored !== null);
+      this.#showState();
+    });
+    watch(new Presence(browserClock, () => Date.now(), this.#session));
+  }
+
+  /** Starts the engine, and creates the parts that all others work with. */
+  #createParts(prefs: Prefs): PageParts {
+    const boardCanvas = element("board", HTMLCanvasElement);
+    const minimapCanvas = element("minimap-picture", HTMLCanvasElement);
+    const send = startEngine(boardCanvas, minimapCanvas, (report) => session.receive(report));
+    const session: RemoteSession = new RemoteSession(browserClock, (call) => send([{ kind: "call", call }]));
+    startSession(session, prefs, (tile) => this.#onEvent({ kind: "placedElsewhere", tile }));
+    const palette = new Palette();
+    const stage = new Stage(new Renderer(session.board, send), {
+      moved: (hover, middle) => this.#moved(hover, middle),
+      tap: (tap, tile) => this.#placing.tap(tap, tile),
+      stroke: (from, to) => this.#placing.stroke(from, to),
+      key: (key) => pressKey(key, parts, {
+        openMenu: () => this.#actions.menu.open(),
+        toggle: (name) => this.#actions.toggle(name),
+        nextWrongTile: () => this.#templates.next(),
+        closeCard: () => this.#closeCard(),
+      }),
+    });
+    const ui = new UI({
+      retry: () => session.retryNow(),
+      zoom: (step) => stage.zoom(step),
+    });
+    const sender = new Sender(session, ui, prefs, (code) => this.#showRefusal(code));
+    const placing = new Placing(session, stage, palette, ui, sender);
+    const loadTemplates = () => this.#templates.load();
+    const parts: PageParts = { session, stage, palette, ui, placing, loadFeature, loadTemplates };
+    return parts;
+  }
+
+  /** Tells each part what happens in the others. */
+  #listen(): void {
+    this.#session.onEvent = (event) => this.#onEvent(event);
+    this.#placing.onWhose = (user) => this.#openUserHistory(user);
+    this.#placing.onSelect = () => this.#nextStep.show();
     this.#stage.onFrame = () => {
       this.#actions.frame();
       this.#armedTile.frame();
@@ -139,23 +166,8 @@ class Page {
       this.#nextStep.show();
       this.#stage.draw();
     };
-    this.#countdowns = new Countdowns(this.#session, this.#ui, {
-      tick: () => this.#showState(this.#session.state),
-      timer: (words) => {
-        this.#placing.setTimer(words);
-        this.#nextStep.show(words.state);
-      },
-      ready: (text) => this.#actions.readyAlert.ring(text),
-    });
-    // Created before Presence, so that it saves the board before the connection closes.
-    this.#offline = new OfflineBoard(this.#session, this.#stage, (stored) => {
-      if (stored !== null && this.#session.settings === null) this.#applySettings(stored.settings);
-      this.#setSnapshotShown(stored !== null);
-      this.#showState(this.#session.state);
-    });
-    watch(new Presence(browserClock, () => Date.now(), this.#session));
     for (const name of ["online", "offline", "visibilitychange"]) {
-      window.addEventListener(name, () => this.#showState(this.#session.state), true);
+      window.addEventListener(name, () => this.#showState(), true);
     }
   }
 
@@ -184,16 +196,15 @@ class Page {
   #onEvent(event: Exclude<EngineEvent, { kind: "answer" }>): void {
     switch (event.kind) {
       case "state":
-        return this.#showState(this.#session.state);
+        return this.#showState();
       case "settings":
         return this.#onSettings(event.settings);
       case "me":
-        return this.#showUser();
+        return this.#onUser();
       case "renamed":
         return this.#onRenamed(event.former);
       case "online":
-        this.#onlineRequest++; // the reply to a pending config request is now stale
-        this.#ui.setOnline(event.people);
+        this.#status.setOnline(event.people);
         this.#results.people = event.people;
         document.documentElement.dataset["divergences"] = String(this.#session.divergences);
         return;
@@ -205,17 +216,8 @@ class Page {
         return element("loading", HTMLElement).remove();
       case "pending":
         return this.#showPending();
-      case "accepted": {
-        const { x, y, colour } = event.tile;
-        tellTabs({ tile: { x, y } });
-        this.#nextStep.placed();
-        this.#visits.placed();
-        this.#firstView.placed(event.tile);
-        this.#stage.renderer.scene.placed = event.tile;
-        this.#stage.draw();
-        this.#actions.offers.placed(this.#session.settings?.cooldownMs ?? 0, event.turn, this.#account.mayKeepTiles ? () => this.#account.open() : null);
-        return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
-      }
+      case "accepted":
+        return this.#onAccepted(event);
       case "refused":
         return this.#showRefusal(event.code);
       case "alreadyRight":
@@ -227,20 +229,26 @@ class Page {
     }
   }
 
-  #showState(s: SessionState): void {
-    if ("signedOut" in s) loadFeature("account").then((feature) => feature.gate(this.#session, this.#account)).catch(() => {});
-    if (s.kind === "live" || s.kind === "catchingUp") this.#liveUntil = null;
-    else if (this.#session.hasBoard) this.#liveUntil ??= new Date();
+  #onAccepted({ tile, turn }: Extract<EngineEvent, { kind: "accepted" }>): void {
+    const { x, y, colour } = tile;
+    const { account } = this.#player;
+    tellTabs({ tile: { x, y } });
+    this.#nextStep.placed();
+    this.#visits.placed();
+    this.#firstView.placed(tile);
+    this.#stage.renderer.scene.placed = tile;
+    this.#stage.draw();
+    const chooseName = account.mayKeepTiles ? () => account.open() : null;
+    this.#actions.offers.placed(this.#session.settings?.cooldownMs ?? 0, turn, chooseName);
+    this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
+  }
+
+  #showState(): void {
+    this.#player.showGateIfDue();
     this.#offline.update();
-    const lastLiveMs = this.#session.hasBoard ? this.#liveUntil?.getTime() : this.#offline.shown?.atMs;
-    const boardTime = lastLiveMs === undefined ? "" : momentWords(lastLiveMs, Date.now());
-    if (this.#history.isOpen && isConnected(s)) this.#ui.setStatus("past", t("status.past"), false);
-    else this.#ui.setStatus(s.kind, stateWords(s, browserClock.now(), boardTime, navigator.onLine), s.kind === "waiting");
-    const connected = isConnected(s) && s.kind !== "loading";
-    if (connected && !this.#connected) this.#onConnected();
-    this.#setConnected(connected);
+    this.#status.show(this.#offline.shown?.atMs, this.#history.isOpen);
     this.#visits.update();
-    this.#showUser();
+    this.#onUser();
   }
 
   /** The page has connected and has the board. */
@@ -250,30 +258,16 @@ class Page {
     this.#viewChosen = false;
   }
 
-  /** Once connected, fetches the sign-in method and the number of people. That follows the board, so the browser reuses its connection. */
-  #setConnected(connected: boolean): void {
-    if (connected === this.#connected) return;
-    this.#connected = connected;
-    const request = ++this.#onlineRequest;
-    this.#ui.setOnline(0);
-    if (!connected) return;
-    const isNewest = this.#configRequests.ask();
-    fetchConfig().then(
-      (c) => {
-        if (!isNewest()) return;
-        this.#account.setConfig(c);
-        if (request === this.#onlineRequest && !this.#session.polling) this.#ui.setOnline(c.online);
-        this.#showUser();
-        registerServiceWorker();
-      },
-      () => {}, // the next heartbeat also carries the number
-    );
+  #onConfig(config: Config): void {
+    this.#player.account.setConfig(config);
+    this.#onUser();
+    registerServiceWorker();
   }
 
   #onSettings(s: Settings): void {
     this.#applySettings(s);
     this.#results.setSettings(s);
-    this.#showUser();
+    this.#onUser();
   }
 
   /** Updates the palette, the stage and the tools from the settings. */
@@ -289,21 +283,17 @@ class Page {
     this.#stage.flush(); // the painter prepares its canvases while the page lays out its panels
   }
 
-  #showUser(): void {
-    const { state, user, held, polling, cooldown } = this.#session;
-    this.#account.lazy ||= polling;
-    this.#account.show(user);
-    if (cooldown.known) this.#account.joined();
-    this.#session.guest = this.#account.guest;
-    this.#moderation.show(held ? "" : user); // the desk's requests would carry the cookie that is ending
-    if (user === "" && isConnected(state) && !this.#account.lazy) void this.#account.join();
+  /** The user may have changed, or what they may do. */
+  #onUser(): void {
+    this.#player.show();
+    this.#player.joinIfDue();
     this.#countdowns.show();
   }
 
   #onRenamed(former: string): void {
     if (isErased(this.#session.user)) return this.#forgetUser(); // a provider or a proxy keeps an erased user signed in
     this.#visits.renamed(former);
-    void this.#account.renamed(former, this.#session.user);
+    void this.#player.account.renamed(former, this.#session.user);
   }
 
   /** The user was erased. Their name leaves the browser's storage and the open cards. */
@@ -338,7 +328,7 @@ class Page {
   #showRefusal(refusal: Refusal): void {
     const code = refusal === Code.signIn && this.#session.settings?.frozen ? Code.frozen : refusal; // signing in would not help
     this.#ui.toast(refusalWords(code, this.#session.cooldown.leftMs()));
-    if (code === Code.signIn) this.#account.open();
+    if (code === Code.signIn) this.#player.account.open();
   }
 
   /** Rewrites all texts in the current language. */
@@ -349,7 +339,7 @@ class Page {
     this.#history.view?.relabel();
     this.#firstView.frame();
     this.#visits.card?.render();
-    this.#showState(this.#session.state);
+    this.#showState();
     this.#placing.show();
   }
 
@@ -364,41 +354,11 @@ class Page {
     this.#history.view?.moved();
   }
 
-  /** Cancels or closes one thing, the most urgent first. */
-  #escape(): void {
-    const busy = this.#session.armed !== null || this.#placing.selected !== null || this.#placing.marking;
-    if (!busy && this.#history.isOpen) this.#history.view?.close();
-    else if (busy || !(this.#userHistory?.close() || this.#visits.card?.close())) this.#placing.escape();
-  }
-
-  #key(key: Key): void {
-    switch (key.kind) {
-      case "zoomIn":
-        return this.#stage.zoom("in");
-      case "zoomOut":
-        return this.#stage.zoom("out");
-      case "move":
-        return this.#placing.moveCursor(key.dx, key.dy);
-      case "colour":
-        return this.#palette.pick(key.index);
-      case "palette":
-        return this.#palette.toggle();
-      case "enter":
-      case "mark":
-        return this.#placing.enter(key.kind === "mark");
-      case "inspect":
-        return this.#placing.inspect();
-      case "escape":
-        return this.#escape();
-      case "menu":
-        return this.#actions.menu.open();
-      case "grid":
-      case "heat":
-        return this.#actions.toggle(key.kind);
-      case "nextWrong":
-        return this.#templates.next();
-      case "pan": // handled by Input
-    }
+  /** Closes the history or a card. Returns whether one was open. */
+  #closeCard(): boolean {
+    if (!this.#history.isOpen) return Boolean(this.#userHistory?.close() || this.#visits.card?.close());
+    this.#history.view?.close();
+    return true;
   }
 }
 

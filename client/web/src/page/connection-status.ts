@@ -1,0 +1,76 @@
+// Shows the state of the connection and the number of people in the header. Each new connection fetches the config.
+
+import { AnswerOrder } from "../engine/answer-order.ts";
+import { browserClock } from "../engine/clock.ts";
+import { fetchConfig, type Config } from "./base/api.ts";
+import { t } from "./base/i18n.ts";
+import { isConnected, momentWords, stateWords } from "./base/words.ts";
+import type { PageParts } from "./features.ts";
+
+export interface ConnectionEvents {
+  /** The page has connected and has the board. */
+  connected(): void;
+  /** The config of that connection has arrived. */
+  configured(config: Config): void;
+}
+
+export class ConnectionStatus {
+  readonly #page: PageParts;
+  readonly #events: ConnectionEvents;
+  readonly #configRequests = new AnswerOrder();
+  #lostAtMs: number | undefined; // undefined while the connection is live, and before the first board
+  #connected = false; // connected, with the board loaded
+  #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
+
+  constructor(page: PageParts, events: ConnectionEvents) {
+    this.#page = page;
+    this.#events = events;
+  }
+
+  /** Shows the session's state. savedAtMs is the time of the saved board, if that is on screen. */
+  show(savedAtMs: number | undefined, inHistory: boolean): void {
+    const { session, ui } = this.#page;
+    const { state, hasBoard } = session;
+    if (state.kind === "live" || state.kind === "catchingUp") this.#lostAtMs = undefined;
+    else if (hasBoard) this.#lostAtMs ??= Date.now();
+    if (inHistory && isConnected(state)) {
+      ui.setStatus("past", t("status.past"), false);
+    } else {
+      const boardAtMs = hasBoard ? this.#lostAtMs : savedAtMs;
+      const boardTime = boardAtMs === undefined ? "" : momentWords(boardAtMs, Date.now());
+      const words = stateWords(state, browserClock.now(), boardTime, navigator.onLine);
+      ui.setStatus(state.kind, words, state.kind === "waiting");
+    }
+    this.#setConnected(isConnected(state) && state.kind !== "loading");
+  }
+
+  /** Shows the number of people. It replaces the number in a config that is still on its way. */
+  setOnline(people: number): void {
+    this.#onlineRequest++;
+    this.#page.ui.setOnline(people);
+  }
+
+  #setConnected(connected: boolean): void {
+    if (connected === this.#connected) return;
+    this.#connected = connected;
+    this.setOnline(0);
+    if (!connected) return;
+    this.#events.connected();
+    this.#fetchConfig();
+  }
+
+  /** The request follows the board's, so the browser reuses its connection. */
+  #fetchConfig(): void {
+    const { session, ui } = this.#page;
+    const request = this.#onlineRequest;
+    const isNewest = this.#configRequests.ask();
+    fetchConfig().then(
+      (config) => {
+        if (!isNewest()) return;
+        if (request === this.#onlineRequest && !session.polling) ui.setOnline(config.online);
+        this.#events.configured(config);
+      },
+      () => {}, // the next heartbeat also carries the number
+    );
+  }
+}
