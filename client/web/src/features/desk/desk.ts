@@ -7,7 +7,6 @@ import type { Change } from "./schedule.ts";
 import type { Marks, Overlay } from "./overlay.ts";
 import type { Period } from "./scope.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
-import { Stragglers } from "./stragglers.ts";
 import { closeButton, hint, question, stack, type Child } from "./widgets.ts";
 
 /** How long the notice of a success stays. */
@@ -39,7 +38,6 @@ export class Desk {
   readonly overlay: Overlay;
   readonly notice = h("div", { class: "desk-notice", role: "alert" });
   readonly saved = h("p", { class: "desk-saved", role: "status" });
-  readonly stragglers: Stragglers = new Stragglers(this);
   readonly stepHolder = h("div", { class: "desk-step" });
   /** Counts finished actions. Lists reload when it changes. */
   revision = 0;
@@ -47,6 +45,9 @@ export class Desk {
   onChange = () => {};
   /** Lists who painted in an area during a period, or else lately, in the tab "Area". */
   showPainters = (_area: Rect, _period?: Period) => {};
+  /** Called with the ID of a removal that has just finished, or was undone. */
+  onRemoved = (_removal: string) => {};
+  onRemovalUndone = (_removal: string) => {};
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
   #buttons: Record<"cancel" | "submit", HTMLButtonElement> | undefined; // of the step

@@ -6,6 +6,7 @@ import { Desk } from "./desk.ts";
 import { Overlay } from "./overlay.ts";
 import { Panel } from "./panel.ts";
 import { Server } from "./server.ts";
+import { Stragglers } from "./stragglers.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
@@ -18,6 +19,7 @@ let overlay: Overlay | undefined;
 export function addDesk(page: DeskPage): DeskHandle {
   const server = new Server();
   const desk = new Desk(page, server, (overlay ??= new Overlay(page.stage)));
+  const stragglers = new Stragglers(desk);
   let panel: Panel | undefined;
   let builtFor = "";
   const render = () => {
@@ -26,7 +28,7 @@ export function addDesk(page: DeskPage): DeskHandle {
     builtFor = wanted;
     const open = panel?.isOpen;
     panel?.remove();
-    panel = new Panel(desk);
+    panel = new Panel(desk, stragglers);
     if (open) panel.setOpen(true);
     followLink(panel);
   };

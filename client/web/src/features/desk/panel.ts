@@ -15,6 +15,7 @@ import { pastTools } from "./past.ts";
 import { peopleTab } from "./people-tab.ts";
 import { openName } from "./person.ts";
 import { ReportsTab } from "./reports-tab.ts";
+import type { Stragglers } from "./stragglers.ts";
 import { strip } from "./strip.ts";
 import { welcomeNote } from "./welcome.ts";
 import { closeButton, hint, type Part } from "./widgets.ts";
@@ -28,13 +29,14 @@ interface Tab {
 
 export class Panel {
   readonly #desk: Desk;
+  readonly #stragglers: Stragglers;
   readonly #element: HTMLElement;
   readonly #opener: HTMLElement;
   readonly #cardButtons: HTMLElement[];
   readonly #pastTools: HTMLElement | undefined;
   /** On a phone, the sheet grows by the height of the notices. */
   readonly #noticeSize = new ResizeObserver(() => {
-    const height = this.#desk.notice.offsetHeight + this.#desk.stragglers.element.offsetHeight;
+    const height = this.#desk.notice.offsetHeight + this.#stragglers.element.offsetHeight;
     document.documentElement.style.setProperty("--desk-notice", `${height}px`);
   });
   readonly #badges = [h("span", { class: "desk-badge" }), h("span", { class: "desk-badge" })] as const;
@@ -47,8 +49,9 @@ export class Panel {
   #tab: Tab;
   #welcome: HTMLElement | undefined;
 
-  constructor(desk: Desk) {
+  constructor(desk: Desk, stragglers: Stragglers) {
     this.#desk = desk;
+    this.#stragglers = stragglers;
     this.#strip = strip(desk);
     this.#area = new AreaTab(desk);
     this.#guide = desk.isHost ? new SetupGuide(desk, eventTab(desk), () => this.#endWelcome()) : undefined;
@@ -70,7 +73,7 @@ export class Panel {
       h("h1", { id: "desk-title", class: "unseen" }, t("desk.title")),
       this.#strip.element,
       closeButton(t("desk.hide"), () => this.setOpen(false)),
-      desk.stragglers.element, // first, so that it does not move the other notice's Undo
+      stragglers.element, // first, so that it does not move the other notice's Undo
       desk.notice,
       desk.saved,
       h("div", { class: "desk-tabs", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)),
@@ -102,7 +105,7 @@ export class Panel {
     desk.page.setCompleteHistories?.(true);
     document.body.append(this.#element);
     this.#noticeSize.observe(desk.notice);
-    this.#noticeSize.observe(desk.stragglers.element);
+    this.#noticeSize.observe(stragglers.element);
     desk.onChange = () => this.update();
     void this.#begin();
   }
@@ -172,7 +175,7 @@ export class Panel {
     document.documentElement.dataset["desk"] = step === null ? "tabs" : step.low ? "picking" : "step";
     overlay.show(step?.marks ?? { area: step === null && this.#tab.part === this.#area ? this.#area.area : undefined });
     this.#strip.update();
-    this.#desk.stragglers.update();
+    this.#stragglers.update();
     if (step === null) this.#tab.part.update();
     // The focused control may just have been replaced. Keep the keyboard in the desk.
     if (document.activeElement === document.body) this.#content.focus({ preventScroll: true });

@@ -177,7 +177,7 @@ async function planRemoval(desk: Desk, request: Request, sanctions: () => Sancti
     const banned = Boolean(removal.ban_until_ms) && t("desk.banned", { users: names(removal.sample, removal.names) });
     const outcome = sentences(outcomeText(removal.placed, plan), outside, banned, Boolean(removal.network) && t("desk.networkClosed"));
     desk.showNotice("good", outcome, undoRemovalButton(desk, removal));
-    desk.stragglers.watch(removal.id);
+    desk.onRemoved(removal.id);
   };
   const summary = [
     h("p", {}, sentences(isEmpty(plan) ? changesText(0) : effectText(plan), outside, groupChangesText(plan.groups, false))),
@@ -191,7 +191,7 @@ export function undoRemovalButton(desk: Desk, removal: Removal): HTMLElement {
   const path = `removals/${removal.id}/undo`;
   const run = async () => {
     const undone = await runRemoval(desk, path, {});
-    desk.stragglers.forget(removal.id);
+    desk.onRemovalUndone(removal.id);
     desk.showNotice("good", t("desk.undone", { n: undone.placed }));
   };
   const plan = async (): Promise<Plan> => {

@@ -1,9 +1,8 @@
 // Where and when an action applies, and the words for that.
 
 import { spoken, t } from "../../app.js";
-import type { Rect } from "../../protocol/api.gen.ts";
+import type { Rect, SettingsRecord } from "../../protocol/api.gen.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
-import type { Desk } from "./desk.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { duration, rectText, select, timeText } from "./widgets.ts";
 
@@ -11,6 +10,11 @@ import { duration, rectText, select, timeText } from "./widgets.ts";
 export const BEGINNING_MS = 1;
 export const DEFAULT_PERIOD_MS = 30 * MINUTE_MS;
 const PERIODS_MS = [10 * MINUTE_MS, DEFAULT_PERIOD_MS, 120 * MINUTE_MS, 12 * 60 * MINUTE_MS, Infinity];
+
+/** What this file needs of the desk. */
+interface Board {
+  readonly settings: SettingsRecord;
+}
 
 /** In Unix milliseconds. Without an end, it lasts until now. */
 export interface Period {
@@ -31,15 +35,15 @@ export function periodSelect(lengthMs = DEFAULT_PERIOD_MS): HTMLSelectElement {
 
 export const sinceOf = (nowMs: number, period: HTMLSelectElement) => Math.max(BEGINNING_MS, nowMs - Number(period.value));
 
-export const wholeBoard = ({ settings }: Desk): Rect => ({ x: 0, y: 0, width: settings.width, height: settings.height });
+export const wholeBoard = ({ settings }: Board): Rect => ({ x: 0, y: 0, width: settings.width, height: settings.height });
 
 /** Whether an area covers the board. It may be larger, because a board that has shrunk keeps its hidden tiles. */
-export function isWholeBoard({ settings }: Desk, rect: Rect | undefined): boolean {
+export function isWholeBoard({ settings }: Board, rect: Rect | undefined): boolean {
   return !rect || (rect.x === 0 && rect.y === 0 && rect.width >= settings.width && rect.height >= settings.height);
 }
 
 /** The area for a request. Whoever chooses exactly the board means its hidden tiles too. */
-export function withHiddenTiles({ settings }: Desk, rect: Rect): Rect {
+export function withHiddenTiles({ settings }: Board, rect: Rect): Rect {
   const isBoard = rect.x === 0 && rect.y === 0 && rect.width === settings.width && rect.height === settings.height;
   return isBoard ? { ...rect, width: SIDE_MAX, height: SIDE_MAX } : rect;
 }
@@ -51,7 +55,7 @@ export function periodText({ since_ms, until_ms }: Period): string {
 }
 
 /** Says where a job or a removal applies, and to which period. A clear has no period, and that of an undo means nothing to people. */
-export function scopeText(desk: Desk, { rect, since_ms, until_ms, undoes }: Partial<Period> & { rect: Rect; undoes?: string }): string {
+export function scopeText(desk: Board, { rect, since_ms, until_ms, undoes }: Partial<Period> & { rect: Rect; undoes?: string }): string {
   const where = isWholeBoard(desk, rect) ? t("desk.wholeBoard") : rectText(rect);
   return since_ms && !undoes ? `${where} · ${periodText({ since_ms, until_ms })}` : where;
 }

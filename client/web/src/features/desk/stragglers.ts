@@ -37,10 +37,12 @@ export class Stragglers {
 
   constructor(desk: Desk) {
     this.#desk = desk;
+    desk.onRemoved = (removal) => this.#watch(removal);
+    desk.onRemovalUndone = (removal) => this.#forget(removal);
   }
 
   /** Begins to ask about a removal that has just finished. */
-  watch(removal: string): void {
+  #watch(removal: string): void {
     const now = performance.now();
     const running = this.#watches.filter((watch) => watch.untilMs > now && watch.removal !== removal);
     const added: Watch = { removal, untilMs: now + WATCH_MS, people: [], dismissed: new Set() };
@@ -50,7 +52,7 @@ export class Stragglers {
     this.update();
   }
 
-  forget(removal: string): void {
+  #forget(removal: string): void {
     this.#watches = this.#watches.filter((watch) => watch.removal !== removal);
     this.#show();
   }

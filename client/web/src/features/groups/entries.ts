@@ -1,24 +1,11 @@
 // Turns the templates of groups into entries of the player's list. It uses no DOM.
 
-import type { Group, Template as TemplateRecord } from "../../protocol/api.gen.ts";
 import type { PaletteEntry } from "../../protocol/settings.ts";
 import type { Visible } from "../templates/list.ts";
 import { Template } from "../templates/template.ts";
 import { decodePicture } from "./picture.ts";
+import type { Shared } from "./shared.ts";
 import type { KnownGroup } from "./tracker.ts";
-
-/** Where an entry of the list comes from. */
-export interface Shared {
-  /** Names the template among those of all groups. */
-  readonly key: string;
-  /** Always the newest version. */
-  group: Group;
-  /** The version that the entry shows. An edit names it, so that the node can detect a conflict. */
-  readonly record: TemplateRecord;
-  readonly editable: boolean;
-  /** The board's palette has changed, so some tiles cannot be painted. */
-  readonly outdated: boolean;
-}
 
 export type SharedEntry = Visible & { readonly shared: Shared };
 

@@ -5,7 +5,7 @@ import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
-import type { Shared } from "../groups/entries.ts";
+import type { Shared } from "../groups/shared.ts";
 import { mayLoad, readSpec, sameTemplate, type Spec } from "./links.ts";
 import { canvasOf, loadImage, readImage } from "./picture.ts";
 import { gridAt, type Pixels } from "./pixels.ts";

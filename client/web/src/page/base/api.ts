@@ -1,11 +1,12 @@
 // The page's requests over HTTP.
 
 import { Refused, REVALIDATE, url } from "../../engine/http.ts";
-import type { Config as ConfigAnswer, GroupLabel } from "../../protocol/api.gen.ts";
+import type { Config as ConfigAnswer } from "../../protocol/api.gen.ts";
 import type { ChunkRect } from "../../protocol/grid.ts";
 import { wordText, type Word } from "../../protocol/hash.ts";
 import { decodeBoard, type BoardBody } from "../../protocol/wire.ts";
 import { t } from "./i18n.ts";
+import { parseTileDetails, type TileDetails } from "./tile-details.ts";
 import { problemWords, type ProblemDocument } from "./words.ts";
 
 /** The times of the first and last placement, Unix milliseconds. */
@@ -23,19 +24,6 @@ export interface PastView {
 
 /** Every board has this corner. */
 const FIRST_CORNER: PastView = { query: "rect=0,0,500,500", shrink: 1, scope: { col: 0, row: 0, cols: 10, rows: 10 } };
-
-/** Who placed a tile, and when. */
-export interface TileDetails {
-  readonly placed: boolean; // false: nobody has
-  readonly colour: number;
-  readonly user: string;
-  readonly displayName?: string; // the whole name, if user is only its beginning
-  readonly atMs: number;
-  readonly kind: string; // user, clear, rollback, restore, import, stamp
-  readonly hidden?: boolean; // only the staff sees this placement
-  readonly painter?: TileDetails; // after a rollback, the player's placement that the tile shows again
-  readonly group?: GroupLabel; // the listed group for which it was placed
-}
 
 /** Turns an error response into a message in the page's language. */
 export async function problem(r: Response): Promise<Refused> {
@@ -81,20 +69,6 @@ export async function fetchPastBoard(epoch: Word, atMs: number, complete = false
 export async function fetchTile(x: number, y: number): Promise<TileDetails> {
   const r = await request(`tiles/${x}/${y}`, REVALIDATE);
   return parseTileDetails((await r.json()) as Record<string, unknown>);
-}
-
-function parseTileDetails(json: Record<string, unknown>): TileDetails {
-  return {
-    placed: json["placed"] === true,
-    colour: Number(json["colour"] ?? 0),
-    user: String(json["user"] ?? ""),
-    ...(typeof json["display_name"] === "string" && { displayName: json["display_name"] }),
-    atMs: Number(json["at_ms"] ?? 0),
-    kind: String(json["kind"] ?? "user"),
-    hidden: json["hidden"] === true,
-    ...(json["group"] instanceof Object && { group: json["group"] as GroupLabel }),
-    ...(json["painter"] instanceof Object && { painter: parseTileDetails({ ...json["painter"], placed: true }) }),
-  };
 }
 
 /** Fetches a picture of the board, revalidating any cached copy. */

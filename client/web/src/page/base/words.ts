@@ -4,9 +4,9 @@ import { clockText } from "../../engine/cooldown.ts";
 import type { SessionState } from "../../engine/session-deps.ts";
 import { Code, CODE_NAMES, type Refusal } from "../../protocol/refusals.ts";
 import type { Settings } from "../../protocol/settings.ts";
-import type { TileDetails } from "./api.ts";
 import { numberText, spoken, t, textOf } from "./i18n.ts";
 import { ANONYMOUS, ERASED, isAnonymous, isErased } from "./names.ts";
+import type { TileDetails } from "./tile-details.ts";
 
 /** Describes the connection. boardTime is when an outdated board was last live, or "". onLine is navigator.onLine. */
 export function stateWords(s: SessionState, nowMs: number, boardTime: string, onLine = true): string {

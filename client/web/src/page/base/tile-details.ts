@@ -1,0 +1,30 @@
+// What the node says about one placement.
+
+import type { GroupLabel } from "../../protocol/api.gen.ts";
+
+/** Who placed a tile, and when. */
+export interface TileDetails {
+  readonly placed: boolean; // false: nobody has
+  readonly colour: number;
+  readonly user: string;
+  readonly displayName?: string; // the whole name, if user is only its beginning
+  readonly atMs: number;
+  readonly kind: string; // user, clear, rollback, restore, import, stamp
+  readonly hidden?: boolean; // only the staff sees this placement
+  readonly painter?: TileDetails; // after a rollback, the player's placement that the tile shows again
+  readonly group?: GroupLabel; // the listed group for which it was placed
+}
+
+export function parseTileDetails(json: Record<string, unknown>): TileDetails {
+  return {
+    placed: json["placed"] === true,
+    colour: Number(json["colour"] ?? 0),
+    user: String(json["user"] ?? ""),
+    ...(typeof json["display_name"] === "string" && { displayName: json["display_name"] }),
+    atMs: Number(json["at_ms"] ?? 0),
+    kind: String(json["kind"] ?? "user"),
+    hidden: json["hidden"] === true,
+    ...(json["group"] instanceof Object && { group: json["group"] as GroupLabel }),
+    ...(json["painter"] instanceof Object && { painter: parseTileDetails({ ...json["painter"], placed: true }) }),
+  };
+}
