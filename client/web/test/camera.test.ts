@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Camera, ZOOM_MAX } from "../src/engine/camera.ts";
+import { pinch } from "../src/page/board/pinch.ts";
 import { seeded } from "./support.ts";
 
 function camera(ratio = 1): Camera {
@@ -78,6 +79,19 @@ test("zooming keeps the point under the pointer, whatever the view", () => {
     const after = c.toBoard(px, py);
     near(after.x, before.x);
     near(after.y, before.y);
+  }
+});
+
+test("a pinch keeps the board under both fingers", () => {
+  const c = camera();
+  c.zoomAt(400, 300, 10);
+  const [resting, from, to] = [{ px: 100, py: 100 }, { px: 200, py: 150 }, { px: 400, py: 250 }];
+  const [underResting, underMoving] = [c.toBoard(100, 100), c.toBoard(200, 150)];
+  pinch(c, [to, resting], from, to);
+  near(c.view.zoom, 30);
+  for (const axis of ["x", "y"] as const) {
+    near(c.toBoard(100, 100)[axis], underResting[axis]);
+    near(c.toBoard(400, 250)[axis], underMoving[axis]);
   }
 });
 

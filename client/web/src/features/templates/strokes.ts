@@ -2,6 +2,7 @@
 // The board below gets no press, so nothing is placed. The desk bundles this file too.
 
 import type { Size } from "../../engine/scene.ts";
+import { pinch, positionOf, type Pointer } from "../../page/board/pinch.ts";
 import type { Stage } from "../../page/board/stage.ts";
 import { clamp, type Point } from "../../protocol/grid.ts";
 import type { Area } from "../../protocol/settings.ts";
@@ -20,7 +21,7 @@ export interface Stroke {
 /** Calls `begin` for each press that draws, until the signal aborts. */
 export function followStrokes(surface: HTMLElement, stage: Stage, begin: (at: Point) => Stroke, signal: AbortSignal): void {
   const { camera } = stage;
-  const pointers = new Map<number, Point>(); // px
+  const pointers = new Map<number, Pointer>();
   let stroke: Stroke | null = null;
   const finish = (how: "end" | "abandon") => {
     stroke?.[how]?.();
@@ -28,18 +29,18 @@ export function followStrokes(surface: HTMLElement, stage: Stage, begin: (at: Po
   };
   surface.addEventListener("pointerdown", (e) => {
     surface.setPointerCapture(e.pointerId);
-    pointers.set(e.pointerId, { x: e.clientX, y: e.clientY });
+    pointers.set(e.pointerId, positionOf(e));
     if (pointers.size > 1 || e.button !== 0) return finish("abandon");
     stroke = begin(camera.toBoard(e.clientX, e.clientY));
   }, { signal });
   surface.addEventListener("pointermove", (e) => {
-    const [from, to] = [pointers.get(e.pointerId), { x: e.clientX, y: e.clientY }];
+    const from = pointers.get(e.pointerId);
     if (from === undefined) return;
+    const to = positionOf(e);
     pointers.set(e.pointerId, to);
-    if (stroke) return stroke.move?.(camera.toBoard(to.x, to.y));
-    camera.panBy((to.x - from.x) / pointers.size, (to.y - from.y) / pointers.size);
-    const other = [...pointers.values()].find((p) => p !== to);
-    if (other) camera.zoomAt((to.x + other.x) / 2, (to.y + other.y) / 2, (camera.view.zoom * (1 + distance(to, other))) / (1 + distance(from, other)));
+    if (stroke) return stroke.move?.(camera.toBoard(to.px, to.py));
+    if (pointers.size > 1) pinch(camera, pointers.values(), from, to);
+    else camera.panBy(to.px - from.px, to.py - from.py);
     stage.moved();
   }, { signal });
   for (const [name, how] of [["pointerup", "end"], ["pointercancel", "abandon"]] as const) {

@@ -3,6 +3,7 @@
 import type { Camera } from "../../engine/camera.ts";
 import { Glide } from "./glide.ts";
 import { keyOf, type Key } from "./keys.ts";
+import { pinch, positionOf, type Pointer } from "./pinch.ts";
 import { NOTCH_PX_MIN, wheelZoom } from "./zoom.ts";
 
 /** How far a pointer may move and still tap, px. */
@@ -50,19 +51,9 @@ interface GestureEvent extends MouseEvent {
   readonly scale: number;
 }
 
-interface Pointer {
-  px: number;
-  py: number;
-}
-
 /** Reports whether the device is mainly used with fingers. */
 export function usesTouch(): boolean {
   return matchMedia("(pointer: coarse)").matches;
-}
-
-/** Returns an event's position on the canvas, which is fixed to the viewport's top left corner. */
-function positionOf(e: MouseEvent): Pointer {
-  return { px: e.clientX, py: e.clientY };
 }
 
 export class Input {
@@ -165,22 +156,14 @@ export class Input {
       this.#events.hover(null);
     }
     this.#pointers.set(e.pointerId, at);
-    if (this.#pointers.size > 1) return this.#pinch(before, at);
+    if (this.#pointers.size > 1) {
+      pinch(this.#camera, this.#pointers.values(), before, at);
+      return this.#events.moved();
+    }
     if (this.#stroking && this.#events.stroke(before, at)) return;
     this.#camera.panBy(at.px - before.px, at.py - before.py);
     if (!this.#pinched) this.#glide.sample(at.px, at.py, e.timeStamp);
     this.#events.dragged();
-  }
-
-  /** One of several fingers has moved. */
-  #pinch(before: Pointer, at: Pointer): void {
-    const other = [...this.#pointers.values()].find((f) => f !== at)!;
-    const middle = (f: Pointer) => ({ px: (f.px + other.px) / 2, py: (f.py + other.py) / 2 });
-    const spread = (f: Pointer) => Math.max(1, Math.hypot(f.px - other.px, f.py - other.py));
-    const to = middle(at);
-    this.#camera.panBy(to.px - middle(before).px, to.py - middle(before).py);
-    this.#camera.zoomAt(to.px, to.py, (this.#camera.view.zoom * spread(at)) / spread(before));
-    this.#events.moved();
   }
 
   #pointerUp(e: PointerEvent, released: boolean): void {

@@ -1,0 +1,23 @@
+// The pinch of two fingers, on the board and on the surfaces of tools. Features bundle this file, so it holds no state.
+
+import type { Camera } from "../../engine/camera.ts";
+
+/** The position of a finger or the mouse in the viewport. */
+export interface Pointer {
+  readonly px: number;
+  readonly py: number;
+}
+
+/** Returns an event's position on the canvas, which is fixed to the viewport's top left corner. */
+export function positionOf(e: MouseEvent): Pointer {
+  return { px: e.clientX, py: e.clientY };
+}
+
+/** Pans and zooms after one of several fingers has moved, so that the board stays under them. `fingers` includes `to`. */
+export function pinch(camera: Camera, fingers: Iterable<Pointer>, from: Pointer, to: Pointer): void {
+  const other = [...fingers].find((finger) => finger !== to)!;
+  const spread = ({ px, py }: Pointer) => Math.max(1, Math.hypot(px - other.px, py - other.py));
+  const zoom = (camera.view.zoom * spread(to)) / spread(from);
+  camera.panBy((to.px - from.px) / 2, (to.py - from.py) / 2);
+  camera.zoomAt((to.px + other.px) / 2, (to.py + other.py) / 2, zoom);
+}
