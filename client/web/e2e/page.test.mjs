@@ -24,7 +24,7 @@ check("the page shows the whole board, the palette and a live connection", async
   assert.match(await text(desktop, "#account"), /^anon /);
   assert.equal(await desktop.locator("#palette input").count(), 17);
   await waitPixel(desktop, MIDDLE.x, 300, WHITE); // the page is live before the board is drawn
-  assert.equal(await pixel(desktop, MIDDLE.x + 7, 307), WHITE); // between two lines of the grid
+  assert.equal(await pixel(desktop, MIDDLE.x + 7, 307), WHITE);
   assert.notEqual(await pixel(desktop, 100, 300), WHITE);
   await waitIdle(desktop);
   await shot(desktop, "desktop-board");

@@ -3,8 +3,8 @@
 
 import assert from "node:assert/strict";
 import {
-  api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, placeAs, settings, shot, suite, until, WAIT,
-  waitPixel, WHITE,
+  api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, pixel, placeAs, settings, shot, suite, until, WAIT,
+  waitIdle, waitPixel, waitReady, WHITE,
 } from "./harness.mjs";
 import { assertLayout, boardShare, onEveryScreen, quickTap, resize, waitText, withDeepColours } from "./screens.mjs";
 
@@ -157,9 +157,15 @@ check("a window that narrows keeps all colours in sight, and an open dialog in f
   await page.click("#menu-close");
 });
 
-check("on arrival, the board reaches from the top of a desktop's window to the bottom", async () => {
+check("on arrival, the board fills the room between a desktop's controls, and lies under none", async () => {
   page = suite.pages.page = await open({ viewport: { width: 1440, height: 900 } }, "");
-  for (const y of [3, 896]) await waitPixel(page, 720, y, WHITE);
+  await waitReady(page);
+  await waitIdle(page);
+  const header = await page.locator(".top").boundingBox();
+  const bar = await page.locator(".row").boundingBox();
+  const [top, bottom] = [header.y + header.height, bar.y];
+  for (const y of [top + 35, bottom - 85]) await waitPixel(page, 720, y, WHITE);
+  for (const y of [top, bottom]) assert.equal(await pixel(page, 720, y), await pixel(page, 5, 450), "the backdrop");
 });
 
 check("a panel that loads slowly does not replace the one that was chosen later", async () => {

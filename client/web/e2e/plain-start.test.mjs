@@ -33,11 +33,11 @@ function waitOnMinimap(page, x, y, colour) {
   return waitAsync(page, shows, [x, y, colour]);
 }
 
-check("an empty board shows a grid, also from afar", async () => {
+check("an empty board shows where to begin, and no grid from afar", async () => {
   laptop = suite.pages.laptop = await open(LAPTOP, "");
   await waitText(laptop, "#begin", "start here");
   const row = Array.from({ length: 40 }, (_, i) => [500 + i, 305]);
-  await until(async () => (await laptop.evaluate((points) => window.colours_(points), row)).some((colour) => colour !== WHITE));
+  await until(async () => (await laptop.evaluate((points) => window.colours_(points), row)).every((colour) => colour === WHITE));
   await shot(laptop, "plain-empty");
 });
 

@@ -38,15 +38,29 @@ test("spot is always a tile of the board", () => {
   assert.deepEqual(c.spot, { x: 29, y: 19, zoom: ZOOM_MAX });
 });
 
-test("on arrival the board fills a wide viewport, until somebody asks for the whole board", () => {
+test("a board of any size fits a phone's width, on arrival and after a flight", () => {
+  for (const ratio of [1, 2, 2.625, 3]) {
+    for (const side of [16, 50, 90, 130, 200, 320, 1000, 4000]) {
+      const c = new Camera();
+      c.setViewport(390, 664, ratio, 56, 68);
+      c.setBoard(side, side);
+      c.fit();
+      const { zoom } = c.view;
+      assert.ok(side * zoom >= 358 && side * zoom <= 390, `${side} tiles take ${side * zoom} px at ratio ${ratio}`);
+      c.zoomAt(100, 100, 40);
+      c.flyToFit(0, 0);
+      assert.equal(c.view.zoom, zoom);
+    }
+  }
+});
+
+test("a wide board keeps clear of the zoom buttons, and is crisp if that costs little", () => {
   const c = new Camera();
-  c.fills = true;
-  c.setViewport(1440, 900, 1, 58, 130);
-  c.setBoard(160, 120);
+  c.setViewport(1440, 900, 1, 58, 130, 44);
+  c.setBoard(160, 40);
   c.fit();
-  assert.deepEqual(c.view, { x: 80, y: 60, zoom: 8 });
-  c.flyToFit(0, 0);
-  assert.equal(c.view.zoom, 5);
+  assert.equal(c.view.zoom, 8);
+  assert.ok(c.toBoard(1440 - 54, 450).x > 160);
 });
 
 test("fit does not exceed the maximum zoom", () => {

@@ -1,5 +1,5 @@
 // The camera pans and zooms the viewport (viewport.ts). Zoom is px per tile. At rest the zoom is "crisp": a tile covers a whole
-// number of device pixels, so that all tiles look the same size.
+// number of device pixels, so that all tiles look the same size. Only the view of the whole board may lie between two such zooms.
 
 import { clamp } from "../protocol/grid.ts";
 import { contains, type Area } from "../protocol/settings.ts";
@@ -16,8 +16,8 @@ export const ZOOM_CLOSE = 24;
 
 /** The fraction of the uncovered viewport that a fitted board fills. */
 const FIT_FRACTION = 0.96;
-/** A viewport of at least this width counts as a desktop, px. */
-const WIDE_PX = 1000;
+/** A fitted board takes a crisp zoom if that keeps this fraction of its size. */
+const CRISP_FRACTION_MIN = 0.96;
 
 interface Flight {
   readonly from: View;
@@ -29,13 +29,12 @@ interface Flight {
 export class Camera {
   /** Does nothing. The templates feature of 0.4.0 calls it, and a page may load that during an upgrade. */
   onUserMove: () => void = () => {};
-  /** Makes fit fill a wide viewport with the board, even behind the panels. flyToFit clears it. */
-  fills = false;
 
   #viewport = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
   #board: Area = { x: 0, y: 0, width: 1, height: 1 }; // the part that is shown
   #coveredTop = 0; // px of the viewport that lie under panels
   #coveredBottom = 0;
+  #coveredSides = 0; // on each side
   #fitted = false; // nobody has moved the view since it showed the whole board
   #flight: Flight | null = null;
 
@@ -82,7 +81,10 @@ export class Camera {
   /** The zoom at which the whole board just fits. */
   get fitZoom(): number {
     const free = Math.max(this.height / 3, this.height - this.#coveredTop - this.#coveredBottom);
-    return Math.min(ZOOM_MAX, FIT_FRACTION * Math.min(this.width / this.#board.width, free / this.#board.height));
+    const wide = this.width - 2 * this.#coveredSides;
+    const exact = Math.min(ZOOM_MAX, FIT_FRACTION * Math.min(wide / this.#board.width, free / this.#board.height));
+    const crisp = this.crisp(exact, Math.floor);
+    return crisp >= CRISP_FRACTION_MIN * exact ? crisp : exact;
   }
 
   /** Whether the view shows the whole board and has not moved since fit was called. */
@@ -90,11 +92,12 @@ export class Camera {
     return this.#fitted;
   }
 
-  /** Sets the viewport's size and the heights that panels cover, in px. It keeps the centre, or refits a fitted board. */
-  setViewport(width: number, height: number, ratio: number, coveredTop = 0, coveredBottom = 0): void {
+  /** Sets the viewport's size and the margins that panels cover, in px. It keeps the centre, or refits a fitted board. */
+  setViewport(width: number, height: number, ratio: number, coveredTop = 0, coveredBottom = 0, coveredSides = 0): void {
     this.#viewport = new Viewport(this.view, Math.max(1, width), Math.max(1, height), ratio);
     this.#coveredTop = coveredTop;
     this.#coveredBottom = coveredBottom;
+    this.#coveredSides = coveredSides;
     this.#set(this.view);
     if (this.#fitted) this.fit();
   }
@@ -105,7 +108,7 @@ export class Camera {
     this.#set(this.view);
   }
 
-  /** Shows the whole board, between the panels unless `fills` is set. */
+  /** Shows the whole board between the panels. */
   fit(): void {
     this.#flight = null;
     this.#set(this.#fitView());
@@ -114,18 +117,13 @@ export class Camera {
 
   /** Animates to a view of the whole board. */
   flyToFit(nowMs: number, durationMs: number): void {
-    this.fills = false;
     this.flyTo(this.#fitView(), nowMs, durationMs);
     this.#fitted = true;
   }
 
   #fitView(): View {
     const { x, y, width, height } = this.#board;
-    if (this.fills && this.width >= WIDE_PX) {
-      const zoom = this.crisp(Math.min(this.width / width, this.height / height), Math.round);
-      return { x: x + width / 2, y: y + height / 2, zoom };
-    }
-    const zoom = this.crisp(this.fitZoom, Math.floor);
+    const zoom = this.fitZoom;
     return { x: x + width / 2, y: y + height / 2 + (this.#coveredBottom - this.#coveredTop) / 2 / zoom, zoom };
   }
 
@@ -157,7 +155,8 @@ export class Camera {
   /** Starts a flight, an animation to a view that takes durationMs. step advances it. */
   flyTo(view: View, nowMs: number, durationMs: number): void {
     this.#fitted = false;
-    const to = this.#clamped({ ...view, zoom: this.crisp(view.zoom, Math.round) });
+    const zoom = view.zoom === this.fitZoom ? view.zoom : this.crisp(view.zoom, Math.round);
+    const to = this.#clamped({ ...view, zoom });
     if (durationMs <= 0) {
       this.#flight = null;
       this.#set(to);

@@ -4,6 +4,7 @@ import type { Point } from "../protocol/grid.ts";
 import { contains } from "../protocol/settings.ts";
 import { ZOOM_AIM } from "./camera.ts";
 import type { Context2D } from "./canvas.ts";
+import { clustersOf } from "./clusters.ts";
 import { FLASH_MS, type Flash } from "./flashes.ts";
 import { COLOUR_KEYS, type Mark, type Scene, type Size } from "./scene.ts";
 import type { BoardView } from "./snapshot.ts";
@@ -18,10 +19,10 @@ export const RIPPLE_MS = 700;
 const RIPPLE_PX = 36;
 /** From this zoom on a single tile is visible without a pin, px per tile. */
 export const ZOOM_VISIBLE = 3;
-/** The side of the square that strokeInColour outlines to draw a pin. The coloured line is as wide, so it leaves no hole. */
-const PIN_PX = 3.5;
-/** A distant grid has one line for this many lines of the next closer one. */
-const GRID_FACTOR = 5;
+/** The longer side of a pin's picture. */
+const PIN_PX = 8;
+/** The shortest side of a ring's opening. */
+const RING_PX_MIN = 10;
 
 /** Returns a colour's symbol: its shortcut key, or its number if it has no key. */
 export function symbolOf(colour: number): string {
@@ -41,17 +42,20 @@ export function inView(v: Viewport, s: Size): Box {
   };
 }
 
-/** Draws the lines between tiles. From afar it leaves out lines, so that the others are at least ZOOM_AIM px apart. */
+/** The grid is for aiming. It would dull the view of the whole board, which gets it only once the player has a colour. */
+export function showsGrid({ grid, viewport: { view }, fitZoom, painting }: Scene): boolean {
+  return grid && view.zoom >= ZOOM_AIM && (painting || view.zoom > fitZoom);
+}
+
+/** Draws the lines between tiles. */
 export function drawGrid(ctx: Context2D, v: Viewport, s: Size): void {
   const { x0, y0, x1, y1 } = inView(v, s);
-  let step = 1;
-  while (step * v.view.zoom < ZOOM_AIM) step *= GRID_FACTOR;
   const line = Math.max(1, Math.round(v.ratio / 2));
   ctx.fillStyle = "rgba(110,120,135,.22)";
   const [top, height] = [v.deviceY(y0), v.deviceY(y1) - v.deviceY(y0)];
-  for (let x = x0 - (x0 % step) + step; x < x1; x += step) ctx.fillRect(v.deviceX(x), top, line, height);
+  for (let x = x0 + 1; x < x1; x++) ctx.fillRect(v.deviceX(x), top, line, height);
   const [left, width] = [v.deviceX(x0), v.deviceX(x1) - v.deviceX(x0)];
-  for (let y = y0 - (y0 % step) + step; y < y1; y += step) ctx.fillRect(left, v.deviceY(y), width, line);
+  for (let y = y0 + 1; y < y1; y++) ctx.fillRect(left, v.deviceY(y), width, line);
 }
 
 /** Draws the symbol of every visible tile. light marks the colours that need dark text. */
@@ -92,21 +96,29 @@ export function drawMarks(ctx: Context2D, scene: Scene): void {
   for (const p of [...queue, ...pending]) ring(ctx, v, p, 2, true);
 }
 
-/** Draws a ring around each of the tiles that is in view. */
+/** Draws rings around the tiles that are in view. Tiles whose rings would lie on each other share one. */
 export function drawRings(ctx: Context2D, v: Viewport, s: Size, tiles: readonly Point[]): void {
   const { x0, y0, x1, y1 } = inView(v, s);
-  for (const p of tiles) if (p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1) ring(ctx, v, p, 1, false);
+  const visible = tiles.filter((p) => p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1);
+  for (const cluster of clustersOf(visible, RING_PX_MIN / v.view.zoom)) ring(ctx, v, cluster, 1, false);
 }
 
-/** Draws a pin, a small square in the tile's colour, on each tile of a nearly empty board while the tiles are too small to see. */
+/** Draws a pin on each cluster of a nearly empty board that is too small to see. A pin is a ring with the enlarged tiles in it. */
 export function drawPins(ctx: Context2D, v: Viewport, { firstTiles, colours, shown }: Scene): void {
-  if (firstTiles === null || v.view.zoom >= ZOOM_VISIBLE) return;
-  const side = PIN_PX * v.ratio;
-  for (const { x, y, colour } of firstTiles) {
-    if (!contains(shown, { x, y })) continue;
-    ctx.beginPath();
-    ctx.rect(v.deviceX(x + 0.5) - side / 2, v.deviceY(y + 0.5) - side / 2, side, side);
-    strokeInColour(ctx, v, colours.css[colour]);
+  const { zoom } = v.view;
+  if (firstTiles === null || zoom >= ZOOM_VISIBLE) return;
+  for (const cluster of clustersOf(firstTiles.filter((tile) => contains(shown, tile)), RING_PX_MIN / zoom)) {
+    const { x, y, width, height, tiles } = cluster;
+    if (tiles.length * zoom ** 2 >= PIN_PX ** 2) continue; // it has more colour than a pin
+    const scale = Math.max(zoom, PIN_PX / Math.max(width, height)) * v.ratio;
+    const left = v.deviceX(x + width / 2) - (width * scale) / 2;
+    const top = v.deviceY(y + height / 2) - (height * scale) / 2;
+    const side = Math.max(scale, v.ratio);
+    for (const tile of tiles) {
+      ctx.fillStyle = colours.css[tile.colour] ?? "#f0f";
+      ctx.fillRect(left + (tile.x - x) * scale, top + (tile.y - y) * scale, side, side);
+    }
+    ring(ctx, v, cluster, 1, false);
   }
 }
 
@@ -140,18 +152,19 @@ export function strokeInColour(ctx: Context2D, v: Viewport, colour = "#fff"): vo
   }
 }
 
-/** Outlines a tile in white and black, to be visible on any colour. The ring is at least 10 px across. */
-function ring(ctx: Context2D, v: Viewport, p: Point, px: number, dashed: boolean): void {
-  const x0 = v.deviceX(p.x);
-  const y0 = v.deviceY(p.y);
-  const side = Math.max(v.deviceX(p.x + 1) - x0, 10 * v.ratio);
-  const grow = (side - (v.deviceX(p.x + 1) - x0)) / 2;
+/** Outlines a tile or an area in white and black, to be visible on any colour. */
+function ring(ctx: Context2D, v: Viewport, p: Point & Partial<Size>, px: number, dashed: boolean): void {
+  const [x, y, innerWidth, innerHeight] = v.deviceRect({ width: 1, height: 1, ...p });
+  const width = Math.max(innerWidth, RING_PX_MIN * v.ratio);
+  const height = Math.max(innerHeight, RING_PX_MIN * v.ratio);
+  const left = x - Math.round((width - innerWidth) / 2);
+  const top = y - Math.round((height - innerHeight) / 2);
   const line = px * v.ratio;
   ctx.lineWidth = line;
   for (const [colour, out] of [["rgba(10,12,16,.9)", line * 1.5], ["#fff", line / 2]] as const) {
     ctx.strokeStyle = colour;
     ctx.setLineDash(dashed && colour === "#fff" ? [3 * v.ratio, 3 * v.ratio] : []);
-    ctx.strokeRect(x0 - grow - out, y0 - grow - out, side + 2 * out, side + 2 * out);
+    ctx.strokeRect(left - out, top - out, width + 2 * out, height + 2 * out);
   }
   ctx.setLineDash([]);
 }

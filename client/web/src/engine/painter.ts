@@ -9,7 +9,7 @@ import { browserClock } from "./clock.ts";
 import { Flashes, FLASH_STEP_MS } from "./flashes.ts";
 import { HeatLayer } from "./heat-layer.ts";
 import { Heat, HEAT_CELL } from "./heat.ts";
-import { drawFlashes, drawGrid, drawMarks, drawPins, drawRings, drawRipple, drawSymbols, inView, RIPPLE_MS } from "./marks.ts";
+import { drawFlashes, drawGrid, drawMarks, drawPins, drawRings, drawRipple, drawSymbols, inView, RIPPLE_MS, showsGrid } from "./marks.ts";
 import { MinimapLayer } from "./minimap-layer.ts";
 import { Mirror } from "./mirror.ts";
 import { PAGE_SIZE, Pages, pagesWith, reductionFor, type Reduction } from "./pages.ts";
@@ -24,6 +24,8 @@ import type { Chunks, Drawing } from "./worker-messages.ts";
 const HEAT_SHADE = "rgba(10,14,30,.78)";
 /** The node's heat map begins with dark red. Adding it this many times gives the bright colours of the page's own. */
 const FAR_HEAT_PASSES = 4;
+/** From this many device pixels per tile on, nobody notices that some tiles are one pixel wider. */
+const EVEN_PIXELS_MIN = 8;
 
 /** A board with its cached pages. */
 class CachedBoard<T extends BoardView = BoardView> {
@@ -63,6 +65,7 @@ export class Painter {
   readonly #heatLayer = new HeatLayer(this.heat, browserClock, (picture) => this.#setHeat(picture));
   readonly #heatCanvas = createCanvas(1, 1);
   #hasHeat = false;
+  readonly #crispCanvas = createCanvas(1, 1); // see #drawEvenly
   readonly #map: MinimapLayer;
   readonly #flashes = new Flashes(Math.random);
   #placedMs = -Infinity; // when the player's last tile was accepted
@@ -231,7 +234,7 @@ export class Painter {
 
   /** Draws the tiles, and the layers that cover the whole board. */
   #drawBoard(board: Size, nowMs: number): void {
-    const { grid, symbols, viewport, colours, overview, farHeat, firstTiles } = this.#scene;
+    const { symbols, viewport, colours, overview, farHeat } = this.#scene;
     const ctx = this.#ctx;
     const n = this.#shrink;
     const { x, y, zoom } = viewport.view;
@@ -246,13 +249,14 @@ export class Painter {
     }
     const reduction = reductionFor(zoom * n * viewport.ratio);
     if (!this.#ready) return shown.pages.prepare(this.#view, reduction);
-    if (this.#drawPages(pagesViewport, pagesSize, shown.pages, reduction, nowMs)) this.#requestFrame();
+    if (shown.pages.paint(this.#view, reduction, nowMs)) this.#requestFrame(); // painting is unfinished
+    if (n === 1 && isUneven(this.#scene)) this.#drawEvenly(board, shown.pages, reduction);
+    else this.#drawPages(ctx, pagesViewport, pagesSize, shown.pages, reduction);
     if (farHeat !== null && !covered) this.#drawHeat(board, farHeat, FAR_HEAT_PASSES);
     else if (this.#hasHeat) this.#drawHeat(board, this.#heatCanvas, 1);
     this.#template.draw(ctx, this.#scene, shown.board);
     if (symbols && n === 1) drawSymbols(ctx, viewport, board, shown.board, colours.light);
-    // Without a grid, a nearly empty board would be a blank square.
-    if (grid && (zoom >= ZOOM_AIM || firstTiles !== null)) drawGrid(ctx, viewport, board);
+    if (showsGrid(this.#scene)) drawGrid(ctx, viewport, board);
   }
 
   /** Draws the flashes and the ripple, and schedules their next frame. */
@@ -268,13 +272,23 @@ export class Painter {
     else if (rippling || flashes.length > 0) this.#cancelFade = browserClock.after(FLASH_STEP_MS, () => this.#requestFrame());
   }
 
-  /** Draws the visible pages. Returns true if painting is unfinished and needs another frame. */
-  #drawPages(viewport: Viewport, board: Size, pages: Pages, reduction: Reduction, nowMs: number): boolean {
-    const ctx = this.#ctx;
+  /** Draws the board at the nearest crisp zoom, and scales that picture smoothly. Only the pixel between two tiles gets a mixed colour. */
+  #drawEvenly(board: Size, pages: Pages, reduction: Reduction): void {
+    const { viewport, shown } = this.#scene;
+    const zoom = Math.round(viewport.view.zoom * viewport.ratio);
+    const [width, height] = [shown.width * zoom, shown.height * zoom];
+    const middle = { x: shown.x + shown.width / 2, y: shown.y + shown.height / 2, zoom };
+    const crisp = Object.assign(this.#crispCanvas, { width, height }); // also clears it
+    this.#drawPages(contextOf(crisp), new Viewport(middle, width, height, 1), board, pages, reduction);
+    this.#ctx.imageSmoothingEnabled = true;
+    this.#ctx.drawImage(crisp, ...viewport.deviceRect(shown));
+  }
+
+  /** Draws the visible pages. */
+  #drawPages(ctx: Context2D, viewport: Viewport, board: Size, pages: Pages, reduction: Reduction): void {
     const deviceZoom = viewport.view.zoom * viewport.ratio;
     ctx.imageSmoothingEnabled = deviceZoom < 1;
     ctx.imageSmoothingQuality = "low";
-    const more = pages.paint(this.#view, reduction, nowMs);
     const view = pagesWith(this.#view);
     let drawn = 0;
     for (let row = view.row; row < view.row + view.rows; row++) {
@@ -291,7 +305,6 @@ export class Painter {
       }
     }
     pages.trim(drawn);
-    return more;
   }
 
   #drawHeat(board: Size, picture: AnyCanvas | ImageBitmap, passes: number): void {
@@ -309,6 +322,13 @@ export class Painter {
     this.#ctx.globalCompositeOperation = "source-over";
     this.#ctx.globalAlpha = 1;
   }
+}
+
+/** Reports whether the whole board is shown at a zoom that would give its tiles visibly different widths. */
+function isUneven({ viewport: { view, ratio }, fitZoom }: Scene): boolean {
+  const pixels = view.zoom * ratio;
+  const isCrisp = Math.abs(pixels - Math.round(pixels)) < 1e-6;
+  return view.zoom <= fitZoom && pixels > 1 && pixels < EVEN_PIXELS_MIN && !isCrisp;
 }
 
 function chunksInView(viewport: Viewport, { width, height }: Size): ChunkRect {

@@ -42,6 +42,7 @@ export class Stage {
   readonly #dock = document.querySelector<HTMLElement>(".dock")!;
   readonly #top = document.querySelector<HTMLElement>(".top")!;
   readonly #banners = document.querySelector<HTMLElement>(".banners")!;
+  readonly #zoomButtons = document.querySelector<HTMLElement>(".zoom")!;
   readonly #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   #frameRequested = false; // an animation frame is requested
   #moved = false; // since the last frame
@@ -64,7 +65,6 @@ export class Stage {
       key: (key) => events.key(key),
       glides: () => !this.#reducedMotion.matches,
     });
-    this.camera.fills = true;
     this.#watchSize();
   }
 
@@ -105,6 +105,7 @@ export class Stage {
   /** Sends the current view and scene to the painter, without waiting for a frame. */
   flush(): void {
     this.renderer.scene.viewport = this.camera.sight;
+    this.renderer.scene.fitZoom = this.camera.fitZoom;
     this.renderer.scene.reducedMotion = this.#reducedMotion.matches;
     this.renderer.draw();
   }
@@ -218,8 +219,8 @@ export class Stage {
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
     const bars = [...this.#dock.querySelectorAll(width > Math.min(height, PHONE_PX_MAX) ? ".row, .palette" : ".row, .palette, .below-board")];
     const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
-    this.camera.fills &&= !document.documentElement.matches("[data-desk], [data-stream]"); // these need the whole board
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
-    this.camera.setViewport(width, height, this.renderer.scene.device.width / Math.max(1, width), top, bottom);
+    const sides = width > PHONE_PX_MAX ? this.#zoomButtons.offsetWidth : 0; // on a phone, they lie above the board
+    this.camera.setViewport(width, height, this.renderer.scene.device.width / Math.max(1, width), top, bottom, sides);
   }
 }

@@ -1,0 +1,30 @@
+// Finds the tiles that lie close together. From afar they share one marker, since a marker on each would hide their picture.
+
+import type { Point } from "../protocol/grid.ts";
+import type { Area } from "../protocol/settings.ts";
+
+/** Some tiles, and the smallest area around them. */
+export interface Cluster<Tile> extends Area {
+  readonly tiles: readonly Tile[];
+}
+
+/** Splits tiles into clusters. Two tiles that are less than `reach` tiles apart on both axes share a cluster. */
+export function clustersOf<Tile extends Point>(all: readonly Tile[], reach: number): Cluster<Tile>[] {
+  const rest = new Set(all);
+  const clusters: Cluster<Tile>[] = [];
+  for (const first of rest) {
+    const tiles = [first];
+    rest.delete(first);
+    for (const { x, y } of tiles) { // this also visits the tiles that it adds
+      for (const other of rest) {
+        if (Math.abs(other.x - x) >= reach || Math.abs(other.y - y) >= reach) continue;
+        rest.delete(other);
+        tiles.push(other);
+      }
+    }
+    const [xs, ys] = [tiles.map(({ x }) => x), tiles.map(({ y }) => y)];
+    const [x, y] = [Math.min(...xs), Math.min(...ys)];
+    clusters.push({ x, y, width: Math.max(...xs) - x + 1, height: Math.max(...ys) - y + 1, tiles });
+  }
+  return clusters;
+}
