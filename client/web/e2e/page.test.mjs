@@ -271,12 +271,13 @@ check("the page survives a graceful restart and a crash of the server without a 
       await phone.waitForSelector('#status[data-state="waiting"]', WAIT);
       await shot(desktop, "desktop-reconnecting");
       await shot(phone, "phone-reconnecting");
-      for (const width of [360, 412]) {
+      for (const width of [320, 412]) {
         await phone.setViewportSize({ width, height: PHONE.viewport.height });
         await phone.waitForFunction((w) => innerWidth === w, width, WAIT);
         await assertNoOverlap(phone, `reconnecting, ${width} px wide`);
         const box = (await waitReconnecting(phone)).retryBox;
         assert.ok(box.x >= 0 && box.x + box.width <= width, "retry lies outside a phone's width");
+        assert.equal((await phone.locator(".top").boundingBox()).height, 44, "the header has grown");
       }
     }
     await control("start");
