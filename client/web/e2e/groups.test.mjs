@@ -92,6 +92,7 @@ check("a visitor finds the group in the directory, looks at it, and finds it on 
   await visitor.click(".listed-look");
   await waitExactText(visitor, "#template-list strong", "Ribbon");
   await visitor.waitForSelector("#group-offer canvas", WAIT);
+  assert.equal(await visitor.locator(".group-card").count(), 0, "a second card would push the list down");
   await visitor.click("#group-offer-close");
   await visitor.waitForSelector("#template-bar", { ...WAIT, state: "hidden" });
 
@@ -143,7 +144,7 @@ check("an editor erases a tile, and another editor's correction stays", async ()
 });
 
 check("a report names a template's author, and a moderator's decisions reach the follower", async () => {
-  await follower.tap("#template-list");
+  await follower.tap("#groups-open");
   await follower.tap(".group-open");
   await follower.tap("#group-report");
   await follower.selectOption("#report-part", { label: "Template 1: Ribbon" });
@@ -151,7 +152,8 @@ check("a report names a template's author, and a moderator's decisions reach the
   await checkPanel(follower, "#report");
   await follower.tap("#report .primary");
   await follower.waitForSelector("#report", { ...WAIT, state: "detached" });
-  await visitor.click(".listed-report");
+  await visitor.click("#directory-report");
+  await visitor.locator("#directory-which").getByRole("button", { name: "Night owls" }).click();
   await visitor.check('#report [value="picture"]');
   const sent = visitor.waitForRequest(/\/reports$/, WAIT);
   await visitor.click("#report .primary");
@@ -204,7 +206,7 @@ check("an editor takes over after the founder has left", async () => {
   await sendAs(tokens.get("Ann"), "DELETE", `groups/${id}/editors?name=Ann`);
   await bea.reload(WAIT);
   await waitLive(bea);
-  await fromMenu(bea, "#template-open");
+  await bea.click("#groups-open");
   await bea.click(".group-open");
   await bea.click("#group-take-over");
   await bea.waitForSelector("#group-name", WAIT);

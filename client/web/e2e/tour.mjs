@@ -145,6 +145,9 @@ chapter("following a group", async () => {
   await press("#groups-open");
   await page.locator(".listed canvas").nth(5).waitFor();
   await stop(page, "directory", "#directory");
+  await press("#directory-report");
+  await stop(page, "directory-report", "#directory-which");
+  await back();
   await press('.listed:has-text("Team Day") .listed-look');
   await stop(page, "group-offer", "#group-offer");
   await press("#group-offer-accept");
@@ -167,7 +170,7 @@ chapter("founding a group, and making templates", async () => {
   await stop(page, "group-founding", "#group-found");
   await press("#group-name-save");
   await page.waitForSelector("#group-add", { state: "attached" });
-  await stop(page, "templates-of-founder", "#template");
+  await stop(page, "groups-of-founder", "#directory");
   await press(".group-open");
   await stop(page, "group-settings", "#group");
   await back();

@@ -1,4 +1,4 @@
-// One group in the directory: its picture, its progress, and the buttons that follow and report it.
+// One group in the directory: its picture, its progress, and the button that follows it.
 
 import { h, setText, t } from "../../app.js";
 import type { ListedGroup } from "../../protocol/api.gen.ts";
@@ -7,7 +7,7 @@ import { decodePicture } from "../groups/picture.ts";
 import { canvasOf } from "../templates/picture.ts";
 
 /** What the player can do with a group. Each action gets the card's latest data. */
-export type CardActions = Readonly<Record<"look" | "follow" | "report", (group: ListedGroup) => void>>;
+export type CardActions = Readonly<Record<"look" | "follow", (group: ListedGroup) => void>>;
 
 export class ListedCard {
   readonly element: HTMLElement;
@@ -16,6 +16,7 @@ export class ListedCard {
   readonly #progress = h("span", { class: "listed-progress" });
   readonly #followers = h("span");
   readonly #follow: HTMLElement;
+  readonly #yours = h("span", { class: "listed-yours", "data-t": "group.followed" });
   #group: ListedGroup;
   #drawn = ""; // the ID of the picture that is shown or loading
 
@@ -24,12 +25,15 @@ export class ListedCard {
     this.#name.id = `listed-${group.id}`;
     const button = (action: keyof CardActions, attributes: Record<string, string>, ...children: Node[]) =>
       h("button", { type: "button", class: `listed-${action}`, click: () => actions[action](this.#group), ...attributes }, ...children);
-    const described = { "aria-describedby": this.#name.id };
-    this.#follow = button("follow", described);
+    this.#follow = button("follow", { "aria-describedby": this.#name.id, "data-t": "directory.follow" });
     this.element = h("li", { class: "listed" },
       button("look", {}, this.#picture, this.#name, this.#progress, this.#followers),
       this.#follow,
-      button("report", { ...described, "data-t": "tile.report" }));
+      this.#yours);
+  }
+
+  get group(): ListedGroup {
+    return this.#group;
   }
 
   update(group: ListedGroup): void {
@@ -43,7 +47,10 @@ export class ListedCard {
 
   setFollowed(followed: boolean): void {
     this.element.classList.toggle("followed", followed);
-    setText(this.#follow, t(followed ? "group.followed" : "directory.follow"));
+    const hadFocus = document.activeElement === this.#follow;
+    this.#follow.hidden = followed;
+    this.#yours.hidden = !followed;
+    if (followed && hadFocus) this.element.querySelector("button")!.focus();
   }
 
   /** Removes the old picture at once, because the staff may have deleted it. After a failure, the next update tries again. */

@@ -1,7 +1,7 @@
-// The directory: the panel in which players find a listed group, or start one (docs/groups.md).
+// The directory: the panel in which players manage their group, find a listed one, or start one (docs/groups.md).
 // It needs the templates feature, which shows and follows groups, and has their texts.
 
-import { addTexts, h, setText, t, translate } from "../../app.js";
+import { addTexts, h, openSheet, setText, t, translate } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { PageParts } from "../../page/features.ts";
 import type { Directory, ListedGroup } from "../../protocol/api.gen.ts";
@@ -38,6 +38,7 @@ class DirectoryPanel {
   readonly #previous = this.#pageButton("previous", "‹", -1);
   readonly #next = this.#pageButton("next", "›", 1);
   readonly #pager = h("div", { id: "directory-pager", hidden: true }, this.#previous, this.#position, this.#next);
+  readonly #report = h("button", { type: "button", id: "directory-report", class: "link", hidden: true }, t("directory.report"));
   readonly #requests = new AnswerOrder();
   #cards = new Map<string, ListedCard>(); // by the group's ID
   #number = 1; // of the page that the player wants
@@ -49,11 +50,14 @@ class DirectoryPanel {
     this.#templates = templates;
     const found = h("button", { type: "button", id: "group-found-open", "data-t": "group.found", click: () => this.#found() });
     this.#search.addEventListener("input", () => this.#ask(1, TYPING_MS));
-    const body = h("div", { id: "directory-body" }, this.#note, this.#list, this.#pager);
+    this.#report.addEventListener("click", () => this.#askWhichToReport());
+    const body = h("div", { id: "directory-body" }, templates.groupCards?.cards ?? "", this.#note, this.#list, this.#pager, this.#report);
     this.#dialog = openPanel("directory", t("tabs.groups"), h("div", { id: "directory-tools" }, this.#search, found), body);
     this.#search.placeholder = this.#search.ariaLabel = t("directory.search");
     translate(this.#dialog);
-    templates.groups.onChange = () => this.#markFollowed();
+    templates.groups.onChange = () => this.#showOwnGroups();
+    templates.groupCards?.opened();
+    this.#showOwnGroups();
   }
 
   /** Fetches the wanted page until the panel closes. After a failure, the old cards stay. */
@@ -113,11 +117,14 @@ class DirectoryPanel {
     this.#next.ariaDisabled = String(this.#number === pages);
     setText(this.#position, t("directory.page", { page: this.#number, pages }));
     setText(this.#note, note);
-    this.#markFollowed();
+    this.#report.hidden = groups.length === 0;
+    this.#showOwnGroups();
     translate(this.#list);
   }
 
-  #markFollowed(): void {
+  #showOwnGroups(): void {
+    if (!this.#dialog.open) return;
+    this.#templates.groupCards?.update((id) => this.#cards.has(id));
     for (const [id, card] of this.#cards) card.setFollowed(this.#templates.groups.follows(id));
   }
 
@@ -130,15 +137,22 @@ class DirectoryPanel {
       },
       follow: ({ id }) => {
         this.#makeRoom();
-        if (groups.follows(id)) this.#templates.open();
-        else if (groups.follows("")) void groups.followAndPaint(id);
+        if (groups.follows("")) void groups.followAndPaint(id);
         else groups.visit(id); // its offer says which group the player would leave
       },
-      report: async ({ id, name, template }) => {
-        this.#makeRoom();
-        if (await groups.signIn()) reportGroup({ id, name, templates: template ? [template] : [] }, this.#page.ui, template?.id);
-      },
     });
+  }
+
+  /** Lets the player choose one of the groups on this page, and report it. */
+  #askWhichToReport(): void {
+    const report = async ({ id, name, template }: ListedGroup) => {
+      dialog.close();
+      this.#makeRoom();
+      if (!(await this.#templates.groups.signIn())) return;
+      reportGroup({ id, name, templates: template ? [template] : [] }, this.#page.ui, template?.id);
+    };
+    const choice = ({ group }: ListedCard) => h("button", { type: "button", click: () => void report(group) }, group.name);
+    const dialog = openSheet("directory-which", t("directory.which"), h("div", { class: "grid" }, ...[...this.#cards.values()].map(choice)));
   }
 
   /** Closes the panel if it covers the board and the toasts. */
@@ -147,9 +161,11 @@ class DirectoryPanel {
   }
 
   #found(): void {
-    const founded = (message: string) => {
+    const founded = async (message: string) => {
       if (message !== "") return this.#page.ui.toast(message);
-      this.#templates.open();
+      if (!this.#dialog.open) await openDirectory(this.#page);
+      this.#search.value = ""; // a search hides the new group's card
+      this.#ask(1, 0);
       document.getElementById("group-add")?.focus();
     };
     openFoundDialog(this.#templates.groups, founded).then(() => this.#makeRoom(), (err) => setText(this.#note, explain(err)));

@@ -1,4 +1,4 @@
-// The groups' part of the list of templates: a card for each group.
+// The cards at the top of the panel "Groups": the player's group, the one that they visit, and the pinned one.
 
 import { copyLink, h, setText, spoken, t } from "../../app.js";
 import type { UI } from "../../page/base/ui.ts";
@@ -22,20 +22,27 @@ export class GroupCards {
     this.#ui = ui;
   }
 
-  /** Call this when the list opens. */
+  /** Call this when the panel opens. */
   opened(): void {
     this.#rendered = "";
     for (const { record } of this.#groups.tracker.all) void this.#groups.tracker.countPeople(record.id);
   }
 
-  /** Returns whether it has rebuilt the cards. */
-  update(): boolean {
+  /** Closes the panel if it covers the board and the toasts. */
+  makeRoom(): void {
+    this.cards.closest<HTMLDialogElement>("dialog:modal")?.close();
+  }
+
+  /** A visited group gets no card if the directory shows it already. */
+  update(isInDirectory: (id: string) => boolean): void {
     const groups = this.#groups;
-    const all = groups.tracker.all.map(({ record }) => record);
+    const followed = groups.tracker.recordOf("followed");
+    const needsCard = ({ id }: Group) => id === groups.tracker.idOf("pinned") || !isInDirectory(id);
+    const others = groups.tracker.all.map(({ record }) => record).filter((group) => group !== followed && needsCard(group));
+    const all = followed === undefined ? others : [followed, ...others];
     const roles = (["linked", "followed", "pinned"] as const).map((role) => groups.tracker.idOf(role));
     const state = JSON.stringify([spoken(), groups.user, roles, all.map((g) => [g.id, g.name, g.editors, groups.isHidden(g.id)])]);
-    const changed = state !== this.#rendered;
-    if (changed) {
+    if (state !== this.#rendered) {
       const focused = this.cards.contains(document.activeElement);
       this.#rendered = state;
       this.#notes.clear();
@@ -46,7 +53,6 @@ export class GroupCards {
       const role = groups.follows(id) ? t("group.followed") : id === groups.tracker.idOf("pinned") ? t("group.pinned") : "";
       setText(this.#notes.get(id)!, [role, templates.length === 0 ? t("group.empty") : groups.peopleWords(id)].filter(Boolean).join(" · "));
     }
-    return changed;
   }
 
   #card(group: Group): HTMLElement {
@@ -59,6 +65,10 @@ export class GroupCards {
     const onlyPinned = !groups.follows(id) && id !== tracker.idOf("linked");
     const hidden = groups.isHidden(id);
     const open = () => openGroupDialog(groups, tracker.all.find(({ record }) => record.id === id)!.record, this.#ui);
+    const follow = () => {
+      this.makeRoom();
+      void groups.follow(id);
+    };
     const copy = async (e: Event) => {
       const pressed = e.currentTarget as HTMLElement;
       if (await copyLink(linkToGroup(id))) setText(pressed, t("group.copied")); // a toast would lie below the dialog
@@ -69,7 +79,7 @@ export class GroupCards {
           h("span", { class: "template-summary" }, h("strong", {}, name), note))),
       followed === undefined || groups.follows(id) ? "" : h("p", {}, t("group.wouldLeave", { name: followed.name })),
       h("div", { class: "grid" },
-        groups.follows(id) ? "" : button(`group-follow-${id}`, t("group.follow"), () => void groups.follow(id)),
+        groups.follows(id) ? "" : button(`group-follow-${id}`, t("group.follow"), follow),
         groups.follows(id) && editors.includes(groups.user) ? filePicker("group-add", t("group.addPicture"), (file) => void this.#editing.add(group, file)) : "",
         onlyPinned
           ? button("group-hide", hidden ? t("group.show") : t("group.hide"), () => groups.hide(hidden ? "" : id))

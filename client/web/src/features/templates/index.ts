@@ -43,6 +43,8 @@ const hasEnding = () => "ended" in document.documentElement.dataset;
 export class Templates {
   readonly list: TemplateList;
   readonly groups: Groups;
+  /** The directory shows them. A page that loaded this feature before an upgrade lacks them. */
+  readonly groupCards: GroupCards | undefined;
   readonly #page: PageParts;
   readonly #guide: TemplateGuide;
   readonly #bar: Bar;
@@ -67,7 +69,8 @@ export class Templates {
     });
     this.#guide = page.placing.guide = new TemplateGuide(page, this.list, this.groups);
     this.#bar = new Bar(page, this.list, this.#guide, this.groups, () => this.open());
-    this.#dialog = new ListDialog(this.list, new GroupCards(this.groups, editing, page.ui), {
+    this.groupCards = new GroupCards(this.groups, editing, page.ui);
+    this.#dialog = new ListDialog(this.list, this.groups, {
       addFile: (file, missing) => void this.#addFile(file, missing),
       addLink: (link) => void this.#addLink(link, true),
       paint: (entry) => this.#paint(entry),
@@ -251,6 +254,7 @@ export class Templates {
   #paint(entry: Entry): void {
     this.#tool?.end();
     this.#dialog.makeRoom(entry);
+    this.groupCards?.makeRoom();
     document.getElementById("celebration")?.remove(); // the player has moved on
     const { placing, palette } = this.#page;
     placing.select(null);
@@ -318,6 +322,7 @@ export class Templates {
   }
 
   #report(message: string): void {
+    this.groupCards?.makeRoom();
     if (this.#dialog.isOpen) this.#dialog.showError(message);
     else this.#page.ui.toast(message);
   }

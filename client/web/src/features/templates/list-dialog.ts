@@ -3,7 +3,7 @@
 import { h, setText, t } from "../../app.js";
 import { download } from "../../page/board/save.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
-import type { GroupCards } from "../groups/cards.ts";
+import type { Groups } from "../groups/groups.ts";
 import { cutName, NAME_CHARS_MAX } from "./links.ts";
 import type { Entry, TemplateList } from "./list.ts";
 import { canvasOf } from "./picture.ts";
@@ -27,15 +27,16 @@ export interface ListActions {
 export class ListDialog {
   readonly #list: TemplateList;
   readonly #actions: ListActions;
-  readonly #groups: GroupCards;
+  readonly #groups: Groups;
   readonly #rows = h("ol", { id: "template-rows" });
   readonly #error = h("p", { id: "template-error", class: "error", role: "alert" });
   readonly #body = h("div", { id: "template-body" });
   #dialog: HTMLDialogElement | null = null;
   #expanded: Entry | null = null;
+  #editedGroup: string | undefined; // the ID of the group for which the rows have the buttons of an editor
   #rendered: { entry: Entry; pixels: Entry["pixels"]; update(): void }[] = [];
 
-  constructor(list: TemplateList, groups: GroupCards, actions: ListActions) {
+  constructor(list: TemplateList, groups: Groups, actions: ListActions) {
     this.#groups = groups;
     this.#list = list;
     this.#actions = actions;
@@ -56,11 +57,9 @@ export class ListDialog {
     };
     this.#expanded = expanded;
     this.#error.textContent = "";
-    this.#groups.opened();
     this.#render();
     this.#body.replaceChildren(
       h("p", { class: "template-intro" }, t("template.what")),
-      this.#groups.cards,
       this.#rows,
       this.#error,
       h("div", { id: "template-new", class: "grid" },
@@ -95,7 +94,8 @@ export class ListDialog {
     this.#body.inert = busy;
     const { entries, own } = this.#list;
     const isNew = (e: Entry, i: number) => e !== this.#rendered[i]!.entry || e.pixels !== this.#rendered[i]!.pixels;
-    if (this.#groups.update() || entries.length !== this.#rendered.length || entries.some(isNew)) this.#render();
+    const otherButtons = this.#groups.edited?.id !== this.#editedGroup;
+    if (otherButtons || entries.length !== this.#rendered.length || entries.some(isNew)) this.#render();
     for (const row of this.#rendered) row.update();
     this.#dialog!.querySelector<HTMLElement>("#template-share-all")!.hidden = own.filter((e) => e.shown).length < 2;
   }
@@ -114,6 +114,7 @@ export class ListDialog {
     const key = this.#expanded?.shared?.key; // each version of a group's template is another entry
     this.#expanded = this.#list.entries.find((e) => e === this.#expanded || (key !== undefined && e.shared?.key === key)) ?? null;
     this.#rendered = [];
+    this.#editedGroup = this.#groups.edited?.id;
     this.#rows.replaceChildren(...this.#list.entries.map((entry, i) => this.#row(entry, i)));
     if (focused !== null) (document.getElementById(focused) ?? document.getElementById("template-file"))?.focus();
   }
