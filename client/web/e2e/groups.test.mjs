@@ -152,6 +152,7 @@ check("a report names a template's author, and a moderator's decisions reach the
   await checkPanel(follower, "#report");
   await follower.tap("#report .primary");
   await follower.waitForSelector("#report", { ...WAIT, state: "detached" });
+  await follower.tap("#group-close");
   await visitor.click("#directory-report");
   await visitor.locator("#directory-which").getByRole("button", { name: "Night owls" }).click();
   await visitor.check('#report [value="picture"]');
@@ -182,7 +183,10 @@ check("a report names a template's author, and a moderator's decisions reach the
   await tab(ada, "reports");
   await pressUnderMore(ada, report, "Remove group…");
   await confirmStep(ada);
-  await follower.waitForSelector(".group-card", { ...WAIT, state: "detached" });
+  await waitExactText(follower, ".toast", "The group “Larks” was removed.");
+  await follower.tap("#groups-open");
+  await follower.waitForSelector("#directory", WAIT);
+  assert.equal(await follower.locator(".group-card").count(), 0);
   await tab(ada, "log");
   await press(ada, "Undo", entry(ada, "Removed the group"));
   await confirmStep(ada);
