@@ -55,7 +55,7 @@ export class Stage {
     this.#input = new Input(this.canvas, this.camera, {
       moved: () => this.moved(),
       dragged: () => this.#dragged(),
-      tap: (tap) => events.tap(tap, this.camera.tileAt(tap.px, tap.py)),
+      tap: (tap) => this.#tap(tap),
       stroke: (from, to) => events.stroke(this.camera.tileAt(from.px, from.py), this.camera.tileAt(to.px, to.py)),
       hover: (at) => {
         if (at === this.#mouse) return; // both are null
@@ -88,6 +88,12 @@ export class Stage {
       if (this.#input.step(now) || flying) this.moved();
       this.#frame();
     });
+  }
+
+  #tap(tap: Tap): void {
+    // A fitted board makes room for each message that comes and goes. It must not move under somebody who aims at tiles.
+    if (this.closeEnough && this.camera.fitted) this.camera.panBy(0, 0);
+    this.#events.tap(tap, this.camera.tileAt(tap.px, tap.py));
   }
 
   #frame(): void {
@@ -218,6 +224,7 @@ export class Stage {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
     const bars = [...this.#dock.querySelectorAll(width > Math.min(height, PHONE_PX_MAX) ? ".row, .palette" : ".row, .palette, .below-board")];
+    if (Math.min(width, height) > PHONE_PX_MAX) bars.push(element("hints", HTMLElement)); // a phone has no room to spare
     const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
     const sides = width > PHONE_PX_MAX ? this.#zoomButtons.offsetWidth : 0; // on a phone, they lie above the board
