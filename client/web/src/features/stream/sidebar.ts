@@ -40,7 +40,8 @@ export class Sidebar {
 
   /** Updates the time and the countdown, which both use the node's clock. */
   tick(): void {
-    const s = this.#session.settings!;
+    const s = this.#session.settings;
+    if (s === null) return; // the page shows its saved board, and has not connected yet
     const nowMs = this.#session.cooldown.serverMs ?? Date.now();
     const plannedMs = s.opensMs || s.closesMs;
     const leftMs = Math.max(0, plannedMs - nowMs);
