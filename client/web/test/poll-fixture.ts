@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { Connector } from "../src/engine/connector.ts";
-import type { FeedAPI, FeedConfig, Images, Place } from "../src/engine/feed-api.ts";
+import type { FeedAPI, FeedConfig, Images, Place } from "../src/engine/polling/feed-api.ts";
 import { Refused } from "../src/engine/http.ts";
 import { PollConnection } from "../src/engine/polling/index.ts";
 import type { Connection, ConnectionEvents } from "../src/engine/session-deps.ts";

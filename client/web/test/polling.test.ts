@@ -2,13 +2,17 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { feedAPI } from "../src/engine/feed-api.ts";
-import { setBaseURL } from "../src/engine/http.ts";
+import { setBaseURL, url } from "../src/engine/http.ts";
+import { createFeed } from "../src/engine/polling/feed-api.ts";
 import { PARALLEL_MAX } from "../src/engine/polling/feed-sync.ts";
+import { unpackImage } from "../src/protocol/bytes.ts";
 import { chunkID } from "../src/protocol/grid.ts";
 import { Code } from "../src/protocol/refusals.ts";
+import { parseSettings } from "../src/protocol/settings.ts";
+import { decodeBoard, decodeSecond } from "../src/protocol/wire.ts";
 import { PollFixture } from "./poll-fixture.ts";
 
+const feedAPI = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
 const ANN = { user: "ann", anonymous: false, turn: 1, wait_ms: 0 };
 
 function fixture(fields: Partial<PollFixture> = {}, seed = 1): PollFixture {

@@ -1,9 +1,10 @@
 // Opens the two kinds of connection in a browser. Each reports closing at most once.
 
-import { decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch } from "../protocol/wire.ts";
+import { unpackImage } from "../protocol/bytes.ts";
+import { parseSettings } from "../protocol/settings.ts";
+import { decodeBoard, decodeSecond, decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch } from "../protocol/wire.ts";
 import { browserClock } from "./clock.ts";
-import { feedAPI } from "./feed-api.ts";
-import { socketURL } from "./http.ts";
+import { socketURL, url } from "./http.ts";
 import type { Connection, ConnectionEvents } from "./session-deps.ts";
 
 const CLOSE_NORMAL = 1000;
@@ -60,15 +61,18 @@ export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connecti
   let closed = false;
   let connection: Connection | undefined;
   // Browsers remember a failed import, so a retry needs another address.
-  import(new URL(`polling/index.js${importFailures > 0 ? `?retry=${importFailures}` : ""}`, import.meta.url).href).then(
-    ({ PollConnection }: typeof import("./polling/index.ts")) => {
-      if (!closed) connection = new PollConnection({ clock: browserClock, feed: feedAPI, nodeTime, random: Math.random }, events, mayBeSignedIn);
-    },
-    () => {
+  const script = new URL(`polling/index.js${importFailures > 0 ? `?retry=${importFailures}` : ""}`, import.meta.url);
+  import(script.href)
+    .then(({ createFeed, PollConnection }: typeof import("./polling/index.ts")) => {
+      // The script of 0.4.0 lacks createFeed. During an upgrade, that counts as a failure, and a retry finds a newer node.
+      const feed = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
+      const deps = { clock: browserClock, feed, nodeTime, random: Math.random };
+      if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn);
+    })
+    .catch(() => {
       importFailures++;
       if (!closed) events.closed(0);
-    },
-  );
+    });
   return {
     send: (m) => connection?.send(m),
     checkUser: () => connection?.checkUser?.(),

@@ -8,7 +8,7 @@ import type { Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
 import type { Board } from "./board.ts";
 import type { Clock } from "./clock.ts";
-import type { FeedAPI } from "./feed-api.ts";
+import type { FeedAPI } from "./polling/feed-api.ts";
 import type { Pending } from "./pending.ts";
 
 /** A placement that is not sent yet. It waits for the cooldown and for the player's time to undo. */

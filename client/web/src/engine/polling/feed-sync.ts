@@ -6,7 +6,7 @@ import { rectChunks, rectHas, type ChunkRect } from "../../protocol/grid.ts";
 import { wordText } from "../../protocol/hash.ts";
 import type { Hello, Second } from "../../protocol/wire.ts";
 import type { Board } from "../board.ts";
-import type { Images } from "../feed-api.ts";
+import type { Images } from "./feed-api.ts";
 import type { PollDeps, Sync, SyncHost } from "../session-deps.ts";
 import { busyMs } from "./seconds.ts";
 

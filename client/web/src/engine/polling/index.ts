@@ -9,12 +9,14 @@ import { parseWord, ZERO_WORD } from "../../protocol/hash.ts";
 import { Code } from "../../protocol/refusals.ts";
 import type * as wire from "../../protocol/wire.ts";
 import { AnswerOrder } from "../answer-order.ts";
-import type { FeedConfig } from "../feed-api.ts";
 import type { Refused } from "../http.ts";
 import { CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type PollDeps } from "../session-deps.ts";
 import { Timers } from "../timers.ts";
+import type { FeedConfig } from "./feed-api.ts";
 import { FeedSync } from "./feed-sync.ts";
 import { busyMs, SecondReader } from "./seconds.ts";
+
+export { createFeed } from "./feed-api.ts";
 
 // Waits, in milliseconds.
 const HEARTBEAT_MS = 6000; // the session drops a connection that has no second for 2.5 times this long

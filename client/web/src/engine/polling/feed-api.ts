@@ -1,0 +1,129 @@
+// The HTTP requests of a page that polls (docs/protocol.md, section 12). Each rejects with Refused if the server refuses it.
+// The code is "busy" for the statuses 429 and 503. The message is "status" and the status.
+
+import type { Config, Me, MyGroups, Placed, Problem } from "../../protocol/api.gen.ts";
+import type { unpackImage } from "../../protocol/bytes.ts";
+import { boardChunks, CHUNK_TILES, chunkCol, chunkID, chunkRow, rectChunks } from "../../protocol/grid.ts";
+import { wordText } from "../../protocol/hash.ts";
+import { Code, CODE_NAMES } from "../../protocol/refusals.ts";
+import type { parseSettings, Settings } from "../../protocol/settings.ts";
+import type * as wire from "../../protocol/wire.ts";
+import { Refused, REVALIDATE, type url } from "../http.ts";
+
+/** A request fails after this long. That is enough for the largest board on a slow network. */
+const REQUEST_MS_MAX = 90_000;
+/** A placement that the node has not answered is sent again after this long. */
+const NO_ANSWER_WAIT_MS = 2000;
+
+export interface FeedConfig extends Config {
+  readonly parsed: Settings;
+}
+
+/** The answer to a request for a second that the node does not have. */
+export interface NoSecond {
+  readonly epoch: string;
+  readonly newest: number;
+}
+
+/** The images of the board or of one chunk. */
+export interface Images extends Pick<wire.BoardBody, "chunks"> {
+  readonly epoch: string;
+  readonly covers: readonly number[]; // chunks; those without an image are blank
+  readonly second: number; // the images lack this second and all later ones
+}
+
+export type Place = Extract<wire.ClientMessage, { type: "place" }>;
+
+export interface FeedAPI {
+  config(): Promise<FeedConfig>;
+  second(epoch: string, second: number): Promise<wire.Second | NoSecond>;
+  board(): Promise<Images>;
+  chunk(chunk: number): Promise<Images>;
+  me(): Promise<Me>;
+  /** Returns the ID of the group that the user follows, or "". */
+  following(): Promise<string>;
+  /** Never rejects: without an answer, the verdict is "unknown". */
+  place(m: Place): Promise<wire.Placed>;
+  /** Lets the node count this page, which was drawn as one of `report` pages. */
+  report(report: number): Promise<unknown>;
+}
+
+/** The engine lends these functions, so that a page that polls does not download them twice. */
+export interface FeedTools {
+  readonly url: typeof url;
+  readonly parseSettings: typeof parseSettings;
+  readonly decodeBoard: typeof wire.decodeBoard;
+  readonly decodeSecond: typeof wire.decodeSecond;
+  readonly unpackImage: typeof unpackImage;
+}
+
+const header = (r: Response, name: string) => r.headers.get(`Placed-${name}`) ?? "";
+const bytes = async (r: Response) => new Uint8Array(await r.arrayBuffer());
+
+function checked(r: Response): Response {
+  if (r.ok) return r;
+  // A cache answers 503 too, if the node is down. Only the node's answer is JSON.
+  const busy = r.status === 429 || (r.status === 503 && r.headers.get("Content-Type")?.includes("json"));
+  throw new Refused(`status ${r.status}`, busy ? "busy" : "", Number(r.headers.get("Retry-After")) * 1000 || 0);
+}
+
+/** Returns the requests, built from the engine's functions. */
+export function createFeed(tools: FeedTools): FeedAPI {
+  const send = (path: string, init?: RequestInit) =>
+    fetch(tools.url(path), { signal: AbortSignal.timeout?.(REQUEST_MS_MAX) ?? null, ...init });
+  const get = async (path: string) => checked(await send(path, REVALIDATE));
+  return {
+    following: async () => ((await (await get("me/group")).json()) as MyGroups).following,
+    report: (report) => send(`watchers?report=${report}`, { method: "POST" }),
+
+    async config() {
+      const config = (await (await get("config")).json()) as Config;
+      return { ...config, parsed: tools.parseSettings(config.settings) };
+    },
+
+    async me() {
+      const r = await send("me");
+      return (r.status === 401 ? await get("me") : checked(r)).json(); // the refusal has deleted or replaced the cookie
+    },
+
+    async second(epoch, second) {
+      const r = await send(`live/${epoch}/${second}`);
+      if (r.status === 404 && header(r, "Second") !== "") return { epoch: header(r, "Epoch"), newest: Number(header(r, "Second")) };
+      return tools.decodeSecond(await bytes(checked(r)));
+    },
+
+    async board() {
+      const r = await get("board");
+      const { epoch, width, height, chunks } = tools.decodeBoard(await bytes(r));
+      return { epoch: wordText(epoch), covers: [...rectChunks(boardChunks(width, height))], second: Number(header(r, "Second")), chunks };
+    },
+
+    async chunk(chunk) {
+      const r = await get(`chunks/${chunkCol(chunk)}/${chunkRow(chunk)}`);
+      const packed = await bytes(r);
+      const image = { chunk, sequence: Number(header(r, "Sequence")), image: tools.unpackImage(packed, packed.length === CHUNK_TILES) };
+      return { epoch: header(r, "Epoch"), covers: [chunk], second: Number(header(r, "Second")), chunks: [image] };
+    },
+
+    async place(m) {
+      const { x, y, colour, turn, nonce } = m;
+      const headers = { "Content-Type": "application/json", "Idempotency-Key": wordText(nonce) };
+      const r = await send("placements", { method: "POST", headers, body: JSON.stringify({ x, y, colour, turn }) }).catch(() => null);
+      const answer: Partial<Placed & Problem> = (await r?.json().catch(() => null)) ?? {};
+      const code = refusalOf(r?.status ?? 0, answer.code);
+      return {
+        ...m, type: "placed", verdict: answer.verdict ?? (code === Code.ok ? "unknown" : "refused"), code, trueColour: false,
+        chunk: chunkID(answer.col ?? 0, answer.row ?? 0), sequence: answer.sequence ?? 0,
+        waitMs: answer.wait_ms ?? answer.retry_after_ms ?? (answer.code === undefined ? NO_ANSWER_WAIT_MS : 0), nextTurn: answer.next_turn ?? 0,
+      };
+    },
+  };
+}
+
+/** Returns the code of a refused placement, or Code.ok if the answer is no refusal. A proxy's 5xx may hide an accepted placement. */
+function refusalOf(status: number, label = ""): number {
+  const code = CODE_NAMES.findIndex((name) => name.toLowerCase() === label.replace("_", ""));
+  if (code >= 0) return code;
+  if (status < 400 || status >= 500 || status === 408) return Code.ok;
+  return status === 401 ? Code.signIn : status === 429 ? Code.rate : Code.badMessage;
+}
