@@ -51,7 +51,7 @@ func TestFeaturesShareTheTexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range names {
-		if bytes.Contains(readFile(t, FS(), name), []byte(`"lang.name"`)) {
+		if bytes.Contains(readFile(t, FS(), name), []byte(`"status.connecting":`)) {
 			t.Errorf("%s contains i18n.ts: import what needs texts from ../../app.js", name)
 		}
 	}

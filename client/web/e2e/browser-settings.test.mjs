@@ -7,6 +7,7 @@ import {
   assertAccessible, BLUE, check, DESKTOP, endCooldowns, faults, goTo, ignoreFaults, open, pixel, placeAs, RED, shot, text, until, WAIT,
   waitIdle, waitLive, waitPixel, waitReady, WHITE,
 } from "./harness.mjs";
+import { chooseSetting } from "./panels.mjs";
 import { darkenEverySite, injectScript, shownRow, workerOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;
@@ -196,17 +197,13 @@ check("colour modes apply equally to the board and the palette", async () => {
   await waitPixel(page, 640, 400, RED);
   const seen = new Set();
   for (const mode of ["protan", "deutan", "tritan", "contrast"]) {
-    await page.click("#menu-open");
-    await page.selectOption("#colour-mode", mode);
-    await page.keyboard.press("Escape");
+    await chooseSetting(page, "#colour-mode", mode);
     const chip = await page.evaluate(() => getComputedStyle(document.querySelector('label[title="red"] .chip')).backgroundColor.match(/\d+/g).join());
     await waitPixel(page, 640, 400, chip);
     seen.add(chip);
   }
   assert.ok([...seen].some((c) => c !== RED), `they show ${[...seen].join(" ")}`);
-  await page.click("#menu-open");
-  await page.selectOption("#colour-mode", "painted");
-  await page.keyboard.press("Escape");
+  await chooseSetting(page, "#colour-mode", "painted");
   await waitPixel(page, 640, 400, RED);
   assert.equal(await pixel(page, 640, 400), RED);
   assert.match(await text(page, "#status-text"), /^Live/);

@@ -182,7 +182,7 @@ check("on a huge board, tiles that are not loaded get no colour and keep their t
   const done = "100 % · all tiles are right";
   await page.waitForFunction((w) => document.getElementById("template-progress")?.textContent === w, done, WAIT);
   await recordAnnouncements(page);
-  await page.click("#menu-open");
+  await fromMenu(page, "#goto-open");
   await page.fill("#goto-text", "2500, 2500");
   await page.keyboard.press("Enter");
   await page.waitForFunction(() => location.hash.startsWith("#2500,2500,"), null, WAIT);
@@ -205,7 +205,8 @@ check("without the Clipboard API, a link is still copied, or else shown", async 
   );
   await goTo(page, 333, 444);
   const copy = async () => {
-    await fromMenu(page, "#copy-link");
+    await fromMenu(page, "#share-open");
+    await page.click("#share-copy");
   };
   await copy();
   await page.waitForFunction(() => /copied/.test(document.getElementById("toasts").textContent), null, WAIT);

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
+import { chooseSetting, fromMenu } from "./panels.mjs";
 import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;
@@ -16,11 +17,7 @@ async function choose(x) {
   await waitText(page, "#undo", "Cancel");
 }
 
-async function setHold(seconds) {
-  await page.click("#menu-open");
-  await page.selectOption("#hold", String(seconds));
-  await page.keyboard.press("Escape");
-}
+const setHold = (seconds) => chooseSetting(page, "#hold", String(seconds));
 
 check("mouse, finger and keyboard cancel a held tile, which costs no turn", async () => {
   page = suite.pages.held = await open({ ...MOUSE, hasTouch: true }, "");
@@ -83,7 +80,9 @@ check("closing the page sends nothing, and the next visit offers the tile again"
   await page.reload(WAIT);
   await waitText(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
   await waitText(page, '#place[data-at="105,100"]', "Place red");
+  await fromMenu(page, "#settings-open");
   assert.equal(await page.inputValue("#hold"), "10");
+  await page.click("#settings-close");
   assert.equal(await placed(), 0);
   await page.keyboard.press("Escape");
 });

@@ -1,7 +1,11 @@
 // The page while the server or the network is down. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, control, DESKTOP, goTo, open, placeAs, RED, shot, suite, text, until, WAIT, waitAsync, waitLive, waitPixel } from "./harness.mjs";
+import {
+  check, control, DESKTOP, goTo, ignoreFaults, open, placeAs, RED, shot, suite, text, until, WAIT, waitAsync, waitLive, waitPixel,
+} from "./harness.mjs";
+import { fromMenu } from "./panels.mjs";
+import { waitText } from "./screens.mjs";
 
 /** A time zone where it is not near midnight. After midnight, "board as of" would also show a date. */
 const timezoneId = [23, 0].includes(new Date().getUTCHours()) ? "Asia/Tokyo" : "UTC";
@@ -61,6 +65,16 @@ check("a page opened while the server is down shows the saved board, and goes li
   await page.mouse.click(600, 330);
   await shot(page, "desktop-cold-offline");
   assert.deepEqual(await page.evaluate(() => window.pending_.filter((n) => n !== "0")), [], "a saved board takes no placements");
+  await fromMenu(page, "#history-open"); // it fails, so later features get another address
+  await waitText(page, "#toasts", "The server cannot be reached.");
+  await fromMenu(page, "#settings-open");
+  await page.click("#settings-close");
+  await fromMenu(page, "#goto-open");
+  await page.click("#goto-close");
+  await fromMenu(page, "#share-open");
+  const [download] = await Promise.all([page.waitForEvent("download", WAIT), page.click("#save-png")]);
+  assert.match(download.suggestedFilename(), /^board-.*\.png$/);
+  ignoreFaults(/ERR_FAILED/);
   await control("start");
   await placeAs("later", 600, 600, 13);
   await waitLive(page);

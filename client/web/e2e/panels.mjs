@@ -10,10 +10,22 @@ const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [390, 844, "dark"], 
 /** Waits until an element's text matches a string exactly, or a pattern. */
 export const waitExactText = (page, selector, want) => page.locator(selector).and(page.getByText(want, { exact: true })).first().waitFor(WAIT);
 
-/** Presses a button of the menu. */
+/** Presses an entry of the menu. Where the Templates tab replaces its entry, it presses the tab. */
 export async function fromMenu(page, selector) {
+  if (selector === "#template-open" && (await page.isVisible("#templates-tab"))) {
+    if (await page.isHidden("#template")) await page.click("#templates-tab"); // a second press would close the panel
+    return;
+  }
   await page.click("#menu-open");
   await page.click(selector);
+}
+
+/** Chooses an option in the settings, and closes them. It works behind other dialogs, and in the view without controls. */
+export async function chooseSetting(page, selector, value) {
+  await page.dispatchEvent("#settings-open", "click");
+  await page.selectOption(selector, value, { force: true });
+  await page.locator("#settings").evaluate((dialog) => dialog.close());
+  await page.waitForSelector("#settings", { state: "detached", ...WAIT });
 }
 
 /** Opens the history at its end, which must not be before sinceMs. Caches keep that end for some seconds, so it may try again. */
@@ -26,7 +38,7 @@ export const openPast = (page, sinceMs = 0) => until(async () => {
 }, "the history includes the newest placement");
 
 export async function setLanguage(page, language) {
-  await page.selectOption("#language", language, { force: true });
+  await chooseSetting(page, "#language", language);
   await page.waitForSelector(`html[lang=${language}]`, WAIT);
 }
 

@@ -161,6 +161,6 @@ check("a name is offered after three tiles, installing after the next, and notif
   await checkPanelOnEveryScreen(page, "#offer", () => assertNoOverlap(page, "an offer"));
   await inEveryLanguage(page, () => assertFits(page, "#offer"));
   await page.press("#offer-accept", "Enter");
-  await page.click("#menu-open");
+  await fromMenu(page, "#settings-open");
   assert.ok(await page.isChecked("#tell-notify"));
 });

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { startFakeNode } from "./fake-node.mjs";
 import { check, followLink, open, PHONE, WAIT, waitIdle } from "./harness.mjs";
+import { chooseSetting } from "./panels.mjs";
 import { workerOf } from "./picture.mjs";
 
 const RATE = 5000;
@@ -96,11 +97,7 @@ async function visit(page, hash) {
 
 /** Sets the colour mode, and waits until everything in view is repainted. */
 async function setColourMode(page, mode) {
-  await page.evaluate((value) => {
-    const select = document.getElementById("colour-mode");
-    select.value = value;
-    select.dispatchEvent(new Event("change"));
-  }, mode);
+  await chooseSetting(page, "#colour-mode", mode);
   await waitIdle(page);
 }
 

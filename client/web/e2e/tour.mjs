@@ -33,7 +33,9 @@ async function pressTile({ x, y }) {
 
 /** Opens the templates, unless the side panel still shows them. */
 async function openTemplates() {
-  if (await page.isHidden("#template")) await press("#menu-open", "#template-open");
+  if (await page.isVisible("#template")) return;
+  if (await page.isVisible("#templates-tab")) await press("#templates-tab");
+  else await press("#menu-open", "#template-open");
 }
 
 async function attach(kind, body) {
@@ -126,7 +128,11 @@ chapter("saved turns, and a tile's card", async () => {
 chapter("the menu", async () => {
   await press("#menu-open");
   await stop(page, "menu", "#menu");
-  await press("#mine-open");
+  await press("#settings-open");
+  await stop(page, "settings", "#settings");
+  await press("#settings-close", "#menu-open", "#goto-open");
+  await stop(page, "go-to", "#goto");
+  await press("#goto-close", "#menu-open", "#mine-open");
   await page.waitForSelector("#mine li");
   await stop(page, "my-tiles", "#mine");
   await press("#mine .close", "#menu-open", "#share-open");

@@ -107,10 +107,17 @@ check("32 colours and a card with the longest name fit on every screen", async (
   });
 });
 
-check("the menu fits the smallest phone in every language", async () => {
-  await page.click("#menu-open");
+check("the whole menu fits the smallest phone in every language, without scrolling", async () => {
+  await page.setViewportSize({ width: 320, height: 568 });
+  await page.locator("#menu > button").evaluateAll((entries) => entries.forEach((entry) => (entry.hidden = false)));
   for (const language of ["de", "es", "fr", "pl", "en"]) {
     await setLanguage(page, language);
+    await page.click("#menu-open");
     await assertFits(page, "#menu");
+    assert.equal(await page.locator("#menu > button:visible").count(), 8);
+    assert.ok(await page.locator("#menu").evaluate((menu) => menu.scrollHeight <= menu.clientHeight), language);
+    await page.click("#settings-open");
+    await assertFits(page, "#settings");
+    await page.click("#settings-close");
   }
 });

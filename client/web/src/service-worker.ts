@@ -1,9 +1,11 @@
 // The service worker serves a cached page while the server is unreachable, so that the saved board can be shown. It tries the network
-// first and never intercepts the API. Phones also need it for notifications (ready-alert.ts).
+// first and never intercepts the API. Phones also need it for notifications (notification.ts).
 
 const CACHE = "placed-page";
 /** Matches immutable assets, whose URL contains the hash of the page's files. */
 const HASHED = /\/assets\/[0-9a-f]{16}\//;
+/** The features that work without the server. They are cached with the page; the others on first use. */
+const OFFLINE_FEATURES = ["share", "settings", "go-to"];
 
 interface WorkerEvent extends Event {
   waitUntil(done: Promise<unknown>): void;
@@ -44,6 +46,10 @@ async function cachePage(index: Response): Promise<void> {
   const folder = files[0] === undefined ? "" : HASHED.exec(files[0])![0];
   for (const cached of await cache.keys()) if (HASHED.test(cached.url) && !cached.url.includes(folder)) await cache.delete(cached);
   for (const file of files) await serveAsset(new Request(file));
+  if (folder === "") return;
+  for (const feature of OFFLINE_FEATURES) {
+    for (const file of ["style.css", "index.js"]) await serveAsset(new Request(`${scope}${folder.slice(1)}features/${feature}/${file}`));
+  }
 }
 
 /**
@@ -73,7 +79,7 @@ const isRightVersion = (response: Response) => !response.headers.get("Cache-Cont
 /** Serves an immutable asset, from the cache if possible. */
 async function serveAsset(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);
-  const found = await cache.match(request);
+  const found = await cache.match(request, { ignoreSearch: true }); // after any failure, loadFeature adds ?retry
   if (found !== undefined && isRightVersion(found)) return found;
   const response = await fetch(request);
   if (response.ok && isRightVersion(response)) await cache.put(request, response.clone()).catch(() => {});
@@ -94,7 +100,7 @@ worker.addEventListener("fetch", (e) => {
   } else if (request.url.startsWith(scope) && HASHED.test(request.url)) e.respondWith(serveAsset(request));
 });
 
-/** A click on the notification of ready-alert.ts brings up the board. */
+/** A click on a notification brings up the board. */
 worker.addEventListener("notificationclick", (e) => {
   e.notification.close();
   const focus = (pages: readonly WindowClient[]) => pages.find((p) => p.url.startsWith(scope))?.focus() ?? worker.clients.openWindow(scope);

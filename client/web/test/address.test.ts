@@ -7,7 +7,8 @@ import en from "../lang/en.json";
 import es from "../lang/es.json";
 import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
-import { formatHash, parseHash, parseTile, randomTile, restOfHash } from "../src/page/board/address.ts";
+import { parseTile } from "../src/features/go-to/parse-tile.ts";
+import { formatHash, parseHash, randomTile, restOfHash } from "../src/page/board/address.ts";
 import { setLanguage, t, type Language, type Table } from "../src/page/base/i18n.ts";
 import { seeded } from "./support.ts";
 
@@ -52,7 +53,7 @@ test("parseTile accepts every text in which the page shows coordinates", () => {
   for (const [code, table] of Object.entries({ de, en, es, fr, pl }) as [Language, Table][]) {
     setLanguage(code, table);
     for (const key of Object.keys(table)) {
-      if (key.startsWith("menu.goto") || !/\{x\}.*\{y\}/.test(table[key]!)) continue;
+      if (!/\{x\}.*\{y\}/.test(table[key]!)) continue;
       found++;
       const text = t(key, { x: "1203", y: "34", colour: t("palette.colour", { n: 17 }) });
       assert.deepEqual(parseTile(text, 2000, 100), { x: 1203, y: 34 }, text);

@@ -12,12 +12,14 @@ export type FeatureExports = Checked<{
   desk: typeof import("../src/features/desk/index.ts");
   directory: typeof import("../src/features/directory/index.ts");
   ending: typeof import("../src/features/ending/index.ts");
+  "go-to": typeof import("../src/features/go-to/index.ts");
   growth: typeof import("../src/features/growth/index.ts");
   history: typeof import("../src/features/history/index.ts");
   "my-tiles": typeof import("../src/features/my-tiles/index.ts");
   offers: typeof import("../src/features/offers/index.ts");
   rankings: typeof import("../src/features/rankings/index.ts");
   report: typeof import("../src/features/report/index.ts");
+  settings: typeof import("../src/features/settings/index.ts");
   share: typeof import("../src/features/share/index.ts");
   stamp: typeof import("../src/features/stamp/index.ts");
   stream: typeof import("../src/features/stream/index.ts");

@@ -8,7 +8,7 @@ import en from "../lang/en.json";
 import es from "../lang/es.json";
 import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
-import { colourName, LANGUAGE_NAMES, LANGUAGES, loadLanguage, matchLanguage, setLanguage, t, type Language, type Table } from "../src/page/base/i18n.ts";
+import { colourName, LANGUAGES, loadLanguage, matchLanguage, setLanguage, t, type Language, type Table } from "../src/page/base/i18n.ts";
 
 const tables: Readonly<Record<Language, Table>> = { en, pl, es, de, fr };
 const FORMS = ["zero", "one", "two", "few", "many", "other"];
@@ -41,7 +41,6 @@ test("every language has every text, with the same placeholders and all its plur
   // In English, the page shows the server's own sentence for a problem.
   const problems = Object.fromEntries(Object.entries(de).filter(([key]) => key.startsWith("problem.")));
   assertComplete({ ...tables, en: { ...en, ...problems } });
-  for (const code of LANGUAGES) assert.equal(tables[code]["lang.name"], LANGUAGE_NAMES[code]);
   for (const feature of readdirSync("src/features")) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
 });
 

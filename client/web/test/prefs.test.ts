@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_PREFS, holdMs, loadPrefs } from "../src/page/base/prefs.ts";
-import { mayRing } from "../src/page/ready-alert.ts";
+import { mayRing } from "../src/features/settings/ready-alert.ts";
 
 test("stored preferences are loaded, and invalid ones get their defaults", () => {
   const parsePrefs = (stored: string | null) => {

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { Draft, ERASED } from "../src/features/templates/draft.ts";
 import { formatFragment, LINK_CHARS_MAX, mayLoad, parseLink, readSpec, sameTemplate, withoutTemplates, type Spec } from "../src/features/templates/links.ts";
 import { matchPixels, NO_COLOUR, paintingMs, Template, type TemplateBoard } from "../src/features/templates/template.ts";
-import { addressAt, linkTo, parseTile, viewOfLink } from "../src/page/board/address.ts";
+import { parseTile } from "../src/features/go-to/parse-tile.ts";
+import { addressAt, linkTo, viewOfLink } from "../src/page/board/address.ts";
 import { seeded } from "./support.ts";
 
 const PALETTE = [

@@ -3,7 +3,7 @@
 import { url } from "../engine/http.ts";
 import { wordText } from "../protocol/hash.ts";
 import type { Settings } from "../protocol/settings.ts";
-import { element, setText } from "./base/dom.ts";
+import { element, setText, translate } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadObject, saveObject } from "./base/prefs.ts";
 import { loadFeature, type PageParts } from "./features.ts";
@@ -26,7 +26,6 @@ export class EventInfo {
     this.#page = page;
     this.#logo.addEventListener("load", () => (this.#logo.hidden = false));
     this.#button.addEventListener("click", () => {
-      element("menu", HTMLDialogElement).close();
       this.#show(false).catch(() => page.ui.toast(t("error.unreachable")));
     });
     page.placing.mayPlace = () => this.#showRulesOnce();
@@ -36,7 +35,9 @@ export class EventInfo {
     setText(this.#title, (this.#page.ui.title = title || "placed"));
     this.#title.parentElement!.classList.toggle("titled", title !== "");
     this.#button.hidden = rulesId + linksId === "";
-    setText(this.#button, t((this.#button.dataset["t"] = linksId === "" ? "menu.rules" : rulesId === "" ? "menu.links" : "menu.about")));
+    const key = linksId === "" ? "menu.rules" : rulesId === "" ? "menu.links" : "menu.about";
+    this.#button.querySelector("span")!.dataset["t"] = key;
+    translate(this.#button);
     if (logoId === this.#logoId) return;
     this.#logoId = logoId;
     this.#logo.hidden = true;

@@ -4,6 +4,7 @@ import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
 import { h } from "./base/dom.ts";
+import type { Prefs } from "./base/prefs.ts";
 import type { UI } from "./base/ui.ts";
 import type { Palette } from "./board/palette.ts";
 import type { Placing } from "./board/placing.ts";
@@ -34,12 +35,14 @@ export interface Features {
   desk: { addDesk(page: DeskPage): DeskHandle };
   directory: { openDirectory(page: PageParts): Promise<void> };
   ending: { Ending: new (page: PageParts, people: number) => EndingHandle };
+  "go-to": { openGoTo(page: PageParts, goTo: (tile: Point) => void): void };
   growth: { showGrowth(page: PageParts, before: Settings, now: Settings): void };
   history: { History: new (page: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) => HistoryView };
   "my-tiles": { MyTiles: new (host: MyTilesHost) => MyTilesCard };
   offers: { showOffer(offer: Offer, accept: (() => void) | null): void };
   rankings: { openRankings(page: PageParts): void };
   report: { openReport(tile: Point, ui: UI): void };
+  settings: { openSettings(host: SettingsHost): void; readyAlert(prefs: Readonly<Prefs>): ReadyAlert };
   share: { openShare(page: PageParts, filmOf?: Area): void };
   stamp: unknown; // only the desk uses it
   stream: { startStream(page: PageParts): void };
@@ -122,6 +125,18 @@ export interface UserHistoryCard {
   open(user: string): void;
   /** Returns whether it was open. */
   close(): boolean;
+}
+
+/** What the dialog with the settings needs of the page. */
+export interface SettingsHost {
+  readonly prefs: Readonly<Prefs>;
+  /** Applies and saves preferences. If the browser refuses notifications, they are off again when it resolves. */
+  change(change: Partial<Prefs>): Promise<void>;
+}
+
+/** The sound or notification that says that the player's turns are ready. */
+export interface ReadyAlert {
+  ring(text: string): void;
 }
 
 /** What the page can offer a player in a banner. */

@@ -1,5 +1,6 @@
 // Creates the parts of the page, and routes the session's events and the player's input to them.
 
+import { ZOOM_CLOSE } from "../engine/camera.ts";
 import { browserClock } from "../engine/clock.ts";
 import { startEngine } from "../engine/start-engine.ts";
 import type { EngineEvent } from "../engine/worker-messages.ts";
@@ -31,9 +32,12 @@ import { EventInfo } from "./event-info.ts";
 import { loadFeature, type PageParts, type UserHistoryCard } from "./features.ts";
 import { FirstView } from "./first-view.ts";
 import { HistoryLoader } from "./history-loader.ts";
-import { MenuActions } from "./menu-actions.ts";
+import { Menu } from "./menu.ts";
 import { NextStep } from "./next-step.ts";
+import { Offers } from "./offers.ts";
+import { prepareForOutages } from "./outages.ts";
 import { Player } from "./player.ts";
+import { Preferences } from "./preferences.ts";
 import { Results } from "./results.ts";
 import { pressKey } from "./shortcuts.ts";
 import { TemplateLoader } from "./template-loader.ts";
@@ -41,12 +45,15 @@ import { Visits } from "./visits.ts";
 import { startSession, tellTabs } from "./watcher.ts";
 
 class Page {
+  readonly #parts: PageParts;
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #ui: UI;
   readonly #palette: Palette;
   readonly #placing: Placing;
-  readonly #actions: MenuActions;
+  readonly #menu: Menu;
+  readonly #preferences: Preferences;
+  readonly #offers = new Offers(() => void this.#preferences.enableNotifications());
   readonly #address: ViewAddress;
   readonly #templates: TemplateLoader;
   readonly #history: HistoryLoader;
@@ -65,7 +72,9 @@ class Page {
 
   constructor(prefs: Prefs) {
     translate(document);
+    document.documentElement.toggleAttribute("data-stream", isStream(location.href));
     const parts = this.#createParts(prefs);
+    this.#parts = parts;
     this.#session = parts.session;
     this.#stage = parts.stage;
     this.#palette = parts.palette;
@@ -92,8 +101,9 @@ class Page {
     this.#armedTile = new ArmedTile(parts);
     this.#address = new ViewAddress(this.#stage);
     this.#templates = new TemplateLoader(parts);
-    this.#actions = new MenuActions(parts, prefs, {
-      relabel: () => this.relabel(),
+    this.#preferences = new Preferences(parts, prefs, () => this.relabel());
+    this.#menu = new Menu(parts, this.#preferences, {
+      goTo: (tile) => this.#goTo(tile),
       history: () => this.#history.open(),
       templates: () => this.#templates.open(),
     });
@@ -104,7 +114,7 @@ class Page {
         this.#placing.setTimer(words);
         this.#nextStep.show(words.state);
       },
-      ready: (text) => this.#actions.readyAlert.ring(text),
+      ready: (text) => this.#preferences.ring(text),
     });
     // Created before Presence, so that it saves the board before the connection closes.
     this.#offline = new OfflineBoard(this.#session, this.#stage, (stored) => {
@@ -128,8 +138,8 @@ class Page {
       tap: (tap, tile) => this.#placing.tap(tap, tile),
       stroke: (from, to) => this.#placing.stroke(from, to),
       key: (key) => pressKey(key, parts, {
-        openMenu: () => this.#actions.menu.open(),
-        toggle: (name) => this.#actions.toggle(name),
+        openMenu: () => this.#menu.open(),
+        toggle: (name) => this.#preferences.toggle(name),
         nextWrongTile: () => this.#templates.next(),
         closeCard: () => this.#closeCard(),
       }),
@@ -151,7 +161,7 @@ class Page {
     this.#placing.onWhose = (user) => this.#openUserHistory(user);
     this.#placing.onSelect = () => this.#nextStep.show();
     this.#stage.onFrame = () => {
-      this.#actions.frame();
+      this.#preferences.frame();
       this.#armedTile.frame();
       this.#placing.frame(); // it needs the position of the armed tile's Cancel
       this.#firstView.frame();
@@ -174,7 +184,7 @@ class Page {
   #createVisits(parts: PageParts): Visits {
     const host = {
       ...parts,
-      goTo: (tile: Point) => this.#actions.goTo(tile),
+      goTo: (tile: Point) => this.#goTo(tile),
       replay: (fromMs: number) => this.#history.open(fromMs),
       templateProgress: () => this.#templates.progress(),
     };
@@ -186,7 +196,7 @@ class Page {
 
   #openUserHistory(user: string): void {
     loadFeature("user-history").then(({ UserHistory }) => {
-      this.#userHistory ??= new UserHistory(this.#stage, this.#palette, (tile) => this.#actions.goTo(tile));
+      this.#userHistory ??= new UserHistory(this.#stage, this.#palette, (tile) => this.#goTo(tile));
       this.#userHistory.open(user);
     }, () => this.#ui.toast(t("error.unreachable")));
   }
@@ -239,7 +249,7 @@ class Page {
     this.#stage.renderer.scene.placed = tile;
     this.#stage.draw();
     const chooseName = account.mayKeepTiles ? () => account.open() : null;
-    this.#actions.offers.placed(this.#session.settings?.cooldownMs ?? 0, turn, chooseName);
+    this.#offers.placed(this.#session.settings?.cooldownMs ?? 0, turn, chooseName);
     this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
   }
 
@@ -261,7 +271,7 @@ class Page {
   #onConfig(config: Config): void {
     this.#player.account.setConfig(config);
     this.#onUser();
-    registerServiceWorker();
+    prepareForOutages();
   }
 
   #onSettings(s: Settings): void {
@@ -275,12 +285,19 @@ class Page {
     this.#palette.setEntries(s.palette);
     this.#stage.setSettings(this.#history.stageSettings(s));
     this.#templates.setSettings(s);
-    this.#actions.setSettings(s);
+    this.#preferences.setSettings(s);
     this.#eventInfo.setSettings(s);
-    if (!this.#address.started) this.#address.start();
+    if (!this.#address.started) this.#followAddress();
     this.#placing.setSettings(s);
     this.#stage.moved();
     this.#stage.flush(); // the painter prepares its canvases while the page lays out its panels
+  }
+
+  /** Shows what the page's address asks for: a spot, or the view for a projector. */
+  #followAddress(): void {
+    this.#address.start();
+    if (!isStream(location.href)) return;
+    loadFeature("stream").then((f) => f.startStream(this.#parts), () => this.#ui.toast(t("error.unreachable")));
   }
 
   /** The user may have changed, or what they may do. */
@@ -321,7 +338,7 @@ class Page {
   #setSnapshotShown(on: boolean): void {
     this.#placing.disabled = on;
     if (on) this.#userHistory?.close();
-    this.#actions.setSnapshotShown(on);
+    this.#preferences.setSnapshotShown(on);
     this.#showPending();
   }
 
@@ -335,7 +352,6 @@ class Page {
   relabel(): void {
     translate(document);
     this.#palette.relabel();
-    this.#actions.menu.relabel();
     this.#history.view?.relabel();
     this.#firstView.frame();
     this.#visits.card?.render();
@@ -352,6 +368,12 @@ class Page {
     this.#templates.update();
     this.#address.moved();
     this.#history.view?.moved();
+  }
+
+  #goTo(tile: Point): void {
+    const { camera, renderer } = this.#stage;
+    this.#stage.goTo({ x: tile.x + 0.5, y: tile.y + 0.5, zoom: Math.max(ZOOM_CLOSE, camera.view.zoom) });
+    this.#ui.say(this.#palette.describe(renderer.board, tile));
   }
 
   /** Closes the history or a card. Returns whether one was open. */
@@ -371,12 +393,4 @@ export async function openPage(): Promise<void> {
   await Promise.race([languageLoaded, new Promise((resolve) => setTimeout(resolve, LANGUAGE_MS_MAX))]);
   const page = new Page(prefs);
   void languageLoaded.then(() => page.relabel());
-}
-
-let registered = false;
-
-/** Registers the service worker, which serves the page while the server is down. It needs a secure page outside a frame. */
-function registerServiceWorker(): void {
-  if (!registered && window.top === window) navigator.serviceWorker?.register(new URL("worker.js", document.baseURI)).catch(() => {});
-  registered = true;
 }

@@ -28,7 +28,6 @@ export class Visits {
     this.#host = host;
     window.addEventListener("pagehide", () => this.#leave());
     element("mine-open", HTMLButtonElement).addEventListener("click", async () => {
-      element("menu", HTMLDialogElement).close();
       await host.session.join();
       if (host.session.user === "") return host.ui.toast(t("refusal.signIn"));
       closeOthers();

@@ -1,14 +1,15 @@
-// The dialog that shares a spot as a picture, a film or a link (docs/templates.md).
+// The dialog that shares a spot as a picture, a film or a link, and saves the whole board (docs/templates.md).
 
-import { copyLink, h, openSheet, t } from "../../app.js";
+import { copyLink, h, openSheet, t, url } from "../../app.js";
 import { linkTo } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import { boardChunks } from "../../protocol/grid.ts";
-import { overlap, shownArea } from "../../protocol/settings.ts";
+import { overlap, sentWhole, shownArea } from "../../protocol/settings.ts";
 import { loadLogo } from "../about/attachments.ts";
 import { choices } from "./choices.ts";
 import { boardAddress, makeFilm, makePicture } from "./media.ts";
 import { Preview } from "./preview.ts";
+import { download, saveBoard } from "./save.ts";
 import { spotInView, type Spot } from "./spot.ts";
 
 type Kind = "picture" | "film";
@@ -16,7 +17,7 @@ type Kind = "picture" | "film";
 /** Opens the dialog for the spot in view. With filmOf, it opens with the film of that spot instead. */
 export function openShare(page: PageParts, filmOf?: Spot): void {
   const { session, stage: { camera, renderer }, ui } = page;
-  if (!session.hasBoard) return ui.toast(t("refusal.early"));
+  if (!session.hasBoard && renderer.board === session.board) return ui.toast(t("refusal.early")); // a saved board will do
   const size = renderer.settings!;
   const followed = (renderer.board.shrink ?? 1) === 1 ? spotInView(camera.sight, size, renderer.board.scope) : null;
   const wanted = filmOf ?? followed ?? spotInView(camera.sight, size, boardChunks(size.width, size.height));
@@ -27,14 +28,19 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
   const show = (kind: Kind) => void preview.show(`placed-${x}-${y}`, async (signal, progress) => {
     if (spot === null) throw new Error(t("share.tooFar"));
     const palette = renderer.settings!.palette.map((e) => e.rgb);
+    if (kind === "film" && !session.hasBoard) throw new Error(t("error.unreachable"));
     if (kind === "film") return makeFilm(session, spot, palette, signal, progress);
-    const { title, logoId } = session.settings!;
+    const { title, logoId } = session.settings ?? size;
     const lines = [title, `${boardAddress()} · (${x}, ${y})`].filter(Boolean);
     return makePicture(renderer.board, renderer.scene, spot, palette, { logo: await loadLogo(logoId), lines });
   });
   const copy = async () => {
     dialog.close();
     if (await copyLink(link)) ui.toast(t("menu.copied"));
+  };
+  const save = () => {
+    dialog.close();
+    void saveWholeBoard(page);
   };
   const kinds: Kind[] = ["picture", "film"];
   const first = filmOf ? "film" : "picture";
@@ -46,7 +52,20 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
       preview.save,
       h("button", { type: "button", id: "share-link", hidden: preview.send.hidden, click: () => void preview.shareLink() }, t("share.link")),
       h("button", { type: "button", id: "share-copy", click: () => void copy() }, t("menu.copy"))),
-    h("a", { href: "?view=stream", target: "_blank" }, t("share.stream"))));
+    h("button", { type: "button", id: "save-png", class: "link", click: save }, t("share.saveBoard"))));
   dialog.addEventListener("close", () => preview.clear());
   show(first);
+}
+
+/** Saves the board on screen, with one pixel for each tile. The page has only a part of a huge live board, so the node draws that. */
+async function saveWholeBoard({ session, stage, ui }: PageParts): Promise<void> {
+  const { board, settings, scene } = stage.renderer;
+  if (board === session.board && !sentWhole(settings!)) return download(url("board.png").href, "board.png");
+  const time = new Date().toISOString().slice(0, 19).replaceAll(":", "");
+  try {
+    await saveBoard(board, settings!, scene.colours.words, `board-${time}.png`);
+    ui.toast(t("share.boardSaved"));
+  } catch {
+    ui.toast(t("share.boardNotSaved"));
+  }
 }

@@ -1,7 +1,7 @@
 // Shows a picture or a film while it is made, and the buttons that share and save it. Other features bundle this file with preview.css.
 
 import { addTexts, h, t } from "../../app.js";
-import { download } from "../../page/board/save.ts";
+import { download } from "./save.ts";
 import texts from "./texts.json";
 
 addTexts(texts);

@@ -1,7 +1,7 @@
 // The panel with the list of templates.
 
 import { h, setText, t } from "../../app.js";
-import { download } from "../../page/board/save.ts";
+import { download } from "../share/save.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import type { Groups } from "../groups/groups.ts";
 import { cutName, NAME_CHARS_MAX } from "./links.ts";

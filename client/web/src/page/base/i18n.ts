@@ -45,9 +45,6 @@ export function matchLanguage(wanted: readonly string[]): Language {
   return "en";
 }
 
-/** The native name of each language. */
-export const LANGUAGE_NAMES: Readonly<Record<Language, string>> = { en: "English", pl: "Polski", es: "Español", de: "Deutsch", fr: "Français" };
-
 /** Loads a language and switches to it. On failure, the current language stays. */
 export async function loadLanguage(code: Language): Promise<void> {
   const isNewest = languageRequests.ask();

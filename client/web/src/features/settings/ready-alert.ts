@@ -1,7 +1,8 @@
 // Announces that the player has all their turns, with a sound or, on a hidden page, a notification. Both are opt-in. Tabs coordinate
 // through localStorage so that only one rings.
 
-import { canNotify, notify } from "./base/notification.ts";
+import { canNotify, notify } from "../../page/base/notification.ts";
+import type { Prefs } from "../../page/base/prefs.ts";
 
 const KEY = "placed.rang";
 /** Alerts within this time of each other are duplicates. */
@@ -28,13 +29,27 @@ export function mayRing(storage: SharedStorage, nowMs: number): boolean {
   return true;
 }
 
-export class ReadyAlert {
-  sound = false;
-  notify = false;
+let alert: ReadyAlert | undefined;
+
+/** Returns the page's alert. It follows later changes of prefs. */
+export function readyAlert(prefs: Readonly<Prefs>): ReadyAlert {
+  alert ??= new ReadyAlert(prefs);
+  return alert;
+}
+
+class ReadyAlert {
+  readonly #prefs: Readonly<Prefs>;
   #audio: AudioContext | null = null;
 
-  /** Enables audio. Browsers allow that only during a user gesture. */
-  prepare(): void {
+  constructor(prefs: Readonly<Prefs>) {
+    this.#prefs = prefs;
+    // Browsers count a touch as a user gesture only when it ends. "change" follows the switch that turns the sound on.
+    for (const gesture of ["pointerup", "keydown", "change"]) window.addEventListener(gesture, () => this.#enableAudio());
+  }
+
+  /** Browsers allow this only during a user gesture. */
+  #enableAudio(): void {
+    if (!this.#prefs.sound) return;
     try {
       this.#audio ??= new AudioContext();
       void this.#audio.resume();
@@ -43,28 +58,17 @@ export class ReadyAlert {
     }
   }
 
-  /** Requests permission for notifications. Call this during a user gesture. */
-  async requestPermission(): Promise<boolean> {
-    if (typeof Notification === "undefined") return false;
-    try {
-      return (await Notification.requestPermission()) === "granted";
-    } catch {
-      return false;
-    }
-  }
-
   /** A tab cannot play sound before a user gesture, so it must not claim the alert for that. */
   get #canChime(): boolean {
-    return this.sound && this.#audio !== null;
+    return this.#prefs.sound && this.#audio !== null;
   }
 
   get #canNotify(): boolean {
-    return this.notify && canNotify();
+    return this.#prefs.notify && canNotify();
   }
 
   /** Rings after a short delay, which gives visible tabs priority. text is for the notification. */
   ring(text: string): void {
-    if (!this.sound && !this.notify) return;
     setTimeout(() => void this.#inOneTab(() => this.#ring(text)), (document.hidden ? 250 : 0) + Math.random() * 150);
   }
 

@@ -1,0 +1,130 @@
+// Applies the player's preferences to the page, and saves them. The feature "settings" has their dialog.
+
+import { browserClock } from "../engine/clock.ts";
+import { HEAT_CELL } from "../engine/heat.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
+import { fetchPicture } from "./base/api.ts";
+import { t } from "./base/i18n.ts";
+import { loadChosenLanguage } from "./base/language.ts";
+import { savePrefs, type Prefs } from "./base/prefs.ts";
+import { isStream } from "./board/address.ts";
+import { Minimap } from "./board/minimap.ts";
+import { Overview } from "./board/overview.ts";
+import { loadFeature, type PageParts, type ReadyAlert, type SettingsHost } from "./features.ts";
+
+export class Preferences implements SettingsHost {
+  readonly prefs: Prefs;
+  readonly #page: PageParts;
+  readonly #relabel: () => void;
+  readonly #minimap: Minimap;
+  // A huge board gets its overview and its heat map as pictures from the node.
+  readonly #overview = this.#poll("overview", "overview.png", () => true);
+  readonly #farHeat = this.#poll("farHeat", `heat.png?minutes=1&shrink=${HEAT_CELL}`, () => !this.#page.stage.closeEnough);
+  #huge = false;
+  #snapshotShown = false; // a past or saved board is shown
+
+  /** relabel is called when the language has changed. */
+  constructor(page: PageParts, prefs: Prefs, relabel: () => void) {
+    const { stage } = page;
+    this.prefs = prefs;
+    this.#page = page;
+    this.#relabel = relabel;
+    this.#minimap = new Minimap(stage.renderer.scene, stage.camera, (x, y) => {
+      stage.goTo({ x, y, zoom: stage.camera.view.zoom });
+    });
+    this.#apply();
+  }
+
+  /** Takes the board's settings. */
+  setSettings(s: Settings): void {
+    this.#huge = !sentWhole(s);
+    this.#overview.setEnabled(this.#huge);
+    this.#applyHeat();
+  }
+
+  /** Call this when the stage switches between a snapshot and the live board. */
+  setSnapshotShown(shown: boolean): void {
+    this.#snapshotShown = shown;
+    this.#apply();
+  }
+
+  /** Called once per frame. */
+  frame(): void {
+    this.#minimap.draw();
+  }
+
+  /** Toggles a preference from its keyboard shortcut. */
+  toggle(name: "grid" | "heat"): void {
+    void this.change({ [name]: !this.prefs[name] });
+    this.#page.ui.toast(t(this.prefs[name] ? "menu.on" : "menu.off", { what: t(`menu.${name}`) }));
+  }
+
+  async change(change: Partial<Prefs>): Promise<void> {
+    Object.assign(this.prefs, change);
+    this.#apply();
+    if (change.language !== undefined) await loadChosenLanguage(change.language).then(this.#relabel);
+    if (change.notify && !(await mayNotify())) await this.change({ notify: false });
+  }
+
+  /** Turns notifications on, or says that the browser refuses them. Call this during a user gesture. */
+  async enableNotifications(): Promise<void> {
+    await this.change({ notify: true });
+    if (!this.prefs.notify) this.#page.ui.toast(t("menu.notifyDenied"));
+  }
+
+  /** Tells the player that their turns are ready, if they have asked for that. text is for the notification. */
+  ring(text: string): void {
+    this.#withAlert((alert) => alert.ring(text));
+  }
+
+  /** Loads the alert, unless both of its kinds are off. */
+  #withAlert(use?: (alert: ReadyAlert) => void): void {
+    if (!this.prefs.sound && !this.prefs.notify) return;
+    loadFeature("settings").then((f) => f.readyAlert(this.prefs)).then(use, () => {});
+  }
+
+  /** Returns what keeps a picture of the scene current, while the page is visible. */
+  #poll(name: "overview" | "farHeat", path: string, wanted: () => boolean): Overview {
+    return new Overview({
+      fetch: () => fetchPicture(path),
+      after: (ms, fn) => browserClock.after(ms, fn),
+      wanted: () => !document.hidden && wanted(),
+      show: (picture) => {
+        const { renderer } = this.#page.stage;
+        const before = renderer.scene[name];
+        renderer.scene[name] = picture;
+        renderer.draw(); // the painter must release the old image before it is closed
+        before?.close();
+      },
+    });
+  }
+
+  #applyHeat(): void {
+    const on = this.prefs.heat && !this.#snapshotShown;
+    this.#page.stage.renderer.scene.heat = on;
+    this.#farHeat.setEnabled(on && this.#huge);
+  }
+
+  #apply(): void {
+    const { stage, palette } = this.#page;
+    const p = this.prefs;
+    savePrefs(p);
+    this.#withAlert(); // it has to be there for the next gesture, which enables its sound
+    this.#applyHeat();
+    stage.renderer.scene.grid = p.grid && !isStream(location.href);
+    stage.renderer.scene.symbols = p.symbols;
+    stage.renderer.setMode(p.colours);
+    palette.setMode(p.colours, p.symbols);
+    this.#minimap.show(p.minimap);
+    stage.draw();
+  }
+}
+
+/** Requests permission for notifications. */
+async function mayNotify(): Promise<boolean> {
+  try {
+    return (await Notification.requestPermission()) === "granted";
+  } catch {
+    return false; // this browser has no notifications
+  }
+}
