@@ -80,6 +80,7 @@ func bundle(assets string) error {
 	for _, args := range [][]string{
 		{"src/app.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
 		{"src/engine/polling/index.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "polling", "index.js")},
+		{"src/engine/layers/index.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "layers", "index.js")},
 		{"src/service-worker.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
 		{"src/reload.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "reload.js")},
 		{"style.css", "--outfile=" + filepath.Join(assets, "app.css")},

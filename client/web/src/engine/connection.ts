@@ -5,6 +5,7 @@ import { parseSettings } from "../protocol/settings.ts";
 import { decodeBoard, decodeSecond, decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch } from "../protocol/wire.ts";
 import { browserClock } from "./clock.ts";
 import { socketURL, url } from "./http.ts";
+import { withScript } from "./scripts.ts";
 import type { Connection, ConnectionEvents } from "./session-deps.ts";
 
 const CLOSE_NORMAL = 1000;
@@ -53,26 +54,18 @@ export function connect(events: ConnectionEvents): Connection {
   };
 }
 
-let importFailures = 0;
 const nodeTime = { offsetMs: -Infinity };
 
 /** Loads the script that polls (polling/index.ts), and opens its connection. */
 export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connection {
   let closed = false;
   let connection: Connection | undefined;
-  // Browsers remember a failed import, so a retry needs another address.
-  const script = new URL(`polling/index.js${importFailures > 0 ? `?retry=${importFailures}` : ""}`, import.meta.url);
-  import(script.href)
-    .then(({ createFeed, PollConnection }: typeof import("./polling/index.ts")) => {
-      // The script of 0.4.0 lacks createFeed. During an upgrade, that counts as a failure, and a retry finds a newer node.
-      const feed = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
-      const deps = { clock: browserClock, feed, nodeTime, random: Math.random };
-      if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn);
-    })
-    .catch(() => {
-      importFailures++;
-      if (!closed) events.closed(0);
-    });
+  withScript("polling", ({ createFeed, PollConnection }) => {
+    // The script of 0.4.0 lacks createFeed. During an upgrade, that counts as a failure, and a retry finds a newer node.
+    const feed = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
+    const deps = { clock: browserClock, feed, nodeTime, random: Math.random };
+    if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn);
+  }, () => closed || events.closed(0));
   return {
     send: (m) => connection?.send(m),
     checkUser: () => connection?.checkUser?.(),

@@ -1,29 +1,26 @@
-// Draws a scene (scene.ts) on the viewport's canvas: background, overview, tiles (pages.ts), heat map, templates and marks (marks.ts).
+// Draws a scene (scene.ts) on the viewport's canvas: background, overview, tiles (pages.ts), heat map and templates (layers/), and marks (marks.ts).
 // Positions snap to device pixels to avoid seams and blur. It runs in a worker or on the main thread.
 
 import { CHUNK_SIZE, intersect, NO_CHUNKS, rectHas, sameRect, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
 import type { Tiles } from "../protocol/wire.ts";
-import { ZOOM_AIM } from "./camera.ts";
 import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "./canvas.ts";
 import { browserClock } from "./clock.ts";
 import { Flashes, FLASH_STEP_MS } from "./flashes.ts";
-import { HeatLayer } from "./heat-layer.ts";
-import { Heat, HEAT_CELL } from "./heat.ts";
-import { drawFlashes, drawGrid, drawMarks, drawPins, drawRings, drawRipple, drawSymbols, inView, RIPPLE_MS, showsGrid } from "./marks.ts";
+import { Heat } from "./heat.ts";
+import type { Layers } from "./layers/index.ts";
+import { drawFlashes, drawGrid, drawMarks, drawPins, drawRings, drawRipple, inView, RIPPLE_MS, showsGrid } from "./marks.ts";
 import { MinimapLayer } from "./minimap-layer.ts";
 import { Mirror } from "./mirror.ts";
 import { PAGE_SIZE, Pages, pagesWith, reductionFor, type Reduction } from "./pages.ts";
 import { ProtectedLayer } from "./protected-layer.ts";
 import { emptyScene, type Scene, type Size } from "./scene.ts";
+import { withScript } from "./scripts.ts";
 import type { BoardView } from "./snapshot.ts";
-import { drawTarget, TemplateLayer } from "./template-layer.ts";
 import { Viewport } from "./viewport.ts";
 import type { Chunks, Drawing } from "./worker-messages.ts";
 
-/** Darkens the board under the heat map, which would otherwise look like more tiles. */
-const HEAT_SHADE = "rgba(10,14,30,.78)";
-/** The node's heat map begins with dark red. Adding it this many times gives the bright colours of the page's own. */
-const FAR_HEAT_PASSES = 4;
+/** The wait after the layers have failed to load. */
+const LAYERS_RETRY_MS = 3000;
 /** From this many device pixels per tile on, nobody notices that some tiles are one pixel wider. */
 const EVEN_PIXELS_MIN = 8;
 
@@ -58,13 +55,11 @@ export class Painter {
   #loaded = false; // the live board has arrived
   #snapshot: CachedBoard<Mirror> | null = null; // a past or saved board, drawn instead of the live one
   #shrink = 1; // of the board on screen; see BoardView
-  readonly #template = new TemplateLayer();
+  #layers: Layers | undefined; // loads on first use
+  #layersRequested = false;
   readonly #protected = new ProtectedLayer();
   /** Where people paint. */
   readonly heat = new Heat();
-  readonly #heatLayer = new HeatLayer(this.heat, browserClock, (picture) => this.#setHeat(picture));
-  readonly #heatCanvas = createCanvas(1, 1);
-  #hasHeat = false;
   readonly #crispCanvas = createCanvas(1, 1); // see #drawEvenly
   readonly #map: MinimapLayer;
   readonly #flashes = new Flashes(Math.random);
@@ -109,7 +104,7 @@ export class Painter {
     this.#live.pages.mark(chunk, tiles);
     if (tiles !== null) {
       this.heat.add(chunk, tiles, browserClock.now());
-      this.#heatLayer.scheduleRefresh();
+      this.#layers?.heatChanged();
     }
     if (this.#snapshot !== null) return;
     this.#map.invalidate();
@@ -138,14 +133,18 @@ export class Painter {
     return this.#scene;
   }
 
-  #setHeat(picture: ImageData | null): void {
-    this.#hasHeat = picture !== null;
-    if (picture !== null) {
-      this.#heatCanvas.width = picture.width;
-      this.#heatCanvas.height = picture.height;
-      contextOf(this.#heatCanvas).putImageData(picture, 0, 0);
-    }
-    this.#requestFrame();
+  /** Loads the layers when the scene first needs one. */
+  #loadLayers(): void {
+    const { templates, overlay, heat, symbols } = this.#scene;
+    if (this.#layersRequested || !(templates.length > 0 || overlay || heat || symbols)) return;
+    this.#layersRequested = true;
+    withScript("layers", ({ Layers }) => {
+      this.#layers = new Layers(this.#ctx, this.#scene, this.heat, () => this.#requestFrame());
+      this.#requestFrame();
+    }, () => browserClock.after(LAYERS_RETRY_MS, () => {
+      this.#layersRequested = false;
+      this.#loadLayers();
+    }));
   }
 
   /** Redraws if the live board has arrived, was discarded, or has another scope. */
@@ -155,15 +154,14 @@ export class Painter {
   }
 
   #updateScene(change: Partial<Scene>): void {
-    const { colours, device, heat, templates, viewport, board } = change;
+    const { colours, device, viewport, board } = change;
     for (const name of ["overview", "farHeat"] as const) if (name in change) this.#scene[name]?.close(); // frees megabytes without waiting for garbage collection
     Object.assign(this.#scene, change);
     if (viewport !== undefined) this.#scene.viewport = Viewport.of(viewport);
     if (colours !== undefined) for (const p of [this.#live, this.#snapshot]) p?.pages.setColours(colours);
-    if (templates !== undefined) this.#template.setTemplates(templates);
-    if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
+    this.#layers?.update(change);
+    this.#loadLayers();
     if (change.placed) this.#placedMs = browserClock.now();
-    if (heat !== undefined) this.#heatLayer.on = heat;
     if ([change.map, board, change.overview, change.firstTiles, colours].some((v) => v !== undefined)) this.#map.invalidate(true);
     if (device === undefined) return this.#requestFrame();
     this.#canvas.width = device.width;
@@ -212,7 +210,7 @@ export class Painter {
     drawRings(ctx, viewport, board, rings);
     if (this.#snapshot === null) this.#drawJustPlaced();
     drawMarks(ctx, this.#scene);
-    drawTarget(ctx, this.#scene);
+    this.#layers?.drawOverMarks();
     this.onFirstDraw?.();
     this.onFirstDraw = null;
   }
@@ -234,7 +232,7 @@ export class Painter {
 
   /** Draws the tiles, and the layers that cover the whole board. */
   #drawBoard(board: Size, nowMs: number): void {
-    const { symbols, viewport, colours, overview, farHeat } = this.#scene;
+    const { viewport, overview } = this.#scene;
     const ctx = this.#ctx;
     const n = this.#shrink;
     const { x, y, zoom } = viewport.view;
@@ -252,10 +250,7 @@ export class Painter {
     if (shown.pages.paint(this.#view, reduction, nowMs)) this.#requestFrame(); // painting is unfinished
     if (n === 1 && isUneven(this.#scene)) this.#drawEvenly(board, shown.pages, reduction);
     else this.#drawPages(ctx, pagesViewport, pagesSize, shown.pages, reduction);
-    if (farHeat !== null && !covered) this.#drawHeat(board, farHeat, FAR_HEAT_PASSES);
-    else if (this.#hasHeat) this.#drawHeat(board, this.#heatCanvas, 1);
-    this.#template.draw(ctx, this.#scene, shown.board);
-    if (symbols && n === 1) drawSymbols(ctx, viewport, board, shown.board, colours.light);
+    this.#layers?.drawOverTiles(shown.board, covered, n);
     if (showsGrid(this.#scene)) drawGrid(ctx, viewport, board);
   }
 
@@ -305,22 +300,6 @@ export class Painter {
       }
     }
     pages.trim(drawn);
-  }
-
-  #drawHeat(board: Size, picture: AnyCanvas | ImageBitmap, passes: number): void {
-    const { viewport } = this.#scene;
-    const [x0, y0] = [viewport.deviceX(0), viewport.deviceY(0)];
-    this.#ctx.globalAlpha = Math.min(1, ZOOM_AIM / viewport.view.zoom); // close up, players need to see the tiles
-    this.#ctx.fillStyle = HEAT_SHADE;
-    this.#ctx.fillRect(x0, y0, viewport.deviceX(board.width) - x0, viewport.deviceY(board.height) - y0);
-    const { width, height } = picture;
-    this.#ctx.imageSmoothingEnabled = true;
-    for (let pass = 0; pass < passes; pass++) {
-      this.#ctx.drawImage(picture, x0, y0, viewport.deviceX(width * HEAT_CELL) - x0, viewport.deviceY(height * HEAT_CELL) - y0);
-      this.#ctx.globalCompositeOperation = "lighter";
-    }
-    this.#ctx.globalCompositeOperation = "source-over";
-    this.#ctx.globalAlpha = 1;
   }
 }
 

@@ -1,10 +1,10 @@
 // Draws templates over the board: whole, or as a dot on each wrong tile so that the board shows around it.
 
-import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "./canvas.ts";
-import { strokeInColour, type Box } from "./marks.ts";
-import type { Overlay, Scene } from "./scene.ts";
-import type { BoardView } from "./snapshot.ts";
-import type { Viewport } from "./viewport.ts";
+import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "../canvas.ts";
+import { strokeInColour, type Box } from "../marks.ts";
+import type { Overlay, Scene } from "../scene.ts";
+import type { BoardView } from "../snapshot.ts";
+import type { Viewport } from "../viewport.ts";
 
 /** Dots, and their outlines, need at least this many device pixels per tile. */
 const DOTS_ZOOM_MIN = 3;

@@ -1,7 +1,7 @@
 // Renders the heat map that is drawn over the tiles.
 
-import type { Clock } from "./clock.ts";
-import { HEAT_CELL, type Heat } from "./heat.ts";
+import type { Clock } from "../clock.ts";
+import { HEAT_CELL, type Heat } from "../heat.ts";
 
 /** The refresh interval while any cell is warm. */
 const HEAT_EVERY_MS = 250;

@@ -1,0 +1,90 @@
+// The layers that a visitor has to ask for: the heat map, templates, and symbols on colours.
+//
+// This folder is a script of its own, which the painter loads on first use. During an upgrade, it may meet an engine of another version.
+// So never rename what it uses of its arguments.
+
+import { ZOOM_AIM } from "../camera.ts";
+import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "../canvas.ts";
+import { browserClock } from "../clock.ts";
+import { HEAT_CELL, type Heat } from "../heat.ts";
+import { drawSymbols } from "../marks.ts";
+import type { Scene, Size } from "../scene.ts";
+import type { BoardView } from "../snapshot.ts";
+import { HeatLayer } from "./heat-layer.ts";
+import { drawTarget, TemplateLayer } from "./template-layer.ts";
+
+/** Darkens the board under the heat map, which would otherwise look like more tiles. */
+const HEAT_SHADE = "rgba(10,14,30,.78)";
+/** The node's heat map begins with dark red. Adding it this many times gives the bright colours of the page's own. */
+const FAR_HEAT_PASSES = 4;
+
+export class Layers {
+  readonly #ctx: Context2D;
+  readonly #scene: Readonly<Scene>;
+  readonly #requestFrame: () => void;
+  readonly #template = new TemplateLayer();
+  readonly #heatLayer: HeatLayer;
+  readonly #heatCanvas = createCanvas(1, 1);
+  #hasHeat = false;
+
+  /** The painter keeps the scene current, and calls update after each change. */
+  constructor(ctx: Context2D, scene: Readonly<Scene>, heat: Heat, requestFrame: () => void) {
+    this.#ctx = ctx;
+    this.#scene = scene;
+    this.#requestFrame = requestFrame;
+    this.#heatLayer = new HeatLayer(heat, browserClock, (picture) => this.#setHeat(picture));
+    this.update(scene);
+  }
+
+  /** Takes the fields of the scene that have changed. */
+  update({ templates, board, heat }: Partial<Scene>): void {
+    if (templates !== undefined) this.#template.setTemplates(templates);
+    if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
+    if (heat !== undefined) this.#heatLayer.on = heat;
+  }
+
+  /** Call this when somebody has placed a tile. */
+  heatChanged(): void {
+    this.#heatLayer.scheduleRefresh();
+  }
+
+  /** Draws what lies directly on the tiles. covered says that the page has all tiles in view. */
+  drawOverTiles(tiles: BoardView, covered: boolean, shrink: number): void {
+    const { farHeat, symbols, viewport, colours } = this.#scene;
+    const board = this.#scene.board!;
+    if (farHeat !== null && !covered) this.#drawHeat(board, farHeat, FAR_HEAT_PASSES);
+    else if (this.#hasHeat) this.#drawHeat(board, this.#heatCanvas, 1);
+    this.#template.draw(this.#ctx, this.#scene, tiles);
+    if (symbols && shrink === 1) drawSymbols(this.#ctx, viewport, board, tiles, colours.light);
+  }
+
+  drawOverMarks(): void {
+    drawTarget(this.#ctx, this.#scene);
+  }
+
+  #setHeat(picture: ImageData | null): void {
+    this.#hasHeat = picture !== null;
+    if (picture !== null) {
+      this.#heatCanvas.width = picture.width;
+      this.#heatCanvas.height = picture.height;
+      contextOf(this.#heatCanvas).putImageData(picture, 0, 0);
+    }
+    this.#requestFrame();
+  }
+
+  #drawHeat(board: Size, picture: AnyCanvas | ImageBitmap, passes: number): void {
+    const { viewport } = this.#scene;
+    const [x0, y0] = [viewport.deviceX(0), viewport.deviceY(0)];
+    this.#ctx.globalAlpha = Math.min(1, ZOOM_AIM / viewport.view.zoom); // close up, players need to see the tiles
+    this.#ctx.fillStyle = HEAT_SHADE;
+    this.#ctx.fillRect(x0, y0, viewport.deviceX(board.width) - x0, viewport.deviceY(board.height) - y0);
+    const { width, height } = picture;
+    this.#ctx.imageSmoothingEnabled = true;
+    for (let pass = 0; pass < passes; pass++) {
+      this.#ctx.drawImage(picture, x0, y0, viewport.deviceX(width * HEAT_CELL) - x0, viewport.deviceY(height * HEAT_CELL) - y0);
+      this.#ctx.globalCompositeOperation = "lighter";
+    }
+    this.#ctx.globalCompositeOperation = "source-over";
+    this.#ctx.globalAlpha = 1;
+  }
+}
