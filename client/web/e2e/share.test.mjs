@@ -25,17 +25,19 @@ async function visit(address, device = TOUCH) {
   await waitLive(page);
 }
 
-/** Decodes a picture, by default the shared one. Returns its duration, and the colour near the middle of each frame. */
+/** Decodes a picture, by default the shared one. Returns its duration, and the colours near the middle and in the last corner of each frame. */
 const decode = (url) => page.evaluate(async (from) => {
   const blob = from ? await (await fetch(from)).blob() : window.shared_.files[0];
   const decoder = new ImageDecoder({ data: await blob.arrayBuffer(), type: blob.type });
   await decoder.tracks.ready;
   const ctx = new OffscreenCanvas(1, 1).getContext("2d");
-  const result = { ms: 0, colours: [] };
+  const result = { ms: 0, colours: [], corners: [] };
   for (let frameIndex = 0; frameIndex < decoder.tracks.selectedTrack.frameCount; frameIndex++) {
     const { image } = await decoder.decode({ frameIndex });
     ctx.drawImage(image, -(image.displayWidth >> 1), -(image.displayHeight >> 1));
     result.colours.push(ctx.getImageData(0, 0, 1, 1).data.slice(0, 3).join());
+    ctx.drawImage(image, 1 - image.displayWidth, 1 - image.displayHeight);
+    result.corners.push(ctx.getImageData(0, 0, 1, 1).data.slice(0, 3).join());
     result.ms += image.duration / 1000;
     image.close();
   }
@@ -105,8 +107,9 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
 
   await page.press("#share-picture", "ArrowRight");
   await share(".gif");
-  const { ms, colours } = await decode();
+  const { ms, colours, corners } = await decode();
   assert.deepEqual([ms, colours[0], colours[1], colours.at(-1)], [10_000, RED, WHITE, RED]);
+  assert.deepEqual([...new Set(corners)], ["17,17,34"], "every frame has the dark band with the caption");
   const [download] = await Promise.all([page.waitForEvent("download", WAIT), page.click("#share-save")]);
   assert.equal(download.suggestedFilename(), "placed-300-400.gif");
   await page.click("#share-copy");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seeded } from "../e2e/seeded.mjs";
 import { Viewport } from "../src/engine/viewport.ts";
-import { Gif } from "../src/features/share/gif.ts";
+import { Gif, indexColours } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
 import { closeUp } from "../src/features/stream/close-up.ts";
 import { invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
@@ -73,4 +73,11 @@ test("the projector's close-up stays on the board, or centres a board that is na
   assert.deepEqual(closeUp({ x: 240, y: 360 }, 10, board, screen), { x: 240, y: 360, zoom: 10 });
   assert.deepEqual(closeUp({ x: 100, y: 499 }, 10, board, screen), { x: 150, y: 470, zoom: 10 });
   assert.deepEqual(closeUp({ x: 100, y: 200 }, 10, { ...board, width: 40 }, screen), { x: 120, y: 230, zoom: 10 });
+});
+
+test("a film's caption adds its colours to the palette, or takes the nearest if that is full", () => {
+  const rgba = Uint8ClampedArray.of(255, 255, 255, 255, 17, 17, 17, 255, 18, 16, 17, 255);
+  assert.deepEqual(indexColours(rgba, [0xff0000]), { pixels: Uint8Array.of(2, 1, 1), colours: [0xff0000, 0x111111, 0xffffff] });
+  const reds = Array.from({ length: 256 }, (_, i) => i << 16);
+  assert.deepEqual(indexColours(rgba, reds), { pixels: Uint8Array.of(255, 17, 17), colours: reds });
 });

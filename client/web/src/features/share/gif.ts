@@ -7,27 +7,30 @@ const CLEAR = COLOURS;
 const END = COLOURS + 1;
 const CODES_MAX = 4096;
 const BLOCK_BYTES_MAX = 255;
+/** The disposal method that leaves a frame under the next one. */
+const KEEP_FRAME = 1 << 2;
 
 const ascii = (text: string) => new TextEncoder().encode(text);
 const u16 = (v: number) => [v & 255, v >> 8];
 
 export class Gif {
-  readonly #size: number[];
+  readonly #width: number;
   readonly #parts: BlobPart[] = [];
 
   /** The palette has up to 256 colours, as 0xRRGGBB. */
   constructor({ width, height }: Size, palette: readonly number[]) {
-    this.#size = [...u16(width), ...u16(height)];
+    this.#width = width;
     const table = new Uint8Array(3 * COLOURS);
     palette.forEach((rgb, i) => table.set([rgb >> 16, rgb >> 8, rgb], 3 * i));
     const loopForever = Uint8Array.of(0x21, 0xff, 11, ...ascii("NETSCAPE2.0"), 3, 1, 0, 0, 0);
-    this.#parts.push("GIF89a", Uint8Array.of(...this.#size, 0xf7, 0, 0), table, loopForever);
+    this.#parts.push("GIF89a", Uint8Array.of(...u16(width), ...u16(height), 0xf7, 0, 0), table, loopForever);
   }
 
-  /** Adds a frame of palette indices, row by row. Its duration is a multiple of 10 ms. */
+  /** Adds a frame of palette indices, row by row. Its duration is a multiple of 10 ms. Rows that it lacks keep the frame before. */
   add(pixels: Uint8Array, ms: number): void {
-    const timing = [0x21, 0xf9, 4, 0, ...u16(ms / 10), 0, 0];
-    const bytes = [...timing, 0x2c, 0, 0, 0, 0, ...this.#size, 0, Math.log2(COLOURS)];
+    const timing = [0x21, 0xf9, 4, KEEP_FRAME, ...u16(ms / 10), 0, 0];
+    const size = [...u16(this.#width), ...u16(pixels.length / this.#width)];
+    const bytes = [...timing, 0x2c, 0, 0, 0, 0, ...size, 0, Math.log2(COLOURS)];
     const data = compress(pixels);
     for (let i = 0; i < data.length; i += BLOCK_BYTES_MAX) {
       const block = data.slice(i, i + BLOCK_BYTES_MAX);
@@ -40,6 +43,27 @@ export class Gif {
   finish(): Blob {
     return new Blob([...this.#parts, ";"], { type: "image/gif" });
   }
+}
+
+/** A caption's colours are rounded to multiples of this, so that soft edges do not use up the palette. */
+const COLOUR_STEP = 17;
+
+/** Converts RGBA pixels to indices. It returns them with the palette, to which it adds their most frequent colours while there is room. */
+export function indexColours(rgba: Uint8ClampedArray, palette: readonly number[]): { pixels: Uint8Array; colours: number[] } {
+  const channel = (i: number) => Math.round(rgba[i]! / COLOUR_STEP) * COLOUR_STEP;
+  const wanted = Array.from({ length: rgba.length / 4 }, (_, i) => (channel(4 * i) << 16) | (channel(4 * i + 1) << 8) | channel(4 * i + 2));
+  const counts = new Map<number, number>();
+  for (const rgb of wanted) counts.set(rgb, (counts.get(rgb) ?? 0) + 1);
+  const byFrequency = [...counts.keys()].sort((a, b) => counts.get(b)! - counts.get(a)!);
+  const colours = [...palette, ...byFrequency].slice(0, COLOURS);
+  const indices = new Map(byFrequency.map((rgb) => [rgb, nearest(rgb, colours)]));
+  return { pixels: Uint8Array.from(wanted, (rgb) => indices.get(rgb)!), colours };
+}
+
+function nearest(rgb: number, colours: readonly number[]): number {
+  const difference = (other: number, shift: number) => ((rgb >> shift) & 255) - ((other >> shift) & 255);
+  const distances = colours.map((other) => Math.hypot(difference(other, 16), difference(other, 8), difference(other, 0)));
+  return distances.indexOf(Math.min(...distances));
 }
 
 /** LZW with codes of 9 to 12 bits, least significant bit first. */

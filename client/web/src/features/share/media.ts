@@ -9,9 +9,10 @@ import type { RemoteSession } from "../../page/board/remote.ts";
 import type { FilmTimes } from "../../protocol/api.gen.ts";
 import { chunkOf, rectHas } from "../../protocol/grid.ts";
 import { wordText } from "../../protocol/hash.ts";
-import { sentWhole } from "../../protocol/settings.ts";
+import { sentWhole, type Settings } from "../../protocol/settings.ts";
+import { loadLogo } from "../about/attachments.ts";
 import { fetchOK } from "../rankings/server.ts";
-import { Gif } from "./gif.ts";
+import { Gif, indexColours } from "./gif.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
 
 const PICTURE_PX = 1200;
@@ -86,7 +87,18 @@ export async function pngOf(canvas: HTMLCanvasElement): Promise<Blob> {
   return blob;
 }
 
-/** Returns a GIF from the board's first tile until now, and reports its progress from 0 to 1. Errors carry a message for the player. */
+/** Draws the caption of a film: that of a picture, at the film's scale. */
+async function filmCaption({ title, logoId }: Settings, width: number): Promise<ImageData> {
+  const caption = { logo: await loadLogo(logoId), lines: [title, boardAddress()].filter(Boolean) };
+  const scale = FILM_PX / PICTURE_PX;
+  const height = caption.lines.length * CAPTION_PX * scale;
+  const ctx = h("canvas", { width, height }).getContext("2d")!;
+  ctx.scale(scale, scale);
+  drawCaption(ctx, caption, width / scale, height / scale);
+  return ctx.getImageData(0, 0, width, height);
+}
+
+/** Returns a captioned GIF from the board's first tile until now, and reports its progress from 0 to 1. Errors carry a message for the player. */
 export async function makeFilm(
   session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void,
 ): Promise<Blob> {
@@ -109,8 +121,13 @@ export async function makeFilm(
     return cutAt(Math.ceil(lastMs / 1000) * 1000);
   };
   const now = hasSpot(session.board, spot) || times.length === 0 ? cut(session.board, spot, grid) : await cutLast();
-  const gif = new Gif(size, palette);
-  gif.add(resize(now, grid, size), POSTER_MS);
+  const band = await filmCaption(session.settings!, size.width);
+  const { pixels, colours } = indexColours(band.data, palette);
+  const gif = new Gif({ width: size.width, height: size.height + band.height }, colours);
+  const poster = new Uint8Array(size.width * (size.height + band.height)); // later frames leave the caption in place
+  poster.set(resize(now, grid, size));
+  poster.set(pixels, size.width * size.height);
+  gif.add(poster, POSTER_MS);
   let frames = 0;
   for (const tiles of timeLapse([...snapshots, now], FRAMES)) {
     gif.add(resize(tiles, grid, size), ++frames === FRAMES ? FRAME_MS + ENDING_MS : FRAME_MS);
