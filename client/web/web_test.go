@@ -18,7 +18,7 @@ import (
 
 // Size limits of the first load.
 const (
-	scriptGzipBytesMax = 60_000
+	scriptGzipBytesMax = 55_000
 	styleGzipBytesMax  = 10_000
 )
 
