@@ -109,7 +109,7 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
   await share(".gif");
   const { ms, colours, corners } = await decode();
   assert.deepEqual([ms, colours[0], colours[1], colours.at(-1)], [10_000, RED, WHITE, RED]);
-  assert.deepEqual([...new Set(corners)], ["17,17,34"], "every frame has the dark band with the caption");
+  assert.deepEqual([...new Set(corners)], ["20,25,30"], "every frame has the dark band with the caption");
   const [download] = await Promise.all([page.waitForEvent("download", WAIT), page.click("#share-save")]);
   assert.equal(download.suggestedFilename(), "placed-300-400.gif");
   await page.click("#share-copy");

@@ -76,8 +76,8 @@ test("the projector's close-up stays on the board, or centres a board that is na
 });
 
 test("a film's caption adds its colours to the palette, or takes the nearest if that is full", () => {
-  const rgba = Uint8ClampedArray.of(255, 255, 255, 255, 17, 17, 17, 255, 18, 16, 17, 255);
-  assert.deepEqual(indexColours(rgba, [0xff0000]), { pixels: Uint8Array.of(2, 1, 1), colours: [0xff0000, 0x111111, 0xffffff] });
+  const rgba = Uint8ClampedArray.of(255, 255, 255, 255, 15, 15, 15, 255, 16, 14, 15, 255);
+  assert.deepEqual(indexColours(rgba, [0xff0000]), { pixels: Uint8Array.of(2, 1, 1), colours: [0xff0000, 0x0f0f0f, 0xffffff] });
   const reds = Array.from({ length: 256 }, (_, i) => i << 16);
-  assert.deepEqual(indexColours(rgba, reds), { pixels: Uint8Array.of(255, 17, 17), colours: reds });
+  assert.deepEqual(indexColours(rgba, reds), { pixels: Uint8Array.of(255, 15, 15), colours: reds });
 });

@@ -46,7 +46,7 @@ export class Gif {
 }
 
 /** A caption's colours are rounded to multiples of this, so that soft edges do not use up the palette. */
-const COLOUR_STEP = 17;
+const COLOUR_STEP = 5;
 
 /** Converts RGBA pixels to indices. It returns them with the palette, to which it adds their most frequent colours while there is room. */
 export function indexColours(rgba: Uint8ClampedArray, palette: readonly number[]): { pixels: Uint8Array; colours: number[] } {
