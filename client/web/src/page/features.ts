@@ -3,6 +3,7 @@
 import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
+import type { ColourMode, Recolour } from "./base/colours.ts";
 import { h } from "./base/dom.ts";
 import type { Prefs } from "./base/prefs.ts";
 import type { UI } from "./base/ui.ts";
@@ -42,7 +43,12 @@ export interface Features {
   offers: { showOffer(offer: Offer, accept: (() => void) | null): void };
   rankings: { openRankings(page: PageParts): void };
   report: { openReport(tile: Point, ui: UI): void };
-  settings: { openSettings(host: SettingsHost): void; readyAlert(prefs: Readonly<Prefs>): ReadyAlert };
+  settings: {
+    openSettings(host: SettingsHost): void;
+    /** The sound or notification that says that the player's turns are ready. */
+    readyAlert(prefs: Readonly<Prefs>): { ring(text: string): void };
+    readonly recolourings: ReadonlyMap<ColourMode, Recolour>;
+  };
   share: { openShare(page: PageParts, filmOf?: Area): void };
   stamp: unknown; // only the desk uses it
   stream: { startStream(page: PageParts): void };
@@ -132,11 +138,6 @@ export interface SettingsHost {
   readonly prefs: Readonly<Prefs>;
   /** Applies and saves preferences. If the browser refuses notifications, they are off again when it resolves. */
   change(change: Partial<Prefs>): Promise<void>;
-}
-
-/** The sound or notification that says that the player's turns are ready. */
-export interface ReadyAlert {
-  ring(text: string): void;
 }
 
 /** What the page can offer a player in a banner. */

@@ -4,13 +4,14 @@ import { browserClock } from "../engine/clock.ts";
 import { HEAT_CELL } from "../engine/heat.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { fetchPicture } from "./base/api.ts";
+import { asPainted } from "./base/colours.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
 import { savePrefs, type Prefs } from "./base/prefs.ts";
 import { isStream } from "./board/address.ts";
 import { Minimap } from "./board/minimap.ts";
 import { Overview } from "./board/overview.ts";
-import { loadFeature, type PageParts, type ReadyAlert, type SettingsHost } from "./features.ts";
+import { loadFeature, type Features, type PageParts, type SettingsHost } from "./features.ts";
 
 export class Preferences implements SettingsHost {
   readonly prefs: Prefs;
@@ -20,6 +21,7 @@ export class Preferences implements SettingsHost {
   // A huge board gets its overview and its heat map as pictures from the node.
   readonly #overview = this.#poll("overview", "overview.png", () => true);
   readonly #farHeat = this.#poll("farHeat", `heat.png?minutes=1&shrink=${HEAT_CELL}`, () => !this.#page.stage.closeEnough);
+  #feature: Features["settings"] | undefined;
   #huge = false;
   #snapshotShown = false; // a past or saved board is shown
 
@@ -74,13 +76,19 @@ export class Preferences implements SettingsHost {
 
   /** Tells the player that their turns are ready, if they have asked for that. text is for the notification. */
   ring(text: string): void {
-    this.#withAlert((alert) => alert.ring(text));
+    this.#feature?.readyAlert(this.prefs).ring(text);
+    this.#loadFeature(); // in case it has failed to load
   }
 
-  /** Loads the alert, unless both of its kinds are off. */
-  #withAlert(use?: (alert: ReadyAlert) => void): void {
-    if (!this.prefs.sound && !this.prefs.notify) return;
-    loadFeature("settings").then((f) => f.readyAlert(this.prefs)).then(use, () => {});
+  /** The alerts and the colour modes are in the feature, so it loads if one of them is on. */
+  #loadFeature(): void {
+    const { sound, notify, colours } = this.prefs;
+    if (this.#feature !== undefined || !(sound || notify || colours !== "painted")) return;
+    loadFeature("settings").then((feature) => {
+      this.#feature = feature;
+      feature.readyAlert(this.prefs); // it waits for a gesture that enables its sound
+      this.#apply();
+    }, () => {});
   }
 
   /** Returns what keeps a picture of the scene current, while the page is visible. */
@@ -109,12 +117,13 @@ export class Preferences implements SettingsHost {
     const { stage, palette } = this.#page;
     const p = this.prefs;
     savePrefs(p);
-    this.#withAlert(); // it has to be there for the next gesture, which enables its sound
+    this.#loadFeature();
     this.#applyHeat();
     stage.renderer.scene.grid = p.grid && !isStream(location.href);
     stage.renderer.scene.symbols = p.symbols;
-    stage.renderer.setMode(p.colours);
-    palette.setMode(p.colours, p.symbols);
+    const recolour = this.#feature?.recolourings.get(p.colours) ?? asPainted;
+    stage.renderer.setMode(recolour);
+    palette.setMode(recolour, p.symbols);
     this.#minimap.show(p.minimap);
     stage.draw();
   }

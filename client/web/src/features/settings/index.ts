@@ -1,4 +1,4 @@
-// The dialog with the player's preferences (page/base/prefs.ts), and the alert that two of them turn on.
+// The dialog with the player's preferences (page/base/prefs.ts), and the code that only some of them need.
 
 import { addTexts, element, h, openSheet, setText, t, translate } from "../../app.js";
 import { COLOUR_MODES, type ColourMode } from "../../page/base/colours.ts";
@@ -7,6 +7,7 @@ import type { SettingsHost } from "../../page/features.ts";
 import { readyAlert } from "./ready-alert.ts";
 import texts from "./texts.json";
 
+export { recolourings } from "./colour-modes.ts";
 export { readyAlert };
 
 addTexts(texts);

@@ -69,6 +69,7 @@ class ReadyAlert {
 
   /** Rings after a short delay, which gives visible tabs priority. text is for the notification. */
   ring(text: string): void {
+    if (!this.#prefs.sound && !this.#prefs.notify) return;
     setTimeout(() => void this.#inOneTab(() => this.#ring(text)), (document.hidden ? 250 : 0) + Math.random() * 150);
   }
 

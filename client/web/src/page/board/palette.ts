@@ -6,7 +6,7 @@ import { COLOUR_KEYS } from "../../engine/scene.ts";
 import type { BoardView } from "../../engine/snapshot.ts";
 import { chunkOf, rectHas, type Point } from "../../protocol/grid.ts";
 import type { PaletteEntry } from "../../protocol/settings.ts";
-import { css, display, type ColourMode } from "../base/colours.ts";
+import { asPainted, css, type Recolour } from "../base/colours.ts";
 import { element, h, setText } from "../base/dom.ts";
 import { colourName, t } from "../base/i18n.ts";
 
@@ -31,7 +31,7 @@ export class Palette {
   #guided = false;
   #entries: readonly PaletteEntry[] = [];
   #colour: number | null = null;
-  #mode: ColourMode = "painted";
+  #recolour = asPainted;
   #symbols = false;
 
   constructor() {
@@ -93,7 +93,7 @@ export class Palette {
 
   /** The colour as it is shown, as CSS. */
   css(colour: number): string {
-    return css(display(this.#entries[colour]?.rgb ?? 0xff00ff, this.#mode));
+    return css(this.#recolour(this.#entries[colour]?.rgb ?? 0xff00ff));
   }
 
   /** Returns a small square of the colour, for lists. */
@@ -113,9 +113,9 @@ export class Palette {
   }
 
   /** Sets the colour mode, and whether swatches show symbols. */
-  setMode(mode: ColourMode, symbols: boolean): void {
-    if (mode === this.#mode && symbols === this.#symbols) return; // rebuilding would drop the keyboard's focus
-    this.#mode = mode;
+  setMode(recolour: Recolour, symbols: boolean): void {
+    if (recolour === this.#recolour && symbols === this.#symbols) return; // rebuilding would drop the keyboard's focus
+    this.#recolour = recolour;
     this.#symbols = symbols;
     this.#build();
   }

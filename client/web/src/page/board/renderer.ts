@@ -5,14 +5,14 @@ import { emptyScene, type Scene, type Theme } from "../../engine/scene.ts";
 import type { BoardView } from "../../engine/snapshot.ts";
 import type { Drawing } from "../../engine/worker-messages.ts";
 import type { Settings } from "../../protocol/settings.ts";
-import { css, display, isLight, word, type ColourMode } from "../base/colours.ts";
+import { asPainted, css, isLight, word, type Recolour } from "../base/colours.ts";
 
 export class Renderer {
   readonly scene: Scene = emptyScene();
   readonly #live: BoardView;
   #board: BoardView; // the live board or a snapshot
   #settings: Settings | null = null;
-  #mode: ColourMode = "painted";
+  #recolour = asPainted;
   #paletteKey = ""; // the scene's current palette, to detect changes
 
   readonly #send: (drawings: readonly Drawing[]) => void;
@@ -42,8 +42,8 @@ export class Renderer {
   }
 
   /** Sets the colour mode. */
-  setMode(mode: ColourMode): void {
-    this.#mode = mode;
+  setMode(recolour: Recolour): void {
+    this.#recolour = recolour;
     if (this.#settings !== null) this.setSettings(this.#settings);
   }
 
@@ -52,7 +52,7 @@ export class Renderer {
     this.#settings = s;
     this.scene.board = { width: s.width, height: s.height };
     this.scene.protectedAreas = s.protected;
-    const colours = s.palette.map((e) => display(e.rgb, this.#mode));
+    const colours = s.palette.map((e) => this.#recolour(e.rgb));
     const key = colours.join();
     if (key === this.#paletteKey) return;
     this.#paletteKey = key;
