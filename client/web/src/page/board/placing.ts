@@ -1,28 +1,28 @@
 // Decides what a tap or a key does on the board: inspect a tile, choose it, mark it or place on it.
-// Keeps the selection, the marked tiles and the keyboard's cursor.
+// It keeps the selected tile. cursor.ts has the keyboard's cursor, and marks.ts the marked tiles.
 
 import { ZOOM_AIM, ZOOM_CLOSE } from "../../engine/camera.ts";
 import type { Mark } from "../../engine/scene.ts";
-import { chunkOf, clamp, type Point } from "../../protocol/grid.ts";
-import { contains, hasEnded, isProtected, middleOf, shownArea, type Area, type Settings } from "../../protocol/settings.ts";
+import { chunkOf, type Point } from "../../protocol/grid.ts";
+import { contains, isProtected, shownArea, type Settings } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
-import { element, setText } from "../base/dom.ts";
 import { t } from "../base/i18n.ts";
 import type { UI } from "../base/ui.ts";
 import type { TimerWords } from "../base/words.ts";
 import { Clearance } from "./clearance.ts";
+import { Cursor } from "./cursor.ts";
 import { usesTouch, type Tap } from "./input.ts";
-import { same, tilesOfLine, withMark } from "./marked.ts";
+import { same, tilesOfLine } from "./marked.ts";
+import { Marks } from "./marks.ts";
 import type { Palette } from "./palette.ts";
 import { buttonState, type ButtonState } from "./place-button.ts";
+import { PlaceControls } from "./place-controls.ts";
 import type { RemoteSession } from "./remote.ts";
 import type { Sender } from "./sender.ts";
 import { ZOOM_INSPECT, type Stage } from "./stage.ts";
 import { TileCard } from "./tile-card.ts";
 import { clickZoom } from "./zoom.ts";
 
-/** Screen readers hear the cursor's position after it rests this long, so holding an arrow key does not flood them. */
-const SPEAK_PAUSE_MS = 350;
 /** A finger often misses smaller tiles. So below this zoom, a tap that chooses a tile also zooms in. */
 const ZOOM_FINGER = 16;
 
@@ -47,16 +47,14 @@ export class Placing {
   readonly #ui: UI;
   readonly #card: TileCard;
   readonly #clearance: Clearance;
-  readonly #placeButton = element("place", HTMLButtonElement);
-  readonly #unmarkButton = element("unmark", HTMLButtonElement);
+  readonly #cursor: Cursor;
+  readonly #marks: Marks;
+  readonly #controls = new PlaceControls(() => this.press(), () => this.#marks.set([]));
   #disabled = false; // a past or saved board is shown
   #selected: Point | null = null;
   #forPlacing = false; // the tile was selected for placing, so it has no card
   #withoutMouse = false; // it was selected by touch, or inspected by a key
-  #marks: readonly Mark[] = []; // oldest first; only on boards with saved turns
   #dragExplained = false;
-  #cursor: Point | null = null;
-  #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
   constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, sender: Sender) {
@@ -72,13 +70,12 @@ export class Placing {
         this.onWhose(user);
       },
       loaded: (tile, who) => {
-        if (this.#cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
+        if (this.cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
       },
     });
     this.#clearance = new Clearance(stage, () => this.#tileToUncover());
-    this.#placeButton.addEventListener("click", () => this.press());
-    this.#unmarkButton.addEventListener("click", () => this.#setMarks([]));
-    stage.canvas.addEventListener("blur", () => this.#setCursor(null));
+    this.#cursor = new Cursor(stage, { changed: () => this.aim(), rested: (tile) => ui.say(this.#describe(tile)) });
+    this.#marks = new Marks(session, sender, () => this.#showMarks());
   }
 
   /** Called when the selection has changed, or the selected tile may have another colour. */
@@ -112,7 +109,7 @@ export class Placing {
 
   /** Whether some tiles are marked. */
   get marking(): boolean {
-    return this.#marks.length > 0;
+    return this.#marks.tiles.length > 0;
   }
 
   /** Whether the player can mark a tile now. Shift then never places, even if the queue is full. */
@@ -120,17 +117,12 @@ export class Placing {
     return this.#brush !== null && this.#stage.closeEnough && (this.#session.settings?.savedTurns ?? 1) > 1;
   }
 
-  /** Marked tiles go into the queue, so their limit is the room in it. In a full queue, one replaces the newest tile. */
-  get #marksMax(): number {
-    return Math.max(1, (this.#session.settings?.savedTurns ?? 1) - this.#session.queue.length);
-  }
-
   get #brush(): number | null {
     return this.#disabled ? null : this.#palette.colour;
   }
 
   get cursor(): Point | null {
-    return this.#cursor;
+    return this.#cursor.tile;
   }
 
   /**
@@ -145,17 +137,17 @@ export class Placing {
   /** Call this before each frame. */
   frame(): void {
     const next = this.#selected ?? this.#stage.renderer.scene.overlay?.target;
-    this.#clearance.frame([...this.#marks, ...this.#session.queue, ...(next ? [next] : [])]);
+    this.#clearance.frame([...this.#marks.tiles, ...this.#session.queue, ...(next ? [next] : [])]);
   }
 
   /** Handles a tap or click on the board. */
   tap({ px, py, touch, inspect, repeated, shift }: Tap, tile: Point | null): void {
     const marksNeighbour = this.marking && !same(tile, this.#selected) && !this.#stage.camera.flying;
     if (touch && repeated && !marksNeighbour) {
-      if (this.marking) this.#setMarks(this.#marks.filter((mark) => !same(mark, this.#selected))); // the first tap has marked it
+      this.#marks.remove((mark) => same(mark, this.#selected)); // the first tap has marked it
       return this.#stage.zoomAt(px, py, 2);
     }
-    this.#setCursor(null);
+    this.#cursor.set(null);
     if (tile === null) return this.select(null);
     const { zoom } = this.#stage.camera.view;
     if (zoom < (inspect && !touch ? ZOOM_INSPECT : ZOOM_AIM)) {
@@ -172,7 +164,7 @@ export class Placing {
     }
     // A touch only chooses, and the button places. For a tile that cannot be painted, the button says why.
     if (zoom < ZOOM_FINGER) this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
-    if (this.#marksMax > 1 && this.#refusalText(tile) === "") this.#mark(tile);
+    if (this.#marks.limit > 1 && this.#refusalText(tile) === "") this.#mark(tile);
     else this.select(tile, true, true);
   }
 
@@ -192,18 +184,15 @@ export class Placing {
     const colour = this.#brush;
     if (colour === null) return;
     const refusal = this.#refusalText(tile);
-    if (refusal !== "") return this.#ui.toast(refusal);
-    const marks = withMark(this.#marks, { ...tile, colour }, this.#marksMax);
-    if (marks === null) return this.sender.tell(t("place.marksFull", { max: this.#marks.length }));
-    this.#setMarks(marks);
+    if (refusal === "") this.#marks.add({ ...tile, colour });
+    else this.#ui.toast(refusal);
   }
 
   /** Marks a tile, or unmarks it if its mark has the selected colour. */
   #toggleMark(tile: Point): void {
     this.guide?.aim(tile);
-    const kept = this.#marks.filter((mark) => !same(mark, tile) || mark.colour !== this.#brush);
-    if (kept.length < this.#marks.length) this.#setMarks(kept);
-    else this.#mark(tile);
+    const unmarked = this.#marks.remove((mark) => same(mark, tile) && mark.colour === this.#brush);
+    if (!unmarked) this.#mark(tile);
   }
 
   /** Returns why the selected colour cannot go on a tile, or "". */
@@ -211,10 +200,10 @@ export class Placing {
     return this.#protected(tile) ? t("refusal.protected") : this.hasColour(tile) ? t("refusal.same") : "";
   }
 
-  /** Replaces the marks, and selects the newest. */
-  #setMarks(marks: readonly Mark[]): void {
-    this.sender.dismiss();
-    this.#stage.renderer.scene.marked = this.#marks = marks;
+  /** Draws the marks, and selects the newest. */
+  #showMarks(): void {
+    const marks = this.#marks.tiles;
+    this.#stage.renderer.scene.marked = marks;
     const newest = marks.at(-1);
     this.select(newest ? { x: newest.x, y: newest.y } : null, true);
     this.#ui.say(this.marking ? t("place.marked", { n: marks.length }) : "");
@@ -225,17 +214,12 @@ export class Placing {
   /** Moves the keyboard's cursor by (dx, dy) tiles. */
   moveCursor(dx: number, dy: number): void {
     const s = this.#session.settings;
-    if (s === null) return;
-    const from = this.#cursor ?? this.#selected ?? this.#stage.middleTile() ?? middleOf(shownArea(s));
-    const first = this.#cursor === null;
-    this.#setCursor(first ? from : moveWithin(shownArea(s), from, dx, dy));
-    this.#stage.show(this.#cursor!, this.#stage.closeEnough ? 0 : ZOOM_CLOSE);
-    clearTimeout(this.#speakTimer);
-    this.#speakTimer = window.setTimeout(() => this.#speakCursor(), SPEAK_PAUSE_MS);
+    if (s !== null) this.#cursor.move(dx, dy, shownArea(s), this.#keyTile);
   }
 
-  #speakCursor(): void {
-    if (this.#cursor !== null) this.#ui.say(this.#describe(this.#cursor));
+  /** The tile that a key acts on: the cursor's, or else the selected or the middle one. */
+  get #keyTile(): Point | null {
+    return this.cursor ?? this.#selected ?? this.#stage.middleTile();
   }
 
   #describe(tile: Point): string {
@@ -254,24 +238,24 @@ export class Placing {
    */
   enter(shift: boolean): void {
     if (this.marking && !shift) return this.press();
-    const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
+    const tile = this.#keyTile;
     if (tile === null || this.#disabled) return;
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
     else if (shift && (this.marking || this.#canMark)) this.#toggleMark(tile);
-    else if (this.#cursor !== null || same(this.#selected, tile)) void this.place(tile);
+    else if (this.cursor !== null || same(this.#selected, tile)) void this.place(tile);
     else this.select(tile, true);
   }
 
   /** Opens the card of the cursor's tile, or else of the selected or the middle one. */
   inspect(): void {
-    const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
+    const tile = this.#keyTile;
     if (tile !== null && !this.#disabled) this.select(tile, false, true);
   }
 
   /** Escape: drops the marks, or else a tile's card, or else the newest waiting tiles, or else the selection, or else the colour. */
   escape(): void {
-    if (this.marking) this.#setMarks([]);
+    if (this.marking) this.#marks.set([]);
     else if (this.#selected !== null && !this.#forPlacing) this.select(null);
     else if (this.#session.armed !== null) this.sender.cancel();
     else if (this.#selected !== null) this.select(null);
@@ -282,24 +266,8 @@ export class Placing {
 
   /** Places the marked tiles, or else on the selected tile. */
   press(): void {
-    if (this.marking) void this.#placeMarks();
+    if (this.marking) void this.#marks.place(this.mayPlace);
     else if (this.#selected !== null) void this.place(this.#selected);
-  }
-
-  /** Hands the marked tiles to the queue. If one is refused, or the queue has filled up meanwhile, the rest stay marked. */
-  async #placeMarks(): Promise<void> {
-    const confirmed = this.#marks;
-    if (!(await this.mayPlace())) return;
-    await this.#session.join(); // this can take seconds, in which the player may mark and unmark tiles
-    const marks = this.#marks.filter((mark) => confirmed.includes(mark));
-    if (marks.length === 0) return;
-    this.#setMarks(this.#marks.filter((mark) => !marks.includes(mark)));
-    let count = 0;
-    for (const [i, mark] of marks.entries()) {
-      const fits = count === 0 || !this.#session.queueFull;
-      if (fits && (await this.sender.send(mark))) this.sender.lastCount = ++count;
-      else if (this.#session.board.colourAt(mark.x, mark.y) !== mark.colour) return this.#setMarks([...marks.slice(i), ...this.#marks]);
-    }
   }
 
   /** Places the selected colour on a tile. Returns false if that is refused at once. */
@@ -328,16 +296,9 @@ export class Placing {
     return this.#session.knows(chunkOf(x, y)) && this.#session.board.colourAt(x, y) === this.#palette.colour;
   }
 
-  #setCursor(tile: Point | null): void {
-    this.#cursor = tile;
-    this.#stage.renderer.scene.cursor = tile;
-    this.aim();
-    this.#stage.moved(); // the coordinates follow the cursor
-  }
-
   /** Shows where the selected colour would go. */
   aim(): void {
-    const at = this.#cursor ?? (this.#forPlacing && !this.marking ? this.#selected : this.#stage.hover);
+    const at = this.cursor ?? (this.#forPlacing && !this.marking ? this.#selected : this.#stage.hover);
     this.guide?.aim(at);
     const colour = this.#brush;
     const forbidden = colour !== null && this.#protected(at);
@@ -378,22 +339,14 @@ export class Placing {
 
   /** Updates the card and the buttons. Without a colour, nothing stays marked or selected for placing. */
   show(): void {
-    if (this.#brush === null && (this.marking || this.#forPlacing)) return this.#setMarks([]);
+    if (this.#brush === null && (this.marking || this.#forPlacing)) return this.#marks.set([]);
     const tile = this.#selected;
     if (tile !== null) this.#card.show(this.#session.board.colourAt(tile.x, tile.y));
-    const target = this.#marks.at(-1) ?? tile;
-    const button = target && this.#button(target);
-    const focused = document.activeElement;
-    this.#placeButton.hidden = button === null;
+    const target = this.#marks.tiles.at(-1) ?? tile;
     // On a phone, Place takes the room of a template and of the queue. A finger needs a way back to them.
     const hidesOthers = this.#withoutMouse && this.#forPlacing && (this.#stage.renderer.scene.overlay?.target ?? this.#session.armed) !== null;
-    this.#unmarkButton.hidden = !this.marking && !hidesOthers;
-    if ([this.#placeButton, this.#unmarkButton].some((e) => e === focused && e.hidden)) this.#stage.canvas.focus();
+    this.#controls.show(target, target && this.#button(target), this.marking || hidesOthers);
     this.#explainDrag();
-    if (target === null || button === null) return;
-    setText(this.#placeButton, button.text);
-    this.#placeButton.disabled = !button.enabled;
-    this.#placeButton.dataset["at"] = `${target.x},${target.y}`;
   }
 
   /** Tells a player who paints by hand with a mouse, once in a visit, how to spend several turns at once. */
@@ -406,11 +359,11 @@ export class Placing {
 
   /** Returns the state of the button that places on a tile, which is the newest mark if there are any. */
   #button(tile: Point): ButtonState | null {
-    const brush = this.#marks.at(-1)?.colour ?? this.#brush;
+    const brush = this.#marks.tiles.at(-1)?.colour ?? this.#brush;
     if (!this.marking && this.#protected(tile)) return { text: t("place.protected"), enabled: false };
     if (brush === null) return null;
     const wasted = !this.marking && this.hasColour(tile);
-    const choice = { colour: this.#palette.name(brush), marks: this.#marks.length, wasted };
+    const choice = { colour: this.#palette.name(brush), marks: this.#marks.tiles.length, wasted };
     return buttonState(this.#session, this.#timer, choice);
   }
 
@@ -428,14 +381,7 @@ export class Placing {
   setSettings(s: Settings): void {
     const outside = (p: Point | null) => p !== null && !contains(shownArea(s), p);
     if (outside(this.#selected)) this.select(null);
-    const placeable = (mark: Mark) => !outside(mark) && !isProtected(s, mark) && s.palette[mark.colour]?.closed === false;
-    const allowed = hasEnded(s) ? [] : this.#marks.filter(placeable);
-    if (allowed.length < this.#marks.length) this.#setMarks(allowed);
-    if (outside(this.#cursor)) this.#setCursor(null);
+    this.#marks.setSettings(s);
+    if (outside(this.cursor)) this.#cursor.set(null);
   }
-}
-
-/** Moves a tile by (dx, dy), and stops at an area's edges. */
-function moveWithin(a: Area, { x, y }: Point, dx: number, dy: number): Point {
-  return { x: clamp(x + dx, a.x, a.x + a.width - 1), y: clamp(y + dy, a.y, a.y + a.height - 1) };
 }

@@ -1,0 +1,73 @@
+// Keeps the tiles that a player has marked, and hands them to the queue. Only boards with saved turns have marks.
+
+import type { Mark } from "../../engine/scene.ts";
+import { contains, hasEnded, isProtected, shownArea, type Settings } from "../../protocol/settings.ts";
+import { t } from "../base/i18n.ts";
+import { withMark } from "./marked.ts";
+import type { RemoteSession } from "./remote.ts";
+import type { Sender } from "./sender.ts";
+
+export class Marks {
+  /** Oldest first. */
+  tiles: readonly Mark[] = [];
+  readonly #session: RemoteSession;
+  readonly #sender: Sender;
+  readonly #changed: () => void;
+
+  constructor(session: RemoteSession, sender: Sender, changed: () => void) {
+    this.#session = session;
+    this.#sender = sender;
+    this.#changed = changed;
+  }
+
+  /** Marked tiles go into the queue, so their limit is the room in it. In a full queue, one replaces the newest. */
+  get limit(): number {
+    return Math.max(1, (this.#session.settings?.savedTurns ?? 1) - this.#session.queue.length);
+  }
+
+  set(tiles: readonly Mark[]): void {
+    this.#sender.dismiss();
+    this.tiles = tiles;
+    this.#changed();
+  }
+
+  /** Marks or recolours a tile, or says that the limit is reached. */
+  add(mark: Mark): void {
+    const tiles = withMark(this.tiles, mark, this.limit);
+    if (tiles === null) this.#sender.tell(t("place.marksFull", { max: this.tiles.length }));
+    else this.set(tiles);
+  }
+
+  /** Removes the marks that match. Returns false if there are none. */
+  remove(matches: (mark: Mark) => boolean): boolean {
+    const kept = this.tiles.filter((mark) => !matches(mark));
+    if (kept.length === this.tiles.length) return false;
+    this.set(kept);
+    return true;
+  }
+
+  /** Queues the tiles that are marked now. If one is refused, or the queue has filled up, the rest stay marked. */
+  async place(mayPlace: () => Promise<boolean>): Promise<void> {
+    const confirmed = this.tiles;
+    if (!(await mayPlace())) return;
+    await this.#session.join(); // this can take seconds, in which the player may mark and unmark tiles
+    const marks = this.tiles.filter((mark) => confirmed.includes(mark));
+    this.remove((mark) => marks.includes(mark));
+    let count = 0;
+    for (const [i, mark] of marks.entries()) {
+      const fits = count === 0 || !this.#session.queueFull;
+      if (fits && (await this.#sender.send(mark))) {
+        count++;
+        this.#sender.lastCount = count;
+      } else if (this.#session.board.colourAt(mark.x, mark.y) !== mark.colour) {
+        return this.set([...marks.slice(i), ...this.tiles]);
+      }
+    }
+  }
+
+  /** Removes the marks that cannot be placed under these settings. */
+  setSettings(s: Settings): void {
+    const isOpen = (mark: Mark) => contains(shownArea(s), mark) && !isProtected(s, mark);
+    this.remove((mark) => hasEnded(s) || !isOpen(mark) || s.palette[mark.colour]?.closed !== false);
+  }
+}
