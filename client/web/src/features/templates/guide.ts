@@ -3,7 +3,6 @@
 import { t } from "../../app.js";
 import { unsettledOf } from "../../engine/pending.ts";
 import type { Mark } from "../../engine/scene.ts";
-import { keepInSight } from "../../page/board/clearance.ts";
 import { usesTouch } from "../../page/board/input.ts";
 import type { Guide } from "../../page/board/placing.ts";
 import type { PageParts } from "../../page/features.ts";
@@ -47,16 +46,12 @@ export class TemplateGuide implements Guide {
     this.#page = page;
     this.#list = list;
     for (const type of ["pointermove", "pointerdown", "keydown"]) document.addEventListener(type, () => (this.#aiming = true), true);
-    const panels = new ResizeObserver(() => this.#keepRingInSight());
-    for (const panel of document.querySelectorAll(".banners, .dock")) panels.observe(panel);
   }
 
-  /** Moves the view if a panel covers the ring that the player was led to. The board must not move under a mouse, whose click may place. */
-  #keepRingInSight(): void {
-    const { stage, placing } = this.#page;
-    const ring = stage.renderer.scene.overlay?.target;
-    if (!ring || !this.#presented || !this.ready || placing.selected !== null) return;
-    if (usesTouch() || !stage.canvas.matches(":hover")) keepInSight(stage, ring);
+  /** Only a ring that the player was led to counts. The board must not move under a mouse, whose click may place. */
+  ringToUncover(): Point | null {
+    const underMouse = !usesTouch() && this.#page.stage.canvas.matches(":hover");
+    return this.#presented && this.ready && !underMouse ? this.target : null;
   }
 
   /** Whether the player can see the target, so that a press places it. */

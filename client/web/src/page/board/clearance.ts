@@ -13,7 +13,7 @@ const CONTROLS = ".top > :not(.gap), .banner, .sides > *, .panel:not(:modal)";
 const GAP_PX = 12;
 
 /** Pans the view until no panel covers a tile. The dock comes last, so it wins if room is short. */
-export function keepInSight(stage: Stage, tile: Point): void {
+function keepInSight(stage: Stage, tile: Point): void {
   for (const panel of [...document.querySelectorAll(PANELS)].sort((a, b) => boxOf(a).top - boxOf(b).top)) stage.uncover(tile, panel);
 }
 

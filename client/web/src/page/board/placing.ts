@@ -36,6 +36,8 @@ export interface Guide {
   replace?(tile: Mark): Promise<boolean>;
   /** Reserves a tile that the session holds, and releases it. Only a guide that has called setReserving has this. */
   reserve?(tile: Mark): Promise<void>;
+  /** Returns the ringed tile if the view may move to keep it in sight. Older features lack it. */
+  ringToUncover?(): Point | null;
 }
 
 export class Placing {
@@ -126,12 +128,13 @@ export class Placing {
   }
 
   /**
-   * Returns the tile that the view keeps clear of the panels, or null. TemplateGuide does the same for its ring.
+   * Returns the tile that the view keeps clear of the panels, or null.
    * The board must not move under a mouse that inspects or queues, because its next click may place.
    */
   #tileToUncover(): Point | null {
     if (this.#selected !== null) return this.#withoutMouse || this.#forPlacing ? this.#selected : null;
-    return usesTouch() && this.#stage.closeEnough && !this.#stage.renderer.scene.overlay?.target ? this.#session.armed : null;
+    if (this.#stage.renderer.scene.overlay?.target) return this.guide?.ringToUncover?.() ?? null;
+    return usesTouch() && this.#stage.closeEnough ? this.#session.armed : null;
   }
 
   /** Call this before each frame. */
