@@ -38,7 +38,11 @@ check("an editor founds a group, and a follower gets it from the link", async ()
   await follower.waitForSelector('#timer[data-state="ready"]', WAIT);
   await waitExactText(follower, "#group-offer span", "1 follower · led by Ann");
   await checkPanel(follower, "#group-offer");
-  await follower.tap("#group-offer-accept");
+  await settings({ announcement: "Pizza is here" });
+  await follower.waitForSelector("#announcement", WAIT);
+  assert.ok(await follower.isHidden("#group-offer"), "the newest message covers the others");
+  await settings({ announcement: "" });
+  await Promise.all([waitExactText(follower, ".toast", /Dots show what to paint/), follower.tap("#group-offer-accept")]);
   await follower.waitForFunction(() => location.search === "", null, WAIT);
   await follower.reload(WAIT);
   await waitLive(follower);
@@ -113,6 +117,8 @@ check("the follower hears that the work is being painted over", async () => {
     await waitExactText(follower, "#template-progress", "100 % · all tiles are right");
   };
   await finish();
+  await Promise.all([waitExactText(visitor, ".toast", "You now follow the group."), visitor.click(".listed-follow")]); // without dots
+  await sendAs(await tokenOf(visitor), "PUT", "me/group", { group: "" });
   await settings({ frozen: true, paused: true });
   await follower.waitForSelector("#frozen", WAIT);
   await adminApi("clear", "POST", { rect: { x, y, width: 8, height: 1 } });

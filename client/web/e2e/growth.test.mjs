@@ -61,10 +61,12 @@ check("the player is told, and goes there", async () => {
   const patch = Object.assign({}, ...plan.map((p) => p.patch));
   assert.deepEqual([patch.open_area, patch.palette.length], [{ ...START, x: 10, width: 50 }, 16 + 2]);
   await adminApi("settings", "PUT", { base: version, patch, plan_remove: plan.map((p) => p.id) });
-  await player.getByText("New colours!").waitFor();
+  await player.getByText("The board has grown!").waitFor();
+  assert.ok(await player.isHidden("#growth-colours"), "one message at a time");
   await waitPixel(player, hiddenTile.x, hiddenTile.y, RED);
   await shot(player, "grown");
   await assertAccessible(player, "grown");
   await press(player, "Go there");
   await player.waitForFunction(() => /^#2[45],/.test(location.hash));
+  await player.getByText("New colours!").waitFor();
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { candidatesOf, CANDIDATES_MAX, BlockedTiles, RESERVED_MS } from "../src/features/groups/candidates.ts";
-import { DamageWatch, QUIET_MS } from "../src/features/groups/damage.ts";
+import { DamageWatch, NEW_FOLLOWER_MS, QUIET_MS } from "../src/features/groups/damage.ts";
 import { SharedEntries } from "../src/features/groups/entries.ts";
 import { decodePicture, encodePicture } from "../src/features/groups/picture.ts";
 import { GroupTracker, RETRY_MS, type KnownGroup } from "../src/features/groups/tracker.ts";
@@ -203,6 +203,17 @@ test("an alert needs right tiles that turn wrong and stay so, and is followed by
   assert.equal(check("1012001000", QUIET_MS - 1), null);
   assert.deepEqual(check("1012001000", QUIET_MS), { x: 4, y: 0, width: 2, height: 1 });
   assert.equal(check("1012001000", 2 * QUIET_MS), null, "each loss is reported once");
+});
+
+test("a new follower gets no alert for a fight that began before, but for the next one", () => {
+  const [template, watch] = [redRow(), new DamageWatch()];
+  const check = (row: string, nowMs: number) => (template.count(board(row), Infinity), watch.check(template, nowMs));
+  for (const row of ["1111111111", "0011111111"]) template.count(board(row), Infinity);
+  watch.followed(0);
+  assert.equal(check("0011111111", 0), null);
+  assert.equal(check("0000111111", NEW_FOLLOWER_MS - 1), null);
+  assert.equal(check("0000111111", NEW_FOLLOWER_MS), null);
+  assert.deepEqual(check("0000001111", NEW_FOLLOWER_MS), { x: 4, y: 0, width: 2, height: 1 });
 });
 
 test("an editor's change causes no alert", () => {

@@ -1,5 +1,6 @@
 // Offers a name, notifications and installing the page once each, right after a tile, when the player has to wait anyway.
 
+import { isStaff } from "./base/dom.ts";
 import { usesTouch } from "./board/input.ts";
 import { loadFeature, type Offer } from "./features.ts";
 
@@ -31,7 +32,7 @@ export class Offers {
   /** Call this after each of the player's tiles. turn counts their tiles from 1. chooseName is null unless a name would keep them. */
   placed(cooldownMs: number, turn: number, chooseName: (() => void) | null): void {
     this.#tiles++;
-    if (document.hidden) return;
+    if (document.hidden || isStaff()) return;
     if (chooseName !== null && turn >= NAME_TILES_MIN && offerOnce("name", chooseName)) return;
     if (window.top !== window || !isSecureContext) return;
     // Phones and tablets suspend a hidden page within a minute, so it could not send the notification.

@@ -36,11 +36,8 @@ const (
 	lookEvery = time.Second
 )
 
-// What the page says about the demo.
-const (
-	title        = "Demo with simulated players"
-	announcement = "Press Groups to paint with the simulated players."
-)
+// title tells visitors that the players are not real.
+const title = "Demo with simulated players"
 
 // Simulation is the simulated players of one board.
 type Simulation struct {
@@ -58,7 +55,7 @@ func Start(ctx context.Context, url string, admin *client.Admin) (*Simulation, e
 	if err := s.checkBoard(ctx); err != nil {
 		return nil, err
 	}
-	labels := client.SettingsPatch{Title: new(title), Announcement: new(announcement)}
+	labels := client.SettingsPatch{Title: new(title)}
 	if err := s.changeSettings(ctx, labels); err != nil {
 		return nil, err
 	}

@@ -1,9 +1,19 @@
 // The banner above the board that offers a group, or warns that its work is being painted over.
 
 import { h, t } from "../../app.js";
+import { addBanner } from "../../page/base/banner.ts";
+
+interface GroupBanner {
+  readonly id: string;
+  readonly text: Node;
+  readonly label: string; // of the button that accepts
+  readonly shownMs?: number; // without it, the banner stays until it is answered
+  readonly accept: () => void;
+  readonly decline?: () => void;
+}
 
 /** Shows a banner with one button, in place of any other with this ID. Both buttons remove it. */
-export function showBanner(id: string, text: Node, label: string, accept: () => void, decline = () => {}): HTMLElement {
+export function showBanner({ id, text, label, shownMs, accept, decline = () => {} }: GroupBanner): HTMLElement {
   const closeAnd = (then: () => void) => () => {
     if (banner.contains(document.activeElement)) document.getElementById("board")!.focus();
     banner.remove();
@@ -13,7 +23,6 @@ export function showBanner(id: string, text: Node, label: string, accept: () => 
     text,
     h("button", { type: "button", id: `${id}-accept`, class: "primary", click: closeAnd(accept) }, label),
     h("button", { type: "button", id: `${id}-close`, class: "close", "aria-label": t("tile.close"), click: closeAnd(decline) }, "×"));
-  document.getElementById(id)?.remove();
-  document.querySelector(".banners")!.append(banner);
+  addBanner(banner, shownMs);
   return banner;
 }

@@ -10,13 +10,22 @@ const LOST_MIN = 2;
 const LOST_MAX = 5;
 /** After an alert there is no other for this long. */
 export const QUIET_MS = 5 * 60_000;
+/** Tiles that are lost this soon after the player follows a group belong to a fight that began before. */
+export const NEW_FOLLOWER_MS = 60_000;
 
 export class DamageWatch {
   #quietUntilMs = 0;
+  #newUntilMs = 0;
+
+  /** Call this when the player follows a group. */
+  followed(nowMs: number): void {
+    this.#newUntilMs = nowMs + NEW_FOLLOWER_MS;
+  }
 
   /** Returns the area around a template's lost tiles if they deserve an alert now, or else null. It reports each tile once. */
   check(template: Template, nowMs: number): Area | null {
     const { progress, lost } = template;
+    if (nowMs < this.#newUntilMs) lost.clear();
     if (progress === null || nowMs < this.#quietUntilMs) return null;
     if (lost.size < clamp(LOST_SHARE * (progress.right + progress.wrong), LOST_MIN, LOST_MAX)) return null;
     this.#quietUntilMs = nowMs + QUIET_MS;

@@ -57,7 +57,7 @@ export class Groups {
   #hidden = loadObject(HIDDEN_KEY, { id: "" }).id;
   #onArrival: (() => void) | null = null; // runs when the linked group has arrived
   #choosing: Promise<unknown> = Promise.resolve(); // see #choose
-  #alerted: string | undefined; // the ID of the group of the last alert
+  #alerted: Entry["shared"]; // the template of the last alert
   #epoch: string;
 
   constructor(page: PageParts, list: TemplateList, host: GroupsHost) {
@@ -107,7 +107,7 @@ export class Groups {
     this.#list.setShared(entries);
     this.#page.session.setReserving?.(entries.length > 0); // a page that was opened before an upgrade lacks it
     this.#updateOffer();
-    if (!this.follows(this.#alerted)) document.getElementById("group-alert")?.remove();
+    if (!this.follows(this.#alerted?.group.id)) document.getElementById("group-alert")?.remove();
     this.onChange();
   }
 
@@ -157,9 +157,10 @@ export class Groups {
   #show(id: string, fly: boolean, declined: () => void): void {
     this.#onArrival = () => {
       const { picture, name, note } = this.#offer;
-      const follow = () => void this.follow(id).then((done) => done || this.#show(id, fly, declined));
-      const summary = h("span", { class: "template-summary" }, name, note);
-      showBanner("group-offer", summary, t("group.follow"), follow, declined).prepend(picture);
+      const accept = () => void this.follow(id).then((done) => done || this.#show(id, fly, declined));
+      const text = h("span", { class: "template-summary" }, name, note);
+      const banner = showBanner({ id: "group-offer", text, label: t("group.follow"), accept, decline: declined });
+      banner.prepend(picture);
       if (fly) this.#paint(id);
     };
     void this.tracker.set("linked", id);
@@ -169,10 +170,19 @@ export class Groups {
     return this.#list.entries.find((e) => e.shared?.group.id === id);
   }
 
-  /** Flies to a group's newest template, if it has one. */
+  /** Returns a group's newest template in which the page sees a wrong tile. */
+  #unfinishedOf(id: string): Entry | undefined {
+    return this.#list.visible.find((entry) => {
+      if (entry.shared?.group.id !== id) return false;
+      const board = this.#list.boardFor(entry);
+      return entry.template.nextWrong(board, 0, ({ x, y }) => board.colourAt(x, y) !== null) !== null;
+    });
+  }
+
+  /** Flies to a group's newest template with tiles to go, or else to its newest. */
   #paint(id: string): void {
-    const newest = this.#newestOf(id);
-    if (newest !== undefined) this.#host.paint(newest);
+    const entry = this.#unfinishedOf(id) ?? this.#newestOf(id);
+    if (entry !== undefined) this.#host.paint(entry);
   }
 
   /** Makes sure that the player has a user. If that needs their help, it opens the dialog and returns false. */
@@ -199,8 +209,10 @@ export class Groups {
       this.#host.report(explain(err));
       return false;
     }
+    this.#damage.followed(performance.now());
     await this.tracker.follow(id);
-    const joined = this.#newestOf(id) === undefined ? t("group.joined") : `${t("group.joined")} ${t("group.howToPaint")}`;
+    const hasDots = this.#list.options.dots && this.#unfinishedOf(id) !== undefined;
+    const joined = hasDots ? `${t("group.joined")} ${t("group.howToPaint")}` : t("group.joined");
     this.#page.ui.toast(id === "" ? t("group.left") : joined);
     return true;
   }
@@ -265,20 +277,22 @@ export class Groups {
 
   /** Call this after a template has been counted. It alerts the followers of a template that is being painted over. */
   counted(entry: Entry): void {
-    if (this.#list.settings.frozen) return entry.template!.lost.clear(); // only the staff changes a closed board
-    const area = this.follows(entry.shared?.group.id) ? this.#damage.check(entry.template!, performance.now()) : null;
+    const template = entry.template!;
+    const repaired = entry.shared?.key === this.#alerted?.key && template.progress?.wrong === 0;
+    if (repaired) document.getElementById("group-alert")?.remove();
+    // Only the staff changes a closed board.
+    if (this.#list.settings.frozen || !this.follows(entry.shared?.group.id)) return template.lost.clear();
+    const area = this.#damage.check(template, performance.now());
     if (area === null) return;
-    this.#alerted = entry.shared?.group.id;
-    const text = t("group.damage", { name: nameOf(entry) });
-    const banner = showBanner("group-alert", h("span", {}, text), t("group.goThere"), () => {
+    this.#alerted = entry.shared;
+    const news = t("group.damage", { name: nameOf(entry) });
+    const accept = () => {
       const now = this.#list.entries.find((e) => e.shared?.key === entry.shared!.key);
       if (now !== undefined) this.#host.paint(now);
       showArea(this.#page.stage, area);
-    });
-    const expire = () => setTimeout(() => banner.matches(":focus-within") || banner.remove(), ALERT_MS);
-    if (!document.hidden) return void expire();
-    document.addEventListener("visibilitychange", expire, { once: true });
-    if (loadPrefs().notify && canNotify()) void notify(text, "placed-damage");
+    };
+    showBanner({ id: "group-alert", text: h("span", {}, news), label: t("group.goThere"), shownMs: ALERT_MS, accept });
+    if (document.hidden && loadPrefs().notify && canNotify()) void notify(news, "placed-damage");
   }
 }
 

@@ -1,6 +1,7 @@
 // The banners that tell players of a larger board and of new colours. page/growth.ts decides when.
 
 import { addTexts, h, translate } from "../../app.js";
+import { addBanner } from "../../page/base/banner.ts";
 import type { PageParts } from "../../page/features.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { showArea } from "../templates/view.ts";
@@ -15,17 +16,16 @@ const SHOWN_MS = 60_000;
 const CHIPS_MAX = 4;
 
 export function showGrowth({ stage, palette }: PageParts, before: Settings, now: Settings): void {
-  const area = newArea(before, now);
-  if (area !== null) {
-    const click = () => {
-      banner.remove();
-      stage.canvas.focus();
-      showArea(stage, area);
-    };
-    const banner = showBanner("area", h("button", { type: "button", class: "primary", "data-t": "growth.go", click }));
-  }
   const chips = newColours(before.palette, now.palette).slice(0, CHIPS_MAX).map((colour) => palette.chip(colour));
   if (chips.length > 0) showBanner("colours", h("span", { class: "growth-chips" }, ...chips));
+  const area = newArea(before, now);
+  if (area === null) return;
+  const click = () => {
+    banner.remove();
+    stage.canvas.focus();
+    showArea(stage, area);
+  };
+  const banner = showBanner("area", h("button", { type: "button", class: "primary", "data-t": "growth.go", click }));
 }
 
 /** Shows a banner in place of the last one of its kind. */
@@ -36,9 +36,6 @@ function showBanner(kind: "area" | "colours", content: HTMLElement): HTMLElement
     content,
     h("button", { type: "button", class: "close", "data-t-label": "growth.close", click: close }, "×"));
   translate(banner);
-  document.getElementById(banner.id)?.remove();
-  document.querySelector(".banners")!.append(banner);
-  // A hidden tab gets no animation frames, so its banner waits for the player.
-  requestAnimationFrame(() => setTimeout(() => banner.matches(":focus-within") || close(), SHOWN_MS));
+  addBanner(banner, SHOWN_MS);
   return banner;
 }

@@ -1,6 +1,7 @@
 // The banner that offers a name, notifications or installing the page. page/offers.ts decides when.
 
 import { addTexts, h, translate } from "../../app.js";
+import { addBanner } from "../../page/base/banner.ts";
 import type { Offer } from "../../page/features.ts";
 import texts from "./texts.json";
 
@@ -21,7 +22,5 @@ export function showOffer(offer: Offer, accept: (() => void) | null): void {
     h("button", { type: "button", id: "offer-accept", class: "primary", "data-t": "offer.yes", hidden: accept === null, click }),
     h("button", { type: "button", id: "offer-close", class: "close", "data-t-label": "offer.no", click: close }, "×"));
   translate(banner);
-  document.getElementById("offer")?.remove();
-  document.querySelector(".banners")!.append(banner);
-  setTimeout(() => banner.matches(":focus-within") || close(), SHOWN_MS);
+  addBanner(banner, SHOWN_MS);
 }

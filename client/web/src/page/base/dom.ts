@@ -8,6 +8,9 @@ export function element<T extends Element>(id: string, type: { new (): T; readon
   return e;
 }
 
+/** Reports whether the user is a host or a moderator. Only they have the desk's button. */
+export const isStaff = () => document.getElementById("desk-open") !== null;
+
 /** Sets the text only if it differs, which avoids needless layout and screen reader announcements. */
 export function setText(e: Element, text: string): void {
   if (e.textContent === text) return;

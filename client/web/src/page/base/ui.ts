@@ -38,7 +38,6 @@ export class UI {
   readonly #disarm = element("disarm", HTMLButtonElement);
   readonly #toasts = element("toasts", HTMLElement);
   readonly #spoken = element("spoken", HTMLElement);
-  #closedAnnouncement = "";
   #position: { at: Point | null; zoom: number } | null = null; // not shown yet
   #coordsTimer = 0;
   #actedSinceToast = false;
@@ -49,10 +48,7 @@ export class UI {
     element("zoom-in", HTMLButtonElement).addEventListener("click", () => events.zoom("in"));
     element("zoom-out", HTMLButtonElement).addEventListener("click", () => events.zoom("out"));
     element("zoom-fit", HTMLButtonElement).addEventListener("click", () => events.zoom("fit"));
-    element("announcement-close", HTMLButtonElement).addEventListener("click", () => {
-      this.#closedAnnouncement = this.#announcementText.textContent ?? "";
-      this.#announcement.hidden = true;
-    });
+    element("announcement-close", HTMLButtonElement).addEventListener("click", () => (this.#announcement.hidden = true));
   }
 
   /** Shows the connection's state. kind sets the dot's colour, and retry shows the Retry button. */
@@ -70,8 +66,11 @@ export class UI {
 
   /** left is a countdown beside the frozen banner. Screen readers do not announce its updates. */
   setBanners(announcement: string, frozen: string, left: string): void {
-    this.#announcement.hidden = announcement === "" || announcement === this.#closedAnnouncement;
-    setText(this.#announcementText, announcement);
+    if (announcement !== this.#announcementText.textContent) {
+      this.#announcement.parentElement!.append(this.#announcement); // the last banner covers the others
+      this.#announcement.hidden = announcement === "";
+      setText(this.#announcementText, announcement);
+    }
     this.#frozen.hidden = frozen === "";
     setText(this.#frozenText, frozen);
     setText(this.#frozenLeft, left);

@@ -67,6 +67,7 @@ export class Placing {
     this.sender = sender;
     this.#card = new TileCard(palette, {
       close: () => this.select(null),
+      user: () => session.user,
       openUser: (user) => {
         this.select(null);
         this.onWhose(user);

@@ -17,6 +17,8 @@ const PAST_MAX = 12;
 
 export interface TileCardEvents {
   close(): void;
+  /** Returns the player's own name. */
+  user(): string;
   /** The player wants to see all tiles of this user. */
   openUser(user: string): void;
   /** The card has new details, which say who placed the tile. */
@@ -87,6 +89,7 @@ export class TileCard {
     this.placer = placer;
     this.placerName = placerName;
     this.element.classList.toggle("no-painter", when !== "" && placer === ""); // placed by a rollback, for example
+    this.element.classList.toggle("own", placer !== "" && placerName === this.#events.user());
     setText(this.#who, who);
     this.#who.title = when;
     this.#group.remove();
