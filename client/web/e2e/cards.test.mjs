@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, ANIMATED, api, assertControlsApart, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pickColour, placeAs, RED,
+  adminApi, ANIMATED, api, assertNoOverlap, check, COOLDOWN_MS, coords, DESKTOP, goTo, open, PHONE, pickColour, placeAs, RED,
   settings, shot, text, WAIT, waitDelivered, waitPixel, waitReady,
 } from "./harness.mjs";
 import { assertFits, fromMenu, inEveryLanguage, pixelArt } from "./panels.mjs";
-import { resize, tapAndWait, waitText } from "./screens.mjs";
+import { assertOneLine, resize, tapAndWait, waitText } from "./screens.mjs";
 
 /** Records all announcements for screen readers from now on. */
 const recordAnnouncements = (page) => page.evaluate(() => {
@@ -72,7 +72,7 @@ check("a queued tile can be replaced and cancelled", async () => {
   const page = await open({ ...PHONE, viewport: { width: 360, height: 740 }, locale: "de-DE" }, "later"); // the longest words on the narrowest screen
   await goTo(page, 220, 720);
   await pickColour(page, "Rot");
-  const canQueue = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent);
+  const canQueue = () => /^In \d.* setzen|^Feld ersetzen/.test(document.getElementById("place").textContent);
   const choose = async (x, y) => {
     await tapAndWait(page, x, y, () => !document.getElementById("place").hidden);
     await page.waitForFunction(canQueue, null, WAIT);
@@ -146,7 +146,7 @@ check("a phone says in full why a tile cannot be placed", async () => {
   const reason = "Vous avez recouvert le drapeau.";
   await adminApi("bans", "POST", { user: "tôt", until_ms: Date.now() + 40 * 86_400_000, by: "e2e", why: "a note", reason });
   await page.waitForSelector('#timer[data-state="banned"]', WAIT);
-  await waitDisabledButton("avant");
+  await waitDisabledButton("suspendu");
   for (const id of ["#timer", "#place"]) {
     const box = await page.locator(id).boundingBox();
     assert.ok(box.x >= 8 && box.x + box.width <= PHONE.viewport.width - 8, `${id} is cut off: ${JSON.stringify(box)}`);
@@ -156,6 +156,7 @@ check("a phone says in full why a tile cannot be placed", async () => {
   await shot(page, "phone-banned");
   await page.reload(WAIT);
   await waitBanner();
+  await assertOneLine(page, "banned", "#timer-text");
   await page.context().close();
 });
 
@@ -259,6 +260,7 @@ check("on the smallest phone, no controls overlap in any language", async () => 
     await page.mouse.click(160, 284, { button: "right" });
     await waitText(page, "#tile-who", who);
   };
+  await goTo(page, 271, 770); // from afar, a bubble may replace the hint
   await page.click("#hints-close");
   await inspect(271, "rolled back");
   await checkPanels("rolled-back");
@@ -291,11 +293,7 @@ check("on the smallest phone, no controls overlap in any language", async () => 
   await goTo(page, 280, 770);
   await pickColour(page, "red");
   await page.mouse.click(160, 284);
-  await page.waitForSelector("#undo button", WAIT);
-  for (const [beside, x, y] of [["map", 283, 775], ["zoom", 276, 773], ["bar", 280, 761]]) {
-    await goTo(page, x, y);
-    await assertControlsApart(page, `Cancel beside the ${beside}`);
-    await shot(page, `smallest-cancel-${beside}`);
-  }
+  await page.waitForSelector("#disarm", WAIT);
+  await checkPanels("queued");
   await page.context().close();
 });

@@ -113,7 +113,7 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   assert.deepEqual(await coloursOf(logo), clean);
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [3], "tiles outside the area stay");
   await waitVisible(guest, REASON, "#frozen");
-  assert.equal(await guest.isHidden("#coords"), isPhone(guest), "on a phone, the ban needs the whole row");
+  assert.equal((await guest.locator("#coords").boundingBox()).width === 1, isPhone(guest), "a phone shows no position");
   for (const troll of trolls) await assert.rejects(placeAs(troll, 0, 0, 3), /403/);
 
   await timed("preview an undo", () => press(page, "Undo"), () => waitVisible(page, "11 tiles will change"));

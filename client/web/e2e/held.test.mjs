@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
 import { chooseSetting, fromMenu } from "./panels.mjs";
-import { MOUSE, onEveryScreen, waitText } from "./screens.mjs";
+import { assertOneLine, MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;
 const placed = async () => (await page.evaluate(async () => (await fetch("api/v1/me")).json())).turn - firstTurn;
@@ -14,7 +14,7 @@ const nothingWaits = () => page.waitForSelector("#disarm", { state: "hidden", ..
 async function choose(x) {
   await goTo(page, x, 100);
   await page.mouse.click(640, 320);
-  await waitText(page, "#undo", "Cancel");
+  await waitText(page, "#disarm", "Cancel");
 }
 
 const setHold = (seconds) => chooseSetting(page, "#hold", String(seconds));
@@ -25,10 +25,8 @@ check("mouse, finger and keyboard cancel a held tile, which costs no turn", asyn
   firstTurn = await placed();
   await setHold(10);
   await page.click('label[title="red"]');
-  for (const [i, cancel] of [() => page.click("#undo button"), () => page.tap("#undo button"), () => page.keyboard.press("Escape")].entries()) {
+  for (const [i, cancel] of [() => page.click("#disarm"), () => page.tap("#disarm"), () => page.keyboard.press("Escape")].entries()) {
     await choose(100 + i);
-    const box = await page.locator("#undo button").boundingBox();
-    assert.ok(Math.hypot(box.x + box.width / 2 - 640, box.y + box.height - 320) < 40, "Cancel is next to the tile");
     await Promise.all([waitText(page, "#toasts", "Not placed."), cancel()]);
     assert.doesNotMatch(await page.textContent("#spoken"), /will be placed/);
     await waitReady(page);
@@ -58,6 +56,7 @@ check("red on red is refused, and the step button offers another tile", async ()
   await waitText(page, "#toasts", "That tile already has this colour.");
   await page.mouse.click(640, 320, { button: "right" });
   await waitText(page, "#place:disabled", "Already red");
+  await page.waitForSelector("#tile-report", WAIT);
   await waitText(page, "#step", "the board");
   await page.click("#step");
   await waitText(page, "#place:enabled", "Place red");
@@ -130,10 +129,8 @@ check("a tile can be queued minutes ahead, cancelled and replaced", async () => 
   await Promise.all([waitText(page, "#toasts", "replaces your tile at (109, 100)"), page.click("#place")]);
   await waitText(page, "#timer", /Places in [45]:/);
   await goTo(page, 107, 101);
-  await onEveryScreen(page, "queued", async (what) => {
-    const [cancel, banners] = [await page.locator("#undo button").boundingBox(), await page.locator(".banners").boundingBox()];
-    assert.ok(cancel.y >= banners.y + banners.height, `${what}: a banner covers Cancel`);
-  });
+  await onEveryScreen(page, "queued");
+  await assertOneLine(page, "queued", "#timer-text");
 });
 
 check("the queued tile outlasts a crash of the node and is placed once", async () => {
@@ -166,9 +163,11 @@ check("with saved turns, the timer counts them, and as many tiles can wait", asy
   await click(100);
   await waitText(page, '#turns[title$="1 of 2"]', "1 tile ready");
   await onEveryScreen(page, "saved-turns");
+  await assertOneLine(page, "saved-turns", "#timer-text");
   await page.setViewportSize(MOUSE.viewport);
   await click(101);
   await waitText(page, "#timer", "Next tile in");
+  await assertOneLine(page, "cooldown", "#timer-text");
   await click(102);
   await waitText(page, "#timer", "Places in");
   await click(103);
@@ -176,4 +175,10 @@ check("with saved turns, the timer counts them, and as many tiles can wait", asy
   await settings({ cooldown_ms: 0 });
   await waitText(page, "#spoken", "Placed red at 103, 120");
   assert.equal(await placed(), 6);
+});
+
+check("the player's own tile offers no report", async () => {
+  await page.mouse.click(640, 320, { button: "right" });
+  await waitText(page, "#tile-who", "placed by anon");
+  assert.ok(await page.isHidden("#tile-report"));
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { hostAs } from "./desk.mjs";
 import { adminApi, check, DESKTOP, ignoreFaults, open, settings, shot, text, WAIT, waitLive } from "./harness.mjs";
-import { waitText } from "./screens.mjs";
+import { assertOneLine, waitText } from "./screens.mjs";
 
 const named = (page, name) => page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
 
@@ -43,6 +43,7 @@ check("a closed board asks nobody to sign in", async () => {
   await waitText(page, "#toasts", "not open");
   await settings({ frozen: false });
   await waitText(page, "#step", "Sign in");
+  await assertOneLine(page, "signed-out", "#step");
   assert.ok(await page.isHidden("#account-dialog"));
   await page.context().close();
 });

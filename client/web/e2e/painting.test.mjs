@@ -6,7 +6,7 @@ import {
   api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, goTo, open, pickColour, pixel, placeAs, settings, shot, suite, until, WAIT,
   waitIdle, waitPixel, waitReady, WHITE,
 } from "./harness.mjs";
-import { assertLayout, boardShare, onEveryScreen, quickTap, resize, waitText, withDeepColours } from "./screens.mjs";
+import { assertLayout, assertOneLine, boardShare, onEveryScreen, quickTap, resize, waitText, withDeepColours } from "./screens.mjs";
 
 const [RED, BLUE] = [5, 13];
 let page;
@@ -71,6 +71,7 @@ check("a drag marks no more tiles than can wait, and one Cancel takes them all b
   await page.mouse.click(...at(1)); // unmarks it
   await waitText(page, "#place", "Queue 5 tiles");
   await onEveryScreen(page, "marked");
+  await assertOneLine(page, "marked");
   await settings({ protected: [{ x: 99, y: 110, width: 1, height: 1 }] });
   await waitText(page, "#place", "Queue 4 tiles");
   await settings({ frozen: true, paused: true });

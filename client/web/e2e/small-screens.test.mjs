@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { lookAt } from "./desk.mjs";
 import { api, check, faults, followLink, open, pickColour, placeAs, settings, shot, suite, waitIdle } from "./harness.mjs";
 import { inEveryLanguage, pixelArt } from "./panels.mjs";
-import { assertLayout, waitText, withDeepColours } from "./screens.mjs";
+import { assertLayout, assertOneLine, waitText, withDeepColours } from "./screens.mjs";
 
 const ANNOUNCEMENT = "Welcome to the Harbour Pixel Jam! Pizza arrives at eight in the hall. Please leave the logo alone, and ask before you paint over a picture.";
 let page;
@@ -106,13 +106,14 @@ for (const [width, height, y] of [[568, 320, 100], [320, 568, 200]]) {
     await assertInSight("ring-again", [101, y]);
     await page.evaluate(() => document.getElementById("toasts").replaceChildren());
     await inEveryLanguage(page, (language) => assertLayout(page, `a template and a queue in ${language}`));
+    if (width < height) await assertOneLine(page, "template-and-queue", "#timer");
   });
 }
 
 check("moving a template cancels its queued tile, but not one that was chosen by hand", async () => {
   for (const button of ["#template-list", "#template-move"]) await page.tap(button);
   await waitIdle(page);
-  for (const selector of ["#undo button", "#announcement"]) assert.ok(await page.isHidden(selector), `${selector} is in the tool's way`);
+  assert.ok(await page.isHidden("#announcement"), "the announcement is in the tool's way");
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
   await waitText(page, ".toast", "no longer match the template");
   await settings({ cooldown_ms: 0 });

@@ -273,6 +273,7 @@ check("the panels fit every screen and language, with the longest name", async (
   const sunset = await photo(page);
   await follow(`#500,500,8${param(sunset, 480, 485, "W".repeat(99))}&tw=40${param(await pixelArt(page, ...FACE), 100, 100, "<b>Smile</b>")}`);
   await progress("0 % · 1,200 to go");
+  await page.tap("#palette-fold"); // on a phone, the funnel and Skip unfold with the palette
   await page.tap("#template-only");
   await checkPanelOnEveryScreen(page, "#template-colours");
   await page.keyboard.press("Escape");
@@ -282,8 +283,9 @@ check("the panels fit every screen and language, with the longest name", async (
   await checkPanelOnEveryScreen(page, "#template");
   await page.keyboard.press("Escape");
   await page.evaluate(() => document.getElementById("toasts").replaceChildren());
+  if (await page.isVisible("#palette")) await page.tap("#palette-fold");
   await checkPanelOnEveryScreen(page, "#template-bar", async () => {
-    await page.tap("#template-skip");
+    await page.press("#board", "n");
     const { width } = page.viewportSize();
     await assertNoOverlap(page, `the template bar at ${width}`);
     assert.equal(await page.locator(".dock > :not(#toasts):visible").count(), 1, "one bar holds the template, the turns and Place");

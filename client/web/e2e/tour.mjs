@@ -159,11 +159,13 @@ chapter("following a group", async () => {
   await press("#group-offer-accept");
   await waitText(page, "#template-group", "Team Day");
   await stop(page, "group-followed", "#template-bar");
+  if (IS_PHONE) await press("#palette-fold");
   await press("#template-skip");
   await stop(page, "group-painting", "#template-bar");
   await press("#template-only");
   await stop(page, "template-colours", "#template-colours");
   await back();
+  if (IS_PHONE) await press("#palette-fold");
   await press("#template-list");
   await stop(page, "templates-of-follower", "#template");
   await press("#template-close");

@@ -20,5 +20,5 @@ test("a quick drag leaves no gaps", () => {
 
 test("the button says how many of the marked tiles have to wait", () => {
   const labels = [Infinity, 6, 2, 0, -1].map((freeTurns) => markedWords(6, freeTurns));
-  assert.deepEqual(labels, ["Place 6 tiles", "Place 6 tiles", "Place 2 now, 4 later", "Queue 6 tiles", "Queue 6 tiles"]);
+  assert.deepEqual(labels, ["Place 6 tiles", "Place 6 tiles", "Place 2, queue 4", "Queue 6 tiles", "Queue 6 tiles"]);
 });

@@ -77,7 +77,6 @@ test("the timer shows why the user cannot place yet", () => {
   assert.equal(state({ bannedUntilMs: 1001 }), "banned");
   assert.equal(state({ pending: "sent", leftMs: 5 }), "sending");
   assert.equal(timerWords({ ...ready, leftMs: 299_500 }, 0).text, "Next tile in 5:00");
-  assert.doesNotMatch(timerWords({ ...ready, bannedUntilMs: 2 ** 53 - 1 }, 0).text, /until/);
   assert.equal(titleWords(timerWords({ ...ready, leftMs: 60_000 }, 0), "placed"), "1:00 · placed");
   assert.equal(titleWords(timerWords(ready, 0), "Club"), "Ready · Club");
 });

@@ -1,9 +1,8 @@
-// The tiles that wait to be sent (engine/placements.ts): the Cancel buttons of the newest, and what happens when the page closes.
+// The tiles that wait to be sent (engine/placements.ts): the Cancel button, and what happens when the page closes.
 
 import { element } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { loadObject, saveObject } from "./base/prefs.ts";
-import { pointAt } from "./board/callout.ts";
 import type { PageParts } from "./features.ts";
 
 const KEY = "placed.unsent";
@@ -13,23 +12,20 @@ const DOUBLE_PX_MAX = 30;
 
 export class ArmedTile {
   readonly #page: PageParts;
-  readonly #callout = element("undo", HTMLElement);
 
   constructor(page: PageParts) {
     this.#page = page;
     const { session, placing, stage } = page;
-    const buttons = [this.#callout, element("disarm", HTMLElement)];
+    const cancel = element("disarm", HTMLElement);
     let before: MouseEvent | null = null; // the last click elsewhere
     document.addEventListener("click", (e) => {
-      if (!buttons.some((button) => button.contains(e.target as Node))) before = e;
+      if (e.target !== cancel) before = e;
     }, true);
-    for (const button of buttons) {
-      button.addEventListener("click", (e) => {
-        if (before !== null && isDoubleTap(before, e)) return; // Cancel has appeared under the finger that pressed Place
-        placing.sender.cancel();
-        stage.canvas.focus(); // the button disappears
-      });
-    }
+    cancel.addEventListener("click", (e) => {
+      if (before !== null && isDoubleTap(before, e)) return; // Cancel has appeared under the finger that pressed Place
+      placing.sender.cancel();
+      stage.canvas.focus(); // the button disappears
+    });
     // Sending tiles on a later visit would surprise the player, so that visit only offers the first.
     window.addEventListener("pagehide", () => {
       if (session.armed === null) return;
@@ -42,10 +38,6 @@ export class ArmedTile {
   forget(): void {
     this.#page.session.disarmAll();
     saveObject(KEY, {});
-  }
-
-  frame(): void {
-    pointAt(this.#callout, this.#page.stage, this.#page.stage.renderer.scene.queue.at(-1) ?? null);
   }
 
   /** Tells the player of the tile that was still waiting when the page closed. Unless keepView, it selects that tile and returns true. */

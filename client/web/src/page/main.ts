@@ -162,8 +162,7 @@ class Page {
     this.#placing.onSelect = () => this.#nextStep.show();
     this.#stage.onFrame = () => {
       this.#preferences.frame();
-      this.#armedTile.frame();
-      this.#placing.frame(); // it needs the position of the armed tile's Cancel
+      this.#placing.frame();
       this.#firstView.frame();
     };
     this.#session.onChange = (chunk, tiles) => {

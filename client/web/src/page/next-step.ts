@@ -67,7 +67,7 @@ export class NextStep {
 
   #step(): Step | null {
     const { session: { settings }, palette, placing } = this.#page;
-    if (this.#state === "signedOut") return { text: t("timer.signedOut"), perform: this.#signIn };
+    if (this.#state === "signedOut") return { text: t("account.signIn"), perform: this.#signIn };
     if (this.#state !== "ready" || settings === null) return null;
     if (palette.colour === null) return { text: t("step.colour"), perform: () => this.#offerColour(settings) };
     if (placing.marking) return { text: "" };

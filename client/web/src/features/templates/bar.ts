@@ -19,6 +19,7 @@ export class Bar {
   readonly #only = h("span", { class: "chip template-swatch" });
   readonly #swatch = h("span", { class: "chip template-swatch", role: "img" });
   readonly #action = h("span");
+  readonly #summary: HTMLButtonElement;
   readonly #next: HTMLButtonElement;
   readonly #skip: HTMLButtonElement;
   readonly #root: HTMLElement;
@@ -36,8 +37,10 @@ export class Bar {
     this.#next = h("button", { type: "button", id: "template-next", class: "primary", "aria-keyshortcuts": "Space", click: () => void guide.press() },
       this.#action, this.#swatch, h("kbd", { "data-t": "template.space", "aria-hidden": "true" }));
     this.#skip = h("button", { type: "button", id: "template-skip", class: "template-icon template-arrow", "data-t-label": "template.skip", click: skip });
+    this.#summary = h("button", { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList },
+      this.#name, this.#progress, this.#group);
     this.#root = h("div", { id: "template-bar", class: "template-bar", hidden: true },
-      h("button", { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList }, this.#name, this.#progress, this.#group),
+      this.#summary,
       h("button", { type: "button", id: "template-only", class: "template-icon", "data-t-label": "template.colours", click: choose }, this.#only),
       this.#next,
       this.#skip);
@@ -78,6 +81,8 @@ export class Bar {
     palette.setGuided?.(guiding && this.#list.options.pick); // a page from before an upgrade lacks it
     if (entry === null) return;
     setText(this.#name, nameOf(entry));
+    const counted = progress !== null && progress.unseen === 0 && progress.right + progress.wrong > 0;
+    this.#summary.dataset["percent"] = counted ? `${percentOf(progress)} %` : "";
     const group = entry.shared?.group;
     setText(this.#group, group === undefined ? "" : [this.#groups.peopleWords(group.id), group.name].filter(Boolean).join(" · "));
     if (only === null) setText(this.#progress, progressWords(progress));

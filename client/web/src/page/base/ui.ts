@@ -94,6 +94,7 @@ export class UI {
       this.#timer.classList.toggle("fresh", words.state === "ready" && before === "waiting");
     }
     setText(this.#timerText, words.text);
+    this.#timer.dataset["clock"] = words.state === "waiting" ? words.clock : ""; // for a bar without room for the text
     this.#timerFill.style.setProperty("--left", left.toFixed(4));
     const title = titleWords(words, this.title);
     if (document.title !== title) document.title = title;
@@ -114,6 +115,7 @@ export class UI {
     if (this.#position === null) return false;
     const { at, zoom } = this.#position;
     this.#position = null;
+    this.#coords.classList.toggle("afar", at === null);
     const times = Number(zoom.toFixed(zoom >= 10 ? 0 : zoom >= 1 ? 1 : 2));
     setText(this.#coords, at === null ? `${t("zoom.label")} ${times}×` : `(${at.x}, ${at.y}) ${times}×`);
     return true;

@@ -102,12 +102,8 @@ export function timerWords(s: PlayerState, wallMs: number): TimerWords {
   if (s.pending === "charged") return { state: "sending", text: t("timer.charged"), clock };
   if (!s.connected && s.leftMs === 0) return { state: "unknown", text: t("timer.unknown"), clock };
   const ended = s.frozen && !s.paused && s.opensInMs === 0;
-  if (!s.signedIn && !ended) return { state: "signedOut", text: t("timer.signedOut"), clock: "" };
-  if (s.bannedUntilMs > wallMs) {
-    const permanent = s.bannedUntilMs >= PERMANENT_BAN_MS;
-    const text = permanent ? t("timer.banned") : t("timer.bannedUntil", { time: momentWords(s.bannedUntilMs, wallMs) });
-    return { state: "banned", text, clock };
-  }
+  if (!s.signedIn && !ended) return { state: "signedOut", text: t("account.signIn"), clock: "" };
+  if (s.bannedUntilMs > wallMs) return { state: "banned", text: t("timer.banned"), clock }; // a banner says more
   if (s.frozen) {
     const text = s.opensInMs > 0 ? t("timer.opens", { left: leftWords(s.opensInMs) }) : t(s.paused ? "timer.paused" : "timer.frozen");
     return { state: "frozen", text, clock };

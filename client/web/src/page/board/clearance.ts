@@ -21,7 +21,6 @@ export class Clearance {
   readonly #stage: Stage;
   readonly #toasts = element("toasts", HTMLElement);
   readonly #hints = element("hints", HTMLElement);
-  readonly #cancel = element("undo", HTMLElement).firstElementChild!;
 
   /** tileToUncover returns the tile for which the view may move, if there is one. */
   constructor(stage: Stage, tileToUncover: () => Point | null) {
@@ -43,7 +42,7 @@ export class Clearance {
     const side = sight.view.zoom + 2 * GAP_PX;
     const rooms = tiles.map(({ x, y }) => new DOMRect(sight.deviceX(x) / ratio - GAP_PX, sight.deviceY(y) / ratio - GAP_PX, side, side));
     if (covers(boxOf(this.#hints), rooms)) this.#hints.style.visibility = "hidden";
-    this.#liftToasts([...rooms, boxOf(this.#cancel)]);
+    this.#liftToasts(rooms);
   }
 
   /**

@@ -4,6 +4,9 @@ import { t } from "../base/i18n.ts";
 import { isConnected, type TimerWords } from "../base/words.ts";
 import type { RemoteSession } from "./remote.ts";
 
+/** A longer label does not fit on one line of a small phone. */
+const LABEL_CHARS_MAX = 20;
+
 export interface ButtonState {
   readonly text: string;
   readonly enabled: boolean;
@@ -19,16 +22,22 @@ interface Choice {
 export function buttonState(session: RemoteSession, timer: TimerWords, { colour, marks, wasted }: Choice): ButtonState {
   const { state, text, clock } = timer;
   if (!isConnected(session.state)) return { text: t("timer.unknown"), enabled: false };
-  if (wasted) return { text: t("place.same", { colour }), enabled: false };
+  if (wasted) return { text: fitted(t("place.same", { colour }), "place.sameColour"), enabled: false };
   if (marks > 1 && ["ready", "waiting", "sending", "signedOut"].includes(state)) {
     return { text: markedWords(marks, (session.turns?.count ?? Infinity) - session.queue.length), enabled: true };
   }
   const queues = state === "waiting" || (state === "sending" && session.turns !== null);
   if (queues && session.queueFull) return { text: t("place.replace"), enabled: true };
-  if (queues && session.armed !== null) return { text: t("place.queue", { colour }), enabled: true };
-  if (state === "waiting" && session.cooldown.leftMs() > 0) return { text: t("place.arm", { colour, clock }), enabled: true };
-  if (state === "ready" || queues || state === "signedOut") return { text: t("place.place", { colour }), enabled: true };
-  return { text: state === "sending" ? t("place.sending") : text, enabled: false };
+  if (queues && session.armed !== null) return { text: t("place.queue"), enabled: true };
+  if (state === "waiting" && session.cooldown.leftMs() > 0) return { text: t("place.arm", { clock }), enabled: true };
+  const enabled = state === "ready" || queues || state === "signedOut";
+  if (enabled) return { text: fitted(t("place.place", { colour }), "place.tile"), enabled };
+  return { text: state === "sending" ? t("place.sending") : fitted(text, "timer.frozen"), enabled };
+}
+
+/** Returns a label, or the text of shortKey if the label is too long. */
+function fitted(label: string, shortKey: string): string {
+  return label.length <= LABEL_CHARS_MAX ? label : t(shortKey);
 }
 
 /** Labels the button that places n marked tiles. Those beyond the player's free turns wait in the queue. */
