@@ -1,11 +1,14 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, goTo, open, settings, shot, suite, WAIT, waitIdle, waitPixel, waitReady, WHITE } from "./harness.mjs";
-import { MOUSE, onEveryScreen, resize, tapAndWait, TOUCH, waitText } from "./screens.mjs";
+import { api, check, COOLDOWN_MS, goTo, open, placeAs, settings, shot, suite, WAIT, waitIdle, waitPixel, waitReady, WHITE } from "./harness.mjs";
+import { assertOneLine, MOUSE, onEveryScreen, quickTap, resize, tapAndWait, TOUCH, waitText } from "./screens.mjs";
 
 const MAIN = "#step:visible, #place:visible";
 let phone;
+
+/** The IDs of the messages that a page shows. */
+const prompts = (page) => page.locator(":is(.banner, .callout > *, #hints):visible").evaluateAll((all) => all.map((e) => e.id || e.parentElement.id));
 
 /** Opens the board again, and waits until the page has chosen its first view. */
 async function revisit(hash = "") {
@@ -15,18 +18,30 @@ async function revisit(hash = "") {
   await waitIdle(phone);
 }
 
-check("a newcomer sees the whole empty board, where to begin, and the hint", async () => {
+check("a newcomer sees the whole empty board, and one message at a time", async () => {
   phone = suite.pages.phone = await open(TOUCH, "");
   await phone.waitForSelector("#loading", { state: "detached", ...WAIT });
   await waitText(phone, "#begin", "start here");
   await waitText(phone, "#coords", /^Zoom 0.37×/);
-  await waitText(phone, "#hints", "Everybody paints on this board. Place one tile every 5 min.");
+  assert.deepEqual(await prompts(phone), ["begin"]);
   await onEveryScreen(phone, "first");
+  await assertOneLine(phone, "ready", "#step");
+  await settings({ announcement: "Pizza is here" });
+  await phone.waitForSelector("#announcement", WAIT);
+  assert.deepEqual(await prompts(phone), ["announcement"]);
+  await goTo(phone, 100, 100, 12);
+  assert.deepEqual(await prompts(phone), ["announcement"]);
+  await phone.tap("#announcement-close");
+  await waitText(phone, "#hints", "Everybody paints on this board. Place one tile every 5 min.");
+  assert.deepEqual(await prompts(phone), ["hints"]);
+  await settings({ announcement: "" });
 });
 
-check("on the smallest phone, a newcomer who taps the board first still sees the next step", async () => {
+check("on the smallest phone, a newcomer who taps a painted tile gets its card, and still sees the next step", async () => {
+  await placeAs("earlier", 500, 490, 3);
   await resize(phone, 320, 568);
-  await goTo(phone, 500, 500, 12);
+  await goTo(phone, 500, 490, 12);
+  await waitPixel(phone, 160, 284, "34,34,34");
   await tapAndWait(phone, 160, 284, () => !document.getElementById("tile").hidden);
   await waitText(phone, "#step", "Pick a colour");
   await shot(phone, "first-card-320x568");
@@ -44,8 +59,7 @@ check("three taps on the one main button place a tile, and the hint goes away fo
   await waitText(phone, "#spoken", "Placed red at 500, 500");
   await settings({ cooldown_ms: 0 });
   await waitReady(phone);
-  await phone.waitForSelector("#begin", { state: "hidden", ...WAIT });
-  assert.ok(await phone.isHidden("#hints"));
+  assert.deepEqual(await prompts(phone), []);
 });
 
 check("a returning player sees their last tile, unless a link leads elsewhere", async () => {
@@ -68,7 +82,7 @@ check("a player of an earlier board is a newcomer, and sees all of a huge board 
 
 check("the step button works by mouse and keyboard, and avoids protected tiles", async () => {
   await settings({ width: 1000, height: 1000, protected: [{ x: 400, y: 400, width: 110, height: 200 }] });
-  const page = await open(MOUSE, "");
+  const page = await open(MOUSE, "", undefined, "#500,500,4"); // from afar, a bubble would replace the hint
   await waitText(page, "#hints", "Everybody paints");
   await page.click("#hints-close");
   assert.ok(await page.isHidden("#hints"));
@@ -82,7 +96,7 @@ check("the step button works by mouse and keyboard, and avoids protected tiles",
 });
 
 check("in a low window, nothing covers the chosen tile", async () => {
-  const page = await open({ ...MOUSE, viewport: { width: 1280, height: 600 } }, "");
+  const page = await open({ ...MOUSE, viewport: { width: 1280, height: 600 } }, "", undefined, "#500,500,4");
   await waitReady(page);
   await waitText(page, "#hints", "Everybody paints");
   await page.click("#step");
@@ -92,4 +106,48 @@ check("in a low window, nothing covers the chosen tile", async () => {
   const hints = await page.locator("#hints").boundingBox();
   assert.ok(hints.y > 300 + 12, "the hints are below the tile");
   await page.context().close();
+});
+
+/** Opens the board as a newcomer, who taps a spot, does `between`, and presses Place. Returns the tile and the number of taps. */
+async function placeFirstTile(between) {
+  const page = suite.pages.newcomer = await open({ ...TOUCH, viewport: { width: 390, height: 664 } }, "");
+  await waitReady(page);
+  await waitIdle(page);
+  await page.evaluate(() => addEventListener("pointerup", () => (window.taps_ = (window.taps_ ?? 0) + 1), true));
+  await tapAndWait(page, 120, 300, () => !document.getElementById("place").hidden);
+  await waitIdle(page);
+  await shot(page, "first-tap");
+  await between(page);
+  const at = await page.getAttribute("#place", "data-at");
+  await page.tap("#place");
+  await waitText(page, "#spoken", "Placed");
+  const taps = await page.evaluate(() => window.taps_);
+  await page.context().close();
+  delete suite.pages.newcomer;
+  return { taps, colour: (await api(`/api/v1/tiles/${at.replace(",", "/")}`)).colour };
+}
+
+for (const [side, saved_turns] of [[2100, 1], [100, 6], [30, 1]]) {
+  check(`on a board of ${side}x${side}, a newcomer's own tile takes three taps`, async () => {
+    await settings({ width: side, height: side, protected: [], cooldown_ms: COOLDOWN_MS, saved_turns });
+    assert.deepEqual(await placeFirstTile((page) => page.tap('label[title="blue"]')), { taps: 3, colour: 13 });
+  });
+}
+
+check("a newcomer who has missed the tile corrects it with the second of three taps", async () => {
+  await settings({ width: 200, height: 200 });
+  const correct = async (page) => {
+    const [x, y] = (await page.getAttribute("#place", "data-at")).split(",").map(Number);
+    await quickTap(page, 120 + 48, 300);
+    await page.waitForSelector(`#place[data-at="${x + 2},${y}"]`, WAIT);
+  };
+  assert.deepEqual(await placeFirstTile(correct), { taps: 3, colour: 5 });
+});
+
+check("a visitor who has closed the hint only zooms with a tap", async () => {
+  const page = suite.pages.visitor = await open(TOUCH, "", undefined, "#100,100,4");
+  await page.tap("#hints-close");
+  await quickTap(page, 120, 300);
+  await waitText(page, "#coords", "24×");
+  assert.ok(await page.isHidden("#place"));
 });

@@ -149,6 +149,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
 
   await pickColour(phone, "blue");
   await zoomInAt(phone, 200, 400, true);
+  await phone.keyboard.press("Escape"); // that tap has also chosen a tile
   const before = await coords(phone);
   // Send the first moves with the touch. A stall before them would make a long press.
   await Promise.all([fingers("touchStart", [200, 400]), fingers("touchMove", [188, 400]), fingers("touchMove", [176, 400])]);

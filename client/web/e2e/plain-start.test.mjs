@@ -120,6 +120,11 @@ check("on a board that is set up, the links of a host and a moderator lead to th
     await waitVisible(phone, welcome);
     await waitVisible(phone, "Open reports");
     await shot(phone, `plain-welcome-${role}`);
+    await phone.keyboard.press("Escape");
+    await followLink(phone, "#500,500,24");
+    await phone.waitForSelector("#step");
+    await waitIdle(phone);
+    assert.ok(await phone.isHidden("#hints"), "the hint is for players");
     await closePages("phone");
   }
 });

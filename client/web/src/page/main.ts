@@ -163,6 +163,7 @@ class Page {
     this.#stage.onFrame = () => {
       this.#preferences.frame();
       this.#placing.frame();
+      this.#nextStep.explainDrag();
       this.#firstView.frame();
     };
     this.#session.onChange = (chunk, tiles) => {

@@ -3,7 +3,7 @@
 
 import type { Point } from "../protocol/grid.ts";
 import { isProtected, middleOf, shownArea, type Settings } from "../protocol/settings.ts";
-import { element, setText } from "./base/dom.ts";
+import { element, isStaff, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { savePrefs, type Prefs } from "./base/prefs.ts";
 import { leftWords, type TimerWords } from "./base/words.ts";
@@ -23,11 +23,14 @@ export class NextStep {
   readonly #button = element("step", HTMLButtonElement);
   readonly #hints = element("hints", HTMLElement);
   #state: TimerWords["state"] = "unknown";
+  #hadColour = false; // in this visit
+  #dragExplained = false;
 
   constructor(page: PageParts, prefs: Prefs, signIn: () => void) {
     this.#page = page;
     this.#prefs = prefs;
     this.#signIn = signIn;
+    page.placing.suggestColour = () => this.#suggestColour();
     this.#button.addEventListener("click", () => this.#step()?.perform?.());
     element("hints-close", HTMLButtonElement).addEventListener("click", () => {
       this.#endHints();
@@ -52,6 +55,8 @@ export class NextStep {
   /** Call this when the timer, the colour or the selected tile has changed. */
   show(state = this.#state): void {
     this.#state = state;
+    this.#hadColour ||= this.#page.palette.colour !== null;
+    this.explainDrag();
     const step = this.#step();
     const hidden = !step?.perform;
     if (hidden && document.activeElement === this.#button) (step === null ? this.#page.stage.canvas : element("place", HTMLElement)).focus();
@@ -63,6 +68,23 @@ export class NextStep {
     const cooldownMs = this.#page.session.settings?.cooldownMs ?? 0;
     const pace = cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely");
     setText(this.#hints.firstElementChild!, t("hint.welcome", { pace }));
+  }
+
+  /** Tells a player who paints by hand with a mouse, once in a visit, how to spend several turns at once. */
+  explainDrag(): void {
+    const { session, stage, placing, ui } = this.#page;
+    if (this.#dragExplained || !placing.canMark || stage.renderer.scene.overlay?.target) return;
+    if ((session.turns?.count ?? 0) < 2) return;
+    this.#dragExplained = true;
+    if (!usesTouch()) ui.toast(t("place.drag"));
+  }
+
+  /** Picks a colour for a newcomer, once. Somebody who has closed the hint or put the colour away only wants to look. */
+  #suggestColour(): boolean {
+    const { settings } = this.#page.session;
+    if (settings === null || this.#state !== "ready" || !this.#prefs.hints || this.#hadColour || isStaff()) return false;
+    this.#offerColour(settings);
+    return true;
   }
 
   #step(): Step | null {

@@ -56,7 +56,6 @@ export class Placing {
   #selected: Point | null = null;
   #forPlacing = false; // the tile was selected for placing, so it has no card
   #withoutMouse = false; // it was selected by touch, or inspected by a key
-  #dragExplained = false;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
   constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, sender: Sender) {
@@ -87,6 +86,8 @@ export class Placing {
   onWhose: (user: string) => void = () => {};
   /** Asked before each placement. After a no, the tile stays selected. */
   mayPlace: () => Promise<boolean> = () => Promise.resolve(true);
+  /** Asked when a finger taps where there is nothing to inspect. Returns true if it has picked a first colour. */
+  suggestColour: () => boolean = () => false;
 
   /** Disables selecting and placing. Players can still move the view. */
   set disabled(disabled: boolean) {
@@ -116,7 +117,7 @@ export class Placing {
   }
 
   /** Whether the player can mark a tile now. Shift then never places, even if the queue is full. */
-  get #canMark(): boolean {
+  get canMark(): boolean {
     return this.#brush !== null && this.#stage.closeEnough && (this.#session.settings?.savedTurns ?? 1) > 1;
   }
 
@@ -153,6 +154,7 @@ export class Placing {
     }
     this.#cursor.set(null);
     if (tile === null) return this.select(null);
+    if (touch && !inspect && this.#chooseAtOnce(tile, px, py)) return;
     const { zoom } = this.#stage.camera.view;
     if (zoom < (inspect && !touch ? ZOOM_INSPECT : ZOOM_AIM)) {
       // Too far away to hit one tile: go closer first.
@@ -160,23 +162,40 @@ export class Placing {
     }
     if (this.#disabled) return;
     if (inspect || this.#brush === null) return this.select(tile, false, touch);
-    if (this.marking || (shift && this.#canMark)) return this.#toggleMark(tile);
+    if (this.marking || (shift && this.canMark)) return this.#toggleMark(tile);
     if (this.guide?.tap(tile)) return;
     if (!touch) {
       if (!repeated) void this.place(tile); // after a first click that zoomed in or placed, it would waste a turn
       return;
     }
     // A touch only chooses, and the button places. For a tile that cannot be painted, the button says why.
-    if (zoom < ZOOM_FINGER) this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
+    this.#zoomForFinger(px, py);
     if (this.#marks.limit > 1 && this.#refusalText(tile) === "") this.#mark(tile);
     else this.select(tile, true, true);
+  }
+
+  /** Lets one tap from afar zoom in and choose a tile, and gives a newcomer a colour. Returns false if it does not apply. */
+  #chooseAtOnce(tile: Point, px: number, py: number): boolean {
+    if (this.#disabled || this.marking || this.#stage.renderer.scene.overlay?.target) return false;
+    const far = !this.#stage.closeEnough;
+    const suggested = (far || this.#session.board.colourAt(tile.x, tile.y) === 0) && this.suggestColour();
+    if (!suggested && (!far || this.#brush === null)) return false;
+    this.#zoomForFinger(px, py);
+    this.select(tile, true, true); // not a mark, so that the next tap corrects it
+    if (suggested) this.#palette.setFolded(false);
+    return true;
+  }
+
+  #zoomForFinger(px: number, py: number): void {
+    const { zoom } = this.#stage.camera.target;
+    if (zoom < ZOOM_FINGER) this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
   }
 
   // ---- marked tiles ----
 
   /** Marks the tiles under one step of a drag; its ends are null off the board. Returns false if the player cannot mark. */
   stroke(from: Point | null, to: Point | null): boolean {
-    if (!this.#canMark) return false;
+    if (!this.canMark) return false;
     if (from === null || to === null || (this.marking && same(from, to))) return true;
     for (const tile of tilesOfLine(from, to)) this.#mark(tile);
     return true;
@@ -246,7 +265,7 @@ export class Placing {
     if (tile === null || this.#disabled) return;
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
-    else if (shift && (this.marking || this.#canMark)) this.#toggleMark(tile);
+    else if (shift && (this.marking || this.canMark)) this.#toggleMark(tile);
     else if (this.cursor !== null || same(this.#selected, tile)) void this.place(tile);
     else this.select(tile, true);
   }
@@ -309,7 +328,6 @@ export class Placing {
     this.#stage.canvas.classList.toggle("forbidden", forbidden);
     this.#stage.renderer.scene.painting = colour !== null;
     this.#stage.renderer.scene.aim = at === null || colour === null || forbidden ? null : { ...at, colour };
-    this.#explainDrag();
   }
 
   // ---- the selected tile ----
@@ -350,15 +368,6 @@ export class Placing {
     // On a phone, Place takes the room of a template and of the queue. A finger needs a way back to them.
     const hidesOthers = this.#withoutMouse && this.#forPlacing && (this.#stage.renderer.scene.overlay?.target ?? this.#session.armed) !== null;
     this.#controls.show(target, target && this.#button(target), this.marking || hidesOthers);
-    this.#explainDrag();
-  }
-
-  /** Tells a player who paints by hand with a mouse, once in a visit, how to spend several turns at once. */
-  #explainDrag(): void {
-    if (this.#dragExplained || !this.#canMark || this.#stage.renderer.scene.overlay?.target) return;
-    if ((this.#session.turns?.count ?? 0) < 2) return;
-    this.#dragExplained = true;
-    if (!usesTouch()) this.#ui.toast(t("place.drag"));
   }
 
   /** Returns the state of the button that places on a tile, which is the newest mark if there are any. */
