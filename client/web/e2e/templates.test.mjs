@@ -9,7 +9,7 @@ import {
 } from "./harness.mjs";
 import { assertFits, checkPanel, checkPanelOnEveryScreen, CLIPBOARD, fromMenu, photo, pixelArt, setLanguage, TOUCH, waitExactText } from "./panels.mjs";
 import { waitPainted, workerOf } from "./picture.mjs";
-import { boardShare, quickTap, waitText } from "./screens.mjs";
+import { assertOneLine, boardShare, quickTap, waitText } from "./screens.mjs";
 
 const BLACK = "34,34,34";
 const DONE = "100 % · all tiles are right";
@@ -178,7 +178,7 @@ check("a photo is scaled, estimated, and positioned by mouse, finger and keys", 
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", file("Sunset.jpg", await photo(page)));
   await page.fill("#import-width", "40");
-  await waitExactText(page, "#import-estimate", "1,200 tiles, 10 people: about 10 hours to paint.");
+  await waitExactText(page, "#import-estimate", "1,200 tiles: about 4 days if you paint alone.");
   await checkPanelOnEveryScreen(page, "#template-import");
   await settings({ cooldown_ms: 0 });
   await page.click("#import-add");
@@ -469,6 +469,37 @@ check("a waiting tile that a friend has placed gives way to another tile of the 
   await settings({ cooldown_ms: 0 });
   await waitExactText(page, "#spoken", "Placed blue at 403, 400.");
   assert.equal((await api("/api/v1/tiles/402/400")).user, "helper");
+});
+
+check("one press places all saved turns, and no more", async () => {
+  await settings({ saved_turns: 4 });
+  await settings({ cooldown_ms: 300_000 });
+  await visit(TOUCH, `#420,420,24${param(await pixelArt(page, "rbrbrb"), 420, 420, "Stripes")}`);
+  await waitExactText(page, "#template-next span", "Place 4");
+  await assertOneLine(page, "template", "#template-list strong");
+  await page.tap("#template-next");
+  await progress("66 % · 2 to go");
+  await waitText(page, "#timer", "Next tile in");
+  assert.ok(await page.isHidden("#disarm"), "a tile waits beyond the turns");
+  const colours = await Promise.all([420, 421, 422, 423].map(async (x) => (await api(`/api/v1/tiles/${x}/420`)).colour));
+  assert.deepEqual(colours, [5, 13, 5, 13]);
+  await waitTarget(424, 420);
+  await settings({ cooldown_ms: 0, saved_turns: 1 });
+});
+
+check("the bar moves on from a finished template, unless the player has chosen that one", async () => {
+  const dot = await pixelArt(page, "r");
+  await visit(DESKTOP, `#430,430,24${param(dot, 430, 430, "First")}${param(dot, 432, 430, "Second")}`);
+  await waitTarget(430, 430);
+  await placeAs("friend", 430, 430, 5);
+  await waitExactText(page, "#template-list strong", "Second");
+  await waitTarget(432, 430);
+  for (const button of ["#template-list", "#template-row-0", "#template-show"]) await page.click(button);
+  await placeAs("friend", 432, 430, 5);
+  await waitExactText(page, "#template-row-1 span", DONE);
+  await placeAs("troll", 432, 430, 3);
+  await waitExactText(page, "#template-row-1 span", "0 % · 1 to go"); // a round of counting has ended
+  assert.equal(await page.textContent("#template-list strong"), "First");
 });
 
 check("an area with more tiles than a template may have is refused", async () => {

@@ -184,7 +184,7 @@ chapter("founding a group, and making templates", async () => {
   await back();
   await page.setInputFiles("#group-add", fileOf("Sunset.jpg", await photo(page)));
   await page.fill("#import-width", "20");
-  await page.waitForSelector("#import-estimate .error"); // ten people cannot paint that before the closing
+  await page.waitForSelector("#import-estimate .error"); // one player cannot paint that before the closing
   await stop(page, "template-import", "#template-import");
   await press("#import-add");
   await stop(page, "template-position", "#template-mover");

@@ -79,9 +79,9 @@ test("every wrong tile is equally likely as a start, even after a wide gap", () 
   assert.equal(template.randomWrong(board("000000001131"), random, any), null);
 });
 
-test("ten people paint 1,200 tiles in ten hours at five minutes each", () => {
-  assert.equal(paintingMs(1200, 10, 300_000), 10 * 3_600_000);
-  assert.ok(paintingMs(1, 10_000, 0) > 0);
+test("a player paints 120 tiles in ten hours at five minutes each", () => {
+  assert.equal(paintingMs(120, 300_000), 10 * 3_600_000);
+  assert.ok(paintingMs(1, 0) > 0);
 });
 
 test("a link carries a list, and leaves out only the pictures that do not fit", () => {

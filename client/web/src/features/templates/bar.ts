@@ -68,7 +68,7 @@ export class Bar {
 
   update(shown: boolean): void {
     const { palette, session } = this.#page;
-    const { target, ready } = this.#guide;
+    const { target, ready, batchSize } = this.#guide;
     const { current: entry, only } = this.#list;
     this.#root.hidden = entry === null || !shown;
     const progress = entry?.template.progress ?? null;
@@ -87,7 +87,8 @@ export class Bar {
     setText(this.#group, group === undefined ? "" : [this.#groups.peopleWords(group.id), group.name].filter(Boolean).join(" · "));
     if (only === null) setText(this.#progress, progressWords(progress));
     else setText(this.#progress, t("template.colourLeft", { colour: palette.name(only), n: progress?.wrongByColour.get(only) ?? 0 }));
-    setText(this.#action, t(ready ? "template.place" : "template.next"));
+    const place = batchSize > 1 ? t("template.placeSeveral", { n: batchSize }) : t("template.place");
+    setText(this.#action, ready ? place : t("template.next"));
     // The button keeps the focus, and a press explains why nothing can be placed.
     const connected = session.state.kind === "live" || session.state.kind === "catchingUp";
     const blocked = !connected || session.settings?.frozen || session.bannedUntilMs > (session.cooldown.serverMs ?? Date.now());
@@ -95,7 +96,7 @@ export class Bar {
     this.#root.style.setProperty("--done", `${progress?.right ? percentOf(progress) : 0}%`);
     this.#root.dataset["at"] = target === null ? "" : `${target.x},${target.y}`;
     this.#only.style.setProperty("--rgb", only === null ? "" : palette.css(only));
-    this.#swatch.hidden = !ready;
+    this.#swatch.hidden = !ready || batchSize > 1;
     if (target === null) return;
     this.#swatch.style.setProperty("--rgb", palette.css(target.colour));
     this.#swatch.setAttribute("aria-label", palette.name(target.colour));

@@ -40,6 +40,7 @@ export class TemplateGuide implements Guide {
   #aimed = "";
   #aiming = true; // false while the guide moves the board under a resting mouse
   #presses = 0;
+  #redirection = ""; // the last message about a reserved tile
 
   constructor(page: PageParts, list: TemplateList, groups: Groups) {
     this.#groups = groups;
@@ -61,6 +62,16 @@ export class TemplateGuide implements Guide {
     if (this.#presented && stage.camera.flying) return true;
     const [x, y] = [this.target.x + 0.5, this.target.y + 0.5];
     return stage.closeEnough && isInView(stage, x, y) && (this.#presented || !isUnderPanel(stage, x, y));
+  }
+
+  /** How many tiles a press places: one for each saved turn while tiles are wrong, and at least one. */
+  get batchSize(): number {
+    const { turns, queue = [], pending } = this.#page.session; // a page from before an upgrade has neither turns nor a queue
+    const { current, only } = this.#list;
+    const progress = current?.template.progress;
+    const wrong = (only === null ? progress?.wrong : progress?.wrongByColour.get(only)) ?? 0;
+    const onTheirWay = queue.length + (unsettledOf(pending) === null ? 0 : 1);
+    return Math.max(1, Math.min(turns?.count ?? 0, wrong) - onTheirWay);
   }
 
   /** Moves the ring if its tile no longer needs painting. */
@@ -142,7 +153,7 @@ export class TemplateGuide implements Guide {
     this.onChange();
   }
 
-  /** Places the ringed tile if the player can see it, and otherwise leads there. */
+  /** Places the ringed tile and the rest of its batch if the player can see the ring, and otherwise leads there. */
   async press(): Promise<void> {
     if (this.#presses === PRESSES_MAX || ++this.#presses > 1) return;
     const { session } = this.#page;
@@ -192,7 +203,10 @@ export class TemplateGuide implements Guide {
     const candidates = candidatesOf(entry.template, this.#list.boardFor(entry), wantedBy ? tile : null, Math.random, (other) => this.#accepts(other));
     const granted = candidates.length === 0 ? null : (candidates[await this.#groups.reserve(entry.shared.group.id, candidates)] ?? null);
     if (!(await session.release(tile, granted)) || granted === tile) return;
-    ui.toast(granted === null ? t("template.noFreeTile") : t("template.redirected", { x: String(granted.x), y: String(granted.y) }));
+    ui.dismiss?.(this.#redirection); // a batch may have several. A page from before an upgrade lacks it
+    const at = granted && { x: String(granted.x), y: String(granted.y) };
+    this.#redirection = at === null ? t("template.noFreeTile") : t("template.redirected", at);
+    ui.toast(this.#redirection);
     this.refresh();
   }
 
@@ -212,6 +226,7 @@ export class TemplateGuide implements Guide {
     if (colour !== NO_COLOUR) this.#select(colour);
   }
 
+  /** Returns whether the presses that wait may follow. After a batch they may not: they would queue beyond the turns. */
   async #place(): Promise<boolean> {
     const { session, placing, ui } = this.#page;
     this.refresh();
@@ -225,12 +240,34 @@ export class TemplateGuide implements Guide {
       return false;
     }
     this.#aiming = false;
-    this.#select(target.colour);
-    if (!(await placing.place(target))) return false;
-    this.#own.set(keyOf(target), performance.now());
+    let placed = 0;
+    for (const tile of this.#batchFrom(target)) {
+      this.#select(tile.colour);
+      if (!(await placing.place(tile))) break;
+      this.#own.set(keyOf(tile), performance.now());
+      placed++;
+    }
+    if (placed === 0) return false;
+    if (placed > 1) placing.sender.lastCount = placed; // one Cancel takes them all back
     if (this.target === target) this.#advance();
     else this.present();
-    return true;
+    return placed === 1;
+  }
+
+  /** Returns a tile of the current template and the wrong ones after it, at most batchSize in all. */
+  #batchFrom(first: Mark): Mark[] {
+    const entry = this.#list.current!;
+    const board = this.#list.boardFor(entry);
+    const size = this.batchSize;
+    const batch = [first];
+    const isNew = (tile: Mark) => !batch.some((other) => keyOf(other) === keyOf(tile));
+    const accept = (tile: Mark) => isNew(tile) && board.colourAt(tile.x, tile.y) !== null && this.#accepts(tile);
+    while (batch.length < size) {
+      const next = entry.template.nextWrong(board, entry.template.indexOf(batch.at(-1)!) + 1, accept);
+      if (next === null) break;
+      batch.push(next);
+    }
+    return batch;
   }
 
   /** Leads to the tile after the target: of the chosen colour, else of any colour, else of another template. */

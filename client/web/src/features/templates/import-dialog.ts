@@ -10,8 +10,6 @@ import { SMALL_WIDTH_MAX } from "./reader.ts";
 import { NO_COLOUR, paintingMs, Template } from "./template.ts";
 import { field } from "./widgets.ts";
 
-const PEOPLE = 10;
-
 /** A picture in the palette, with one pixel per tile. */
 export interface Imported extends Size {
   readonly name: string;
@@ -37,7 +35,6 @@ export async function importImage(image: HTMLImageElement, settings: Settings, p
   const name = h("input", { type: "text", id: "import-name", value: cutName(preset.name), maxlength: NAME_CHARS_MAX, autocomplete: "off" });
   const width = h("input", { type: "number", id: "import-width", min: 1, max, value, required: true });
   const slider = h("input", { type: "range", min: 1, max: Math.min(max, Math.max(value, SMALL_WIDTH_MAX)), value, "aria-label": t("template.width") });
-  const people = h("input", { type: "number", id: "import-people", min: 1, value: PEOPLE });
   const preview = h("div", { class: "template-preview", role: "img", "aria-label": t("template.preview") });
   const estimate = h("p", { id: "import-estimate", role: "status" });
   const submit = h("button", { type: "submit", id: "import-add", class: "primary" }, t("template.add"));
@@ -45,9 +42,8 @@ export async function importImage(image: HTMLImageElement, settings: Settings, p
   let tiles = 0;
 
   const showEstimate = () => {
-    const n = Math.max(1, Math.floor(people.valueAsNumber) || 1);
-    const ms = paintingMs(tiles, n, settings.cooldownMs);
-    const words = { tiles: t("template.tiles", { n: tiles }), people: t("template.people", { n }), time: durationWords(ms) };
+    const ms = paintingMs(tiles, settings.cooldownMs);
+    const words = { tiles: t("template.tiles", { n: tiles }), time: durationWords(ms) };
     estimate.textContent = tiles === 0 ? t("template.empty") : t("template.estimate", words);
     if (ms > preset.leftMs) estimate.append(" ", h("span", { class: "error" }, t("template.tooLate")));
   };
@@ -63,12 +59,11 @@ export async function importImage(image: HTMLImageElement, settings: Settings, p
   resize(value);
   width.addEventListener("input", () => width.validity.valid && resize(width.valueAsNumber));
   slider.addEventListener("input", () => resize((width.valueAsNumber = slider.valueAsNumber)));
-  people.addEventListener("input", showEstimate);
 
   const form = h("form", { method: "dialog" },
     preview,
     slider,
-    h("div", { class: "template-fields" }, field(t("template.width"), width), field(t("template.painters"), people)),
+    field(t("template.width"), width),
     estimate,
     h("div", { class: "template-fields" }, field(t("template.name"), name), submit));
   const dialog = openSheet("template-import", t("template.new"), form);

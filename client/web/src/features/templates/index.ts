@@ -56,6 +56,7 @@ export class Templates {
   #counted = 0; // templates that are done in this round of counting
   #stored = true;
   #chosenAfterEnding = false;
+  #chosen: Entry | null = null; // the player has asked for it, and it has had no wrong tile since
 
   constructor(page: PageParts, settings: Settings) {
     this.#page = page;
@@ -167,11 +168,12 @@ export class Templates {
     stage.draw();
   }
 
-  /** Counts one slice and schedules the next: of the current and the followed templates, or of all while the list is open. */
+  /** Counts one slice and schedules the next: of the current and the followed templates, or of all if others matter. */
   #count(): void {
     clearTimeout(this.#timer);
     const { visible, current } = this.list;
-    const isDue = (e: Entry) => this.groups.follows(e.shared?.group.id) || (!document.hidden && (e === current || this.#dialog.isOpen));
+    const all = this.#dialog.isOpen || this.#mayMoveOn;
+    const isDue = (e: Entry) => this.groups.follows(e.shared?.group.id) || (!document.hidden && (e === current || all));
     const due = this.#tool === null ? visible.filter(isDue) : [];
     const entry = due[this.#counted];
     if (entry?.template.count(this.list.boardFor(entry), SLICE_TILES)) {
@@ -182,10 +184,24 @@ export class Templates {
       this.#page.loadFeature?.("celebration").then((f) => f.celebrate(this.#page, nameOf(entry), entry.template), () => {});
     }
     const finished = this.#counted >= due.length;
-    if (finished) this.#counted = 0;
+    if (finished) this.#endRound();
     if (this.#tool === null && (finished || this.#guide.target !== null)) this.#guide.refresh();
     this.update();
     if (current !== null) this.#timer = window.setTimeout(() => this.#count(), finished ? COUNT_PAUSE_MS : SLICE_PAUSE_MS);
+  }
+
+  /** Whether the current template is finished. One that the player has chosen in that state does not count. */
+  get #mayMoveOn(): boolean {
+    const { current } = this.list;
+    const progress = current?.template.progress;
+    return this.#tool === null && current !== this.#chosen && progress?.wrong === 0 && progress.unseen === 0;
+  }
+
+  /** Ends a round of counting, and moves on from a finished template to one with tiles to go. The view stays. */
+  #endRound(): void {
+    this.#counted = 0;
+    if (this.#chosen?.template?.progress?.wrong) this.#chosen = null;
+    if (this.#mayMoveOn) this.list.selected = this.list.visible.find((e) => e.template.progress?.wrong) ?? this.list.selected;
   }
 
   /** Returns whether all of the link's templates are in the list now. */
@@ -263,6 +279,7 @@ export class Templates {
     this.list.only = null;
     entry.shown = true;
     this.list.selected = entry;
+    this.#chosen = entry;
     this.list.save();
     showArea(this.#page.stage, entry.template!);
     this.#bar.focus();

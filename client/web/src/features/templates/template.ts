@@ -36,9 +36,9 @@ export function matchPixels(pixels: Uint8ClampedArray, palette: readonly Palette
   return out;
 }
 
-/** Estimates how long a group needs if nobody paints over its tiles. */
-export function paintingMs(tiles: number, people: number, cooldownMs: number): number {
-  return Math.ceil(tiles / people) * Math.max(cooldownMs, TILE_MS_MIN);
+/** Estimates how long one player needs if nobody paints over their tiles. */
+export function paintingMs(tiles: number, cooldownMs: number): number {
+  return tiles * Math.max(cooldownMs, TILE_MS_MIN);
 }
 
 /** Counts of a template's tiles. A tile that the page no longer follows counts as it was last seen. */
