@@ -117,7 +117,9 @@ check("the follower hears that the work is being painted over", async () => {
     await waitExactText(follower, "#template-progress", "100 % · all tiles are right");
   };
   await finish();
-  await Promise.all([waitExactText(visitor, ".toast", "You now follow the group."), visitor.click(".listed-follow")]); // without dots
+  await visitor.click(".listed-look");
+  await waitExactText(visitor, "#template-progress", "100 % · all tiles are right");
+  await Promise.all([waitExactText(visitor, ".toast", "You now follow the group."), visitor.click("#group-offer-accept")]); // no dots
   await sendAs(await tokenOf(visitor), "PUT", "me/group", { group: "" });
   await settings({ frozen: true, paused: true });
   await follower.waitForSelector("#frozen", WAIT);

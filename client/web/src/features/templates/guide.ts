@@ -153,14 +153,14 @@ export class TemplateGuide implements Guide {
     this.onChange();
   }
 
-  /** Places the ringed tile and the rest of its batch if the player can see the ring, and otherwise leads there. */
-  async press(): Promise<void> {
+  /** Places the ringed tile and the rest of its batch, at most `most` tiles. If the ring is out of sight, it leads there. */
+  async press(most = Infinity): Promise<void> {
     if (this.#presses === PRESSES_MAX || ++this.#presses > 1) return;
     const { session } = this.#page;
     do {
       const deadline = performance.now() + ANSWER_MS_MAX;
       while (unsettledOf(session.pending) !== null && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, ANSWER_POLL_MS));
-    } while ((await this.#place()) && --this.#presses > 0);
+    } while ((await this.#place(most)) && --this.#presses > 0);
     this.#presses = 0;
   }
 
@@ -168,7 +168,7 @@ export class TemplateGuide implements Guide {
     this.#aiming = false; // the hovered tile lags by a frame, and must not select its colour again
     this.#pickFor(tile);
     if (keyOf(tile) !== keyOf(this.target) || this.#page.palette.colour !== this.target?.colour) return false;
-    void this.press();
+    void this.press(1);
     return true;
   }
 
@@ -227,7 +227,7 @@ export class TemplateGuide implements Guide {
   }
 
   /** Returns whether the presses that wait may follow. After a batch they may not: they would queue beyond the turns. */
-  async #place(): Promise<boolean> {
+  async #place(most: number): Promise<boolean> {
     const { session, placing, ui } = this.#page;
     this.refresh();
     const { target } = this;
@@ -241,7 +241,7 @@ export class TemplateGuide implements Guide {
     }
     this.#aiming = false;
     let placed = 0;
-    for (const tile of this.#batchFrom(target)) {
+    for (const tile of this.#batchFrom(target, Math.min(most, this.batchSize))) {
       this.#select(tile.colour);
       if (!(await placing.place(tile))) break;
       this.#own.set(keyOf(tile), performance.now());
@@ -254,11 +254,10 @@ export class TemplateGuide implements Guide {
     return placed === 1;
   }
 
-  /** Returns a tile of the current template and the wrong ones after it, at most batchSize in all. */
-  #batchFrom(first: Mark): Mark[] {
+  /** Returns a tile of the current template and the wrong ones after it, at most `size` in all. */
+  #batchFrom(first: Mark, size: number): Mark[] {
     const entry = this.#list.current!;
     const board = this.#list.boardFor(entry);
-    const size = this.batchSize;
     const batch = [first];
     const isNew = (tile: Mark) => !batch.some((other) => keyOf(other) === keyOf(tile));
     const accept = (tile: Mark) => isNew(tile) && board.colourAt(tile.x, tile.y) !== null && this.#accepts(tile);
