@@ -222,8 +222,8 @@ check("without the Clipboard API, a link is still copied, or else shown", async 
 });
 
 check("all touch targets are at least 44 px wide and high", async () => {
-  const page = await open(PHONE, "");
   await placeAs("thumbs", 250, 750, 5);
+  const page = await open(PHONE, "");
   await goTo(page, 250, 750);
   const [x, y] = await page.evaluate(() => [innerWidth / 2, document.getElementById("board").clientHeight / 2]);
   await tapAndWait(page, x, y, () => !document.getElementById("tile-whose").hidden && !document.getElementById("tile").hidden);

@@ -39,9 +39,9 @@ check("a newcomer sees the whole empty board, and one message at a time", async 
 
 check("on the smallest phone, a newcomer who taps a painted tile gets its card, and still sees the next step", async () => {
   await placeAs("earlier", 500, 490, 3);
+  await revisit(); // the page's copy of the board would lag
   await resize(phone, 320, 568);
   await goTo(phone, 500, 490, 12);
-  await waitPixel(phone, 160, 284, "34,34,34");
   await tapAndWait(phone, 160, 284, () => !document.getElementById("tile").hidden);
   await waitText(phone, "#step", "Pick a colour");
   await shot(phone, "first-card-320x568");
