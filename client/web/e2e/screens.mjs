@@ -85,13 +85,14 @@ export async function assertOneLine(page, what, needed = "#place:not([hidden])")
     if (document.getElementById("coords").offsetWidth > 1) faults.push("the position shows");
     return faults;
   };
-  for (const [width, height] of [[320, 568], [390, 664]]) {
-    await resize(page, width, height);
-    await inEveryLanguage(page, async (language) => {
+  await inEveryLanguage(page, async (language) => {
+    for (const [width, height] of [[390, 664], [320, 568]]) {
+      await resize(page, width, height);
+      await page.evaluate(() => window.frame_()); // a template's button follows the view
       assert.deepEqual(await page.evaluate(findFaults, needed), [], `${what} in ${language} at ${width}`);
-    });
-    await shot(page, `bar-${what}-${width}`);
-  }
+      if (language === "de") await shot(page, `bar-${what}-${width}`);
+    }
+  });
   await resize(page, before.width, before.height);
 }
 

@@ -8,10 +8,13 @@ const PANELS = ".top > :not(.gap), .banner, .sides > *, .dock > :not(#toasts)";
 
 /** Moves a .callout element above a tile, or below it if a panel is in the way. Hides it if neither side is free, or the tile is null or off screen. */
 export function pointAt(callout: HTMLElement, stage: Stage, tile: Point | null): void {
-  if (tile === null && callout.hidden) return;
+  if (tile === null && !callout.classList.contains("due")) return;
   const { sight, ratio, width, height } = stage.camera;
   const [px, py] = tile === null ? [-1, -1] : [sight.deviceX(tile.x + 0.5) / ratio, sight.deviceY(tile.y) / ratio];
-  if (callout.toggleAttribute("hidden", px < 0 || py < 0 || px > width || py > height)) return;
+  callout.hidden = px < 0 || py < 0 || px > width || py > height;
+  // The hint gives way to a due bubble even if that finds no room. Otherwise the two could take turns for ever.
+  callout.classList.toggle("due", !callout.hidden);
+  if (callout.hidden) return;
   const panels = [...document.querySelectorAll(PANELS)].map((panel) => panel.getBoundingClientRect());
   callout.style.setProperty("--x", `${px}px`);
   for (const below of [false, true]) {
