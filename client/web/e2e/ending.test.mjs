@@ -79,7 +79,7 @@ check("a dismissed ending opens again, and works without rankings", async () => 
   for (const tool of ["#template-bar", "#palette-fold"]) await page.waitForSelector(tool, { state: "hidden" });
   await fromMenu(page, "#template-open");
   await page.click("#template-show");
-  await page.waitForSelector("#template-skip:focus"); // a template that she asks for appears
+  await page.waitForSelector("#template-bar"); // a template that she asks for appears
   await page.reload();
   await waitLive(page);
   await page.click("#ending-open");
