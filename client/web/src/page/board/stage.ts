@@ -45,6 +45,7 @@ export class Stage {
   readonly #zoomButtons = document.querySelector<HTMLElement>(".zoom")!;
   readonly #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   #frameRequested = false; // an animation frame is requested
+  #hintPx = 0; // the hint keeps its room when it goes away, so that a fitted board stays still
   #moved = false; // since the last frame
   #mouse: { px: number; py: number } | null = null; // where it is over the board
   #hover: Point | null = null; // the tile under it
@@ -224,8 +225,9 @@ export class Stage {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (estimateSize) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
     const bars = [...this.#dock.querySelectorAll(width > Math.min(height, PHONE_PX_MAX) ? ".row, .palette" : ".row, .palette, .below-board")];
-    if (Math.min(width, height) > PHONE_PX_MAX) bars.push(element("hints", HTMLElement)); // a phone has no room to spare
-    const bottom = height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
+    this.#hintPx = Math.max(this.#hintPx, element("hints", HTMLElement).offsetHeight);
+    const hint = Math.min(width, height) > PHONE_PX_MAX ? this.#hintPx : 0; // a small screen has no room to spare
+    const bottom = hint + height - Math.min(...bars.map((bar) => bar.getBoundingClientRect().top || height)); // a hidden bar covers nothing
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
     const sides = width > PHONE_PX_MAX ? this.#zoomButtons.offsetWidth : 0; // on a phone, they lie above the board
     this.camera.setViewport(width, height, this.renderer.scene.device.width / Math.max(1, width), top, bottom, sides);
