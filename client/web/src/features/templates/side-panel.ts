@@ -28,6 +28,9 @@ export function openPanel(id: string, title: string, ...children: readonly Node[
     e.stopPropagation(); // or the tab would open it again
     dialog.close();
   };
+  const closeByLanguage = (e: Event) => {
+    if ((e.target as Element).id === "language") dialog.close(); // it has the old texts
+  };
   dialog.classList.add("panel");
   dialog.addEventListener("keydown", (e) => e.key === "Escape" && !e.defaultPrevented && dialog.close());
   dialog.addEventListener("close", () => {
@@ -35,7 +38,7 @@ export function openPanel(id: string, title: string, ...children: readonly Node[
     markOpenTab();
   });
   app.element("tabs", HTMLElement).addEventListener("click", closeByTab, { signal, capture: true });
-  app.element("language", HTMLElement).addEventListener("change", () => dialog.close(), { signal }); // it has the old texts
+  document.addEventListener("change", closeByLanguage, { signal, capture: true });
   if (wide.matches && document.querySelector("dialog:modal") === null) {
     dialog.show();
     wide.addEventListener("change", becomeModal, { signal, once: true });
