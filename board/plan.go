@@ -74,6 +74,18 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 // NextOpeningOrClosing returns the next planned opening or closing, or false if there is none. That is the first valid change in the plan
 // that flips Frozen: it opens a frozen board, or freezes an open one.
 func (s *Settings) NextOpeningOrClosing() (PlannedChange, bool) {
+	step, ok := s.nextFlip()
+	return step.Change, ok
+}
+
+// StaysClosed reports whether the event has ended: the board is frozen but not paused, and no opening is planned.
+func (s *Settings) StaysClosed() bool {
+	_, opens := s.nextFlip()
+	return s.Frozen && !s.Paused && !opens
+}
+
+// nextFlip returns the step that makes the next planned opening or closing.
+func (s *Settings) nextFlip() (PlanStep, bool) {
 	future := *s
 	for len(future.Plan) > 0 {
 		step, ok := future.Step(future.Plan[0].AtMs)
@@ -82,8 +94,8 @@ func (s *Settings) NextOpeningOrClosing() (PlannedChange, bool) {
 		}
 		future = step.Next
 		if future.Frozen != s.Frozen {
-			return step.Change, true
+			return step, true
 		}
 	}
-	return PlannedChange{}, false
+	return PlanStep{}, false
 }

@@ -74,6 +74,30 @@ func TestPublicSettingsSayWhenTheBoardOpens(t *testing.T) {
 	}
 }
 
+// Pages count down to the end of an event. They must not do that before a pause or a break.
+func TestPublicSettingsSayWhenTheEventEnds(t *testing.T) {
+	pause := func(p *SettingsPatch) { p.Frozen, p.Paused = new(true), new(true) }
+	closing, opening := planned("close", 10, setFrozen(true)), planned("open", 20, setFrozen(false))
+	for name, c := range map[string]struct {
+		frozen bool
+		plan   []PlannedChange
+		want   int64
+	}{
+		"no plan":          {},
+		"a closing":        {plan: []PlannedChange{closing}, want: 10},
+		"a pause":          {plan: []PlannedChange{planned("pause", 10, pause)}},
+		"a break":          {plan: []PlannedChange{closing, opening}},
+		"a closed board":   {frozen: true, plan: []PlannedChange{closing}},
+		"an opening first": {frozen: true, plan: []PlannedChange{opening, planned("end", 30, setFrozen(true))}},
+	} {
+		s := DefaultSettings()
+		s.Frozen, s.Plan = c.frozen, c.plan
+		if got := s.Public().EndsMs; got != c.want {
+			t.Errorf("%s: ends at %d, want %d", name, got, c.want)
+		}
+	}
+}
+
 func TestPublicSettingsSayWhenTheBoardCloses(t *testing.T) {
 	s := DefaultSettings()
 	s.SignIn, s.ConnectionsPerAddress, s.RequestsPerSecond, s.SignInsPerHour = "invite", 5, 6, 7

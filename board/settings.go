@@ -37,7 +37,7 @@ type PaletteEntry struct {
 }
 
 // Settings is the board's configuration, stored as one versioned document. Operators change it while the board runs. The program itself sets
-// Version, State, SignIn, OpensMs and ClosesMs.
+// Version, State, SignIn, OpensMs, ClosesMs and EndsMs.
 type Settings struct {
 	Version      uint64         `json:"version"`
 	Width        int            `json:"width"`       // tiles
@@ -57,6 +57,8 @@ type Settings struct {
 	OpensMs int64 `json:"opens_ms,omitempty"`
 	// ClosesMs is when an unfrozen board is planned to freeze, for a pause or a closing; 0: never. Public derives it too.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
+	// EndsMs is ClosesMs if that ends the event: it is no pause, and no opening is planned after it. Otherwise it is 0.
+	EndsMs int64 `json:"ends_ms,omitempty"`
 	// Paused marks a freeze as a pause, which moderators may end. A board that is Frozen but not Paused is closed.
 	Paused bool `json:"paused,omitempty"`
 
@@ -174,7 +176,8 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 }
 
 // Public returns the settings that everybody may see. It omits the sign-in mode, the private settings, and the plan, which contains
-// operators' names. Of the plan, it reveals only the time of the next planned opening or closing.
+// operators' names. Of the plan, it reveals only the time of the next planned opening or closing,
+// and whether that ends the event.
 // It lists the board outside the open area as protected, for clients that do not know open areas.
 func (s *Settings) Public() Settings {
 	public := *s
@@ -185,11 +188,14 @@ func (s *Settings) Public() Settings {
 			f.inSettings(&public).SetZero()
 		}
 	}
-	flip, _ := s.NextOpeningOrClosing() // AtMs is 0 if there is none
+	flip, planned := s.nextFlip()
 	if s.Frozen {
-		public.OpensMs = flip.AtMs
+		public.OpensMs = flip.Change.AtMs
 	} else {
-		public.ClosesMs = flip.AtMs
+		public.ClosesMs = flip.Change.AtMs
+	}
+	if planned && flip.Next.StaysClosed() {
+		public.EndsMs = flip.Change.AtMs
 	}
 	return public
 }

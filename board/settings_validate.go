@@ -52,8 +52,8 @@ func (s *Settings) Validate() error {
 	if s.PinnedGroup != "" && !s.PinnedGroup.Valid() {
 		errs.addf("the pinned group %.20q is not the ID of a group: take the %d characters after ?group= in its link", s.PinnedGroup, GroupIDChars)
 	}
-	if s.OpensMs != 0 || s.ClosesMs != 0 {
-		errs.addf("opens_ms and closes_ms are derived from the plan and cannot be set: plan a change of frozen instead")
+	if s.OpensMs != 0 || s.ClosesMs != 0 || s.EndsMs != 0 {
+		errs.addf("opens_ms, closes_ms and ends_ms are derived from the plan and cannot be set: plan a change of frozen instead")
 	}
 	if len(s.SignIn) > SignInBytesMax {
 		errs.addf("the sign-in mode has %d bytes, at most %d are allowed", len(s.SignIn), SignInBytesMax)

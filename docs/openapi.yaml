@@ -335,6 +335,7 @@ paths:
         the present one. Counts as twenty requests.
       parameters:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
+        - {name: fine, in: query, description: Asks for up to 65 times. The page's history stops at them., schema: {const: "1"}}
       responses:
         "200":
           description: The times. There are none if nobody has placed anything.
@@ -3612,6 +3613,7 @@ components:
         state: {$ref: "#/components/schemas/SettingState"}
         opens_ms: {type: integer, format: int64, description: "The planned opening of a frozen board, in Unix milliseconds. Read-only."}
         closes_ms: {type: integer, format: int64, description: "The planned closing of an open board, in Unix milliseconds. Read-only."}
+        ends_ms: {type: integer, format: int64, description: "Equals closes_ms, unless that begins a pause or an opening is planned after it. Read-only."}
     SettingsRecord:
       description: One version of the settings, with who made it, when and why.
       type: object

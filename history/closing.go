@@ -44,7 +44,7 @@ func (e *CurrentEvent) StartMs(ctx context.Context) (int64, error) {
 // It returns nil if the board is open or paused, if an opening is planned, or if the event has not opened yet.
 func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, error) {
 	current := e.settings()
-	if !StaysClosed(&current.Settings) {
+	if !current.StaysClosed() {
 		return nil, nil
 	}
 	c := e.cached.Load()
@@ -63,12 +63,6 @@ func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, erro
 	return c.closed, nil
 }
 
-// StaysClosed reports whether the page shows the ending under these settings.
-func StaysClosed(s *board.Settings) bool {
-	_, opens := s.NextOpeningOrClosing()
-	return s.Frozen && !s.Paused && !opens
-}
-
 // lastClosing finds the first version that has closed the board since it was last open.
 func lastClosing(versions []board.SettingsRecord) *closing {
 	c := &closing{}
@@ -78,7 +72,7 @@ func lastClosing(versions []board.SettingsRecord) *closing {
 			c.openMs = v.AtMs
 			return c
 		}
-		if StaysClosed(&v.Settings) {
+		if v.StaysClosed() {
 			c.closed = &v
 		}
 	}

@@ -155,7 +155,7 @@ func readClosing(ctx context.Context, st history.Reader, r record) (closing, err
 	c.settings.Palette = slices.Concat(c.settings.Palette, added)
 	for _, later := range versions[1:] {
 		c.stoppedMs = min(c.stoppedMs, later.AtMs)
-		if history.StaysClosed(&later.Settings) {
+		if later.StaysClosed() {
 			c.closedMs = min(c.closedMs, later.AtMs)
 		}
 	}
