@@ -277,7 +277,10 @@ func (f *fakeSystem) UnfilteredBoardAt(ctx context.Context, atMs int64, _ board.
 	return true, f.BlocksAt(ctx, atMs, nil, func(_ board.BlockID, _ uint64, chunks []board.PastChunk) { visit(chunks[0]) })
 }
 
-func (f *fakeSystem) FilmTimes(context.Context, int64, int64, int) ([]int64, error) {
+func (f *fakeSystem) FilmTimes(_ context.Context, _, _ int64, limit int) ([]int64, error) {
+	if limit == fineTimesMax {
+		return []int64{3900, 4100, 4900, 5500}, f.readErr
+	}
 	return []int64{4100, 4900, 5500}, f.readErr
 }
 

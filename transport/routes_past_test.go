@@ -205,7 +205,13 @@ func TestPastIsBounded(t *testing.T) {
 // The page fetches a past board for each of these times, which works only for whole seconds.
 func TestFilmTimes(t *testing.T) {
 	h := start(t, nil)
-	if res := h.do("GET", "/api/v1/past/0123456789abcdef/film", ""); string(res.body) != `{"times_ms":[3000,5000]}` {
-		t.Errorf("got status %d with %s", res.StatusCode, res.body)
+	const path = "/api/v1/past/0123456789abcdef/film"
+	for query, want := range map[string]string{"": `{"times_ms":[3000,5000]}`, "?fine=1": `{"times_ms":[3000,4000,5000]}`} {
+		if res := h.do("GET", path+query, ""); string(res.body) != want {
+			t.Errorf("%q: got status %d with %s", query, res.StatusCode, res.body)
+		}
+	}
+	if res := h.do("GET", path+"?fine=2", ""); res.StatusCode != http.StatusBadRequest {
+		t.Errorf("fine=2: got status %d, want 400", res.StatusCode)
 	}
 }
