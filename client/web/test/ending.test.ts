@@ -6,7 +6,7 @@ import { Snapshot } from "../src/engine/snapshot.ts";
 import { FinishWatcher } from "../src/features/celebration/finish.ts";
 import { findOutcome, survey, type Sources } from "../src/features/ending/outcome.ts";
 import { Pace, REST_MS, SETTLE_MS } from "../src/features/ending/pace.ts";
-import { ownRow, topRows, type Choice } from "../src/features/rankings/rows.ts";
+import { ownRow, topRows, type Who } from "../src/features/rankings/rows.ts";
 import { cut, spotAround } from "../src/features/share/spot.ts";
 import type { OwnRanks, PeriodRankings, Rankings } from "../src/protocol/api.gen.ts";
 import { CHUNK_TILES, chunkOf, tileIndex } from "../src/protocol/grid.ts";
@@ -96,15 +96,14 @@ test("a hundred thousand pages spread their requests out", () => {
 test("the player's own row agrees with the list, and comes from their own ranks below it", () => {
   const scores = { standing: { tiles: 2, rank: 140 }, placed: { tiles: 3, rank: 150 } };
   const own: OwnRanks = { loading: false, at_ms: 2, event: scores, hour: scores, group: { id: "g1", name: "Reds", event: scores, hour: scores } };
-  const row = (user: string, ranks: OwnRanks, more: Partial<Choice> = {}) => {
-    const choice: Choice = { who: "players", measure: "standing", period: "event", ...more };
-    const found = ownRow(topRows(rankings(30), ranks, user, choice), ranks, user, choice);
+  const row = (user: string, ranks: OwnRanks, who: Who = "players") => {
+    const found = ownRow(topRows(rankings(30), ranks, user, who), ranks, user, who);
     return found && [found.name, found.rank, found.tiles];
   };
   assert.deepEqual(row("bob", own), ["bob", 2, 8]);
   assert.deepEqual(row("zoe", own), ["zoe", 140, 2]);
-  assert.deepEqual(row("zoe", own, { who: "groups" }), ["Reds", 1, 17]);
-  assert.deepEqual(row("zoe", own, { who: "groups", measure: "placed" }), ["Reds", 150, 3]);
+  assert.deepEqual(row("zoe", own, "groups"), ["Reds", 1, 17]);
+  assert.deepEqual(row("zoe", { ...own, group: { ...own.group!, id: "g2" } }, "groups"), ["Reds", 140, 2]);
   assert.equal(row("zoe", { ...own, loading: true }), null);
 });
 

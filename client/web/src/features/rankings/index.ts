@@ -1,11 +1,11 @@
-// The dialog with the top lists of players and groups, and the player's own rank (docs/playing.md).
+// The dialog with the top lists of players and groups, and the player's own rank (docs/rankings.md).
 
 import { addTexts, h, numberText, setText, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { OwnRanks, Rankings } from "../../protocol/api.gen.ts";
 import { choices } from "../share/choices.ts";
 import { openPanel } from "../templates/side-panel.ts";
-import { hasGroups, ownRow, topRows, type Choice, type Row } from "./rows.ts";
+import { hasGroups, ownRow, topRows, type Row, type Who } from "./rows.ts";
 import { fetchOwnRanks, fetchRankings } from "./server.ts";
 import texts from "./texts.json";
 
@@ -16,9 +16,6 @@ const REFRESH_MS = 5000;
 /** No cache serves the player's own rank, so only one in this many refreshes asks for it. */
 const OWN_EVERY = 3;
 
-/** It lasts until the page closes. */
-const choice: Choice = { who: "players", measure: "standing", period: "event" };
-
 export function openRankings(page: PageParts): void {
   void new RankingsDialog(page).refresh(0);
 }
@@ -26,10 +23,11 @@ export function openRankings(page: PageParts): void {
 class RankingsDialog {
   readonly #page: PageParts;
   readonly #dialog: HTMLDialogElement;
-  readonly #who: HTMLElement;
+  readonly #choices: HTMLElement;
   readonly #list = h("ol", { id: "rankings-list", tabindex: 0, "aria-labelledby": "rankings-title" });
   readonly #note = h("p", { id: "rankings-note", role: "status" });
   readonly #ownRow = h("div", { id: "rankings-own" });
+  #who: Who = "players";
   #top: Rankings | null = null;
   #own: OwnRanks | null = null;
   #failed = false;
@@ -37,20 +35,15 @@ class RankingsDialog {
 
   constructor(page: PageParts) {
     this.#page = page;
-    const choose = (change: Partial<Choice>) => {
-      Object.assign(choice, change);
+    const choose = (who: Who) => {
+      this.#who = who;
       this.#render();
       this.#list.scrollTo(0, 0);
     };
-    const select = (name: "measure" | "period", ...values: string[]): HTMLElement => {
-      const change = (e: Event) => choose({ [name]: (e.target as HTMLSelectElement).value });
-      const options = values.map((value) => h("option", { value, selected: value === choice[name] }, t(`rankings.${value}`)));
-      return h("select", { id: `rankings-${name}`, "aria-label": t(`rankings.${name}`), change }, ...options);
-    };
     const kinds = [["players", t("rankings.players")], ["groups", t("rankings.groups")]] as const;
-    this.#who = choices("rankings", t("menu.rankings"), kinds, choice.who, (who) => choose({ who }));
-    const filters = h("div", { class: "rankings-filters" }, this.#who, select("measure", "standing", "placed"), select("period", "event", "hour"));
-    this.#dialog = openPanel("rankings", t("menu.rankings"), filters, this.#note, this.#list, this.#ownRow);
+    this.#choices = choices("rankings", t("menu.rankings"), kinds, this.#who, choose);
+    const measure = h("p", { id: "rankings-measure" }, t("rankings.measure"));
+    this.#dialog = openPanel("rankings", t("menu.rankings"), this.#choices, measure, this.#note, this.#list, this.#ownRow);
     this.#render();
   }
 
@@ -71,9 +64,9 @@ class RankingsDialog {
 
   #render(): void {
     const { user } = this.#page.session;
-    const rows = topRows(this.#top, this.#own, user, choice);
-    const own = ownRow(rows, this.#own, user, choice);
-    this.#who.hidden = choice.who === "players" && !hasGroups(this.#top);
+    const rows = topRows(this.#top, this.#own, user, this.#who);
+    const own = ownRow(rows, this.#own, user, this.#who);
+    this.#choices.hidden = this.#who === "players" && !hasGroups(this.#top);
     setText(this.#note, this.#noteText(rows));
     const shown = JSON.stringify([rows, own]);
     if (shown === this.#shown) return;

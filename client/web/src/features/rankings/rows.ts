@@ -2,12 +2,8 @@
 
 import type { OwnRanks, Rankings, Score } from "../../protocol/api.gen.ts";
 
-/** Which of the eight lists is shown. */
-export interface Choice {
-  who: "players" | "groups";
-  measure: "standing" | "placed";
-  period: "event" | "hour";
-}
+/** Which list is shown. Both count the tiles of the whole event that still stand. */
+export type Who = "players" | "groups";
 
 export interface Row extends Score {
   readonly name: string;
@@ -15,8 +11,8 @@ export interface Row extends Score {
   readonly own: boolean; // the player, or the group that they follow
 }
 
-export function topRows(top: Rankings | null, own: OwnRanks | null, user: string, { who, measure, period }: Choice): Row[] {
-  const lists = top?.[period]?.[measure];
+export function topRows(top: Rankings | null, own: OwnRanks | null, user: string, who: Who): Row[] {
+  const lists = top?.event?.standing;
   if (who === "groups") return (lists?.groups ?? []).map(({ id, name, rank, tiles }) => ({ name, rank, tiles, group: id, own: id === own?.group?.id }));
   return (lists?.players ?? []).map((p) => ({ name: p.display_name ?? p.user, rank: p.rank, tiles: p.tiles, group: "", own: p.user === user }));
 }
@@ -25,13 +21,13 @@ export function topRows(top: Rankings | null, own: OwnRanks | null, user: string
  * Returns the row of the player or of their group, or null if there is none yet. The list's own row wins, because the list may be
  * a few seconds older, and the two must agree on the screen.
  */
-export function ownRow(rows: readonly Row[], own: OwnRanks | null, user: string, { who, measure, period }: Choice): Row | null {
+export function ownRow(rows: readonly Row[], own: OwnRanks | null, user: string, who: Who): Row | null {
   const listed = rows.find((row) => row.own);
   if (listed !== undefined || own === null || own.loading) return listed ?? null;
-  if (who === "players") return { ...own[period][measure], name: user, group: "", own: true };
-  return own.group ? { ...own.group[period][measure], name: own.group.name, group: own.group.id, own: true } : null;
+  if (who === "players") return { ...own.event.standing, name: user, group: "", own: true };
+  return own.group ? { ...own.group.event.standing, name: own.group.name, group: own.group.id, own: true } : null;
 }
 
 export function hasGroups(top: Rankings | null): boolean {
-  return (top?.event?.placed.groups.length ?? 0) > 0;
+  return (top?.event?.standing.groups.length ?? 0) > 0;
 }
