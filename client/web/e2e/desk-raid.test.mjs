@@ -252,7 +252,8 @@ check("a drawing that was painted over leaves the past, and the staff still sees
   };
   await press(host, "Hide the desk");
   await openPast(host, paintedOverMs);
-  await host.locator("#history-at").press("ArrowLeft");
+  const secondBefore = await host.evaluate((ms) => new Date(ms).toLocaleString("sv").replace(" ", "T"), paintedOverMs);
+  await host.getByLabel("Exact time").fill(secondBefore.replace(/:00$/, "")); // the field drops zero seconds
   await waitSpot(RED);
   await checkDesk(host, "history");
   await press(host, "Remove from the past…");

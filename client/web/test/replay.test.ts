@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Snapshot } from "../src/engine/snapshot.ts";
-import { FRESH_MS, PLAY_MS, Replay, RETRY_MS, SEEK_PAUSE_MS, stopsOf, type Failure } from "../src/features/history/replay.ts";
+import { FRESH_MS, PLAY_MS, Replay, RETRY_MS, SEEK_PAUSE_MS, type Failure } from "../src/features/history/replay.ts";
+import { stopsOf, stopsSince } from "../src/features/history/stops.ts";
 import type { BoardBody } from "../src/protocol/wire.ts";
 import { flushPromises, TestClock } from "./support.ts";
 
@@ -12,7 +13,7 @@ const BEGIN = Date.UTC(2017, 2, 31, 12, 0, 5);
 const body = (chunks: BoardBody["chunks"] = []): BoardBody => ({ epoch: { hi: 0, lo: 0 }, incarnation: { hi: 0, lo: 0 }, tick: 0, width: 100, height: 50, chunks });
 
 /** Returns a replay whose requests the test answers. */
-function setUp(lastMs = BEGIN + 72 * HOUR) {
+function setUp() {
   const clock = new TestClock();
   const requests: { atMs: number; answer(b?: BoardBody): Promise<void>; fail(t: Failure): Promise<void> }[] = [];
   const shown: number[] = [];
@@ -31,19 +32,47 @@ function setUp(lastMs = BEGIN + 72 * HOUR) {
     },
     { changed() {}, show: () => shown.push(replay.shownMs!) },
   );
-  replay.begin({ firstMs: BEGIN, lastMs });
+  replay.begin(Array.from({ length: 64 }, (_, i) => BEGIN + i * HOUR));
   return { clock, requests, shown, replay };
 }
 
-test("a span has a limited number of round stops, from the empty board to the last placement", () => {
-  for (const [length, step] of [[0, 1], [1500, 1], [60_000, 1], [HOUR, 30], [72 * HOUR, 1800], [400 * 24 * HOUR, 2 * 86_400]] as const) {
-    const stops = stopsOf({ firstMs: BEGIN + 250, lastMs: BEGIN + 250 + length });
-    assert.ok(stops.length >= 1 && stops.length <= 242, `${length}: ${stops.length} stops`);
-    assert.ok(stops[0]! < BEGIN + 250, `${length}: the first is before every placement`);
+/** Turns seconds since BEGIN into times. */
+const times = (...seconds: number[]) => seconds.map((s) => BEGIN + s * 1000);
+
+test("the stops follow the placements, and skip the hours in which nobody painted", () => {
+  const span = { firstMs: BEGIN + 250, lastMs: BEGIN + 9100_250 };
+  assert.deepEqual(stopsOf(span, times(0, 9000, 9002, 9050)), times(0, 9000, 9002, 9050, 9101));
+  assert.deepEqual(stopsOf(span, times(0, 9000, 9101, 9200)), times(0, 9000, 9101), "the span is older than the times");
+  assert.deepEqual(stopsOf(span, times(0, 10, 9000)), times(0, 55, 9000, 9101), "a lone stop is a whole minute");
+});
+
+test("without the node's times, a few stops lead from the empty board to the last placement", () => {
+  for (const length of [0, 1500, 60_000, HOUR, 400 * 24 * HOUR]) {
+    const stops = stopsOf({ firstMs: BEGIN + 250, lastMs: BEGIN + 250 + length }, []);
+    assert.ok(stops.length >= 2 && stops.length <= 18, `${length}: ${stops.length} stops`);
+    assert.equal(stops[0], BEGIN, "the first is before every placement");
     assert.equal(stops.at(-1), Math.ceil((BEGIN + 250 + length) / 1000) * 1000, "the last has every placement");
-    for (const at of stops) assert.equal(at % 1000, 0);
-    for (const at of stops.slice(0, -1)) assert.equal(at % (step * 1000), 0, `${length}: ${at}`);
-    assert.ok(stops.every((at, i) => i === 0 || at > stops[i - 1]!));
+    assert.ok(stops.every((at, i) => at % 1000 === 0 && (i === 0 || at > stops[i - 1]!)));
+  }
+});
+
+test("the history of a player's tile begins with that tile, however recent it is", () => {
+  const stops = times(0, 10, 20, 30, 40, 50, 60, 70, 80, 90);
+  assert.deepEqual(stopsSince(BEGIN + 14_500, stops), times(15, 20, 30, 40, 50, 60, 70, 80, 90));
+  assert.deepEqual(stopsSince(BEGIN + 86_500, stops), times(87, 88, 89, 90));
+  assert.deepEqual(stopsSince(BEGIN + 94_500, stops), times(95));
+});
+
+test("the staff reaches any second of the history", async () => {
+  const { clock, requests, replay } = setUp();
+  await requests[0]!.answer();
+  const given = replay.stops;
+  for (const [typed, want] of [[BEGIN + 7000, BEGIN + 7000], [BEGIN + 8000, BEGIN + 8000], [0, BEGIN]] as const) {
+    replay.seekTime(typed);
+    clock.advance(SEEK_PAUSE_MS);
+    await requests.at(-1)!.answer();
+    assert.equal(replay.shownMs, want);
+    assert.deepEqual(replay.stops, [...new Set([BEGIN, want, ...given])]);
   }
 });
 
@@ -74,10 +103,9 @@ test("a replay opens at the end, fetches only where the slider rests, and caches
   assert.equal(replay.shownMs, stops[10]);
 });
 
-test("playback runs from start to end at the chosen speed, and waits for each board", async () => {
+test("playback runs through every stop, and waits for each board", async () => {
   const { clock, requests, replay } = setUp();
   await requests[0]!.answer();
-  replay.stride = 8;
   replay.play();
   for (let i = 1; replay.playing; i++) {
     assert.equal(requests.length, i + 1, "one at a time");
@@ -88,7 +116,7 @@ test("playback runs from start to end at the chosen speed, and waits for each bo
     await flushPromises();
   }
   const at = requests.slice(1).map((a) => replay.stops.indexOf(a.atMs));
-  assert.deepEqual(at.slice(0, 4), [0, 8, 16, 24]);
+  assert.deepEqual(at, [...replay.stops.keys()]);
   assert.equal(replay.at, replay.stops.length - 1, "playback stops at the last stop");
   replay.play();
   assert.equal(replay.at, 0, "playing again restarts");

@@ -1,6 +1,6 @@
-// The history bar: a time slider, play and pause, and a button back to the live board.
+// The history: shows past boards on the stage. bar.ts has its controls, and replay.ts fetches the boards.
 
-import { addTexts, element, fetchPastBoard, fetchPastSpan, Refused, setText, spoken, t } from "../../app.js";
+import { addTexts, fetchPastBoard, fetchPastSpan, Refused, t, url } from "../../app.js";
 import { browserClock } from "../../engine/clock.ts";
 import { Snapshot, type SnapshotBody } from "../../engine/snapshot.ts";
 import type { PastView } from "../../page/base/api.ts";
@@ -9,18 +9,19 @@ import { viewOnScreen } from "../../page/board/past-view.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import type { Stage } from "../../page/board/stage.ts";
 import type { PageParts } from "../../page/features.ts";
-import { ZERO_WORD } from "../../protocol/hash.ts";
+import type { FilmTimes } from "../../protocol/api.gen.ts";
+import { wordText, ZERO_WORD, type Word } from "../../protocol/hash.ts";
 import { sentWhole, type Settings } from "../../protocol/settings.ts";
-import { Replay, SEEK_PAUSE_MS, SPEEDS, type Failure } from "./replay.ts";
+import { fetchOK } from "../rankings/server.ts";
+import { Bar } from "./bar.ts";
+import { Replay, SEEK_PAUSE_MS, type Failure } from "./replay.ts";
+import { stopsOf, stopsSince } from "./stops.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
 
 /** The wait after a busy response without retry_after_ms. A quarter of it is the shortest wait. */
 const BUSY_MS = 2000;
-
-const PLAY = "M7 4v16l13-8z";
-const PAUSE = "M7 4v16M17 4v16";
 
 /** Classifies a failed request for a past board. */
 function classifyFailure(err: unknown): Failure {
@@ -32,18 +33,18 @@ function classifyFailure(err: unknown): Failure {
   return { kind: "missing" };
 }
 
+/** Fetches times with about as many placements from each to the next. */
+async function fetchPacedTimes(epoch: Word): Promise<readonly number[]> {
+  const answer = await fetchOK(url(`past/${wordText(epoch)}/film?fine=1`));
+  return ((await answer.json()) as FilmTimes).times_ms;
+}
+
 export class History {
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #ui: UI;
   readonly #onToggle: (on: boolean) => void;
-  readonly #bar = element("history", HTMLElement);
-  readonly #time = element("history-time", HTMLElement);
-  readonly #note = element("history-note", HTMLElement);
-  readonly #slider = element("history-at", HTMLInputElement);
-  readonly #play = element("history-play", HTMLButtonElement);
-  readonly #icon = this.#play.querySelector("path")!;
-  readonly #speed = element("history-speed", HTMLSelectElement);
+  readonly #bar: Bar;
   readonly #snapshot = new Snapshot();
   readonly #replay: Replay;
   #epoch = ZERO_WORD; // of the board that is being replayed
@@ -59,18 +60,9 @@ export class History {
     this.#onToggle = onToggle;
     this.#replay = new Replay(
       { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs, complete(), this.#view), classify: classifyFailure },
-      { changed: () => this.#show(), show: (body) => this.#draw(body) },
+      { changed: () => this.#bar.show(), show: (body) => this.#draw(body) },
     );
-    this.#slider.addEventListener("input", () => this.#replay.seek(Number(this.#slider.value)));
-    this.#play.addEventListener("click", () => (this.#replay.playing ? this.#replay.pause() : this.#replay.play()));
-    this.#speed.addEventListener("change", () => (this.#replay.stride = Number(this.#speed.value)));
-    element("history-live", HTMLButtonElement).addEventListener("click", () => this.close());
-    this.#bar.addEventListener("keydown", (e) => {
-      if (e.key !== "Escape") return;
-      e.preventDefault(); // or the page would close something else too
-      this.close();
-    });
-    this.#speed.replaceChildren(...SPEEDS.map((n) => new Option(`${n}×`, String(n))));
+    this.#bar = new Bar(this.#replay, () => this.close());
   }
 
   /** Whether the past is shown. */
@@ -108,19 +100,18 @@ export class History {
     const epoch = this.#session.epoch;
     if (epoch === null || this.#isOpen) return;
     try {
-      const span = await fetchPastSpan(epoch);
+      const paced = fetchPacedTimes(epoch).catch(() => []); // the node may be busy, or too old
+      const [span, pacedMs] = await Promise.all([fetchPastSpan(epoch), paced]);
       if (span.lastMs === 0) return this.#ui.toast(t("history.none"));
       if (this.#isOpen) return;
       this.#epoch = epoch;
       this.#isOpen = true;
-      this.#bar.hidden = false;
       document.documentElement.dataset["past"] = "";
       this.#chooseView();
-      if (fromMs === undefined) this.#replay.begin(span);
-      else this.#replay.playShort({ firstMs: fromMs, lastMs: Math.max(fromMs, span.lastMs) });
-      this.#slider.max = String(this.#replay.stops.length - 1);
-      this.#show();
-      this.#slider.focus();
+      const stops = stopsOf(span, pacedMs);
+      if (fromMs === undefined) this.#replay.begin(stops);
+      else this.#replay.begin(stopsSince(fromMs, stops), true);
+      this.#bar.open();
       this.#onToggle(true);
     } catch (err) {
       this.#ui.toast(err instanceof Refused ? err.message : t("error.unreachable"));
@@ -132,7 +123,7 @@ export class History {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#replay.end();
-    this.#bar.hidden = true;
+    this.#bar.close();
     delete document.documentElement.dataset["past"];
     const s = this.#session.settings;
     if (s !== null) this.#stage.setSettings(s);
@@ -164,25 +155,7 @@ export class History {
     this.#onToggle(true);
   }
 
-  /** Updates the bar from the replay's state. */
-  #show(): void {
-    const { stops, at, playing, shownMs, failure } = this.#replay;
-    const time = stops[at];
-    if (time === undefined) return;
-    const withSeconds = stops.length > 1 && stops[1]! - stops[0]! < 60_000;
-    const format = (ms: number) => new Date(ms).toLocaleString(spoken(), { dateStyle: "medium", timeStyle: withSeconds ? "medium" : "short" });
-    setText(this.#time, format(time));
-    this.#slider.value = String(at);
-    this.#slider.setAttribute("aria-valuetext", format(time));
-    const label = t(playing ? "history.pause" : "history.play");
-    this.#play.setAttribute("aria-label", label);
-    this.#play.title = label;
-    this.#icon.setAttribute("d", playing ? PAUSE : PLAY);
-    this.#bar.dataset["shown"] = shownMs === time ? String(time) : "";
-    setText(this.#note, failure !== null ? t(`history.${failure.kind}`) : shownMs === time ? "" : t("history.loading"));
-  }
-
   relabel(): void {
-    this.#show();
+    this.#bar.show();
   }
 }

@@ -1,8 +1,8 @@
-// Replays the board's history. It divides a time span into stops and fetches their boards on demand, one at a time.
+// Replays the board's history. It fetches the boards of the stops (stops.ts) on demand, one at a time.
 
 import type { Clock } from "../../engine/clock.ts";
+import { clamp } from "../../protocol/grid.ts";
 import type { BoardBody } from "../../protocol/wire.ts";
-import type { PastSpan } from "../../page/base/api.ts";
 
 /** Why a request for a past board failed. */
 export type Failure =
@@ -24,46 +24,16 @@ export interface ReplayEvents {
   show(body: BoardBody): void;
 }
 
-/** The most stops of a span. */
-const STOPS_MAX = 240;
-/** The same for a replay that starts by itself. Each stop costs the node a past board. */
-const SHORT_STOPS_MAX = 16;
 /** The slider must rest this long before its board is fetched. */
 export const SEEK_PAUSE_MS = 180;
 /** The time between stops during playback. */
-export const PLAY_MS = 400;
+export const PLAY_MS = 250;
 /** The retry delay while the server is unreachable. */
 export const RETRY_MS = 3000;
 /** The number of cached boards. */
 const CACHED_MAX = 12;
 /** A rollback changes past boards. So a board is fetched again after this long, even while it is on screen. */
 export const FRESH_MS = 5000;
-/** The playback speeds, in stops per step. */
-export const SPEEDS = [1, 2, 4, 8] as const;
-
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
-/** Fixed intervals between stops, so that all viewers request the same times and hit caches. */
-const STEPS = [
-  SECOND, 2 * SECOND, 5 * SECOND, 10 * SECOND, 15 * SECOND, 30 * SECOND,
-  MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE,
-  HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR,
-  DAY, 2 * DAY, 7 * DAY, 28 * DAY,
-];
-
-/** Returns a span's stops in ascending order: round times from before the first placement, then one that includes the last. */
-export function stopsOf({ firstMs, lastMs }: PastSpan, limit = STOPS_MAX): number[] {
-  const last = Math.ceil(lastMs / SECOND) * SECOND; // with the last placement; may be ahead of the server's clock for a moment
-  const first = Math.ceil(firstMs / SECOND) * SECOND - SECOND;
-  const length = last - first;
-  const step = STEPS.find((s) => length / s < limit) ?? Math.ceil(length / limit / DAY) * DAY;
-  const stops = [];
-  for (let at = Math.floor(first / step) * step; at < last; at += step) stops.push(Math.max(0, at));
-  stops.push(last);
-  return stops;
-}
 
 interface Fetched {
   readonly body: BoardBody;
@@ -75,11 +45,11 @@ export class Replay {
   readonly #events: ReplayEvents;
   readonly #cache = new Map<number, Fetched>(); // by time; the least recently shown first
   #stops: readonly number[] = [];
+  #givenStops: readonly number[] = []; // without the one that seekTime adds
   #at = 0; // the index of the current stop
   #shown: number | null = null; // the time of the board on screen
   #shownBody: BoardBody | null = null;
   #playing = false;
-  #stride = 1;
   #failure: Failure | null = null;
   #loading = false;
   #generation = 0; // incremented when the boards are dropped, so that late responses are ignored
@@ -113,28 +83,19 @@ export class Replay {
     return this.#failure;
   }
 
-  /** Opens a span at its last stop. */
-  begin(span: PastSpan): void {
+  /** Opens at the last stop, or plays from the first. */
+  begin(stops: readonly number[], playing = false): void {
     this.end();
-    this.#stops = stopsOf(span);
-    this.#at = this.#stops.length - 1;
-    this.#load();
-  }
-
-  /** Plays a span in a few steps. It starts with the board just after span.firstMs. */
-  playShort(span: PastSpan): void {
-    this.end();
-    const first = Math.ceil(span.firstMs / SECOND) * SECOND;
-    this.#stops = [first, ...stopsOf(span, SHORT_STOPS_MAX).filter((ms) => ms > first)];
-    this.#at = 0;
-    this.#playing = true;
+    this.#stops = this.#givenStops = stops;
+    this.#at = playing ? 0 : stops.length - 1;
+    this.#playing = playing;
     this.#load();
   }
 
   /** Stops playback and clears all state. */
   end(): void {
     this.#dropBoards();
-    this.#stops = [];
+    this.#stops = this.#givenStops = [];
     this.#shown = this.#shownBody = null;
     this.#playing = false;
   }
@@ -167,6 +128,15 @@ export class Replay {
     this.#events.changed();
   }
 
+  /** Moves to a whole second between the first and the last stop. It is a stop too, until the next call. */
+  seekTime(atMs: number): void {
+    const given = this.#givenStops;
+    const time = clamp(atMs, given[0]!, given.at(-1)!);
+    const earlier = given.filter((ms) => ms < time);
+    this.#stops = [...earlier, time, ...given.filter((ms) => ms > time)];
+    this.seek(earlier.length);
+  }
+
   /** Plays from the current stop, or from the start if that is the last one. */
   play(): void {
     if (this.#stops.length < 2) return;
@@ -180,11 +150,6 @@ export class Replay {
   pause(): void {
     this.#playing = false;
     this.#events.changed();
-  }
-
-  /** Stops per step. */
-  set stride(n: number) {
-    this.#stride = Math.max(1, n);
   }
 
   #schedule(ms: number, fn: () => void): void {
@@ -249,7 +214,7 @@ export class Replay {
       return;
     }
     this.#schedule(PLAY_MS, () => {
-      if (this.#playing) this.#at = Math.min(last, this.#at + this.#stride);
+      if (this.#playing) this.#at++;
       this.#failure = null;
       this.#load();
       this.#events.changed();
