@@ -41,9 +41,9 @@ var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 <main>
 <h1 data-t="archive.title">Earlier events</h1>
 {{- if .Missing}}
-<p data-t="archive.missing">This event has no public page.</p>
+<p data-t="archive.missing">This event has no public atlas.</p>
 {{- else if .NotReady}}
-<p data-t="archive.wait">This page is not ready yet. That can take a few minutes. It will open by itself.</p>
+<p data-t="archive.wait">The atlas is not ready yet. That can take a few minutes. It will open by itself.</p>
 {{- else}}{{range .Events}}
 <a class="event" href="{{.Number}}/">
 <img src="{{.Number}}/preview.png" alt="" loading="lazy">

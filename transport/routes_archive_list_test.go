@@ -37,8 +37,8 @@ func TestEventWithoutAPage(t *testing.T) {
 		}{
 			{"/archive/1/", html, 503, html, "not ready yet", true},
 			{"/archive/2/", html, 503, html, "not ready yet", true},
-			{"/archive/3/", html, 404, html, "no public page", false},
-			{"/archive/x/index.html", html, 404, html, "no public page", false},
+			{"/archive/3/", html, 404, html, "no public atlas", false},
+			{"/archive/x/index.html", html, 404, html, "no public atlas", false},
 			{"/archive/1/", "*/*", 503, json, `"busy"`, true},
 			{"/archive/3/", "*/*", 404, json, "no event with this number", false},
 			{"/archive/3/totals.json", html, 404, json, "no event with this number", false},

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, RED, settings, suite, text, tokens, until, waitLive, WHITE,
+  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, suite, text, tokens, until,
+  waitLive, WHITE,
 } from "./harness.mjs";
 import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
@@ -54,15 +55,31 @@ check("the player finds her rank in My tiles and in the rankings", async () => {
   assert.equal(await page.locator("#menu button:not(.close)").first().getAttribute("id"), "template-open", "the menu begins with Templates");
 });
 
+check("the last seconds count down without taking a press, and stop if the host moves the closing", async () => {
+  await planClosing(11_000);
+  await waitText(page, "#spoken", "Painting ends in");
+  const covers = await page.$eval("#last-seconds span", (digit) => {
+    const { x, y, width, height } = digit.getBoundingClientRect();
+    return digit.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  });
+  assert.ok(!covers);
+  await planClosing(3_600_000);
+  await page.waitForSelector("#last-seconds", { state: "detached" });
+});
+
 check("a closing brings the picture and the totals, and the card only on demand", async () => {
   const requests = [];
   page.on("request", (r) => r.url().includes("/api/") && requests.push(new URL(r.url()).pathname));
-  await settings({ frozen: true });
+  await planClosing(2000);
   assert.equal(await middleOf("The finished board"), RED);
   await page.keyboard.press("Space"); // she was still painting
   assert.match(await text(page, "#ending-totals"), /Tiles placed\s+5\s+Players\s+2/);
   assert.equal(await page.locator(".confetti").count(), 0, "the player prefers reduced motion");
-  assert.deepEqual([...new Set(requests)], ["/api/v1/rankings"], "caches can serve all that a crowd sends");
+  await page.waitForSelector('#ending-atlas[href$="/archive/1/"]');
+  const paths = new Set(requests.map((path) => path.replace(/[0-9a-f]{16}$/, "EPOCH")));
+  assert.deepEqual([...paths], ["/api/v1/rankings", "/api/v1/past/EPOCH"], "caches can serve all that a crowd sends");
+  assert.equal(await page.locator("#last-seconds").count(), 0);
+  assert.ok(await page.isVisible("#ending-podium"), "even the smallest phone has the podium");
   await checkPanel(page, "#ending");
   await page.check("#ending-film");
   await middleOf("A time-lapse of the board");
@@ -72,6 +89,13 @@ check("a closing brings the picture and the totals, and the card only on demand"
   assert.deepEqual(await coloursOf("Rank: #1. Still standing: 4. Tiles placed: 4", CARD), [RED, WHITE, RED]);
   const [download] = await Promise.all([page.waitForEvent("download"), page.click("#ending-save")]);
   assert.equal(download.suggestedFilename(), "placed-card.png");
+});
+
+check("a ban reaches the open ending", async () => {
+  await page.check("#ending-picture");
+  await adminApi("bans", "POST", { user: "bob", until_ms: Date.now() + 3_600_000 });
+  await waitText(page, "#ending-totals", /Tiles placed\s*4\s*Players\s*1/);
+  assert.deepEqual(await page.locator("#ending-podium strong").allTextContents(), ["ann"]);
 });
 
 check("a dismissed ending opens again, and works without rankings", async () => {
@@ -88,6 +112,22 @@ check("a dismissed ending opens again, and works without rankings", async () => 
   await page.check("#ending-card");
   assert.deepEqual(await coloursOf("your tiles. Still standing: 4.", CARD), [RED, WHITE, RED]);
   assert.ok(await page.isHidden("#ending-rankings"));
+});
+
+check("after five more closings there is one ending, and it has the totals of the atlas", async () => {
+  for (let i = 0; i < 5; i++) {
+    await settings({ frozen: false });
+    await page.waitForSelector("#ending-open", { state: "detached" });
+    assert.equal(await page.locator("#ending").count(), 0);
+    await settings({ frozen: true });
+    await page.waitForSelector("#ending-open", { state: "attached" });
+  }
+  const totals = /Tiles placed\s*4\s*Players\s*1/;
+  await waitText(page, "#ending-totals", totals);
+  assert.equal(await page.locator("#ending, #ending-open").count(), 2);
+  await page.click("#ending-atlas[href]");
+  await waitText(page, "#side dl", totals);
+  ignoreFaults(/503|404/); // the node was building the atlas, or had withdrawn it
 });
 
 check("a projector shows the ending by itself, and a pause is no ending", async () => {

@@ -34,6 +34,7 @@ check("the host starts the next event", async () => {
   await waitVisible(host, "Painting has ended");
   const [film] = await Promise.all([host.waitForEvent("download"), press(host, "Film (GIF)")]);
   assert.match(film.suggestedFilename(), /\.gif$/);
+  assert.match(await host.getByRole("link", { name: "Atlas" }).getAttribute("href"), /\/archive\/1\/$/);
   await checkDesk(host, "after-closing");
   await section(host, "Next event");
   await press(host, "Start…");
@@ -56,7 +57,7 @@ check("a latecomer gets the ending of the finished event, and the menu leads to 
   const guest = await open(PHONE, "");
   await guest.waitForFunction(() => document.getElementById("ending-image")?.naturalWidth > 0);
   assert.ok((await guest.textContent("#ending-thanks")).startsWith(TITLE));
-  assert.match(await guest.getAttribute("#ending-page", "href"), /\/archive\/1\/$/);
+  assert.match(await guest.getAttribute("#ending-atlas", "href"), /\/archive\/1\/$/);
   await guest.keyboard.press("Escape");
   await guest.tap("#menu-open");
   const [list] = await Promise.all([guest.context().waitForEvent("page"), guest.tap("#archive-open")]);
@@ -164,7 +165,7 @@ check("the host renames, hides and cleans the finished event, although the board
   await until(async () => (await totals()).status === 404, "the page to be hidden");
   const visitor = await page.context().browser().newPage({ ...PHONE, locale: "de" });
   await visitor.goto(page.url(), WAIT);
-  await visitor.getByText("Diese Veranstaltung hat keine öffentliche Seite.").waitFor(WAIT);
+  await visitor.getByText("Diese Veranstaltung hat keinen öffentlichen Atlas.").waitFor(WAIT);
   await shot(visitor, "hidden-event");
   await assertAccessible(visitor, "hidden event");
   assert.equal(await visitor.getByRole("link").evaluate((link) => link.pathname), "/");

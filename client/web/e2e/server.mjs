@@ -65,4 +65,10 @@ export async function settings(patch, plan = {}) {
   await adminApi("settings", "PUT", { base: version, patch, ...plan, by: "e2e", why: "test" });
 }
 
+/** Replaces the plan by a closing in this many milliseconds. */
+export async function planClosing(inMs) {
+  const { plan } = await adminApi("settings", "GET");
+  await settings({}, { plan_remove: plan?.map(({ id }) => id), plan_add: [{ at_ms: Date.now() + inMs, patch: { frozen: true } }] });
+}
+
 export const control = async (what) => assert.ok((await fetch(`${PLACED_CONTROL_URL}/${what}`, { method: "POST" })).ok, what);

@@ -2,7 +2,7 @@
 // So it finds controls by their IDs, never by their texts.
 
 import { lookAt, tab, touch } from "./desk.mjs";
-import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, settings, suite, tokenOf, tokens, until, waitIdle, waitReady } from "./harness.mjs";
+import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, planClosing, settings, suite, tokenOf, tokens, until, waitIdle, waitReady } from "./harness.mjs";
 import { assertFits, photo, pixelArt } from "./panels.mjs";
 import { resize, waitText, withDeepColours } from "./screens.mjs";
 import { chapter, DEVICE, IS_PHONE, stop } from "./tour-stop.mjs";
@@ -250,27 +250,30 @@ chapter("the host's desk", async () => {
 });
 
 chapter("the ending", async () => {
-  await replan({ frozen: true });
+  await planClosing(11_000);
+  await page.waitForSelector("#last-seconds");
+  await page.screenshot({ path: `${process.env.PLACED_ARTIFACTS}/last-seconds.png` }); // a stop could outlast them
   for (const kind of ["picture", "film", "card"]) {
     await page.check(`#ending-${kind}`);
     await page.waitForSelector("#ending-save:enabled");
     await stop(page, `ending-${kind}`, "#ending");
   }
-  await press("#ending-board");
+  await press("#ending-close");
   await stop(page, "closed", "#frozen");
   await stopAtProjector("projector-ending", "#ending", "#ending-image[src]");
-  await page.goto("about:blank");
 });
 
 chapter("the atlas", async () => {
-  await adminApi("next-event", "POST", { ends: 1 });
-  await until(async () => (await fetch(`${PLACED_URL}/archive/1/totals.json`)).ok, "the finished event's files");
-  await page.goto(`${PLACED_URL}/archive/`);
-  await stop(page, "earlier-events", "a.event");
-  await press("a.event");
+  await until(async () => (await fetch(`${PLACED_URL}/archive/1/totals.json`)).ok, "the atlas's files");
+  await press("#ending-open", "#ending-atlas[href]");
   await stop(page, "atlas", 'canvas[aria-busy="false"]');
   await page.locator("nav").scrollIntoViewIfNeeded();
   await stop(page, "atlas-list", "nav");
   await press('#works a:has-text("Space Agency")');
   await stop(page, "atlas-work", "#card");
+  await page.goto("about:blank");
+  await adminApi("next-event", "POST", { ends: 1 });
+  await until(async () => (await fetch(`${PLACED_URL}/archive/1/totals.json`)).ok, "the finished event's files");
+  await page.goto(`${PLACED_URL}/archive/`);
+  await stop(page, "earlier-events", "a.event");
 });

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Snapshot } from "../src/engine/snapshot.ts";
 import { FinishWatcher } from "../src/features/celebration/finish.ts";
+import { LastSeconds } from "../src/features/ending/last-seconds.ts";
 import { findOutcome, survey, type Sources } from "../src/features/ending/outcome.ts";
-import { Pace, REST_MS, SETTLE_MS } from "../src/features/ending/pace.ts";
+import { Pace, RECOUNT_MS, REST_MS, SETTLE_MS } from "../src/features/ending/pace.ts";
 import { ownRow, topRows, type Who } from "../src/features/rankings/rows.ts";
 import { cut, spotAround } from "../src/features/share/spot.ts";
 import type { OwnRanks, PeriodRankings, Rankings } from "../src/protocol/api.gen.ts";
@@ -34,37 +35,63 @@ test("a closed board has ended, unless it is paused, loading or planned to open"
 });
 
 test("the rankings alone give the totals and the podium", async () => {
-  assert.deepEqual(await findOutcome({ rankings: async () => rankings(30), span: down, archive: down }, 20), {
+  assert.deepEqual(await findOutcome({ rankings: async () => rankings(30), span: down, atlas: down }, false), {
     archived: 0, totals: { placements: 30, players: 4 }, winners: players.slice(0, 3), groups, complete: true,
   });
 });
 
-test("without rankings the ending has the page's own totals, and asks again unless they are off", async () => {
-  const span = async () => ({ first_ms: 1000, last_ms: 5000 });
+const file = { title: "Spring", placements: 30, painters: 4 };
+const fromAtlas = { title: "Spring", totals: { placements: 30, players: 4 }, winners: [] };
+
+test("without rankings the ending has the atlas's totals, and asks again unless they are off", async () => {
+  const span = async () => ({ first_ms: 1000, last_ms: 5000, event: 3 });
+  const atlas = async (event: number) => (event === 3 ? file : null);
   for (const source of [null, down, async () => ({ loading: true, at_ms: 0 })]) {
-    const want = { archived: 0, totals: { painted: 20, durationMs: 4000 }, winners: [], complete: source === null };
-    assert.deepEqual(await findOutcome({ rankings: source, span, archive: down }, 20), want);
+    const want = { archived: 0, ...fromAtlas, complete: source === null };
+    assert.deepEqual(await findOutcome({ rankings: source, span, atlas }, false), want);
   }
-  assert.deepEqual((await findOutcome({ rankings: null, span, archive: down }, undefined))?.totals, { durationMs: 4000 }, "a huge board");
+  const pending = { archived: 0, totals: {}, winners: [], complete: false };
+  assert.deepEqual(await findOutcome({ rankings: null, span, atlas: down }, false), pending, "the atlas is being built");
+  const olderSpan = async () => ({ first_ms: 1000, last_ms: 5000 });
+  assert.deepEqual(await findOutcome({ rankings: null, span: olderSpan, atlas }, false), pending, "an older node");
 });
 
-test("a board that waits for its event has no ending", async () => {
-  const outcome = (source: Sources["rankings"], firstMs: number, painted?: number) =>
-    findOutcome({ rankings: source, span: async () => ({ first_ms: firstMs, last_ms: firstMs }), archive: down }, painted);
+test("a board on which nobody has painted has no ending", async () => {
+  const outcome = (source: Sources["rankings"], firstMs: number, blank = false) => {
+    const span = async () => ({ first_ms: firstMs, last_ms: firstMs, event: 1 });
+    return findOutcome({ rankings: source, span, atlas: async () => null }, blank);
+  };
   assert.equal(await outcome(null, 0), null, "an unused huge board");
-  assert.equal(await outcome(async () => rankings(0), 7, 20), null, "only a stamp");
-  assert.equal(await outcome(async () => rankings(30), 7, 0), null, "just cleared, and the caches are behind");
+  assert.equal(await outcome(async () => rankings(0), 7), null, "only a stamp");
+  assert.equal(await outcome(null, 7), null, "only a stamp, and no rankings");
+  assert.equal(await outcome(async () => rankings(30), 7, true), null, "just cleared, and the caches are behind");
 });
 
 test("until the next event begins, the ending is that of the previous one", async () => {
-  const outcome = (archive: Sources["archive"]) =>
-    findOutcome({ rankings: async () => rankings(30), span: async () => ({ first_ms: 0, last_ms: 0, previous_event: 2 }), archive }, 0);
-  const file = { title: "Spring", placements: 30, painters: 4 };
-  assert.deepEqual(await outcome(async () => file), {
-    archived: 2, title: "Spring", totals: { placements: 30, players: 4 }, winners: [], complete: true,
-  });
+  const span = async () => ({ first_ms: 0, last_ms: 0, event: 3, previous_event: 2 });
+  const outcome = (atlas: Sources["atlas"]) => findOutcome({ rankings: async () => rankings(30), span, atlas }, true);
+  assert.deepEqual(await outcome(async () => file), { archived: 2, ...fromAtlas, complete: true });
   assert.deepEqual(await outcome(down), { archived: 2, totals: {}, winners: [], complete: false });
   assert.equal(await outcome(async () => ({ ...file, placements: 0 })), null);
+});
+
+test("the last ten seconds count down, but only to the end of the event", () => {
+  const END = 100_000;
+  const planned = { closes_ms: END, ends_ms: END };
+  const closed = { frozen: true };
+  const shown = (...steps: [nowMs: number, settings: object][]) => {
+    const lastSeconds = new LastSeconds();
+    const base = { version: 1, width: 1, height: 1, palette: [{ rgb: 0 }], cooldown_ms: 0 };
+    return steps.map(([nowMs, more]) => lastSeconds.secondsAt(nowMs, parseSettings({ ...base, ...more })));
+  };
+  assert.deepEqual(shown([89_999, planned], [90_000, planned], [99_001, planned], [END, planned]), [null, 10, 1, 0]);
+  assert.deepEqual(shown([99_000, planned], [101_000, closed], [113_000, closed]), [1, 0, null]);
+  assert.deepEqual(shown([95_000, { closes_ms: END }], [END, { ...closed, opens_ms: 2 * END }]), [null, null], "a break");
+  assert.deepEqual(shown([95_000, planned], [96_000, {}]), [5, null], "cancelled");
+  assert.deepEqual(shown([95_000, planned], [96_000, { ends_ms: 2 * END }]), [5, null], "moved");
+  assert.deepEqual(shown([95_000, planned], [96_000, { ...closed, paused: true }]), [5, null], "paused");
+  assert.deepEqual(shown([95_000, planned], [96_000, closed]), [5, 0], "closed early");
+  assert.deepEqual(shown([50_000, planned], [51_000, closed]), [null, null], "closed before the countdown");
 });
 
 test("the survey counts painted tiles on the board, and notices a change of colour", () => {
@@ -83,6 +110,21 @@ test("a page asks at once, again when the counts have settled, and then only aft
     asks.push(now);
   }
   assert.deepEqual(asks, [0, SETTLE_MS, 101_000 + REST_MS, 101_000 + REST_MS + SETTLE_MS]);
+});
+
+test("an open ending keeps checking its counts, so that it notices a ban", () => {
+  const recounts = (people: number) => {
+    const pace = new Pace(people, 0.5, 0);
+    const asks: number[] = [];
+    for (let now = 0; now < 100_000; now += 1000) {
+      if (!pace.isDue(now) && !pace.isRecountDue(now)) continue;
+      pace.asked(now);
+      asks.push(now);
+    }
+    return asks;
+  };
+  assert.deepEqual(recounts(0), Array.from({ length: 20 }, (_, i) => i * RECOUNT_MS));
+  assert.deepEqual(recounts(100_000), [0, 20_000, 75_000]);
 });
 
 test("a hundred thousand pages spread their requests out", () => {

@@ -4,7 +4,7 @@ import { seeded } from "../e2e/seeded.mjs";
 import { Viewport } from "../src/engine/viewport.ts";
 import { Gif, indexColours } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
-import { closeUp } from "../src/features/stream/close-up.ts";
+import { closeUp, closeUpZoom } from "../src/features/stream/close-up.ts";
 import { invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
 
 /** Decodes the first frame of a GIF with 256 colours, a loop block and a timing block. */
@@ -66,6 +66,13 @@ test("the projector invites to an address that guests can open, and its link hid
   assert.deepEqual(invitationOf(projectorLink(local, local, ""), local), { address: "", code: "" });
   assert.equal(invitationOf(projectorLink(local, local, ""), named).address, named);
   assert.deepEqual(invitationOf(projectorLink(named, "https://other.example/", "Rude"), named), { address: named, code: "" });
+});
+
+test("the projector takes no close-ups of a small board, where they would only crop the pictures", () => {
+  const screen = { width: 1080, height: 900 };
+  assert.equal(closeUpZoom(screen, 1080 / 100), null);
+  assert.equal(closeUpZoom(screen, 1080 / 160), null);
+  assert.equal(closeUpZoom(screen, 1080 / 320), 15);
 });
 
 test("the projector's close-up stays on the board, or centres a board that is narrower than the screen", () => {

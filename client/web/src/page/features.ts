@@ -35,7 +35,11 @@ export interface Features {
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };
   desk: { addDesk(page: DeskPage): DeskHandle };
   directory: { openDirectory(page: PageParts): Promise<void> };
-  ending: { Ending: new (page: PageParts, people: number) => EndingHandle };
+  ending: {
+    Ending: new (page: PageParts, people: number) => EndingHandle;
+    /** Older features lack it. */
+    countDown?(page: PageParts): void;
+  };
   "go-to": { openGoTo(page: PageParts, goTo: (tile: Point) => void): void };
   growth: { showGrowth(page: PageParts, before: Settings, now: Settings): void };
   history: { History: new (page: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) => HistoryView };

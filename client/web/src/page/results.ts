@@ -1,4 +1,4 @@
-// Loads the rankings when the player asks for them, the news when the board has grown, and the ending when it has closed.
+// Loads the rankings when the player asks for them, the news when the board has grown, and the ending before it closes.
 
 import { hasEnded, type Settings } from "../protocol/settings.ts";
 import { element } from "./base/dom.ts";
@@ -10,6 +10,10 @@ import { noticeGrowth } from "./growth.ts";
 const PAGES_PER_MS = 10;
 /** The wait after the ending has failed to load. */
 const RETRY_MS = 15_000;
+/** This page loads the ending and its countdown this long before a planned end. */
+const LEAD_MS = 30_000 + Math.random() * 60_000;
+/** It checks this often, because a long timer would be late after a phone has slept. */
+const CHECK_MS = 5000;
 
 export class Results {
   /** The number of people online. */
@@ -21,6 +25,7 @@ export class Results {
   #ended = false;
   #ending: EndingHandle | null = null;
   #timer = 0;
+  #endTimer = 0;
 
   constructor(page: PageParts) {
     this.#page = page;
@@ -36,7 +41,10 @@ export class Results {
 
   /** Takes the node's settings. Those of a saved board do not tell a pause from an ending. */
   setSettings(s: Settings): void {
-    noticeGrowth(this.#page, this.#settings, s, (Math.random() * this.people) / PAGES_PER_MS);
+    const waitMs = (Math.random() * this.people) / PAGES_PER_MS;
+    noticeGrowth(this.#page, this.#settings, s, waitMs);
+    clearTimeout(this.#endTimer);
+    if (s.endsMs > 0) this.#awaitEnd(s.endsMs, waitMs);
     this.#settings = s;
     this.#button.hidden = s.rankingsOff;
     if (hasEnded(s) === this.#ended) return this.#ending?.refresh();
@@ -45,6 +53,14 @@ export class Results {
     this.#ending = null;
     clearTimeout(this.#timer);
     if (this.#ended) this.#loadEnding(0);
+  }
+
+  #awaitEnd(endsMs: number, afterMs: number): void {
+    this.#endTimer = window.setTimeout(() => {
+      this.#awaitEnd(endsMs, CHECK_MS);
+      if (endsMs - (this.#page.session.cooldown.serverMs ?? 0) > LEAD_MS) return;
+      loadFeature("ending").then((f) => f.countDown?.(this.#page), () => {});
+    }, afterMs);
   }
 
   #loadEnding(afterMs: number): void {

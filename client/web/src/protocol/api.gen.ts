@@ -133,6 +133,8 @@ export type Settings = {
     readonly opens_ms?: number;
     /** @description The planned closing of an open board, in Unix milliseconds. Read-only. */
     readonly closes_ms?: number;
+    /** @description Equals closes_ms, unless that begins a pause or an opening is planned after it. Read-only. */
+    readonly ends_ms?: number;
 };
 export type SettingsRecord = {
     readonly version: Count;

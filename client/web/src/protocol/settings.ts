@@ -27,6 +27,7 @@ export interface Settings {
   readonly paused: boolean; // a frozen board is paused, not closed
   readonly opensMs: number; // when a frozen board is scheduled to open, Unix milliseconds; 0 if it is not
   readonly closesMs: number; // the same for closing an open board
+  readonly endsMs: number; // closesMs, unless that only begins a pause or a break
   readonly protected: readonly Area[]; // players may not place here
   readonly announcement: string;
   readonly title: string; // "" if the event has none
@@ -75,6 +76,7 @@ export function parseSettings(json: unknown): Settings {
     paused: s["paused"] === true,
     opensMs: s["frozen"] === true ? integer(s["opens_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "opening") : 0,
     closesMs: s["frozen"] === true ? 0 : integer(s["closes_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "closing"),
+    endsMs: Number(s["ends_ms"] ?? 0),
     protected: Array.isArray(s["protected"]) ? s["protected"].map(area) : [],
     announcement: text(s["announcement"]),
     title: text(s["title"]),

@@ -1,11 +1,11 @@
 // The list that leads a host from the closing to the next event.
 
-import { fetchPastSpan, h, t } from "../../app.js";
+import { fetchPastSpan, h, t, url } from "../../app.js";
 import type { FinishedEvent } from "../../protocol/api.gen.ts";
 import type { Word } from "../../protocol/hash.ts";
 import type { Desk } from "./desk.ts";
 import { downloadButton } from "./downloads.ts";
-import { confirmNextEvent } from "./next-event.ts";
+import { atlasLink, confirmNextEvent } from "./next-event.ts";
 import { nextOpening } from "./schedule.ts";
 import { item, keyed, row, type Child, type Part } from "./widgets.ts";
 
@@ -17,20 +17,20 @@ export function afterClosing(desk: Desk): Part {
     if (!hasEnded() || epoch === null) return [];
     const holder = h("div");
     // Without an answer there is no list. The sections below have the same buttons.
-    eventHasPlacements(desk, epoch).then((painted) => painted && holder.append(...checklist(desk)), () => {});
+    paintedEvent(desk, epoch).then((event) => event !== null && holder.append(...checklist(desk, event)), () => {});
     return [holder];
   };
   return keyed(h("div", { class: "desk-after" }), () => [hasEnded(), desk.revision], build);
 }
 
-/** Reports whether the current event has placements. A cache may still serve the times of the event before it. */
-async function eventHasPlacements(desk: Desk, epoch: Word): Promise<boolean> {
+/** Returns the current event's number, or null if it has no placements. A cache may still serve the times of the event before it. */
+async function paintedEvent(desk: Desk, epoch: Word): Promise<number | null> {
   const [span, finished] = await Promise.all([fetchPastSpan(epoch), desk.server.get<FinishedEvent[]>("finished-events")]);
-  return span.firstMs > (finished.at(-1)?.end_ms ?? 0);
+  return span.firstMs > (finished.at(-1)?.end_ms ?? 0) ? finished.length + 1 : null;
 }
 
-function checklist(desk: Desk): Child[] {
-  const download = (kind: "picture" | "film" | "backup") => {
+function checklist(desk: Desk, event: number): Child[] {
+  const download = (kind: "film" | "backup") => {
     const button: HTMLElement = downloadButton(desk, kind, () => button.classList.add("desk-done"));
     return button;
   };
@@ -38,7 +38,7 @@ function checklist(desk: Desk): Child[] {
   return [
     h("h2", {}, t("desk.afterTitle")),
     h("ol", { class: "desk-list" },
-      item(`1. ${t("desk.afterFilm")}`, [], row(download("film"), download("picture"))),
+      item(`1. ${t("desk.afterFilm")}`, [], row(atlasLink(url(`../../archive/${event}/`).href), download("film"))),
       item(`2. ${t("desk.afterBackup")}`, [t("desk.afterBackupHint")], download("backup")),
       item(`3. ${t("desk.nextEvent")}`, [t("desk.afterNextHint")], desk.button(`${t("desk.afterNext")}…`, startNext))),
   ];

@@ -20,7 +20,7 @@ function fileOf(event: FinishedEvent, name = ""): string {
 }
 
 const titleOf = (event: FinishedEvent) => (event.title ? isolate(event.title) : t("desk.eventNumber", { number: event.number }));
-const viewLink = (event: FinishedEvent) => h("a", { class: "desk-button", href: fileOf(event), target: "_blank", rel: "noopener" }, t("desk.viewEvent"));
+export const atlasLink = (href: string) => h("a", { class: "desk-button", href, target: "_blank", rel: "noopener" }, t("desk.viewEvent"));
 
 export function nextEventSection(desk: Desk): Part {
   const build = (events: FinishedEvent[]): Child[] => [
@@ -50,7 +50,7 @@ function eventItem(desk: Desk, event: FinishedEvent): HTMLElement {
       : desk.confirmButton(t("desk.hideEvent"), t("desk.hideEventTitle", { title }), t("desk.hideEventEffect"), path, { hidden: true }),
   ]);
   const state = `${t("desk.eventEnded", { time: timeText(event.end_ms) })}${event.hidden ? ` · ${t("desk.eventHidden")}` : ""}`;
-  return item(title, [state], row(viewLink(event), download, manage));
+  return item(title, [state], row(atlasLink(fileOf(event)), download, manage));
 }
 
 function rename(desk: Desk, event: FinishedEvent, path: string): void {
@@ -92,7 +92,7 @@ export function confirmNextEvent(desk: Desk, ends: number): void {
     await finish(desk, job, (j) => j.done, poll, t("desk.clearing"));
     const event = (await desk.server.get<FinishedEvent[]>("finished-events"))[ends - 1]!;
     void awaitFile(fileOf(event)).catch(() => {}); // the node makes the page now, so that its first visitor need not wait
-    desk.showNotice("good", t("desk.nextStarted"), viewLink(event));
+    desk.showNotice("good", t("desk.nextStarted"), atlasLink(fileOf(event)));
   };
   const { open_reports: n } = desk.server.summary;
   desk.openStep({

@@ -1,6 +1,6 @@
 // Shows the ending: the picture, the film or the player's card, beside the totals and the podium. A projector gets it without controls.
 
-import { h, leftWords, numberText, openSheet, t, userWords } from "../../app.js";
+import { h, numberText, openSheet, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { Score } from "../../protocol/api.gen.ts";
 import { confetti, prefersStill } from "../celebration/confetti.ts";
@@ -27,6 +27,7 @@ export class Finale {
   readonly #results = h("div", { class: "ending-results" }, this.#totals, this.#podium,
     h("div", { id: "ending-groups" }, h("p", { id: "ending-groups-title" }, t("ending.groups")), this.#groups));
   readonly #rankings = h("button", { type: "button", id: "ending-rankings", click: () => this.#openRankings() }, t("menu.rankings"));
+  readonly #atlas = h("a", { id: "ending-atlas", class: "primary" }, t("ending.atlas"));
   #kind: Kind = "picture";
   #cardText = "";
   #shown = ""; // the outcome on screen, as JSON
@@ -35,7 +36,7 @@ export class Finale {
   constructor(page: PageParts, outcome: Outcome, pace: Pace, stream: boolean, dismissed: () => void) {
     this.#page = page;
     this.#makers = makersOf(page, outcome.archived, pace, (text) => (this.#cardText = text));
-    this.#root = stream ? this.#openOnProjector() : this.#openDialog(outcome.archived, dismissed);
+    this.#root = stream ? this.#openOnProjector() : this.#openDialog(dismissed);
     this.#root.append(confetti(page.session.settings!.palette));
     this.update(outcome, true);
     if (stream && this.#makers.has("film")) void this.#takeTurns();
@@ -54,10 +55,16 @@ export class Finale {
     this.#shown = shown;
     this.#thanks.textContent = title ? t("ending.thanksFor", { title }) : t("ending.thanks");
     this.#totals.replaceChildren(...Object.entries(outcome.totals).map(([name, n]) =>
-      h("div", {}, h("dt", {}, t(`ending.${name}`)), h("dd", {}, name === "durationMs" ? leftWords(Math.max(n, 1000)) : numberText(n)))));
+      h("div", {}, h("dt", {}, t(`ending.${name}`)), h("dd", {}, numberText(n)))));
     this.#podium.hidden = this.#rankings.hidden = winners.length === 0;
     this.#podium.replaceChildren(...winners.map((player) => winnerItem(userWords(player.display_name ?? player.user), player)));
     this.#groups.replaceChildren(...groups.map((group) => winnerItem(group.name, group)));
+  }
+
+  /** event is the number of the atlas: 0 if there is none, and undefined while that is unknown. */
+  linkAtlas(event: number | undefined): void {
+    this.#atlas.hidden = event === 0;
+    if (event) this.#atlas.href = archiveURL(event).href;
   }
 
   /** Takes the ending away. That does not count as dismissing it. */
@@ -66,7 +73,7 @@ export class Finale {
     this.#root.remove();
   }
 
-  #openDialog(archived: number, dismissed: () => void): HTMLElement {
+  #openDialog(dismissed: () => void): HTMLElement {
     const preview = this.#preview;
     const kinds = [...this.#makers.keys()].map((kind) => [kind, t(`ending.${kind}`)] as const);
     const dialog = openSheet("ending", t("ending.title"),
@@ -75,14 +82,10 @@ export class Finale {
         preview.element,
         choices("ending", t("ending.show"), kinds, this.#kind, (kind) => void this.#show(kind, false))),
       this.#results,
-      h("div", { class: "grid" },
-        preview.send,
-        preview.save,
-        archived > 0 ? h("a", { id: "ending-page", href: archiveURL(archived).href }, t("ending.page")) : this.#rankings,
-        h("button", { type: "button", id: "ending-board", click: () => dialog.close() }, t("ending.board"))));
+      h("div", { class: "grid" }, preview.send, preview.save, this.#rankings, this.#atlas));
     // Not the close button: a player who was painting may still press Space.
     Object.assign(dialog.querySelector("h2")!, { tabIndex: -1 }).focus();
-    preview.save.classList.toggle("primary", Boolean(preview.send.hidden));
+    preview.send.classList.remove("primary");
     dialog.addEventListener("close", () => {
       preview.clear();
       this.#page.palette.drop(); // a tap on a tile then shows who painted it

@@ -1,17 +1,20 @@
 // The ending of an event (docs/playing.md). This file keeps it up to date and opens it; finale.ts shows it.
+// countdown.ts shows the seconds before it.
 
-import { addTexts, element, h, translate, url } from "../../app.js";
+import { addTexts, element, h, translate } from "../../app.js";
 import { isStream } from "../../page/board/address.ts";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import type { PageParts } from "../../page/features.ts";
 import { wordText } from "../../protocol/hash.ts";
 import { sentWhole } from "../../protocol/settings.ts";
-import { fetchOK, fetchRankings } from "../rankings/server.ts";
+import { stopCountdown } from "./countdown.ts";
 import { Finale } from "./finale.ts";
-import { archiveURL } from "./images.ts";
 import { findOutcome, isBlank, survey, type Outcome } from "./outcome.ts";
 import { Pace } from "./pace.ts";
+import { NodeSources } from "./sources.ts";
 import texts from "./texts.json";
+
+export { countDown } from "./countdown.ts";
 
 addTexts(texts);
 
@@ -23,11 +26,13 @@ const TICK_MS = 1000;
 export class Ending {
   readonly #page: PageParts;
   readonly #pace: Pace;
+  readonly #sources: NodeSources;
   readonly #stream = isStream(location.href);
   readonly #button = h("button", { type: "button", id: "ending-open", "data-t": "ending.open", "aria-haspopup": "dialog", hidden: true, click: () => this.#open() });
   readonly #timer = setInterval(() => void this.#tick(), TICK_MS);
   #outcome: Outcome | null = null;
   #finale: Finale | null = null;
+  #event: number | undefined; // its number, once the node has answered; 0 if that is too old to tell
   #hash: number | null = null; // of the board, at the last tick
   #imagesAreOld = false;
   #asking = false;
@@ -36,6 +41,7 @@ export class Ending {
   /** people is the size of the crowd that saw the board close. */
   constructor(page: PageParts, people: number) {
     this.#page = page;
+    this.#sources = new NodeSources(page.session);
     this.#pace = new Pace(people, Math.random(), performance.now());
     element("frozen", HTMLElement).append(this.#button);
     translate(this.#button.parentElement!);
@@ -66,18 +72,38 @@ export class Ending {
     const viewMayMove = this.#stream || this.#finale === null; // the copy of a larger board changes with the view
     if (this.#hash !== null && hash !== this.#hash && (whole || !viewMayMove)) this.refresh();
     this.#hash = hash;
-    if (!this.#pace.isDue(performance.now())) return;
+    const due = this.#pace.isDue(performance.now());
+    const recounts = this.#finale !== null && this.#pace.isRecountDue(performance.now());
+    if (!due && !recounts) return;
     this.#pace.asked(performance.now());
+    if (due) this.#sources.forgetSpan();
     this.#asking = true;
-    const outcome = await findOutcome({
-      rankings: settings.rankingsOff ? null : fetchRankings,
-      span: async () => (await fetchOK(url(`past/${wordText(session.epoch!)}`))).json(),
-      archive: async (event) => (await fetchOK(archiveURL(event, "totals.json"))).json(),
-    }, whole ? painted : undefined).catch(() => undefined);
+    const outcome = await findOutcome(this.#sources, whole && painted === 0).catch(() => undefined);
     this.#asking = false;
-    // A projector keeps asking, so that a banned name leaves its podium.
+    // A projector keeps asking, so that it notices a change of a huge board's overview.
     if (outcome === undefined || outcome?.complete === false || this.#stream) this.#pace.askAgain(performance.now());
-    if (outcome !== undefined && this.#button.isConnected) this.#setOutcome(outcome, !whole && outcome?.archived === 0);
+    if (outcome === undefined || !this.#button.isConnected) return;
+    this.#setOutcome(this.#orLastComplete(outcome), due && !whole && outcome?.archived === 0);
+    stopCountdown();
+    if (outcome !== null && this.#event === undefined && !this.#stream) void this.#findAtlas();
+  }
+
+  /** Keeps the totals and the podium on screen while the node counts again. */
+  #orLastComplete(outcome: Outcome | null): Outcome | null {
+    const before = this.#outcome;
+    return outcome?.complete === false && before?.complete && before.archived === outcome.archived ? before : outcome;
+  }
+
+  /** Learns the address of the atlas. The ending does not wait for that. After a failure, the next recount tries again. */
+  async #findAtlas(): Promise<void> {
+    const span = await this.#sources.span().catch(() => null);
+    if (span === null) return;
+    this.#event = span.event ?? 0;
+    this.#linkAtlas();
+  }
+
+  #linkAtlas(): void {
+    this.#finale?.linkAtlas(this.#outcome?.archived || this.#event);
   }
 
   get #dismissed(): boolean {
@@ -118,5 +144,6 @@ export class Ending {
 
   #open(): void {
     this.#finale = new Finale(this.#page, this.#outcome!, this.#pace, this.#stream, () => (this.#finale = null));
+    this.#linkAtlas();
   }
 }

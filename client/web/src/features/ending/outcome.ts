@@ -9,18 +9,18 @@ import { CHUNK_SIZE, rectChunks, tileOrigin } from "../../protocol/grid.ts";
 const WINNERS = 3;
 
 export interface Outcome {
-  /** The number of the finished event whose page has the picture, or 0 while the picture is on the board. */
+  /** The number of the finished event whose atlas has the picture, or 0 while the picture is on the board. */
   readonly archived: number;
-  readonly title?: string; // of an archived event
-  readonly totals: { readonly placements?: number; readonly players?: number; readonly painted?: number; readonly durationMs?: number };
+  readonly title?: string; // in the atlas
+  readonly totals: { readonly placements?: number; readonly players?: number };
   readonly winners: readonly RankedPlayer[];
   readonly groups?: readonly RankedGroup[];
   /** False if asking again may bring more. */
   readonly complete: boolean;
 }
 
-/** The file totals.json of a finished event's page. */
-export interface ArchivedTotals {
+/** The file totals.json of an event's atlas. */
+export interface AtlasTotals {
   readonly title: string;
   readonly placements: number;
   readonly painters: number;
@@ -30,15 +30,15 @@ export interface ArchivedTotals {
 export interface Sources {
   readonly rankings: (() => Promise<Rankings>) | null; // null if they are off
   span(): Promise<PastSpan>;
-  archive(event: number): Promise<ArchivedTotals>;
+  /** Resolves to null if the event has no atlas. It throws while the node builds that, which may take minutes. */
+  atlas(event: number): Promise<AtlasTotals | null>;
 }
 
 /**
- * Returns null for a board that is closed because its event has not begun. painted counts the tiles that are not blank, and is
- * undefined for a board that the page sees only in part. It throws if the node does not answer.
+ * Returns null for a closed board on which nobody has painted. blank says that the page sees all of the board, and no
+ * tile in colour. It throws if the node does not answer.
  */
-export async function findOutcome(sources: Sources, painted: number | undefined): Promise<Outcome | null> {
-  const blank = painted === 0;
+export async function findOutcome(sources: Sources, blank: boolean): Promise<Outcome | null> {
   const counted = blank ? undefined : (await sources.rankings?.().catch(() => null))?.event;
   if (counted !== undefined && counted.placements > 0) {
     const { placements, players, standing } = counted;
@@ -46,17 +46,19 @@ export async function findOutcome(sources: Sources, painted: number | undefined)
     return { archived: 0, totals: { placements, players }, winners, groups, complete: true };
   }
   const span = await sources.span();
-  if (span.previous_event) return archivedOutcome(sources, span.previous_event);
+  if (span.previous_event) return outcomeOfAtlas(sources, span.previous_event, span.previous_event);
   if (blank || span.first_ms === 0 || counted !== undefined) return null; // at most a host's stamp is on the board
-  const totals = { ...(painted !== undefined && { painted }), durationMs: span.last_ms - span.first_ms };
-  return { archived: 0, totals, winners: [], complete: sources.rankings === null };
+  const outcome = await outcomeOfAtlas(sources, span.event, 0);
+  return outcome && { ...outcome, complete: outcome.complete && sources.rankings === null };
 }
 
-async function archivedOutcome(sources: Sources, archived: number): Promise<Outcome | null> {
-  const file = await sources.archive(archived).catch(() => null); // the node may need minutes to make it
-  if (file === null) return { archived, totals: {}, winners: [], complete: false };
+/** An older node does not tell the number of the current event. */
+async function outcomeOfAtlas(sources: Sources, event: number | undefined, archived: number): Promise<Outcome | null> {
+  const file = event === undefined ? undefined : await sources.atlas(event).catch(() => undefined);
+  if (file === undefined) return { archived, totals: {}, winners: [], complete: false };
+  if (file === null || file.placements === 0) return null;
   const totals = { placements: file.placements, players: file.painters };
-  return file.placements === 0 ? null : { archived, title: file.title, totals, winners: [], complete: true };
+  return { archived, title: file.title, totals, winners: [], complete: true };
 }
 
 /** Reports whether the page has some of the board's tiles, and all of them are blank. It stops at the first that is not. */

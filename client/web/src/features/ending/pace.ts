@@ -10,10 +10,14 @@ const COSTLY_WAIT_MS_MAX = 60_000;
 export const REST_MS = 3000;
 /** The node's counts and their cached copies have caught up with the board after this long. */
 export const SETTLE_MS = 15_000;
+/** A ban changes neither the board nor its settings. So an open ending asks this often, and less often in a crowd. */
+export const RECOUNT_MS = 5000;
 
 export class Pace {
   readonly #cheapWaitMs: number;
   readonly #costlyWaitMs: number;
+  readonly #recountEveryMs: number;
+  #recountMs = Infinity;
   #changedMs: number;
   #askMs: number;
 
@@ -21,12 +25,18 @@ export class Pace {
   constructor(people: number, share: number, nowMs: number) {
     this.#cheapWaitMs = (share * people) / CHEAP_PER_MS;
     this.#costlyWaitMs = share * Math.min(people / COSTLY_PER_MS, COSTLY_WAIT_MS_MAX);
+    this.#recountEveryMs = RECOUNT_MS + people / COSTLY_PER_MS;
     this.#changedMs = this.#askMs = nowMs;
   }
 
   /** Reports whether it is time to ask for the outcome. */
   isDue(nowMs: number): boolean {
     return nowMs >= this.#askMs;
+  }
+
+  /** Reports whether an open ending should check its totals and its podium. */
+  isRecountDue(nowMs: number): boolean {
+    return nowMs >= this.#recountMs;
   }
 
   /** Returns how long a request for a film or a card has to wait. */
@@ -37,11 +47,14 @@ export class Pace {
   /** The board or its settings have changed. */
   changed(nowMs: number): void {
     this.#changedMs = nowMs;
+    this.#recountMs = Infinity;
     this.#askMs = nowMs + REST_MS + this.#cheapWaitMs;
   }
 
   /** The page asks for the outcome now. Unless the counts have settled, it will ask once more. */
   asked(nowMs: number): void {
+    this.#recountMs = nowMs + this.#recountEveryMs;
+    if (!this.isDue(nowMs)) return; // only a recount
     this.#askMs = Infinity;
     if (nowMs < this.#changedMs + SETTLE_MS) this.askAgain(nowMs);
   }

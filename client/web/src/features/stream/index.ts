@@ -5,7 +5,7 @@ import { addTexts, h, t } from "../../app.js";
 import { randomTile, viewOfLink } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import { shownArea } from "../../protocol/settings.ts";
-import { closeUp } from "./close-up.ts";
+import { closeUp, closeUpZoom } from "./close-up.ts";
 import { Sidebar } from "./sidebar.ts";
 import texts from "./texts.json";
 
@@ -20,8 +20,6 @@ const SHOT_MS = 8000;
 const FLIGHT_MS = 2000;
 /** After this many close-ups the camera shows the whole board. */
 const CLOSE_UPS = 3;
-/** Tiles along the shorter side of a close-up. */
-const CLOSE_UP_TILES = 60;
 
 export function startStream(page: PageParts): void {
   const sidebar = new Sidebar(page.session);
@@ -63,11 +61,11 @@ async function nextShot(page: PageParts, closeUps: number): Promise<void> {
   const { camera, renderer } = stage;
   const settings = renderer.settings!;
   const anywhere = randomTile(settings.width, settings.height, Math.random); // varies which of several busy spots wins
-  const zoom = Math.min(camera.width, camera.height) / CLOSE_UP_TILES;
-  const spot = closeUps < CLOSE_UPS && zoom > camera.fitZoom ? await session.hottest(anywhere) : null;
+  const zoom = closeUpZoom(camera, camera.fitZoom);
+  const spot = closeUps < CLOSE_UPS && zoom !== null ? await session.hottest(anywhere) : null;
   const flightMs = stage.flightMs === 0 ? 0 : FLIGHT_MS;
   const waiting = spot === null && camera.fitted;
-  if (spot !== null) camera.flyTo(closeUp(spot, zoom, shownArea(settings), camera), performance.now(), flightMs);
+  if (spot !== null && zoom !== null) camera.flyTo(closeUp(spot, zoom, shownArea(settings), camera), performance.now(), flightMs);
   else if (!waiting) camera.flyToFit(performance.now(), flightMs);
   stage.moved();
   setTimeout(() => void nextShot(page, spot === null ? 0 : closeUps + 1), waiting ? WAIT_MS : SHOT_MS);
