@@ -50,7 +50,7 @@ check("after an hour away, one request tells what was painted over", async () =>
   await onEveryScreen(page, "welcome");
 });
 
-check("each line flies to its spot, and the replay shows the loss", async () => {
+check("each line flies to its spot, and the history shows the loss", async () => {
   await page.tap("#mine-template");
   await at(205, 204);
   await page.click("#mine-news");
@@ -60,7 +60,7 @@ check("each line flies to its spot, and the replay shows the loss", async () => 
   await page.click("#mine-replay");
   await page.waitForFunction(() => {
     const [slider, bar] = [document.getElementById("history-at"), document.getElementById("history")];
-    return slider.value === slider.max && bar.dataset.shown;
+    return bar.dataset.shown && slider.value === slider.max;
   }, null, WAIT);
   await waitPixel(page, 640, 320, BLUE);
   await page.keyboard.press("Home");

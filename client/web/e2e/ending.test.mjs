@@ -127,7 +127,7 @@ check("after five more closings there is one ending, and it has the totals of th
   assert.equal(await page.locator("#ending, #ending-open").count(), 2);
   await page.click("#ending-atlas[href]");
   await waitText(page, "#side dl", totals);
-  ignoreFaults(/503|404/); // the node was building the atlas, or had withdrawn it
+  ignoreFaults(/503/); // the node was still building the atlas
 });
 
 check("a projector shows the ending by itself, and a pause is no ending", async () => {

@@ -56,6 +56,8 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
     if (m.type() !== "error" && m.type() !== "warning") return;
     if (suite.serverDown && /WebSocket|ERR_CONNECTION|ERR_INTERNET_DISCONNECTED/.test(m.text())) return;
     if (/willReadFrequently|Service Worker registration blocked/.test(m.text())) return; // caused by the tests
+    // Pages ask whether an event has an atlas. "No" and "not yet" are answers.
+    if (/404|503/.test(m.text()) && m.location().url.endsWith("/totals.json")) return;
     faults.push(m.text());
   });
   page.on("pageerror", (e) => faults.push(String(e)));

@@ -13,7 +13,6 @@ import { quickTap } from "./screens.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
 const TITLE = "<b>Spring</b> & friends";
-const SPAN_URL = /\/api\/v1\/past\/[^/]+$/;
 let host, page, group;
 
 check("the host starts the next event", async () => {
@@ -27,8 +26,6 @@ check("the host starts the next event", async () => {
   await host.getByLabel("Show rankings").uncheck();
   await press(host, "Save");
   await until(async () => (await adminApi("settings", "GET")).rankings_off, "the rankings to be off");
-  let cachedSpan; // a cache keeps serving the times of the finished event
-  await host.route(SPAN_URL, async (route) => route.fulfill({ response: await (cachedSpan ??= route.fetch()) }));
   await press(host, "End painting");
   await confirmStep(host);
   await waitVisible(host, "Painting has ended");
@@ -47,7 +44,6 @@ check("the host starts the next event", async () => {
   await host.getByRole("heading", { name: "After the event" }).waitFor({ state: "hidden" });
   await checkDesk(host, "finished-events");
   assert.equal(await host.getByRole("heading", { name: "After the event" }).count(), 0, "the list has come back");
-  await host.unroute(SPAN_URL);
   const [download] = await Promise.all([host.waitForEvent("download"), press(host, "Download")]);
   assert.equal(await download.failure(), null);
   ignoreFaults(/503/); // the node was still making the files

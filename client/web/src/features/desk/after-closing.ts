@@ -1,8 +1,7 @@
 // The list that leads a host from the closing to the next event.
 
-import { fetchPastSpan, h, t, url } from "../../app.js";
+import { h, t, url } from "../../app.js";
 import type { FinishedEvent } from "../../protocol/api.gen.ts";
-import type { Word } from "../../protocol/hash.ts";
 import type { Desk } from "./desk.ts";
 import { downloadButton } from "./downloads.ts";
 import { atlasLink, confirmNextEvent } from "./next-event.ts";
@@ -13,23 +12,24 @@ import { item, keyed, row, type Child, type Part } from "./widgets.ts";
 export function afterClosing(desk: Desk): Part {
   const hasEnded = () => desk.settings.frozen && !desk.settings.paused && !nextOpening(desk.settings);
   const build = () => {
-    const { epoch } = desk.page.session;
-    if (!hasEnded() || epoch === null) return [];
+    if (!hasEnded()) return [];
     const holder = h("div");
     // Without an answer there is no list. The sections below have the same buttons.
-    paintedEvent(desk, epoch).then((event) => event !== null && holder.append(...checklist(desk, event)), () => {});
+    findAtlas(desk).then((atlas) => atlas !== null && holder.append(...checklist(desk, atlas)), () => {});
     return [holder];
   };
   return keyed(h("div", { class: "desk-after" }), () => [hasEnded(), desk.revision], build);
 }
 
-/** Returns the current event's number, or null if it has no placements. A cache may still serve the times of the event before it. */
-async function paintedEvent(desk: Desk, epoch: Word): Promise<number | null> {
-  const [span, finished] = await Promise.all([fetchPastSpan(epoch), desk.server.get<FinishedEvent[]>("finished-events")]);
-  return span.firstMs > (finished.at(-1)?.end_ms ?? 0) ? finished.length + 1 : null;
+/** Returns the address of the current event's atlas, which may still be in the making, or null if nobody has painted. */
+async function findAtlas(desk: Desk): Promise<URL | null> {
+  const finished = await desk.server.get<FinishedEvent[]>("finished-events");
+  const atlas = url(`../../archive/${finished.length + 1}/`);
+  const { status } = await fetch(new URL("totals.json", atlas), { method: "HEAD", cache: "no-store" });
+  return status === 404 ? null : atlas;
 }
 
-function checklist(desk: Desk, event: number): Child[] {
+function checklist(desk: Desk, atlas: URL): Child[] {
   const download = (kind: "film" | "backup") => {
     const button: HTMLElement = downloadButton(desk, kind, () => button.classList.add("desk-done"));
     return button;
@@ -38,7 +38,7 @@ function checklist(desk: Desk, event: number): Child[] {
   return [
     h("h2", {}, t("desk.afterTitle")),
     h("ol", { class: "desk-list" },
-      item(`1. ${t("desk.afterFilm")}`, [], row(atlasLink(url(`../../archive/${event}/`).href), download("film"))),
+      item(`1. ${t("desk.afterFilm")}`, [], row(atlasLink(atlas.href), download("film"))),
       item(`2. ${t("desk.afterBackup")}`, [t("desk.afterBackupHint")], download("backup")),
       item(`3. ${t("desk.nextEvent")}`, [t("desk.afterNextHint")], desk.button(`${t("desk.afterNext")}…`, startNext))),
   ];
