@@ -6,7 +6,11 @@ import type { Desk } from "./desk.ts";
 import { downloadButton } from "./downloads.ts";
 import { atlasLink, confirmNextEvent } from "./next-event.ts";
 import { nextOpening } from "./schedule.ts";
+import { delay } from "./server.ts";
 import { item, keyed, row, type Child, type Part } from "./widgets.ts";
+
+/** An edge may learn of the closing this much later than the desk. */
+const CLOSING_LAG_MS = 3000;
 
 /** Shows the list while a painted board is closed for good. */
 export function afterClosing(desk: Desk): Part {
@@ -25,8 +29,13 @@ export function afterClosing(desk: Desk): Part {
 async function findAtlas(desk: Desk): Promise<URL | null> {
   const finished = await desk.server.get<FinishedEvent[]>("finished-events");
   const atlas = url(`../../archive/${finished.length + 1}/`);
-  const { status } = await fetch(new URL("totals.json", atlas), { method: "HEAD", cache: "no-store" });
-  return status === 404 ? null : atlas;
+  const exists = async () => {
+    const answer = await fetch(new URL("totals.json", atlas), { method: "HEAD", cache: "no-store" });
+    return answer.status !== 404;
+  };
+  if (await exists()) return atlas;
+  await delay(CLOSING_LAG_MS);
+  return (await exists()) ? atlas : null;
 }
 
 function checklist(desk: Desk, atlas: URL): Child[] {
