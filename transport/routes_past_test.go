@@ -206,7 +206,10 @@ func TestPastIsBounded(t *testing.T) {
 func TestFilmTimes(t *testing.T) {
 	h := start(t, nil)
 	const path = "/api/v1/past/0123456789abcdef/film"
-	for query, want := range map[string]string{"": `{"times_ms":[3000,5000]}`, "?fine=1": `{"times_ms":[3000,4000,5000]}`} {
+	for query, want := range map[string]string{
+		"":        `{"times_ms":[3000,5000]}`,
+		"?fine=1": `{"times_ms":[3000,4000,5000]}`,
+	} {
 		if res := h.do("GET", path+query, ""); string(res.body) != want {
 			t.Errorf("%q: got status %d with %s", query, res.StatusCode, res.body)
 		}

@@ -68,7 +68,8 @@ export async function settings(patch, plan = {}) {
 /** Replaces the plan by a closing in this many milliseconds. */
 export async function planClosing(inMs) {
   const { plan } = await adminApi("settings", "GET");
-  await settings({}, { plan_remove: plan?.map(({ id }) => id), plan_add: [{ at_ms: Date.now() + inMs, patch: { frozen: true } }] });
+  const closing = { at_ms: Date.now() + inMs, patch: { frozen: true } };
+  await settings({}, { plan_remove: plan?.map(({ id }) => id), plan_add: [closing] });
 }
 
 export const control = async (what) => assert.ok((await fetch(`${PLACED_CONTROL_URL}/${what}`, { method: "POST" })).ok, what);

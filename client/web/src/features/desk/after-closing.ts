@@ -25,7 +25,7 @@ export function afterClosing(desk: Desk): Part {
   return keyed(h("div", { class: "desk-after" }), () => [hasEnded(), desk.revision], build);
 }
 
-/** Returns the address of the current event's atlas, which may still be in the making, or null if nobody has painted. */
+/** Returns the address of the current event's atlas, or null if nobody has painted. It may not be built yet. */
 async function findAtlas(desk: Desk): Promise<URL | null> {
   const finished = await desk.server.get<FinishedEvent[]>("finished-events");
   const atlas = url(`../../archive/${finished.length + 1}/`);

@@ -20,7 +20,8 @@ function fileOf(event: FinishedEvent, name = ""): string {
 }
 
 const titleOf = (event: FinishedEvent) => (event.title ? isolate(event.title) : t("desk.eventNumber", { number: event.number }));
-export const atlasLink = (href: string) => h("a", { class: "desk-button", href, target: "_blank", rel: "noopener" }, t("desk.viewEvent"));
+export const atlasLink = (href: string) =>
+  h("a", { class: "desk-button", href, target: "_blank", rel: "noopener" }, t("desk.viewEvent"));
 
 export function nextEventSection(desk: Desk): Part {
   const build = (events: FinishedEvent[]): Child[] => [

@@ -94,7 +94,7 @@ export class Ending {
     return outcome?.complete === false && before?.complete && before.archived === outcome.archived ? before : outcome;
   }
 
-  /** Learns the address of the atlas. The ending does not wait for that. After a failure, the next recount tries again. */
+  /** Learns the address of the atlas. The ending does not wait for that. The next recount retries. */
   async #findAtlas(): Promise<void> {
     const span = await this.#sources.span().catch(() => null);
     if (span === null) return;

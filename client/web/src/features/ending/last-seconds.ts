@@ -1,4 +1,5 @@
-// Decides what the countdown to the end of an event shows. Times are Unix milliseconds by the node's clock. Uses no DOM.
+// Decides what the countdown to the end of an event shows. Times are Unix milliseconds by the node's clock.
+// Uses no DOM.
 
 import { hasEnded, type Settings } from "../../protocol/settings.ts";
 

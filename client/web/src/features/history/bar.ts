@@ -8,7 +8,9 @@ export class Bar {
   readonly #root = element("history", HTMLElement);
   readonly #time = h("strong", { id: "history-time" });
   /** The desk's style shows it to the staff, in place of the time. */
-  readonly #moment = h("input", { id: "history-moment", type: "datetime-local", step: 1, "data-t-label": "history.moment" });
+  readonly #moment = h("input", {
+    id: "history-moment", type: "datetime-local", step: 1, "data-t-label": "history.moment",
+  });
   readonly #note = h("span", { id: "history-note", role: "status" });
   readonly #slider = h("input", { id: "history-at", type: "range", "data-t-label": "history.at" });
   readonly #play = h("button", { id: "history-play", type: "button", class: "pill icon" });
@@ -51,7 +53,8 @@ export class Bar {
     const time = stops[at];
     if (time === undefined) return;
     const beganToday = new Date(stops[0]!).toDateString() === new Date().toDateString();
-    const text = new Date(time).toLocaleString(spoken(), { ...(!beganToday && { dateStyle: "medium" }), timeStyle: "medium" });
+    const dateStyle = beganToday ? undefined : "medium";
+    const text = new Date(time).toLocaleString(spoken(), { dateStyle, timeStyle: "medium" });
     setText(this.#time, text);
     if (document.activeElement !== this.#moment) this.#moment.value = localTime(time);
     this.#slider.max = String(stops.length - 1);

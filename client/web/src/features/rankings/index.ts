@@ -43,7 +43,8 @@ class RankingsDialog {
     const kinds = [["players", t("rankings.players")], ["groups", t("rankings.groups")]] as const;
     this.#choices = choices("rankings", t("menu.rankings"), kinds, this.#who, choose);
     const measure = h("p", { id: "rankings-measure" }, t("rankings.measure"));
-    this.#dialog = openPanel("rankings", t("menu.rankings"), this.#choices, measure, this.#note, this.#list, this.#ownRow);
+    const parts = [this.#choices, measure, this.#note, this.#list, this.#ownRow];
+    this.#dialog = openPanel("rankings", t("menu.rankings"), ...parts);
     this.#render();
   }
 

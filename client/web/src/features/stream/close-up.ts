@@ -7,10 +7,10 @@ import type { Area } from "../../protocol/settings.ts";
 
 /** Tiles along the shorter side of a close-up. */
 const CLOSE_UP_TILES = 60;
-/** A close-up must enlarge the board this many times. Otherwise it only crops pictures that the room can already see. */
+/** A close-up must enlarge the board this many times. Otherwise it only crops pictures that are large enough. */
 const ENLARGEMENT_MIN = 3;
 
-/** Returns the zoom of close-ups, or null if the board is too small for them. At fitZoom, all of the board is visible. */
+/** Returns the zoom of close-ups, or null if the board is too small for them. fitZoom shows the whole board. */
 export function closeUpZoom(screen: Size, fitZoom: number): number | null {
   const zoom = Math.min(screen.width, screen.height) / CLOSE_UP_TILES;
   return zoom >= ENLARGEMENT_MIN * fitZoom ? zoom : null;

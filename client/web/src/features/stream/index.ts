@@ -65,7 +65,8 @@ async function nextShot(page: PageParts, closeUps: number): Promise<void> {
   const spot = closeUps < CLOSE_UPS && zoom !== null ? await session.hottest(anywhere) : null;
   const flightMs = stage.flightMs === 0 ? 0 : FLIGHT_MS;
   const waiting = spot === null && camera.fitted;
-  if (spot !== null && zoom !== null) camera.flyTo(closeUp(spot, zoom, shownArea(settings), camera), performance.now(), flightMs);
+  const view = spot !== null && zoom !== null ? closeUp(spot, zoom, shownArea(settings), camera) : null;
+  if (view !== null) camera.flyTo(view, performance.now(), flightMs);
   else if (!waiting) camera.flyToFit(performance.now(), flightMs);
   stage.moved();
   setTimeout(() => void nextShot(page, spot === null ? 0 : closeUps + 1), waiting ? WAIT_MS : SHOT_MS);
