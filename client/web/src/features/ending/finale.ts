@@ -13,6 +13,8 @@ import type { Pace } from "./pace.ts";
 
 /** A projector shows the picture and the film in turns, each for as long as the film takes. */
 const TURN_MS = 10_000;
+/** The buttons appear where Place was, and a player may still be tapping there. They ignore presses for this long. */
+const IGNORE_PRESSES_MS = 1000;
 
 export class Finale {
   readonly #page: PageParts;
@@ -76,13 +78,16 @@ export class Finale {
   #openDialog(dismissed: () => void): HTMLElement {
     const preview = this.#preview;
     const kinds = [...this.#makers.keys()].map((kind) => [kind, t(`ending.${kind}`)] as const);
+    const buttons = h("div", { class: "grid" }, preview.send, preview.save, this.#rankings, this.#atlas);
+    buttons.style.pointerEvents = "none";
+    setTimeout(() => (buttons.style.pointerEvents = ""), IGNORE_PRESSES_MS);
     const dialog = openSheet("ending", t("ending.title"),
       this.#thanks,
       h("div", { class: "ending-images" },
         preview.element,
         choices("ending", t("ending.show"), kinds, this.#kind, (kind) => void this.#show(kind, false))),
       this.#results,
-      h("div", { class: "grid" }, preview.send, preview.save, this.#rankings, this.#atlas));
+      buttons);
     // Not the close button: a player who was painting may still press Space.
     Object.assign(dialog.querySelector("h2")!, { tabIndex: -1 }).focus();
     preview.send.classList.remove("primary");
