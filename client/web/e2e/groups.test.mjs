@@ -218,6 +218,7 @@ check("an editor takes over after the founder has left", async () => {
   await sendAs(tokens.get("Ann"), "DELETE", `groups/${id}/editors?name=Ann`);
   await bea.reload(WAIT);
   await waitLive(bea);
+  await until(async () => !(await api("/api/v1/directory")).groups[0].template, "the deleted picture leaves the directory");
   await bea.click("#groups-open");
   await bea.click(".group-open");
   await bea.click("#group-take-over");
