@@ -8,11 +8,10 @@ import { browserClock } from "./clock.ts";
 import { Flashes, FLASH_STEP_MS } from "./flashes.ts";
 import { Heat } from "./heat.ts";
 import type { Layers } from "./layers/index.ts";
-import { drawFlashes, drawGrid, drawMarks, drawPins, drawRings, drawRipple, inView, RIPPLE_MS, showsGrid } from "./marks.ts";
+import { drawFlashes, drawGrid, drawMarks, drawPins, drawRipple, inView, RIPPLE_MS, showsGrid } from "./marks.ts";
 import { MinimapLayer } from "./minimap-layer.ts";
 import { Mirror } from "./mirror.ts";
 import { PAGE_SIZE, Pages, pagesWith, reductionFor, type Reduction } from "./pages.ts";
-import { ProtectedLayer } from "./protected-layer.ts";
 import { emptyScene, type Scene, type Size } from "./scene.ts";
 import { withScript } from "./scripts.ts";
 import type { BoardView } from "./snapshot.ts";
@@ -57,7 +56,6 @@ export class Painter {
   #shrink = 1; // of the board on screen; see BoardView
   #layers: Layers | undefined; // loads on first use
   #layersRequested = false;
-  readonly #protected = new ProtectedLayer();
   /** Where people paint. */
   readonly heat = new Heat();
   readonly #crispCanvas = createCanvas(1, 1); // see #drawEvenly
@@ -135,8 +133,9 @@ export class Painter {
 
   /** Loads the layers when the scene first needs one. */
   #loadLayers(): void {
-    const { templates, overlay, heat, symbols } = this.#scene;
-    if (this.#layersRequested || !(templates.length > 0 || overlay || heat || symbols)) return;
+    const { templates, protectedAreas, rings, overlay, heat, symbols } = this.#scene;
+    const needed = templates.length + protectedAreas.length + rings.length > 0 || overlay || heat || symbols;
+    if (this.#layersRequested || !needed) return;
     this.#layersRequested = true;
     withScript("layers", ({ Layers }) => {
       this.#layers = new Layers(this.#ctx, this.#scene, this.heat, () => this.#requestFrame());
@@ -195,7 +194,7 @@ export class Painter {
   }
 
   #draw(nowMs: number): void {
-    const { board, theme, viewport, rings } = this.#scene;
+    const { board, theme, viewport } = this.#scene;
     const ctx = this.#ctx;
     ctx.fillStyle = theme.backdrop;
     ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
@@ -205,9 +204,8 @@ export class Painter {
     this.#drawBoard(board, nowMs);
     ctx.restore();
     if (!this.#ready) return;
-    this.#protected.draw(ctx, this.#scene);
+    this.#layers?.drawOutlines();
     drawPins(ctx, viewport, this.#scene);
-    drawRings(ctx, viewport, board, rings);
     if (this.#snapshot === null) this.#drawJustPlaced();
     drawMarks(ctx, this.#scene);
     this.#layers?.drawOverMarks();

@@ -1,4 +1,4 @@
-// The layers that a visitor has to ask for: the heat map, templates, and symbols on colours.
+// The layers that many visits do without: the heat map, templates, symbols on colours, protected areas and rings.
 //
 // This folder is a script of its own, which the painter loads on first use. During an upgrade, it may meet an engine of another version.
 // So never rename what it uses of its arguments.
@@ -7,10 +7,11 @@ import { ZOOM_AIM } from "../camera.ts";
 import { contextOf, createCanvas, type AnyCanvas, type Context2D } from "../canvas.ts";
 import { browserClock } from "../clock.ts";
 import { HEAT_CELL, type Heat } from "../heat.ts";
-import { drawSymbols } from "../marks.ts";
+import { drawRings, drawSymbols } from "../marks.ts";
 import type { Scene, Size } from "../scene.ts";
 import type { BoardView } from "../snapshot.ts";
 import { HeatLayer } from "./heat-layer.ts";
+import { ProtectedLayer } from "./protected-layer.ts";
 import { drawTarget, TemplateLayer } from "./template-layer.ts";
 
 /** Darkens the board under the heat map, which would otherwise look like more tiles. */
@@ -23,6 +24,7 @@ export class Layers {
   readonly #scene: Readonly<Scene>;
   readonly #requestFrame: () => void;
   readonly #template = new TemplateLayer();
+  readonly #protected = new ProtectedLayer();
   readonly #heatLayer: HeatLayer;
   readonly #heatCanvas = createCanvas(1, 1);
   #hasHeat = false;
@@ -58,6 +60,14 @@ export class Layers {
     if (symbols && shrink === 1) drawSymbols(this.#ctx, viewport, board, tiles, colours.light);
   }
 
+  /** Draws the borders of protected areas, and the rings around a player's tiles. They may reach beyond the board. */
+  drawOutlines(): void {
+    const { viewport, board, rings } = this.#scene;
+    this.#protected.draw(this.#ctx, this.#scene);
+    drawRings(this.#ctx, viewport, board!, rings);
+  }
+
+  /** Draws the ring around a template's next tile. */
   drawOverMarks(): void {
     drawTarget(this.#ctx, this.#scene);
   }

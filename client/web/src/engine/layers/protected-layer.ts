@@ -1,8 +1,8 @@
 // Marks the protected areas. They always have a border. Stripes appear only while a colour is selected, so spectators see the picture undisturbed.
 
-import { overlap } from "../protocol/settings.ts";
-import { contextOf, createCanvas, type Context2D } from "./canvas.ts";
-import type { Scene } from "./scene.ts";
+import { overlap } from "../../protocol/settings.ts";
+import { contextOf, createCanvas, type Context2D } from "../canvas.ts";
+import type { Scene } from "../scene.ts";
 
 /** The distance between stripes, px. */
 const STRIPE_PX = 14;
