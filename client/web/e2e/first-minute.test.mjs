@@ -8,7 +8,8 @@ const MAIN = "#step:visible, #place:visible";
 let phone;
 
 /** The IDs of the messages that a page shows. */
-const prompts = (page) => page.locator(":is(.banner, .callout > *, #hints):visible").evaluateAll((all) => all.map((e) => e.id || e.parentElement.id));
+const prompts = (page) => page.locator(":is(.banner, .callout > *, #hints):visible")
+  .evaluateAll((all) => all.map((e) => e.id || e.parentElement.id));
 
 /** Opens the board again, and waits until the page has chosen its first view. */
 async function revisit(hash = "") {
@@ -108,7 +109,7 @@ check("in a low window, nothing covers the chosen tile", async () => {
   await page.context().close();
 });
 
-/** Opens the board as a newcomer, who taps a spot, does `between`, and presses Place. Returns the tile and the number of taps. */
+/** Opens the board as a newcomer, who taps a spot, does `between`, and presses Place. Returns taps and colour. */
 async function placeFirstTile(between) {
   const page = suite.pages.newcomer = await open({ ...TOUCH, viewport: { width: 390, height: 664 } }, "");
   await waitReady(page);

@@ -70,18 +70,23 @@ export async function assertLayout(page, what) {
   assert.deepEqual(faults, [], what);
 }
 
-/** Fails unless a phone's bar has one line at 320 and 390 pixels in every language. `needed` selects a text that must be in sight. */
+/**
+ * Fails unless a phone's bar has one line at 320 and 390 pixels in every language.
+ * `needed` selects a text that must be in sight.
+ */
 export async function assertOneLine(page, what, needed = "#place:not([hidden])") {
   const before = page.viewportSize();
   const findFaults = (selector) => {
     const bar = document.querySelector(".row").getBoundingClientRect();
     const faults = bar.height > 54 ? [`the bar is ${bar.height} px tall`] : [];
     for (const e of [...document.querySelectorAll(".row button")].filter((button) => button.checkVisibility())) {
-      if (e.scrollWidth > e.clientWidth + 1 || e.getBoundingClientRect().right > bar.right) faults.push(`"${e.textContent}" is cut off`);
+      const cut = e.scrollWidth > e.clientWidth + 1 || e.getBoundingClientRect().right > bar.right;
+      if (cut) faults.push(`"${e.textContent}" is cut off`);
     }
     const text = document.querySelector(selector);
     const { top, height, width } = text.getBoundingClientRect();
-    if (width < 20 || Math.abs(top + height / 2 - bar.top - bar.height / 2) > 4) faults.push(`"${text.textContent}" is out of sight`);
+    const onTheLine = Math.abs(top + height / 2 - bar.top - bar.height / 2) <= 4;
+    if (width < 20 || !onTheLine) faults.push(`"${text.textContent}" is out of sight`);
     if (document.getElementById("coords").offsetWidth > 1) faults.push("the position shows");
     return faults;
   };

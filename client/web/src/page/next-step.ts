@@ -79,10 +79,11 @@ export class NextStep {
     if (!usesTouch()) ui.toast(t("place.drag"));
   }
 
-  /** Picks a colour for a newcomer, once. Somebody who has closed the hint or put the colour away only wants to look. */
+  /** Picks a colour for a newcomer, once. Those who close the hint or put the colour away only want to look. */
   #suggestColour(): boolean {
     const { settings } = this.#page.session;
-    if (settings === null || this.#state !== "ready" || !this.#prefs.hints || this.#hadColour || isStaff()) return false;
+    const isNewcomer = this.#prefs.hints && !this.#hadColour && !isStaff();
+    if (settings === null || this.#state !== "ready" || !isNewcomer) return false;
     this.#offerColour(settings);
     return true;
   }

@@ -37,7 +37,8 @@ export class Bar {
     this.#next = h("button", { type: "button", id: "template-next", class: "primary", "aria-keyshortcuts": "Space", click: () => void guide.press() },
       this.#action, this.#swatch, h("kbd", { "data-t": "template.space", "aria-hidden": "true" }));
     this.#skip = h("button", { type: "button", id: "template-skip", class: "template-icon template-arrow", "data-t-label": "template.skip", click: skip });
-    this.#summary = h("button", { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList },
+    this.#summary = h("button",
+      { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList },
       this.#name, this.#progress, this.#group);
     this.#root = h("div", { id: "template-bar", class: "template-bar", hidden: true },
       this.#summary,

@@ -3,8 +3,8 @@
 import { t } from "../../app.js";
 import { unsettledOf } from "../../engine/pending.ts";
 import type { Mark } from "../../engine/scene.ts";
+import type { Guide } from "../../page/board/guide.ts";
 import { usesTouch } from "../../page/board/input.ts";
-import type { Guide } from "../../page/board/placing.ts";
 import type { PageParts } from "../../page/features.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
 import { isProtected } from "../../protocol/settings.ts";
@@ -66,7 +66,7 @@ export class TemplateGuide implements Guide {
 
   /** How many tiles a press places: one for each saved turn while tiles are wrong, and at least one. */
   get batchSize(): number {
-    const { turns, queue = [], pending } = this.#page.session; // a page from before an upgrade has neither turns nor a queue
+    const { turns, queue = [], pending } = this.#page.session; // an older page has neither turns nor a queue
     const { current, only } = this.#list;
     const progress = current?.template.progress;
     const wrong = (only === null ? progress?.wrong : progress?.wrongByColour.get(only)) ?? 0;
@@ -153,7 +153,7 @@ export class TemplateGuide implements Guide {
     this.onChange();
   }
 
-  /** Places the ringed tile and the rest of its batch, at most `most` tiles. If the ring is out of sight, it leads there. */
+  /** Places the ringed tile and its batch, at most `most` tiles. If the ring is out of sight, it leads there. */
   async press(most = Infinity): Promise<void> {
     if (this.#presses === PRESSES_MAX || ++this.#presses > 1) return;
     const { session } = this.#page;
@@ -226,7 +226,7 @@ export class TemplateGuide implements Guide {
     if (colour !== NO_COLOUR) this.#select(colour);
   }
 
-  /** Returns whether the presses that wait may follow. After a batch they may not: they would queue beyond the turns. */
+  /** Returns whether waiting presses may follow. After a batch, they would queue beyond the turns. */
   async #place(most: number): Promise<boolean> {
     const { session, placing, ui } = this.#page;
     this.refresh();

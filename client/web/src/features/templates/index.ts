@@ -201,7 +201,8 @@ export class Templates {
   #endRound(): void {
     this.#counted = 0;
     if (this.#chosen?.template?.progress?.wrong) this.#chosen = null;
-    if (this.#mayMoveOn) this.list.selected = this.list.visible.find((e) => e.template.progress?.wrong) ?? this.list.selected;
+    const unfinished = this.list.visible.find((e) => e.template.progress?.wrong);
+    if (this.#mayMoveOn && unfinished !== undefined) this.list.selected = unfinished;
   }
 
   /** Returns whether all of the link's templates are in the list now. */

@@ -48,7 +48,9 @@ export class UI {
     element("zoom-in", HTMLButtonElement).addEventListener("click", () => events.zoom("in"));
     element("zoom-out", HTMLButtonElement).addEventListener("click", () => events.zoom("out"));
     element("zoom-fit", HTMLButtonElement).addEventListener("click", () => events.zoom("fit"));
-    element("announcement-close", HTMLButtonElement).addEventListener("click", () => (this.#announcement.hidden = true));
+    element("announcement-close", HTMLButtonElement).addEventListener("click", () => {
+      this.#announcement.hidden = true;
+    });
   }
 
   /** Shows the connection's state. kind sets the dot's colour, and retry shows the Retry button. */

@@ -11,6 +11,7 @@ import type { UI } from "../base/ui.ts";
 import type { TimerWords } from "../base/words.ts";
 import { Clearance } from "./clearance.ts";
 import { Cursor } from "./cursor.ts";
+import type { Guide } from "./guide.ts";
 import { usesTouch, type Tap } from "./input.ts";
 import { same, tilesOfLine } from "./marked.ts";
 import { Marks } from "./marks.ts";
@@ -25,20 +26,6 @@ import { clickZoom } from "./zoom.ts";
 
 /** A finger often misses smaller tiles. So below this zoom, a tap that chooses a tile also zooms in. */
 const ZOOM_FINGER = 16;
-
-/** Helps to paint a template (features/templates). */
-export interface Guide {
-  /** The player tapped a tile with a colour selected. Returns true if the guide handled the tap. */
-  tap(tile: Point): boolean;
-  /** The player aims at this tile, or at none. The guide may select another colour. */
-  aim(tile: Point | null): void;
-  /** Places the template's next tile instead of one that is already right. Returns false if it placed nothing. Older features lack it. */
-  replace?(tile: Mark): Promise<boolean>;
-  /** Reserves a tile that the session holds, and releases it. Only a guide that has called setReserving has this. */
-  reserve?(tile: Mark): Promise<void>;
-  /** Returns the ringed tile if the view may move to keep it in sight. Older features lack it. */
-  ringToUncover?(): Point | null;
-}
 
 export class Placing {
   guide: Guide | null = null;
@@ -174,7 +161,7 @@ export class Placing {
     else this.select(tile, true, true);
   }
 
-  /** Lets one tap from afar zoom in and choose a tile, and gives a newcomer a colour. Returns false if it does not apply. */
+  /** Zooms in and chooses a tile with one tap, and gives a newcomer a colour. Returns false if it does not apply. */
   #chooseAtOnce(tile: Point, px: number, py: number): boolean {
     if (this.#disabled || this.marking || this.#stage.renderer.scene.overlay?.target) return false;
     const far = !this.#stage.closeEnough;
