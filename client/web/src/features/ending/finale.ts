@@ -79,8 +79,6 @@ export class Finale {
     const preview = this.#preview;
     const kinds = [...this.#makers.keys()].map((kind) => [kind, t(`ending.${kind}`)] as const);
     const buttons = h("div", { class: "grid" }, preview.send, preview.save, this.#rankings, this.#atlas);
-    buttons.style.pointerEvents = "none";
-    setTimeout(() => (buttons.style.pointerEvents = ""), IGNORE_PRESSES_MS);
     const dialog = openSheet("ending", t("ending.title"),
       this.#thanks,
       h("div", { class: "ending-images" },
@@ -88,6 +86,7 @@ export class Finale {
         choices("ending", t("ending.show"), kinds, this.#kind, (kind) => void this.#show(kind, false))),
       this.#results,
       buttons);
+    ignoreLatePresses(dialog, buttons);
     // Not the close button: a player who was painting may still press Space.
     Object.assign(dialog.querySelector("h2")!, { tabIndex: -1 }).focus();
     preview.send.classList.remove("primary");
@@ -130,6 +129,17 @@ export class Finale {
   #openRankings(): void {
     this.#page.loadFeature!("rankings").then((f) => f.openRankings(this.#page), () => this.#page.ui.toast(t("error.unreachable")));
   }
+}
+
+/** A player who was painting may still press. That must neither leave the page nor close the dialog from outside. */
+function ignoreLatePresses(dialog: HTMLElement, buttons: HTMLElement): void {
+  const hideFromBackdrop = (e: Event) => e.stopImmediatePropagation();
+  buttons.style.pointerEvents = "none";
+  dialog.addEventListener("pointerdown", hideFromBackdrop, true);
+  setTimeout(() => {
+    buttons.style.pointerEvents = "";
+    dialog.removeEventListener("pointerdown", hideFromBackdrop, true);
+  }, IGNORE_PRESSES_MS);
 }
 
 function winnerItem(name: string, { rank, tiles }: Score): HTMLElement {
