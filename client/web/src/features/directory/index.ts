@@ -149,7 +149,10 @@ class DirectoryPanel {
       dialog.close();
       this.#makeRoom();
       if (!(await this.#templates.groups.signIn())) return;
-      reportGroup({ id, name, templates: template ? [template] : [] }, this.#page.ui, template?.id);
+      // The directory has only the newest template. The page knows all those of a group that the player has looked at.
+      const visited = this.#templates.groups.tracker.all.find(({ record }) => record.id === id);
+      const templates = visited?.record.templates ?? (template ? [template] : []);
+      reportGroup({ id, name, templates }, this.#page.ui, template?.id);
     };
     const choice = ({ group }: ListedCard) => h("button", { type: "button", click: () => void report(group) }, group.name);
     const dialog = openSheet("directory-which", t("directory.which"), h("div", { class: "grid" }, ...[...this.#cards.values()].map(choice)));
