@@ -22,6 +22,8 @@ addTexts(texts);
 
 /** The wait after a busy response without retry_after_ms. A quarter of it is the shortest wait. */
 const BUSY_MS = 2000;
+/** If the times of the placements take longer than this, the history opens without them, and follows the clock. */
+const PACE_WAIT_MS = 4000;
 
 /** Classifies a failed request for a past board. */
 function classifyFailure(err: unknown): Failure {
@@ -100,7 +102,8 @@ export class History {
     const epoch = this.#session.epoch;
     if (epoch === null || this.#isOpen) return;
     try {
-      const paced = fetchPacedTimes(epoch).catch(() => []); // the node may be busy, or too old
+      const late = new Promise<number[]>((resolve) => setTimeout(resolve, PACE_WAIT_MS, []));
+      const paced = Promise.race([fetchPacedTimes(epoch).catch(() => []), late]); // the node may be busy, or too old
       const [span, pacedMs] = await Promise.all([fetchPastSpan(epoch), paced]);
       if (span.lastMs === 0) return this.#ui.toast(t("history.none"));
       if (this.#isOpen) return;
