@@ -1,6 +1,7 @@
-// What the tour (tour.mjs) does at each stop: it takes screenshots, checks the layout, and runs axe.
+// What the tour (tour.mjs) does at each stop: it counts the controls, takes screenshots, checks the layout, and runs axe.
 
 import assert from "node:assert/strict";
+import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { assertAccessible, assertControlsApart, assertNoOverlap, check, faults } from "./harness.mjs";
 import { assertFits } from "./panels.mjs";
@@ -31,6 +32,7 @@ export async function stop(page, name, selector) {
   await page.locator(selector).waitFor();
   await page.waitForFunction(() => [...document.images].every((image) => image.complete || !image.checkVisibility()));
   const number = String(++stops).padStart(2, "0");
+  appendFileSync(join(process.env.PLACED_ARTIFACTS, "controls.txt"), `${name} ${await countControls(page)}\n`);
   for (const colorScheme of SCHEMES) {
     await page.emulateMedia({ colorScheme });
     await assertAccessible(page, name).catch(record);
@@ -41,6 +43,14 @@ export async function stop(page, name, selector) {
   await assertFits(page, selector).catch(record);
   await assertTextsWhole(page).catch(record);
 }
+
+/** Counts the visible controls of the top dialog, or else of the page. The palette counts as one. */
+const countControls = (page) => page.evaluate(() => {
+  const screen = [...document.querySelectorAll("dialog:modal")].at(-1) ?? document.body;
+  const controls = [...screen.querySelectorAll("a[href], button, input, select, summary, textarea")];
+  const visible = controls.filter((control) => control.checkVisibility({ visibilityProperty: true }));
+  return new Set(visible.map((control) => control.closest("#palette") ?? control)).size;
+});
 
 /** Fails if the page scrolls sideways, if a word is split over two lines, or if a text lacks its translation or a value. */
 async function assertTextsWhole(page) {
