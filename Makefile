@@ -223,7 +223,7 @@ screenshots: ## take the screenshots of the documentation
 
 .PHONY: demo-animation
 demo-animation: ## record docs/demo.gif from a run of placed demo
-	TEST_ANIMATION=$(CURDIR)/docs/demo.gif $(GO) test -tags figures -count=1 -run '^TestDemoAnimation$$' ./cmd/placed
+	TEST_ANIMATION=$(CURDIR)/docs/demo.gif $(GO) test -tags integration,figures -count=1 -run '^TestDemoAnimation$$' ./client/web/e2e
 
 .PHONY: vuln
 vuln: ## look for known vulnerabilities; VULNDB=file://... for a copy of the Go vulnerability database

@@ -1,0 +1,102 @@
+//go:build integration && figures
+
+package e2e
+
+import (
+	"bytes"
+	"cmp"
+	"image"
+	"image/color"
+	"image/gif"
+	"image/png"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+const (
+	frameDelay        = 10 // in hundredths of a second
+	posterDelay       = 100
+	animationBytesMax = 1_000_000
+
+	unchanged = 255 // the transparent colour
+)
+
+// TestDemoAnimation records the page of a demo in which the host removes the troll.
+// It writes the GIF to TEST_ANIMATION (`make demo-animation`).
+func TestDemoAnimation(t *testing.T) {
+	folder := t.TempDir()
+	runScript(t, startDemo(t, "--troll-after", "14s"), "animation.mjs", folder)
+	names, err := filepath.Glob(filepath.Join(folder, "frame-*.png"))
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no frames: %v", err)
+	}
+	var shots []image.Image
+	for _, name := range names {
+		shots = append(shots, readPNG(t, name))
+	}
+	// Previews show only the first frame, so the film begins with the painted board.
+	shots = slices.Insert(shots, 0, shots[len(shots)-1])
+	film := gif.GIF{Image: framesOf(shots), Delay: slices.Repeat([]int{frameDelay}, len(shots))}
+	film.Delay[0] = posterDelay
+
+	var file bytes.Buffer
+	if err := gif.EncodeAll(&file, &film); err != nil || file.Len() > animationBytesMax {
+		t.Fatalf("got %d bytes, %v, want at most %d", file.Len(), err, animationBytesMax)
+	}
+	path := cmp.Or(os.Getenv("TEST_ANIMATION"), filepath.Join(t.ArtifactDir(), "demo.gif"))
+	if err := os.WriteFile(path, file.Bytes(), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readPNG(t *testing.T, name string) image.Image {
+	t.Helper()
+	content, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	picture, err := png.Decode(bytes.NewReader(content))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return picture
+}
+
+// framesOf turns screenshots into frames that have only the changed pixels. They use the first one's colours.
+func framesOf(shots []image.Image) (frames []*image.Paletted) {
+	bounds, opaque := shots[0].Bounds(), commonColours(shots[0], unchanged)
+	palette := append(slices.Clone(opaque), color.Transparent)
+	nearest := map[color.Color]uint8{}
+	shown := bytes.Repeat([]byte{unchanged}, bounds.Dx()*bounds.Dy())
+	for _, shot := range shots {
+		frame := image.NewPaletted(bounds, palette)
+		for i := range frame.Pix {
+			pixel := shot.At(i%bounds.Dx(), i/bounds.Dx())
+			index, known := nearest[pixel]
+			if !known {
+				index = uint8(opaque.Index(pixel))
+				nearest[pixel] = index
+			}
+			frame.Pix[i] = index
+			if index == shown[i] {
+				frame.Pix[i] = unchanged
+			}
+			shown[i] = index
+		}
+		frames = append(frames, frame)
+	}
+	return frames
+}
+
+// commonColours returns the most frequent colours of a picture. The picture must have at least count.
+func commonColours(picture image.Image, count int) color.Palette {
+	pixels, size := map[color.Color]int{}, picture.Bounds().Size()
+	for i := range size.X * size.Y {
+		pixels[picture.At(i%size.X, i/size.X)]++
+	}
+	colours := slices.SortedFunc(maps.Keys(pixels), func(a, b color.Color) int { return pixels[b] - pixels[a] })
+	return colours[:count]
+}
