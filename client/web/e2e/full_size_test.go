@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -108,9 +109,7 @@ func copiedAreas() (areas []board.Rect) {
 	return areas
 }
 
-func foundGroups(t *testing.T, s *server, admin *client.Admin, art *mosaic) {
-	// Otherwise nobody can sign in as an imported player.
-	patch := client.SettingsPatch{KeepNames: new(false)}
+func changeSettings(t *testing.T, admin *client.Admin, patch client.SettingsPatch) {
 	settings, err := admin.Settings(t.Context())
 	if err == nil {
 		_, err = admin.ChangeSettings(t.Context(), settings.Version, patch, "test")
@@ -118,6 +117,11 @@ func foundGroups(t *testing.T, s *server, admin *client.Admin, art *mosaic) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func foundGroups(t *testing.T, s *server, admin *client.Admin, art *mosaic) {
+	// Otherwise nobody can sign in as an imported player.
+	changeSettings(t, admin, client.SettingsPatch{KeepNames: new(false)})
 	founders, ctx := errgroup.WithContext(t.Context())
 	founders.SetLimit(16)
 	for n := range plotCount {
@@ -157,11 +161,45 @@ func foundGroup(ctx context.Context, api *client.API, n int, art *mosaic) error 
 	return err
 }
 
-// downloadAtlas ends the event, waits for its ZIP file, and returns the unpacked folder.
-func downloadAtlas(t *testing.T, s *server, admin *client.Admin) string {
-	if _, err := admin.NextEvent(t.Context(), 1, "test"); err != nil {
-		t.Fatal(err)
+// watch lets people look at the board and the rankings, as pages do at a closing.
+// It returns a function that stops them, and returns their slowest answer.
+func watch(t *testing.T, s *server) (stop func() time.Duration) {
+	const watchers = 200
+	ctx, cancel := context.WithCancel(t.Context())
+	slowest := make([]time.Duration, watchers)
+	var people errgroup.Group
+	for i := range watchers {
+		session, err := client.Dial(t.Context(), s.url, client.Options{Name: fmt.Sprint(playerPrefix, i)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		people.Go(func() error {
+			defer session.Close()
+			api := &client.API{URL: s.url}
+			for ctx.Err() == nil {
+				time.Sleep(rand.N(5 * time.Second))
+				began := time.Now()
+				if _, err := api.Rankings(t.Context()); err != nil {
+					return err
+				}
+				slowest[i] = max(slowest[i], time.Since(began))
+			}
+			return session.Live(t.Context())
+		})
 	}
+	return func() time.Duration {
+		cancel()
+		if err := people.Wait(); err != nil {
+			t.Errorf("a watcher: %v", err)
+		}
+		return slices.Max(slowest)
+	}
+}
+
+// downloadAtlas closes the board while people watch, waits for its ZIP file, and returns the unpacked folder.
+func downloadAtlas(t *testing.T, s *server, admin *client.Admin) string {
+	stopWatching := watch(t, s)
+	changeSettings(t, admin, client.SettingsPatch{Frozen: new(true)})
 	began := time.Now()
 	var zipped []byte
 	testwait.Within(15*time.Minute)(t, "the atlas", func() bool {
@@ -170,12 +208,7 @@ func downloadAtlas(t *testing.T, s *server, admin *client.Admin) string {
 		return res.StatusCode == http.StatusOK
 	})
 	t.Logf("FIGURE | building the atlas | %.0f s, %.1f MB |", time.Since(began).Seconds(), float64(len(zipped))/1e6)
-	testwait.Within(15*time.Minute)(t, "the clear, which would slow down the browser", func() bool {
-		time.Sleep(time.Second) // it takes minutes, and constant requests would delay it
-		jobs, err := admin.Jobs(t.Context())
-		return err == nil && len(jobs) == 1 && jobs[0].Done
-	})
-	t.Logf("FIGURE | clearing the board meanwhile | %.0f s |", time.Since(began).Seconds())
+	t.Logf("FIGURE | the watchers' slowest answer meanwhile | %.1f s |", stopWatching().Seconds())
 	if peak, err := measure.ProcessPeakRSS(s.cmd.Process.Pid); err == nil {
 		t.Logf("FIGURE | the node's peak memory | %d MiB |", peak>>20)
 	}
