@@ -38,6 +38,7 @@ function translate() {
 const locale = translate();
 /** @type {{ width: number, height: number, frames_ms: number[], works: Work[] }} See atlas in page.go. */
 const atlas = JSON.parse(one("#data", HTMLScriptElement).text);
+document.body.style.setProperty("--shape", String(atlas.height / atlas.width));
 const lastFrame = atlas.frames_ms.length - 1;
 const slider = one("#frame", HTMLInputElement);
 const playButton = one("#play", HTMLButtonElement);

@@ -10,7 +10,11 @@ const ZOOM_MAX = 48;
 const OUTLINES_MAX = 60;
 /** A small canvas gets fewer: one for this many square pixels, which makes 14 on a phone. */
 const AREA_PER_OUTLINE = 100 * 100;
+/** On a picture that is narrower than this, the outlines are thin. */
+const CROWDED_BOARD_PX = 480;
 const LABEL_HEIGHT = 20;
+/** A name lies inside an outline only if that is at least this high. It would hide too much of a smaller work. */
+const LABELLED_INSIDE_PX = 5 * LABEL_HEIGHT;
 /** The room for a row of buttons over the canvas, plus a work's name. */
 const BUTTONS_PX = 76;
 /** A press that moves farther than this is a drag, not a tap. */
@@ -173,7 +177,9 @@ class Viewer { // oxlint-disable-line no-unused-vars -- page.js uses it
     const inView = (chosen && works.includes(chosen) ? [chosen] : works).filter((w) => overlap(this.#onScreen(w), view));
     const count = clamp(Math.round(width * height / AREA_PER_OUTLINE), 1, OUTLINES_MAX);
     const outlined = inView.slice(0, count).map((work) => ({ ...this.#onScreen(work), name: work.name }));
-    for (const [strokeStyle, lineWidth] of [[INK, 4], [GOLD, 2]]) { // one of them contrasts with any tile
+    const crowded = outlined.length > 1 && board.width < CROWDED_BOARD_PX;
+    const goldPx = crowded ? 1 : 2;
+    for (const [strokeStyle, lineWidth] of [[INK, 2 * goldPx], [GOLD, goldPx]]) { // one of them contrasts with any tile
       Object.assign(c, { strokeStyle, lineWidth, lineJoin: "round" });
       for (const box of outlined) c.strokeRect(box.x - 2, box.y - 2, box.width + 4, box.height + 4);
     }
@@ -193,7 +199,7 @@ function placesForName(box, width, outlines, view) {
   const middle = { x: box.x + box.width / 2, y: box.y + box.height / 2, width: 0, height: 0 };
   const neighbours = outlines.filter((other) => !overlap(other, middle)); // a work may lie within a larger one
   const outside = [above, below].filter((place) => !neighbours.some((other) => overlap(place, other)));
-  return width <= box.width && 2 * LABEL_HEIGHT <= box.height ? [...outside, inside] : outside;
+  return width <= box.width && LABELLED_INSIDE_PX <= box.height ? [...outside, inside] : outside;
 }
 
 /**

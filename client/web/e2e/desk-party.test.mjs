@@ -103,7 +103,7 @@ check("the whole party is never highlighted, and its preview warns first", async
   await party.getByText("Those who reported or repaired the picture are left out (1).").waitFor();
   assert.equal(await party.locator(".main").count(), 0);
   await checkDesk(host, "party-suggestions");
-  await press(host, "Remove…", party);
+  await press(host, "Preview", party);
   await waitVisible(host, /12 of 13 active painters\. It changes \d+ of \d+ tiles/, ".desk-step h2 + .desk-large");
   assert.deepEqual(await highlighted(host), ["Cancel"]);
   await checkDesk(host, "party-large");
@@ -139,6 +139,7 @@ check("the warning follows the plan, and names only the large share", async () =
   await touch(host, host.getByLabel("Include their tiles outside"));
   await host.locator(".desk-large").waitFor({ state: "hidden" });
   assert.deepEqual(await highlighted(host), ["Roll back"]);
+  await press(host, "Cancel");
   await press(host, "Hide the desk");
 });
 

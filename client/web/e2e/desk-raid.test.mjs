@@ -59,7 +59,7 @@ async function previewRaid(page, title) {
   const first = page.locator(".desk-step li").first();
   assert.match(await first.innerText(), title);
   await checkDesk(page, "raid");
-  await press(page, "Remove…", first);
+  await press(page, "Preview", first);
 }
 
 let host, clean;
@@ -309,7 +309,7 @@ check("the filters and a report find an audience from 120 networks, and it is go
   await report(guests[147], FLAG.x + 5, FLAG.y + 5);
   await tab(host, "reports");
   await press(host, "Remove…", host.locator(".desk-report"));
-  await press(host, "Remove…", entry(host, /120 names painted here/));
+  await press(host, "Preview", entry(host, /120 names painted here/));
   await press(host, "Check the names…");
   await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();
   for (const stepBefore of ["Ban 120 names", "Who took part?"]) {

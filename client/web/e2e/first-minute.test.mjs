@@ -54,7 +54,8 @@ check("on the smallest phone, a newcomer who taps a painted tile gets its card, 
 check("three taps on the one main button place a tile, and the hint goes away for good", async () => {
   for (const step of ["Pick a colour", "Tap the board", "Place red"]) {
     await waitText(phone, MAIN, step);
-    await phone.waitForSelector("#hints", { state: step === "Tap the board" ? "hidden" : "visible" }); // it gives way to the palette
+    // The hint gives way to the palette, and then to the chosen tile.
+    await phone.waitForSelector("#hints", { state: step === "Pick a colour" ? "visible" : "hidden" });
     await phone.locator(MAIN).tap(); // fails if there are two
   }
   await waitText(phone, "#spoken", "Placed red at 500, 500");

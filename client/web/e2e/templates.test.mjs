@@ -88,7 +88,7 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
   await waitTarget(303, 300);
 
   await follow("#800,800,2");
-  await waitExactText(page, "#template-next span", "Next");
+  await waitExactText(page, "#template-next span", "Next tile");
   await page.tap("#template-next");
   await waitExactText(page, "#template-next span", "Place");
   assert.equal((await api("/api/v1/tiles/303/300")).placed, false, "a tile out of sight is not placed");
@@ -104,7 +104,7 @@ check("the palette folds while a template picks the colours, which are the neare
   await page.keyboard.press("c");
   assert.ok(await page.isHidden("#palette"));
   assert.equal(await page.evaluate(() => document.activeElement.id), "palette-fold");
-  for (const step of ["Next", "Place"]) {
+  for (const step of ["Next tile", "Place"]) {
     await waitExactText(page, "#template-next span", step);
     await page.locator(MAIN).tap();
   }

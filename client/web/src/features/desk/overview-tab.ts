@@ -76,10 +76,9 @@ function problems({ server, isHost }: Desk): string[] {
 }
 
 function health(desk: Desk): string[] {
-  const { ready, backup, jobs_running } = desk.server.summary;
+  const { backup, jobs_running } = desk.server.summary;
   if (!desk.server.reachable) return [];
   return [
-    ready && problems(desk).length === 0 ? t("desk.healthy") : "",
     backup ? backupText(backup) : "",
     backup?.copied ? t("desk.copyChecked", { age: leftWords(backup.check_age_ms ?? 1) }) : "",
     jobs_running > 0 ? t("desk.jobs", { n: jobs_running }) : "",

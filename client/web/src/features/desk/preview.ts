@@ -8,7 +8,7 @@ import type { Desk, Step } from "./desk.ts";
 import type { Marks, Picture } from "./overlay.ts";
 import { isWholeBoard, wholeBoard } from "./scope.ts";
 import { delay, messageOf } from "./server.ts";
-import { question, stack, type Child } from "./widgets.ts";
+import { question, type Child } from "./widgets.ts";
 
 const POLL_MS = 400;
 /** After this many polls, the desk stops waiting for an action and refers to the log. */
@@ -62,7 +62,7 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   if (plan.run === null && controls.length === 0) return desk.showNotice("busy", t("desk.nothing"), ...eventLines(plan));
   const firstImage = await decode(plan);
   const marks: Marks = {};
-  const result = stack();
+  const result = h("div", { class: "desk-stack desk-preview" });
   const sizeWarning = h("p", { class: "desk-warning desk-large", role: "alert" });
   const listening = new AbortController();
   const pictureSwitch = beforeAfter(desk, marks, listening.signal);

@@ -64,7 +64,7 @@ function crowdItem(desk: Desk, raid: Raid, crowd: Crowd, back: () => void): HTML
   ];
   const found = { group, scope: { rect, since_ms }, painters, risky, notes: notesOn(raid, crowd), back };
   const remove = () => confirmGroup(desk, found, people, people);
-  return item(title, lines, desk.button(`${t("desk.remove")}…`, remove, crowd === raid.crowds[0] ? "main" : ""));
+  return item(title, lines, desk.button(t("desk.preview"), remove, crowd === raid.crowds[0] ? "main" : ""));
 }
 
 /** What the preview of a crowd's removal must say: who would stay, and whether the crowd may be a school class. */

@@ -74,12 +74,16 @@ function groupPicture(desk: Desk, r: Report, id: string): HTMLElement {
 
 const reportersOf = (r: Report) => r.reporters ?? [r.reporter];
 
-/** The lines of a report that say how often it was made, when, by whom, and in what words. */
+/** The lines of a report that say how often it was made, when, and by whom. */
 function reportLines(desk: Desk, r: Report): Child[] {
   const users = nameList(reportersOf(r).slice(0, REPORTERS_SHOWN)) + (r.count > REPORTERS_SHOWN ? " …" : "");
   const sent = `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`;
-  const quotes = [quoted(r.text), ...laterLines(r)].filter(Boolean).map((text) => h("span", { class: "desk-quote" }, text));
-  return [sent, t("desk.reportedBy", { users }), ...quotes];
+  return [sent, t("desk.reportedBy", { users })];
+}
+
+/** The reporters' own words. */
+function quotes(r: Report): Child[] {
+  return [quoted(r.text), ...laterLines(r)].filter(Boolean).map((text) => h("p", { class: "desk-hint desk-quote" }, text));
 }
 
 /** Asks which reporters to remove, and previews that. The period must include their reports, or these would stay. */
@@ -143,7 +147,7 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
   ];
   const remove = async () => showRaid(desk, await findRaid(desk, { report: r.id }), tile);
   const lines = [subject, ...reportLines(desk, r)];
-  const element = item(reasonText(r.reason), lines, buttons(desk, r, remove, subject, rare));
+  const element = item(reasonText(r.reason), lines, ...quotes(r), buttons(desk, r, remove, subject, rare));
   element.prepend(picture(desk, r));
   return element;
 }
@@ -169,7 +173,7 @@ function groupReportItem(desk: Desk, r: Report, id: string): HTMLElement {
     author && desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user])),
   ];
   const lines = [subject, author, ...reportLines(desk, r)];
-  const element = item(reasonText(r.reason), lines, buttons(desk, r, remove, subject, rare));
+  const element = item(reasonText(r.reason), lines, ...quotes(r), buttons(desk, r, remove, subject, rare));
   element.prepend(groupPicture(desk, r, id));
   return element;
 }

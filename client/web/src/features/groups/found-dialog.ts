@@ -34,7 +34,9 @@ export async function openFoundDialog(groups: Groups, founded: (message: string)
   } else {
     const followed = groups.tracker.recordOf("followed");
     if (followed !== undefined) parts.push(h("p", {}, t("group.wouldLeave", { name: followed.name })));
-    parts.push(listing.element, nameForm("group-name", t("group.name"), "", t("group.create"), found, REFUSALS));
+    const form = nameForm("group-name", t("group.name"), "", t("group.create"), found, REFUSALS);
+    form.append(listing.element, form.querySelector("button")!); // Create comes last, so that nobody misses the switch
+    parts.push(form);
   }
   const others = mine?.editing.filter(({ id }) => !groups.follows(id)) ?? [];
   if (others.length > 0) {

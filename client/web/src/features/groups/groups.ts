@@ -214,6 +214,9 @@ export class Groups {
     const hasDots = this.#list.options.dots && this.#unfinishedOf(id) !== undefined;
     const joined = hasDots ? `${t("group.joined")} ${t("group.howToPaint")}` : t("group.joined");
     this.#page.ui.toast(id === "" ? t("group.left") : joined);
+    // The open palette would push the message onto the dots.
+    const dismiss = () => this.#page.ui.dismiss(joined);
+    document.getElementById("palette-fold")?.addEventListener("click", dismiss, { once: true });
     return true;
   }
 

@@ -6,5 +6,5 @@ import type { Point } from "../../protocol/grid.ts";
 import { openReportDialog } from "./dialog.ts";
 
 export function openReport({ x, y }: Point, ui: UI): void {
-  openReportDialog(t("report.title", { at: `(${x}, ${y})` }), "reports", { x, y }, ui);
+  openReportDialog(t("report.title", { at: `(${x},\u00a0${y})` }), "reports", { x, y }, ui);
 }

@@ -45,8 +45,13 @@ function drawCaption(ctx: CanvasRenderingContext2D, { logo, lines }: Caption, wi
   ctx.fillRect(0, 0, width, height);
   const scale = logo ? Math.min((height - 2 * margin) / logo.naturalHeight, width / 4 / logo.naturalWidth) : 0;
   const left = logo ? margin + logo.naturalWidth * scale : 0;
-  Object.assign(ctx, { fillStyle: "#edf0f5", font: `600 ${CAPTION_PX / 2}px system-ui, sans-serif`, textAlign: "center", textBaseline: "middle" });
-  lines.forEach((line, i) => ctx.fillText(line, (left + width) / 2, (i + 0.5) * CAPTION_PX, width - left - CAPTION_PX));
+  Object.assign(ctx, { fillStyle: "#edf0f5", textAlign: "center", textBaseline: "middle" });
+  const room = width - left - CAPTION_PX;
+  for (const [i, line] of lines.entries()) {
+    ctx.font = `600 ${CAPTION_PX * 0.75}px system-ui, sans-serif`;
+    if (ctx.measureText(line).width > room) ctx.font = `600 ${CAPTION_PX / 2}px system-ui, sans-serif`;
+    ctx.fillText(line, (left + width) / 2, (i + 0.5) * CAPTION_PX, room);
+  }
   Object.assign(ctx, { shadowColor: "#edf0f5", shadowBlur: 2 }); // keeps a black logo visible
   if (logo) ctx.drawImage(logo, margin, (height - logo.naturalHeight * scale) / 2, left - margin, logo.naturalHeight * scale);
 }

@@ -133,7 +133,8 @@ export function timeWords(unixMs: number): string {
 /** Formats a time of day, with the date unless it is today. */
 export function momentWords(unixMs: number, nowMs: number): string {
   const today = new Date(unixMs).toDateString() === new Date(nowMs).toDateString();
-  return new Date(unixMs).toLocaleString(spoken(), today ? { timeStyle: "short" } : { dateStyle: "medium", timeStyle: "short" });
+  const text = new Date(unixMs).toLocaleString(spoken(), { dateStyle: today ? undefined : "medium", timeStyle: "short" });
+  return text.replace(/ (?=[AP]M)/, "\u202f"); // Chromium has a space there at which a line may break
 }
 
 /** Formats a duration in its two largest units, such as "2 hr 5 min". Below a minute it uses seconds. */
