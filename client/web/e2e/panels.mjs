@@ -38,7 +38,7 @@ export const openPast = (page, sinceMs = 0) => until(async () => {
 }, "the history includes the newest placement");
 
 export async function setLanguage(page, language) {
-  await chooseSetting(page, "#language", language);
+  await chooseSetting(page, "select#language", language);
   await page.waitForSelector(`html[lang=${language}]`, WAIT);
 }
 

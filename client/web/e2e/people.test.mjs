@@ -108,7 +108,7 @@ check("the page uses the browser's language, and switches without a reload", asy
   assert.equal(await page.evaluate(() => document.documentElement.lang), "pl");
   await page.evaluate(() => (window.mark_ = "the same page"));
   await fromMenu(page, "#settings-open");
-  await page.selectOption("#language", "de");
+  await page.selectOption("select#language", "de");
   await waitText(page, "#settings-title", "Einstellungen");
   assert.equal(await page.textContent("#menu-title"), "Menü");
   assert.ok((await page.locator('label[title="Rot"]').count()) === 1);
