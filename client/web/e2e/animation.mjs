@@ -10,7 +10,7 @@ import { adminApi, WAIT } from "./server.mjs";
 
 const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 /** Reduced motion leaves out the fading rings. They would double the file. */
-const SCREEN = { viewport: { width: 960, height: 640 }, reducedMotion: "reduce" };
+const SCREEN = { viewport: { width: 1120, height: 720 }, reducedMotion: "reduce" };
 const HOUR_MS = 3_600_000;
 
 let page;
