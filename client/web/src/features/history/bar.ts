@@ -13,6 +13,7 @@ export class Bar {
   });
   readonly #note = h("span", { id: "history-note", role: "status" });
   readonly #slider = h("input", { id: "history-at", type: "range", "data-t-label": "history.at" });
+  readonly #ends = [h("span"), h("span")] as const;
   readonly #play = h("button", { id: "history-play", type: "button", class: "pill icon" });
 
   constructor(replay: Replay, close: () => void) {
@@ -33,6 +34,7 @@ export class Bar {
       h("button", { id: "history-live", type: "button", class: "primary", "data-t": "history.live", click: close }),
       this.#play,
       this.#slider,
+      h("div", { id: "history-ends" }, ...this.#ends),
       ...this.#root.querySelectorAll(".desk-past"));
     translate(this.#root);
   }
@@ -56,6 +58,9 @@ export class Bar {
     const dateStyle = beganToday ? undefined : "medium";
     const text = new Date(time).toLocaleString(spoken(), { dateStyle, timeStyle: "medium" });
     setText(this.#time, text);
+    const short = { dateStyle: beganToday ? undefined : "short", timeStyle: "short" } as const;
+    setText(this.#ends[0], new Date(stops[0]!).toLocaleString(spoken(), short));
+    setText(this.#ends[1], new Date(stops.at(-1)!).toLocaleString(spoken(), short));
     if (document.activeElement !== this.#moment) this.#moment.value = localTime(time);
     this.#slider.max = String(stops.length - 1);
     this.#slider.value = String(at);
