@@ -126,6 +126,25 @@ func TestTheAtlasIsBuiltAtTheLastClosing(t *testing.T) {
 	})
 }
 
+// A visitor who waits for the atlas while the board reopens must hear that there is none, and not get an error.
+func TestAWaitingVisitorLearnsOfAReopening(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := startParty(t)
+		p.paint(board.KindUser)
+		p.setClosed(true)
+		answer := make(chan error)
+		go func() {
+			_, err := p.OpenEvent(t.Context(), 1, false)
+			answer <- err
+		}()
+		time.Sleep(2 * restFor)
+		p.setClosed(false)
+		if err := <-answer; !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("got %v", err)
+		}
+	})
+}
+
 // Hosts close a new board to prepare it. That must neither cost a replay nor publish an atlas.
 func TestAnEventWithoutPaintersHasNoAtlas(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
