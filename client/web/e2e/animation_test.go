@@ -8,7 +8,6 @@ import (
 	"image"
 	"image/color"
 	"image/gif"
-	"image/png"
 	"maps"
 	"os"
 	"path/filepath"
@@ -50,19 +49,6 @@ func TestDemoAnimation(t *testing.T) {
 	if err := os.WriteFile(path, file.Bytes(), 0o644); err != nil {
 		t.Fatal(err)
 	}
-}
-
-func readPNG(t *testing.T, name string) image.Image {
-	t.Helper()
-	content, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	picture, err := png.Decode(bytes.NewReader(content))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return picture
 }
 
 // framesOf turns screenshots into frames that have only the changed pixels. They use the first one's colours.

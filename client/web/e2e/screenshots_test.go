@@ -46,15 +46,7 @@ func TestScreenshots(t *testing.T) {
 // pictureHistory returns the size of testdata/board.png, and a CSV history that paints each of its tiles once.
 func pictureHistory(t *testing.T) (size image.Point, csv []byte) {
 	t.Helper()
-	file, err := os.Open(filepath.Join("testdata", "board.png"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
-	decoded, err := png.Decode(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	decoded := readPNG(t, filepath.Join("testdata", "board.png"))
 	picture, ok := decoded.(*image.Paletted) // its palette is that of the board
 	if !ok {
 		t.Fatalf("the picture is a %T", decoded)
@@ -68,4 +60,17 @@ func pictureHistory(t *testing.T) (size image.Point, csv []byte) {
 		fmt.Fprintf(history, "%d,painter %d,%d,%d,%d\n", at.UnixMilli(), (x/7+y/5*11)%painters, x, y, picture.ColorIndexAt(x, y))
 	}
 	return size, history.Bytes()
+}
+
+func readPNG(t *testing.T, name string) image.Image {
+	t.Helper()
+	content, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	picture, err := png.Decode(bytes.NewReader(content))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return picture
 }
