@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// How a browser gets to where its link leads: although an app has damaged the link, or although it has to sign in first.
+// This file repairs links that a chat app has damaged, and returns people to their page after a sign-in.
 
 const encodedHash = "%23"
 

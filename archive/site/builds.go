@@ -62,13 +62,13 @@ func (l *Library) open(ctx context.Context, j job) (*os.File, error) {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		switch {
-		case b.path != j.path || b.err == nil:
-		case errors.Is(b.err, errOutdated):
-			return nil, errOutdated
-		default:
-			return nil, buildError(j.edition, b.err)
+		if b.path != j.path || b.err == nil {
+			continue
 		}
+		if errors.Is(b.err, errOutdated) {
+			return nil, errOutdated
+		}
+		return nil, buildError(j.edition, b.err)
 	}
 }
 

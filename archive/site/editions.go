@@ -17,8 +17,8 @@ import (
 const (
 	// closedEvery is how often a node looks for a closed event whose pictures are missing.
 	closedEvery = 2 * time.Second
-	// restFor is how long the replay of a closed event waits. The last placements, or a job, may still be changing it.
-	restFor = time.Second
+	// replayDelay is how long the replay of a closed event waits. The last placements, or a job, may still be changing it.
+	replayDelay = time.Second
 	// watchEvery is how often a replay checks that its edition is still the newest.
 	watchEvery = 400 * time.Millisecond
 )
@@ -156,7 +156,7 @@ func (l *Library) picturesJob(e edition) job {
 		watcher.Go(func() { cancel(l.awaitOutdated(ctx, e)) })
 
 		if e.isCurrent() {
-			worker.Sleep(ctx, restFor)
+			worker.Sleep(ctx, replayDelay)
 		}
 		err := l.writePictures(ctx, out, e)
 		if ctx.Err() != nil {

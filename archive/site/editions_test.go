@@ -137,7 +137,7 @@ func TestAWaitingVisitorLearnsOfAReopening(t *testing.T) {
 			_, err := p.OpenEvent(t.Context(), 1, false)
 			answer <- err
 		}()
-		time.Sleep(2 * restFor)
+		time.Sleep(2 * replayDelay)
 		p.setClosed(false)
 		if err := <-answer; !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("got %v", err)

@@ -61,7 +61,7 @@ type index struct {
 	madeAt   time.Time
 }
 
-// index returns an event's index with the present title, bans and groups. pictures is a file of writePictures.
+// index returns an event's index with the present title, bans and groups. writePictures wrote the file pictures.
 func (l *Library) index(ctx context.Context, e edition, pictures string) (*index, error) {
 	l.indexing.Lock()
 	defer l.indexing.Unlock()

@@ -81,7 +81,7 @@ func (c *counts) writePlayers(w io.Writer) error {
 	return buffered.Flush()
 }
 
-// without returns the totals less some players. file has the content of playersName.
+// without returns the totals without some players. file has the content of playersName.
 func (t totals) without(players map[playerHash]bool, file io.Reader) (totals, error) {
 	buffered := bufio.NewReader(file)
 	var entry [playerBytes]byte
