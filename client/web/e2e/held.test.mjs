@@ -28,6 +28,7 @@ check("mouse, finger and keyboard cancel a held tile, which costs no turn", asyn
   for (const [i, cancel] of [() => page.click("#disarm"), () => page.tap("#disarm"), () => page.keyboard.press("Escape")].entries()) {
     await choose(100 + i);
     await Promise.all([waitText(page, "#toasts", "Not placed."), cancel()]);
+    await nothingWaits();
     assert.doesNotMatch(await page.textContent("#spoken"), /will be placed/);
     await waitReady(page);
   }
@@ -68,6 +69,7 @@ check("a freeze cancels the held tile and says so", async () => {
   await choose(104);
   await settings({ frozen: true });
   await waitText(page, "#toasts", "not open");
+  await nothingWaits();
   assert.doesNotMatch(await page.textContent("#spoken"), /will be placed/);
   await settings({ frozen: false });
   await waitReady(page);
