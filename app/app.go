@@ -15,8 +15,8 @@ import (
 	"github.com/placed-board/placed/archive/site"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/past"
+	"github.com/placed-board/placed/history/stream"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/internal/worker"
@@ -100,7 +100,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 		s.Workers.Start(s.Past.Worker(cfg.Reader.RunsJobs))
 		s.Workers.Start(s.Archive.Worker())
 		s.Workers.Start(s.Archive.ClosingWorker())
-		s.Workers.Start(history.NewFollower(cfg.Store).Worker(cfg.Reader))
+		s.Workers.Start(stream.NewFollower(cfg.Store).Worker(cfg.Reader))
 	}
 	if cfg.Cluster != nil && !cfg.Edge { // an edge has no shards
 		s.Workers.Start(s.Delays.worker(cfg.Reader.RunsJobs))

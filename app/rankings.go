@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/ranking"
+	"github.com/placed-board/placed/history/ranking/score"
 	"github.com/placed-board/placed/people/groups"
 )
 
-// Rankings answers on every node. It asks the history.Ranker of the node that runs the jobs.
+// Rankings answers on every node. It asks the ranking.Ranker of the node that runs the jobs.
 type Rankings struct {
 	top call[struct{}, board.Rankings]
 	own call[board.OwnRanksQuery, board.OwnRanks]
@@ -17,7 +17,7 @@ type Rankings struct {
 
 // startRankings starts this node's Ranker. It counts only while the node runs the jobs.
 func (s *Services) startRankings(cfg *Config) *Rankings {
-	ranker := history.NewRanker(history.RankerConfig{
+	ranker := ranking.NewRanker(ranking.RankerConfig{
 		Store: cfg.Store, Feed: cfg.Reader, Groups: rankedGroups{s.Groups, cfg.Reader.Settings},
 		Epoch: cfg.Reader.Epoch(), CacheDir: cfg.CacheDir, Log: cfg.Log,
 	})
@@ -34,16 +34,16 @@ func (r *Rankings) Own(ctx context.Context, query board.OwnRanksQuery) (board.Ow
 	return r.own(ctx, query)
 }
 
-// rankedGroups is the history.RankerGroups of a node.
+// rankedGroups is the ranking.RankerGroups of a node.
 type rankedGroups struct {
 	*groups.Service
 	settings func() board.SettingsRecord
 }
 
-func (g rankedGroups) Groups(ctx context.Context, closedMs int64) (all []ranking.Group, err error) {
+func (g rankedGroups) Groups(ctx context.Context, closedMs int64) (all []score.Group, err error) {
 	if g.settings().GroupsOff {
 		return nil, nil
 	}
-	err = g.EachRanked(ctx, closedMs, func(id board.GroupID, name board.Name) { all = append(all, ranking.Group{ID: id, Name: name}) })
+	err = g.EachRanked(ctx, closedMs, func(id board.GroupID, name board.Name) { all = append(all, score.Group{ID: id, Name: name}) })
 	return all, err
 }

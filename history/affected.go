@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -25,8 +26,8 @@ type AffectedPlacement struct {
 	AtMs int64
 }
 
-// includes reports whether a part of a block is affected.
-func (a *Affected) includes(b board.BlockID) bool {
+// Includes reports whether a part of a block is affected.
+func (a *Affected) Includes(b board.BlockID) bool {
 	return a.Area.Overlaps(b.Rect()) || len(a.Placements[b]) > 0
 }
 
@@ -41,8 +42,8 @@ func AffectedBy(ctx context.Context, st Reader, j *store.Job) (Affected, error) 
 	}
 	var mu sync.Mutex // guards covered
 	covered := map[board.BlockID][]AffectedPlacement{}
-	err := forUsers(len(j.Users), func(i int) error {
-		for p, err := range placedSince(ctx, st, j.Users[i], j.SinceMs) {
+	err := journal.ForUsers(len(j.Users), func(i int) error {
+		for p, err := range PlacedSince(ctx, st, j.Users[i], j.SinceMs) {
 			if err != nil {
 				return fmt.Errorf("find what a rollback hides: %w", err)
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -69,7 +70,7 @@ func readHistory(ctx context.Context, st store.Journals, at board.HistoryCursor,
 	)
 	for first := true; len(found) < limit && !at.End(); first = false {
 		if at.Entry != loaded {
-			commit, err = readCommit(ctx, st, at.Entry)
+			commit, err = journal.ReadCommit(ctx, st, at.Entry)
 			badCursor := first && errors.Is(err, store.ErrNotFound) // reported below
 			if err != nil && !badCursor {
 				return nil, at, fmt.Errorf("history: %w", err)

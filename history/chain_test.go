@@ -1,4 +1,4 @@
-package history
+package history_test
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -32,10 +33,10 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 				})
 			}
 			start := board.NewestIn(board.CommitRef{Version: 1})
-			if _, _, err := OfTile(t.Context(), mem.NewShared(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
+			if _, _, err := history.OfTile(t.Context(), mem.NewShared(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("OfTile: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
-			if _, _, err := OfUser(t.Context(), mem.NewShared(core), "ada", start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
+			if _, _, err := history.OfUser(t.Context(), mem.NewShared(core), "ada", start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("OfUser: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
 		})
@@ -64,9 +65,9 @@ func TestHistoryWithinACommit(t *testing.T) {
 				var found []board.Placement
 				var err error
 				if name == "tile" {
-					found, from, err = OfTile(t.Context(), mem.NewShared(core), at, from, limit)
+					found, from, err = history.OfTile(t.Context(), mem.NewShared(core), at, from, limit)
 				} else {
-					found, from, err = OfUser(t.Context(), mem.NewShared(core), board.UserID(name), from, limit)
+					found, from, err = history.OfUser(t.Context(), mem.NewShared(core), board.UserID(name), from, limit)
 				}
 				if err != nil {
 					t.Fatal(err)

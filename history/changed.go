@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -26,7 +27,7 @@ func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (Ch
 	var ofAll []*store.Job
 	sinceMs := map[board.UserID]int64{}
 	for i := len(before); i < len(after); i++ {
-		switch j := original(after, after[i].Number); {
+		switch j := OriginalJob(after, after[i].Number); {
 		case j == nil || j.Paints():
 		case len(j.Users) == 0:
 			ofAll = append(ofAll, j)
@@ -43,12 +44,12 @@ func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (Ch
 		sources = append(sources, inPeriodOf(ctx, st, j))
 	}
 	for user, since := range sinceMs {
-		sources = append(sources, placedSince(ctx, st, user, since))
+		sources = append(sources, PlacedSince(ctx, st, user, since))
 	}
 	old, next := NewRule(before), NewRule(after)
 	events := old.FinishedEvents()
 	counts := make([]atomic.Int64, len(events)+1) // by event; the current one is last
-	err := forUsers(len(sources), func(i int) error {
+	err := journal.ForUsers(len(sources), func(i int) error {
 		earlier := ofAll[:min(i, len(ofAll))] // the sources of these jobs count their own placements
 		for p, err := range sources[i] {
 			if err != nil {
@@ -95,11 +96,11 @@ func inPeriodOf(ctx context.Context, st Reader, j *store.Job) iter.Seq2[*board.P
 		blocks, err := BlocksOf(ctx, st, j.Rect)
 		more := true
 		for i := 0; i < len(blocks) && err == nil && more; i++ {
-			var at position
-			if at.version, err = seekTime(ctx, st, blocks[i], j.SinceMs); err != nil {
+			var at journal.Position
+			if at.Version, err = journal.SeekTime(ctx, st, blocks[i], j.SinceMs); err != nil {
 				break
 			}
-			err = at.advance(ctx, st, blocks[i], j.EndMs()+LateMsMax, func(p *board.Placement) {
+			err = at.Advance(ctx, st, blocks[i], j.EndMs()+journal.LateMsMax, func(p *board.Placement) {
 				more = more && (!j.Covers(p.Point(), p.AtMs) || yield(p, nil))
 			})
 		}
@@ -109,15 +110,18 @@ func inPeriodOf(ctx context.Context, st Reader, j *store.Job) iter.Seq2[*board.P
 	}
 }
 
-// placedSince yields a user's placements back to a time, newest first. The newest may not be in a journal yet; it then has only a user, a tile and a time.
-func placedSince(ctx context.Context, st Reader, user board.UserID, sinceMs int64) iter.Seq2[*board.Placement, error] {
+// userPage is how many placements of a user's history are read at once.
+const userPage = 64
+
+// PlacedSince yields a user's placements back to a time, newest first. The newest may not be in a journal yet; it then has only a user, a tile and a time.
+func PlacedSince(ctx context.Context, st Reader, user board.UserID, sinceMs int64) iter.Seq2[*board.Placement, error] {
 	return func(yield func(*board.Placement, error) bool) {
 		row, err := store.ReadUserRow(ctx, st, user)
 		var found []board.Placement
 		if row.Turn > 0 && row.Sequence == 0 {
 			found = append(found, board.Placement{Chunk: row.At.Chunk(), Tile: uint16(row.At.Tile()), User: user, AtMs: row.AtMs})
 		}
-		for next := board.NewestIn(row.LastApplied); err == nil; found, next, err = OfUser(ctx, st, user, next, rollbackUserPage) {
+		for next := board.NewestIn(row.LastApplied); err == nil; found, next, err = OfUser(ctx, st, user, next, userPage) {
 			for i := range found {
 				if found[i].AtMs < sinceMs || !yield(&found[i], nil) { // a user's timestamps never decrease
 					return

@@ -31,6 +31,9 @@ func NewCurrentEvent(st Reader, settings func() board.SettingsRecord) *CurrentEv
 	return &CurrentEvent{store: st, rules: NewRuleCache(st), settings: settings}
 }
 
+// Rules returns the cache through which e reads the jobs.
+func (e *CurrentEvent) Rules() *RuleCache { return e.rules }
+
 // StartMs returns when the event began, in Unix milliseconds, or 0 during the first one.
 func (e *CurrentEvent) StartMs(ctx context.Context) (int64, error) {
 	rule, err := e.rules.Latest(ctx)

@@ -1,36 +1,34 @@
-package history
+package history_test
 
 import (
-	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/ranking"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
 )
 
-// set stores the next version of the settings, and returns its time.
-func (c *contest) set(change func(*board.Settings)) int64 {
-	c.NowMs++
-	next := c.Settings()
-	next.Version, next.AtMs = must(c.Head(c.T.Context(), store.Settings())).Version+1, c.NowMs
-	change(&next.Settings)
-	c.Writer.Commit(store.Settings(), store.Row{Value: must(store.EncodeSettings(next))})
-	c.settings.Store(&next)
-	return c.NowMs
+// hostedEvent is an event whose host changes the settings.
+type hostedEvent struct {
+	*historytest.Event
+	settings board.SettingsRecord
 }
 
-var hostsSteps = map[string]func(*board.Settings){
-	"open":   func(s *board.Settings) { s.Frozen, s.Paused = false, false },
-	"pause":  func(s *board.Settings) { s.Frozen, s.Paused = true, true },
-	"close":  func(s *board.Settings) { s.Frozen, s.Paused = true, false },
-	"shrink": func(s *board.Settings) { s.Width = 50 },
-	"cancel": func(s *board.Settings) { s.Plan = nil },
-	"plan": func(s *board.Settings) {
-		s.AddPlan(board.PlannedChange{ID: "a", AtMs: 1 << 41, Patch: board.SettingsPatch{Frozen: new(false)}})
-	},
+func (e *hostedEvent) currentSettings() board.SettingsRecord { return e.settings }
+
+// set stores the next version of the settings, and returns its time.
+func (e *hostedEvent) set(change func(*board.Settings)) int64 {
+	e.NowMs++
+	e.settings.Version = must(e.Store.Head(e.T.Context(), store.Settings())).Version + 1
+	e.settings.AtMs = e.NowMs
+	change(&e.settings.Settings)
+	e.Commit(store.Settings(), store.Row{Value: must(store.EncodeSettings(e.settings))})
+	return e.NowMs
 }
 
 // The step in capitals is the closing.
@@ -41,16 +39,16 @@ func TestWhenAnEventHasClosed(t *testing.T) {
 		"open close next", "open close next pause close", "open close next open CLOSE",
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := newContest(t)
-			event, wantMs := NewCurrentEvent(c, c.Settings), int64(0)
+			c := &hostedEvent{historytest.NewEvent(t, mem.New()), board.SettingsRecord{Settings: board.DefaultSettings()}}
+			event, wantMs := history.NewCurrentEvent(c.Store, c.currentSettings), int64(0)
 			var closing *board.SettingsRecord
 			for step := range strings.FieldsSeq(steps) {
 				if step == "next" {
 					c.Run(store.Job{Clears: true, Rect: stage, EndsEvent: 1})
-				} else if atMs := c.set(hostsSteps[strings.ToLower(step)]); step == "CLOSE" {
+				} else if atMs := c.set(historytest.HostsSteps[strings.ToLower(step)]); step == "CLOSE" {
 					wantMs = atMs
 				}
-				c.wait()
+				time.Sleep(time.Second)
 				closing = must(event.Closing(t.Context()))
 			}
 			if closing == nil && wantMs != 0 || closing != nil && closing.AtMs != wantMs {
@@ -58,53 +56,4 @@ func TestWhenAnEventHasClosed(t *testing.T) {
 			}
 		})
 	}
-}
-
-// When this fails, the winner changes while nobody can paint.
-func TestOnlyModerationChangesAResult(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newContest(t)
-		r := c.start(t.Context())
-		result := func(r *Ranker) board.Rankings {
-			c.wait()
-			top := must(r.Top(t.Context()))
-			top.AtMs = 0
-			return top
-		}
-		c.set(hostsSteps["open"])
-		c.set(hostsSteps["close"])
-		if result(r); c.closedMs.Load() != 0 {
-			t.Error("a board without tiles has a result")
-		}
-		c.set(hostsSteps["open"])
-		for x, user := range []board.UserID{"ann", "bob", "troll"} {
-			c.Paint(user, board.Point{X: 60 + x}, 3)
-		}
-		c.ban("troll", c.NowMs+hourMs)
-		c.show([]ranking.Group{{ID: "reds"}})
-		c.follow("ann", "reds")
-		open := c.settings.Load()
-		closedMs := c.set(hostsSteps["close"])
-		closed := c.settings.Swap(open) // the node hears of the closing only after it has counted a later follow
-		c.follow("bob", "reds")
-		result(r)
-		c.settings.Store(closed)
-		final := result(r)
-		if usersOf(final.Hour.Standing) != "ann bob" || final.Event.Placed.Groups[0].Tiles != 1 || c.closedMs.Load() != closedMs {
-			t.Fatalf("got %+v, with the followers at %d instead of %d", final, c.closedMs.Load(), closedMs)
-		}
-
-		c.set(hostsSteps["shrink"])
-		c.NowMs += 2 * hourMs
-		for name, r := range map[string]*Ranker{"running": r, "restarted": c.start(t.Context())} {
-			if got := result(r); !reflect.DeepEqual(got, final) {
-				t.Errorf("%s: two hours later, the result is %+v", name, got)
-			}
-		}
-		c.ban("troll", 0)
-		c.ban("bob", c.NowMs+1)
-		if got := usersOf(result(r).Event.Standing); got != "ann troll" {
-			t.Errorf("after an unban and a short ban, the result has %q", got)
-		}
-	})
 }

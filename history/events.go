@@ -51,6 +51,9 @@ func (r *Rule) FinishedEvents() []Event {
 	return events
 }
 
+// SameEvent reports whether the current event is the same as under an older rule.
+func (r *Rule) SameEvent(older *Rule) bool { return r.lastEnd == nil || older.known[r.lastEnd.Number] }
+
 // InEvent reports whether a placement belongs to the current event. The clear that ended the previous one does not.
 func (r *Rule) InEvent(p *board.Placement) bool {
 	return r.lastEnd == nil || p.AtMs > r.lastEnd.AtMs && (InUserHistory(p) || p.JobNumber() != r.lastEnd.Number)

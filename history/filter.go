@@ -60,7 +60,7 @@ func (f *filter) clearUpTo(atMs int64) {
 		r := c.Rect.Intersect(f.actual.Rect)
 		for y := r.Y; y < r.Y+r.Height; y++ {
 			for x := r.X; x < r.X+r.Width; x++ {
-				if at := (board.Point{X: x, Y: y}); f.actual.At(at) == 0 && f.public.At(at) != 0 && !f.rule.reverted("", at, c.AtMs) {
+				if at := (board.Point{X: x, Y: y}); f.actual.At(at) == 0 && f.public.At(at) != 0 && !f.rule.RolledBack("", at, c.AtMs) {
 					f.show(&board.Placement{Chunk: at.Chunk(), Tile: uint16(at.Tile()), Kind: board.KindClear, User: board.ModeratorName, AtMs: c.AtMs})
 				}
 			}

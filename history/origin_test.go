@@ -1,10 +1,11 @@
-package history
+package history_test
 
 import (
 	"errors"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -13,7 +14,7 @@ import (
 // shortHistory returns a board with two placements and a rollback that writes nothing. Only the second colour
 // and the rollback's user can differ, so all such boards have the same versions and times.
 func shortHistory(t *testing.T, colour board.Colour, troll board.UserID) *historytest.Event {
-	e := newEvent(t, mem.New())
+	e := historytest.NewEvent(t, mem.New())
 	e.Paint("ann", leftTile, 1)
 	e.Paint("ann", leftTile, colour)
 	e.Run(store.Job{Rect: bothArea, SinceMs: 1, Users: []board.UserID{troll}})
@@ -22,10 +23,10 @@ func shortHistory(t *testing.T, colour board.Colour, troll board.UserID) *histor
 
 // When this fails, an edge serves a history that its owner has lost, or drops its sessions at a normal restart.
 func TestWitnessRecognisesAnotherHistory(t *testing.T) {
-	w := NewWitness(shortHistory(t, 2, "bob").Store)
+	w := history.NewWitness(shortHistory(t, 2, "bob").Store)
 	must(store.ReadJobs(t.Context(), w))
 	must(0, w.SeeNewest(t.Context(), store.Block(leftTile.Block())))
-	must(JournalOrigin(t.Context(), w, store.Block(leftTile.Block()), 1)) // an older entry must not replace the newest
+	must(history.JournalOrigin(t.Context(), w, store.Block(leftTile.Block()), 1)) // an older entry must not replace the newest
 
 	continued := shortHistory(t, 2, "bob")
 	continued.Paint("cyd", leftTile, 3)
@@ -36,9 +37,9 @@ func TestWitnessRecognisesAnotherHistory(t *testing.T) {
 	}{
 		"the same history":  {shortHistory(t, 2, "bob").Store, nil},
 		"it has continued":  {continued.Store, nil},
-		"another placement": {shortHistory(t, 3, "bob").Store, ErrOtherHistory},
-		"another job":       {shortHistory(t, 2, "cyd").Store, ErrOtherHistory},
-		"an empty store":    {mem.New(), ErrOtherHistory},
+		"another placement": {shortHistory(t, 3, "bob").Store, history.ErrOtherHistory},
+		"another job":       {shortHistory(t, 2, "cyd").Store, history.ErrOtherHistory},
+		"an empty store":    {mem.New(), history.ErrOtherHistory},
 	} {
 		if err := w.Check(t.Context(), c.store); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
@@ -47,17 +48,17 @@ func TestWitnessRecognisesAnotherHistory(t *testing.T) {
 }
 
 func TestWitnessRemembersItsOwnCommits(t *testing.T) {
-	w := NewWitness(mem.New())
-	newEvent(t, w).Set(leftArea, false)
-	if err := w.Check(t.Context(), mem.New()); !errors.Is(err, ErrOtherHistory) {
+	w := history.NewWitness(mem.New())
+	historytest.NewEvent(t, w).Set(leftArea, false)
+	if err := w.Check(t.Context(), mem.New()); !errors.Is(err, history.ErrOtherHistory) {
 		t.Errorf("a store without the commit: got %v", err)
 	}
 }
 
 // When this fails, an atlas keeps what was rolled back, or is built again after each job of a later event.
 func TestOriginOfAFinishedEvent(t *testing.T) {
-	origin := func(e *historytest.Event) Origin {
-		rule := NewRule(e.Jobs)
+	origin := func(e *historytest.Event) history.Origin {
+		rule := history.NewRule(e.Jobs)
 		return rule.Origin(rule.FinishedEvents()[0].Jobs)
 	}
 	e, endedLater := shortHistory(t, 2, "bob"), shortHistory(t, 2, "bob")

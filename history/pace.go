@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
@@ -80,7 +81,7 @@ func (m Sampler) Pace(ctx context.Context, s Span, frames int) (Pace, error) {
 	var pace Pace
 	var mu sync.Mutex // guards pace
 	err = worker.InParallel(m.Readers, len(commits), func(i int) error {
-		commit, err := readCommit(ctx, m.Store, commits[i])
+		commit, err := journal.ReadCommit(ctx, m.Store, commits[i])
 		mu.Lock()
 		defer mu.Unlock()
 		for _, placement := range commit.Placements {
@@ -133,14 +134,14 @@ func commitsOf(ctx context.Context, st Reader, b board.BlockID, s Span) (first, 
 	if err != nil || head.Version == 0 {
 		return 0, 0, err
 	}
-	if first, err = searchTime(ctx, st, b, 1, 2, s.FromMs); err == nil && first > 1 {
-		first, err = searchTime(ctx, st, b, first, head.Version+1, s.FromMs)
+	if first, err = journal.SearchTime(ctx, st, b, 1, 2, s.FromMs); err == nil && first > 1 {
+		first, err = journal.SearchTime(ctx, st, b, first, head.Version+1, s.FromMs)
 	}
 	if err != nil {
 		return 0, 0, err
 	}
-	if end, err = searchTime(ctx, st, b, head.Version, head.Version+1, s.ToMs); err == nil && end == head.Version {
-		end, err = searchTime(ctx, st, b, first, end, s.ToMs)
+	if end, err = journal.SearchTime(ctx, st, b, head.Version, head.Version+1, s.ToMs); err == nil && end == head.Version {
+		end, err = journal.SearchTime(ctx, st, b, first, end, s.ToMs)
 	}
 	return first, max(first, end), err
 }

@@ -1,10 +1,11 @@
-package history
+package history_test
 
 import (
 	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -13,7 +14,7 @@ import (
 // A film must spend its frames on the event: not on an earlier event, a logo, a night or a raid that was rolled back.
 func TestPaceFollowsThePlayers(t *testing.T) {
 	const hourMs = 3_600_000
-	e := newEvent(t, mem.New())
+	e := historytest.NewEvent(t, mem.New())
 	paint := func(user board.UserID, count int) (fromMs, toMs int64) {
 		e.NowMs += hourMs
 		for i := range count {
@@ -29,9 +30,9 @@ func TestPaceFollowsThePlayers(t *testing.T) {
 	paint("troll", 200)
 	e.Run(store.Job{Rect: stage, Users: []board.UserID{"troll"}})
 	morningFromMs, endMs := paint("ann", 100)
-	sampler := Sampler{Store: e.Store, Rules: NewRuleCache(e.Store), Readers: 2}
+	sampler := history.Sampler{Store: e.Store, Rules: history.NewRuleCache(e.Store), Readers: 2}
 
-	pace := must(sampler.Pace(t.Context(), Span{FromMs: beginMs + 1, ToMs: endMs + 1, Rect: everywhere}, 22))
+	pace := must(sampler.Pace(t.Context(), history.Span{FromMs: beginMs + 1, ToMs: endMs + 1, Rect: board.Everywhere()}, 22))
 	frames := pace.Frames(beginMs+1, endMs, 22)
 	var evening, morning int
 	for _, atMs := range frames[1:21] {
@@ -54,7 +55,7 @@ func TestPaceFollowsThePlayers(t *testing.T) {
 }
 
 func TestEmptyPaceFollowsTheClock(t *testing.T) {
-	if got := Pace(nil).Frames(1000, 1900, 4); !slices.Equal(got, []int64{1000, 1300, 1600, 1900}) {
+	if got := history.Pace(nil).Frames(1000, 1900, 4); !slices.Equal(got, []int64{1000, 1300, 1600, 1900}) {
 		t.Errorf("got the frames %v", got)
 	}
 }

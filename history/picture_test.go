@@ -1,10 +1,11 @@
-package history
+package history_test
 
 import (
 	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -28,8 +29,8 @@ func TestPictureOfALongHistory(t *testing.T) {
 		}
 		historytest.CommitEach(t, st, list[placements:]) // after the snapshots
 		c := &storetest.CountingStore{Store: st}
-		got, err := BoardNow(t.Context(), c, rect)
-		want, errWant := BoardAt(t.Context(), st, rect, 1<<60)
+		got, err := history.BoardNow(t.Context(), c, rect)
+		want, errWant := history.BoardAt(t.Context(), st, rect, 1<<60)
 		if err != nil || errWant != nil || !slices.Equal(got.Colours, want.Colours) {
 			t.Fatalf("BoardNow differs from a replay of the journals (%v, %v)", err, errWant)
 		}

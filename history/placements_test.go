@@ -1,4 +1,4 @@
-package history
+package history_test
 
 import (
 	"context"
@@ -7,15 +7,16 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
 
-func collect(t *testing.T, st Reader, s Span) []board.Placement {
+func collect(t *testing.T, st history.Reader, s history.Span) []board.Placement {
 	t.Helper()
 	var out []board.Placement
-	for p, err := range Placements(t.Context(), st, s) {
+	for p, err := range history.Placements(t.Context(), st, s) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,7 +29,7 @@ func TestPlacementsOfASpanInOrder(t *testing.T) {
 	st := mem.New()
 	placements := historytest.RandomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
-	for name, s := range map[string]Span{
+	for name, s := range map[string]history.Span{
 		"all": {}, "time": {FromMs: 9_000, ToMs: 20_000}, "open end": {FromMs: 30_000},
 		"place": {Rect: board.Rect{X: 90, Y: 20, Width: 30, Height: 30}}, "nothing": {FromMs: 1e12}, "before": {ToMs: 5},
 	} {
@@ -65,10 +66,10 @@ func TestLatePlacementIsFound(t *testing.T) {
 	late := historytest.RandomPlacements(300)
 	late[200].AtMs = 5
 	storetest.CommitPlacements(t, st, late)
-	if got := collect(t, st, Span{ToMs: 10}); len(got) != 1 || got[0].AtMs != 5 {
+	if got := collect(t, st, history.Span{ToMs: 10}); len(got) != 1 || got[0].AtMs != 5 {
 		t.Fatalf("found %v", got)
 	}
-	got := collect(t, st, Span{})
+	got := collect(t, st, history.Span{})
 	i := slices.IndexFunc(got, func(p board.Placement) bool { return p.AtMs == 5 })
 	if i < 100 {
 		t.Fatalf("the late placement has index %d, want at least 100 (journal order)", i)
@@ -81,18 +82,18 @@ func TestBoardAt(t *testing.T) {
 	storetest.CommitPlacements(t, st, placements)
 	rect := board.Rect{X: 30, Y: 10, Width: 120, Height: 140}
 	for _, atMs := range []int64{0, 1500, 9_999, 1e9} {
-		want := NewPicture(rect)
+		want := history.NewPicture(rect)
 		for _, p := range placements {
 			if p.AtMs <= atMs {
 				want.Set(p.Point(), p.Colour)
 			}
 		}
-		got, err := BoardAt(t.Context(), st, rect, atMs)
+		got, err := history.BoardAt(t.Context(), st, rect, atMs)
 		if err != nil || !slices.Equal(got.Colours, want.Colours) {
 			t.Fatalf("board at %d differs (%v)", atMs, err)
 		}
 	}
-	if _, err := BoardAt(t.Context(), st, board.Rect{X: -1, Width: 5, Height: 5}, 0); err == nil {
+	if _, err := history.BoardAt(t.Context(), st, board.Rect{X: -1, Width: 5, Height: 5}, 0); err == nil {
 		t.Fatal("got no error for an invalid rectangle")
 	}
 }
@@ -102,7 +103,7 @@ func TestReadingEndsWithTheContext(t *testing.T) {
 	storetest.CommitPlacements(t, st, historytest.RandomPlacements(100))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	for _, err := range Placements(ctx, st, Span{}) {
+	for _, err := range history.Placements(ctx, st, history.Span{}) {
 		if !errors.Is(err, context.Canceled) {
 			t.Fatalf("got %v, want context.Canceled", err)
 		}

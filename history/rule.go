@@ -39,10 +39,10 @@ type Rule struct {
 var everywhere = board.Everywhere()
 
 // NewRule returns the rule after these jobs, which are given oldest first.
-func NewRule(jobs []store.Job) *Rule { return newRule(jobs, everywhere) }
+func NewRule(jobs []store.Job) *Rule { return NewRuleWithin(jobs, everywhere) }
 
-// newRule returns a rule that is valid only for the tiles of a rectangle.
-func newRule(jobs []store.Job, rect board.Rect) *Rule {
+// NewRuleWithin returns a rule that is valid only for the tiles of a rectangle.
+func NewRuleWithin(jobs []store.Job, rect board.Rect) *Rule {
 	r := &Rule{jobs: jobs, known: map[uint64]bool{}, clears: map[uint64]*store.Job{}, stamps: map[uint64]*store.Job{}, ofUser: map[board.UserID][]*store.Job{}}
 	r.origins = sync.OnceValue(func() []Origin { return originsOf(jobs) })
 	undos := map[uint64][]*store.Job{} // by the number of the job that they name
@@ -92,8 +92,8 @@ func (r *Rule) Within(rect board.Rect) *Rule {
 // Jobs returns all jobs, oldest first. The caller must not change them.
 func (r *Rule) Jobs() []store.Job { return r.jobs }
 
-// Original returns the rollback, clear or stamp at the start of a job's chain of undos, or nil if a job of the chain is missing.
-func (r *Rule) Original(number uint64) *store.Job { return original(r.jobs, number) }
+// Knows reports whether the rule includes the job with a number.
+func (r *Rule) Knows(number uint64) bool { return r.known[number] }
 
 // Version returns a number that grows with each change of the rule. It is the same on all nodes, because jobs are never deleted.
 func (r *Rule) Version() int { return len(r.jobs) }
@@ -102,20 +102,20 @@ func (r *Rule) Version() int { return len(r.jobs) }
 func (r *Rule) Public(p *board.Placement) bool {
 	switch {
 	case InUserHistory(p):
-		return !r.reverted(p.User, p.Point(), p.AtMs)
+		return !r.RolledBack(p.User, p.Point(), p.AtMs)
 	case !r.known[p.JobNumber()]:
-		return !r.reverted("", p.Point(), p.AtMs)
+		return !r.RolledBack("", p.Point(), p.AtMs)
 	}
 	job := r.painting(p.JobNumber())
-	return job != nil && !r.reverted("", p.Point(), job.AtMs)
+	return job != nil && !r.RolledBack("", p.Point(), job.AtMs)
 }
 
 // painting returns the active clear or stamp with a number, or nil.
 func (r *Rule) painting(number uint64) *store.Job { return cmp.Or(r.clears[number], r.stamps[number]) }
 
-// reverted reports whether an active rollback selects what a user placed on a tile; the user is "" for operators'
+// RolledBack reports whether an active rollback selects what a user placed on a tile; the user is "" for operators'
 // writes.
-func (r *Rule) reverted(user board.UserID, at board.Point, atMs int64) bool {
+func (r *Rule) RolledBack(user board.UserID, at board.Point, atMs int64) bool {
 	covers := func(j *store.Job) bool { return j.Covers(at, atMs) }
 	return slices.ContainsFunc(r.ofAll, covers) || slices.ContainsFunc(r.ofUser[user], covers)
 }
@@ -129,7 +129,7 @@ func (r *Rule) Cleared(at board.Point, atMs int64) bool {
 func (r *Rule) NextClearMs(at board.Point, atMs int64) int64 {
 	first := int64(math.MaxInt64)
 	for _, c := range r.clears {
-		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.reverted("", at, c.AtMs) {
+		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.RolledBack("", at, c.AtMs) {
 			first = min(first, c.AtMs)
 		}
 	}
@@ -140,15 +140,15 @@ func (r *Rule) NextClearMs(at board.Point, atMs int64) int64 {
 // ok is false if there is none.
 func (r *Rule) LastClear(at board.Point) (atMs int64, ok bool) {
 	for _, c := range r.clears {
-		if c.Rect.Contains(at) && !r.reverted("", at, c.AtMs) {
+		if c.Rect.Contains(at) && !r.RolledBack("", at, c.AtMs) {
 			atMs, ok = max(atMs, c.AtMs), true
 		}
 	}
 	return atMs, ok
 }
 
-// clearsWithin reports whether an active clear began within j's time range.
-func (r *Rule) clearsWithin(j *store.Job) bool {
+// ClearsWithin reports whether an active clear began within j's time range.
+func (r *Rule) ClearsWithin(j *store.Job) bool {
 	for _, c := range r.clears {
 		if c.AtMs >= j.SinceMs && c.AtMs <= j.EndMs() {
 			return true
@@ -157,8 +157,8 @@ func (r *Rule) clearsWithin(j *store.Job) bool {
 	return false
 }
 
-// original returns the rollback, clear or stamp at the start of a chain of undos, or nil if a job of the chain is missing.
-func original(jobs []store.Job, number uint64) *store.Job {
+// OriginalJob returns the rollback, clear or stamp at the start of a chain of undos, or nil if a job of the chain is missing.
+func OriginalJob(jobs []store.Job, number uint64) *store.Job {
 	for {
 		i := slices.IndexFunc(jobs, func(j store.Job) bool { return j.Number == number })
 		if i < 0 {

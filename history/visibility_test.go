@@ -1,4 +1,4 @@
-package history
+package history_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -26,9 +27,9 @@ var (
 )
 
 // published lists the public placements, such as "L5" for colour 5 on the left tile.
-func published(e *historytest.Event, c Corrections) string {
+func published(e *historytest.Event, c history.Corrections) string {
 	var list []string
-	for p, err := range PublicPlacements(e.T.Context(), e.Store, Span{}, c) {
+	for p, err := range history.PublicPlacements(e.T.Context(), e.Store, history.Span{}, c) {
 		list = append(list, fmt.Sprintf("%c%d", "LR"[p.Point().X-leftTile.X], must(p, err).Colour))
 	}
 	return strings.Join(list, " ")
@@ -36,7 +37,7 @@ func published(e *historytest.Event, c Corrections) string {
 
 // When this fails, an export shows a hidden drawing or its shape, or keeps an earlier event on the board.
 func TestHiddenEventsAreNotPublic(t *testing.T) {
-	e := newEvent(t, mem.New())
+	e := historytest.NewEvent(t, mem.New())
 	for number := range 2 {
 		e.Set(board.Rect{}, false)
 		e.Paint("ann", leftTile, board.Colour(1+number))
@@ -80,7 +81,7 @@ func TestTilesThatNeverOpenedAreNotPublic(t *testing.T) {
 			e.Run(store.Job{Clears: true, Rect: bothArea})
 		}, before + " L0 R0 L8 L0"},
 	} {
-		e := newEvent(t, mem.New())
+		e := historytest.NewEvent(t, mem.New())
 		e.Set(board.Rect{}, false)
 		e.Paint("host", rightTile, 3)
 		e.Set(leftArea, false)

@@ -31,7 +31,7 @@ const (
 
 // StartJob starts an operator's job. From: the admin API. Reply is called once the job is durable, or with an error.
 // For a job of a bulk action, the sender sets the ID (16 hexadecimal digits). Sending that ID again starts nothing.
-// Such a job arrives with Done set if a later job writes its tiles (history.SharesPlan).
+// Such a job arrives with Done set if a later job writes its tiles (jobplan.SharesPlan).
 type StartJob struct {
 	Job   board.Job
 	Reply func(board.Job, error) // must not block

@@ -1,5 +1,4 @@
 // Package historytest makes boards for the tests of package history and the packages below it.
-// It does not import history, because that package's own tests use it.
 package historytest
 
 import (
@@ -10,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/jobplan"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -25,8 +25,6 @@ type Event struct {
 
 	// Plan returns the tiles that the last of the jobs has to write.
 	Plan func(jobs []store.Job) ([]store.Change, error)
-	// PutStamp stores a stamp, and returns its ID.
-	PutStamp func(*board.Stamp) (string, error)
 }
 
 // Layer is what a player, a clear or a stamp has put on a tile.
@@ -41,9 +39,14 @@ type Layer struct {
 // Stage is where the random events take place: at the corner of four blocks.
 var Stage = board.Rect{X: 98, Y: 99, Width: 4, Height: 3}
 
-// NewEvent returns an event on an empty store. The caller sets Plan and PutStamp.
+// NewEvent returns an event on an empty store.
 func NewEvent(t *testing.T, st store.Store) *Event {
-	return &Event{Writer: storetest.NewWriter(t, st), T: t, NowMs: 100_000}
+	e := &Event{Writer: storetest.NewWriter(t, st), T: t, NowMs: 100_000}
+	e.Plan = func(jobs []store.Job) ([]store.Change, error) {
+		planner := jobplan.NewPlanner(jobs, jobs[len(jobs)-1].Number)
+		return planner.Plan(t.Context(), st, jobs, board.Everywhere())
+	}
+	return e
 }
 
 // Paint adds a player's placement, a millisecond later.
@@ -186,7 +189,7 @@ func (e *Event) RandomJob(r *rand.Rand, people []board.UserID) store.Job {
 		for range TilesOf(j.Rect) {
 			stamp.Colours = append(stamp.Colours, board.Transparent+int16(r.IntN(5)))
 		}
-		j.Stamp = Must(e.PutStamp(&stamp))
+		j.Stamp = Must(jobplan.PutStamp(e.T.Context(), e.Store, &stamp))
 		return j
 	case n < 9:
 		j.Rect, j.Users = Stage, people[r.IntN(len(people)):][:1]
@@ -238,11 +241,23 @@ func (e *Event) Set(area board.Rect, frozen bool) {
 // Stamp fills a rectangle with a colour.
 func (e *Event) Stamp(r board.Rect, colour board.Colour) {
 	stamp := board.Stamp{Rect: r, Colours: slices.Repeat([]int16{int16(colour)}, r.Width*r.Height)}
-	e.Run(store.Job{Rect: r, Stamp: Must(e.PutStamp(&stamp))})
+	e.Run(store.Job{Rect: r, Stamp: Must(jobplan.PutStamp(e.T.Context(), e.Store, &stamp))})
 }
 
 // End ends the event with a number as a host does, and clears the Stage.
 func (e *Event) End(number int) {
 	e.Set(board.Rect{}, true)
 	e.Run(store.Job{Clears: true, Rect: Stage, EndsEvent: number})
+}
+
+// HostsSteps are changes that a host makes to the settings, by name.
+var HostsSteps = map[string]func(*board.Settings){
+	"open":   func(s *board.Settings) { s.Frozen, s.Paused = false, false },
+	"pause":  func(s *board.Settings) { s.Frozen, s.Paused = true, true },
+	"close":  func(s *board.Settings) { s.Frozen, s.Paused = true, false },
+	"shrink": func(s *board.Settings) { s.Width = 50 },
+	"cancel": func(s *board.Settings) { s.Plan = nil },
+	"plan": func(s *board.Settings) {
+		s.AddPlan(board.PlannedChange{ID: "a", AtMs: 1 << 41, Patch: board.SettingsPatch{Frozen: new(false)}})
+	},
 }

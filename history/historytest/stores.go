@@ -21,3 +21,12 @@ func (s *JobsDown) Head(ctx context.Context, p store.Partition) (store.Head, err
 	}
 	return s.Store.Head(ctx, p)
 }
+
+// BlockVersions stands in for a feed's counts, which also change with every commit.
+func BlockVersions(ctx context.Context, st store.Store) map[board.BlockID]uint64 {
+	versions := map[board.BlockID]uint64{}
+	for _, b := range Must(st.Blocks(ctx)) {
+		versions[b] = Must(st.Head(ctx, store.Block(b))).Version
+	}
+	return versions
+}

@@ -30,7 +30,7 @@ func (c *affectedCache) of(ctx context.Context, rule *history.Rule, job *store.J
 	if len(c.byJob) == 0 {
 		c.byJob, c.since = map[uint64]history.Affected{}, c.now()
 	}
-	if j := rule.Original(job.Number); j != nil {
+	if j := history.OriginalJob(rule.Jobs(), job.Number); j != nil {
 		if s, err = history.AffectedBy(ctx, c.store, j); err != nil {
 			return s, err
 		}

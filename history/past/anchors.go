@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -49,7 +50,7 @@ func (b *block) findAnchors(ctx context.Context, rule *history.Rule, stale stale
 			return nil, err
 		}
 		for tile, p := range last {
-			beforeJobs := p.AtMs < stale[tile].jobMs-history.LateMsMax
+			beforeJobs := p.AtMs < stale[tile].jobMs-journal.LateMsMax
 			if rule.Public(&p.Placement) && beforeJobs && p.AtMs <= earliestMs[n+1] {
 				anchors[tile] = anchor{p.version, p.AtMs}
 				delete(searching, tile)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -45,7 +46,7 @@ func TestLastPlacementsAreFoundInCommitsOfAnySize(t *testing.T) {
 
 // A player may paint a tile after a rollback has planned it. The rollback's write then lands on top, and must not hide the player's tile.
 func TestATileThatIsPaintedDuringARollbackIsNoAnchor(t *testing.T) {
-	e, at := newEvent(t, mem.New()), board.Point{X: stage.X, Y: stage.Y}
+	e, at := historytest.NewEvent(t, mem.New()), board.Point{X: stage.X, Y: stage.Y}
 	e.Paint("troll", at, 15)
 	plan := e.Plan
 	e.Plan = func(jobs []store.Job) ([]store.Change, error) {

@@ -13,7 +13,7 @@ import (
 func TestClipsAndFingerprintsOfAnotherHistory(t *testing.T) {
 	cacheDir, seen := t.TempDir(), seenPictures{}
 	for _, colour := range []board.Colour{3, 5} {
-		e := newEvent(t, mem.New())
+		e := historytest.NewEvent(t, mem.New())
 		for n := range 8 { // two whole segments
 			e.Paint("ann", historytest.TilesOf(stage)[n%2], colour)
 		}
@@ -30,7 +30,7 @@ func TestClipsAndFingerprintsOfAnotherHistory(t *testing.T) {
 func TestPatchesOfALostJobAreIgnored(t *testing.T) {
 	cacheDir := t.TempDir()
 	for _, rolledBack := range []bool{true, false} {
-		e, at := newEvent(t, mem.New()), historytest.TilesOf(stage)[0]
+		e, at := historytest.NewEvent(t, mem.New()), historytest.TilesOf(stage)[0]
 		e.Paint("bob", at, 3)
 		paintedMs := e.NowMs
 		e.Paint("ann", at, 5) // so that the rollback writes nothing

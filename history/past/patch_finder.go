@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -127,7 +128,7 @@ func (b *block) readHistories(ctx context.Context, finders map[blockTile]*patchF
 			newest[tile.point(b.id)] = version
 		}
 	}
-	return history.WalkTiles(ctx, b.store, b.id, newest, func(p *board.Placement, version uint64) bool {
+	return journal.WalkTiles(ctx, b.store, b.id, newest, func(p *board.Placement, version uint64) bool {
 		finder := finders[blockTileOf(p.Point())]
 		if version <= b.tail.Version { // clips do not have later commits yet
 			finder.add(p)

@@ -134,7 +134,7 @@ func TestPublicPastAgreesWithANaiveReplay(t *testing.T) {
 	people := []board.UserID{"ann", "bob", "cyd", "dan", "eve", "fay"}
 	for seed := range uint64(25) {
 		synctest.Test(t, func(t *testing.T) {
-			r, e := rand.New(rand.NewPCG(seed, 1)), newEvent(t, mem.New())
+			r, e := rand.New(rand.NewPCG(seed, 1)), historytest.NewEvent(t, mem.New())
 			running, cacheDir, earlier := startNode(e, 4, ""), t.TempDir(), map[string][]byte{}
 			if seed%2 == 1 { // only a node with files finds anchors
 				running = startNode(e, 4, t.TempDir())
@@ -175,7 +175,7 @@ func TestRollbackReadsOnlyWhatItAffects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const placements = 2000
 		st, cacheDir := &storetest.CountingStore{Store: mem.New()}, t.TempDir()
-		e := newEvent(t, st)
+		e := historytest.NewEvent(t, st)
 		e.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
 		firstMs, past := e.NowMs, startNode(e, 16, cacheDir)
 		for i := range placements {
@@ -214,7 +214,7 @@ func TestRemovalSkipsWhatWasPaintedLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const placements = 2000
 		st, at := &storetest.CountingStore{Store: mem.New()}, board.Point{X: stage.X, Y: stage.Y}
-		e := newEvent(t, st)
+		e := historytest.NewEvent(t, st)
 		for i := range placements {
 			e.NowMs += 60_000
 			e.Paint(cmp.Or(map[int]board.UserID{5: "troll", 1000: "vandal"}[i], "ann"), at, board.Colour(i%15))
@@ -246,7 +246,7 @@ func TestRemovalsFromLongHistoriesAgreeWithANaiveReplay(t *testing.T) {
 	people := []board.UserID{"ann", "bob", "cyd", "dan"}
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {
-			r, e := rand.New(rand.NewPCG(seed, 2)), newEvent(t, mem.New())
+			r, e := rand.New(rand.NewPCG(seed, 2)), historytest.NewEvent(t, mem.New())
 			var times []int64
 			for i := range 80 {
 				user := people[r.IntN(len(people))]
@@ -279,7 +279,7 @@ func TestRemovalsFromLongHistoriesAgreeWithANaiveReplay(t *testing.T) {
 func TestFilesOfAnotherHistoryAreIgnored(t *testing.T) {
 	cacheDir := t.TempDir()
 	for i, troll := range []board.UserID{"ann", "bob", "ann"} {
-		e := newEvent(t, mem.New())
+		e := historytest.NewEvent(t, mem.New())
 		e.NowMs += int64(i / 2) // the second history differs only in its job, and the third also in its placements
 		for n := range 10 {
 			e.Paint([]board.UserID{"ann", "bob"}[n%2], historytest.TilesOf(stage)[n%3], board.Colour(n+i/2))
@@ -301,7 +301,7 @@ func TestFilesOfAnotherHistoryAreIgnored(t *testing.T) {
 // The page of a finished event is kept for ever. So its film must not miss a rollback, however recent.
 func TestPicturesIncludeTheNewestJob(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		e := newEvent(t, mem.New())
+		e := historytest.NewEvent(t, mem.New())
 		e.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
 		past, paintedMs := startNode(e, 4, ""), e.NowMs
 		must(publicAt(t.Context(), past, paintedMs))
@@ -318,7 +318,7 @@ func TestPicturesIncludeTheNewestJob(t *testing.T) {
 func TestNoPastWithoutTheRule(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st := &historytest.JobsDown{Store: mem.New()}
-		e, past := newEvent(t, st), pastWithStep(st, 4)
+		e, past := historytest.NewEvent(t, st), pastWithStep(st, 4)
 		e.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
 		paintedMs := e.NowMs
 		must(publicAt(t.Context(), past, paintedMs))
@@ -340,7 +340,7 @@ func TestNoPastWithoutTheRule(t *testing.T) {
 // Otherwise every placement and every job would make the node draw its stored boards again.
 func TestFingerprintsChangeOnlyWithThePicture(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		e, left, right := newEvent(t, mem.New()), board.Point{X: 99}, board.Point{X: 100}
+		e, left, right := historytest.NewEvent(t, mem.New()), board.Point{X: 99}, board.Point{X: 100}
 		e.Paint("ann", left, 1)
 		e.Paint("ann", right, 1)
 		earlyMs := e.NowMs

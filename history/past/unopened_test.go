@@ -39,7 +39,7 @@ func endsEvent(j store.Job) bool { return j.EndsEvent != 0 }
 // When this fails, a past board or a film shows a surprise that an export leaves out, or a stored board stays outdated.
 func TestPastBoardsAgreeWithExportsAboutUnopenedTiles(t *testing.T) {
 	for seed := range uint64(12) {
-		e, r, area := newEvent(t, mem.New()), rand.New(rand.NewPCG(seed, 0)), stage
+		e, r, area := historytest.NewEvent(t, mem.New()), rand.New(rand.NewPCG(seed, 0)), stage
 		e.Set(area, false)
 		p, firstMs := startNode(e, 4, ""), e.NowMs
 		e.Paint("ann", historytest.TilesOf(stage)[0], 1)
@@ -67,7 +67,7 @@ func TestPastBoardsAgreeWithExportsAboutUnopenedTiles(t *testing.T) {
 
 // A host stamps the next surprise while the last event is still being cleared. Its tiles must not come back.
 func TestAStampDuringTheEndOfAnEventRevealsNothing(t *testing.T) {
-	e := newEvent(t, mem.New())
+	e := historytest.NewEvent(t, mem.New())
 	first := board.Rect{X: stage.X, Y: stage.Y, Width: 1, Height: 1}
 	e.Set(stage, false)
 	for _, tile := range historytest.TilesOf(stage) {

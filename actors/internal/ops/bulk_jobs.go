@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/jobplan"
 	"github.com/placed-board/placed/store"
 )
 
@@ -29,7 +30,7 @@ func (o *Operator) StartJobs(ctx context.Context, jobs []board.Job) error {
 	added := all[len(all)-len(jobs):]
 	for i, job := range jobs {
 		job.AtMs, _ = o.node.Clock.Now()
-		job.Done = i+1 < len(added) && added[i].Rect == added[i+1].Rect && history.SharesPlan(all, &added[i]) && history.SharesPlan(all, &added[i+1])
+		job.Done = i+1 < len(added) && added[i].Rect == added[i+1].Rect && jobplan.SharesPlan(all, &added[i]) && jobplan.SharesPlan(all, &added[i+1])
 		if _, err := o.startJob(ctx, job); err != nil {
 			return err
 		}
@@ -63,12 +64,12 @@ func (o *Operator) plan(ctx context.Context, jobs []store.Job, count int) (plan 
 	sharedPlanned := false
 	for _, job := range jobs[len(before):] {
 		plan.Picture = plan.Picture.Union(job.Rect)
-		shares := history.SharesPlan(jobs, &job)
+		shares := jobplan.SharesPlan(jobs, &job)
 		if shares && sharedPlanned {
 			continue
 		}
 		sharedPlanned = sharedPlanned || shares
-		changes, err := history.NewRollback(jobs, job.Number).Plan(ctx, o.node.Store, jobs, board.Everywhere())
+		changes, err := jobplan.NewRollback(jobs, job.Number).Plan(ctx, o.node.Store, jobs, board.Everywhere())
 		if err != nil {
 			return plan, fmt.Errorf("actors: %w", err)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/stream"
 	"github.com/placed-board/placed/store"
 )
 
@@ -23,12 +23,12 @@ type Operator struct {
 	router *router.Router
 	peers  *membership.Peers
 	reader *query.Reader
-	recent *history.Recent
+	recent *stream.Recent
 }
 
 // NewOperator returns the Operator of a node.
 func NewOperator(n *node.State, r *router.Router, peers *membership.Peers, reader *query.Reader) *Operator {
-	return &Operator{node: n, router: r, peers: peers, reader: reader, recent: history.NewRecent(n.Store)}
+	return &Operator{node: n, router: r, peers: peers, reader: reader, recent: stream.NewRecent(n.Store)}
 }
 
 // change asks an actor for a change, and waits for the result. If ctx ends first, the change may still happen, and the error wraps

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/painters"
 	"github.com/placed-board/placed/store"
 )
 
-// Painters returns history.Painters for the board's jobs. The error wraps board.ErrRefused if the rectangle is off the board.
+// Painters returns painters.Painters for the board's jobs. The error wraps board.ErrRefused if the rectangle is off the board.
 func (o *Operator) Painters(ctx context.Context, q board.PaintersQuery) (_ board.Painters, err error) {
 	if q.Rect, err = o.ClipToExtent(ctx, q.Rect); err != nil {
 		return board.Painters{}, err
@@ -19,20 +19,20 @@ func (o *Operator) Painters(ctx context.Context, q board.PaintersQuery) (_ board
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
-	found, err := history.Painters(ctx, o.node.Store, jobs, q)
+	found, err := painters.Painters(ctx, o.node.Store, jobs, q)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
 	return found, nil
 }
 
-// Changes returns history.Changes for the board's jobs.
+// Changes returns painters.Changes for the board's jobs.
 func (o *Operator) Changes(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error) {
 	jobs, err := store.ReadJobs(ctx, o.node.Store)
 	if err != nil {
 		return nil, fmt.Errorf("actors: %w", err)
 	}
-	return history.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+	return painters.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
 }
 
 // ChangesBefore is like Changes, but leaves out the jobs of one removal. That removal must not be undone.
@@ -44,10 +44,10 @@ func (o *Operator) ChangesBefore(
 		return nil, fmt.Errorf("actors: %w", err)
 	}
 	jobs = slices.DeleteFunc(jobs, func(job store.Job) bool { return job.Bulk == removal })
-	return history.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+	return painters.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
 }
 
-// RecentChanges returns what history.Recent has at a time.
+// RecentChanges returns what stream.Recent has at a time.
 func (o *Operator) RecentChanges(ctx context.Context, nowMs int64) (board.RecentChanges, error) {
 	return o.recent.Read(ctx, nowMs)
 }

@@ -5,12 +5,12 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/jobplan"
 )
 
 // Stamp starts a job that puts a picture on the board. The caller has checked that it fits.
 func (o *Operator) Stamp(ctx context.Context, stamp *board.Stamp, by, why string) (job board.Job, _ error) {
-	id, err := history.PutStamp(ctx, o.node.Store, stamp)
+	id, err := jobplan.PutStamp(ctx, o.node.Store, stamp)
 	if err != nil {
 		return job, fmt.Errorf("actors: %w", err)
 	}

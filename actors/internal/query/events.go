@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/stream"
 	"github.com/placed-board/placed/store"
 )
 
@@ -17,7 +17,7 @@ func (r *Reader) EventsEnd(ctx context.Context) (uint64, error) {
 	return end, r.eventsErr(ctx, err)
 }
 
-// EventRows returns some rows of the event journal from a row on, as history.Stream.Rows describes them.
+// EventRows returns some rows of the event journal from a row on, as stream.Stream.Rows describes them.
 func (r *Reader) EventRows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
 	rows, err := r.stream(ctx).Rows(ctx, from)
 	return rows, r.eventsErr(ctx, err)
@@ -31,8 +31,8 @@ func (r *Reader) eventsErr(ctx context.Context, err error) error {
 	return r.historyErr("events", store.Events(), err)
 }
 
-func (r *Reader) stream(ctx context.Context) history.Stream {
-	return history.Stream{Store: r.node.Store, Rules: r.rules, Chunk: func(c board.ChunkID) (uint64, *board.Tiles) {
+func (r *Reader) stream(ctx context.Context) stream.Stream {
+	return stream.Stream{Store: r.node.Store, Rules: r.rules, Chunk: func(c board.ChunkID) (uint64, *board.Tiles) {
 		image, _ := r.Chunk(ctx, c) // a feed that does not answer counts as one that is behind
 		return image.Sequence, image.Tiles
 	}}
@@ -41,13 +41,13 @@ func (r *Reader) stream(ctx context.Context) history.Stream {
 // JobsNode returns the address of the node that runs the jobs, or "" while none does.
 func (r *Reader) JobsNode() string { return r.router.Ownership.ShardOwner(board.OpsShard) }
 
-// RunsJobs implements history.Feed.
+// RunsJobs implements stream.Feed.
 func (r *Reader) RunsJobs() bool { return r.router.OwnsShard(board.OpsShard) }
 
-// FrameNumber implements history.Feed.
+// FrameNumber implements stream.Feed.
 func (r *Reader) FrameNumber() uint64 { return r.node.FrameNumber.Load() }
 
-// BlockCounts implements history.Feed.
+// BlockCounts implements stream.Feed.
 func (r *Reader) BlockCounts(ctx context.Context) (map[board.BlockID]uint64, error) {
 	list, err := node.Ask(ctx, func(reply func([]feed.BlockCount)) { r.router.ToFeed(feed.CountBlocks{Reply: reply}) })
 	counts := make(map[board.BlockID]uint64, len(list))

@@ -9,7 +9,7 @@ import (
 
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/jobplan"
 	"github.com/placed-board/placed/store"
 )
 
@@ -92,7 +92,7 @@ func (s *Calls) readRow(generation uint64, userID board.UserID) user.RowRead {
 type jobPlan struct {
 	mu     sync.Mutex // held while planning; guards the fields below
 	number uint64     // identifies the job
-	plan   history.Planner
+	plan   jobplan.Planner
 }
 
 // PlanChunk sends user.ChunkPlanned to the ops shard: what a rollback or a stamp has to write in a chunk.
@@ -105,7 +105,7 @@ func (s *Calls) planChunk(e user.NeedPlan) user.ChunkPlanned {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.plan == nil || r.number != e.Number {
-		r.number, r.plan = e.Number, history.NewPlanner(e.Jobs, e.Number)
+		r.number, r.plan = e.Number, jobplan.NewPlanner(e.Jobs, e.Number)
 	}
 	planned := user.ChunkPlanned{Number: e.Number, Chunk: e.Chunk}
 	planned.Tiles, planned.Failed = s.planTiles(e.Jobs, e.Chunk)
@@ -127,7 +127,7 @@ func (s *Calls) planTiles(jobs []store.Job, chunk board.ChunkID) (tiles []user.P
 	if err != nil {
 		s.node.StoreFailed("plan_rollback", store.Block(chunk.Block()).String(), err)
 	}
-	retry = err != nil && !errors.Is(err, history.ErrStampLost) // a stamp without its picture writes nothing, so it does not block later jobs
+	retry = err != nil && !errors.Is(err, jobplan.ErrStampLost) // a stamp without its picture writes nothing, so it does not block later jobs
 	return user.PlannedTiles(changes), retry
 }
 

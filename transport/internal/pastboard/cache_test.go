@@ -40,10 +40,6 @@ type node struct {
 func newNode(t *testing.T) *node {
 	n := &node{Event: historytest.NewEvent(t, mem.New()), settings: board.DefaultSettings(), dir: filepath.Join(t.TempDir(), "boards"), afterBlock: func() {}}
 	n.settings.Width, n.settings.Height = 640, 230 // the last blocks are cut
-	n.Plan = func(jobs []store.Job) ([]store.Change, error) {
-		return history.NewPlanner(jobs, jobs[len(jobs)-1].Number).Plan(t.Context(), n.Event.Store, jobs, board.Everywhere())
-	}
-	n.PutStamp = func(stamp *board.Stamp) (string, error) { return history.PutStamp(t.Context(), n.Event.Store, stamp) }
 	n.restart()
 	return n
 }

@@ -1,0 +1,58 @@
+package painters
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/store"
+)
+
+// changesMax is how many placements Changes returns. If there are more, it refuses.
+const changesMax = 500_000
+
+// Changes returns the players' public placements in a valid rectangle and a period, in time order.
+// It leaves out those that were cleared. jobs must be all jobs of the board.
+//
+// It reads the whole journals of the rectangle's blocks, because a placement may cover a picture of any age.
+func Changes(
+	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64,
+) ([]board.TileChange, error) {
+	blocks, err := history.BlocksOf(ctx, st, rect)
+	if err != nil {
+		return nil, err
+	}
+	rule := history.NewRuleWithin(jobs, rect)
+	shown := map[board.Point]board.TileChange{} // has no blank tiles
+	var changes []board.TileChange
+	for _, b := range blocks {
+		for commit, err := range store.ScanCommits(ctx, st, b, 1) {
+			if err = cmp.Or(err, ctx.Err()); err != nil {
+				return nil, fmt.Errorf("history: list changes: %v: %w", store.Block(b), err)
+			}
+			for i := range commit.Placements {
+				p := &commit.Placements[i]
+				tile := p.Point()
+				if !rect.Contains(tile) || p.Kind == board.KindClear || !rule.Public(p) || rule.Cleared(tile, p.AtMs) {
+					continue
+				}
+				change := board.TileChange{Tile: tile, User: p.User, AtMs: p.AtMs, Colour: p.Colour}
+				if below, painted := shown[tile]; painted {
+					change.Before, change.Covers = below.Colour, below.User != p.User && below.Colour != p.Colour
+				}
+				shown[tile] = change
+				if p.Kind == board.KindUser && sinceMs <= p.AtMs && p.AtMs <= untilMs {
+					changes = append(changes, change)
+				}
+			}
+			if len(changes) > changesMax {
+				return nil, fmt.Errorf("%w: too many tiles were placed here. Choose an area and a period", board.ErrRefused)
+			}
+		}
+	}
+	slices.SortStableFunc(changes, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	return changes, nil
+}
