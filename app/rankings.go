@@ -17,7 +17,7 @@ type Rankings struct {
 
 // startRankings starts this node's Ranker. It counts only while the node runs the jobs.
 func (s *Services) startRankings(cfg *Config) *Rankings {
-	ranker := ranking.NewRanker(ranking.RankerConfig{
+	ranker := ranking.NewRanker(ranking.Config{
 		Store: cfg.Store, Feed: cfg.Reader, Groups: rankedGroups{s.Groups, cfg.Reader.Settings},
 		Epoch: cfg.Reader.Epoch(), CacheDir: cfg.CacheDir, Log: cfg.Log,
 	})
@@ -34,7 +34,7 @@ func (r *Rankings) Own(ctx context.Context, query board.OwnRanksQuery) (board.Ow
 	return r.own(ctx, query)
 }
 
-// rankedGroups is the ranking.RankerGroups of a node.
+// rankedGroups is the ranking.Groups of a node.
 type rankedGroups struct {
 	*groups.Service
 	settings func() board.SettingsRecord

@@ -27,7 +27,7 @@ var costs = []struct {
 	{"the slider", regexp.MustCompile(`pastboard\.|history/past\.|history\.\(\*(Past|timeline)\)|PastBoard|transport\.compressIfSmaller`)},
 	{"rankings", regexp.MustCompile(`history/ranking[./]|history\.\(\*(Ranker|tally)\)|Rankings|OwnRanks`)},
 	{"the moderator", regexp.MustCompile(`placed/moderation\.|transport/admin\.|history/(jobplan\.\(\*Rollback\)|painters\.)|history\.(\(\*Rollback\)|Painters|CountChanged|AffectedBy|scopeOf)`)},
-	{"the event stream", regexp.MustCompile(`transport/stream\.|history(/stream)?\.(\(\*Follower\)|Stream)`)},
+	{"the event stream", regexp.MustCompile(`transport/stream\.|history(/stream)?\.(\(\*Follower\)|Stream)|history/stream\.Reader`)},
 	{"groups", regexp.MustCompile(`(transport|people)/groups\.`)},
 	{"cards", regexp.MustCompile(`\.getTile$`)},
 	{"newcomers' names and networks", regexp.MustCompile(`postLogin|postAnonymous|people/networks\.`)},

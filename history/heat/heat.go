@@ -17,8 +17,8 @@ const heatWindowsMax = 3
 // heatGapMaxMs is the longest gap over which a window slides. After a longer one, a new window costs less.
 const heatGapMaxMs = 5 * 60_000
 
-// HeatMaps counts placements for heat maps. Set its exported fields. It is then safe for concurrent use.
-type HeatMaps struct {
+// Maps counts placements for heat maps. Set its exported fields. It is then safe for concurrent use.
+type Maps struct {
 	Store history.Reader
 	Rules *history.RuleCache
 	// VersionBefore returns a commit of a block that has only placements before a time, as all earlier commits do. Without one, it returns 0.
@@ -49,7 +49,7 @@ type countedRange struct {
 // shrink tiles. A placement that reached its journal after a newer one counts at the time of that one.
 // If an earlier call had the same pixels and a recent span of the same length, Heat reads only the difference.
 // After a job, it also recounts the blocks in which that may hide a counted placement, or bring one back.
-func (h *HeatMaps) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error) {
+func (h *Maps) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error) {
 	span := history.Span{FromMs: fromMs, ToMs: toMs, Rect: area}
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -72,7 +72,7 @@ func (h *HeatMaps) Heat(ctx context.Context, fromMs, toMs int64, area board.Rect
 }
 
 // takeWindow removes and returns a window of the current event that can slide forward to the span, or returns a new one.
-func (h *HeatMaps) takeWindow(s history.Span, shrink int, rule *history.Rule) *heatWindow {
+func (h *Maps) takeWindow(s history.Span, shrink int, rule *history.Rule) *heatWindow {
 	ofEarlierEvent := func(w *heatWindow) bool { return !rule.SameEvent(w.rule) }
 	h.windows = slices.DeleteFunc(h.windows, ofEarlierEvent)
 	for i, w := range h.windows {
@@ -143,7 +143,7 @@ func (w *heatWindow) recount(ctx context.Context, j history.Reader, b board.Bloc
 }
 
 // rangeOf returns a block's range, counted by the window's rule. A new range is empty, and begins at a checkpoint.
-func (w *heatWindow) rangeOf(ctx context.Context, h *HeatMaps, b board.BlockID) (*countedRange, error) {
+func (w *heatWindow) rangeOf(ctx context.Context, h *Maps, b board.BlockID) (*countedRange, error) {
 	if c := w.blocks[b]; c != nil {
 		return c, w.recount(ctx, h.Store, b, c)
 	}
@@ -156,7 +156,7 @@ func (w *heatWindow) rangeOf(ctx context.Context, h *HeatMaps, b board.BlockID) 
 	return w.blocks[b], nil
 }
 
-func (w *heatWindow) moveTo(ctx context.Context, h *HeatMaps, s history.Span) error {
+func (w *heatWindow) moveTo(ctx context.Context, h *Maps, s history.Span) error {
 	w.span = s
 	j := h.Store
 	blocks, err := history.BlocksOf(ctx, j, s.Rect)

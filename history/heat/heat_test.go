@@ -14,9 +14,9 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-func newHeatMaps(st history.Reader) *HeatMaps {
+func newHeatMaps(st history.Reader) *Maps {
 	fromTheStart := func(context.Context, board.BlockID, int64) (uint64, error) { return 0, nil }
-	return &HeatMaps{Store: st, Rules: history.NewRuleCache(st), VersionBefore: fromTheStart}
+	return &Maps{Store: st, Rules: history.NewRuleCache(st), VersionBefore: fromTheStart}
 }
 
 // The window slides, jumps, goes back and changes its length, and the board shrinks at 20,000 ms.

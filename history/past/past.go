@@ -24,7 +24,7 @@ const (
 // Past draws past boards and heat maps from the journals. It is safe for concurrent use.
 type Past struct {
 	history.Sampler
-	*heat.HeatMaps
+	*heat.Maps
 
 	store     history.Store
 	settings  func(context.Context) ([]board.SettingsRecord, error)
@@ -52,7 +52,7 @@ func New(st history.Store, settings func(context.Context) ([]board.SettingsRecor
 	}
 	p.affected = &affectedCache{store: st, rules: p.rules, now: func() time.Time { return p.now() }}
 	p.Sampler = history.Sampler{Store: st, Rules: p.rules, Readers: p.readers}
-	p.HeatMaps = &heat.HeatMaps{Store: st, Rules: p.rules, VersionBefore: p.versionBefore}
+	p.Maps = &heat.Maps{Store: st, Rules: p.rules, VersionBefore: p.versionBefore}
 	return p
 }
 

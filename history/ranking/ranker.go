@@ -34,8 +34,8 @@ const (
 // errNotCounting means that this node should not count.
 var errNotCounting = errors.New("history: rankings are off, or another node counts them")
 
-// RankerFeed is what a Ranker needs to know from its node.
-type RankerFeed interface {
+// Feed is what a Ranker needs to know from its node.
+type Feed interface {
 	// RunsJobs reports whether this node owns the operators' shard.
 	RunsJobs() bool
 	// FrameNumber grows when the board changes.
@@ -48,8 +48,8 @@ type RankerFeed interface {
 	Loaded() bool
 }
 
-// RankerGroups is what a Ranker needs to know of groups. closedMs is the time of the event's closing, or 0.
-type RankerGroups interface {
+// Groups is what a Ranker needs to know of groups. closedMs is the time of the event's closing, or 0.
+type Groups interface {
 	// Groups returns the groups that have a rank.
 	Groups(ctx context.Context, closedMs int64) ([]score.Group, error)
 	// EachFollow visits the records of the journal of groups, from a version up to the closing.
@@ -60,11 +60,11 @@ type RankerGroups interface {
 	) error
 }
 
-// RankerConfig is what a Ranker needs.
-type RankerConfig struct {
+// Config is what a Ranker needs.
+type Config struct {
 	Store  store.Store
-	Feed   RankerFeed
-	Groups RankerGroups
+	Feed   Feed
+	Groups Groups
 	Epoch  uint64
 	// CacheDir is where the counts are saved. Without it, each start counts the whole event.
 	CacheDir string
@@ -75,8 +75,8 @@ type RankerConfig struct {
 // It works in rounds, and the first request starts them. So it costs nothing on a board where nobody has looked at the rankings.
 type Ranker struct {
 	store  store.Store
-	feed   RankerFeed
-	groups RankerGroups
+	feed   Feed
+	groups Groups
 	file   tallyFile // its path is "" if nothing is saved
 	log    *slog.Logger
 
@@ -108,7 +108,7 @@ type rankResult struct {
 }
 
 // NewRanker returns the Ranker of the board in a store. Start its Worker next.
-func NewRanker(cfg RankerConfig) *Ranker {
+func NewRanker(cfg Config) *Ranker {
 	r := &Ranker{
 		store: cfg.Store, feed: cfg.Feed, groups: cfg.Groups, log: cfg.Log, event: history.NewCurrentEvent(cfg.Store, cfg.Feed.Settings),
 		wake: make(chan struct{}, 1), searching: make(chan struct{}, 1),

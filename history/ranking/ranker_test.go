@@ -72,7 +72,7 @@ func (c *contest) start(ctx context.Context) *Ranker {
 // startIn starts a Ranker with a cache folder.
 func (c *contest) startIn(dir string) (r *Ranker, stop func()) {
 	log := slog.New(slog.DiscardHandler)
-	r = NewRanker(RankerConfig{Store: c, Feed: c, Groups: c, Epoch: c.epoch, CacheDir: dir, Log: log})
+	r = NewRanker(Config{Store: c, Feed: c, Groups: c, Epoch: c.epoch, CacheDir: dir, Log: log})
 	stop = worker.NewGroup(log, nil).Start(r.Worker())
 	c.T.Cleanup(stop)
 	return r, stop

@@ -167,7 +167,7 @@ func (b *tallied) versionAt(atMs int64) uint64 {
 }
 
 // follow counts the new changes of who follows which group. It stops at closedMs, unless that is 0.
-func (t *tally) follow(ctx context.Context, groups RankerGroups, closedMs int64) error {
+func (t *tally) follow(ctx context.Context, groups Groups, closedMs int64) error {
 	count := func(version uint64, atMs int64, follows map[board.UserID]board.GroupID) error {
 		for user, id := range follows {
 			t.counts.Follow(user, id)

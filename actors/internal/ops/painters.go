@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Painters returns painters.Painters for the board's jobs. The error wraps board.ErrRefused if the rectangle is off the board.
+// Painters returns painters.List for the board's jobs. The error wraps board.ErrRefused if the rectangle is off the board.
 func (o *Operator) Painters(ctx context.Context, q board.PaintersQuery) (_ board.Painters, err error) {
 	if q.Rect, err = o.ClipToExtent(ctx, q.Rect); err != nil {
 		return board.Painters{}, err
@@ -19,7 +19,7 @@ func (o *Operator) Painters(ctx context.Context, q board.PaintersQuery) (_ board
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
-	found, err := painters.Painters(ctx, o.node.Store, jobs, q)
+	found, err := painters.List(ctx, o.node.Store, jobs, q)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}

@@ -17,7 +17,7 @@ func (r *Reader) EventsEnd(ctx context.Context) (uint64, error) {
 	return end, r.eventsErr(ctx, err)
 }
 
-// EventRows returns some rows of the event journal from a row on, as stream.Stream.Rows describes them.
+// EventRows returns some rows of the event journal from a row on, as stream.Reader.Rows describes them.
 func (r *Reader) EventRows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
 	rows, err := r.stream(ctx).Rows(ctx, from)
 	return rows, r.eventsErr(ctx, err)
@@ -31,8 +31,8 @@ func (r *Reader) eventsErr(ctx context.Context, err error) error {
 	return r.historyErr("events", store.Events(), err)
 }
 
-func (r *Reader) stream(ctx context.Context) stream.Stream {
-	return stream.Stream{Store: r.node.Store, Rules: r.rules, Chunk: func(c board.ChunkID) (uint64, *board.Tiles) {
+func (r *Reader) stream(ctx context.Context) stream.Reader {
+	return stream.Reader{Store: r.node.Store, Rules: r.rules, Chunk: func(c board.ChunkID) (uint64, *board.Tiles) {
 		image, _ := r.Chunk(ctx, c) // a feed that does not answer counts as one that is behind
 		return image.Sequence, image.Tiles
 	}}

@@ -32,15 +32,15 @@ func eventRows(ctx context.Context, st store.Journals, from uint64) iter.Seq2[st
 // ChunkNow returns a chunk as a node's copy of the board has it. The tiles may be nil if the sequence is 0.
 type ChunkNow func(board.ChunkID) (sequence uint64, tiles *board.Tiles)
 
-// Stream reads the event journal for the public.
-type Stream struct {
+// Reader reads the event journal for the public.
+type Reader struct {
 	Store history.Reader
 	Rules *history.RuleCache
 	Chunk ChunkNow
 }
 
 // End returns the number of the row that the event journal gets next, or 0 if no follower has started the journal yet.
-func (s Stream) End(ctx context.Context) (uint64, error) {
+func (s Reader) End(ctx context.Context) (uint64, error) {
 	head, err := s.Store.Head(ctx, store.Events())
 	if err != nil || head.Version < tableRows {
 		return 0, err
@@ -53,7 +53,7 @@ func (s Stream) End(ctx context.Context) (uint64, error) {
 //
 // Listeners need the last write of each tile to keep a correct picture, even if the Rule hides it, as it hides all writes of rollbacks.
 // So a hidden placement is sent, without its painter, if its tile has that colour now. If the tile has another colour, a later write follows.
-func (s Stream) Rows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
+func (s Reader) Rows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
 	rows, rule, err := s.read(ctx, from)
 	if err != nil {
 		return nil, fmt.Errorf("history: events from row %d: %w", from, err)
@@ -86,7 +86,7 @@ func (s Stream) Rows(ctx context.Context, from uint64) ([][]board.HistoryItem, e
 }
 
 // read returns the placements of some rows, and a rule that includes the jobs that wrote any of them.
-func (s Stream) read(ctx context.Context, from uint64) (rows [][]board.Placement, rule *history.Rule, err error) {
+func (s Reader) read(ctx context.Context, from uint64) (rows [][]board.Placement, rule *history.Rule, err error) {
 	count, currentRule := 0, s.Rules.Current
 	for row, err := range eventRows(ctx, s.Store, from) {
 		if err != nil {

@@ -71,7 +71,7 @@ func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
 			}
 		}
 
-		found, err := Painters(t.Context(), f.Store, jobs, board.PaintersQuery{Rect: rect, SinceMs: sinceMs, UntilMs: untilMs})
+		found, err := List(t.Context(), f.Store, jobs, board.PaintersQuery{Rect: rect, SinceMs: sinceMs, UntilMs: untilMs})
 		got := map[board.UserID]board.Painter{}
 		for _, p := range found.People {
 			got[p.User] = p
@@ -91,7 +91,7 @@ func TestPaintersAreSorted(t *testing.T) {
 	for x := range 2 {
 		f.Add(board.Placement{User: "vandal", AtMs: 2}, board.Point{X: x, Y: 1})
 	}
-	got, err := Painters(t.Context(), f.Store, nil, board.PaintersQuery{Rect: wholeBoard})
+	got, err := List(t.Context(), f.Store, nil, board.PaintersQuery{Rect: wholeBoard})
 	if err != nil || len(got.People) != board.PaintersMax+1 || got.People[0].User != "vandal" || got.Placements != board.PaintersMax+2 {
 		t.Errorf("got %+v, %v, want a complete list that starts with the vandal", got, err)
 	}

@@ -33,9 +33,9 @@ func (e *streamedEvent) BlockCounts(ctx context.Context) (map[board.BlockID]uint
 }
 
 // stream brings the event journal up to date, and returns its reader.
-func (e *streamedEvent) stream() Stream {
+func (e *streamedEvent) stream() Reader {
 	must(e.follower.round(e.T.Context(), e))
-	return Stream{Store: e.Store, Rules: history.NewRuleCache(e.Store), Chunk: func(id board.ChunkID) (uint64, *board.Tiles) {
+	return Reader{Store: e.Store, Rules: history.NewRuleCache(e.Store), Chunk: func(id board.ChunkID) (uint64, *board.Tiles) {
 		state, _, err := store.ReplayBlock(e.T.Context(), e.Store, id.Block())
 		chunk := must(state, err).Chunks[id.IndexInBlock()]
 		return chunk.Sequence, &chunk.Tiles

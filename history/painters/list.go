@@ -13,12 +13,12 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Painters returns who has painted in a query's rectangle, period and colour. It ignores the query's other fields.
+// List returns who has painted in a query's rectangle, period and colour. It ignores the query's other fields.
 // The result lists every painter, without bans, networks or roles.
 // jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
 //
 // It reads the journals of the rectangle's blocks once, from an hour before the period (see seekTime).
-func Painters(ctx context.Context, st history.Reader, jobs []store.Job, q board.PaintersQuery) (board.Painters, error) {
+func List(ctx context.Context, st history.Reader, jobs []store.Job, q board.PaintersQuery) (board.Painters, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("history: list painters: list blocks: %w", err)
