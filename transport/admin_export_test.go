@@ -13,21 +13,21 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 // fakeExporter writes text, then fails if it has an error.
 type fakeExporter struct {
 	mu      sync.Mutex // guards queries
-	queries []admin.ExportQuery
+	queries []operate.ExportQuery
 	text    string
 	err     error
 	release chan struct{} // if not nil, Export waits until it is closed
 	started chan struct{}
 }
 
-func (f *fakeExporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
+func (f *fakeExporter) Export(ctx context.Context, w io.Writer, query operate.ExportQuery) (int64, error) {
 	f.mu.Lock()
 	f.queries = append(f.queries, query)
 	f.mu.Unlock()
@@ -64,7 +64,7 @@ func TestExportStreams(t *testing.T) {
 	if err != nil || string(body) != f.text || resp.Header.Get("Content-Type") != "application/x-ndjson" || resp.Trailer.Get("Placed-Placements") != "3" {
 		t.Fatalf("%q, %v, %v, %v", body, resp.Header, resp.Trailer, err)
 	}
-	want := admin.ExportQuery{Format: "ndjson", FromMs: 5, ToMs: 9, Rect: &board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, Names: true, Key: []byte{10, 255}}
+	want := operate.ExportQuery{Format: "ndjson", FromMs: 5, ToMs: 9, Rect: &board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, Names: true, Key: []byte{10, 255}}
 	if !reflect.DeepEqual(f.queries[0], want) {
 		t.Errorf("got query %+v, want %+v", f.queries[0], want)
 	}

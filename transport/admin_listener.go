@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
@@ -55,7 +55,7 @@ func (s *Server) adminHandler() http.Handler {
 		w.Header().Set("Cache-Control", httpjson.CacheNone)
 		if err := s.checkAdmin(r); err != nil {
 			s.metrics.adminCalls[adminDenied].Inc()
-			if r.URL.Path == admin.RegionMapPath {
+			if r.URL.Path == operate.RegionMapPath {
 				w.Header().Set("WWW-Authenticate", `Basic realm="Any name, and the admin token as the password"`)
 			}
 			s.problems.Write(w, r, err)
@@ -74,7 +74,7 @@ func (s *Server) adminHandler() http.Handler {
 // operatorToken returns the token of a request, or "". A browser repeats a password by itself, even for a form of another site.
 // So a password counts only for the map, which changes nothing.
 func operatorToken(r *http.Request) string {
-	if _, password, ok := r.BasicAuth(); ok && r.URL.Path == admin.RegionMapPath {
+	if _, password, ok := r.BasicAuth(); ok && r.URL.Path == operate.RegionMapPath {
 		return password
 	}
 	token, _ := auth.CutBearer(r.Header.Get("Authorization"))

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -134,7 +134,7 @@ func TestVerify(t *testing.T) {
 			return board.VerifyReport{}, errors.New("block 7 cannot be read")
 		}}
 		res = h.admin("POST", "/admin/v1/verify", "")
-		var line admin.VerifyLine
+		var line operate.VerifyLine
 		if p := httpjson.DecodeStrict(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
 			t.Errorf("got %s", res.body)
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/moderate"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -200,7 +200,7 @@ func TestRollback(t *testing.T) {
 		return len(items) == 3
 	})
 	res := h.admin("POST", "/admin/v1/rollback", `{"user":"ann","since_ms":7,"dry_run":true}`)
-	var plan admin.RollbackPreview
+	var plan moderate.RollbackPreview
 	json.Unmarshal(res.body, &plan)
 	if res.StatusCode != 200 || plan.Tiles != 2 || plan.Placements != 3 || plan.Job.User != "ann" || plan.Job.Rect.Width != 1000 || plan.Job.SinceMs != 7 {
 		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
@@ -222,7 +222,7 @@ func TestRollback(t *testing.T) {
 		`{"user":"a,b","users":["eve, 2"],"since_ms":7,"dry_run":true}`:                      {"a,b", "eve, 2"},
 		`{"rect":{"x":1,"y":2,"width":3,"height":4},"since_ms":7,"dry_run":true,"users":[]}`: nil,
 	} {
-		var plan admin.RollbackPreview
+		var plan moderate.RollbackPreview
 		res := h.admin("POST", "/admin/v1/rollback", body)
 		json.Unmarshal(res.body, &plan)
 		if got := plan.Job.Users.Users(); res.StatusCode != 200 || !slices.Equal(got, want) || len(want) > 0 && plan.Job.User != want[0] {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -157,7 +156,7 @@ func TestInvalidSettings(t *testing.T) {
 		t.Errorf("faults %q", p.Faults)
 	}
 	wantProblem(t, "a form", h.do("PUT", h.adminURL+"/admin/v1/settings", "width=1", asAdmin, contentForm), 415, problem.MediaType)
-	wantProblem(t, "too large", h.admin("PUT", "/admin/v1/settings", `{"why":"`+strings.Repeat("x", admin.BodyBytesMax)+`"}`), 413, problem.TooLarge)
+	wantProblem(t, "too large", h.admin("PUT", "/admin/v1/settings", `{"why":"`+strings.Repeat("x", 256*1024)+`"}`), 413, problem.TooLarge)
 	wantProblem(t, "another method", h.admin("POST", "/admin/v1/settings", "{}"), 405, problem.Method)
 	if h.settings().Version != 1 {
 		t.Errorf("the settings are at version %d", h.settings().Version)

@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
@@ -61,7 +62,7 @@ type Deps struct {
 	Placer      Placer
 	Board       BoardReader
 	Admin       admin.Operations
-	ClusterInfo admin.ClusterInfo
+	ClusterInfo operate.ClusterInfo
 	// AddDelays fills in the waiting times and refusals of regions; nil leaves them out.
 	AddDelays   func(context.Context, []board.RegionReport)
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
@@ -74,8 +75,8 @@ type Deps struct {
 	Networks    *networks.Service
 	Groups      *groups.Service
 	Moderation  *moderation.Service
-	Maintenance admin.Maintenance
-	Exporter    admin.Exporter
+	Maintenance operate.Maintenance
+	Exporter    operate.Exporter
 	Workers     *worker.Group // runs the background work of the node, and knows its warnings
 	Log         *slog.Logger
 	Metrics     *prometheus.Registry

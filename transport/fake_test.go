@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/ws"
 	"github.com/placed-board/placed/wire"
 )
@@ -25,7 +26,7 @@ type operations interface {
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
 	operations
-	admin.ClusterInfo
+	operate.ClusterInfo
 
 	mu           sync.Mutex
 	conns        map[wire.SessionID]wire.Conn

@@ -9,7 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/roster"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -34,7 +34,7 @@ func (h *harness) useLink(link string) string {
 // withRole gives a new name a role and returns its token.
 func (h *harness) withRole(name string, role board.Role) string {
 	h.t.Helper()
-	var made admin.EntryWithLink
+	var made roster.EntryWithLink
 	res := h.admin("POST", "/admin/v1/moderators", fmt.Sprintf(`{"name":%q,"role":%q}`, name, role))
 	decodeOK(h.t, res, &made)
 	return h.useLink(made.Link)
@@ -43,7 +43,7 @@ func (h *harness) withRole(name string, role board.Role) string {
 // invite creates an invite and returns its link.
 func (h *harness) invite(body string) string {
 	h.t.Helper()
-	var made []admin.EntryWithLink
+	var made []roster.EntryWithLink
 	res := h.admin("POST", "/admin/v1/invites", body)
 	if err := json.Unmarshal(res.body, &made); err != nil || res.StatusCode != 201 || len(made) == 0 {
 		h.t.Fatalf("unexpected response: %d %s", res.StatusCode, res.body)

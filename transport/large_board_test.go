@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/moderate"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -129,7 +129,7 @@ func TestLargeBoardsHavePictures(t *testing.T) {
 // wantPreviews checks the dry runs of rollbacks on the whole board. whole is the picture without the troll.
 func wantPreviews(t *testing.T, h *harness, width, height, shrink int, whole pixels) {
 	t.Helper()
-	dryRun := func(query, selection string) (plan admin.RollbackPreview) {
+	dryRun := func(query, selection string) (plan moderate.RollbackPreview) {
 		decodeOK(t, h.admin("POST", "/admin/v1/rollback"+query, `{`+selection+`,"since_ms":1,"dry_run":true}`), &plan)
 		return plan
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/roster"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -279,7 +279,7 @@ func TestWhoMayChangeWhom(t *testing.T) {
 		wantContain(t, wantProblem(t, "the only host", res, 409, problem.Refused).Detail, "Make somebody else a host")
 	}
 	for who, links := range map[string]bool{host: true, mod: false} {
-		var page admin.PeoplePage
+		var page roster.PeoplePage
 		if decodeOK(t, h.do("GET", "/api/v1/desk/people?search=aN", "", who), &page); len(page.People) != 1 || (page.People[0].Link != "") != links {
 			t.Errorf("got %+v, want Ann; with her link: %v", page, links)
 		}

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 )
 
 // threeRegions is a board on two nodes.
-type threeRegions struct{ admin.ClusterInfo }
+type threeRegions struct{ operate.ClusterInfo }
 
 func (threeRegions) Regions(context.Context) []board.RegionReport {
 	return []board.RegionReport{{Owner: "b:1"}, {Col: 1, Owner: "a:1", PerSecond: 50}, {Col: 2, Owner: "b:1", PerSecond: 1}}
@@ -25,13 +25,13 @@ func TestRegionMap(t *testing.T) {
 	get := func(path, password string) response {
 		return h.do("GET", h.adminURL+path, "", "Authorization: Basic "+base64.StdEncoding.EncodeToString([]byte("ann:"+password)))
 	}
-	refused := get(admin.RegionMapPath, "wrong")
+	refused := get(operate.RegionMapPath, "wrong")
 	if refused.StatusCode != 401 || !strings.HasPrefix(refused.Header.Get("WWW-Authenticate"), "Basic ") {
 		t.Errorf("got %d %v, want a browser to ask for the password", refused.StatusCode, refused.Header)
 	}
 	wantStatus(t, "a password on another route", get("/admin/v1/regions", testToken), 401)
 
-	page := get(admin.RegionMapPath, testToken)
+	page := get(operate.RegionMapPath, testToken)
 	wantContain(t, page.Header.Get("Refresh"), "2")
 	for _, want := range []string{
 		`<div class="load0">2</div>`,

@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/setup"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 // Archive has the pages of finished events, and of the current one while it is closed (package archive/site).
 type Archive interface {
-	admin.Events
+	setup.EventArchive
 	// OpenEvent returns a ZIP file with the folder of an event. Its name changes whenever its content does.
 	// The error wraps os.ErrNotExist if the event has no page, or if it is hidden and forStaff is false.
 	// If ctx ends before the file is made, the work goes on.

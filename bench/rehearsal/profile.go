@@ -26,7 +26,7 @@ var costs = []struct {
 	{"the film", regexp.MustCompile(`placed/archive\.|transfer\.exporter`)},
 	{"the slider", regexp.MustCompile(`pastboard\.|history/past\.|history\.\(\*(Past|timeline)\)|PastBoard|transport\.compressIfSmaller`)},
 	{"rankings", regexp.MustCompile(`history/ranking[./]|history\.\(\*(Ranker|tally)\)|Rankings|OwnRanks`)},
-	{"the moderator", regexp.MustCompile(`placed/moderation\.|transport/admin\.|history/(jobplan\.\(\*Rollback\)|painters\.)|history\.(\(\*Rollback\)|Painters|CountChanged|AffectedBy|scopeOf)`)},
+	{"the moderator", regexp.MustCompile(`placed/moderation\.|transport/admin[./]|history/(jobplan\.\(\*Rollback\)|painters\.)|history\.(\(\*Rollback\)|Painters|CountChanged|AffectedBy|scopeOf)`)},
 	{"the event stream", regexp.MustCompile(`transport/stream\.|history(/stream)?\.(\(\*Follower\)|Stream)|history/stream\.Reader`)},
 	{"groups", regexp.MustCompile(`(transport|people)/groups\.`)},
 	{"cards", regexp.MustCompile(`\.getTile$`)},

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/roster"
 	"github.com/placed-board/placed/transport/auth"
 )
 
@@ -123,7 +123,7 @@ func TestDeskLimitsBansByRole(t *testing.T) {
 func TestDeskKeepsLinksPersonal(t *testing.T) {
 	n := startDeskNodes(t, 1)[0]
 	hal := n.staff("Hal", board.RoleHost)
-	link := decodeReply[admin.EntryWithLink](hal.desk("POST", "/moderators", `{"name":"Ada","role":"moderator"}`).want(200)).Link
+	link := decodeReply[roster.EntryWithLink](hal.desk("POST", "/moderators", `{"name":"Ada","role":"moderator"}`).want(200)).Link
 	n.useLink(link).overview()
 	for _, r := range []reply{
 		hal.desk("GET", "/moderators", ""), hal.desk("GET", "/invites", ""), hal.desk("POST", "/moderators", `{"name":"Ada","role":"host"}`),

@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -13,6 +12,11 @@ import (
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/transport/admin/internal/staff"
+	"github.com/placed-board/placed/transport/admin/moderate"
+	"github.com/placed-board/placed/transport/admin/operate"
+	"github.com/placed-board/placed/transport/admin/roster"
+	"github.com/placed-board/placed/transport/admin/setup"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/limit"
@@ -23,9 +27,9 @@ import (
 // Operations carries out the requests that need the actors or the store.
 type Operations interface {
 	moderation.Settings
-	Users
-	Jobs
-	Verifier
+	staff.Users
+	moderate.JobRunner
+	operate.Verifier
 	attachment.Blobs
 	// Status describes this node.
 	Status(ctx context.Context) board.Status
@@ -46,12 +50,12 @@ type Deps struct {
 	Moderation  *moderation.Service
 	Groups      *groups.Service
 	Board       Board
-	Events      Events
+	Events      setup.EventArchive
 	Players     Players
-	ClusterInfo ClusterInfo
+	ClusterInfo operate.ClusterInfo
 	AddDelays   func(context.Context, []board.RegionReport) // may be nil
-	Maintenance Maintenance
-	Exporter    Exporter
+	Maintenance operate.Maintenance
+	Exporter    operate.Exporter
 	Auth        *auth.Authenticator
 	Clients     *limit.Clients
 	Problems    *problem.Writer
@@ -74,29 +78,162 @@ type Deps struct {
 	WriteTimeout time.Duration
 }
 
-// API holds the handlers. It is safe for concurrent use.
+// API holds the routes. It is safe for concurrent use.
 type API struct {
-	deps Deps
-	log  *slog.Logger
-
-	exporting sync.Mutex    // held while an export runs; a second one is refused
-	verifying sync.Mutex    // the same for verify
-	decoding  sync.Mutex    // held while a picture is read, to bound the memory; a stamp is refused, and a logo waits
-	searches  chan struct{} // a semaphore of size searchesMax
-	followUp  sync.Mutex    // held by a search that follows a removal
+	deps                            Deps
+	routes, logRoutes, playerRoutes []route.Route
 
 	origins http.CrossOriginProtection // of the desk. It trusts no other origin, not even those that may place tiles
 }
 
 // New returns the API of a node.
 func New(deps Deps) *API {
-	return &API{deps: deps, log: deps.Log, searches: make(chan struct{}, searchesMax)}
+	users := &staff.UserFinder{
+		Registry:   deps.Registry,
+		Operations: deps.Operations,
+	}
+	pictures := &staff.Pictures{
+		Log:    deps.Log,
+		Memory: deps.Memory,
+	}
+	a := &API{deps: deps}
+	for _, handlers := range []interface{ Routes() []route.Route }{
+		&setup.Settings{
+			Registry:    deps.Registry,
+			Moderation:  deps.Moderation,
+			Auth:        deps.Auth,
+			Attachments: deps.Attachments,
+			Board:       deps.Board,
+			Operations:  deps.Operations,
+		},
+		&setup.Uploads{
+			Attachments:  deps.Attachments,
+			Pictures:     pictures,
+			ParsePalette: deps.ParsePalette,
+		},
+		&setup.Events{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Board:      deps.Board,
+			Archive:    deps.Events,
+		},
+		&moderate.Bans{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Users:      users,
+		},
+		&moderate.Jobs{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Log:        deps.Log,
+			Board:      deps.Board,
+			Users:      users,
+			Operations: deps.Operations,
+		},
+		&moderate.Stamps{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Board:      deps.Board,
+			Pictures:   pictures,
+			Operations: deps.Operations,
+		},
+		&moderate.Removals{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Board:      deps.Board,
+			Users:      users,
+			Operations: deps.Operations,
+		},
+		moderate.NewPainters(deps.Moderation, deps.Registry),
+		&moderate.Reports{
+			Registry: deps.Registry,
+			Auth:     deps.Auth,
+		},
+		&moderate.Groups{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Groups:     deps.Groups,
+			Users:      users,
+		},
+		&moderate.ModeratorUndo{
+			Registry:   deps.Registry,
+			Moderation: deps.Moderation,
+			Board:      deps.Board,
+			Users:      users,
+		},
+		&roster.People{
+			Registry: deps.Registry,
+			Auth:     deps.Auth,
+			Log:      deps.Log,
+			Users:    users,
+		},
+		&roster.Invites{
+			Registry: deps.Registry,
+			Auth:     deps.Auth,
+			Log:      deps.Log,
+			Users:    users,
+		},
+		&roster.Roles{
+			Registry: deps.Registry,
+			Auth:     deps.Auth,
+			Log:      deps.Log,
+		},
+		&roster.Room{
+			Registry:  deps.Registry,
+			Auth:      deps.Auth,
+			Log:       deps.Log,
+			PublicURL: deps.PublicURL,
+		},
+		&operate.Cluster{
+			Registry:    deps.Registry,
+			Auth:        deps.Auth,
+			Log:         deps.Log,
+			ClusterInfo: deps.ClusterInfo,
+			AddDelays:   deps.AddDelays,
+			Status:      deps.Status,
+			Drain:       deps.Drain,
+		},
+		&operate.Exports{
+			Problems:     deps.Problems,
+			Log:          deps.Log,
+			Exporter:     deps.Exporter,
+			WriteTimeout: deps.WriteTimeout,
+		},
+		&operate.Backups{
+			Log:          deps.Log,
+			Board:        deps.Board,
+			Maintenance:  deps.Maintenance,
+			WriteTimeout: deps.WriteTimeout,
+		},
+		&operate.Verification{
+			Problems:     deps.Problems,
+			Log:          deps.Log,
+			WriteTimeout: deps.WriteTimeout,
+			Operations:   deps.Operations,
+		},
+	} {
+		a.routes = append(a.routes, handlers.Routes()...)
+	}
+	a.logRoutes = (&moderate.Log{
+		Registry:   deps.Registry,
+		Moderation: deps.Moderation,
+	}).Routes()
+	a.playerRoutes = (&moderate.Reporting{
+		Registry:    deps.Registry,
+		Groups:      deps.Groups,
+		Auth:        deps.Auth,
+		Clients:     deps.Clients,
+		Board:       deps.Board,
+		DeskTimeout: deps.DeskTimeout,
+	}).Routes()
+	return a
 }
 
 // Routes returns the routes of operators, without the prefix /admin/v1.
-func (a *API) Routes() []route.Route {
-	return slices.Concat(
-		a.settingsRoutes(), a.uploadRoutes(), a.eventRoutes(), a.banRoutes(), a.jobRoutes(), a.removalRoutes(), a.painterRoutes(), a.reportRoutes(), a.groupRoutes(),
-		a.peopleRoutes(), a.inviteRoutes(), a.roleRoutes(), a.roomRoutes(), a.clusterRoutes(), a.exportRoutes(), a.maintenanceRoutes(), a.verifyRoutes(),
-	)
-}
+func (a *API) Routes() []route.Route { return slices.Clone(a.routes) }
+
+// PlayerRoutes returns the routes by which players report a tile or a group.
+func (a *API) PlayerRoutes() []route.Route { return a.playerRoutes }
+
+// OperatorName returns the name that a request with the admin token gives for its operator, or a default.
+func OperatorName(r *http.Request) string { return staff.OperatorName(r) }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -15,14 +15,6 @@ import (
 )
 
 // The desk is the panel in which moderators and hosts work. It uses the same handlers as operators, on the public listener.
-
-// Timeouts at the desk. Other requests there have Deps.DeskTimeout.
-const (
-	searchTimeout   = 30 * time.Second // reading the history of a rectangle, or all users
-	downloadTimeout = time.Hour
-	// lookupTimeout bounds a lookup that a request can do without. The request then continues without the result.
-	lookupTimeout = time.Second
-)
 
 // DeskPath begins the paths of the desk.
 const DeskPath = "/api/v1/desk"
@@ -38,8 +30,8 @@ func (a *API) AddDesk(mux *route.Mux, more ...route.Route) {
 	routes := slices.DeleteFunc(append(a.Routes(), more...), func(r route.Route) bool { return r.Role == route.Operator })
 	routes = append(routes,
 		route.Route{Method: "GET", Path: "/{$}", Role: route.Moderator, Handle: a.getOverview},
-		route.Route{Method: "GET", Path: "/log", Role: route.Moderator, Timeout: searchTimeout, Handle: a.getLog},
 	)
+	routes = append(routes, a.logRoutes...)
 	mux.Add(route.Mount{Prefix: DeskPath, Identify: a.identifyAtDesk, Timeout: a.deps.DeskTimeout}, routes...)
 }
 
@@ -78,7 +70,7 @@ func (a *API) whyNoRole(ctx context.Context, user board.UserID) string {
 			continue
 		}
 		if action.Role == board.RoleNone {
-			return withNames(ctx, a, naming.Namer.By, action.By) + " removed your role. Ask a host if you need it again"
+			return staff.WithNames(ctx, a.deps.Registry, naming.Namer.By, action.By) + " removed your role. Ask a host if you need it again"
 		}
 		break
 	}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/route"
@@ -36,7 +37,7 @@ type GuestAddress struct {
 
 // getOverview also answers while the store is down, because that is when hosts need the health report. It leaves out what it cannot read.
 func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
-	ctx, cancel := context.WithTimeout(r.Context(), lookupTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), staff.LookupTimeout)
 	defer cancel()
 	status := a.deps.Status(ctx)
 	o := Overview{
@@ -55,7 +56,7 @@ func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
 		o.FrozenBy, o.FrozenWhy = a.deps.Moderation.FrozenBy(ctx, o.Settings.Version)
 	}
 	o.JobsRunning = a.deps.Moderation.Running(ctx)
-	a.replaceIDs(ctx, func(n naming.Namer) {
+	staff.ReplaceIDs(ctx, a.deps.Registry, func(n naming.Namer) {
 		n.Settings(&o.Settings)
 		n.By(&o.FrozenBy)
 	})

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -42,7 +43,7 @@ func (u *watchedUploads) Read([]byte) (int, error) {
 }
 
 func (u *watchedUploads) PutBlob(context.Context, []byte) (string, error) {
-	err := u.api.postStamp(httptest.NewRecorder(), httptest.NewRequest("POST", "/stamp", nil))
+	err := handlerOf(u.api, "POST /stamp")(httptest.NewRecorder(), httptest.NewRequest("POST", "/stamp", nil))
 	if !problem.Is(err, problem.Running) {
 		u.t.Errorf("a stamp during an upload: got %v, want a refusal", err)
 	}
@@ -59,7 +60,7 @@ func TestPicturesAreDecodedOneAtATime(t *testing.T) {
 		all.Go(func() {
 			r := httptest.NewRequest("POST", "/attachments/logo", io.MultiReader(uploads, strings.NewReader(onePixelGIF)))
 			r.SetPathValue("kind", "logo")
-			if err := uploads.api.postAttachment(httptest.NewRecorder(), r); err != nil {
+			if err := handlerOf(uploads.api, "POST /attachments/{kind}")(httptest.NewRecorder(), r); err != nil {
 				t.Error(err)
 			}
 		})
@@ -107,13 +108,19 @@ func TestPicturesObeyTheMemoryLimit(t *testing.T) {
 	}
 }
 
+func handlerOf(api *API, pattern string) route.Handler {
+	routes := api.Routes()
+	i := slices.IndexFunc(routes, func(r route.Route) bool { return r.Pattern() == pattern })
+	return routes[i].Handle
+}
+
 func postAsOperator(api *API, path, body string) *httptest.ResponseRecorder {
 	metrics := &counters.Set{Registry: prometheus.NewRegistry()}
 	mux := route.NewMux(problem.NewWriter(slog.New(slog.DiscardHandler), metrics))
 	identify := func(http.ResponseWriter, *http.Request, route.Role) (route.Caller, error) {
 		return route.Caller{Role: route.Operator}, nil
 	}
-	mux.Add(route.Mount{Identify: identify}, append(api.uploadRoutes(), api.jobRoutes()...)...)
+	mux.Add(route.Mount{Identify: identify}, api.Routes()...)
 	request, answer := httptest.NewRequest("POST", path, strings.NewReader(body)), httptest.NewRecorder()
 	request.Header.Set("Content-Type", "application/json")
 	mux.ServeHTTP(answer, request)

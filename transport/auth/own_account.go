@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Players can replace their own link, and erase themselves. transport/admin/people.go has the same for the staff.
+// Players can replace their own link, and erase themselves. transport/admin/roster/people.go has the same for the staff.
 
 // postReplaceLink answers POST /api/v1/link/replace with a new link and token. The old link ends, and all other devices are signed out.
 // It counts against the sign-in quota, because every node keeps each new link in memory.

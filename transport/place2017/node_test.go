@@ -24,7 +24,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/transport"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/place2017"
 )
 
@@ -55,7 +55,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	cfg.DrainMove, cfg.Linger = 100*time.Millisecond, 500*time.Millisecond
 	server, err := transport.New(cfg, transport.Deps{
 		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, History: system.Reader, Events: system.Reader,
-		Admin: system.Operator, ClusterInfo: system.Operator, Maintenance: struct{ admin.Maintenance }{},
+		Admin: system.Operator, ClusterInfo: system.Operator, Maintenance: struct{ operate.Maintenance }{},
 		Names: inner.People, Networks: inner.Networks, Groups: inner.Groups, Moderation: inner.Moderation,
 		Past: inner.Past, Archive: inner.Archive, Workers: inner.Workers, Log: inner.Config.Log, Metrics: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {

@@ -14,11 +14,11 @@ import (
 	"github.com/placed-board/placed/store/backup"
 )
 
-// This file lets a node implement admin.Maintenance.
+// This file lets a node implement operate.Maintenance.
 
 var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
 
-// Backup implements admin.Maintenance.
+// Backup implements operate.Maintenance.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
 		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, "+
@@ -39,7 +39,7 @@ func asRefusal(err error) error {
 	return err
 }
 
-// Reset implements admin.Maintenance. After the restart, the node serves the new board, with the same protections.
+// Reset implements operate.Maintenance. After the restart, the node serves the new board, with the same protections.
 func (n *Node) Reset(ctx context.Context, by, why string) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
 		return errEdgeHasNoData

@@ -13,10 +13,10 @@ import (
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/operate"
 )
 
-// exporter implements admin.Exporter on the node's store.
+// exporter implements operate.Exporter on the node's store.
 type exporter struct {
 	store  store.Store
 	past   *past.Past
@@ -25,7 +25,7 @@ type exporter struct {
 }
 
 // NewExporter returns the exporter for the downloads that a running node serves.
-func NewExporter(st store.Store, boards *past.Past, names *people.Service, memory memlimit.Limit) admin.Exporter {
+func NewExporter(st store.Store, boards *past.Past, names *people.Service, memory memlimit.Limit) operate.Exporter {
 	return exporter{st, boards, names, memory}
 }
 
@@ -35,8 +35,8 @@ const enlargedSideMax = 4096
 // memoryWait is how long a film waits while memory is short. Then it is refused.
 const memoryWait = 30 * time.Second
 
-// Export implements admin.Exporter.
-func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
+// Export implements operate.Exporter.
+func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(query.Format), Span: history.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
 		Scale: max(query.Scale, 1), Public: query.Public, NameOf: e.names.NameOf, Corrections: e.names,

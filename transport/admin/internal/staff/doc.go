@@ -1,0 +1,2 @@
+// Package staff has what the handlers of the admin API share.
+package staff

@@ -1,0 +1,2 @@
+// Package operate has the routes for the cluster, exports, backups and checks.
+package operate

@@ -1,0 +1,2 @@
+// Package roster has the routes for people, invites, roles and the room code.
+package roster

@@ -1,0 +1,81 @@
+package setup
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/route"
+)
+
+// A route's role says who may call it. The checks in this file go further: they depend on what the request asks for.
+
+// checkMayChange refuses a change of settings that exceeds the caller's role, whether it is immediate, planned or a cancellation.
+func checkMayChange(r *http.Request, change *settingsChange, plan []board.PlannedChange) error {
+	caller := route.CallerOf(r)
+	switch {
+	case caller.Has(route.Operator):
+		return nil
+	case change.Settings != nil:
+		return problem.New(problem.Forbidden, "only an operator may replace all settings. Send a patch instead")
+	case len(change.PlanAdd)+len(change.PlanRemove) > 0 && !caller.Has(route.Host):
+		return problem.New(problem.Forbidden, "ask a host to change the plan")
+	}
+	var patches []json.RawMessage
+	if change.Patch != nil {
+		patches = append(patches, change.Patch)
+	}
+	for _, add := range change.PlanAdd {
+		patches = append(patches, add.Patch)
+	}
+	for _, planned := range plan {
+		if slices.Contains(change.PlanRemove, planned.ID) {
+			patch, _ := json.Marshal(planned.Patch) // it was stored as JSON
+			patches = append(patches, patch)
+		}
+	}
+	for _, patch := range patches {
+		if err := checkMayPatch(caller, patch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func checkMayPatch(caller route.Caller, patch json.RawMessage) error {
+	var fields map[string]json.RawMessage
+	if err := httpjson.DecodeStrict(patch, &fields); err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		switch field, _ := board.SettingNamed(name); {
+		case field.Role == board.RoleNone: // unknown, or only for operators
+			return problem.New(problem.Forbidden, fmt.Sprintf("ask an operator to change %.40q with placed ctl", name))
+		case !caller.Has(route.RoleOf(field.Role)):
+			return problem.New(problem.Forbidden, fmt.Sprintf("ask a host to change %q", name))
+		}
+	}
+	return nil
+}
+
+// checkMayOpenOrClose lets only hosts and operators open or close the board.
+// A frozen board is either paused or closed. Moderators may not turn closed into paused, because they could then resume.
+func checkMayOpenOrClose(r *http.Request, current, next *board.Settings) error {
+	caller := route.CallerOf(r)
+	switch {
+	case caller.Has(route.Host):
+		return nil
+	case isClosed(current) && !isClosed(next):
+		return problem.New(problem.Forbidden, "the board is closed. Ask a host to open it")
+	case !isClosed(current) && isClosed(next):
+		return problem.New(problem.Forbidden, `ask a host to close the board. To pause it, set both "frozen" and "paused"`)
+	}
+	return nil
+}
+
+func isClosed(s *board.Settings) bool { return s.Frozen && !s.Paused }
