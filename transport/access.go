@@ -3,10 +3,10 @@ package transport
 import (
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/page"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -39,8 +39,8 @@ func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed r
 // refusePlayer answers with an error of identifyPlayer. A browser that opens another page of a private board goes to the index, to sign in.
 func (s *Server) refusePlayer(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
-	case opensPage(r) && problem.From(err).Status == http.StatusUnauthorized:
-		s.redirectToSignIn(w, r)
+	case page.OpensPage(r) && problem.From(err).Status == http.StatusUnauthorized:
+		s.page.RedirectToSignIn(w, r)
 	case !problem.Navigates(r) && slices.ContainsFunc(s.routes2017(), func(old route.Route) bool { return old.Pattern() == r.Pattern }):
 		s.failLegacy(w, err)
 	default:
@@ -48,7 +48,8 @@ func (s *Server) refusePlayer(w http.ResponseWriter, r *http.Request, err error)
 	}
 }
 
-// opensPage reports whether a browser will show the response to a person.
-func opensPage(r *http.Request) bool {
-	return !strings.HasPrefix(r.URL.Path, "/api/") && strings.Contains(r.Header.Get("Accept"), "text/html")
+// maySeeBoard is false for a visitor of a private board who is not signed in.
+func (s *Server) maySeeBoard(w http.ResponseWriter, r *http.Request) bool {
+	_, err := s.identifyPlayer(w, r, route.Anyone)
+	return err == nil
 }

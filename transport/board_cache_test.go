@@ -5,15 +5,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"reflect"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
-	"time"
 
-	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -100,7 +96,7 @@ func TestBoardUnderChange(t *testing.T) {
 					r.Header.Set("Accept-Encoding", "gzip")
 				}
 				w := httptest.NewRecorder()
-				h.getBoard(w, r)
+				h.liveboard.GetBoard(w, r)
 				raw := w.Body.Bytes()
 				if reader%2 == 1 {
 					raw = gunzip(t, raw)
@@ -160,60 +156,14 @@ func TestBoardAllocatesNothing(t *testing.T) {
 		plain := httptest.NewRequest("GET", boardPath, nil)
 		zipped := httptest.NewRequest("GET", boardPath, nil)
 		zipped.Header.Set("Accept-Encoding", "gzip, deflate, br")
-		b.getBoard(w, zipped)
+		b.liveboard.GetBoard(w, zipped)
 		known := zipped.Clone(t.Context())
 		known.Header.Set("If-None-Match", w.header.Get("ETag"))
 		synctest.Wait()
 		for name, r := range map[string]*http.Request{"plain": plain, "gzip": zipped, "304": known} {
-			if n := testing.AllocsPerRun(responses, func() { b.getBoard(w, r) }); n != 0 {
+			if n := testing.AllocsPerRun(responses, func() { b.liveboard.GetBoard(w, r) }); n != 0 {
 				t.Errorf("%s: %v allocations per response, want 0", name, n)
 			}
-		}
-	})
-}
-
-func TestBusyFeedStillGivesVisitorsABoard(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
-		get := func() (*httptest.ResponseRecorder, error) {
-			w := httptest.NewRecorder()
-			return w, b.getBoard(w, httptest.NewRequest("GET", boardPath, nil))
-		}
-		first, _ := get()
-		b.deps.Board = silentFeed{b.deps.Board}
-		time.Sleep(boardAgeMax)
-		if w, err := get(); err != nil || !bytes.Equal(w.Body.Bytes(), first.Body.Bytes()) || !reflect.DeepEqual(w.Header(), first.Header()) {
-			t.Errorf("got %v with %v, want the last board with its own second: %v", err, w.Header(), first.Header())
-		}
-		time.Sleep(time.Second)
-		if _, err := get(); !problem.Is(err, board.CodeLoading.String()) {
-			t.Errorf("after %v: got %v, want loading", boardAgeMax, err)
-		}
-	})
-}
-
-// silentFeed counts the seconds, but is too busy to encode the board.
-type silentFeed struct{ BoardReader }
-
-func (silentFeed) BoardBody() ([]byte, uint64) { return nil, 0 }
-
-func (silentFeed) Seconds() (oldest, open int64) { return 0, time.Now().Unix() }
-
-// A starved node takes seconds to compress the board. Twenty times that would be long enough for tiles to look lost.
-func TestSlowlyCompressedBoardIsSoonReplaced(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
-		isCached := func(generation uint64) bool {
-			_, cached, _ := b.board.gzip.get(b.Server, generation, 0, time.Second, "gzip", func(etag string) (*rendition, error) {
-				time.Sleep(2 * time.Second)
-				return newRendition(nil, etag, wire.BoardType), nil
-			})
-			return cached
-		}
-		isCached(1)
-		time.Sleep(gzipKeepMax - time.Millisecond)
-		early := isCached(2)
-		time.Sleep(time.Millisecond)
-		if late := isCached(2); !early || late {
-			t.Errorf("cached just before %v: %v; then: %v", gzipKeepMax, early, late)
 		}
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
+	"github.com/placed-board/placed/transport/internal/origin"
 )
 
 // Config holds the settings of a Server. Sizes are in bytes, rates in events per second unless the name says otherwise.
@@ -192,10 +193,10 @@ func (c *Config) Validate() error {
 	}
 	for what, origins := range map[string][]string{"allowed": c.AllowedOrigins, "embed": c.EmbedOrigins} {
 		for _, o := range origins {
-			if o == anyOrigin && what == "allowed" {
+			if o == origin.Any && what == "allowed" {
 				continue
 			}
-			if u, ok := parseOrigin(o); !ok || u.Host == "" || strings.ContainsAny(o, " ;,'") {
+			if u, ok := origin.Parse(o); !ok || u.Host == "" || strings.ContainsAny(o, " ;,'") {
 				fail("%s origin %q is not of the form https://host[:port]", what, o)
 			}
 		}

@@ -2,15 +2,14 @@ package transport
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/internal/origin"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/liveboard"
 )
-
-// anyOrigin in Config.AllowedOrigins lets the pages of all sites read, without credentials.
-const anyOrigin = "*"
 
 // headerAllowedOrigins lists Config.AllowedOrigins, separated by spaces. With it, the caches of docs/cache keep one copy of an answer for
 // all origins, and set the CORS headers themselves.
@@ -18,7 +17,7 @@ const headerAllowedOrigins = "Placed-Allowed-Origins"
 
 // The headers are listed by name, because browsers ignore the wildcard in requests with cookies.
 const (
-	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + live.HeaderEpoch + ", " + headerSequence + ", " + headerWidth + ", " + live.HeaderSecond + ", " + headerShrink
+	corsExposed      = "ETag, Retry-After, WWW-Authenticate, " + live.HeaderEpoch + ", " + liveboard.HeaderSequence + ", " + liveboard.HeaderWidth + ", " + live.HeaderSecond + ", " + respond.HeaderShrink
 	corsReadHeaders  = "Cache-Control, If-None-Match, Last-Event-ID"
 	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room, Placed-Captcha"
 	// corsMaxAgeSeconds is how long a browser may skip the preflight. Chromium allows no more.
@@ -34,11 +33,11 @@ func (s *Server) setCORS(h http.Header, r *http.Request) (granted bool) {
 	}
 	h.Set(headerAllowedOrigins, strings.Join(allowed, " "))
 	h.Set("Access-Control-Expose-Headers", corsExposed)
-	if len(allowed) > 1 || allowed[0] != anyOrigin {
+	if len(allowed) > 1 || allowed[0] != origin.Any {
 		h.Set("Vary", "Origin") // also without an Origin, so that no cache gives this answer to a page
 	}
 
-	origin, method := r.Header.Get("Origin"), r.Method
+	from, method := r.Header.Get("Origin"), r.Method
 	asked := r.Header.Get("Access-Control-Request-Method")
 	preflight := method == http.MethodOptions && asked != ""
 	if preflight {
@@ -47,15 +46,15 @@ func (s *Server) setCORS(h http.Header, r *http.Request) (granted bool) {
 	reads := method == http.MethodGet || method == http.MethodHead
 	headers := corsReadHeaders
 	switch {
-	case s.listsOrigin(origin):
-		h.Set("Access-Control-Allow-Origin", origin)
+	case origin.List(s.cfg.AllowedOrigins).Has(from):
+		h.Set("Access-Control-Allow-Origin", from)
 		headers += ", " + corsWriteHeaders
 		// Other answers to a cookie can hold the visitor's token or personal link. A moderator's would open the desk.
 		if reads || r.URL.Path == placementsPath {
 			h.Set("Access-Control-Allow-Credentials", "true")
 		}
-	case reads && s.allowsAnyOrigin():
-		h.Set("Access-Control-Allow-Origin", anyOrigin)
+	case reads && origin.List(s.cfg.AllowedOrigins).HasAny():
+		h.Set("Access-Control-Allow-Origin", origin.Any)
 	default:
 		return false
 	}
@@ -70,10 +69,3 @@ func (s *Server) setCORS(h http.Header, r *http.Request) (granted bool) {
 func isForOtherOrigins(path string) bool {
 	return strings.HasPrefix(path, "/api/login/") || strings.HasPrefix(path, "/api/v1/") && !strings.HasPrefix(path, admin.DeskPath)
 }
-
-// listsOrigin reports whether Config.AllowedOrigins has the origin by name.
-func (s *Server) listsOrigin(origin string) bool {
-	return origin != anyOrigin && slices.Contains(s.cfg.AllowedOrigins, origin)
-}
-
-func (s *Server) allowsAnyOrigin() bool { return slices.Contains(s.cfg.AllowedOrigins, anyOrigin) }

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/internal/origin"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -32,7 +33,7 @@ func grant(h http.Header) string {
 
 // TestCORS checks who may read which answer. The request and its preflight must agree.
 func TestCORS(t *testing.T) {
-	closed, listed, both := start(t, nil), start(t, allowing(friend)), start(t, allowing(friend, anyOrigin))
+	closed, listed, both := start(t, nil), start(t, allowing(friend)), start(t, allowing(friend, origin.Any))
 	for _, c := range []struct {
 		h                     *harness
 		request, origin, want string
@@ -99,7 +100,7 @@ func TestCORSOnEarlyRefusals(t *testing.T) {
 	})
 
 	standby := &Server{
-		cfg:      Config{AllowedOrigins: []string{anyOrigin}, BasePath: "/board"},
+		cfg:      Config{AllowedOrigins: []string{origin.Any}, BasePath: "/board"},
 		problems: problem.NewWriter(slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()}),
 	}
 	w := httptest.NewRecorder()
@@ -111,7 +112,7 @@ func TestCORSOnEarlyRefusals(t *testing.T) {
 
 // With "*", every site may watch, but none may act as its visitor.
 func TestAnyOriginOnlyWatches(t *testing.T) {
-	h := start(t, allowing(anyOrigin))
+	h := start(t, allowing(origin.Any))
 	cookie := h.cookieOf(h.token("ann"))
 	for _, credentials := range []string{cookie, h.bearer("ann"), "Cookie: proxy=secret"} {
 		for _, origin := range []string{fromStranger, "Origin: *"} {

@@ -15,61 +15,52 @@ import (
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/admin/operate"
+	"github.com/placed-board/placed/transport/atlas"
+	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/liveboard"
+	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/placing"
+	"github.com/placed-board/placed/transport/rankings"
 	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
 )
 
-// Placer handles placements over HTTP, and knows the turns and cooldowns of users.
-type Placer interface {
-	// PlaceWithCallback waits for the verdict: accepted or refused.
-	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
-	PlaceWithCallback(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome
-	// UserStatus returns a user's turn and remaining cooldown.
-	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
-}
-
-// BoardReader answers questions about the board. Only Tile reads the store.
+// BoardReader answers questions about the current board. Only Tile reads the store.
 type BoardReader interface {
 	live.Feed
 	live.Peers
-	// BoardBody returns the encoded board (wire.BoardBody) and its tick, the number of its newest frame. The body is nil until the
-	// board is loaded. Nobody changes the bytes after they were returned; a changed board comes in another slice.
-	BoardBody() (body []byte, tick uint64)
-	// Loaded reports whether the board is loaded, without the cost of encoding it.
-	Loaded() bool
-	// ChunkImage returns a packed image of one chunk; ok is false while the board is not loaded and for chunks outside it.
-	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
-	// EachChunk visits the painted chunks that overlap a valid rectangle. The caller may keep and change their tiles.
-	EachChunk(ctx context.Context, area board.Rect, visit func(board.PastChunk)) error
-	// FrameNumber grows when the board changes.
-	FrameNumber() uint64
-	// Tile tells who placed a tile and when.
-	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
+	liveboard.Feed
+	liveboard.Chunks
+	liveboard.Tiles
 	// Settings returns the newest settings that the node knows.
 	Settings() board.SettingsRecord
-	// Epoch returns the board's epoch.
-	Epoch() uint64
 	// Online returns the number of people online.
 	Online() int
 	// Readiness tells whether the node serves placements, and if not why.
 	Readiness() board.Readiness
 }
 
+// Archive has the finished events and their atlases (package archive/site).
+type Archive interface {
+	atlas.Source
+	past.Events
+}
+
 // Deps are the dependencies of a Server. Drain, Exporter, Rankings, Certificates and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
-	Placer      Placer
+	Placer      placing.Placer
 	Board       BoardReader
 	Admin       admin.Operations
 	ClusterInfo operate.ClusterInfo
 	// AddDelays fills in the waiting times and refusals of regions; nil leaves them out.
 	AddDelays   func(context.Context, []board.RegionReport)
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
-	History     History
+	History     histories.Source
 	Events      stream.Journal
-	Past        Past
-	Rankings    Rankings
+	Past        past.Source
+	Rankings    rankings.Source
 	Archive     Archive
 	Names       *people.Service
 	Networks    *networks.Service

@@ -353,3 +353,10 @@ func (f *fakeSystem) Jobs(context.Context) ([]board.Job, error) {
 	defer f.mu.Unlock()
 	return f.jobs, nil
 }
+
+// pastReadCount returns how often BlocksAt has been called.
+func (f *fakeSystem) pastReadCount() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.pastReads
+}

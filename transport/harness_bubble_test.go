@@ -21,8 +21,14 @@ type bubbleServer struct {
 // bubble runs a test against a server in virtual time (testing/synctest). Addresses are only labels on pipes.
 func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubbleServer)) {
 	t.Helper()
+	bubbleWith(t, change, nil, run)
+}
+
+// bubbleWith is bubble with other dependencies.
+func bubbleWith(t *testing.T, change func(*Config), with func(*Deps), run func(t *testing.T, b *bubbleServer)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		b := &bubbleServer{harness: newHarness(t, change, nil), ln: testport.NewPipeListener()}
+		b := &bubbleServer{harness: newHarness(t, change, with), ln: testport.NewPipeListener()}
 		served := make(chan error, 1)
 		go func() { served <- b.Serve(b.ln) }()
 		run(t, b)
@@ -40,7 +46,13 @@ func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubble
 // bubbleHTTP is bubble for tests that use harness.do, harness.admin and harness.dial. Their requests go over pipes and come from 127.0.0.1.
 func bubbleHTTP(t *testing.T, change func(*Config), run func(t *testing.T, h *harness)) {
 	t.Helper()
-	bubble(t, change, func(t *testing.T, b *bubbleServer) {
+	bubbleHTTPWith(t, change, nil, run)
+}
+
+// bubbleHTTPWith is bubbleHTTP with other dependencies.
+func bubbleHTTPWith(t *testing.T, change func(*Config), with func(*Deps), run func(t *testing.T, h *harness)) {
+	t.Helper()
+	bubbleWith(t, change, with, func(t *testing.T, b *bubbleServer) {
 		const publicAddr, adminAddr = "127.0.0.1:1", "127.0.0.1:2"
 		operators := &bubbleServer{ln: testport.NewPipeListener()}
 		go b.Server.admin.Serve(operators.ln) // ends when bubble closes the server

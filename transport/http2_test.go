@@ -20,6 +20,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -174,14 +175,14 @@ func (a fileArchive) OpenEvent(context.Context, int, bool) (*os.File, error) { r
 func TestArchiveIndexIsCompressed(t *testing.T) {
 	var folder bytes.Buffer
 	files, index := zip.NewWriter(&folder), strings.Repeat("<p>A work</p>", 1000)
-	entry, _ := files.CreateHeader(&zip.FileHeader{Name: indexName})
+	entry, _ := files.CreateHeader(&zip.FileHeader{Name: "index.html"})
 	io.WriteString(entry, index)
 	files.Close()
 	path := t.TempDir() + "/event.zip"
 	testfile.Write(t, path, folder.String())
-	bubbleHTTP(t, func(*Config) {}, func(t *testing.T, h *harness) {
-		h.Server.deps.Archive = fileArchive{h.deps.Archive, path}
-		for coding, want := range map[string]string{"identity": index, "gzip": string(compressIfSmaller([]byte(index)))} {
+	withArchive := func(deps *Deps) { deps.Archive = fileArchive{deps.Archive, path} }
+	bubbleHTTPWith(t, nil, withArchive, func(t *testing.T, h *harness) {
+		for coding, want := range map[string]string{"identity": index, "gzip": string(respond.CompressIfSmaller([]byte(index)))} {
 			if _, body := testrequest.Do(t, h.client, "GET", h.url+"/archive/1/", "", "Accept-Encoding: "+coding); string(body) != want {
 				t.Errorf("%s: got %d bytes, want %d", coding, len(body), len(want))
 			}
@@ -196,8 +197,9 @@ func TestArchiveDownloadMayBeSlow(t *testing.T) {
 	if err := os.WriteFile(path, make([]byte, parts*partBytes), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	bubbleHTTP(t, func(*Config) {}, func(t *testing.T, h *harness) {
-		h.Server.deps.Archive, h.client.Timeout = fileArchive{h.deps.Archive, path}, 0
+	withArchive := func(deps *Deps) { deps.Archive = fileArchive{deps.Archive, path} }
+	bubbleHTTPWith(t, nil, withArchive, func(t *testing.T, h *harness) {
+		h.client.Timeout = 0
 		for pause, wantWhole := range map[time.Duration]bool{responseTimeout / 2: true, 2 * responseTimeout: false} {
 			res, err := h.client.Get(h.url + "/archive/1/event.zip")
 			for i := 0; i < parts && err == nil; i++ {

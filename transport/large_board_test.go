@@ -12,6 +12,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin/moderate"
+	"github.com/placed-board/placed/transport/internal/respond"
+	"github.com/placed-board/placed/transport/past"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -87,8 +89,8 @@ func TestLargeBoardsHavePictures(t *testing.T) {
 			h.settings()
 			h.paintSquare("ada", c.width-5, c.height-5, 5, 31)
 			h.paintSquare("troll", 10, 10, 5, 20)
-			atMs := (time.Now().UnixMilli()/pastStepMs + 1) * pastStepMs
-			past := fmt.Sprintf("/api/v1/past/%016x/board%%s?at_ms=%d", h.deps.Board.Epoch(), atMs)
+			atMs := (time.Now().UnixMilli()/past.StepMs + 1) * past.StepMs
+			pastBoard := fmt.Sprintf("/api/v1/past/%016x/board%%s?at_ms=%d", h.deps.Board.Epoch(), atMs)
 			corner := fmt.Sprintf("rect=%d,%d,500,500", c.width-500, c.height-500)
 
 			wantPreviews(t, h, c.width, c.height, c.shrink, c.whole)
@@ -100,14 +102,14 @@ func TestLargeBoardsHavePictures(t *testing.T) {
 				return chunk.Tiles.Max() == 0 && version > 0
 			})
 
-			for path, want := range map[string]pixels{"/api/v1/board.png?bust=1": c.whole, fmt.Sprintf(past, ".png"): c.whole, "/api/v1/heat.png?minutes=1": c.heat} {
+			for path, want := range map[string]pixels{"/api/v1/board.png?bust=1": c.whole, fmt.Sprintf(pastBoard, ".png"): c.whole, "/api/v1/heat.png?minutes=1": c.heat} {
 				res := h.do("GET", path, "")
 				wantPicture(t, path, res.body, c.width/c.shrink, c.height/c.shrink, want)
-				if got := res.Header.Get(headerShrink); got != strconv.Itoa(c.shrink) {
+				if got := res.Header.Get(respond.HeaderShrink); got != strconv.Itoa(c.shrink) {
 					t.Errorf("%s: shrink %q", path, got)
 				}
 			}
-			for path, index := range map[string]uint8{"/api/v1/board.png?": 31, fmt.Sprintf(past, ".png") + "&": 31, "/api/v1/heat.png?": 1} {
+			for path, index := range map[string]uint8{"/api/v1/board.png?": 31, fmt.Sprintf(pastBoard, ".png") + "&": 31, "/api/v1/heat.png?": 1} {
 				wantPicture(t, path+corner, h.do("GET", path+corner, "").body, 500, 500, square(495, 495, 5, index))
 			}
 			wantPicture(t, "an area, scaled down", h.do("GET", "/api/v1/board.png?shrink=5&"+corner, "").body, 100, 100, pixels{{99, 99}: 31})
@@ -115,7 +117,7 @@ func TestLargeBoardsHavePictures(t *testing.T) {
 			wantPicture(t, "the staff's past", staff.body, c.width/5, c.height/5, pixels{{2, 2}: 20, {c.width/5 - 1, c.height/5 - 1}: 31})
 
 			for query, shrink := range map[string]int{corner: 1, corner + "&shrink=5": 5} {
-				body, err := wire.DecodeBoard(h.do("GET", fmt.Sprintf(past, "")+"&"+query, "").body)
+				body, err := wire.DecodeBoard(h.do("GET", fmt.Sprintf(pastBoard, "")+"&"+query, "").body)
 				last := board.Point{X: c.width/shrink - 1, Y: c.height/shrink - 1}
 				if err != nil || body.Width != last.X+1 || body.Height != last.Y+1 || len(body.Chunks) != 1 ||
 					body.Chunks[0].Chunk != last.Chunk() || body.Chunks[0].Sequence != 25 || body.Chunks[0].Image[last.Tile()] != 31 {

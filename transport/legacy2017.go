@@ -1,21 +1,16 @@
 package transport
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/base64"
 	"fmt"
-	"html"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/origin"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 	"github.com/placed-board/placed/wire"
@@ -44,8 +39,8 @@ func (s *Server) routes2017() []route.Route {
 		return nil
 	}
 	return append(s.legacy.Routes(),
-		route.Route{Method: "POST", Path: "/api/login", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLoginForm)},
-		route.Route{Method: "POST", Path: "/post/login", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLoginForm)},
+		route.Route{Method: "POST", Path: "/api/login", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.signin.PostLoginForm)},
+		route.Route{Method: "POST", Path: "/post/login", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.signin.PostLoginForm)},
 	)
 }
 
@@ -163,8 +158,8 @@ func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Du
 func (h *LegacyHost) Secure(r *http.Request) bool { return h.s.secure(r) }
 
 // AllowedOrigin reports whether an origin may read responses (CORS).
-func (h *LegacyHost) AllowedOrigin(r *http.Request, origin string) bool {
-	return h.s.listsOrigin(origin) || sameHost(origin, r.Host)
+func (h *LegacyHost) AllowedOrigin(r *http.Request, from string) bool {
+	return origin.List(h.s.cfg.AllowedOrigins).Has(from) || origin.SameHost(from, r.Host)
 }
 
 // BasePath returns the prefix of all public paths, such as "/board", or "".
@@ -174,44 +169,6 @@ func (h *LegacyHost) BasePath() string { return h.s.cfg.BasePath }
 // It is false while other nodes can take them, but Upgrade still refuses new sessions.
 func (h *LegacyHost) Draining() bool { return h.s.refusesPlacements() }
 
-// ServePage serves the page with inline scripts in its head, and allows their hashes in the Content-Security-Policy.
-// scripts returns pairs of element ID (or "") and source for the visitor, who may just have received an identity.
-func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string) {
-	user, _ := h.Visitor(r)
-	user = cmp.Or(h.s.auth.Welcome(w, r), user)
-	head, sources := inlineScripts(scripts(user))
-	body := insertScripts(h.s.page.index, head)
-	header := w.Header()
-	header.Set("Cache-Control", httpjson.CacheNone)
-	header.Set("Content-Security-Policy", strings.Replace(h.s.policyFor(r), "script-src 'self'", "script-src 'self'"+sources, 1))
-	header.Set("Referrer-Policy", "same-origin")
-	writeBody(w, r, mediaTypes[".html"], body)
-}
-
-// inlineScripts returns the scripts as HTML, and their hashes as sources of a Content-Security-Policy.
-func inlineScripts(scripts [][2]string) (head []byte, sources string) {
-	for _, script := range scripts {
-		id, text := script[0], script[1]
-		if id != "" {
-			id = ` id="` + html.EscapeString(id) + `"`
-		}
-		head = append(head, "<script"+id+">"+text+"</script>\n"...)
-		sum := sha256.Sum256([]byte(text))
-		sources += " 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
-	}
-	return head, sources
-}
-
-// insertScripts returns the index with scripts at the beginning of its head. A node without a page shows its plain text.
-func insertScripts(index *file, head []byte) []byte {
-	mark := []byte("<head>")
-	if at := bytes.Index(index.body, mark); at >= 0 {
-		at += len(mark)
-		return bytes.Join([][]byte{index.body[:at], head, index.body[at:]}, []byte("\n"))
-	}
-	return bytes.Join([][]byte{[]byte("<!doctype html>\n<head>"), head, []byte("</head>\n<pre>" + html.EscapeString(string(index.body)) + "</pre>")}, []byte("\n"))
-}
-
 // adminRefresh answers POST /admin/v1/refresh, which tells all 2017 clients to reload.
 func (s *Server) adminRefresh(w http.ResponseWriter, _ *http.Request) error {
 	if s.legacy != nil {
@@ -219,4 +176,12 @@ func (s *Server) adminRefresh(w http.ResponseWriter, _ *http.Request) error {
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
+}
+
+// ServePage serves the page with inline scripts in its head.
+// scripts returns pairs of element ID (or "") and source for the visitor, who may just have received an identity.
+func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string) {
+	user, _ := h.Visitor(r)
+	user = cmp.Or(h.s.auth.Welcome(w, r), user)
+	h.s.page.ServeWithScripts(w, r, scripts(user))
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -22,7 +23,7 @@ import (
 
 // secondPath returns the path of a second, counted from the one that has not ended yet.
 func secondPath(fromNow int64) string {
-	return fmt.Sprintf("%s%s/%d", live.Prefix, epochText(testEpoch), time.Now().Unix()+fromNow)
+	return fmt.Sprintf("%s%s/%d", live.Prefix, params.EpochText(testEpoch), time.Now().Unix()+fromNow)
 }
 
 func (h *harness) second(path string) *wire.Second {
@@ -63,7 +64,7 @@ func TestSecondIsTheSameForAll(t *testing.T) {
 // A page whose clock is wrong, or whose board was restored, learns where to go on.
 func TestSecondsThatDoNotExist(t *testing.T) {
 	bubbleHTTP(t, func(cfg *Config) { cfg.AllowedOrigins = []string{"https://example.org"} }, func(t *testing.T, h *harness) {
-		now, ours := time.Now().Unix(), live.Prefix+epochText(testEpoch)
+		now, ours := time.Now().Unix(), live.Prefix+params.EpochText(testEpoch)
 		for _, path := range []string{
 			secondPath(-wire.SecondsKept - 1), secondPath(-3600), secondPath(1), secondPath(3600),
 			ours + "/0", ours + "/-1", ours + "/9223372036854775807", ours + "/99999999999999999999", ours + "/now",
@@ -71,7 +72,7 @@ func TestSecondsThatDoNotExist(t *testing.T) {
 			fmt.Sprintf("%s%016X/%d", live.Prefix, testEpoch, now), fmt.Sprintf("%s%016x/%d", live.Prefix, testEpoch+1, now),
 		} {
 			res := h.do("GET", path, "")
-			if res.StatusCode != 404 || res.Header.Get(live.HeaderSecond) != fmt.Sprint(now-1) || res.Header.Get(live.HeaderEpoch) != epochText(testEpoch) ||
+			if res.StatusCode != 404 || res.Header.Get(live.HeaderSecond) != fmt.Sprint(now-1) || res.Header.Get(live.HeaderEpoch) != params.EpochText(testEpoch) ||
 				res.Header.Get("Vary") != "Origin" {
 				t.Errorf("%s: got %d with %v", path, res.StatusCode, res.Header)
 			}
@@ -258,7 +259,8 @@ func TestSecondsNameEditedGroups(t *testing.T) {
 	ann := h.veteran("Ann")
 	g, path := h.foundWithDot(ann, "Red")
 	wantStatus(t, "the removal", h.do("DELETE", path, "", ann), 204)
-	second := h.second(fmt.Sprintf("%s%s/%d", live.Prefix, epochText(h.deps.Board.Epoch()), h.openSecond()))
+	_, open := h.deps.Board.Seconds()
+	second := h.second(fmt.Sprintf("%s%s/%d", live.Prefix, params.EpochText(h.deps.Board.Epoch()), open))
 	if want := []board.GroupVersion{{ID: g.ID, Version: g.Version + 1}}; !slices.Equal(second.Groups, want) {
 		t.Errorf("got %v, want %v", second.Groups, want)
 	}

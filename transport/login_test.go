@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/signin"
 )
 
 // wantSignIn returns the answer and the cookie of signing in.
@@ -31,9 +32,9 @@ func wantSignIn(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
 	return got, cookies[0]
 }
 
-func (h *harness) me(header ...string) (meResponse, int) {
+func (h *harness) me(header ...string) (signin.Me, int) {
 	h.t.Helper()
-	var got meResponse
+	var got signin.Me
 	res := h.do("GET", "/api/v1/me", "", header...)
 	json.Unmarshal(res.body, &got)
 	if res.Header.Get("Cache-Control") != httpjson.CacheNone {

@@ -13,7 +13,6 @@ type metrics struct {
 	boardRequests prometheus.Counter
 	reloads       map[string]prometheus.Counter // reloaded files, by kind
 	reloadsFailed map[string]prometheus.Counter
-	boardAnswers  map[string]prometheus.Counter // board answers by cache result
 	adminCalls    map[string]prometheus.Counter // by result
 }
 
@@ -21,11 +20,7 @@ type metrics struct {
 const (
 	reloadCertificate = "certificate" // of TLS
 	reloadAccounts    = "accounts"
-	reloadKeys        = "jwt_keys"   // of the identity provider
-	boardHit          = "hit"        // served from the cache
-	boardMiss         = "miss"       // rendered for this request
-	board304          = "304"        // the client has it
-	boardNotLoaded    = "not_loaded" // no board yet
+	reloadKeys        = "jwt_keys" // of the identity provider
 	adminOK           = "ok"
 	adminDenied       = "denied"
 )
@@ -36,8 +31,6 @@ func newMetrics(set *counters.Set, certificateExpiry func() float64) *metrics {
 			reloadCertificate, reloadKeys, reloadAccounts),
 		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that failed to reload, by kind.", "what",
 			reloadCertificate, reloadKeys, reloadAccounts),
-		boardAnswers: set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache",
-			boardHit, boardMiss, board304, boardNotLoaded),
 		adminCalls: set.Vec("placed_admin_requests_total", "Requests on the operators' listener, by result.", "result",
 			adminOK, adminDenied),
 	}

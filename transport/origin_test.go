@@ -66,27 +66,6 @@ func TestOrigin(t *testing.T) {
 	}
 }
 
-func TestSameHost(t *testing.T) {
-	for _, c := range []struct {
-		origin, host string
-		want         bool
-	}{
-		{"https://board.example", "board.example", true},
-		{"https://board.example", "board.example:443", true},
-		{"https://board.example:443", "board.example", true},
-		{"http://board.example", "board.example:80", true},
-		{"http://board.example", "board.example:443", false},
-		{"http://BOARD.example", "board.EXAMPLE", true},
-		{"http://[::1]:8080", "[::1]:8080", true},
-		{"http://board.example", "", false},
-		{"http://", "", false},
-	} {
-		if got := sameHost(c.origin, c.host); got != c.want {
-			t.Errorf("origin %q, host %q: %v", c.origin, c.host, got)
-		}
-	}
-}
-
 // TestCrossOrigin posts from another site's page.
 func TestCrossOrigin(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.AllowedOrigins = []string{"https://friend.example"} })

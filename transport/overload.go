@@ -106,13 +106,5 @@ func (s *Server) refuseAsBusy(w http.ResponseWriter, r *http.Request, err error)
 	}
 }
 
-// checkMemory answers "busy" while memory is short. Call it before work that needs much of it.
-func (s *Server) checkMemory() error {
-	if s.cfg.Memory.Short() {
-		return problem.Refusal(board.CodeBusy, pastRetryMs)
-	}
-	return nil
-}
-
 // overloaded reports whether work that can wait should do so.
 func (s *Server) overloaded() bool { return s.cfg.Memory.Short() || s.gate.Waiting() > 0 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -55,7 +56,7 @@ func TestOverviewShowsMostCommonColour(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ width, height, scale int }{{1000, 1000, 1}, {2000, 2000, 2}, {2600, 2600, 5}, {10_000, 10_000, 10}, {1, 10_000, 1}} {
-		if got := wholeBoard(&board.Settings{Width: c.width, Height: c.height}, overviewPixelsMax).Shrink; got != c.scale {
+		if got := picture.WholeBoard(&board.Settings{Width: c.width, Height: c.height}, picture.OverviewPixelsMax).Shrink; got != c.scale {
 			t.Errorf("%dx%d is reduced by %d, want %d", c.width, c.height, got, c.scale)
 		}
 	}

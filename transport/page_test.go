@@ -8,6 +8,7 @@ import (
 	"testing/fstest"
 
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -39,7 +40,7 @@ func TestPage(t *testing.T) {
 	}
 	for _, name := range names {
 		res := h.do("GET", "/"+name[1], "")
-		if res.StatusCode != 200 || res.Header.Get("Cache-Control") != cacheForever || res.Header.Get("ETag") == "" {
+		if res.StatusCode != 200 || res.Header.Get("Cache-Control") != respond.CacheForever || res.Header.Get("ETag") == "" {
 			t.Errorf("%s: %d %v", name[1], res.StatusCode, res.Header)
 		}
 	}
@@ -57,7 +58,7 @@ func TestPage(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/app.js", "/assets/app.js", "/assets/0000000000000000/app.js", "/style.css"} {
-		if res := h.do("GET", path, ""); res.StatusCode != 200 || res.Header.Get("Cache-Control") != cacheRevalidate {
+		if res := h.do("GET", path, ""); res.StatusCode != 200 || res.Header.Get("Cache-Control") != respond.CacheRevalidate {
 			t.Errorf("%s: %d %q", path, res.StatusCode, res.Header.Get("Cache-Control"))
 		}
 	}
@@ -65,7 +66,7 @@ func TestPage(t *testing.T) {
 		t.Errorf("HEAD: %d %v", res.StatusCode, res.Header)
 	}
 	for _, path := range []string{
-		"/index.html.bak", "/assets/" + h.page.hash + "/nothing.js", "/assets/", "/..%2f..%2fetc/passwd", "/assets/x/..%2f..%2f..%2fetc%2fpasswd", "/.git/config",
+		"/index.html.bak", "/assets/" + h.pageHash() + "/nothing.js", "/assets/", "/..%2f..%2fetc/passwd", "/assets/x/..%2f..%2f..%2fetc%2fpasswd", "/.git/config",
 	} {
 		wantProblem(t, path, h.do("GET", path, ""), 404, problem.NotFound)
 	}
@@ -120,7 +121,7 @@ func TestPagePolicy(t *testing.T) {
 	} {
 		for _, path := range []string{"/", "/app.js"} {
 			policy := h.do("GET", path, "", "Host: "+host).Header.Get("Content-Security-Policy")
-			if !strings.Contains(policy, want) || strings.Count(policy, "-src") != strings.Count(contentSecurityPolicy, "-src") {
+			if !strings.Contains(policy, want) || strings.Count(policy, "-src") != strings.Count(h.page.Policy(), "-src") {
 				t.Errorf("%s of %s: %q, want %q", path, host, policy, want)
 			}
 		}
@@ -132,38 +133,6 @@ func TestPlainPage(t *testing.T) {
 	res := h.do("GET", "/", "")
 	if res.StatusCode != 200 || !strings.HasPrefix(res.Header.Get("Content-Type"), "text/plain") || !strings.Contains(string(res.body), "/api/v1/board") {
 		t.Errorf("unexpected response: %d %v %s", res.StatusCode, res.Header, res.body)
-	}
-}
-
-// TestPageHash checks that changing any file changes the URLs of all files.
-func TestPageHash(t *testing.T) {
-	hash := func(change func(fstest.MapFS)) string {
-		web := testPage()
-		change(web)
-		p, err := newPage(web)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return p.hash
-	}
-	seen := map[string]string{}
-	for name, change := range map[string]func(fstest.MapFS){
-		"none":    func(fstest.MapFS) {},
-		"css":     func(m fstest.MapFS) { m["style.css"].Data = []byte("body{ }") },
-		"index":   func(m fstest.MapFS) { m["index.html"].Data = []byte("x") },
-		"new":     func(m fstest.MapFS) { m["new.js"] = &fstest.MapFile{} },
-		"renamed": func(m fstest.MapFS) { m["styles.css"] = m["style.css"]; delete(m, "style.css") },
-	} {
-		h := hash(change)
-		if other, ok := seen[h]; ok {
-			t.Errorf("%s and %s have the same hash", name, other)
-		}
-		seen[h] = name
-	}
-	web := testPage()
-	delete(web, "index.html")
-	if _, err := newPage(web); err == nil {
-		t.Error("a page without an index")
 	}
 }
 

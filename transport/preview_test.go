@@ -91,19 +91,6 @@ func TestLinksPreviewTheirGroup(t *testing.T) {
 	wantShown("after a removal", 404)
 }
 
-func TestTemplatesFitIntoPreviews(t *testing.T) {
-	for size, want := range map[image.Point]image.Rectangle{
-		{4, 3}:    image.Rect(180, 0, 1020, 630),
-		{3000, 1}: image.Rect(100, 314, 1100, 315),
-		{2, 1000}: image.Rect(599, 65, 600, 565),
-	} {
-		body, _ := drawTemplate(&board.Picture{Width: size.X, Height: size.Y, Tiles: bytes.Repeat([]byte{5}, size.X*size.Y), Palette: make([]uint32, 6)})
-		if got := areaOfColour5(t, body); got != want {
-			t.Errorf("a template of %v is drawn at %v, want %v", size, got, want)
-		}
-	}
-}
-
 // areaOfColour5 returns the rectangle around the pixels of a PNG that have that colour.
 func areaOfColour5(t *testing.T, body []byte) (area image.Rectangle) {
 	t.Helper()

@@ -9,13 +9,12 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/respond"
 )
 
 // On a private board, the route table refuses strangers (access.go). This file has the rest: caches, and connections that are open already.
 
 const (
-	// cachePrivate lets only the browser keep an answer, and makes it ask again before each use. So signing out takes effect at once.
-	cachePrivate = "private, no-cache"
 	// strangersCheckEvery is how long a websocket may stay open after it has lost the right to see the board.
 	strangersCheckEvery = time.Second
 )
@@ -42,7 +41,7 @@ func (w *privateWriter) markPrivate() {
 		return
 	}
 	w.marked = true
-	cache := cachePrivate
+	cache := respond.CacheRevalidate
 	if strings.Contains(w.Header().Get("Cache-Control"), "no-store") {
 		cache = httpjson.CacheNone
 	}

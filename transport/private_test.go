@@ -73,7 +73,7 @@ func TestEveryRouteOfAPrivateBoard(t *testing.T) {
 		}
 	}
 	const browser = "Accept: text/html"
-	if res := h.do("GET", "/?at=1,2", "", browser); len(res.Cookies()) > 0 || !strings.Contains(string(res.body), gateTag) {
+	if res := h.do("GET", "/?at=1,2", "", browser); len(res.Cookies()) > 0 || !strings.Contains(string(res.body), pollTag) {
 		t.Errorf("got %v %s, want the gate without an identity", res.Header, res.body)
 	}
 	wantContain(t, string(h.do("GET", "/", "", member).body), "<title>Class 4b")

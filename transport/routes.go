@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,6 +11,8 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/page"
+	"github.com/placed-board/placed/transport/past"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -19,37 +20,37 @@ import (
 // boardRoutes returns the public routes that this package handles itself.
 func (s *Server) boardRoutes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: boardPath, Role: route.Anyone, Handle: s.getBoard},
-		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.getBoardPNG},
-		{Method: "GET", Path: overviewPath, Role: route.Anyone, Handle: s.getOverview},
-		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.getChunk},
-		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Handle: s.getTile},
-		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}/history", Role: route.Anyone, Handle: s.getTileHistory},
-		{Method: "GET", Path: "/api/v1/users/{user}/history", Role: route.Anyone, Handle: s.getUserHistory},
-		{Method: "GET", Path: "/api/v1/past/{epoch}", Role: route.Anyone, Handle: s.getPast},
-		{Method: "GET", Path: "/api/v1/past/{epoch}/board", Role: route.Anyone, Handle: s.getPastBoard},
-		{Method: "GET", Path: "/api/v1/past/{epoch}/board.png", Role: route.Anyone, Handle: s.getPastBoardPNG},
-		{Method: "GET", Path: "/api/v1/past/{epoch}/film", Role: route.Anyone, Handle: s.getFilmTimes},
-		{Method: "GET", Path: "/api/v1/heat.png", Role: route.Anyone, Handle: s.getHeat},
-		{Method: "GET", Path: "/api/v1/rankings", Role: route.Anyone, Handle: s.getRankings},
-		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.getOwnRanks},
-		{Method: "GET", Path: "/archive/{$}", Role: route.Anyone, Handle: s.getEventList},
-		{Method: "GET", Path: "/archive/{event}/{$}", Role: route.Anyone, Handle: s.getArchiveFile},
-		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.getArchiveFile},
+		{Method: "GET", Path: boardPath, Role: route.Anyone, Handle: s.liveboard.GetBoard},
+		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.liveboard.GetBoardPNG},
+		{Method: "GET", Path: overviewPath, Role: route.Anyone, Handle: s.liveboard.GetOverview},
+		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.liveboard.GetChunk},
+		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Handle: s.liveboard.GetTile},
+		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}/history", Role: route.Anyone, Handle: s.histories.GetTileHistory},
+		{Method: "GET", Path: "/api/v1/users/{user}/history", Role: route.Anyone, Handle: s.histories.GetUserHistory},
+		{Method: "GET", Path: "/api/v1/past/{epoch}", Role: route.Anyone, Handle: s.past.GetSpan},
+		{Method: "GET", Path: "/api/v1/past/{epoch}/board", Role: route.Anyone, Handle: s.past.GetBoard},
+		{Method: "GET", Path: "/api/v1/past/{epoch}/board.png", Role: route.Anyone, Handle: s.past.GetBoardPNG},
+		{Method: "GET", Path: "/api/v1/past/{epoch}/film", Role: route.Anyone, Handle: s.past.GetFilmTimes},
+		{Method: "GET", Path: "/api/v1/heat.png", Role: route.Anyone, Handle: s.past.GetHeat},
+		{Method: "GET", Path: "/api/v1/rankings", Role: route.Anyone, Handle: s.rankings.GetRankings},
+		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.rankings.GetOwnRanks},
+		{Method: "GET", Path: "/archive/{$}", Role: route.Anyone, Handle: s.atlas.GetEventList},
+		{Method: "GET", Path: "/archive/{event}/{$}", Role: route.Anyone, Handle: s.atlas.GetFile},
+		{Method: "GET", Path: "/archive/{event}/{file}", Role: route.Anyone, Handle: s.atlas.GetFile},
 		{Method: "GET", Path: configPath, Role: route.Anyone, Handle: s.getConfig},
-		{Method: "GET", Path: "/api/v1/sign-in", Role: route.Stranger, Handle: s.getSignIn},
-		{Method: "GET", Path: websocketPath, Role: route.Anyone, Handle: s.serveWS},
+		{Method: "GET", Path: "/api/v1/sign-in", Role: route.Stranger, Handle: s.signin.GetSignIn},
+		{Method: "GET", Path: websocketPath, Role: route.Anyone, Handle: s.placing.GetWebsocket},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.getEvents},
-		{Method: "GET", Path: mePath, Role: route.Stranger, Handle: s.getMe},
-		{Method: "POST", Path: placementsPath, Role: route.SignedIn, Handle: s.postPlacement}, // the user's actor enforces bans
-		{Method: "POST", Path: "/api/login/{name}", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.postLogin)},
-		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.getIndex},
-		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.getPreview},
-		{Method: "GET", Path: "/api/v1/preview.png", Role: route.Anyone, Handle: s.getBoardPreview},
-		{Method: "GET", Path: "/api/v1/directory", Role: route.Anyone, Handle: s.getDirectory},
-		{Method: "GET", Path: "/api/v1/groups/{group}/previews/{picture}", Role: route.Anyone, Handle: s.getGroupPreview},
-		{Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone, Handle: s.getAttachment},
-		{Method: "GET", Path: "/api/v1/manifest.webmanifest", Role: route.Anyone, Handle: s.getManifest},
+		{Method: "GET", Path: mePath, Role: route.Stranger, Handle: s.signin.GetMe},
+		{Method: "POST", Path: placementsPath, Role: route.SignedIn, Handle: s.placing.PostPlacement}, // the user's actor enforces bans
+		{Method: "POST", Path: "/api/login/{name}", Role: route.Stranger, Handle: s.auth.Only(auth.Open, s.signin.PostLogin)},
+		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.page.GetIndex},
+		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.preview.GetPreview},
+		{Method: "GET", Path: "/api/v1/preview.png", Role: route.Anyone, Handle: s.preview.GetBoardPreview},
+		{Method: "GET", Path: "/api/v1/directory", Role: route.Anyone, Handle: s.directory.GetDirectory},
+		{Method: "GET", Path: "/api/v1/groups/{group}/previews/{picture}", Role: route.Anyone, Handle: s.preview.GetGroupPreview},
+		{Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone, Handle: s.page.GetAttachment},
+		{Method: "GET", Path: "/api/v1/manifest.webmanifest", Role: route.Anyone, Handle: s.page.GetManifest},
 		{Method: "GET", Path: "/api/v1/openapi.yaml", Role: route.Anyone, Handle: s.getOpenAPI},
 	}
 }
@@ -57,12 +58,12 @@ func (s *Server) boardRoutes() []route.Route {
 // staffRoutes returns the routes of this package for the desk and for operators. Their past includes what was rolled back.
 func (s *Server) staffRoutes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/tiles/{x}/{y}/history", Role: route.Moderator, Handle: s.getTileHistory},
-		{Method: "GET", Path: "/users/{user}/history", Role: route.Moderator, Handle: s.getUserHistory},
-		{Method: "GET", Path: "/past/board", Role: route.Moderator, Timeout: staffPastTimeout, Handle: s.getUnfilteredBoard},
-		{Method: "GET", Path: "/past/board.png", Role: route.Moderator, Timeout: staffPastTimeout, Handle: s.getUnfilteredBoardPNG},
-		{Method: "GET", Path: "/finished-events/{event}/{file}", Role: route.Moderator, Handle: s.getStaffArchiveFile},
-		{Method: "GET", Path: "/attachments/{kind}/{id}", Role: route.Operator, Handle: s.getAttachment},
+		{Method: "GET", Path: "/tiles/{x}/{y}/history", Role: route.Moderator, Handle: s.histories.GetTileHistory},
+		{Method: "GET", Path: "/users/{user}/history", Role: route.Moderator, Handle: s.histories.GetUserHistory},
+		{Method: "GET", Path: "/past/board", Role: route.Moderator, Timeout: past.UnfilteredTimeout, Handle: s.past.GetUnfilteredBoard},
+		{Method: "GET", Path: "/past/board.png", Role: route.Moderator, Timeout: past.UnfilteredTimeout, Handle: s.past.GetUnfilteredBoardPNG},
+		{Method: "GET", Path: "/finished-events/{event}/{file}", Role: route.Moderator, Handle: s.atlas.GetFileForStaff},
+		{Method: "GET", Path: "/attachments/{kind}/{id}", Role: route.Operator, Handle: s.page.GetAttachment},
 	}
 }
 
@@ -93,7 +94,6 @@ func (s *Server) newPublicMux() *route.Mux {
 	for _, r := range mux.Routes { // every series of the metric exists from the start
 		s.metrics.requests.WithLabelValues(r.Pattern())
 	}
-	s.metrics.requests.WithLabelValues(routeFile)
 	s.metrics.requests.WithLabelValues(routeNone)
 	s.metrics.boardRequests = s.metrics.requests.WithLabelValues("GET " + boardPath)
 	return mux
@@ -126,7 +126,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header()["X-Content-Type-Options"] = valueNosniff
 	w.Header()["Cache-Control"] = valueCacheNone
 	closeUnlessUpgraded(w, r)
-	if repairLink(w, r) {
+	if page.RepairLink(w, r) {
 		return
 	}
 	r, ok := s.stripBasePath(w, r)
@@ -150,13 +150,13 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	private := s.private()
 	if !private && r.URL.Path == boardPath && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
 		s.metrics.boardRequests.Inc() // the busiest route skips the mux
-		if err := s.getBoard(w, r); err != nil {
+		if err := s.liveboard.GetBoard(w, r); err != nil {
 			s.problems.Write(w, r, err)
 		}
 		return
 	}
 	handler, pattern := s.publicMux.Handler(r)
-	if pattern == "" && s.getFile(w, r) {
+	if pattern == "" && s.page.GetFile(w, r) {
 		return
 	}
 	if pattern == "" || lacksSlash(r, pattern) {
@@ -254,11 +254,6 @@ func (h *headerRecorder) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// readContext applies QueryTimeout to a query.
-func (s *Server) readContext(r *http.Request) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(r.Context(), s.cfg.QueryTimeout)
-}
-
 func (s *Server) getLivez(w http.ResponseWriter, _ *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, map[string]bool{"live": true})
 }
@@ -282,3 +277,14 @@ func (s *Server) withDraining(ready board.Readiness) board.Readiness {
 	}
 	return ready
 }
+
+// closeUnlessUpgraded sets "Connection: close" on the answer to an upgrade request. Only refusals carry it, because gorilla writes its own 101.
+// Some proxies, such as Varnish, tunnel everything after an upgrade request.
+// On an open connection, a client could then forge headers such as X-Forwarded-User.
+func closeUnlessUpgraded(w http.ResponseWriter, r *http.Request) {
+	if len(r.Header["Upgrade"]) > 0 { // proxies differ, so any Upgrade header counts
+		w.Header().Set("Connection", "close")
+	}
+}
+
+var valueNosniff = []string{"nosniff"}

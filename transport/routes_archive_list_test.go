@@ -27,8 +27,9 @@ func (unreadyArchive) OpenEvent(ctx context.Context, number int, _ bool) (*os.Fi
 // A browser must get HTML, and a program must get JSON. Caches must store neither.
 func TestEventWithoutAPage(t *testing.T) {
 	const html, json = "text/html", "application/problem+json"
-	bubbleHTTP(t, func(*Config) {}, func(t *testing.T, h *harness) {
-		h.Server.deps.Archive, h.client.Timeout = unreadyArchive{h.deps.Archive}, 0
+	withArchive := func(deps *Deps) { deps.Archive = unreadyArchive{deps.Archive} }
+	bubbleHTTPWith(t, nil, withArchive, func(t *testing.T, h *harness) {
+		h.client.Timeout = 0
 		for _, c := range []struct {
 			path, accept    string
 			status          int

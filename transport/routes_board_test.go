@@ -10,13 +10,18 @@ import (
 	"image/color"
 	"image/png"
 	"io"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/liveboard"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -252,10 +257,15 @@ func FuzzBoardPNG(f *testing.F) {
 			return
 		}
 		settings := board.Settings{Width: decoded.Width, Height: decoded.Height, Palette: make([]board.PaletteEntry, 1+colours%256)}
-		s := &Server{deps: Deps{Board: &fakeSystem{body: body}}}
-		out, err := s.drawBoard(t.Context(), wholeBoard(&settings, overviewPixelsMax), settings.Palette)
+		api := liveboard.New(liveboard.Deps{
+			Chunks:   &fakeSystem{body: body},
+			Settings: func() board.SettingsRecord { return board.SettingsRecord{Settings: settings} },
+			Metrics:  &counters.Set{Registry: prometheus.NewRegistry()},
+		})
+		w := httptest.NewRecorder()
+		err = api.GetOverview(w, httptest.NewRequest("GET", overviewPath, nil))
 		if err == nil {
-			_, err = png.Decode(bytes.NewReader(out))
+			_, err = png.Decode(w.Body)
 		}
 		if err != nil {
 			t.Fatal(err)

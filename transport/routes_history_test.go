@@ -7,16 +7,16 @@ import (
 	"strings"
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/internal/pagetoken"
 	"github.com/placed-board/placed/transport/problem"
 )
 
-func getHistory(t testing.TB, h *harness, path, cache string) historyPage {
+func getHistory(t testing.TB, h *harness, path, cache string) histories.Page {
 	t.Helper()
 	res := h.do("GET", path, "")
-	var page historyPage
+	var page histories.Page
 	if res.StatusCode != 200 || json.Unmarshal(res.body, &page) != nil || res.Header.Get("Cache-Control") != cache || res.Header.Get("Set-Cookie") != "" {
 		t.Fatalf("%s: %d %v %s", path, res.StatusCode, res.Header, res.body)
 	}
@@ -54,8 +54,8 @@ func TestInvalidHistoryQueries(t *testing.T) {
 	page := getHistory(t, h, path+"?limit=1", "public, max-age=1").Next
 	ofAnother := getHistory(t, h, "/api/v1/tiles/3/5/history?limit=1", "public, max-age=1").Next
 	changed := "B" + page[1:]
-	forged := encodePageToken(board.NewestIn(board.CommitRef{Version: 6}), testEpoch, "tile 3 4")
-	otherEpoch := encodePageToken(board.NewestIn(board.CommitRef{Version: 3}), testEpoch+1, "tile 3 4")
+	forged := pagetoken.Encode(board.NewestIn(board.CommitRef{Version: 6}), testEpoch, "tile 3 4")
+	otherEpoch := pagetoken.Encode(board.NewestIn(board.CommitRef{Version: 3}), testEpoch+1, "tile 3 4")
 	for query, want := range map[string]string{
 		"page=" + ofAnother: problem.Page, "page=" + changed: problem.Page, "page=" + forged: problem.Page, "page=" + otherEpoch: problem.Page,
 		"page=": problem.Page, "page=%00": problem.Page, "page=" + page + "=": problem.Page, "page=" + page + page: problem.Page,
@@ -90,7 +90,7 @@ func TestInvalidHistoryQueries(t *testing.T) {
 func TestHistoryIsLimited(t *testing.T) {
 	twoPages := func(cfg *Config) {
 		limited(cfg)
-		cfg.RequestsPerSecond = 2 * historyCost
+		cfg.RequestsPerSecond = 2 * histories.Cost
 	}
 	bubbleHTTP(t, twoPages, func(t *testing.T, h *harness) {
 		codes := map[int]int{}
@@ -105,7 +105,7 @@ func TestHistoryIsLimited(t *testing.T) {
 
 // A limit below the cost of a route slows that route down, but does not close it.
 func TestLowLimitLeavesHistoryOpen(t *testing.T) {
-	for _, perSecond := range []int{1, historyCost - 1} {
+	for _, perSecond := range []int{1, histories.Cost - 1} {
 		h := start(t, func(cfg *Config) {
 			limited(cfg)
 			cfg.RequestsPerSecond = perSecond
@@ -114,36 +114,4 @@ func TestLowLimitLeavesHistoryOpen(t *testing.T) {
 			t.Errorf("%d requests a second: the first request got %d, want 200", perSecond, got)
 		}
 	}
-}
-
-func TestPageTokens(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		grid := rapid.IntRange(0, board.SideMax/board.BlockSize-1)
-		c := board.HistoryCursor{
-			Entry: board.CommitRef{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")},
-			Index: rapid.Uint16().Draw(t, "index"),
-		}
-		subject := rapid.String().Draw(t, "of")
-		token := encodePageToken(c, 7, subject)
-		if got, ok := decodePageToken(token, 7, subject); !ok || got != c {
-			t.Fatalf("%+v became %+v, %v", c, got, ok)
-		}
-		if _, ok := decodePageToken(token, 8, subject); ok {
-			t.Fatal("another board accepts the token")
-		}
-		if _, ok := decodePageToken(token, 7, subject+"x"); ok {
-			t.Fatal("another history accepts the token")
-		}
-	})
-}
-
-func FuzzReadPage(f *testing.F) {
-	f.Add(encodePageToken(board.NewestIn(board.CommitRef{Block: 3, Version: 300}), 7, "tile 1 2"))
-	f.Add("")
-	f.Fuzz(func(t *testing.T, text string) {
-		c, ok := decodePageToken(text, 7, "tile 1 2")
-		if ok && (c.End() || encodePageToken(c, 7, "tile 1 2") != text) {
-			t.Fatalf("%q was accepted as %+v", text, c)
-		}
-	})
 }

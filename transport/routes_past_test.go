@@ -2,17 +2,16 @@ package transport
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"image/png"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -148,57 +147,42 @@ func TestReportsKeepTheirPictureWhileMemoryIsShort(t *testing.T) {
 	wantProblem(t, "the whole board", get(""), 503, "busy")
 }
 
-func TestSlowCacheKeepsWithinItsBytes(t *testing.T) {
-	cache := slowCache{bytesMax: 25}
-	for at, c := range []struct{ bytes, wantEntries int }{{10, 1}, {10, 2}, {10, 2}, {30, 1}} {
-		_, err := cache.get(t.Context(), slowKey{at: int64(at)}, func(context.Context) (slowResponse, error) {
-			return slowResponse{body: make([]byte, c.bytes)}, nil
-		})
-		cache.mu.Lock()
-		if n := len(cache.entries); err != nil || n != c.wantEntries || cache.entries[n-1].key.at != int64(at) {
-			t.Errorf("response %d: %d are cached, want %d with the newest (%v)", at, n, c.wantEntries, err)
-		}
-		cache.mu.Unlock()
-	}
-}
-
 // TestPastIsBounded: one response is computed at a time. Requests for the same one wait, and so do some others.
 // The rest are told to retry.
 func TestPastIsBounded(t *testing.T) {
+	const admitted, excess, repeats = 1 + pastQueueMax, 4, 4
 	h := start(t, nil)
 	h.fake.pastBlock = make(chan struct{})
-	var wait sync.WaitGroup
-	for i := range 5 + pastQueueMax {
-		wait.Go(func() {
-			url := fmt.Sprintf("%s%s?at_ms=%d000", h.url, pastPath, 1000+max(i, 4))
-			if res, err := http.Get(url); err != nil || res.StatusCode != 200 {
-				t.Errorf("a waiting request: %v", err)
-			}
-		})
+	answers := make(chan response, admitted+excess+repeats)
+	ask := func(second int) {
+		go func() { answers <- h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, second), "") }()
 	}
-	eventually(t, "the queue is full", func() bool {
-		h.past.mu.Lock()
-		defer h.past.mu.Unlock()
-		return h.past.pending == 1+pastQueueMax
-	})
-	for at := 6; at < 10; at++ {
-		res := h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, at), "")
-		if p := wantProblem(t, "another one", res, 503, "busy"); p.RetryAfterMs != pastRetryMs || res.Header.Get("Retry-After") != "2" {
+	for range 1 + repeats {
+		ask(1000)
+	}
+	eventually(t, "the first board is being drawn", func() bool { return h.fake.pastReadCount() == 1 })
+	for i := range pastQueueMax + excess {
+		ask(1001 + i)
+	}
+	for range excess {
+		res := <-answers
+		p := wantProblem(t, "beyond the queue", res, 503, "busy")
+		if p.RetryAfterMs != slowcache.RetryMs || res.Header.Get("Retry-After") != "2" {
 			t.Errorf("got %+v", p)
 		}
 	}
 	wantStatus(t, "a heat map meanwhile", h.do("GET", "/api/v1/heat.png", ""), 200)
 	close(h.fake.pastBlock)
-	wait.Wait()
-	for at := range 2 * pastEntriesMax {
+	for range admitted + repeats {
+		wantStatus(t, "a waiting request", <-answers, 200)
+	}
+	for at := range 2 * slowcache.EntriesMax {
 		if res := h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, 100+at), ""); res.StatusCode != 200 {
 			t.Fatalf("then: %d", res.StatusCode)
 		}
 	}
-	h.past.mu.Lock()
-	defer h.past.mu.Unlock()
-	if n := len(h.past.entries); n != pastEntriesMax || h.fake.pastReads != 1+pastQueueMax+2*pastEntriesMax {
-		t.Errorf("%d answers are kept, %d were made", n, h.fake.pastReads)
+	if got := h.fake.pastReadCount(); got != admitted+2*slowcache.EntriesMax {
+		t.Errorf("%d boards were made", got)
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/params"
+	"github.com/placed-board/placed/transport/placing"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -295,7 +297,7 @@ func TestScenariosRefuseBannedAndAnonymousCallers(t *testing.T) {
 }
 
 // silentShards answers no question about a user.
-type silentShards struct{ Placer }
+type silentShards struct{ placing.Placer }
 
 func (silentShards) UserStatus(context.Context, board.UserID) (board.UserStatus, error) {
 	return board.UserStatus{}, context.DeadlineExceeded
@@ -356,7 +358,7 @@ func (h *harness) fill(text string) string {
 	oldest, open := h.deps.Board.Seconds()
 	return strings.NewReplacer(
 		"{group}", group, "{second}", fmt.Sprint(max(oldest, open-1)),
-		"{epoch}", epochText(h.deps.Board.Epoch()), "{version}", fmt.Sprint(h.deps.Board.Settings().Version), "{report}", report, "{removal}", removal,
+		"{epoch}", params.EpochText(h.deps.Board.Epoch()), "{version}", fmt.Sprint(h.deps.Board.Settings().Version), "{report}", report, "{removal}", removal,
 	).Replace(text)
 }
 

@@ -2,9 +2,7 @@ package transport
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,20 +11,28 @@ import (
 	"sync"
 	"sync/atomic"
 
-	lru "github.com/hashicorp/golang-lru"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/directory"
 	"github.com/placed-board/placed/transport/groups"
-	"github.com/placed-board/placed/transport/internal/pastboard"
+	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/internal/origin"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/liveboard"
+	"github.com/placed-board/placed/transport/page"
+	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/placing"
+	"github.com/placed-board/placed/transport/preview"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/rankings"
 	"github.com/placed-board/placed/transport/route"
+	"github.com/placed-board/placed/transport/signin"
 	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
 )
@@ -47,30 +53,26 @@ type Server struct {
 	adminAPI  *admin.API
 	groupsAPI *groups.API
 
+	liveboard *liveboard.API
+	past      *past.API
+	histories *histories.API
+	page      *page.API
+	preview   *preview.API
+	atlas     *atlas.API
+	rankings  *rankings.API
+	directory *directory.API
+	placing   *placing.API
+	signin    *signin.API
+
 	certificate *reload.Value[*tls.Certificate] // nil for plain HTTP
 
 	publicMux   *route.Mux
 	adminMux    *route.Mux // of the operators' listener
 	crossOrigin *http.CrossOriginProtection
-	salt        string // keeps ETags unique across restarts
-	board       boardCache
-	pastBoards  *pastboard.Cache
-	past        slowCache // the queue of pastBoards, and its newest results
-	heat        slowCache // separate, so that heat maps and past boards do not wait for each other
-	pictures    slowCache // areas of the live board
-	rankings    slowCache
-	directory   slowCache
-	atlases     slowCache     // the indexes of finished events, for their compressed form
-	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
 	gate        limit.Gate
+	attachments *attachment.Store
 
-	attachments     *attachment.Store
-	attachmentCache slowCache
-
-	previews previews
-	page     *page
-	policy   string    // Content-Security-Policy of the page
-	legacy   LegacyAPI // of 2017; nil for none
+	legacy LegacyAPI // of 2017; nil for none
 
 	public            *http.Server
 	admin             *http.Server
@@ -96,47 +98,29 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log}
-	s.pastBoards, s.past.queueMax = pastboard.New(deps.Past, deps.Past, deps.Board.Epoch), pastQueueMax
-	s.board.gzip.keepMax = gzipKeepMax
-	s.previews.indexes, _ = lru.New(taggedIndexesMax) // only a size below 1 fails
-	s.previews.pictures.queueMax, s.pictures.queueMax, s.rankings.queueMax = previewQueueMax, pictureQueueMax, rankingsQueueMax
-	s.directory.queueMax = directoryQueueMax
-	for _, cache := range []*slowCache{&s.past, &s.heat, &s.pictures, &s.atlases} {
-		cache.bytesMax = int(cfg.Memory.ResponseCacheBytes())
-	}
 	err := s.assemble()
 	if err != nil {
 		return nil, err
 	}
-	var salt [6]byte
-	rand.Read(salt[:])
-	s.salt = hex.EncodeToString(salt[:])
 	if err := s.openCertificate(); err != nil {
 		return nil, err
 	}
 	s.crossOrigin = http.NewCrossOriginProtection()
 	for _, o := range cfg.AllowedOrigins {
-		if o == anyOrigin {
+		if o == origin.Any {
 			continue
 		}
 		if err := s.crossOrigin.AddTrustedOrigin(o); err != nil {
 			return nil, fmt.Errorf("transport: allowed origin: %w", err)
 		}
 	}
-	if s.page, err = newPage(cfg.Web); err != nil {
-		return nil, fmt.Errorf("transport: page: %w", err)
-	}
-	s.policy = s.page.policy(cfg.EmbedOrigins)
-	if err := s.openLegacy(); err != nil {
-		return nil, err
-	}
 	s.publicMux, s.adminMux = s.newPublicMux(), s.newAdminMux()
 	deps.Names.WatchRevoked(func(users []board.UserID) {
-		s.nameChanges.Add(1)
+		s.rankings.NamesChanged()
 		s.sessions.SignOut(users)
 	})
 	deps.Names.WatchChanged(func(users []board.UserID) {
-		s.nameChanges.Add(1)
+		s.rankings.NamesChanged()
 		s.sessions.Reconnect(users) // the page learns its name and role whenever it connects
 	})
 
@@ -257,7 +241,7 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { ended <- s.acceptPublic(secondLn) }()
 	}
 	go func() { ended <- s.Serve(ln) }()
-	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.pastBoards.Worker(s.overloaded))
+	stopWorkers := s.deps.Workers.StartAll(s.sessions.GroupsWorker(), s.strangersWorker(), s.past.Worker(s.overloaded))
 	defer stopWorkers()
 	var failed error
 	for done := ctx.Done(); serving > 0; {
@@ -341,3 +325,6 @@ func (s *Server) Close() error {
 func (s *Server) refusesPlacements() bool {
 	return s.draining.Load() && !s.deps.ClusterInfo.OthersServe()
 }
+
+// Auth returns the server's authenticator.
+func (s *Server) Auth() *auth.Authenticator { return s.auth }

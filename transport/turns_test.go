@@ -3,6 +3,8 @@ package transport
 import (
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/transport/placing"
 )
 
 // A player's turns belong to their ID: neither a new name nor a ban changes them, and a new identity has one.
@@ -24,7 +26,7 @@ func TestSavedTurns(t *testing.T) {
 	eventually(t, "the new cooldown", func() bool { return h.system.Reader.Settings().CooldownMs > 0 })
 	wantTurns("at first", ann, 3, false)
 
-	var answer placementResponse
+	var answer placing.Response
 	decodeOK(t, h.do("POST", "/api/v1/placements", `{"x":1,"y":0,"colour":3}`, ann, contentJSON), &answer)
 	if answer.Turns.Count != 2 || answer.Turns.NextMs == 0 || answer.WaitMs != 0 {
 		t.Errorf("the placement's answer is %+v, want 2 turns and no wait", answer)

@@ -133,3 +133,11 @@ func (s *Server) requestURL(r *http.Request) *url.URL {
 	}
 	return u
 }
+
+// homeOf returns the address of the board's page for the link on a problem's page. The operators' listener has none.
+func (s *Server) homeOf(r *http.Request) string {
+	if r.Context().Value(http.ServerContextKey) == s.admin {
+		return ""
+	}
+	return s.cfg.BasePath + "/"
+}

@@ -102,3 +102,11 @@ func (v View) Pixels() image.Rectangle {
 	r, n := v.Rect, v.Shrink
 	return image.Rect(r.X/n, r.Y/n, (r.X+r.Width+n-1)/n, (r.Y+r.Height+n-1)/n)
 }
+
+// WholeBoard returns the most detailed view of the whole board that has at most the given number of pixels.
+func WholeBoard(settings *board.Settings, pixelsMax int) View {
+	return View{Rect: settings.Bounds(), Shrink: ShrinkFor(settings.Bounds(), pixelsMax)}
+}
+
+// OverviewPixelsMax bounds the overview: the small picture of the whole board.
+const OverviewPixelsMax = 1_600_000

@@ -1,0 +1,71 @@
+// Package page serves the board's web page: its index, its files, and the event's title, logo and rules.
+// It also redirects browsers whose link is damaged, or who have to sign in first.
+//
+// The index is index.html. A stranger is a visitor of a private board who is not signed in.
+//
+// Begin with API.GetIndex.
+package page
+
+import (
+	"io/fs"
+	"net/http"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/attachment"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/internal/slowcache"
+)
+
+// Deps are the dependencies of an API.
+type Deps struct {
+	Web          fs.FS // index.html and its assets. Without it, the index is a short plain text
+	Auth         *auth.Authenticator
+	Attachments  *attachment.Store
+	FileRequests prometheus.Counter // counts the requests that GetFile answers
+
+	Settings func() board.SettingsRecord
+	// MaySeeBoard is false for a visitor of a private board who is not signed in.
+	MaySeeBoard func(http.ResponseWriter, *http.Request) bool
+	// Poll reports whether pages should poll the live feed instead of opening a websocket.
+	Poll func() bool
+	// PreviewTags returns the Open Graph tags for the link that a request follows.
+	PreviewTags func(*http.Request, *board.Settings) string
+
+	BasePath      string   // the prefix of all public paths, such as "/board"; may be empty
+	EmbedOrigins  []string // the sites that may show the page in a frame
+	CaptchaOrigin string   // where the captcha's script and frame come from
+	JWTCookie     string
+	Timeout       time.Duration // how long a request waits for its answer
+}
+
+// API holds the handlers. It is safe for concurrent use.
+type API struct {
+	deps            Deps
+	page            *page
+	policy          string     // the Content-Security-Policy, before policyFor completes it
+	indexes         *lru.Cache // a *file for each indexKey
+	attachmentCache *slowcache.Cache
+}
+
+// New reads the page's files, and returns an API.
+func New(deps Deps) (*API, error) {
+	files, err := newPage(deps.Web)
+	if err != nil {
+		return nil, err
+	}
+	indexes, _ := lru.New(taggedIndexesMax) // only a size below 1 fails
+	return &API{
+		deps:            deps,
+		page:            files,
+		policy:          files.policy(deps.EmbedOrigins),
+		indexes:         indexes,
+		attachmentCache: &slowcache.Cache{QueueMax: attachmentQueueMax},
+	}, nil
+}
+
+// Policy returns the Content-Security-Policy for other pages that use this one's scripts and styles.
+func (a *API) Policy() string { return a.policy }

@@ -1,0 +1,54 @@
+// Package preview makes what a messenger shows for a link to the board: the Open Graph tags, and their pictures.
+// A link leads to the whole board, to a group, or to a spot.
+//
+// A spot is a tile with a zoom, as in "?at=70,30,24". A zoom is the side of a tile in pixels.
+//
+// Begin with API.Tags.
+package preview
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/artwork"
+	"github.com/placed-board/placed/transport/internal/slowcache"
+	"github.com/placed-board/placed/transport/limit"
+)
+
+// Board has the current colours of the tiles.
+type Board interface {
+	// ChunkImage returns the packed image of one chunk. ok is false while the board loads.
+	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
+}
+
+// Groups knows the groups.
+type Groups interface {
+	// Known returns a group as this node has it now, or the zero Group. It never waits.
+	Known(id board.GroupID) board.Group
+}
+
+// Deps are the dependencies of an API.
+type Deps struct {
+	Board    Board
+	Groups   Groups
+	Clients  *limit.Clients
+	Settings func() board.SettingsRecord
+	// Artwork reads the picture of a group's template.
+	Artwork func(context.Context, board.GroupID, board.Template) (artwork.Artwork, error)
+	// PageURL returns the absolute address of the board's page, without the final slash.
+	PageURL func(*http.Request) string
+	Timeout time.Duration // how long a request waits for its answer
+}
+
+// API holds the handlers. It is safe for concurrent use.
+type API struct {
+	deps     Deps
+	pictures *slowcache.Cache // by the path of the request
+}
+
+// New returns an API.
+func New(deps Deps) *API {
+	return &API{deps: deps, pictures: &slowcache.Cache{QueueMax: previewQueueMax, Clients: deps.Clients, Timeout: deps.Timeout}}
+}

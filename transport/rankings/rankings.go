@@ -1,0 +1,129 @@
+// Package rankings serves the top lists of players and groups, and the caller's own ranks.
+// It adds the names, and caches the top lists for a few seconds.
+//
+// Begin with API.GetRankings.
+package rankings
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/internal/params"
+	"github.com/placed-board/placed/transport/internal/respond"
+	"github.com/placed-board/placed/transport/internal/slowcache"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/route"
+)
+
+// rankingsQueueMax is how many top lists may wait to be encoded. Each change of a name asks for a new one. More are refused as busy.
+const rankingsQueueMax = 64
+
+// Source counts the tiles of players and groups. Its answers have the IDs of users, not their names.
+type Source interface {
+	Top(ctx context.Context) (board.Rankings, error)
+	Own(ctx context.Context, query board.OwnRanksQuery) (board.OwnRanks, error)
+}
+
+// Deps are the dependencies of an API.
+type Deps struct {
+	Source   Source // nil if the node has no rankings
+	Names    naming.Directory
+	Clients  *limit.Clients
+	Settings func() board.SettingsRecord
+	Timeout  time.Duration // how long a request waits for its answer
+}
+
+// API holds the handlers. It is safe for concurrent use.
+type API struct {
+	deps        Deps
+	rankings    *slowcache.Cache
+	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
+}
+
+// New returns an API.
+func New(deps Deps) *API {
+	return &API{deps: deps, rankings: &slowcache.Cache{QueueMax: rankingsQueueMax}}
+}
+
+// NamesChanged discards the cached top lists, because they may show a name that was changed or erased.
+func (a *API) NamesChanged() { a.nameChanges.Add(1) }
+
+// checkRankingsOn returns 404 if the board has no rankings.
+func (a *API) checkRankingsOn() error {
+	if a.deps.Source == nil || a.deps.Settings().RankingsOff {
+		return problem.New(problem.NotFound, "the host has turned rankings off")
+	}
+	return nil
+}
+
+// GetRankings answers GET /api/v1/rankings with the top lists.
+func (a *API) GetRankings(w http.ResponseWriter, r *http.Request) error {
+	if _, err := params.Query(r); err != nil {
+		return err
+	}
+	if err := a.checkRankingsOn(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
+	defer cancel()
+	entry, err := a.rankings.Get(ctx, slowcache.Key{Names: a.nameChanges.Load()}, a.encodeRankings)
+	if err != nil {
+		return problem.NoRankings(err)
+	}
+	w.Header().Set("Cache-Control", respond.CacheSlow)
+	respond.Negotiated(w, r, "application/json", "", entry.Body, entry.Gzip)
+	return nil
+}
+
+// encodeRankings is the slowcache.ComputeFunc of the top lists.
+func (a *API) encodeRankings(ctx context.Context) (slowcache.Response, error) {
+	top, err := a.deps.Source.Top(ctx)
+	if err != nil {
+		return slowcache.Response{}, err
+	}
+	err = naming.Apply(ctx, a.deps.Names, func(n naming.Namer) {
+		for _, lists := range []board.TopLists{top.Event.Standing, top.Event.Placed, top.Hour.Standing, top.Hour.Placed} {
+			naming.Each(lists.Players, func(p *board.RankedPlayer) { n.Painter(board.KindUser.String(), &p.User, &p.DisplayName) })
+		}
+	})
+	if err != nil {
+		return slowcache.Response{}, err
+	}
+	body, err := json.Marshal(top)
+	return slowcache.Response{Body: body}, err
+}
+
+// GetOwnRanks answers GET /api/v1/rankings/me with the scores of the caller and their group.
+func (a *API) GetOwnRanks(w http.ResponseWriter, r *http.Request) error {
+	query, err := params.Query(r, "tiles")
+	if err != nil {
+		return err
+	}
+	tiles, withTiles := query["tiles"]
+	if withTiles && tiles != "1" {
+		return problem.New(problem.BadRequest, "send tiles=1, or leave it out")
+	}
+	if err := a.checkRankingsOn(); err != nil {
+		return err
+	}
+	if withTiles {
+		if err := a.deps.Clients.TakeCost(r, histories.Cost); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
+	defer cancel()
+	own, err := a.deps.Source.Own(ctx, board.OwnRanksQuery{User: route.CallerOf(r).User, WithTiles: withTiles})
+	if err != nil {
+		return problem.NoRankings(err)
+	}
+	return httpjson.Write(w, http.StatusOK, own)
+}
