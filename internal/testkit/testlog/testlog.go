@@ -2,6 +2,7 @@
 package testlog
 
 import (
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync"
@@ -32,3 +33,12 @@ func (b *Buffer) Count(text string) int { return strings.Count(b.String(), text)
 
 // Logger returns a logger that writes text lines to the buffer.
 func (b *Buffer) Logger() *slog.Logger { return slog.New(slog.NewTextHandler(b, nil)) }
+
+// Tail returns the last n bytes of text. If it leaves something out, a first line says how much.
+func Tail(text string, n int) string {
+	omitted := len(text) - n
+	if omitted <= 0 {
+		return text
+	}
+	return fmt.Sprintf("... (%d bytes)\n%s", omitted, text[omitted:])
+}

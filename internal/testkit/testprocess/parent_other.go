@@ -1,0 +1,11 @@
+//go:build !linux
+
+package testprocess
+
+import (
+	"os/exec"
+	"syscall"
+)
+
+// SignalOnParentDeath does nothing, because it needs Linux.
+func SignalOnParentDeath(*exec.Cmd, syscall.Signal) {}
