@@ -2,6 +2,7 @@
 package testacme
 
 import (
+	"context"
 	"crypto/x509"
 	"encoding/json"
 	"io"
@@ -16,7 +17,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 // Authority is a Pebble process. It checks every challenge.
@@ -30,8 +31,8 @@ type Authority struct {
 	config     string // path
 	management string // URL
 	client     *http.Client
-	cmd        *exec.Cmd
-	log        testlog.Buffer
+	process    *testprocess.Process // the latest run
+	log        testlog.Buffer       // of all runs
 }
 
 // Start runs an authority until the test ends. Its certificates are valid for lifetime. It sends its challenges to the port of the address plain.
@@ -56,8 +57,14 @@ func Start(t testing.TB, ports testport.Range, plain string, lifetime time.Durat
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(a.Stop)
-	a.Restart()
+	a.launch()
+	t.Cleanup(func() {
+		a.Stop()
+		if t.Failed() {
+			t.Log(a.process.Report())
+		}
+	})
+	a.awaitReady()
 	return a
 }
 
@@ -65,22 +72,36 @@ func Start(t testing.TB, ports testport.Range, plain string, lifetime time.Durat
 func (a *Authority) Restart() {
 	a.t.Helper()
 	a.Stop()
+	a.launch()
+	a.awaitReady()
+}
+
+func (a *Authority) launch() {
+	a.t.Helper()
 	cmd := exec.Command("pebble", "-config", a.config, "-dnsserver", a.DNS.Address)
 	cmd.Env = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0", "PEBBLE_AUTHZREUSE=100"} // nothing is left to chance
 	cmd.Stdout, cmd.Stderr = &a.log, &a.log
-	if err := cmd.Start(); err != nil {
+	process, err := testprocess.Launch(cmd)
+	if err != nil {
 		a.t.Fatalf("the ACME server Pebble is needed (%v): run `make deps`", err)
 	}
-	a.cmd = cmd
-	testwait.Within(time.Minute)(a.t, "Pebble to answer", func() bool { return a.get(a.Directory) != nil && a.get(a.management+"/roots/0") != nil })
+	a.process = process
+}
+
+func (a *Authority) awaitReady() {
+	a.t.Helper()
+	err := a.process.Await(a.t.Context(), time.Minute, "Pebble to answer", func(context.Context) bool {
+		return a.get(a.Directory) != nil && a.get(a.management+"/roots/0") != nil
+	})
+	if err != nil {
+		a.t.Fatal(err)
+	}
 }
 
 // Stop kills the authority, if it runs.
 func (a *Authority) Stop() {
-	if a.cmd != nil {
-		a.cmd.Process.Kill()
-		a.cmd.Wait()
-		a.cmd = nil
+	if err := a.process.Kill(); err != nil {
+		a.t.Error(err)
 	}
 }
 

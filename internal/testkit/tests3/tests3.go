@@ -2,7 +2,6 @@
 package tests3
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 // Location is the bucket that Start creates.
@@ -25,16 +26,15 @@ const (
 	keyID        = "test-key"
 	secret       = "test-secret"
 	startTimeout = 3 * time.Minute
-	pollEvery    = 100 * time.Millisecond
 )
 
 // Server is a running SeaweedFS.
 type Server struct {
 	Addr string // host:port
 
-	cmd   *exec.Cmd
-	dir   string
-	ports []int
+	process *testprocess.Process
+	dir     string
+	ports   []int
 }
 
 // Env returns the variables with which a client uses the S3 server at a URL. They override those of the developer.
@@ -73,16 +73,20 @@ func Start(ctx context.Context) (*Server, error) {
 	if s.dir, err = os.MkdirTemp("", "seaweedfs-"); err != nil {
 		return nil, err
 	}
-	var log bytes.Buffer
-	s.cmd = exec.Command(program, append([]string{"-logtostderr"}, args...)...)
-	s.cmd.Dir, s.cmd.Stderr = s.dir, &log
-	s.cmd.Env = []string{"HOME=" + s.dir, "AWS_ACCESS_KEY_ID=" + keyID, "AWS_SECRET_ACCESS_KEY=" + secret, "AWS_EC2_METADATA_DISABLED=true"}
-	if err := s.cmd.Start(); err != nil {
+	cmd := exec.Command(program, append([]string{"-logtostderr"}, args...)...)
+	cmd.Dir = s.dir
+	cmd.Env = []string{
+		"HOME=" + s.dir,
+		"AWS_ACCESS_KEY_ID=" + keyID,
+		"AWS_SECRET_ACCESS_KEY=" + secret,
+		"AWS_EC2_METADATA_DISABLED=true",
+	}
+	s.process, err = testprocess.Launch(cmd)
+	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.dir))
 	}
 	if err := s.createBucket(ctx); err != nil {
-		err = errors.Join(err, s.Close()) // the log is complete only after this
-		return nil, fmt.Errorf("start SeaweedFS: %w\n%s", err, &log)
+		return nil, fmt.Errorf("start SeaweedFS: %w", errors.Join(err, s.Close()))
 	}
 	return s, nil
 }
@@ -105,21 +109,21 @@ func (s *Server) createBucket(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for ; ; time.Sleep(pollEvery) {
-		made := client.MakeBucket(ctx, bucket, minio.MakeBucketOptions{}) // fails if it exists
-		_, err := client.PutObject(ctx, bucket, "ready", strings.NewReader("?"), 1, minio.PutObjectOptions{})
-		if err == nil {
-			return client.RemoveObject(ctx, bucket, "ready", minio.RemoveObjectOptions{})
-		} else if ctx.Err() != nil {
-			return errors.Join(made, err)
-		}
+	var makeErr, putErr error
+	err = s.process.Await(ctx, startTimeout, "the bucket to store an object", func(ctx context.Context) bool {
+		makeErr = client.MakeBucket(ctx, bucket, minio.MakeBucketOptions{}) // fails if it exists
+		_, putErr = client.PutObject(ctx, bucket, "ready", strings.NewReader("?"), 1, minio.PutObjectOptions{})
+		return putErr == nil
+	})
+	if err != nil {
+		return errors.Join(makeErr, putErr, err)
 	}
+	return client.RemoveObject(ctx, bucket, "ready", minio.RemoveObjectOptions{})
 }
 
 // Close ends the server and removes its data.
 func (s *Server) Close() error {
-	err := s.cmd.Process.Kill()
-	_ = s.cmd.Wait() // reports the kill
+	err := s.process.Kill()
 	for _, port := range s.ports {
 		sockets, _ := filepath.Glob(fmt.Sprintf("/tmp/seaweedfs-*-%d.sock", port)) // no flag moves all of them
 		for _, path := range sockets {
