@@ -19,20 +19,19 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 const (
-	readyWaitMax  = 240 * time.Second      // from the start of the process to the answer to a query
-	readyPoll     = 100 * time.Millisecond // between probes of the CQL port
-	stopWaitMax   = 60 * time.Second       // from SIGTERM to SIGKILL; an idle node takes 2 to 10 s
-	killWaitMax   = 10 * time.Second       // from SIGKILL to the end of the process
-	logTailLines  = 25                     // of the node's log, in an error
-	logTailBytes  = 16 << 10               // how much of the log is read to find those lines
+	readyWaitMax  = 240 * time.Second // from the start of the process to the answer to a query
+	stopWaitMax   = 60 * time.Second  // from SIGTERM to SIGKILL; an idle node takes 2 to 10 s
+	logTailLines  = 25                // of the node's log, in an error
+	logTailBytes  = 16 << 10          // how much of the log is read to find those lines
 	defaultListen = "127.0.0.1"
 )
 
@@ -90,15 +89,8 @@ type Node struct {
 	java string // a JDK 17's java
 	lib  string // the folder of the jars
 
-	unlock func() // unlocks Dir; nil when it is not locked
-	proc   *process
-}
-
-// process is one run of the JVM.
-type process struct {
-	handle *os.Process
-	done   chan struct{} // closed when the process is gone and reaped
-	err    error         // how it ended; read after done
+	unlock func()               // unlocks Dir; nil when it is not locked
+	proc   *testprocess.Process // the latest run of the JVM; nil before the first
 }
 
 // Start brings a node up and returns when it answers a query, within four minutes of its start. The first Start on a
@@ -142,7 +134,7 @@ func (n *Node) PID() int {
 	if !n.running() {
 		return 0
 	}
-	return n.proc.handle.Pid
+	return n.proc.PID()
 }
 
 // Exited is closed when the current run of the node has ended, for whatever reason.
@@ -152,7 +144,7 @@ func (n *Node) Exited() <-chan struct{} {
 		close(gone)
 		return gone
 	}
-	return n.proc.done
+	return n.proc.Exited()
 }
 
 // Kill ends the node at once, as a crash does (SIGKILL), and returns when the process is gone. It does nothing if the
@@ -162,10 +154,10 @@ func (n *Node) Kill() error {
 	if !n.running() {
 		return nil
 	}
-	if err := n.proc.kill(); err != nil {
+	if err := n.proc.Kill(); err != nil {
 		return fmt.Errorf("cassandratest: kill: %w", err)
 	}
-	n.opts.Log.Info("cassandra killed", "pid", n.proc.handle.Pid)
+	n.opts.Log.Info("cassandra killed", "pid", n.proc.PID())
 	return nil
 }
 
@@ -175,7 +167,7 @@ func (n *Node) Pause() error {
 	if !n.running() {
 		return errors.New("cassandratest: pause: the node is down")
 	}
-	if err := pauseProcess(n.proc.handle); err != nil {
+	if err := pauseProcess(n.proc); err != nil {
 		return fmt.Errorf("cassandratest: pause: %w", err)
 	}
 	return nil
@@ -186,7 +178,7 @@ func (n *Node) Resume() error {
 	if !n.running() {
 		return errors.New("cassandratest: resume: the node is down")
 	}
-	if err := resumeProcess(n.proc.handle); err != nil {
+	if err := resumeProcess(n.proc); err != nil {
 		return fmt.Errorf("cassandratest: resume: %w", err)
 	}
 	return nil
@@ -201,16 +193,16 @@ func (n *Node) Stop() error {
 		return nil
 	}
 	p := n.proc
-	if err := p.handle.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return errors.Join(fmt.Errorf("cassandratest: stop: %w", err), p.kill())
+	if err := p.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
+		return errors.Join(fmt.Errorf("cassandratest: stop: %w", err), p.Kill())
 	}
-	_ = resumeProcess(p.handle) // a paused process does not see SIGTERM; for one that runs this changes nothing
+	_ = resumeProcess(p) // a paused process does not see SIGTERM; for one that runs this changes nothing
 	select {
-	case <-p.done:
-		n.opts.Log.Info("cassandra stopped", "pid", p.handle.Pid)
+	case <-p.Exited():
+		n.opts.Log.Info("cassandra stopped", "pid", p.PID())
 		return nil
 	case <-time.After(stopWaitMax):
-		return errors.Join(fmt.Errorf("cassandratest: stop: still there %v after SIGTERM%s", stopWaitMax, n.logTail()), p.kill())
+		return errors.Join(fmt.Errorf("cassandratest: stop: still there %v after SIGTERM%s", stopWaitMax, n.logTail()), p.Kill())
 	}
 }
 
@@ -226,17 +218,7 @@ func (n *Node) Restart(ctx context.Context) error {
 	return nil
 }
 
-func (n *Node) running() bool {
-	if n.proc == nil {
-		return false
-	}
-	select {
-	case <-n.proc.done:
-		return false
-	default:
-		return true
-	}
-}
+func (n *Node) running() bool { return n.proc != nil && n.proc.Running() }
 
 func (n *Node) release() {
 	if n.unlock != nil && !n.running() {
@@ -277,35 +259,22 @@ func (n *Node) start(ctx context.Context) (err error) {
 	}
 	freePorts()
 	began := time.Now()
-	if n.proc, err = run(n.java, args, n.logPath()); err != nil {
+	if n.proc, err = n.launchJVM(args); err != nil {
 		return err
 	}
-	n.opts.Log.Info("cassandra starts", "pid", n.proc.handle.Pid, "address", n.Addr(), "log", n.logPath())
+	n.opts.Log.Info("cassandra starts", "pid", n.proc.PID(), "address", n.Addr(), "log", n.logPath())
 	if err := n.waitReady(ctx); err != nil {
-		return errors.Join(fmt.Errorf("%w%s", err, n.logTail()), n.proc.kill())
+		return errors.Join(fmt.Errorf("%w%s", err, n.logTail()), n.proc.Kill())
 	}
-	n.opts.Log.Info("cassandra is ready", "pid", n.proc.handle.Pid, "address", n.Addr(), "took", time.Since(began).Round(time.Millisecond))
+	n.opts.Log.Info("cassandra is ready", "pid", n.proc.PID(), "address", n.Addr(), "took", time.Since(began).Round(time.Millisecond))
 	return nil
 }
 
 // waitReady returns nil once the node answers a query.
 func (n *Node) waitReady(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, readyWaitMax, fmt.Errorf("no answer on %s after %v", n.Addr(), readyWaitMax))
-	defer cancel()
-	tick := time.NewTicker(readyPoll)
-	defer tick.Stop()
-	for {
-		if err := n.probe().ready(ctx); err == nil {
-			return nil
-		}
-		select {
-		case <-n.proc.done:
-			return fmt.Errorf("the process exited unexpectedly: %w", n.proc.err)
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-tick.C:
-		}
-	}
+	return n.proc.Await(ctx, readyWaitMax, "an answer on "+n.Addr(), func(ctx context.Context) bool {
+		return n.probe().ready(ctx) == nil
+	})
 }
 
 func (n *Node) logPath() string { return filepath.Join(n.opts.Dir, "cassandra.log") }
@@ -325,51 +294,15 @@ func (n *Node) logTail() string {
 	return fmt.Sprintf("; the end of %s:\n%s", n.logPath(), strings.Join(lines[max(0, len(lines)-logTailLines):], "\n"))
 }
 
-// run starts the JVM with its output appended to the log file.
-//
-// Linux ties a child's death signal to the thread that forked it, not to the process, so that thread must live as long
-// as the child: the goroutine that starts it stays locked to its thread until the child is reaped.
-func run(java string, args []string, logPath string) (*process, error) {
-	logFile, err := os.OpenFile(logPath, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+// launchJVM starts the JVM with its output appended to the log file.
+func (n *Node) launchJVM(args []string) (*testprocess.Process, error) {
+	logFile, err := os.OpenFile(n.logPath(), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(java, args...)
+	defer logFile.Close() // the JVM has its own descriptor
+	cmd := exec.Command(n.java, args...)
 	cmd.Stdout, cmd.Stderr = logFile, logFile
-	cmd.SysProcAttr = childAttr()
-	p := &process{done: make(chan struct{})}
-	started := make(chan error)
-	go func() {
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		defer logFile.Close()
-		if err := cmd.Start(); err != nil {
-			started <- err
-			return
-		}
-		p.handle = cmd.Process
-		started <- nil
-		p.err = cmd.Wait()
-		if p.err == nil {
-			p.err = errors.New("exit status 0")
-		}
-		close(p.done)
-	}()
-	if err := <-started; err != nil {
-		return nil, err
-	}
-	return p, nil
-}
-
-// kill ends the process and waits until it is gone.
-func (p *process) kill() error {
-	if err := p.handle.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return err
-	}
-	select {
-	case <-p.done:
-		return nil
-	case <-time.After(killWaitMax):
-		return fmt.Errorf("process %d is still there %v after SIGKILL", p.handle.Pid, killWaitMax)
-	}
+	cmd.SysProcAttr = ownProcessGroup()
+	return testprocess.Launch(cmd)
 }

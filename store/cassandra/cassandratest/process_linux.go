@@ -7,6 +7,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 const (
@@ -15,20 +17,18 @@ const (
 	stateStop    = 'T'
 )
 
-// childAttr makes the JVM die with this process. It also shields the JVM from Ctrl-C, so that Stop can shut it down.
-func childAttr() *syscall.SysProcAttr {
-	return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
-}
+// ownProcessGroup shields the JVM from Ctrl-C, so that Stop can shut it down.
+func ownProcessGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 // pauseProcess sends SIGSTOP and waits until the process has stopped, since signals are asynchronous.
-func pauseProcess(p *os.Process) error {
+func pauseProcess(p *testprocess.Process) error {
 	if err := p.Signal(syscall.SIGSTOP); err != nil {
 		return err
 	}
 	tick := time.NewTicker(stopPoll)
 	defer tick.Stop()
 	for deadline := time.Now().Add(pauseWaitMax); time.Now().Before(deadline); <-tick.C {
-		state, err := processState(p.Pid)
+		state, err := processState(p.PID())
 		if err != nil {
 			return err
 		}
@@ -36,10 +36,10 @@ func pauseProcess(p *os.Process) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("process %d still runs %v after SIGSTOP", p.Pid, pauseWaitMax)
+	return fmt.Errorf("process %d still runs %v after SIGSTOP", p.PID(), pauseWaitMax)
 }
 
-func resumeProcess(p *os.Process) error { return p.Signal(syscall.SIGCONT) }
+func resumeProcess(p *testprocess.Process) error { return p.Signal(syscall.SIGCONT) }
 
 // processState is the kernel's letter for the state of a process; an error when there is no such process.
 func processState(pid int) (byte, error) {

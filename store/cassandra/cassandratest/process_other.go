@@ -4,17 +4,18 @@ package cassandratest
 
 import (
 	"errors"
-	"os"
 	"syscall"
+
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 var errPause = errors.New("only on Linux")
 
-func childAttr() *syscall.SysProcAttr { return nil }
+func ownProcessGroup() *syscall.SysProcAttr { return nil }
 
-func pauseProcess(*os.Process) error { return errPause }
+func pauseProcess(*testprocess.Process) error { return errPause }
 
-func resumeProcess(*os.Process) error { return errPause }
+func resumeProcess(*testprocess.Process) error { return errPause }
 
 // tryLock does not lock on this platform. The caller must avoid concurrent downloads, and two nodes in one
 // folder.

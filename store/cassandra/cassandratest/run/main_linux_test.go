@@ -3,53 +3,38 @@
 package main
 
 import (
-	"bufio"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 const waitMax = 150 * time.Second // a node's start on a busy machine
 
 // start runs the command in a fresh folder and returns once it has printed a line that matches; the first group is
 // returned.
-func start(t *testing.T, match string) (cmd *exec.Cmd, dir, group string) {
+func start(t *testing.T, match string) (process *testprocess.Process, dir, group string) {
 	t.Helper()
 	bin := filepath.Join(t.TempDir(), "run")
 	if out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
 	}
 	dir = t.TempDir()
-	cmd = exec.Command(bin, "-dir", dir, "-port", "0")
-	read, write, err := os.Pipe()
+	cmd := exec.Command(bin, "-dir", dir, "-port", "0")
+	output := &testlog.Buffer{}
+	cmd.Stdout, cmd.Stderr = output, output
+	process = testprocess.Start(t, cmd, syscall.SIGKILL)
+	groups, err := process.AwaitOutput(t.Context(), waitMax, match)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer write.Close()
-	cmd.Stdout, cmd.Stderr = write, write
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Process.Kill(); read.Close() })
-	if err := read.SetReadDeadline(time.Now().Add(waitMax)); err != nil {
-		t.Fatal(err)
-	}
-	re := regexp.MustCompile(match)
-	var seen strings.Builder
-	for lines := bufio.NewScanner(read); lines.Scan(); {
-		fmt.Fprintln(&seen, lines.Text())
-		if m := re.FindStringSubmatch(lines.Text()); m != nil {
-			return cmd, dir, m[1]
-		}
-	}
-	t.Fatalf("no line matches %q in:\n%s", match, &seen)
-	return nil, "", ""
+	return process, dir, groups[1]
 }
 
 // waitGone waits until no process other than a zombie has dir on its command line.
@@ -86,12 +71,12 @@ func processesIn(t *testing.T, dir string) (pids []string) {
 
 // Ctrl-C stops the node gracefully, and the command exits with 0.
 func TestInterruptStopsTheNode(t *testing.T) {
-	cmd, dir, addr := start(t, `answers on (127\.0\.0\.1:\d+)`)
-	if err := cmd.Process.Signal(os.Interrupt); err != nil {
+	process, dir, addr := start(t, `answers on (127\.0\.0\.1:\d+)`)
+	if err := process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	if err := cmd.Wait(); err != nil {
-		t.Fatalf("the command on %s ended with %v, want success", addr, err)
+	if code, err := process.AwaitExit(waitMax); err != nil || code != 0 {
+		t.Fatalf("the command on %s ended with code %d (%v), want success", addr, code, err)
 	}
 	if left := processesIn(t, dir); len(left) != 0 {
 		t.Fatalf("processes left: %v", left)
@@ -104,13 +89,12 @@ func TestInterruptStopsTheNode(t *testing.T) {
 
 // A command that is killed takes the JVM with it.
 func TestNodeDiesWithItsParent(t *testing.T) {
-	cmd, dir, pid := start(t, `cassandra starts" pid=(\d+)`)
+	process, dir, pid := start(t, `cassandra starts" pid=(\d+)`)
 	if left := processesIn(t, dir); len(left) < 2 {
 		t.Fatalf("processes %v, want the command and its JVM %s", left, pid)
 	}
-	if err := cmd.Process.Signal(syscall.SIGKILL); err != nil {
+	if err := process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = cmd.Wait() // it says "killed"
 	waitGone(t, dir)
 }
