@@ -1,8 +1,7 @@
 package pebble
 
 import (
-	"bufio"
-	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,12 +12,14 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/store"
 )
 
@@ -69,14 +70,29 @@ func TestMain(m *testing.M) {
 	os.Exit(childDone)
 }
 
-// child returns the command that runs this binary in a mode.
-func child(t testing.TB, mode, dir string) (*exec.Cmd, *bytes.Buffer) {
+// childTimeout only ends a test whose child hangs.
+const childTimeout = 5 * time.Minute
+
+// startChild runs this binary in a mode.
+func startChild(t testing.TB, mode, dir string) *testprocess.Process {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0])
+	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childMode+"="+mode, childDir+"="+dir)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	return cmd, &stderr
+	return testprocess.Start(t, cmd, syscall.SIGKILL)
+}
+
+// runChild runs this binary in a mode until it exits, and checks its exit code.
+func runChild(t testing.TB, mode, dir string, wantCode int) *testprocess.Process {
+	t.Helper()
+	child := startChild(t, mode, dir)
+	code, err := child.AwaitExit(childTimeout)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if code != wantCode {
+		t.Fatalf("the child %q ended with exit code %d, want %d", mode, code, wantCode)
+	}
+	return child
 }
 
 // childWrite commits in several partitions forever, and prints what was acknowledged.
@@ -126,31 +142,20 @@ func childFail(c Config) error {
 	return childWrite(c)
 }
 
-// readAcks reads a child's acknowledgements until there are enough, calls kill, and reads the rest.
-func readAcks(t testing.TB, cmd *exec.Cmd, enough int, kill func()) map[store.Partition]uint64 {
+// readAcks returns the last version of each partition that a child has acknowledged. The child must have exited.
+func readAcks(t testing.TB, child *testprocess.Process) map[store.Partition]uint64 {
 	t.Helper()
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
 	acked := map[store.Partition]uint64{}
-	n := 0
-	for lines := bufio.NewScanner(out); lines.Scan(); n++ {
-		var i int
-		var v uint64
-		if _, err := fmt.Sscanf(lines.Text(), "%d %d", &i, &v); err != nil {
-			if n < enough {
-				t.Fatalf("line %q: %v", lines.Text(), err)
-			}
-			break // truncated by the kill
+	for line := range strings.Lines(child.Stdout.String()) {
+		if !strings.HasSuffix(line, "\n") {
+			break // truncated by a kill
 		}
-		acked[childPartitions[i]] = v
-		if n == enough {
-			kill()
+		var index int
+		var version uint64
+		if _, err := fmt.Sscanf(line, "%d %d", &index, &version); err != nil {
+			t.Fatalf("line %q: %v", line, err)
 		}
+		acked[childPartitions[index]] = version
 	}
 	return acked
 }
@@ -172,16 +177,18 @@ func TestKilledProcessLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	acked := map[store.Partition]uint64{} // kept across rounds, because a partition may get no commit in one
 	for round := range 3 {
-		cmd, stderr := child(t, "write", dir)
-		now := readAcks(t, cmd, 400, func() {
-			if err := cmd.Process.Kill(); err != nil {
-				t.Errorf("kill: %v", err)
-			}
-		})
-		if err := cmd.Wait(); err == nil || stderr.Len() > 0 {
-			t.Fatalf("round %d: the child exited before the kill: %v\n%s", round, err, stderr)
+		child := startChild(t, "write", dir)
+		enough := func(context.Context) bool { return child.Stdout.Count("\n") > 400 }
+		if err := child.Await(t.Context(), childTimeout, "400 acknowledgements", enough); err != nil {
+			t.Fatal(err)
 		}
-		maps.Copy(acked, now)
+		if err := child.Kill(); err != nil {
+			t.Fatal(err)
+		}
+		if child.State().Success() || child.Stderr.String() != "" {
+			t.Fatalf("round %d: the child exited before the kill", round)
+		}
+		maps.Copy(acked, readAcks(t, child))
 		s := mustOpen(t, testConfig(t, vfs.Default, dir))
 		wantAcked(t, s, acked)
 		for _, p := range childPartitions { // the next child starts from these versions
@@ -193,14 +200,9 @@ func TestKilledProcessLosesNothing(t *testing.T) {
 
 func TestFailedSyncEndsARealProcess(t *testing.T) {
 	dir := t.TempDir()
-	cmd, stderr := child(t, "fail", dir)
-	acked := readAcks(t, cmd, 1<<30, func() {})
-	err := cmd.Wait()
-	var exit *exec.ExitError
-	if !errors.As(err, &exit) || exit.ExitCode() != childFailed {
-		t.Fatalf("the child ended with %v, want exit code %d\n%s", err, childFailed, stderr)
-	}
-	if got := stderr.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "the process ends") || !strings.Contains(got, dir) {
+	child := runChild(t, "fail", dir, childFailed)
+	acked := readAcks(t, child)
+	if got := child.Stderr.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "the process ends") || !strings.Contains(got, dir) {
 		t.Fatalf("want one line with the directory and the failure, got:\n%s", got)
 	}
 	if len(acked) == 0 {
@@ -214,13 +216,8 @@ func TestFailedSyncEndsARealProcess(t *testing.T) {
 func TestSecondProcessIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, testConfig(t, vfs.Default, dir))
-	cmd, stderr := child(t, "open", dir)
-	err := cmd.Run()
-	var exit *exec.ExitError
-	if !errors.As(err, &exit) || exit.ExitCode() != childLocked {
-		t.Fatalf("a second process ended with %v, want exit code %d\n%s", err, childLocked, stderr)
-	}
-	if got := stderr.String(); !strings.Contains(got, dir) || !strings.Contains(got, "in use by another process") {
+	second := runChild(t, "open", dir, childLocked)
+	if got := second.Stderr.String(); !strings.Contains(got, dir) || !strings.Contains(got, "in use by another process") {
 		t.Fatalf("want an error that the directory is in use, got:\n%s", got)
 	}
 	if other, err := Open(testConfig(t, vfs.Default, dir)); !errors.Is(err, store.ErrLocked) || !strings.Contains(err.Error(), dir) {
@@ -228,10 +225,7 @@ func TestSecondProcessIsRefused(t *testing.T) {
 	}
 	mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0)) // the first store still works
 	mustClose(t, s)
-	cmd, stderr = child(t, "open", dir)
-	if err := cmd.Run(); err != nil {
-		t.Fatalf("a process after the first one: %v\n%s", err, stderr)
-	}
+	runChild(t, "open", dir, childDone)
 }
 
 func TestUnusableDirectory(t *testing.T) {
