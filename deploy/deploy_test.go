@@ -3,7 +3,6 @@
 package deploy
 
 import (
-	"io"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -11,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/store/cassandra"
@@ -56,42 +57,18 @@ func placedBinary(t *testing.T) string {
 
 var readFile = testfile.Text
 
-// readUntil reads a process's output until it matches pattern, and returns all that it read.
-func readUntil(t *testing.T, output io.Reader, pattern *regexp.Regexp) string {
-	t.Helper()
-	var printed string
-	for buffer := make([]byte, 4096); !pattern.MatchString(printed); {
-		n, err := output.Read(buffer)
-		if printed += string(buffer[:n]); err != nil {
-			t.Fatalf("wait for %q: %v; got\n%s", pattern, err, printed)
-		}
-	}
-	return printed
-}
-
-var printedURL = regexp.MustCompile(`operators\s+(http://\S+)`)
-
 // nodeMetrics returns the names of all metrics on a real node's /metrics, and of a member of a cluster.
 func nodeMetrics(t *testing.T) map[string]bool {
 	t.Helper()
 	command := exec.Command(placedBinary(t), "serve", "--backup-to", t.TempDir(), "--backup-every", "1h",
 		"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", t.TempDir())
 	command.Env = append(os.Environ(), "PLACED_ADMIN_TOKEN="+token)
-	output, err := command.StdoutPipe()
+	node := testprocess.Start(t, command, syscall.SIGKILL)
+	adminURL, err := node.AwaitOutput(t.Context(), readyTimeout, `operators\s+(http://\S+)`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
-	limit := time.AfterFunc(readyTimeout, func() { _ = command.Process.Kill() }) // then the reads below end
-	defer func() {
-		limit.Stop()
-		_ = command.Process.Kill()
-		_ = command.Wait()
-	}()
-	printed := readUntil(t, output, printedURL)
-	text := testrequest.Get(t, printedURL.FindStringSubmatch(printed)[1]+"/metrics", "Authorization: Bearer "+token)
+	text := testrequest.Get(t, adminURL[1]+"/metrics", "Authorization: Bearer "+token)
 	names := map[string]bool{"up": true, "ALERTS": true} // Prometheus makes these itself
 	for _, line := range regexp.MustCompile(`(?m)^([a-z0-9_]+)[{ ]`).FindAllStringSubmatch(string(text), -1) {
 		names[line[1]] = true

@@ -10,7 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 // stubProgram is a script that records its arguments, reports that it is ready, and waits to be stopped. Its child must not
@@ -46,23 +47,13 @@ func testClusterScript(t *testing.T, script string) {
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.CommandContext(t.Context(), filepath.Join(dir, script), "--announce", "two words")
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.Env, cmd.WaitDelay = append(os.Environ(), "DIR=its data"), readyTimeout
-	output, err := cmd.StdoutPipe()
-	if err != nil {
+	cmd := exec.Command(filepath.Join(dir, script), "--announce", "two words")
+	cmd.Env = append(os.Environ(), "DIR=its data")
+	process := testprocess.Start(t, cmd, syscall.SIGTERM)
+	if _, err := process.AwaitOutput(t.Context(), readyTimeout, "Ctrl-C"); err != nil {
 		t.Fatal(err)
 	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	limit := time.AfterFunc(readyTimeout, func() { _ = cmd.Process.Signal(syscall.SIGTERM) }) // then the reads below end
-	defer func() {
-		limit.Stop()
-		_ = cmd.Process.Signal(syscall.SIGTERM)
-		_ = cmd.Wait()
-	}()
-	printed := readUntil(t, output, regexp.MustCompile("Ctrl-C"))
+	printed := process.Stdout.String()
 	kills := regexp.MustCompile(`(?m)^  kill:   kill -9 (\d+)$`).FindAllStringSubmatch(printed, -1)
 	restarts := regexp.MustCompile(`(?m)^  again:  (.+)$`).FindAllStringSubmatch(printed, -1)
 	if len(kills) != 3 || len(restarts) != 3 {
@@ -80,9 +71,9 @@ func testClusterScript(t *testing.T, script string) {
 			t.Fatalf("%s: %v: %s", restarts[i][1], err, out)
 		}
 	}
-	process := regexp.MustCompile(`(?m)^\d+$`)
-	first := process.ReplaceAllString(before, "")
-	if after := process.ReplaceAllString(readFile(t, calls), ""); after != first+first || !strings.Contains(first, "\ntwo words\n") {
+	pidLine := regexp.MustCompile(`(?m)^\d+$`)
+	first := pidLine.ReplaceAllString(before, "")
+	if after := pidLine.ReplaceAllString(readFile(t, calls), ""); after != first+first || !strings.Contains(first, "\ntwo words\n") {
 		t.Errorf("the restarts differ from the first starts:\n%s\nall starts:\n%s", first, after)
 	}
 }

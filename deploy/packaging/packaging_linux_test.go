@@ -5,7 +5,6 @@ package packaging
 import (
 	"context"
 	"debug/buildinfo"
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -21,6 +20,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
@@ -28,6 +28,7 @@ const (
 	module       = "github.com/placed-board/placed"
 	commitDate   = "2026-01-01T00:00:00Z" // fixed, so the same source gets the same commit, and builds come from the cache
 	readyTimeout = time.Minute            // for a new board to answer, on a busy machine
+	stopTimeout  = time.Minute            // from SIGTERM to its exit
 	commitDigits = 12                     // as many as the program prints
 )
 
@@ -221,32 +222,17 @@ func serveBoard(t *testing.T, program string) {
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), readyTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, program, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data"))
-	command.Dir, command.Stderr = dir, t.Output()
-	output, err := command.StdoutPipe()
+	command := exec.Command(program,
+		"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data"))
+	command.Dir = dir
+	node := testprocess.Start(t, command, syscall.SIGKILL)
+	boardURL, err := node.AwaitOutput(ctx, readyTimeout, `board\s+(http://\S+)\n`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
-	var printed string
-	address := regexp.MustCompile(`board\s+(http://\S+)\n`)
-	for buffer := make([]byte, 4096); !address.MatchString(printed); {
-		n, err := output.Read(buffer)
-		if printed += string(buffer[:n]); err != nil {
-			t.Fatalf("placed did not print its address: %v, %v\n%s", err, command.Wait(), printed)
-		}
-	}
-	useBoard(t, ctx, address.FindStringSubmatch(printed)[1])
-	if err := command.Process.Signal(syscall.SIGTERM); err != nil {
+	useBoard(t, ctx, boardURL[1])
+	if err := node.Stop(stopTimeout); err != nil {
 		t.Error(err)
-	}
-	if _, err := io.Copy(io.Discard, output); err != nil {
-		t.Error(err)
-	}
-	if err := command.Wait(); err != nil {
-		t.Errorf("%s ended with %v", program, err)
 	}
 }
 
