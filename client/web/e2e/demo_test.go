@@ -4,10 +4,7 @@ package e2e
 
 import (
 	"os/exec"
-	"regexp"
 	"testing"
-
-	"github.com/placed-board/placed/internal/testkit/testwait"
 )
 
 // TestDemoInChromium fails if a newcomer needs more than five taps to paint with one of the demo's groups.
@@ -28,11 +25,10 @@ func startDemo(t *testing.T, flags ...string) *server {
 	s := newServer(t, cooldown)
 	s.args = []string{"demo"}
 	s.mustStart(t, flags...)
-	var printed []string
-	testwait.Within(readyTimeout)(t, "the demo to print its folder", func() bool {
-		printed = regexp.MustCompile(`--data-dir '?(.*?)'? verify\n`).FindStringSubmatch(s.log.String())
-		return printed != nil
-	})
+	printed, err := s.process.AwaitOutput(t.Context(), readyTimeout, `--data-dir '?(.*?)'? verify\n`)
+	if err != nil {
+		t.Fatal(err)
+	}
 	s.data = printed[1]
 	return s
 }

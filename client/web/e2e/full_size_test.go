@@ -209,7 +209,7 @@ func downloadAtlas(t *testing.T, s *server, admin *client.Admin) string {
 	})
 	t.Logf("FIGURE | building the atlas | %.0f s, %.1f MB |", time.Since(began).Seconds(), float64(len(zipped))/1e6)
 	t.Logf("FIGURE | the watchers' slowest answer meanwhile | %.1f s |", stopWatching().Seconds())
-	if peak, err := measure.ProcessPeakRSS(s.cmd.Process.Pid); err == nil {
+	if peak, err := measure.ProcessPeakRSS(s.process.PID()); err == nil {
 		t.Logf("FIGURE | the node's peak memory | %d MiB |", peak>>20)
 	}
 	folder := t.TempDir()

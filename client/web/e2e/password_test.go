@@ -3,20 +3,21 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
-	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 // TestPageBehindBasicAuth runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
@@ -43,24 +44,16 @@ func startNginx(t *testing.T, s *server) string {
 	for name, text := range map[string]string{"nginx.conf": main, "users": "ada:{PLAIN}lovelace\n"} {
 		testfile.Write(t, filepath.Join(dir, name), text)
 	}
-	log := &testlog.Buffer{}
-	cmd := exec.Command(findProgram(t, "nginx", "nginx", "/usr/sbin/nginx"), "-p", dir, "-e", "stderr", "-c", filepath.Join(dir, "nginx.conf"))
-	cmd.Stdout, cmd.Stderr = io.Discard, log
-	if err := cmd.Start(); err != nil {
+	program := findProgram(t, "nginx", "nginx", "/usr/sbin/nginx")
+	cmd := exec.Command(program, "-p", dir, "-e", "stderr", "-c", filepath.Join(dir, "nginx.conf"))
+	nginx := testprocess.Start(t, cmd, syscall.SIGTERM)
+	url := "https://" + address
+	err := nginx.Await(t.Context(), readyTimeout, "nginx to answer", func(ctx context.Context) bool {
+		_, _, err := testrequest.Try(ctx, readyClient, http.MethodGet, url, "")
+		return err == nil
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		cmd.Process.Signal(syscall.SIGTERM)
-		cmd.Wait()
-	})
-	url := "https://" + address
-	for deadline := time.Now().Add(readyTimeout); ; time.Sleep(50 * time.Millisecond) {
-		if res, err := readyClient.Get(url); err == nil {
-			res.Body.Close()
-			return url
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("nginx does not answer:\n%s", log)
-		}
-	}
+	return url
 }

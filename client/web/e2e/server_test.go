@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"crypto/tls"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,13 +12,13 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
@@ -37,9 +36,10 @@ type server struct {
 	url     string
 	admin   string
 	data    string
-	mu      sync.Mutex // guards cmd and log
-	cmd     *exec.Cmd
-	log     *testlog.Buffer
+	log     *testlog.Buffer // the output of all runs
+
+	mu      sync.Mutex           // guards process
+	process *testprocess.Process // nil while the server is stopped
 }
 
 var binDir string // holds the built binary; TestMain removes it
@@ -76,7 +76,7 @@ func newServer(t *testing.T, cooldown time.Duration) *server {
 	s := &server{program: program, data: filepath.Join(t.TempDir(), "data"), log: &testlog.Buffer{}}
 	s.args = []string{"--data-dir", s.data, "--cooldown", cooldown.String()}
 	t.Cleanup(func() {
-		if err := s.stop(syscall.SIGTERM); err != nil {
+		if err := s.stop(); err != nil {
 			t.Error(err)
 		}
 		if t.Failed() {
@@ -108,7 +108,7 @@ func (s *server) mustStart(t *testing.T, flags ...string) {
 // restart stops the server if it is running, and starts it with additional flags.
 func (s *server) restart(t *testing.T, flags ...string) {
 	t.Helper()
-	if err := s.stop(syscall.SIGTERM); err != nil {
+	if err := s.stop(); err != nil {
 		t.Fatal(err)
 	}
 	s.args = append(s.args, flags...)
@@ -123,24 +123,12 @@ func (s *server) start(ctx context.Context) error {
 	defer s.mu.Unlock()
 	cmd := exec.Command(s.program, s.args...)
 	cmd.Stdout, cmd.Stderr = s.log, s.log
-	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("start the server: %w", err)
+	process, err := testprocess.Launch(cmd)
+	if err != nil {
+		return err
 	}
-	s.cmd = cmd
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		if s.ready(ctx) {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the server was not ready within %v", readyTimeout)
-		case <-tick.C:
-		}
-	}
+	s.process = process
+	return process.Await(ctx, readyTimeout, "the server to be ready", s.ready)
 }
 
 // readyClient skips certificate checks, since it only polls for readiness.
@@ -151,31 +139,24 @@ func (s *server) ready(ctx context.Context) bool {
 	return err == nil && res.StatusCode == http.StatusOK
 }
 
-// stop signals the process and waits for it to exit.
-func (s *server) stop(signal syscall.Signal) error {
+// stop shuts the server down, if it was started. Anything but a clean exit is an error.
+func (s *server) stop() error {
+	return s.end(func(p *testprocess.Process) error { return p.Stop(stopTimeout) })
+}
+
+// kill ends the server as a crash does, if it was started.
+func (s *server) kill() error { return s.end((*testprocess.Process).Kill) }
+
+// end calls endProcess with the current process, if there is one, and marks the server as stopped.
+func (s *server) end(endProcess func(*testprocess.Process) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.cmd == nil {
+	process := s.process
+	if process == nil {
 		return nil
 	}
-	cmd := s.cmd
-	s.cmd = nil
-	if err := cmd.Process.Signal(signal); err != nil {
-		return fmt.Errorf("stop the server: %w", err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
-	select {
-	case err := <-ended:
-		if signal == syscall.SIGTERM && err != nil {
-			return fmt.Errorf("graceful shutdown: %w", err)
-		}
-		return nil
-	case <-time.After(stopTimeout):
-		cmd.Process.Kill()
-		<-ended
-		return fmt.Errorf("the server did not stop within %v", stopTimeout)
-	}
+	s.process = nil
+	return endProcess(process)
 }
 
 // adminToken returns the operators' token that the server made at its first start.
@@ -195,8 +176,8 @@ func (s *server) control(t *testing.T) string {
 			}
 		}
 	}
-	mux.HandleFunc("POST /stop", answer(func(context.Context) error { return s.stop(syscall.SIGTERM) }))
-	mux.HandleFunc("POST /kill", answer(func(context.Context) error { return s.stop(syscall.SIGKILL) }))
+	mux.HandleFunc("POST /stop", answer(func(context.Context) error { return s.stop() }))
+	mux.HandleFunc("POST /kill", answer(func(context.Context) error { return s.kill() }))
 	mux.HandleFunc("POST /start", answer(s.start))
 	controller := httptest.NewServer(mux)
 	t.Cleanup(controller.Close)
