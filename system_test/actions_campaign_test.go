@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
@@ -129,22 +131,24 @@ func (a killedAction) shownIn(state string) bool {
 // run starts the action, and kills its process after the delay or the answer, whichever comes first.
 func (a killedAction) run(s *scene, delay time.Duration) (answered bool, took time.Duration) {
 	s.t.Helper()
-	process, act := s.cmd.Process, func() bool { return s.send(a.request) != nil }
+	process := s.process
+	act := func() bool { return s.send(a.request) != nil }
 	if a.request == "" {
 		s.stop()
-		restore := exec.Command(s.binary, slices.Concat([]string{"restore", s.backup, "--data-dir", s.dir, "--yes"}, s.storeFlags)...)
+		args := slices.Concat([]string{"restore", s.backup, "--data-dir", s.dir, "--yes"}, s.storeFlags)
+		restore := exec.Command(s.binary, args...)
 		restore.Dir = filepath.Dir(s.backup)
-		if err := restore.Start(); err != nil {
-			s.t.Fatal(err)
-		}
-		process, act = restore.Process, func() bool { return restore.Wait() == nil }
+		process = testprocess.Start(s.t, restore, syscall.SIGKILL)
+		act = func() bool { return process.State().Success() }
 	}
-	kill := func() { _ = process.Kill() } // it may be gone already
-	began, timer := time.Now(), time.AfterFunc(delay, kill)
-	answered, took = act(), time.Since(began)
+	began := time.Now()
+	timer := time.AfterFunc(delay, func() { _ = process.Signal(syscall.SIGKILL) }) // it may be gone already
+	answered = act()
+	took = time.Since(began)
 	timer.Stop()
-	kill()
-	<-s.ended
+	if err := process.Kill(); err != nil {
+		s.t.Fatal(err)
+	}
 	return answered, took
 }
 

@@ -16,12 +16,13 @@ import (
 	"regexp"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 )
 
@@ -31,12 +32,12 @@ func TestBotCommands(t *testing.T) {
 	n := startNode(t, "--cooldown", "1h")
 	place, listen, _ := botCommands(t, n)
 	shell := func(script string) *exec.Cmd { return example(t, []string{"sh", "-ec", script}, "", "") }
-	heard := startListening(t, shell("exec "+listen))
-	awaitOutput(t, heard, "id: ")
+	listener := testprocess.Start(t, shell("exec "+listen), syscall.SIGKILL)
+	awaitOutput(t, listener, "id: ")
 	if out, err := shell(place).Output(); err != nil || !strings.Contains(string(out), `"verdict"`) {
 		t.Fatalf("%v: %s", err, out)
 	}
-	awaitOutput(t, heard, `"x":1,"y":2,"colour":5,"user":"my-bot"`)
+	awaitOutput(t, listener, `"x":1,"y":2,"colour":5,"user":"my-bot"`)
 	if out, _ := shell(place).Output(); !strings.Contains(string(out), `"code":"cooldown"`) {
 		t.Errorf("the same commands again: got %s, want the cooldown", out)
 	}
@@ -107,10 +108,10 @@ func TestListeners(t *testing.T) {
 				}
 				want += fmt.Sprintf("ann placed colour 5 at (%d,2)\n", x)
 			}
-			heard := startListening(t, example(t, command, proxy.URL, ""))
+			listener := testprocess.Start(t, example(t, command, proxy.URL, ""), syscall.SIGKILL)
 			eventually(t, waitTimeout, "the listener to connect", connected.Load)
 			place(1)
-			awaitOutput(t, heard, want)
+			awaitOutput(t, listener, want)
 
 			cut.Store(true)
 			proxy.CloseClientConnections()
@@ -123,34 +124,19 @@ func TestListeners(t *testing.T) {
 			}
 			cut.Store(false)
 			place(3)
-			awaitOutput(t, heard, "(3,2)\n")
-			if heard.String() != want {
+			awaitOutput(t, listener, "(3,2)\n")
+			if heard := listener.Stdout.String(); heard != want {
 				t.Errorf("it printed\n%swant\n%s", heard, want)
 			}
 		})
 	}
 }
 
-// startListening runs a command until the test ends, and returns its standard output.
-func startListening(t *testing.T, cmd *exec.Cmd) *testlog.Buffer {
+func awaitOutput(t *testing.T, listener *testprocess.Process, text string) {
 	t.Helper()
-	stdout, stderr := &testlog.Buffer{}, &testlog.Buffer{}
-	cmd.Stdout, cmd.Stderr = stdout, stderr
-	if err := cmd.Start(); err != nil {
+	if _, err := listener.AwaitOutput(t.Context(), waitTimeout, regexp.QuoteMeta(text)); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		_ = cmd.Wait() // the end of the test's context has killed it
-		if t.Failed() {
-			t.Logf("%s printed:\n%s%s", cmd, stdout, stderr)
-		}
-	})
-	return stdout
-}
-
-func awaitOutput(t *testing.T, out *testlog.Buffer, text string) {
-	t.Helper()
-	eventually(t, waitTimeout, "the output "+text, func() bool { return strings.Contains(out.String(), text) })
 }
 
 // examples returns the command line of an example in each language.
@@ -175,7 +161,7 @@ func example(t *testing.T, command []string, boardURL, token string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(t.Context(), exampleTimeout)
 	t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.SysProcAttr = childAttributes()
+	testprocess.SignalOnParentDeath(cmd, syscall.SIGKILL)
 	cmd.Env = append(os.Environ(), "BOARD="+boardURL, "TOKEN="+token)
 	return cmd
 }

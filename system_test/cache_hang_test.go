@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -65,7 +64,7 @@ func TestBitmapWithAHungNode(t *testing.T) {
 	defer n.signal(syscall.SIGCONT)
 	await(bitmap, 5)
 	eventually(t, cacheClientsWait, "nginx to refuse without waiting", func() bool {
-		return nginx.get(bitmap).status == http.StatusBadGateway && strings.Contains(nginx.log.String(), "no live upstreams")
+		return nginx.get(bitmap).status == http.StatusBadGateway && nginx.process.Stderr.Count("no live upstreams") > 0
 	})
 	await("/api/v1/config", 2)
 }

@@ -3,25 +3,25 @@
 package system_test
 
 import (
+	"context"
 	"net/http"
 	"os/exec"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/internal/testkit/testcache"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 // cache is a cache in front of a node.
 type cache struct {
-	t    *testing.T
-	node *node
-	url  string
-	dir  string // holds nginx's cache folders
-	http *http.Client
-	log  *testlog.Buffer
+	t       *testing.T
+	node    *node
+	url     string
+	dir     string // holds nginx's cache folders
+	http    *http.Client
+	process *testprocess.Process
 }
 
 // These replacements make the caches wait an hour for the node. A stall of the machine then causes no error.
@@ -64,49 +64,28 @@ func startCache(t *testing.T, n *node, program string, prepare func(testcache.Op
 	if err != nil {
 		t.Fatal(err)
 	}
-	ended, log := startProgram(t, findProgram(t, program), args...)
-	c := &cache{t: t, node: n, url: "http://" + o.Listen, dir: o.Dir, log: log}
+	process := startProgram(t, program, args...)
+	c := &cache{t: t, node: n, url: "http://" + o.Listen, dir: o.Dir, process: process}
 	c.http = &http.Client{Timeout: cacheClientsWait, Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: cacheClients}}
 	t.Cleanup(c.http.CloseIdleConnections)
-	eventually(t, cacheReadyTimeout, "the cache to serve the board", func() bool {
-		select {
-		case <-ended:
-			t.Fatalf("%s ended:\n%s", program, log)
-		default:
-		}
-		a, err := tryRequest(t.Context(), c.http, http.MethodGet, c.url+"/api/v1/board", "")
-		return err == nil && (a.status == http.StatusOK || a.status == http.StatusUnauthorized) // the board may be private
-	})
+	awaitProxy(t, process, c.http, c.url+"/api/v1/board")
 	return c
 }
 
 // startProgram runs an installed server until the test ends.
-func startProgram(t *testing.T, binary string, args ...string) (ended <-chan struct{}, log *testlog.Buffer) {
+func startProgram(t *testing.T, name string, args ...string) *testprocess.Process {
 	t.Helper()
-	cmd := exec.Command(binary, args...)
-	cmd.SysProcAttr = childAttributes()
-	log = &testlog.Buffer{}
-	cmd.Stdout, cmd.Stderr = log, log
-	if err := cmd.Start(); err != nil {
+	return testprocess.Start(t, exec.Command(findProgram(t, name), args...), syscall.SIGTERM)
+}
+
+// awaitProxy waits until a cache or proxy answers a request for url. It may ask for a sign-in, as on a private board.
+func awaitProxy(t *testing.T, proxy *testprocess.Process, client *http.Client, url string) {
+	t.Helper()
+	err := proxy.Await(t.Context(), cacheReadyTimeout, "an answer from "+url, func(ctx context.Context) bool {
+		a, err := tryRequest(ctx, client, http.MethodGet, url, "")
+		return err == nil && (a.status == http.StatusOK || a.status == http.StatusUnauthorized)
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
-	gone := make(chan struct{})
-	go func() {
-		_ = cmd.Wait()
-		close(gone)
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Process.Signal(syscall.SIGTERM)
-		select {
-		case <-gone:
-		case <-time.After(stopTimeout):
-			_ = cmd.Process.Kill()
-			<-gone
-			t.Errorf("%s did not end", binary)
-		}
-		if t.Failed() {
-			t.Logf("output of %s:\n%s", binary, tail(log.String(), 4000))
-		}
-	})
-	return gone, log
 }

@@ -257,8 +257,8 @@ func TestInvalidClusterFlags(t *testing.T) {
 	} {
 		n := newNode(t, flags...)
 		n.launch()
-		if code := n.awaitExit(readyTimeout); code != 2 || !n.logged(want) || !oneLine(n.stderr.String()) {
-			t.Errorf("%v: got exit code %d and %q, want 2 and one line with %q", flags, code, n.stderr.String(), want)
+		if code := n.awaitExit(readyTimeout); code != 2 || !n.logged(want) || !oneLine(n.log()) {
+			t.Errorf("%v: got exit code %d and %q, want 2 and one line with %q", flags, code, n.log(), want)
 		}
 	}
 }

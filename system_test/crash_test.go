@@ -49,9 +49,9 @@ func (n *node) noCrash() { n.env = nil }
 func (n *node) awaitCrash(point string) {
 	n.t.Helper()
 	n.awaitExit(crashTimeout)
-	status, ok := n.cmd.ProcessState.Sys().(syscall.WaitStatus)
+	status, ok := n.process.State().Sys().(syscall.WaitStatus)
 	if !ok || !status.Signaled() || status.Signal() != syscall.SIGKILL {
-		n.t.Fatalf("at %s placed ended with %v:\n%s", point, n.cmd.ProcessState, tail(n.stderr.String(), 4000))
+		n.t.Fatalf("no crash at %s: %s", point, n.process.Report())
 	}
 }
 

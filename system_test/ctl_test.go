@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testlog"
 )
 
 // token returns the operators' token.
@@ -130,7 +131,7 @@ func (n *node) run(args ...string) string {
 	cmd := exec.CommandContext(n.t.Context(), n.binary, args...)
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); err != nil {
-		n.t.Fatalf("placed %s: %v: %s", strings.Join(args, " "), err, tail(errs.String(), 1000))
+		n.t.Fatalf("placed %s: %v: %s", strings.Join(args, " "), err, testlog.Tail(errs.String(), 1000))
 	}
 	return out.String()
 }

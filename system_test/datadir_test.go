@@ -31,9 +31,9 @@ func (n *node) checkStartFailsInOneLine(words ...string) {
 	if code := n.awaitExit(refusedTimeout); code != 1 {
 		n.t.Errorf("code %d, want 1", code)
 	}
-	stderr := n.stderr.String()
-	if !oneLine(stderr) || n.stdout.String() != "" {
-		n.t.Errorf("want one line on stderr and none on stdout, got %q and %q", stderr, n.stdout.String())
+	stderr := n.log()
+	if !oneLine(stderr) || n.process.Stdout.String() != "" {
+		n.t.Errorf("want one line on stderr and none on stdout, got %q and %q", stderr, n.process.Stdout.String())
 	}
 	for _, word := range words {
 		if !strings.Contains(stderr, word) {

@@ -191,7 +191,7 @@ func TestMisconfiguredEdges(t *testing.T) {
 		c.edge.launch()
 	}
 	for _, c := range cases {
-		if code := c.edge.awaitExit(waitTimeout); code != 1 || !strings.Contains(c.edge.stderr.String(), c.want) {
+		if code := c.edge.awaitExit(waitTimeout); code != 1 || !strings.Contains(c.edge.log(), c.want) {
 			t.Errorf("%s: exit code %d, want 1 and %q", c.mistake, code, c.want)
 		}
 	}
@@ -220,7 +220,7 @@ func TestOpenFileLimit(t *testing.T) {
 	n.execPrefix = []string{"sh", "-c", `ulimit -n 200 && exec "$@"`, "sh"}
 	n.start()
 	eventually(t, waitTimeout, "the limit to be reported", func() bool {
-		return strings.Contains(n.stdout.String(), "at most 100, because this process may open only 200 files")
+		return strings.Contains(n.process.Stdout.String(), "at most 100, because this process may open only 200 files")
 	})
 	ada := n.connect(client.Options{Name: "ada"})
 	for range 99 {

@@ -168,7 +168,7 @@ func (tr *trial) killAllAndRestart() {
 		n.signal(syscall.SIGKILL)
 	}
 	for _, n := range tr.cluster.nodes {
-		<-n.ended
+		<-n.process.Exited()
 	}
 	for _, i := range rand.Perm(len(tr.cluster.nodes)) {
 		tr.cluster.nodes[i].launch()
@@ -196,7 +196,7 @@ func (tr *trial) drainAndRestart(n *node) {
 	endFault := tr.fault("drain of node %d", tr.number(n))
 	n.ctl(nil, "cluster", "drain")
 	if code := n.awaitExit(stopTimeout); code != 0 {
-		tr.t.Errorf("a drained node ended with code %d:\n%s", code, tail(n.stderr.String(), 4000))
+		tr.t.Errorf("a drained node ended with code %d: %s", code, n.process.Report())
 	}
 	tr.storm.awaitUsersNotOn(n)
 	n.start()
@@ -254,7 +254,7 @@ func flappingNode(tr *trial) {
 		n.launch()
 		<-time.After(rand.N(3 * time.Second))
 		if !n.running() {
-			tr.t.Fatalf("the node ended by itself:\n%s", tail(n.stderr.String(), 4000))
+			tr.t.Fatalf("the node ended by itself: %s", n.process.Report())
 		}
 		n.kill()
 		tr.storm.awaitUsersNotOn(n)

@@ -57,7 +57,7 @@ func TestFullDisk(t *testing.T) {
 	t.Logf("SIGTERM on a full disk: code %d", n.awaitExit(stopTimeout))
 	n.launch()
 	if code := n.awaitExit(refusedTimeout); code != 1 || !n.logged("no space left") {
-		t.Errorf("a start on a full disk ended with code %d:\n%s", code, n.stderr.String())
+		t.Errorf("a start on a full disk ended with code %d:\n%s", code, n.log())
 	}
 	freeSpace()
 	n.start()

@@ -10,10 +10,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
+	"github.com/placed-board/placed/internal/testkit/testwait"
 )
 
 // Sizes of the tests of import and export.
@@ -55,7 +58,7 @@ func TestKilledImportResumes(t *testing.T) {
 	})
 	n.launch()
 	if code := n.awaitExit(stopTimeout); code != 1 || !n.logged("has not ended") {
-		t.Fatalf("serving a partly imported board: code %d, %s", code, n.stderr.String())
+		t.Fatalf("serving a partly imported board: code %d, %s", code, n.log())
 	}
 	if out := n.run("import", "--data-dir", n.dir, path); !strings.Contains(out, "resumed an interrupted import") {
 		t.Errorf("got output %q, want a resumed import", out)
@@ -77,32 +80,15 @@ func TestKilledImportResumes(t *testing.T) {
 func killImport(t *testing.T, n *node, path string, bytesMin int64) {
 	t.Helper()
 	cmd := exec.Command(n.binary, "import", "--quiet", "--data-dir", n.dir, path)
-	cmd.SysProcAttr = childAttributes()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
+	process := testprocess.Start(t, cmd, syscall.SIGKILL)
+	testwait.Within(importTimeout)(t, fmt.Sprintf("the import to write %d bytes", bytesMin), func() bool {
+		return !process.Running() || dirSize(filepath.Join(n.dir, "board")) >= bytesMin
+	})
+	if !process.Running() && !process.State().Success() {
+		t.Fatalf("the import failed by itself: %v", process.State())
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
-	limit, tick := time.NewTimer(importTimeout), time.NewTicker(2*time.Millisecond)
-	defer limit.Stop()
-	defer tick.Stop()
-	for {
-		select {
-		case err := <-ended:
-			if err != nil {
-				t.Fatalf("the import failed by itself: %v", err)
-			}
-			return
-		case <-limit.C:
-			_ = cmd.Process.Kill()
-			t.Fatalf("the import has not written %d bytes within %v", bytesMin, importTimeout)
-		case <-tick.C:
-		}
-		if dirSize(filepath.Join(n.dir, "board")) >= bytesMin {
-			_ = cmd.Process.Kill()
-			<-ended
-			return
-		}
+	if err := process.Kill(); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -21,7 +21,7 @@ import (
 // joinCommand returns the line that adds a machine, as placed ctl prints it.
 func (n *node) joinCommand() string {
 	n.t.Helper()
-	eventually(n.t, waitTimeout, "the join command", func() bool { return strings.Contains(n.stdout.String(), "\n  join ") })
+	eventually(n.t, waitTimeout, "the join command", func() bool { return strings.Contains(n.process.Stdout.String(), "\n  join ") })
 	var printed struct{ Command string }
 	n.ctl(&printed, "cluster", "join-command")
 	return printed.Command

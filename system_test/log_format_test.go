@@ -39,11 +39,11 @@ func TestJSONLog(t *testing.T) {
 // checkJSONLog checks that a node wrote only JSON records. Each of wanted is a record's level and the beginning of its message.
 func checkJSONLog(t *testing.T, n *node, wanted ...string) {
 	t.Helper()
-	if out := n.stdout.String(); out != "" {
+	if out := n.process.Stdout.String(); out != "" {
 		t.Errorf("standard output has %q", out)
 	}
 	var messages strings.Builder
-	for line := range strings.Lines(n.stderr.String()) {
+	for line := range strings.Lines(n.log()) {
 		var record struct {
 			Time       time.Time
 			Level, Msg string

@@ -78,13 +78,6 @@ func poll(timeout time.Duration, reason func() string) string {
 	}
 }
 
-func tail(text string, n int) string {
-	if len(text) > n {
-		return fmt.Sprintf("... (%d bytes)\n%s", len(text)-n, text[len(text)-n:])
-	}
-	return text
-}
-
 // oneLine reports whether text is exactly one line that is not empty.
 func oneLine(text string) bool {
 	return strings.TrimSpace(text) != "" && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")

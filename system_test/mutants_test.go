@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
@@ -44,7 +45,7 @@ func TestMutants(t *testing.T) {
 			baselines = append(baselines, m.scenario)
 			t.Run("none: "+m.scenario, func(t *testing.T) {
 				if found, passed, output := tryMutant(t, host, "", m.scenario); !passed || len(found) > 0 {
-					t.Errorf("passed is %v, violated %v, without a mutant:\n%s", passed, found, tail(output, 4000))
+					t.Errorf("passed is %v, violated %v, without a mutant:\n%s", passed, found, testlog.Tail(output, 4000))
 				}
 			})
 		}
@@ -52,7 +53,7 @@ func TestMutants(t *testing.T) {
 			found, passed, output := tryMutant(t, host, m.name, m.scenario)
 			caught := slices.ContainsFunc(found, func(i string) bool { return slices.Contains(m.violated, i) })
 			if passed || !caught {
-				t.Errorf("the mutant survived: passed is %v, violated %v, want one of %v:\n%s", passed, found, m.violated, tail(output, 4000))
+				t.Errorf("the mutant survived: passed is %v, violated %v, want one of %v:\n%s", passed, found, m.violated, testlog.Tail(output, 4000))
 			}
 			t.Logf("scenario %q found violated: %s", m.scenario, strings.Join(found, ", "))
 		})
@@ -71,7 +72,7 @@ func tryMutant(t *testing.T, host, mutant, scenario string) (violated []string, 
 	out, err := cmd.CombinedOutput()
 	text, readErr := os.ReadFile(report)
 	if readErr != nil {
-		t.Fatalf("no report: %v\n%s", readErr, tail(string(out), 4000))
+		t.Fatalf("no report: %v\n%s", readErr, testlog.Tail(string(out), 4000))
 	}
 	for _, found := range violatedInReport.FindAllStringSubmatch(string(text), -1) {
 		if !slices.Contains(violated, found[1]) {

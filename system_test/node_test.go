@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -17,8 +16,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -39,14 +38,8 @@ type node struct {
 	execPrefix []string // a command prefix, such as one that enters a namespace; nil for none
 
 	url, adminURL string
-	cmd           *exec.Cmd
-	ended         chan struct{} // closed when the process is gone
-	stdout        *testlog.Buffer
-	stderr        *testlog.Buffer
+	process       *testprocess.Process // the latest run; nil before the first
 }
-
-// crashReport matches the first lines of a Go crash, which the end of a log may lack.
-var crashReport = regexp.MustCompile(`(?m)^(panic|fatal error): (.*\n){1,40}`)
 
 // newNode returns a node that is not running yet. flags are those of placed serve, beyond addresses and data directory.
 func newNode(t testing.TB, flags ...string) *node {
@@ -57,11 +50,8 @@ func newNode(t testing.TB, flags ...string) *node {
 		if n.running() {
 			n.kill()
 		}
-		if t.Failed() && n.stderr != nil {
-			t.Logf("the end of the log of %s (%v):\n%s", n.url, n.cmd.ProcessState, tail(n.stderr.String(), 4000))
-			if crash := crashReport.FindString(n.stderr.String()); crash != "" {
-				t.Logf("the node crashed:\n%s", crash)
-			}
+		if t.Failed() && n.process != nil {
+			t.Logf("the node at %s: %s", n.url, n.process.Report())
 		}
 	})
 	return n
@@ -82,21 +72,14 @@ func (n *node) launch() {
 	n.t.Helper()
 	args := append([]string{"serve", "--listen", hostOf(n.url), "--admin-listen", hostOf(n.adminURL), "--data-dir", n.dir}, n.flags...)
 	line := slices.Concat(n.execPrefix, []string{n.binary}, args)
-	n.cmd = exec.Command(line[0], line[1:]...)
+	cmd := exec.Command(line[0], line[1:]...)
 	testOnly := func(variable string) bool { return strings.HasPrefix(variable, "PLACED_SYSTEM_") } // placed would warn about these
-	n.cmd.Env = append(slices.DeleteFunc(os.Environ(), testOnly), n.env...)
-	n.cmd.SysProcAttr = childAttributes()
-	n.stdout, n.stderr = &testlog.Buffer{}, &testlog.Buffer{}
-	n.cmd.Stdout, n.cmd.Stderr = n.stdout, n.stderr
-	if err := n.cmd.Start(); err != nil {
-		n.t.Fatalf("start placed: %v", err)
+	cmd.Env = append(slices.DeleteFunc(os.Environ(), testOnly), n.env...)
+	process, err := testprocess.Launch(cmd)
+	if err != nil {
+		n.t.Fatal(err)
 	}
-	ended := make(chan struct{})
-	n.ended = ended
-	go func() {
-		_ = n.cmd.Wait() // awaitExit reads the exit code
-		close(ended)
-	}()
+	n.process = process
 }
 
 // start starts the process and returns when it is ready.
@@ -108,12 +91,10 @@ func (n *node) start() {
 
 func (n *node) awaitReady() {
 	n.t.Helper()
-	eventually(n.t, readyTimeout, "the node to be ready", func() bool {
-		if !n.running() {
-			n.t.Fatalf("placed ended (%v) before it was ready:\n%s", n.cmd.ProcessState, n.stderr.String())
-		}
-		return n.isReady()
-	})
+	ready := func(context.Context) bool { return n.running() && n.isReady() }
+	if err := n.process.Await(n.t.Context(), readyTimeout, "the node to be ready", ready); err != nil {
+		n.t.Fatal(err)
+	}
 }
 
 // readyz requests /readyz, with a short timeout because the node may be paused or cut off.
@@ -141,22 +122,12 @@ func (n *node) readyReasons() []string {
 	return body.Reasons
 }
 
-func (n *node) running() bool {
-	if n.ended == nil {
-		return false
-	}
-	select {
-	case <-n.ended:
-		return false
-	default:
-		return true
-	}
-}
+func (n *node) running() bool { return n.process != nil && n.process.Running() }
 
 // signal sends a signal to the process.
 func (n *node) signal(s syscall.Signal) {
 	n.t.Helper()
-	if err := n.cmd.Process.Signal(s); err != nil {
+	if err := n.process.Signal(s); err != nil {
 		n.t.Errorf("signal %v: %v", s, err)
 	}
 }
@@ -164,33 +135,26 @@ func (n *node) signal(s syscall.Signal) {
 // awaitExit waits until the process is gone and returns its exit code, -1 when a signal ended it.
 func (n *node) awaitExit(timeout time.Duration) int {
 	n.t.Helper()
-	select {
-	case <-n.ended:
-	case <-time.After(timeout):
-		n.signal(syscall.SIGQUIT) // prints where it hangs
-		select {
-		case <-n.ended:
-		case <-time.After(5 * time.Second):
-			n.signal(syscall.SIGKILL)
-		}
-		n.t.Fatalf("placed did not end within %v:\n%s", timeout, tail(n.stderr.String(), 20_000))
+	code, err := n.process.AwaitExit(timeout)
+	if err != nil {
+		n.t.Fatal(err)
 	}
-	return n.cmd.ProcessState.ExitCode()
+	return code
 }
 
-// kill is kill -9.
+// kill sends SIGKILL and waits for the exit. The test fails if the process has exited before.
 func (n *node) kill() {
 	n.t.Helper()
 	n.signal(syscall.SIGKILL)
-	<-n.ended
+	<-n.process.Exited()
 }
 
 // stop sends SIGTERM and expects a clean exit.
 func (n *node) stop() {
 	n.t.Helper()
 	n.signal(syscall.SIGTERM)
-	if code := n.awaitExit(stopTimeout); code != 0 {
-		n.t.Errorf("placed ended with code %d after SIGTERM:\n%s", code, tail(n.stderr.String(), 4000))
+	if n.awaitExit(stopTimeout) != 0 {
+		n.t.Errorf("no clean exit after SIGTERM: %s", n.process.Report())
 	}
 }
 
@@ -232,17 +196,23 @@ func (n *node) setFlag(flag, value string) {
 	n.flags = append(n.flags, flag, value)
 }
 
+// log returns what the latest run has written to standard error.
+func (n *node) log() string { return n.process.Stderr.String() }
+
 // logged reports whether a node's log contains text.
-func (n *node) logged(text string) bool { return strings.Contains(n.stderr.String(), text) }
+func (n *node) logged(text string) bool { return strings.Contains(n.log(), text) }
 
 func (n *node) awaitLog(text string) {
 	n.t.Helper()
-	eventually(n.t, waitTimeout, "the log to say: "+text, func() bool { return n.logged(text) })
+	logged := func(context.Context) bool { return n.logged(text) }
+	if err := n.process.Await(n.t.Context(), waitTimeout, "the log to say: "+text, logged); err != nil {
+		n.t.Fatal(err)
+	}
 }
 
 // logLines returns the lines of a node's log that contain any of the texts.
 func (n *node) logLines(texts ...string) []string {
-	return slices.DeleteFunc(slices.Collect(strings.Lines(n.stderr.String())), func(line string) bool {
+	return slices.DeleteFunc(slices.Collect(strings.Lines(n.log())), func(line string) bool {
 		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })
 	})
 }

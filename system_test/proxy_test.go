@@ -56,16 +56,8 @@ func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ended, log := startProgram(t, findProgram(t, "nginx"), args...)
-	eventually(t, cacheReadyTimeout, "nginx to pass requests on", func() bool {
-		select {
-		case <-ended:
-			t.Fatalf("nginx ended:\n%s", log)
-		default:
-		}
-		a, err := tryRequest(t.Context(), p.http, http.MethodGet, p.url()+"/readyz", "")
-		return err == nil && (a.status == http.StatusOK || a.status == http.StatusUnauthorized)
-	})
+	nginx := startProgram(t, "nginx", args...)
+	awaitProxy(t, nginx, p.http, p.url()+"/readyz")
 	return p
 }
 

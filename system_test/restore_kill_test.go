@@ -3,13 +3,16 @@
 package system_test
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 // TestKillDuringARestore kills placed restore at moments from its start to its end. The next start must serve the old
@@ -44,7 +47,7 @@ func TestKillDuringARestore(t *testing.T) {
 	const steps = 6
 	for step := range steps + 1 {
 		copyDir(original, n.dir)
-		killDuring(t, exec.CommandContext(t.Context(), n.binary, restore...), n.dir, whole*time.Duration(step)/steps)
+		killDuring(t, exec.Command(n.binary, restore...), n.dir, whole*time.Duration(step)/steps)
 		_, err := os.Stat(filepath.Join(n.dir, "board.restoring"))
 		wasIncomplete := err == nil
 		t.Logf("step %d: the restore was incomplete: %t", step, wasIncomplete)
@@ -60,21 +63,23 @@ func TestKillDuringARestore(t *testing.T) {
 		}
 		n.stop()
 		if n.logged("has changed nothing") != wasIncomplete {
-			t.Errorf("step %d: the restore was incomplete: %t, and the log is\n%s", step, wasIncomplete, n.stderr.String())
+			t.Errorf("step %d: the restore was incomplete: %t, and the log is\n%s", step, wasIncomplete, n.log())
 		}
 	}
 }
 
 // killDuring starts a restore, and kills it some time after it has begun to write.
-func killDuring(t *testing.T, restore *exec.Cmd, dataDir string, after time.Duration) {
-	if err := restore.Start(); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, waitTimeout, "the restore's first write", func() bool {
+func killDuring(t *testing.T, cmd *exec.Cmd, dataDir string, after time.Duration) {
+	restore := testprocess.Start(t, cmd, syscall.SIGKILL)
+	err := restore.Await(t.Context(), waitTimeout, "the restore's first write", func(context.Context) bool {
 		staged, _ := filepath.Glob(filepath.Join(dataDir, "board.re*"))
 		return len(staged) > 0
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	time.Sleep(after) // any moment must be safe, so this decides nothing
-	_ = restore.Process.Kill()
-	_ = restore.Wait()
+	if err := restore.Kill(); err != nil {
+		t.Fatal(err)
+	}
 }
