@@ -22,6 +22,7 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/captchas"
 	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
@@ -64,6 +65,7 @@ type Config struct {
 type Services struct {
 	People     *people.Service
 	Networks   *networks.Service
+	Captchas   *captchas.UsedTokens
 	Groups     *groups.Service
 	Moderation *moderation.Service
 	Past       *past.Past
@@ -86,6 +88,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Networks = networks.Open(ctx, networks.Config{
 		Store: cfg.Store, SessionKey: cfg.SessionKey, CachedPlayers: cfg.Memory.CachedPlayers(), Workers: s.Workers, Log: cfg.Log,
 	})
+	s.Captchas = captchas.NewUsedTokens(cfg.Store)
 	s.Groups = groups.Open(s.groupsConfig(&cfg))
 	s.Rankings = s.startRankings(&cfg)
 	s.Past = past.New(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())

@@ -14,6 +14,7 @@ import (
 const (
 	AccountPrefix = "account/" // whose account this is; written after the row of its user
 	BlobPrefix    = "blob/"    // a part of a blob
+	CaptchaPrefix = "captcha/" // hashes of the newest captcha tokens that were used
 	EventPrefix   = "event/"   // the record of a finished event
 	HookPrefix    = "hook/"    // which node sends a webhook's message
 	KeyPrefix     = "key/"     // a hash of the session key

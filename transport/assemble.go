@@ -80,7 +80,7 @@ func (s *Server) assemble() error {
 func (s *Server) assembleAuth(set *counters.Set) (err error) {
 	deps := auth.Deps{
 		Users: s.deps.Admin, History: s.deps.History, Status: s.deps.Placer, Board: s.deps.Board, PublicURL: s.publicURL,
-		Registry: s.deps.Names, Networks: s.deps.Networks, Clients: s.clients, Log: s.log, Metrics: set,
+		Registry: s.deps.Names, Networks: s.deps.Networks, Captchas: s.deps.Captchas, Clients: s.clients, Log: s.log, Metrics: set,
 	}
 	if s.cfg.Auth == auth.JWT {
 		deps.Tokens, err = jwt.NewJWT(s.cfg.JWT, s.onReload(reloadKeys))

@@ -5,12 +5,15 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/testkit/testcaptcha"
 	"github.com/placed-board/placed/internal/testkit/testprovider"
+	"github.com/placed-board/placed/people/captchas"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/captcha"
@@ -28,6 +31,13 @@ func captchaKeys(provider *testcaptcha.Server, secret string) func(*Config) {
 func startCaptcha(t *testing.T) (*harness, *testcaptcha.Server) {
 	provider := testcaptcha.Start(t)
 	return startNamed(t, mem.NewData(), auth.Open, captchaKeys(provider, testcaptcha.Secret)), provider
+}
+
+// startCaptchaOn starts a node whose captcha is on, and which records used tokens in st.
+func startCaptchaOn(t *testing.T, provider *testcaptcha.Server, st store.Store) *harness {
+	h := startWith(t, captchaKeys(provider, testcaptcha.Secret), func(d *Deps) { d.Captchas = captchas.NewUsedTokens(st) })
+	h.patchSettings(`"captcha":true`)
+	return h
 }
 
 func solved(provider *testcaptcha.Server) string { return "Placed-Captcha: " + provider.Token() }
@@ -140,7 +150,7 @@ func TestCaptchaIsCheckedOncePerRequest(t *testing.T) {
 	wantProblem(t, "a person", h.login("ann", solved(provider)), 409, problem.NameTaken)
 }
 
-// The provider answers only when it has all calls, so they are really made at once. A copy of a token must not reach it meanwhile.
+// The provider answers only when it has all calls, so they are really made at once.
 func TestCaptchaAdmitsAClassAtOnce(t *testing.T) {
 	const pupils = 40
 	h, provider := startCaptcha(t)
@@ -150,14 +160,68 @@ func TestCaptchaAdmitsAClassAtOnce(t *testing.T) {
 	var class sync.WaitGroup
 	defer class.Wait()
 	defer close(answer)
-	var last string
 	for range pupils {
 		token := solved(provider)
 		class.Go(func() { wantStatus(t, "a pupil", h.newGuest(token), 200) })
-		last = token
 	}
 	eventually(t, "the provider has all calls", func() bool { return provider.Calls.Load() == pupils })
-	wantProblem(t, "a copy", h.newGuest(last), 403, problem.Captcha)
+}
+
+// The provider gets all copies of a token at once, from two nodes, and accepts each of them.
+func TestCopiesOfATokenGiveOneIdentity(t *testing.T) {
+	const copies = 6
+	provider, data := testcaptcha.Start(t), mem.NewData()
+	nodes := []*harness{
+		startCaptchaOn(t, provider, mem.NewShared(data)),
+		startCaptchaOn(t, provider, mem.NewShared(data)),
+	}
+	provider.AcceptsCopies.Store(true)
+	answer := make(chan struct{})
+	release := sync.OnceFunc(func() { close(answer) })
+	defer release()
+	provider.Before.Store(new(func(http.ResponseWriter) bool { <-answer; return true }))
+
+	token := solved(provider)
+	var requests sync.WaitGroup
+	var admitted atomic.Int64
+	for i := range copies {
+		requests.Go(func() {
+			res := nodes[i%2].newGuest(token)
+			if res.StatusCode == 200 {
+				admitted.Add(1)
+				return
+			}
+			wantContain(t, wantProblem(t, "a copy", res, 403, problem.Captcha).Detail, "used before")
+		})
+	}
+	eventually(t, "the provider has all calls", func() bool { return provider.Calls.Load() == copies })
+	release()
+	requests.Wait()
+	if got := admitted.Load(); got != 1 {
+		t.Errorf("one token gave %d identities", got)
+	}
+	for _, node := range nodes {
+		wantStatus(t, "another token", node.newGuest(solved(provider)), 200)
+	}
+}
+
+// A false token never reaches the store. A true one is refused as "unavailable" if the store fails, and the staff is warned.
+func TestCaptchaNeedsTheStore(t *testing.T) {
+	provider, st := testcaptcha.Start(t), mem.New()
+	h := startCaptchaOn(t, provider, st)
+	var calls atomic.Int64
+	st.SetScript(func(mem.Call) mem.Outcome {
+		calls.Add(1)
+		return mem.Refuse(store.ErrFull)
+	})
+	wantProblem(t, "a false token", h.newGuest("Placed-Captcha: invented"), 403, problem.Captcha)
+	if got := calls.Load(); got != 0 {
+		t.Errorf("a false token cost %d calls of the store", got)
+	}
+	wantProblem(t, "a true token", h.newGuest(solved(provider)), 503, problem.CaptchaUnavailable)
+	wantContain(t, strings.Join(h.Warnings(), "\n"), store.ErrFull.Error())
+	st.SetScript(nil)
+	wantStatus(t, "after the failure", h.newGuest(solved(provider)), 200)
 }
 
 func TestCaptchaLimitsFalseTokens(t *testing.T) {

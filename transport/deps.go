@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/atlas"
+	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/liveboard"
@@ -64,6 +65,7 @@ type Deps struct {
 	Archive     Archive
 	Names       *people.Service
 	Networks    *networks.Service
+	Captchas    captcha.UsedTokens
 	Groups      *groups.Service
 	Moderation  *moderation.Service
 	Maintenance operate.Maintenance

@@ -25,6 +25,7 @@ func startOn(t testing.TB, n *apptest.Node, change func(*Config), with func(*Dep
 		d.Sessions, d.Placer, d.Board, d.History, d.Events = system.Sessions, system.Sessions, system.Reader, system.Reader, system.Reader
 		d.Admin, d.ClusterInfo = n.Config.Operator.(operations), system.Operator
 		d.Names, d.Networks, d.Groups, d.Moderation = n.People, n.Networks, n.Groups, n.Moderation
+		d.Captchas = n.Captchas
 		d.Past, d.Rankings, d.Archive, d.Workers = n.Past, n.Rankings, n.Archive, n.Workers
 		d.ParsePalette = func([]byte) ([]board.PaletteEntry, error) { return board.DefaultPalette(), nil }
 		d.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {

@@ -25,6 +25,7 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/captchas"
 	"github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
@@ -94,6 +95,7 @@ func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 		Names:    registry,
 		Groups:   openGroups(t, registry),
 		Networks: openNetworks(t, mem.New()),
+		Captchas: captchas.NewUsedTokens(mem.New()),
 		Archive: site.NewLibrary(site.Config{
 			Dir: t.TempDir(), Epoch: testEpoch, Store: mem.New(), Corrections: registry, Settings: fake.Settings,
 		}),

@@ -32,9 +32,14 @@ func TestCaptchaOnEdges(t *testing.T) {
 	if with, without := join(edge, ""), join(keyless, provider.Token()); with != 403 || without != 503 {
 		t.Errorf("the edges with and without keys answer %d and %d, want 403 and 503", with, without)
 	}
+	provider.AcceptsCopies.Store(true) // so only the owner's store can refuse them
 	token := provider.Token()
 	if first, second := join(edge, token), join(owner, token); first != 200 || second != 403 {
 		t.Errorf("a token got %d at the edge and then %d at the owner, want 200 and 403", first, second)
+	}
+	token = provider.Token()
+	if first, second := join(owner, token), join(edge, token); first != 200 || second != 403 {
+		t.Errorf("a token got %d at the owner and then %d at the edge, want 200 and 403", first, second)
 	}
 	eventually(t, "the owner to warn", func() bool { return strings.Contains(owner.ctl("status").stdout, "has no keys") })
 	keyless.mustCtl("settings", "set", "--captcha=false")

@@ -11,7 +11,10 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/internal/testkit/testcaptcha"
 	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/store"
 )
 
 // usedBoard is a board with storedStates, and what the test remembers about them.
@@ -19,6 +22,7 @@ type usedBoard struct {
 	*testNode
 	archive string
 	hooks   *hookServer
+	captcha *testcaptcha.Server
 	players map[string]visitor
 	noted   map[string]string // IDs and values that the board has chosen
 	outputs map[string]string // see output
@@ -31,7 +35,10 @@ func newUsedBoard(t *testing.T) *usedBoard {
 	}
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	t.Setenv("PLACED_WEBHOOKS", b.hooks.list("gone"))
-	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir(), "--hold-level=0.3.0")
+	b.captcha = testcaptcha.Start(t)
+	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir(), "--hold-level=0.3.0",
+		"--captcha-origin", b.captcha.URL, "--captcha-site-key", testcaptcha.SiteKey,
+		"--captcha-secret-file", tempFile(t, "captcha-secret", testcaptcha.Secret))
 	b.do("upgrade finish --yes")
 	return b
 }
@@ -108,6 +115,36 @@ func (b *usedBoard) join(name string, a age) visitor {
 	v.token = decodeReply[client.SignedIn](v.send("POST", "/api/login/"+name+a.String(), "").want(200)).Token
 	b.players[name+a.String()], b.noted[name+a.String()+"'s ID"] = v, string(guest.User)
 	return v
+}
+
+// joinWithCaptcha turns the captcha on for one newcomer.
+func (b *usedBoard) joinWithCaptcha() {
+	newcomer := visitor{t: b.t, url: b.board, header: http.Header{"Placed-Captcha": {b.captcha.Token()}}}
+	isOn := func() bool {
+		return strings.Contains(string(newcomer.send("GET", "/api/v1/sign-in", "").body), testcaptcha.SiteKey)
+	}
+	b.do("settings set --captcha")
+	eventually(b.t, "the captcha to be on", isOn)
+	newcomer.send("POST", "/api/v1/anonymous", "").want(200)
+	b.do("settings set --captcha=false")
+	eventually(b.t, "the captcha to be off", func() bool { return !isOn() })
+}
+
+// hasClaim reports whether the store of the stopped node has a row of claims with this prefix.
+func (b *usedBoard) hasClaim(prefix string) bool {
+	st, err := datadir.OpenQuietly(b.dir, b.t.Output())
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	defer st.Close()
+	for n := range 256 {
+		for row, err := range st.Rows(b.t.Context(), store.Claims(uint8(n)), prefix) {
+			if err == nil && strings.HasPrefix(row.Key, prefix) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (b *usedBoard) player(name string, a age) visitor {

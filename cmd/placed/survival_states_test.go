@@ -272,6 +272,11 @@ var storedStates = []storedState{
 		},
 	},
 	{
+		row: "which captchas were used", stores: "CaptchaPrefix", once: true, stopped: true,
+		create: func(b *usedBoard, _ age) { b.joinWithCaptcha() },
+		exists: func(b *usedBoard, _ age) bool { return b.hasClaim(store.CaptchaPrefix) },
+	},
+	{
 		row: "which webhook messages were sent", stores: "HookPrefix",
 		create: func(b *usedBoard, a age) {
 			b.do("settings set --paused")

@@ -82,6 +82,7 @@ type Deps struct {
 	Board     Board
 	Registry  *people.Service
 	Networks  *networks.Service
+	Captchas  captcha.UsedTokens
 	PublicURL func() string                    // the page's address, without a slash at the end
 	Providers *reload.Value[[]*oauth.Provider] // only in mode Accounts
 	Tokens    jwt.Verifier                     // only in mode JWT
@@ -105,7 +106,7 @@ func New(cfg Config, deps Deps) *Authenticator {
 	return &Authenticator{
 		cfg: cfg, deps: deps, metrics: newMetrics(deps.Metrics),
 		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(),
-		captcha: newCaptchaState(cfg.Captcha, deps.Log),
+		captcha: newCaptchaState(cfg.Captcha, deps.Captchas, deps.Log),
 	}
 }
 

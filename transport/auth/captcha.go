@@ -35,12 +35,12 @@ type captchaState struct {
 	rejected *limit.Quota[netip.Prefix]
 }
 
-func newCaptchaState(cfg captcha.Config, log *slog.Logger) *captchaState {
+func newCaptchaState(cfg captcha.Config, used captcha.UsedTokens, log *slog.Logger) *captchaState {
 	if warning := cfg.TestKeyWarning(); warning != "" {
 		log.Warn(warning)
 	}
 	return &captchaState{
-		verifier: captcha.New(cfg),
+		verifier: captcha.New(cfg, used),
 		health:   captcha.NewHealth(log),
 		rejected: limit.NewQuota[netip.Prefix](rejectedTokensMax, rejectedTokenEvery, "too many captchas from your network have failed"),
 	}

@@ -24,6 +24,8 @@ type Server struct {
 	Calls atomic.Int64 // how many tokens it was asked to check
 	// Before, if set, runs at the start of each check. If it returns false, it has answered in place of the stand-in.
 	Before atomic.Pointer[func(http.ResponseWriter) bool]
+	// AcceptsCopies makes it accept a token again, as Turnstile's servers do until they agree that it is used up.
+	AcceptsCopies atomic.Bool
 
 	used sync.Map // for each token that it has issued, whether that is used up
 }
@@ -63,7 +65,7 @@ func (s *Server) verify(w http.ResponseWriter, r *http.Request) {
 		codes = append(codes, "invalid-input-secret")
 	case !issued:
 		codes = append(codes, "invalid-input-response")
-	case !s.used.CompareAndSwap(token, false, true):
+	case !s.used.CompareAndSwap(token, false, true) && !s.AcceptsCopies.Load():
 		codes = append(codes, "timeout-or-duplicate")
 	}
 	_ = json.NewEncoder(w).Encode(map[string]any{"success": len(codes) == 0, "error-codes": codes}) // the node may have left

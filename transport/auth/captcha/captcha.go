@@ -15,7 +15,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -42,7 +41,7 @@ const (
 var ErrRejected = errors.New("captcha: the token is not valid")
 
 // errNotAsked is the ErrRejected of a token that the provider never saw.
-var errNotAsked = fmt.Errorf("%w: it is too long, or is being checked", ErrRejected)
+var errNotAsked = fmt.Errorf("%w: it is too long", ErrRejected)
 
 // passingError is a failure after which the same call may succeed.
 type passingError struct{ error }
@@ -103,32 +102,37 @@ func (c Config) Widget() *Widget {
 	return &Widget{SiteKey: c.SiteKey, ScriptURL: c.Origin + "/turnstile/v0/api.js"}
 }
 
+// UsedTokens is a record of used tokens that all nodes share.
+type UsedTokens interface {
+	// MarkUsed records a token as used. Among all calls with this token, at most one returns true.
+	MarkUsed(ctx context.Context, token string) (first bool, err error)
+}
+
 // Verifier checks tokens. It is safe for concurrent use.
 type Verifier struct {
-	cfg      Config
-	client   *http.Client
-	slots    chan struct{}
-	checking sync.Map // the tokens of the checks that are under way
+	cfg    Config
+	client *http.Client
+	slots  chan struct{}
+	used   UsedTokens
 }
 
 // New returns a Verifier. It contacts the provider only when it gets a token.
-func New(cfg Config) *Verifier {
+func New(cfg Config, used UsedTokens) *Verifier {
 	keepSecret := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse } // a redirect would pass it on
-	return &Verifier{cfg: cfg, client: &http.Client{CheckRedirect: keepSecret}, slots: make(chan struct{}, callsMax)}
+	return &Verifier{
+		cfg:    cfg,
+		client: &http.Client{CheckRedirect: keepSecret},
+		slots:  make(chan struct{}, callsMax),
+		used:   used,
+	}
 }
 
-// Verify uses up a token. It returns nil if the provider accepts it, and it was solved on a page of one of the sites.
-// A site is a URL, or a host name with or without a port.
+// Verify uses up a token. It returns nil if the provider accepts the token, it was solved on a page of one of the
+// sites, and no node has used it before. A site is a URL, or a host name with or without a port.
 func (v *Verifier) Verify(ctx context.Context, token string, sites []string) error {
 	if len(token) > tokenBytesMax {
 		return errNotAsked
 	}
-	// The provider's servers need a moment to agree that a token is used up. So they must not get copies of it at the same time.
-	if _, isCopy := v.checking.LoadOrStore(token, nil); isCopy {
-		return errNotAsked
-	}
-	defer v.checking.Delete(token)
-
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	select {
@@ -138,10 +142,29 @@ func (v *Verifier) Verify(ctx context.Context, token string, sites []string) err
 		return fmt.Errorf("wait for earlier checks: %w", ctx.Err())
 	}
 	hostname, err := v.askWithRetries(ctx, token)
-	if err != nil || testKeyPattern.MatchString(v.cfg.Secret) { // the answer to a test key has a made-up host name
+	if err != nil {
 		return err
 	}
-	return checkHostname(hostname, sites)
+	if testKeyPattern.MatchString(v.cfg.Secret) {
+		return nil // with test keys, the host name is made up, and all visitors have the same token
+	}
+	if err := checkHostname(hostname, sites); err != nil {
+		return err
+	}
+	return v.markUsed(ctx, token) // last, so that a false token costs no write
+}
+
+// markUsed returns ErrRejected if any node has used the token.
+// The provider alone does not ensure that, because its servers need a moment to agree that a token is used up.
+func (v *Verifier) markUsed(ctx context.Context, token string) error {
+	first, err := v.used.MarkUsed(ctx, token)
+	if err != nil {
+		return err
+	}
+	if !first {
+		return ErrRejected
+	}
+	return nil
 }
 
 // askWithRetries repeats ask after a passing error.

@@ -10,6 +10,9 @@ import (
 	"testing/synctest"
 
 	"github.com/google/uuid"
+
+	"github.com/placed-board/placed/people/captchas"
+	"github.com/placed-board/placed/store/mem"
 )
 
 const (
@@ -35,7 +38,7 @@ func (p provider) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (p provider) verifier(secret string) *Verifier {
-	v := New(Config{SiteKey: "site", Secret: secret, Origin: "http://localhost"})
+	v := New(Config{SiteKey: "site", Secret: secret, Origin: "http://localhost"}, captchas.NewUsedTokens(mem.New()))
 	v.client.Transport = p
 	return v
 }
@@ -133,6 +136,16 @@ func TestHostnameMustBeOneOfTheSites(t *testing.T) {
 	}
 	if err := elsewhere.verifier(testSecret).Verify(t.Context(), "token", board); err != nil {
 		t.Errorf("a test key: %v", err)
+	}
+}
+
+// Cloudflare's test widget gives every visitor the same token.
+func TestTestKeysPassOneTokenAgain(t *testing.T) {
+	node := provider(func(string) (int, string) { return 200, passes }).verifier(testSecret)
+	for range 2 {
+		if err := node.Verify(t.Context(), "XXXX.DUMMY.TOKEN.XXXX", board); err != nil {
+			t.Error(err)
+		}
 	}
 }
 

@@ -47,6 +47,7 @@ func (n *Node) serverDeps() transport.Deps {
 
 		Names: services.People, Networks: services.Networks, Groups: services.Groups, Moderation: services.Moderation,
 		Past: services.Past, Rankings: services.Rankings, Archive: services.Archive, Workers: services.Workers,
+		Captchas: services.Captchas,
 
 		Maintenance: n, ParsePalette: parse.Palette, LegacyAPI: n.legacyAPI,
 		Exporter: transfer.NewExporter(n.store, services.Past, services.People, n.config.Memory),
