@@ -17,10 +17,10 @@ func (s *Server) identifyPlayer(w http.ResponseWriter, r *http.Request, needed r
 		return route.Caller{Role: route.Anyone}, nil
 	}
 	placing := r.URL.Path == placementsPath
-	caller, err := s.auth.Caller(r, needed)
+	caller, err := s.auth.Identifier.Caller(r, needed)
 	switch {
 	case err != nil && placing: // a page that polls then places as a new guest
-		s.auth.DropBadCookie(w, r, caller.Identity.(auth.Identity), err)
+		s.auth.Issuer.DropBadCookie(w, r, caller.Identity.(auth.Identity), err)
 	case err != nil || caller.Has(needed):
 	case needed == route.Anyone:
 		err = problem.New(problem.Private, "")

@@ -133,7 +133,7 @@ func (s *Server) status(ctx context.Context) board.Status {
 // Warnings returns what an operator should look at on this node, a sentence each.
 func (s *Server) Warnings() []string {
 	warnings := slices.Concat(s.clients.Warnings(), s.certificateWarnings(), s.deps.Groups.Warnings(), s.deps.Workers.Warnings())
-	for _, warning := range []string{s.PrivacyWarning(), s.auth.CaptchaWarning()} {
+	for _, warning := range []string{s.PrivacyWarning(), s.auth.Captcha.Warning()} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}

@@ -257,14 +257,14 @@ func TestCaptchaOutageRefusesOnlyNewcomers(t *testing.T) {
 	wantStatus(t, "a player", h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, ann, contentJSON, "Idempotency-Key: a"), 200)
 	provider.Before.Store(nil)
 	wantStatus(t, "after the outage", h.newGuest(solved(provider)), 200)
-	if warning := h.auth.CaptchaWarning(); warning != "" {
+	if warning := h.auth.Captcha.Warning(); warning != "" {
 		t.Errorf("the warning stays: %s", warning)
 	}
 
 	mistyped := startNamed(t, mem.NewData(), auth.Open, captchaKeys(provider, "mistyped"))
 	mistyped.patchSettings(`"captcha":true`)
 	wantProblem(t, "a wrong secret", mistyped.anonymous(solved(provider)), 503, problem.CaptchaUnavailable)
-	wantContain(t, mistyped.auth.CaptchaWarning(), "does not accept the secret key")
+	wantContain(t, mistyped.auth.Captcha.Warning(), "does not accept the secret key")
 }
 
 // A captcha from another site is refused, but each name under which people reach the board works.
@@ -315,12 +315,12 @@ func TestStatusWarnsOfUselessCaptchaKeys(t *testing.T) {
 	}
 	wantContain(t, strings.Join(h.Warnings(), "\n"), "rejected every recent captcha")
 	wantStatus(t, "a person", h.newGuest(solved(provider)), 200)
-	if warning := h.auth.CaptchaWarning(); warning != "" || h.logs.Count("test keys") > 0 {
+	if warning := h.auth.Captcha.Warning(); warning != "" || h.logs.Count("test keys") > 0 {
 		t.Errorf("with working keys: got the warning %q, or one about test keys in the log", warning)
 	}
 
 	h = startNamed(t, mem.NewData(), auth.Open, captchaKeys(provider, "1x0000000000000000000000000000000AA"))
-	if warning := h.auth.CaptchaWarning(); warning != "" || h.logs.Count("test keys") != 1 {
+	if warning := h.auth.Captcha.Warning(); warning != "" || h.logs.Count("test keys") != 1 {
 		t.Errorf("test keys while the captcha is off: got the warning %q, want only a line in the log", warning)
 	}
 	h.patchSettings(`"captcha":true`)

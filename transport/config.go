@@ -137,7 +137,7 @@ const (
 // countMax bounds every count in Config, so that a rate's interval is at least a nanosecond.
 const countMax = 1_000_000_000
 
-// DefaultConfig returns the defaults. AdminToken and SessionKey have none: auth.LoadSecret makes and keeps them.
+// DefaultConfig returns the defaults. AdminToken and SessionKey have none: secret.Load makes and keeps them.
 func DefaultConfig() Config {
 	return Config{
 		Listen:      "localhost:8080",

@@ -215,7 +215,7 @@ func TestBadInvites(t *testing.T) {
 // TestLinksTellTheirRole fails if the page cannot tell a host or a moderator what their link has made them.
 func TestLinksTellTheirRole(t *testing.T) {
 	h, _ := startInvites(t)
-	for link, want := range map[string]board.Role{h.auth.HostCode(): board.RoleHost, h.invite(`{"count":1}`): board.RoleNone} {
+	for link, want := range map[string]board.Role{h.auth.Links.HostCode(): board.RoleHost, h.invite(`{"count":1}`): board.RoleNone} {
 		if p := wantProblem(t, "no name yet", h.useLinkAs(link, ""), 422, problem.InviteName); p.Role != want {
 			t.Errorf("before the name: got the role %q, want %q", p.Role, want)
 		}

@@ -82,7 +82,7 @@ func (s *Server) failLegacy(w http.ResponseWriter, err error) {
 // Visitor returns the user of a request, or "" for an invalid token. It also reports whether the request has a bearer token, which pages of
 // other sites cannot make a browser send.
 func (h *LegacyHost) Visitor(r *http.Request) (user board.UserID, bearer bool) {
-	who, err := h.s.auth.Identify(r)
+	who, err := h.s.auth.Identifier.Identify(r)
 	if err != nil {
 		return "", false
 	}
@@ -106,8 +106,8 @@ func (h *LegacyHost) NewcomerWaitMs(r *http.Request) int64 {
 	if h.s.deps.Board.Settings().NewcomerWaitMs == 0 {
 		return 0 // saves checking the token again
 	}
-	who, _ := h.s.auth.Identify(r)
-	return h.s.auth.NewcomerWaitMs(who, time.Now())
+	who, _ := h.s.auth.Identifier.Identify(r)
+	return h.s.auth.Newcomers.WaitMs(who, time.Now())
 }
 
 // Placing records the network of a user who is about to place a tile.
@@ -115,11 +115,11 @@ func (h *LegacyHost) Placing(r *http.Request, user board.UserID) {
 	if !h.s.deps.Networks.NeedsRecord(user) {
 		return // saves checking the token again
 	}
-	who, err := h.s.auth.Identify(r)
+	who, err := h.s.auth.Identifier.Identify(r)
 	if err != nil {
 		return
 	}
-	if onTurn := h.s.auth.RecordNetwork(who, h.s.auth.Origin(r)); onTurn != nil {
+	if onTurn := h.s.auth.Origins.RecordPlacement(who, h.s.auth.Origins.Of(r)); onTurn != nil {
 		onTurn(0, 0) // bots place often, so the node soon knows them
 	}
 }
@@ -182,6 +182,6 @@ func (s *Server) adminRefresh(w http.ResponseWriter, _ *http.Request) error {
 // scripts returns pairs of element ID (or "") and source for the visitor, who may just have received an identity.
 func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string) {
 	user, _ := h.Visitor(r)
-	user = cmp.Or(h.s.auth.Welcome(w, r), user)
+	user = cmp.Or(h.s.auth.Anonymous.Welcome(w, r), user)
 	h.s.page.ServeWithScripts(w, r, scripts(user))
 }

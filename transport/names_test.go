@@ -114,7 +114,7 @@ func TestGuestsCannotPoseAsStaff(t *testing.T) {
 	}
 	h.authHeader(h.login("Ghost"))
 	h.wantMe(h.authHeader(h.login("Moderator", h.bearer("Moderator"))), "Moderator/") // has used it before
-	h.wantMe(h.authHeader(h.useLinkAs(h.auth.HostCode(), "Host")), "Host/host")
+	h.wantMe(h.authHeader(h.useLinkAs(h.auth.Links.HostCode(), "Host")), "Host/host")
 	owner := bearerHeader(h.useLink(h.invite(`{"names":["Administrator"]}`)))
 	h.wantMe(h.authHeader(h.login("Administrator", owner)), "Administrator/")
 
@@ -133,7 +133,7 @@ func TestOwnersKeepNamesThatAreNowReserved(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		owner := bearerHeader(h.useLink(h.auth.Link(entry.ID)))
+		owner := bearerHeader(h.useLink(h.auth.Links.URL(entry.ID)))
 		h.wantMe(owner, name+"/")
 		h.wantMe(h.authHeader(h.login(inPath, owner)), name+"/")
 		wantProblem(t, "a guest", h.login(inPath), 409, problem.NameTaken)
@@ -233,7 +233,7 @@ func TestAnonymousVisitorGetsOneName(t *testing.T) {
 	h.authHeader(h.login("Ann"))
 	visitor := h.authHeader(h.do("POST", "/api/v1/anonymous", ""))
 	h.admin("POST", "/admin/v1/room", `{"on":true}`)
-	eventually(t, "both nodes have the code", func() bool { return other.auth.RoomCode() != "" })
+	eventually(t, "both nodes have the code", func() bool { return other.auth.Newcomers.RoomCode() != "" })
 	wantProblem(t, "a taken name", h.login("Ann", visitor), 409, problem.NameTaken)
 	var won atomic.Pointer[string]
 	var wg sync.WaitGroup

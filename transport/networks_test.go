@@ -69,7 +69,7 @@ func (h *harness) awaitRecords(count int) (list board.Painters) {
 // closeNetworkOf lets somebody place, closes their network for an hour, and returns the end.
 func (h *harness) closeNetworkOf(who string, header ...string) int64 {
 	h.t.Helper()
-	id, _ := h.auth.Identify(h.do("GET", "/api/v1/me", "", who).Request)
+	id, _ := h.auth.Identifier.Identify(h.do("GET", "/api/v1/me", "", who).Request)
 	troll, untilMs := []*board.Painter{{ID: id.User}}, time.Now().Add(time.Hour).UnixMilli()
 	h.placeAt(99, append(header, who)...)
 	recorder := h.deps.Networks
@@ -99,7 +99,7 @@ func TestEveryKindOfPlayerJoinsTheirGroup(t *testing.T) {
 	}
 	h.placeAt(0, h.authHeader(h.anonymous(home)), elsewhere) // the network of the sign-in counts
 	h.placeAt(1, h.authHeader(h.login("Ann", h.authHeader(h.anonymous(home)), home)), home)
-	h.placeAt(2, h.authHeader(h.do("POST", "/api/v1/invite", `{"name":"Hal 10","invite":"`+h.auth.HostCode()+`"}`, contentJSON, home)), home)
+	h.placeAt(2, h.authHeader(h.do("POST", "/api/v1/invite", `{"name":"Hal 10","invite":"`+h.auth.Links.HostCode()+`"}`, contentJSON, home)), home)
 	program := h.authHeader(h.do("POST", "/api/login/bot", "", forwardedFrom("::ffff:198.51.100.200")))
 	wantStatus(t, "the 2017 API", h.do("POST", "/api/place/draw.json", "x=3&y=0&color=3", program, contentForm, home), 200)
 	send(t, h.dial(h.bearer("socket"), home), &wire.Place{Turn: 1, Nonce: 1, X: 4, Colour: 5})

@@ -60,7 +60,7 @@ func (s *Server) classOf(r *http.Request) limit.Class {
 	case path == websocketPath:
 		return limit.Connecting
 	case strings.HasPrefix(path, admin.DeskPath):
-		if who, err := s.auth.Identify(r); err == nil && who.Role != board.RoleNone {
+		if who, err := s.auth.Identifier.Identify(r); err == nil && who.Role != board.RoleNone {
 			return limit.Staff
 		}
 	}

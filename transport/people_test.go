@@ -70,7 +70,7 @@ func TestChoosingANameKeepsEverything(t *testing.T) {
 			return h.do("POST", "/api/v1/invite", `{"name":"Name1","invite":"`+h.invite(`{"count":1}`)+`"}`, contentJSON, visitor)
 		},
 		func(visitor string) response {
-			return h.do("POST", "/api/v1/invite", `{"name":"Name2","invite":"`+h.auth.HostCode()+`"}`, contentJSON, visitor)
+			return h.do("POST", "/api/v1/invite", `{"name":"Name2","invite":"`+h.auth.Links.HostCode()+`"}`, contentJSON, visitor)
 		},
 	} {
 		name, visitor := fmt.Sprint("Name", x), h.authHeader(h.do("POST", "/api/v1/anonymous", ""))

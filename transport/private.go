@@ -23,7 +23,7 @@ func (s *Server) private() bool { return s.deps.Board.Settings().Private }
 
 // PrivacyWarning returns a warning if the board is private although everybody can sign in, or else "".
 func (s *Server) PrivacyWarning() string {
-	if !s.private() || s.cfg.Auth != auth.Open || s.auth.RoomCode() != "" {
+	if !s.private() || s.cfg.Auth != auth.Open || s.auth.Newcomers.RoomCode() != "" {
 		return ""
 	}
 	return "the board is private, but anybody can sign in and see it. Set a room code, or start placed with --auth=invite"
@@ -64,11 +64,11 @@ func (w *privateWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 // listenerSignedOut returns a function that reports whether the sender of a long request is not signed in, or no longer.
 // A proxy checks only new requests, so its word counts for AuthRecheck.
 func (s *Server) listenerSignedOut(r *http.Request) func(now time.Time) bool {
-	who, err := s.auth.Identify(r)
+	who, err := s.auth.Identifier.Identify(r)
 	since := time.Now()
 	return func(now time.Time) bool {
 		outdated := s.cfg.Auth == auth.Proxy && s.cfg.AuthRecheck > 0 && now.Sub(since) > s.cfg.AuthRecheck
-		return err != nil || who.User == "" || outdated || s.auth.SignedOut(who, now)
+		return err != nil || who.User == "" || outdated || s.auth.Identifier.SignedOut(who, now)
 	}
 }
 

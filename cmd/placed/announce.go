@@ -78,7 +78,7 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 	}
 	if loopback && c.Domain == "" {
 		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
-		if mode == auth.Open && c.EdgeOf == "" && server.Auth().HostCode() != "" { // a board with a host is past its first try
+		if mode == auth.Open && c.EdgeOf == "" && server.Auth().Links.HostCode() != "" { // a board with a host is past its first try
 			fmt.Fprint(s.Out, newcomerTips)
 		}
 		return
@@ -189,10 +189,10 @@ const hostLinkFile = "host-link"
 
 // announceSignIn prints the addresses to register at account providers, and the first host's link until the board has a host.
 func (c *serveCommand) announceSignIn(s *terminal.Streams, server *transport.Server, page string) {
-	for _, provider := range server.Auth().Providers() {
-		fmt.Fprintf(s.Out, "  accounts   redirect address for %s: %s\n", provider.Title, server.Auth().RedirectURL(provider.ID))
+	for _, provider := range server.Auth().Accounts.Providers() {
+		fmt.Fprintf(s.Out, "  accounts   redirect address for %s: %s\n", provider.Title, server.Auth().Accounts.RedirectURL(provider.ID))
 	}
-	code, path := server.Auth().HostCode(), filepath.Join(c.DataDir, hostLinkFile)
+	code, path := server.Auth().Links.HostCode(), filepath.Join(c.DataDir, hostLinkFile)
 	if code == "" {
 		os.Remove(path) // usually there is none
 		return

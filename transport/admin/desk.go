@@ -46,7 +46,7 @@ func (a *API) identifyAtDesk(w http.ResponseWriter, r *http.Request, needed rout
 	if a.origins.Check(&asWrite) != nil {
 		return route.Caller{}, problem.New(problem.Origin, "open the board at its own address to moderate")
 	}
-	caller, err := a.deps.Auth.Caller(r, needed)
+	caller, err := a.deps.Auth.Identifier.Caller(r, needed)
 	switch {
 	case err != nil || caller.Has(needed):
 	case caller.User == "":

@@ -1,78 +1,119 @@
 package auth
 
 import (
+	"context"
 	"crypto/pbkdf2"
 	"crypto/sha256"
 	"encoding/hex"
 	"net/http"
+	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/transport/limit"
 )
 
-// A claim carries proofs by which its owner can get the name again without a token. The registry of names stores only their hashes.
+const (
+	// passwordRounds is the cost of hashing a password. It is low, because programs sign in by the hundred.
+	// What protects a stolen backup is the salt, which comes from the session key.
+	passwordRounds = 10_000
+	// addressHashBytes is the length of the stored hash of a program's address.
+	addressHashBytes = 16
+)
 
-// passwordRounds is the cost of hashing a password. It is low, because programs sign in by the hundred. What protects a stolen backup is
-// the salt, which comes from the session key.
-const passwordRounds = 10_000
-
-// proofs returns a claim with the proofs that a request has for a user.
-func (a *Authenticator) proofs(r *http.Request, current Identity, user board.UserID, password string) board.Claim {
-	c := board.Claim{Password: a.hashPassword(user, password), Address: a.programAddress(r)}
-	switch {
-	case current.Anonymous:
-		c.ID = a.claimID(current.User)
-	case current.formerAnonymous != "" && current.formerAnonymous == user:
-		c.ID = a.claimID(user)
-	}
-	return c
+// claims asks the registry to make users the owners of their names.
+//
+// A claim carries proofs, by which its owner can get the name again without a token: a password, a program's address,
+// or the earlier token of an anonymous visitor. The registry stores only their hashes.
+type claims struct {
+	queryTimeout   time.Duration
+	signer         *Signer
+	registry       *people.Service
+	registryErrors *RegistryErrors
+	clients        *limit.Clients
 }
 
-// finishClaim signs in an anonymous visitor who has chosen a name, but never got the answer. A new identity would lose both name and tiles.
-func (a *Authenticator) finishClaim(r *http.Request, visitor Identity) (Identity, bool) {
-	user := visitor.formerAnonymous
+func newClaims(cfg Config, deps Deps, signer *Signer, registryErrors *RegistryErrors) *claims {
+	return &claims{
+		queryTimeout:   cfg.QueryTimeout,
+		signer:         signer,
+		registry:       deps.Registry,
+		registryErrors: registryErrors,
+		clients:        deps.Clients,
+	}
+}
+
+// submit records who as the owner of their name. The caller puts only the proofs into claim.
+// If the name has an owner, the registry checks the proofs against that entry.
+func (c *claims) submit(ctx context.Context, who Identity, claim board.Claim) (Identity, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.queryTimeout)
+	defer cancel()
+	claim.User = who.User
+	claim.Name = board.UserID(who.Name)
+	claim.SinceMs = who.sinceMs
+	claim.WaitMs = who.waitMs
+	entry, err := c.registry.ClaimName(ctx, claim)
+	if err != nil {
+		return Identity{}, c.registryErrors.forSignIn(err)
+	}
+	return identityOfOwner(entry), nil
+}
+
+// proofs returns a claim with the proofs that a request has for a user. current is who the request comes from.
+func (c *claims) proofs(r *http.Request, current Identity, user board.UserID, password string) board.Claim {
+	var claim board.Claim
+	if password != "" {
+		claim.Password = c.hashPassword(user, password)
+	}
+	if c.isProgram(r) {
+		claim.Address = c.hashAddress(r)
+	}
+	switch {
+	case current.Anonymous:
+		claim.ID = c.signer.claimID(current.User)
+	case current.formerAnonymous != "" && current.formerAnonymous == user:
+		claim.ID = c.signer.claimID(user)
+	}
+	return claim
+}
+
+// recoverLost returns the identity of an anonymous visitor who has claimed a name, but never got the answer.
+// A new identity would cost them both their name and their tiles. refused is what Identify made of their old token.
+func (c *claims) recoverLost(ctx context.Context, refused Identity) (Identity, bool) {
+	user := refused.formerAnonymous
 	if user == "" {
 		return Identity{}, false
 	}
-	ctx, cancel := a.readContext(r)
+	readCtx, cancel := context.WithTimeout(ctx, c.queryTimeout)
 	defer cancel()
-	entry, err := a.deps.Registry.EntryOf(ctx, user, "")
+	entry, err := c.registry.EntryOf(readCtx, user, "")
 	if err != nil {
 		return Identity{}, false
 	}
-	who, err := a.claim(r, identityOf(entry), board.Claim{ID: a.claimID(user)})
+	who, err := c.submit(ctx, identityOfOwner(entry), board.Claim{ID: c.signer.claimID(user)})
 	return who, err == nil
 }
 
-// claimID returns the ID of an anonymous visitor's claim, which is the same in each retry.
-func (a *Authenticator) claimID(anonymous board.UserID) string {
-	return hex.EncodeToString(a.signer.derive("claim", string(anonymous))[:entryIDBytes])
+// isProgram reports whether a request comes from a program whose address this node knows.
+// A browser always sends Origin with a POST.
+func (c *claims) isProgram(r *http.Request) bool {
+	isBrowser := r.Header.Get("Origin") != ""
+	behindUntrustedProxy := !c.clients.Of(r).Proxied() && r.Header.Get("X-Forwarded-For") != ""
+	return !isBrowser && !behindUntrustedProxy
 }
 
-// hashPassword returns the stored form of a password, or "" for none.
-func (a *Authenticator) hashPassword(user board.UserID, password string) string {
-	if password == "" {
-		return ""
-	}
-	hash, err := pbkdf2.Key(sha256.New, password, a.signer.derive("password", string(user)), passwordRounds, sha256.Size)
+// hashAddress returns the stored form of the address that a request comes from.
+func (c *claims) hashAddress(r *http.Request) string {
+	address := c.clients.Of(r).Prefix().String()
+	return hex.EncodeToString(c.signer.derive("address", address)[:addressHashBytes])
+}
+
+// hashPassword returns the stored form of a password.
+func (c *claims) hashPassword(user board.UserID, password string) string {
+	salt := c.signer.derive("password", string(user))
+	hash, err := pbkdf2.Key(sha256.New, password, salt, passwordRounds, sha256.Size)
 	if err != nil {
 		panic(err) // only invalid lengths of salt and hash fail
 	}
 	return hex.EncodeToString(hash)
-}
-
-// programAddress returns a keyed hash of the address that a program's request comes from. It returns "" for a browser, which always sends
-// Origin here, and if an untrusted proxy hides the address.
-func (a *Authenticator) programAddress(r *http.Request) string {
-	peer := a.deps.Clients.Of(r)
-	if r.Header.Get("Origin") != "" || !peer.Proxied() && r.Header.Get("X-Forwarded-For") != "" {
-		return ""
-	}
-	const hashBytes = 16
-	return hex.EncodeToString(a.signer.derive("address", peer.Prefix().String())[:hashBytes])
-}
-
-// isUnlimitedBot reports whether a request comes from a load test or a bot at an unlimited address.
-// Such programs use free names without claiming them. This grants nothing, so it does no harm if a proxy makes a remote client look local.
-func (a *Authenticator) isUnlimitedBot(r *http.Request) bool {
-	return a.deps.Clients.Of(r).Unlimited && a.programAddress(r) != ""
 }

@@ -6,106 +6,139 @@ import (
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/limit"
 )
 
-// CookieName is the prefix of the session cookie's name.
-// The suffix is derived from the session key, because browsers share cookies between ports and two boards would overwrite each other's.
-// Older boards use the name without a suffix.
-const CookieName = "placed_session"
+const (
+	// CookieName is the prefix of the session cookie's name. Older boards use it without a suffix.
+	// Browsers share cookies between ports, so two boards on one host would overwrite each other's.
+	// That is why each board derives a suffix from its session key.
+	CookieName = "placed_session"
+	// HintCookie is the prefix of the hint: a cookie that tells the page that there is a session cookie, which
+	// scripts cannot read. It holds no secret.
+	// The page looks only for the prefix, so the hint of another board costs it one request.
+	HintCookie = "placed.player"
+	// cookie2017 is the session cookie of the 2017 API.
+	cookie2017 = "reddit_session"
+)
 
-// cookie2017 is the session cookie of the 2017 API.
-const cookie2017 = "reddit_session"
+// sharedCookieNames are the session cookies without a suffix, which other boards on this host may set too.
+var sharedCookieNames = []string{CookieName, cookie2017}
 
-// cookie returns the session cookie. maxAge is in seconds: 0 lasts until the browser closes, and a negative value deletes it.
-// The cookie is Secure if the client uses TLS, to this node or to a trusted proxy.
-func (a *Authenticator) cookie(r *http.Request, token string, maxAge int) *http.Cookie {
-	secure := a.cfg.SecureCookies || r.TLS != nil || a.deps.Clients.Of(r).HTTPS
-	c := &http.Cookie{
-		Name: a.signer.cookie, Value: token, Path: a.cfg.BasePath + "/", MaxAge: maxAge,
-		HttpOnly: true, Secure: secure, SameSite: http.SameSiteLaxMode,
-	}
-	if len(a.cfg.EmbedOrigins) > 0 && secure {
-		c.SameSite, c.Partitioned = http.SameSiteNoneMode, true // frames of other sites get a cookie of their own
-	}
-	return c
+// Values of http.Cookie.MaxAge, which is in seconds.
+const (
+	deleteNow          = -1
+	untilBrowserCloses = 0
+	hintMaxAge         = int(tokenTTL / time.Second) // no session cookie lasts longer
+)
+
+// Cookies sets and deletes the board's cookies, all with the same attributes.
+type Cookies struct {
+	path         string
+	alwaysSecure bool
+	embedded     bool // other sites show the page in a frame
+	signer       *Signer
+	clients      *limit.Clients
 }
 
-// HintCookie is the prefix of a cookie that tells the page about the session cookie, which scripts cannot read.
-// It holds no secret. The page looks only for the prefix, so the hint of another board costs it one request.
-const HintCookie = "placed.player"
+func newCookies(cfg Config, deps Deps, signer *Signer) *Cookies {
+	return &Cookies{
+		path:         cfg.BasePath + "/",
+		alwaysSecure: cfg.SecureCookies,
+		embedded:     len(cfg.EmbedOrigins) > 0,
+		signer:       signer,
+		clients:      deps.Clients,
+	}
+}
 
-// hintMaxAge is in seconds. No session cookie lasts longer.
-const hintMaxAge = int(tokenTTL / time.Second)
+// build returns a cookie that scripts cannot read.
+// It is Secure if the client uses TLS, to this node or to a trusted proxy.
+func (c *Cookies) build(r *http.Request, name, value string, maxAge int) *http.Cookie {
+	cookie := &http.Cookie{
+		Name:     name,
+		Value:    value,
+		Path:     c.path,
+		MaxAge:   maxAge,
+		HttpOnly: true,
+		Secure:   c.alwaysSecure || r.TLS != nil || c.clients.Of(r).HTTPS,
+		SameSite: http.SameSiteLaxMode,
+	}
+	if c.embedded && cookie.Secure { // frames of other sites get a cookie of their own
+		cookie.SameSite = http.SameSiteNoneMode
+		cookie.Partitioned = true
+	}
+	return cookie
+}
 
-// hintName has the suffix of the session cookie, so that a sign-out leaves the hints of other boards.
-func (a *Authenticator) hintName() string {
-	return HintCookie + strings.TrimPrefix(a.signer.cookie, CookieName)
+func (c *Cookies) set(w http.ResponseWriter, r *http.Request, name, value string, maxAge int) {
+	http.SetCookie(w, c.build(r, name, value, maxAge))
+}
+
+func (c *Cookies) delete(w http.ResponseWriter, r *http.Request, name string) {
+	c.set(w, r, name, "", deleteNow)
+}
+
+// setSession sets the session cookie and the hint. They replace a session cookie without a suffix.
+func (c *Cookies) setSession(w http.ResponseWriter, r *http.Request, token string, maxAge int) {
+	c.set(w, r, c.signer.CookieName(), token, maxAge)
+	c.writeHint(w, r, hintMaxAge)
+	c.deleteShared(w, r, CookieName)
+}
+
+// Set2017 also stores a token in the cookie that programs of 2017 expect.
+func (c *Cookies) Set2017(w http.ResponseWriter, r *http.Request, token string) {
+	c.set(w, r, cookie2017, token, untilBrowserCloses)
+}
+
+// deleteSession deletes all session cookies of this board, and the hint.
+func (c *Cookies) deleteSession(w http.ResponseWriter, r *http.Request) {
+	c.delete(w, r, c.signer.CookieName())
+	for _, name := range sharedCookieNames {
+		c.deleteShared(w, r, name)
+	}
+	if hasCookie(r, c.hintName()) {
+		c.writeHint(w, r, deleteNow)
+	}
+}
+
+// deleteShared deletes one of the sharedCookieNames, if this board has set it.
+func (c *Cookies) deleteShared(w http.ResponseWriter, r *http.Request, name string) {
+	if _, ours := tokenInSharedCookie(r, name, c.signer); ours {
+		c.delete(w, r, name)
+	}
 }
 
 // SetHint sets the hint if a browser has a session cookie without it, as after a sign-in at an older node.
 // Call it only for answers that caches do not share.
-func (a *Authenticator) SetHint(w http.ResponseWriter, r *http.Request) {
-	if len(r.CookiesNamed(a.signer.cookie)) > 0 && len(r.CookiesNamed(a.hintName())) == 0 {
-		a.setHint(w, r, hintMaxAge)
+func (c *Cookies) SetHint(w http.ResponseWriter, r *http.Request) {
+	if hasCookie(r, c.signer.CookieName()) && !hasCookie(r, c.hintName()) {
+		c.writeHint(w, r, hintMaxAge)
 	}
 }
 
-// setHint sets or deletes the hint. The server does that, because Safari deletes a script's cookies after a week.
-func (a *Authenticator) setHint(w http.ResponseWriter, r *http.Request, maxAge int) {
-	c := a.cookie(r, "1", maxAge)
-	c.Name, c.HttpOnly = a.hintName(), false
-	http.SetCookie(w, c)
+// writeHint sets or deletes the hint. The server does that, because Safari deletes a script's cookies after a week.
+func (c *Cookies) writeHint(w http.ResponseWriter, r *http.Request, maxAge int) {
+	hint := c.build(r, c.hintName(), "1", maxAge)
+	hint.HttpOnly = false
+	http.SetCookie(w, hint)
 }
 
-// sharedCookie returns the token in a cookie whose name other boards on this host use, too; "" unless this board signed it.
-func (a *Authenticator) sharedCookie(r *http.Request, name string) string {
+// hintName has the suffix of the session cookie, so that a sign-out leaves the hints of other boards.
+func (c *Cookies) hintName() string {
+	return HintCookie + strings.TrimPrefix(c.signer.CookieName(), CookieName)
+}
+
+func hasCookie(r *http.Request, name string) bool { return len(r.CookiesNamed(name)) > 0 }
+
+// tokenInSharedCookie returns the token in one of the sharedCookieNames, if this board has signed it.
+// The token may have expired.
+func tokenInSharedCookie(r *http.Request, name string, signer *Signer) (token string, ok bool) {
 	cookie, err := r.Cookie(name)
 	if err != nil {
-		return ""
+		return "", false
 	}
-	if _, err := a.signer.open(cookie.Value, time.Now()); errors.Is(err, errTokenForged) {
-		return ""
+	if _, err := signer.open(cookie.Value, time.Now()); errors.Is(err, errTokenForged) {
+		return "", false
 	}
-	return cookie.Value
-}
-
-// DropBadCookie deletes an invalid cookie, so that the next request counts as not signed in instead of being refused.
-// refused and err are the results of Identify. The cookie of a visitor whose claim lost its answer is replaced instead.
-// If the request has an Authorization header, Identify has refused that header and not the cookie, so the cookie stays.
-func (a *Authenticator) DropBadCookie(w http.ResponseWriter, r *http.Request, refused Identity, err error) {
-	if !problem.Is(err, problem.Token) || r.Header.Get("Authorization") != "" {
-		return
-	}
-	if who, ok := a.finishClaim(r, refused); ok {
-		a.issue(w, r, who)
-	} else {
-		a.dropCookies(w, r)
-	}
-}
-
-// dropCookies deletes all session cookies of this board.
-func (a *Authenticator) dropCookies(w http.ResponseWriter, r *http.Request) {
-	http.SetCookie(w, a.cookie(r, "", -1))
-	a.dropShared(w, r, CookieName)
-	a.dropShared(w, r, cookie2017)
-	if len(r.CookiesNamed(a.hintName())) > 0 {
-		a.setHint(w, r, -1)
-	}
-}
-
-// dropShared deletes a cookie whose name other boards share, if this board set it.
-func (a *Authenticator) dropShared(w http.ResponseWriter, r *http.Request, name string) {
-	if a.sharedCookie(r, name) != "" {
-		c := a.cookie(r, "", -1)
-		c.Name = name
-		http.SetCookie(w, c)
-	}
-}
-
-// SetCookie2017 also stores the token in the cookie that programs of 2017 expect.
-func (a *Authenticator) SetCookie2017(w http.ResponseWriter, r *http.Request, token string) {
-	c := a.cookie(r, token, 0)
-	c.Name = cookie2017
-	http.SetCookie(w, c)
+	return cookie.Value, true
 }

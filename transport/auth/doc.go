@@ -1,7 +1,16 @@
-// Package auth signs people in, and finds out who a request comes from and which role they have. People sign in by a name of their choice
-// (names.go), a personal link (links.go), an account at a provider (accounts.go), or a JWT or proxy header (external.go).
+// Package auth signs people in, and finds out who a request comes from and which role they have.
+// Begin reading at Authenticator, which lists the parts, and then at Identifier.Identify.
 //
-// A token has the user's ID, and proves who somebody was when they signed in. The registry of names says what the user is called now, and whether
-// the sign-in still counts. It has one entry for each owned name.
-// Begin with Identify in identity.go.
+// The package uses these terms:
+//   - A token is a signed user ID. Browsers send it in the session cookie, and programs as a bearer token.
+//     It proves who somebody was when they signed in.
+//   - The registry is people.Service. It says what a user is called now, and whether their sign-in still counts.
+//   - An entry is the registry's record that a user owns a name. Each entry has a personal link, which signs its
+//     owner in. An invite is such a link, too.
+//   - To claim a name is to get an entry for it. Unless the setting keep_names is on, people only use a name.
+//     That name is then their user ID, and anybody else may use it too.
+//   - An anonymous visitor has a token with a generated ID, and no name yet.
+//   - A newcomer is somebody who asks for a new identity.
+//   - The sign-in quota limits how many identities one network gets in an hour.
+//   - An unlimited address is exempt from such limits. Load tests run there.
 package auth

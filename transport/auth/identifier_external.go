@@ -1,9 +1,9 @@
 package auth
 
 import (
+	"context"
 	"errors"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -12,102 +12,111 @@ import (
 )
 
 // In the modes JWT and Proxy, another system signs people in and tells this board their names.
-// The registry of names holds only their roles, and whom the staff has signed out.
+// The registry holds only their roles, and whom the staff has signed out.
 
 // byJWT verifies a JWT of the identity provider and returns its user.
-func (a *Authenticator) byJWT(r *http.Request, token string, by Source) (Identity, error) {
-	person, err := a.deps.Tokens.Verify(token, time.Now())
+func (id *Identifier) byJWT(r *http.Request, token string, by Source) (Identity, error) {
+	person, err := id.jwts.Verify(token, time.Now())
+	if refusal, ok := errors.AsType[*jwt.Refusal](err); ok {
+		return Identity{By: by}, id.refuseToken(string(refusal.Reason), refusal.Detail)
+	}
 	if err != nil {
-		reason, detail := jwt.ReasonMalformed, "the token is not valid"
-		if refusal, ok := errors.AsType[*jwt.Refusal](err); ok {
-			reason, detail = refusal.Reason, refusal.Detail
-		}
-		a.metrics.tokens[string(reason)].Inc()
-		return Identity{By: by}, problem.New(problem.Token, detail)
+		return Identity{By: by}, id.refuseToken(string(jwt.ReasonMalformed), "the token is not valid")
 	}
-	who, err := a.external(r, Identity{By: by, Expires: person.Expires}, person.Name)
-	if isBadName(err) {
-		a.metrics.tokens[string(jwt.ReasonUser)].Inc()
-		err = problem.New(problem.Token, problem.From(err).Title)
-	}
-	if errors.Is(err, errLockedOut) {
-		a.metrics.tokens[tokenRevoked].Inc()
-		return Identity{By: by}, problem.New(problem.Token, err.Error())
+	who, err := id.lookUpExternal(r, Identity{By: by, Expires: person.Expires}, person.Name)
+	switch {
+	case isBadName(err):
+		return who, id.refuseToken(string(jwt.ReasonUser), problem.From(err).Title)
+	case errors.Is(err, errLockedOut):
+		return Identity{By: by}, id.refuseToken(tokenRevoked, err.Error())
 	}
 	return who, err
 }
 
-// external adds the user with their current name and role. given is the name exactly as the JWT or the proxy has it.
-// If it differs from the normalised name, it may belong to another account there. That user then gets no role, and
-// sinceMs stays 0, so a cookie made from this identity is name-only and grants none either.
-func (a *Authenticator) external(r *http.Request, who Identity, given string) (Identity, error) {
-	name, err := a.resolveName(r, given)
-	if err != nil {
-		return who, err
-	}
-	id, err := board.ParseUserID(string(name)) // a longer name would have to be cut, and two accounts could become one user
-	if err != nil {
-		return who, nameProblem(err)
-	}
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	user, err := a.deps.Registry.UserOfProvider(ctx, id)
-	if err != nil {
-		return who, problem.Store(err)
-	}
-	if who.User = user; given == string(name) {
-		who.sinceMs = time.Now().UnixMilli()
-	}
-	return a.lookUp(r, who)
-}
-
-// byJWTCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board cannot delete it, and
-// the page must still work for people who only watch.
-func (a *Authenticator) byJWTCookie(r *http.Request) (Identity, bool) {
-	if a.cfg.JWTCookie == "" {
+// byJWTCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board
+// cannot delete it, and the page must still work for people who only watch.
+func (id *Identifier) byJWTCookie(r *http.Request) (Identity, bool) {
+	if id.jwtCookie == "" {
 		return Identity{}, false
 	}
-	cookie, err := r.Cookie(a.cfg.JWTCookie)
+	cookie, err := r.Cookie(id.jwtCookie)
 	if err != nil {
 		return Identity{}, false
 	}
-	who, err := a.byJWT(r, cookie.Value, ByCookie)
+	who, err := id.byJWT(r, cookie.Value, ByCookie)
 	return who, err == nil
 }
 
-// byProxyHeader returns the user whom a trusted proxy names. It refuses the header from anybody else instead of ignoring it: either somebody
-// forges it, or a proxy is missing in TrustedProxies.
-func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, error) {
-	values := r.Header.Values(a.cfg.AuthHeader)
-	trusted := a.deps.Clients.Of(r).Proxied()
-	switch {
-	case len(values) == 0 || (len(values) == 1 && values[0] == "" && trusted):
-		return Identity{}, nil
-	case !trusted:
-		a.metrics.tokens[tokenUntrusted].Inc()
-		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" is accepted only from --trusted-proxies")
-	case len(values) > 1:
-		a.metrics.tokens[tokenUntrusted].Inc()
-		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" came more than once: the proxy must remove it from clients' requests")
-	}
-	who, err := a.external(r, Identity{By: ByProxy}, values[0])
-	if errors.Is(err, errLockedOut) { // they cannot leave the header out, so they count as not signed in
-		a.metrics.tokens[tokenRevoked].Inc()
-		return Identity{}, nil
-	}
-	if isBadName(err) {
-		a.metrics.tokens[string(jwt.ReasonUser)].Inc()
-		err = problem.New(problem.UserName, strings.TrimSuffix("the header "+a.cfg.AuthHeader+" has an invalid name: "+problem.From(err).Detail, ": "))
-	}
-	return who, err
-}
-
-// postSession answers POST /api/v1/session.
-// It exchanges the provider's token for a cookie, because browsers cannot set headers on a websocket. The cookie expires with the token.
-func (a *Authenticator) postSession(_ http.ResponseWriter, r *http.Request) (Identity, error) {
+// byBearerJWT returns who POST /api/v1/session signs in. That route exchanges the provider's token for a cookie,
+// because browsers cannot set headers on a websocket. The cookie expires with the token.
+func (id *Identifier) byBearerJWT(_ http.ResponseWriter, r *http.Request) (Identity, error) {
 	token, ok := CutBearer(r.Header.Get("Authorization"))
 	if !ok {
 		return Identity{}, problem.New(problem.Token, "send the provider's token as Authorization: Bearer")
 	}
-	return a.byJWT(r, token, ByBearer)
+	return id.byJWT(r, token, ByBearer)
+}
+
+// byProxyHeader returns the user whom a trusted proxy names. It refuses the header from anybody else, and does not
+// just ignore it: either somebody forges it, or a proxy is missing in --trusted-proxies.
+func (id *Identifier) byProxyHeader(r *http.Request) (Identity, error) {
+	values := r.Header.Values(id.authHeader)
+	switch {
+	case len(values) == 0:
+		return Identity{}, nil
+	case !id.clients.Of(r).Proxied():
+		return Identity{}, id.refuseHeader("is accepted only from --trusted-proxies")
+	case len(values) > 1:
+		return Identity{}, id.refuseHeader("came more than once: the proxy must remove it from clients' requests")
+	case values[0] == "":
+		return Identity{}, nil
+	}
+
+	who, err := id.lookUpExternal(r, Identity{By: ByProxy}, values[0])
+	switch {
+	case errors.Is(err, errLockedOut): // they cannot leave the header out, so they count as not signed in
+		id.metrics.badTokens[tokenRevoked].Inc()
+		return Identity{}, nil
+	case isBadName(err):
+		id.metrics.badTokens[string(jwt.ReasonUser)].Inc()
+		detail := "the header " + id.authHeader + " has an invalid name"
+		if why := problem.From(err).Detail; why != "" {
+			detail += ": " + why
+		}
+		return who, problem.New(problem.UserName, detail)
+	}
+	return who, err
+}
+
+// refuseHeader counts a proxy's header that cannot be trusted, and returns its problem.
+func (id *Identifier) refuseHeader(why string) error {
+	id.metrics.badTokens[tokenUntrusted].Inc()
+	return problem.New(problem.Proxy, "the header "+id.authHeader+" "+why)
+}
+
+// lookUpExternal adds the user to an identity, with their current name and role.
+// given is the name exactly as the JWT or the proxy has it.
+func (id *Identifier) lookUpExternal(r *http.Request, who Identity, given string) (Identity, error) {
+	name, err := id.nameRules.resolve(r.Context(), given)
+	if err != nil {
+		return who, err
+	}
+	// A name that is too long for an ID is refused. If it were cut, two accounts could become one user.
+	nameAsID, err := board.ParseUserID(string(name))
+	if err != nil {
+		return who, nameProblem(err)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), id.queryTimeout)
+	defer cancel()
+	user, err := id.registry.UserOfProvider(ctx, nameAsID)
+	if err != nil {
+		return who, problem.Store(err)
+	}
+	who.User = user
+	// Another spelling of the name may belong to another account at the provider.
+	// Its identity stays nameOnly, so neither this request nor a cookie made from it gets the name's role.
+	if given == string(name) {
+		who.sinceMs = time.Now().UnixMilli()
+	}
+	return id.lookUp(r, who)
 }

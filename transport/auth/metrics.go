@@ -11,11 +11,11 @@ import (
 
 // Labels of placed_sign_ins_total.
 const (
-	signInAnon    = "anonymous"
-	signInNamed   = "named"
-	signInToken   = "token" // a token of the identity provider became a cookie
-	signInInvite  = "invite"
-	signInAccount = "account"
+	signInAnonymous = "anonymous"
+	signInNamed     = "named"
+	signInToken     = "token" // a token of the identity provider became a cookie
+	signInInvite    = "invite"
+	signInAccount   = "account"
 )
 
 // Labels of placed_bad_tokens_total.
@@ -28,25 +28,17 @@ const (
 	tokenUntrusted = "untrusted" // a user header that is repeated, or not from a trusted proxy
 )
 
-// Labels of placed_accounts_refused_total.
-const (
-	refusedTooNew    = "too_new"
-	refusedNotMember = "not_member"
-)
-
 type metrics struct {
-	signIns map[string]prometheus.Counter // by kind
-	tokens  map[string]prometheus.Counter // bad tokens by reason
-
-	accountsRefused map[string]prometheus.Counter // by reason
+	signIns   map[string]prometheus.Counter // by kind
+	badTokens map[string]prometheus.Counter // by reason
 }
 
-func newMetrics(set *counters.Set) metrics {
-	return metrics{
-		signIns: set.Vec("placed_sign_ins_total", "Identities handed out, by kind.", "kind", signInAnon, signInNamed, signInToken, signInInvite, signInAccount),
-		tokens:  set.Vec("placed_bad_tokens_total", "Refused tokens, user headers and invites, by reason.", "reason", badTokenReasons()...),
-
-		accountsRefused: set.Vec("placed_accounts_refused_total", "Sign-ins of Discord accounts that miss a requirement, by reason.", "reason", refusedTooNew, refusedNotMember),
+func newMetrics(set *counters.Set) *metrics {
+	return &metrics{
+		signIns: set.Vec("placed_sign_ins_total", "Identities handed out, by kind.",
+			"kind", signInAnonymous, signInNamed, signInToken, signInInvite, signInAccount),
+		badTokens: set.Vec("placed_bad_tokens_total", "Refused tokens, user headers and invites, by reason.",
+			"reason", badTokenReasons()...),
 	}
 }
 

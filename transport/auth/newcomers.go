@@ -4,18 +4,17 @@ import (
 	"crypto/hmac"
 	"encoding/base32"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/transport/auth/captcha"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 )
-
-// codeSeparators removes what people may type between the characters of a room code.
-var codeSeparators = strings.NewReplacer("-", "", " ", "")
-
-// Hosts have four ways to keep a banned player from starting again: the room code, the captcha, the newcomers' wait, and closing a network.
-// No address is exempt from them, because everybody behind a local proxy appears to connect from this machine.
 
 const (
 	// RoomMark precedes the room code in a link.
@@ -26,39 +25,110 @@ const (
 	roomCodeBytes = 5
 )
 
-// roomLetters leaves out I, O, 0 and 1, which people confuse.
-var roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
+var (
+	// roomLetters leaves out I, O, 0 and 1, which people confuse.
+	roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
+	// codeSeparators removes what people may type between the characters of a room code.
+	codeSeparators = strings.NewReplacer("-", "", " ", "")
+)
+
+// Newcomers enforces the four ways in which hosts keep a banned player from starting again: a closed network, the
+// room code, the captcha, and a wait before the first tile.
+// No address is exempt from them, because everybody behind a local proxy appears to connect from this machine.
+type Newcomers struct {
+	mode     Mode
+	signer   *Signer
+	captcha  *captcha.Gate
+	registry *people.Service
+	networks *networks.Service
+	board    Board
+	clients  *limit.Clients
+}
+
+func newNewcomers(cfg Config, deps Deps, signer *Signer, gate *captcha.Gate) *Newcomers {
+	return &Newcomers{
+		mode:     cfg.Mode,
+		signer:   signer,
+		captcha:  gate,
+		registry: deps.Registry,
+		networks: deps.Networks,
+		board:    deps.Board,
+		clients:  deps.Clients,
+	}
+}
+
+func newCaptchaGate(cfg Config, deps Deps) *captcha.Gate {
+	return captcha.NewGate(cfg.Captcha, captcha.Deps{
+		IsOn:       func() bool { return deps.Board.Settings().Captcha && cfg.Mode.HasNewcomers() },
+		PublicURL:  cfg.PublicURL,
+		OtherSites: slices.Concat(cfg.AllowedOrigins, cfg.EmbedOrigins),
+		Used:       deps.Captchas,
+		Clients:    deps.Clients,
+		Log:        deps.Log,
+	})
+}
+
+// admit checks a newcomer, and returns their identity. Their wait begins now.
+func (n *Newcomers) admit(r *http.Request, user board.UserID) (Identity, error) {
+	if err := n.check(r); err != nil {
+		return Identity{}, err
+	}
+	return Identity{
+		User:    user,
+		Name:    board.Name(user),
+		sinceMs: time.Now().UnixMilli(),
+		waitMs:  n.board.Settings().NewcomerWaitMs,
+	}, nil
+}
+
+// check refuses a newcomer who is from a closed network, or lacks the room code or a solved captcha.
+func (n *Newcomers) check(r *http.Request) error {
+	if err := n.checkNetwork(r); err != nil {
+		return err
+	}
+	if err := n.checkRoomCode(r); err != nil {
+		return err
+	}
+	return n.captcha.Check(r) // last, because it uses up the captcha's token
+}
+
+func (n *Newcomers) checkNetwork(r *http.Request) error {
+	untilMs := n.networks.RefusedUntil(n.clients.Of(r).Network())
+	if untilMs == 0 {
+		return nil
+	}
+	until := time.UnixMilli(untilMs).UTC().Format("2 January, 15:04 UTC")
+	closed := problem.New(problem.Network, "")
+	closed.ClosedUntilMs = untilMs
+	closed.Title = "New players cannot join from your network until " + until + ". Ask the host for an invite."
+	return closed
+}
+
+func (n *Newcomers) checkRoomCode(r *http.Request) error {
+	code := n.RoomCode()
+	given := strings.ToUpper(codeSeparators.Replace(r.Header.Get(roomHeader)))
+	if code != "" && !hmac.Equal([]byte(given), []byte(code)) {
+		return problem.New(problem.Room, "")
+	}
+	return nil
+}
 
 // RoomCode returns the eight letters that newcomers need, or "" if they need none.
-func (a *Authenticator) RoomCode() string {
-	seed := a.deps.Registry.RoomSeed()
-	if seed == "" || !a.cfg.Mode.HasNewcomers() {
+func (n *Newcomers) RoomCode() string {
+	seed := n.registry.RoomSeed()
+	if seed == "" || !n.mode.HasNewcomers() {
 		return ""
 	}
-	return roomLetters.EncodeToString(a.signer.derive("room", seed)[:roomCodeBytes])
+	return roomLetters.EncodeToString(n.signer.derive("room", seed)[:roomCodeBytes])
 }
 
-// admit checks the network, the room code and the captcha of somebody who asks for a new identity, and starts their wait.
-func (a *Authenticator) admit(r *http.Request, user board.UserID) (Identity, error) {
-	if err := a.checkNetwork(r); err != nil {
-		return Identity{}, err
-	}
-	given := strings.ToUpper(codeSeparators.Replace(r.Header.Get(roomHeader)))
-	if code := a.RoomCode(); code != "" && !hmac.Equal([]byte(given), []byte(code)) {
-		return Identity{}, problem.New(problem.Room, "")
-	}
-	if err := a.checkCaptcha(r); err != nil { // last, because it uses up the token
-		return Identity{}, err
-	}
-	return Identity{User: user, Name: board.Name(user), sinceMs: time.Now().UnixMilli(), waitMs: a.deps.Board.Settings().NewcomerWaitMs}, nil
-}
-
-// NewcomerWaitMs returns how long somebody still waits before their first tile. As with cooldowns, a shorter setting helps those who wait,
-// and a longer one never extends the wait that they began with. It does no I/O.
-func (a *Authenticator) NewcomerWaitMs(who Identity, now time.Time) int64 {
+// WaitMs returns how long somebody still waits before their first tile. It does no I/O.
+// As with cooldowns, a shorter setting helps those who wait, and a longer one never extends their wait.
+func (n *Newcomers) WaitMs(who Identity, now time.Time) int64 {
 	if who.waitMs == 0 || who.Role != board.RoleNone {
 		return 0
 	}
+	totalMs := min(who.waitMs, n.board.Settings().NewcomerWaitMs)
 	passedMs := max(now.UnixMilli()-who.sinceMs, 0)
-	return max(min(who.waitMs, a.deps.Board.Settings().NewcomerWaitMs)-passedMs, 0)
+	return max(totalMs-passedMs, 0)
 }

@@ -2,31 +2,28 @@ package auth
 
 import (
 	"net/http"
-	"time"
 
 	"github.com/placed-board/placed/people/networks"
-	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/limit"
 )
 
-// Origin returns where a request comes from.
-func (a *Authenticator) Origin(r *http.Request) networks.Origin {
-	return networks.Origin{Network: a.deps.Clients.Of(r).Network(), Proxy: a.deps.Clients.HidingProxy(r)}
+// Origins records which network each player comes from, so that the staff can close it to newcomers.
+type Origins struct {
+	clients  *limit.Clients
+	networks *networks.Service
 }
 
-// RecordNetwork has to be called when somebody places a tile. It is cheap enough for every placement.
-// Pass its result on with the placement; see networks.Service.Record.
-func (a *Authenticator) RecordNetwork(who Identity, from networks.Origin) (onTurn func(turn uint64, previousMs int64)) {
-	return a.deps.Networks.Record(who.User, from, who.sinceMs)
+// Of returns where a request comes from.
+func (o *Origins) Of(r *http.Request) networks.Origin {
+	return networks.Origin{Network: o.clients.Of(r).Network(), Proxy: o.clients.HidingProxy(r)}
 }
 
-// checkNetwork refuses a newcomer from a closed network.
-func (a *Authenticator) checkNetwork(r *http.Request) error {
-	untilMs := a.deps.Networks.RefusedUntil(a.deps.Clients.Of(r).Network())
-	if untilMs == 0 {
-		return nil
-	}
-	closed := problem.New(problem.Network, "")
-	closed.ClosedUntilMs = untilMs
-	closed.Title = "New players cannot join from your network until " + time.UnixMilli(untilMs).UTC().Format("2 January, 15:04 UTC") + ". Ask the host for an invite."
-	return closed
+// RecordPlacement has to be called when somebody places a tile. It is cheap enough for every placement.
+// Pass its result on with the placement, as networks.Service.Record explains.
+func (o *Origins) RecordPlacement(who Identity, from networks.Origin) (onTurn func(turn uint64, previousMs int64)) {
+	return o.networks.Record(who.User, from, who.sinceMs)
+}
+
+func (o *Origins) recordSignIn(r *http.Request, who Identity) {
+	o.networks.SignedIn(who.User, o.Of(r))
 }

@@ -1,39 +1,71 @@
 package auth
 
 import (
+	"context"
 	"net/http"
+	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Players can replace their own link, and erase themselves. transport/admin/roster/people.go has the same for the staff.
-
-// postReplaceLink answers POST /api/v1/link/replace with a new link and token. The old link ends, and all other devices are signed out.
-// It counts against the sign-in quota, because every node keeps each new link in memory.
-func (a *Authenticator) postReplaceLink(w http.ResponseWriter, r *http.Request) error {
-	who := IdentityOf(r)
-	if who.entry == "" {
-		return problem.New(problem.Refused, "you have no personal link. Choose a name first")
-	}
-	if err := a.deps.Clients.TakeSignIn(r); err != nil {
-		return err
-	}
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	entry, err := a.deps.Registry.ReplaceLink(ctx, board.PersonChange{User: who.User, Link: who.entry, By: string(who.User)})
-	if err != nil {
-		return a.ownChangeProblem(err)
-	}
-	return httpjson.Write(w, http.StatusOK, struct {
-		SignedIn
-		Link string `json:"link"`
-	}{a.issue(w, r, identityOf(entry)), a.Link(entry.ID)})
+// ownAccount lets players replace their own link, and erase themselves. The admin API has the same for the staff.
+type ownAccount struct {
+	mode           Mode
+	queryTimeout   time.Duration
+	links          *LinkSignIn
+	issuer         *Issuer
+	registry       *people.Service
+	registryErrors *RegistryErrors
+	clients        *limit.Clients
 }
 
-// postErase answers POST /api/v1/me/erase. The body repeats the name, because another tab may have signed somebody else in.
-func (a *Authenticator) postErase(w http.ResponseWriter, r *http.Request) error {
+func newOwnAccount(cfg Config, deps Deps, parts *shared, links *LinkSignIn) *ownAccount {
+	return &ownAccount{
+		mode:           cfg.Mode,
+		queryTimeout:   cfg.QueryTimeout,
+		links:          links,
+		issuer:         parts.issuer,
+		registry:       deps.Registry,
+		registryErrors: parts.registryErrors,
+		clients:        deps.Clients,
+	}
+}
+
+// replacedLink is the answer to POST /api/v1/link/replace.
+type replacedLink struct {
+	SignedIn
+	Link string `json:"link"`
+}
+
+// postReplaceLink answers POST /api/v1/link/replace with a new link and token.
+// The old link ends, and all other devices are signed out.
+func (o *ownAccount) postReplaceLink(w http.ResponseWriter, r *http.Request) error {
+	who := IdentityOf(r)
+	if !who.hasEntry() {
+		return problem.New(problem.Refused, "you have no personal link. Choose a name first")
+	}
+	// It counts against the sign-in quota, because every node keeps each new link in memory.
+	if err := o.clients.TakeSignIn(r); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), o.queryTimeout)
+	defer cancel()
+	change := board.PersonChange{User: who.User, Link: who.entry, By: string(who.User)}
+	entry, err := o.registry.ReplaceLink(ctx, change)
+	if err != nil {
+		return o.registryErrors.forPlayer(err)
+	}
+	signedIn := o.issuer.issue(w, r, identityOfOwner(entry))
+	return httpjson.Write(w, http.StatusOK, replacedLink{SignedIn: signedIn, Link: o.links.URL(entry.ID)})
+}
+
+// postErase answers POST /api/v1/me/erase.
+// The body repeats the name, because another tab may have signed somebody else in.
+func (o *ownAccount) postErase(w http.ResponseWriter, r *http.Request) error {
 	who := IdentityOf(r)
 	var body struct {
 		Name board.Name `json:"name"`
@@ -41,17 +73,18 @@ func (a *Authenticator) postErase(w http.ResponseWriter, r *http.Request) error 
 	if err := httpjson.Read(w, r, bodyBytesMax, &body); err != nil {
 		return err
 	}
-	vouchedFor := !a.cfg.Mode.HasLinks() && !who.nameOnly()
-	switch {
-	case body.Name != who.Name && body.Name != board.Name(who.Name.Short()):
+	if body.Name != who.Name && body.Name != board.Name(who.Name.Short()) {
 		return problem.New(problem.Refused, "send the name with which you are signed in. Reload the page to see it")
-	case who.entry == "" && !who.Anonymous && !vouchedFor:
+	}
+	vouchedFor := o.mode.isExternal() && !who.nameOnly()
+	isOnlyUser := who.hasEntry() || who.Anonymous || vouchedFor
+	if !isOnlyUser {
 		return problem.New(problem.Forbidden, "other people may use this name too. Ask a host to erase it")
 	}
-	ctx, cancel := a.readContext(r)
+	ctx, cancel := context.WithTimeout(r.Context(), o.queryTimeout)
 	defer cancel()
-	if _, err := a.deps.Registry.Erase(ctx, board.PersonChange{User: who.User, By: string(who.User)}); err != nil {
-		return a.ownChangeProblem(err)
+	if _, err := o.registry.Erase(ctx, board.PersonChange{User: who.User, By: string(who.User)}); err != nil {
+		return o.registryErrors.forPlayer(err)
 	}
-	return a.postLogout(w, r)
+	return o.issuer.postLogout(w, r)
 }

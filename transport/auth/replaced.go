@@ -6,15 +6,12 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// The sign-in quota counts people, not names. The page gives everybody an anonymous identity, and choosing a name replaces it at no extra
-// cost. Otherwise a network could let in only half as many guests.
-
-// A replacedSet remembers at least the newest replacedMax identities, and at most twice as many. A forgotten one is valid again, which lets its
-// owner avoid one cooldown.
+// A replacedSet remembers at least the newest replacedMax identities, and at most twice as many.
+// A forgotten one is valid again, which lets its owner avoid one cooldown.
 const replacedMax = 65_536
 
-// replacedSet remembers anonymous identities whose owners chose a name that they did not claim, as when Settings.KeepNames is off.
-// A visitor who claims a name keeps their ID, so nothing is replaced.
+// replacedSet remembers the anonymous visitors who have begun to use a name on this node, without claiming it.
+// That name is their new user ID, so the anonymous identity must end. A visitor who claims a name keeps their ID.
 type replacedSet struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}
@@ -32,7 +29,8 @@ func (s *replacedSet) add(user board.UserID) bool {
 		return false
 	}
 	if len(s.recent) >= replacedMax {
-		s.recent, s.older = map[board.UserID]struct{}{}, s.recent
+		s.older = s.recent
+		s.recent = map[board.UserID]struct{}{}
 	}
 	s.recent[user] = struct{}{}
 	return true
@@ -48,9 +46,4 @@ func (s *replacedSet) hasLocked(user board.UserID) bool {
 	_, recent := s.recent[user]
 	_, older := s.older[user]
 	return recent || older
-}
-
-// wasReplaced reports whether an anonymous visitor has become another user. A claim records that if its name has to be the ID (Claims.NamesAreIDs).
-func (a *Authenticator) wasReplaced(anonymous board.UserID) bool {
-	return a.replaced.has(anonymous) || a.deps.Registry.Has(a.claimID(anonymous))
 }

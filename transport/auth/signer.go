@@ -13,45 +13,46 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Signer makes and checks session tokens. A token is base64url of version, flags, expiry (Unix seconds), 8 bytes that the flags explain,
-// the user's ID, and an HMAC-SHA256 of all these. Older nodes ignore the newer flags, so tokens work during a rolling upgrade.
-type Signer struct {
-	key    []byte
-	domain string
-	cookie string // the cookie's name, derived from the key and the sign-in mode
-}
-
-// NewSigner returns the signer for one sign-in mode. Tokens of other modes are invalid: otherwise somebody who chose a name on an open
-// board would become the invited guest of that name.
-func NewSigner(key []byte, mode Mode) *Signer {
-	domain := tokenDomain
-	if mode != Open {
-		domain += string(mode) + "\n"
-	}
-	s := &Signer{key: bytes.Clone(key), domain: domain}
-	s.cookie = CookieName + "_" + hex.EncodeToString(s.mac([]byte("cookie"))[:4])
-	return s
-}
-
-// Flags of a token. One with neither flagEntry nor flagArrival is name-only (see Identity.nameOnly).
+// A domain precedes the signed bytes, so that a signature for one purpose is useless for another.
 const (
-	flagAnonymous = 1 << iota
-	flagEntry     // the 8 bytes are the ID of the name's entry
-	flagArrival   // the 8 bytes hold the time of arrival (high 44 bits, Unix milliseconds) and the newcomers' wait (low 20 bits, seconds)
+	tokenDomain  = "placed session token v1\n"
+	linkDomain   = "placed invite v1\n"
+	deriveDomain = "placed derived v1\n"
 )
 
+// A token is base64url of these fields:
+//
+//	version   1 byte
+//	flags     1 byte
+//	expiry    8 bytes, in Unix seconds
+//	extra     8 bytes, which the flags explain
+//	user ID   the rest of the payload
+//	MAC       an HMAC-SHA256 of the payload
 const (
-	tokenVersion     = 1
-	tokenWaitBits    = 20
-	tokenHeaderBytes = 1 + 1 + 8 + 8
-	tokenMacBytes    = sha256.Size
-	// tokenCharsMax is the longest token in characters.
-	tokenCharsMax = (tokenHeaderBytes + board.UserBytesMax + tokenMacBytes + 2) / 3 * 4
+	versionOffset = 0
+	flagsOffset   = 1
+	expiryOffset  = 2
+	extraOffset   = 10
+	userOffset    = 18
+
+	tokenVersion = 1
+	macBytes     = sha256.Size
+	// tokenCharsMax is the length of the longest token, in characters.
+	tokenCharsMax = (userOffset + board.UserBytesMax + macBytes + 2) / 3 * 4
 	// tokenTTL is how long a token is valid.
 	tokenTTL = 180 * 24 * time.Hour
-	// tokenDomain keeps signatures of this kind apart from any other use of the key.
-	tokenDomain = "placed session token v1\n"
 )
+
+// The flags of a token. Older nodes ignore the newer flags, so tokens work during a rolling upgrade.
+// A token with neither flagEntry nor flagArrival is name-only (Identity.nameOnly).
+const (
+	flagAnonymous = 1 << iota
+	flagEntry     // extra is the ID of the user's entry
+	flagArrival   // extra is the time of arrival in Unix milliseconds, followed by waitBits
+)
+
+// waitBits is the size of the newcomer's wait in a token, which is in seconds.
+const waitBits = 20
 
 // Errors of Signer.open.
 var (
@@ -59,39 +60,66 @@ var (
 	errTokenExpired = errors.New("auth: the token has expired")
 )
 
-func (s *Signer) mac(payload []byte) []byte {
+// Signer holds the session key. It signs and checks tokens and links, and derives other secrets from the key.
+type Signer struct {
+	key        []byte
+	domain     string // of tokens; it includes the sign-in mode
+	cookieName string
+}
+
+// NewSigner returns the signer for one sign-in mode. Tokens of other modes are invalid.
+// Otherwise somebody who chose a name on an open board would become the invited guest of that name.
+func NewSigner(key []byte, mode Mode) *Signer {
+	s := &Signer{key: bytes.Clone(key), domain: tokenDomain}
+	if mode != Open {
+		s.domain += string(mode) + "\n"
+	}
+	suffix := s.mac(s.domain, []byte("cookie"))[:4]
+	s.cookieName = CookieName + "_" + hex.EncodeToString(suffix)
+	return s
+}
+
+// CookieName returns the name of the cookie that holds this signer's tokens.
+func (s *Signer) CookieName() string { return s.cookieName }
+
+func (s *Signer) mac(domain string, payload []byte) []byte {
 	h := hmac.New(sha256.New, s.key)
-	h.Write([]byte(s.domain))
+	h.Write([]byte(domain))
 	h.Write(payload)
 	return h.Sum(nil)
 }
 
-// derive returns a secret that all nodes agree on. Different purposes and values give unrelated secrets.
+// derive returns a secret of 32 bytes that all nodes agree on. Different purposes and values give unrelated secrets.
 func (s *Signer) derive(purpose, value string) []byte {
-	h := hmac.New(sha256.New, s.key)
-	h.Write([]byte("placed derived v1\n" + purpose + "\n" + value))
-	return h.Sum(nil)
+	return s.mac(deriveDomain, []byte(purpose+"\n"+value))
+}
+
+// claimID returns the ID of the entry that an anonymous visitor gets by claiming a name. It is the same in each retry.
+func (s *Signer) claimID(anonymous board.UserID) string {
+	return hex.EncodeToString(s.derive("claim", string(anonymous))[:entryIDBytes])
 }
 
 // Seal makes the token of an identity. It holds no role, so a role can be removed at any time.
 func (s *Signer) Seal(who Identity) string {
-	b := make([]byte, tokenHeaderBytes, tokenHeaderBytes+len(who.User)+tokenMacBytes)
-	b[0] = tokenVersion
+	payload := make([]byte, userOffset, userOffset+len(who.User)+macBytes)
+	payload[versionOffset] = tokenVersion
 	if who.Anonymous {
-		b[1] = flagAnonymous
+		payload[flagsOffset] = flagAnonymous
 	}
-	binary.BigEndian.PutUint64(b[2:], uint64(who.Expires.Unix()))
+	binary.BigEndian.PutUint64(payload[expiryOffset:], uint64(who.Expires.Unix()))
 	switch {
-	case who.entry != "":
-		b[1] |= flagEntry
-		id, _ := hex.DecodeString(who.entry)
-		copy(b[10:], id)
+	case who.hasEntry():
+		payload[flagsOffset] |= flagEntry
+		entryID, _ := hex.DecodeString(who.entry)
+		copy(payload[extraOffset:], entryID)
 	case who.sinceMs != 0:
-		b[1] |= flagArrival
-		binary.BigEndian.PutUint64(b[10:], uint64(who.sinceMs)<<tokenWaitBits|uint64(who.waitMs+999)/1000)
+		payload[flagsOffset] |= flagArrival
+		waitSeconds := uint64(who.waitMs+999) / 1000
+		binary.BigEndian.PutUint64(payload[extraOffset:], uint64(who.sinceMs)<<waitBits|waitSeconds)
 	}
-	b = append(b, who.User...)
-	return base64.RawURLEncoding.EncodeToString(append(b, s.mac(b)...))
+	payload = append(payload, who.User...)
+	mac := s.mac(s.domain, payload)
+	return base64.RawURLEncoding.EncodeToString(append(payload, mac...))
 }
 
 // open verifies a token and returns its identity.
@@ -99,32 +127,35 @@ func (s *Signer) open(token string, now time.Time) (Identity, error) {
 	if len(token) > tokenCharsMax {
 		return Identity{}, errTokenForged
 	}
-	b, err := base64.RawURLEncoding.Strict().DecodeString(token)
-	if err != nil || len(b) <= tokenHeaderBytes+tokenMacBytes {
+	raw, err := base64.RawURLEncoding.Strict().DecodeString(token)
+	macOffset := len(raw) - macBytes
+	if err != nil || macOffset <= userOffset {
 		return Identity{}, errTokenForged
 	}
-	payload, mac := b[:len(b)-tokenMacBytes], b[len(b)-tokenMacBytes:]
-	if !hmac.Equal(mac, s.mac(payload)) || payload[0] != tokenVersion {
+	payload, mac := raw[:macOffset], raw[macOffset:]
+	if !hmac.Equal(mac, s.mac(s.domain, payload)) || payload[versionOffset] != tokenVersion {
 		return Identity{}, errTokenForged
 	}
-	expires := int64(binary.BigEndian.Uint64(payload[2:]))
+	expires := int64(binary.BigEndian.Uint64(payload[expiryOffset:]))
 	if now.Unix() >= expires {
 		return Identity{}, errTokenExpired
 	}
-	user, err := board.ParseUserID(string(payload[tokenHeaderBytes:]))
+	user, err := board.ParseUserID(string(payload[userOffset:]))
 	if err != nil {
 		return Identity{}, errTokenForged
 	}
-	who := Identity{User: user, Anonymous: payload[1]&flagAnonymous != 0, Expires: time.Unix(expires, 0)}
-	switch extra := payload[10:tokenHeaderBytes]; {
-	case payload[1]&flagEntry != 0:
+
+	flags := payload[flagsOffset]
+	extra := payload[extraOffset:userOffset]
+	who := Identity{User: user, Anonymous: flags&flagAnonymous != 0, Expires: time.Unix(expires, 0)}
+	switch {
+	case flags&flagEntry != 0:
 		who.entry = hex.EncodeToString(extra)
-	case payload[1]&flagArrival != 0:
-		n := binary.BigEndian.Uint64(extra)
-		who.sinceMs, who.waitMs = int64(n>>tokenWaitBits), int64(n%(1<<tokenWaitBits))*1000
+	case flags&flagArrival != 0:
+		arrival := binary.BigEndian.Uint64(extra)
+		waitSeconds := arrival % (1 << waitBits)
+		who.sinceMs = int64(arrival >> waitBits)
+		who.waitMs = int64(waitSeconds) * 1000
 	}
 	return who, nil
 }
-
-// CookieName returns the name of the cookie that holds this signer's tokens.
-func (s *Signer) CookieName() string { return s.cookie }

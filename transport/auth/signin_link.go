@@ -1,68 +1,65 @@
 package auth
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base64"
-	"encoding/hex"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Every entry in the registry of names has a personal link: the page's address, LinkMark, and a code. The code is the entry's ID, signed with
-// the session key, so the IDs in a list or a backup are not enough to make a link. The code is in the fragment, which stays in the browser.
-// Logs, proxies and link previews never see it.
+// LinkSignIn makes personal links, and signs in those who open one. Invites and the first host's link work alike.
+type LinkSignIn struct {
+	mode           Mode
+	queryTimeout   time.Duration
+	publicURL      func() string
+	signer         *Signer
+	identifier     *Identifier
+	nameRules      *nameRules
+	registry       *people.Service
+	registryErrors *RegistryErrors
+	board          Board
+	metrics        *metrics
+}
 
-const (
-	linkDomain   = "placed invite v1\n"
-	entryIDBytes = 8
-	linkMacBytes = 16
-	// linkCodeChars is the length of a code in characters.
-	linkCodeChars = (entryIDBytes + linkMacBytes) / 3 * 4
-	// LinkMark precedes the code in a link.
-	LinkMark = "#invite="
-	// bodyBytesMax bounds the JSON bodies of this package's routes.
-	bodyBytesMax = 1024
-)
+func newLinkSignIn(cfg Config, deps Deps, parts *shared) *LinkSignIn {
+	return &LinkSignIn{
+		mode:           cfg.Mode,
+		queryTimeout:   cfg.QueryTimeout,
+		publicURL:      deps.PublicURL,
+		signer:         parts.signer,
+		identifier:     parts.identifier,
+		nameRules:      parts.nameRules,
+		registry:       deps.Registry,
+		registryErrors: parts.registryErrors,
+		board:          deps.Board,
+		metrics:        parts.metrics,
+	}
+}
 
-// LinkCode returns the code of an entry's link, or "" for a malformed ID.
-func (s *Signer) LinkCode(id string) string {
-	raw, err := hex.DecodeString(id)
-	if err != nil || len(raw) != entryIDBytes {
+// URL returns the personal link of an entry.
+func (s *LinkSignIn) URL(entryID string) string {
+	return s.publicURL() + "/" + LinkMark + s.signer.LinkCode(entryID)
+}
+
+// HostCode returns the code of the link that makes somebody the first host.
+// It returns "" if the board has had a host, or has no links.
+func (s *LinkSignIn) HostCode() string {
+	if !s.mode.HasLinks() || s.registry.HadHost() {
 		return ""
 	}
-	return base64.RawURLEncoding.EncodeToString(append(raw, s.linkMac(raw)...))
+	return s.signer.LinkCode(s.hostEntryID())
 }
 
-// EntryOfLink returns the ID of the entry with this code or link.
-func (s *Signer) EntryOfLink(code string) (id string, ok bool) {
-	if _, after, whole := strings.Cut(code, LinkMark); whole {
-		code = after
-	}
-	if len(code) != linkCodeChars {
-		return "", false
-	}
-	raw, err := base64.RawURLEncoding.Strict().DecodeString(code)
-	// The decoder skips line ends, so a code of the right length may hold fewer bytes.
-	if err != nil || len(raw) != entryIDBytes+linkMacBytes || !hmac.Equal(raw[entryIDBytes:], s.linkMac(raw[:entryIDBytes])) {
-		return "", false
-	}
-	return hex.EncodeToString(raw[:entryIDBytes]), true
-}
-
-func (s *Signer) linkMac(id []byte) []byte {
-	h := hmac.New(sha256.New, s.key)
-	h.Write([]byte(linkDomain))
-	h.Write(id)
-	return h.Sum(nil)[:linkMacBytes]
-}
+// hostEntryID is the ID in the first host's link.
+// It is the board's epoch, so all nodes print the same link, and no other board accepts it.
+func (s *LinkSignIn) hostEntryID() string { return fmt.Sprintf("%016x", s.board.Epoch()) }
 
 // useLinkRequest is the body of POST /api/v1/invite.
 type useLinkRequest struct {
@@ -70,91 +67,85 @@ type useLinkRequest struct {
 	Name   string `json:"name"`   // needed only at the first use of an unnamed invite
 }
 
-// Link returns the personal link of an entry.
-func (a *Authenticator) Link(id string) string {
-	return a.deps.PublicURL() + "/" + LinkMark + a.signer.LinkCode(id)
-}
-
-// hostID is the ID in the first host's link. It is the board's epoch, so all nodes print the same link, and no other board accepts it.
-func (a *Authenticator) hostID() string { return fmt.Sprintf("%016x", a.deps.Board.Epoch()) }
-
-// HostCode returns the code of the link that makes somebody the first host, or "" if the board has had a host or has no links.
-func (a *Authenticator) HostCode() string {
-	if !a.cfg.Mode.HasLinks() || a.deps.Registry.HadHost() {
-		return ""
-	}
-	return a.signer.LinkCode(a.hostID())
-}
-
-// useLink answers POST /api/v1/invite. The first use of a link without a name binds it to one. Every use signs that name in.
-func (a *Authenticator) useLink(w http.ResponseWriter, r *http.Request) (Identity, error) {
+// useLink returns who POST /api/v1/invite signs in.
+// The first use of a link without a name binds it to one. Every use signs that name in.
+func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, error) {
 	var body useLinkRequest
 	if err := httpjson.Read(w, r, bodyBytesMax, &body); err != nil {
 		return Identity{}, err
 	}
-	id, ok := a.signer.EntryOfLink(body.Invite)
+	entryID, ok := s.signer.EntryOfLink(body.Invite)
 	if !ok {
-		a.metrics.tokens[tokenForged].Inc()
+		s.metrics.badTokens[tokenForged].Inc()
 		return Identity{}, problem.New(problem.Invite, "it was not made by this board, or is not complete")
 	}
 	name, err := names.Choose(body.Name)
 	if err != nil && body.Name != "" {
 		return Identity{}, nameProblem(err)
 	}
-	current, _ := a.Identify(r)
-	banned := a.isBanned(r, current)
+	current, _ := s.identifier.Identify(r) // a link needs no valid token
+	banned := s.identifier.isBanned(r.Context(), current)
 	if banned {
-		name = "" // a link that has a name still signs them in
+		name = "" // they may not choose a name, but a link that has one still signs them in
 	}
-	ctx, cancel := a.readContext(r)
+
+	ctx, cancel := context.WithTimeout(r.Context(), s.queryTimeout)
 	defer cancel()
-	player, err := a.playerFor(r, current, id, name)
+	keptID, err := s.checkName(r.Context(), current, entryID, name)
 	if err != nil {
 		return Identity{}, err
 	}
-	use := a.deps.Registry.UseLink
-	if id == a.hostID() {
-		use = a.deps.Registry.UseHostLink
+	isHostLink := entryID == s.hostEntryID()
+	use := s.registry.UseLink
+	if isHostLink {
+		use = s.registry.UseHostLink
 	}
-	entry, err := use(ctx, id, player, name)
-	if banned && errors.Is(err, board.ErrNameNeeded) {
-		return Identity{}, errBannedName()
+	entry, err := use(ctx, entryID, keptID, name)
+	needsName := errors.Is(err, board.ErrNameNeeded)
+	switch {
+	case needsName && banned:
+		return Identity{}, bannedProblem()
+	case needsName && isHostLink:
+		askHost := problem.New(problem.InviteName, "")
+		askHost.Role = board.RoleHost
+		return Identity{}, askHost
+	case err != nil:
+		return Identity{}, s.registryErrors.forSignIn(err)
 	}
-	if id == a.hostID() && errors.Is(err, board.ErrNameNeeded) {
-		needed := problem.New(problem.InviteName, "")
-		needed.Role = board.RoleHost
-		return Identity{}, needed
-	}
-	if err != nil {
-		return Identity{}, a.signInProblem(err)
-	}
-	return identityOf(entry), nil
+	return identityOfOwner(entry), nil
 }
 
-// playerFor checks the name that somebody chooses at the first use of a link. It returns their ID as a player, if they can keep that.
-func (a *Authenticator) playerFor(r *http.Request, player Identity, id string, name board.Name) (board.UserID, error) {
+// checkName checks the name that somebody chooses at the first use of a link.
+// It returns their current ID if they keep that, with its tiles. Otherwise it returns "", and the registry picks an ID.
+func (s *LinkSignIn) checkName(
+	ctx context.Context, current Identity, entryID string, name board.Name,
+) (keptID board.UserID, err error) {
 	if name == "" {
 		return "", nil
 	}
-	if id == a.hostID() && player.entry != "" {
-		return player.User, nil
+	isHostLink := entryID == s.hostEntryID()
+	if isHostLink && current.hasEntry() {
+		return current.User, nil
 	}
-	ctx, cancel := a.readContext(r)
+	readCtx, cancel := context.WithTimeout(ctx, s.queryTimeout)
 	defer cancel()
-	if owner, _ := a.deps.Registry.Owner(ctx, name); owner.ID != "" {
-		return "", nil // the link is either the owner's or refused
+	if owner, _ := s.registry.Owner(readCtx, name); owner.ID != "" {
+		return "", nil // the registry refuses the link, unless it is that owner's
 	}
-	var known bool
-	var err error
-	if id == a.hostID() { // the host may have any name
-		known, _ = a.deps.Users.KnownUser(ctx, name.Short()) // they then paint on as that user
+
+	var known bool // the board has seen a user with this name as their ID, and the client will paint on as that user
+	if isHostLink {
+		known, _ = s.nameRules.isKnown(readCtx, name.Short()) // the host may have any name
 	} else {
-		known, err = a.checkChoice(r, name, true)
+		known, err = s.nameRules.checkClaim(ctx, name)
+		if err != nil {
+			return "", err
+		}
 	}
-	if known || !player.Anonymous {
-		return "", err
+	if current.Anonymous && !known {
+		return current.User, nil
 	}
-	return player.User, err
+	return "", nil
 }
 
 // ownLink is the answer to POST /api/v1/link.
@@ -166,14 +157,14 @@ type ownLink struct {
 }
 
 // postLink answers POST /api/v1/link with the caller's personal link. It is a POST so that nothing caches it.
-func (a *Authenticator) postLink(w http.ResponseWriter, r *http.Request) error {
-	who, err := a.visitor(r)
+func (s *LinkSignIn) postLink(w http.ResponseWriter, r *http.Request) error {
+	who, err := s.identifier.identifyForSignIn(r)
 	if err != nil {
 		return err
 	}
 	answer := ownLink{User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous}
-	if who.entry != "" {
-		answer.Link = a.Link(who.entry)
+	if who.hasEntry() {
+		answer.Link = s.URL(who.entry)
 	}
 	return httpjson.Write(w, http.StatusOK, answer)
 }

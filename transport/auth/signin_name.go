@@ -2,260 +2,274 @@ package auth
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/transport/auth/captcha"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Login signs the client in under a name of its choice and sets the cookie. The caller writes the response. A name that has an owner
-// needs the owner's token, or the password or address with which a program has claimed it.
-func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, text, password string) (SignedIn, error) {
-	name, err := a.resolveName(r, text)
+// NameSignIn signs people in under a name of their choice, in mode Open.
+//
+// An anonymous visitor's first name costs no sign-in quota. The page gives everybody an anonymous identity first,
+// so otherwise a network could let in only half as many people.
+type NameSignIn struct {
+	queryTimeout   time.Duration
+	signer         *Signer
+	identifier     *Identifier
+	nameRules      *nameRules
+	newcomers      *Newcomers
+	captcha        *captcha.Gate
+	claims         *claims
+	replaced       *replacedSet
+	issuer         *Issuer
+	registry       *people.Service
+	registryErrors *RegistryErrors
+	board          Board
+	clients        *limit.Clients
+}
+
+func newNameSignIn(cfg Config, deps Deps, parts *shared) *NameSignIn {
+	return &NameSignIn{
+		queryTimeout:   cfg.QueryTimeout,
+		signer:         parts.signer,
+		identifier:     parts.identifier,
+		nameRules:      parts.nameRules,
+		newcomers:      parts.newcomers,
+		captcha:        parts.captcha,
+		claims:         parts.claims,
+		replaced:       parts.replaced,
+		issuer:         parts.issuer,
+		registry:       deps.Registry,
+		registryErrors: parts.registryErrors,
+		board:          deps.Board,
+		clients:        deps.Clients,
+	}
+}
+
+// nameRequest is what a client asks Login for.
+type nameRequest struct {
+	current  Identity // who the client is so far; it may be nobody
+	name     board.Name
+	password string // "" if the client sent none
+}
+
+// keepsName reports whether the client asks for the name that it has.
+func (req nameRequest) keepsName() bool { return req.current.Name == req.name }
+
+// Login signs the client in under a name of its choice, and sets the cookie. The caller writes the response.
+// A name that has an owner needs the owner's token, or the password or address with which a program has claimed it.
+func (s *NameSignIn) Login(w http.ResponseWriter, r *http.Request, givenName, password string) (SignedIn, error) {
+	name, err := s.nameRules.resolve(r.Context(), givenName)
 	if err != nil {
 		return SignedIn{}, err
 	}
-	r = a.checkCaptchaOnce(r)
-	who, err := a.takeName(r, name, password)
+	r = s.captcha.CheckAtMostOnce(r)
+	current, err := s.identifier.identifyForSignIn(r)
 	if err != nil {
-		return SignedIn{}, a.hideTakenName(r, err)
+		return SignedIn{}, err
 	}
-	a.metrics.signIns[signInNamed].Inc()
-	return a.issue(w, r, who), nil
+	who, err := s.takeName(r, nameRequest{current: current, name: name, password: password})
+	if err != nil {
+		return SignedIn{}, s.hideTakenName(r, err)
+	}
+	return s.issuer.signIn(w, r, signInNamed, who), nil
 }
 
-// hideTakenName keeps strangers from testing which names a private board has. Those who may not join get the same refusal for every name.
-func (a *Authenticator) hideTakenName(r *http.Request, err error) error {
-	if !problem.Is(err, problem.NameTaken) || !a.deps.Board.Settings().Private {
+// hideTakenName keeps strangers from testing which names a private board has.
+// Those who may not join get the same refusal for every name.
+func (s *NameSignIn) hideTakenName(r *http.Request, err error) error {
+	if !problem.Is(err, problem.NameTaken) || !s.board.Settings().Private {
 		return err
 	}
-	if current, _ := a.visitor(r); current.User != "" {
+	if current, _ := s.identifier.identifyForSignIn(r); current.User != "" {
 		return err
 	}
-	_, refused := a.admit(r, "")
-	return cmp.Or(refused, err)
+	if refusal := s.newcomers.check(r); refusal != nil {
+		return refusal
+	}
+	return err
 }
 
 // takeName returns the identity of a client that asks for a name.
-func (a *Authenticator) takeName(r *http.Request, name board.Name, password string) (Identity, error) {
-	current, err := a.visitor(r)
-	if err != nil {
-		return Identity{}, err
-	}
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	var owner board.NameEntry
-	if current.entry != "" && current.Name == name {
-		owner, err = a.deps.Registry.EntryOf(ctx, current.User, current.entry)
-	} else {
-		owner, err = a.deps.Registry.Owner(ctx, name)
-	}
-	willOwn := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
-	renamedByStaff := current.Name == name && current.User != name.Short()
+func (s *NameSignIn) takeName(r *http.Request, req nameRequest) (Identity, error) {
+	entry, err := s.findEntry(r.Context(), req)
 	switch {
-	case storeFailed(err):
-		return Identity{}, a.signInProblem(err)
-	case err == nil && owner.ID == current.entry:
-		return identityOf(owner), nil
-	case err == nil && current.formerAnonymous != "" && owner.ID == a.claimID(current.formerAnonymous): // see wasReplaced; the answer was lost
-		return a.claim(r, identityOf(owner), board.Claim{ID: owner.ID})
 	case err == nil:
-		return a.comeBack(r, current, Identity{User: owner.User, Name: name}, password)
-	case !errors.Is(err, board.ErrEntryUnknown):
-		return Identity{}, a.signInProblem(board.ErrNameTaken)
-	case current.Name != name && a.isBanned(r, current):
-		return Identity{}, errBannedName()
-	case !willOwn && renamedByStaff: // the name has no owner, but is reserved for this user
-		who, err := a.become(r, current, current.User, false)
-		who.Name = name
-		return who, err
-	case willOwn || name.Long() != "": // a long name cannot be an ID, so it needs an owner
-		return a.claimFreeName(r, current, name, password)
+		return s.takeOwnedName(r, req, entry)
+	case storeFailed(err):
+		return Identity{}, s.registryErrors.forSignIn(err)
+	case errors.Is(err, board.ErrEntryUnknown):
+		return s.takeFreeName(r, req)
 	}
-	return a.useFreeName(r, current, name)
+	return Identity{}, s.registryErrors.forSignIn(board.ErrNameTaken) // its entry was revoked, or has expired
 }
 
-// comeBack signs in the owner of a name who has no valid token. They have a password or an address, or the answer to their claim was lost.
-// Every attempt with a password counts against the sign-in quota, which bounds guessing.
-func (a *Authenticator) comeBack(r *http.Request, current, owner Identity, password string) (Identity, error) {
-	if password != "" {
-		if err := a.deps.Clients.TakeSignIn(r); err != nil {
+// findEntry returns the entry of the name that a client asks for.
+func (s *NameSignIn) findEntry(ctx context.Context, req nameRequest) (board.NameEntry, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.queryTimeout)
+	defer cancel()
+	if req.current.hasEntry() && req.keepsName() {
+		return s.registry.EntryOf(ctx, req.current.User, req.current.entry)
+	}
+	return s.registry.Owner(ctx, req.name)
+}
+
+// takeOwnedName signs in the owner of a name, and refuses everybody else.
+func (s *NameSignIn) takeOwnedName(r *http.Request, req nameRequest, entry board.NameEntry) (Identity, error) {
+	if entry.ID == req.current.entry {
+		return identityOfOwner(entry), nil
+	}
+	former := req.current.formerAnonymous
+	if former != "" && entry.ID == s.signer.claimID(former) { // they repeat a claim whose answer was lost
+		return s.claims.submit(r.Context(), identityOfOwner(entry), board.Claim{ID: entry.ID})
+	}
+
+	// The client has no valid token of the owner, so it needs another proof.
+	hasPassword := req.password != ""
+	if hasPassword { // every attempt counts against the sign-in quota, which bounds guessing
+		if err := s.clients.TakeSignIn(r); err != nil {
 			return Identity{}, err
 		}
 	}
-	who, err := a.claim(r, owner, a.proofs(r, current, owner.User, password))
-	if password != "" && problem.Is(err, problem.NameTaken) {
-		problem.From(err).Title = "That name is taken, and this is not its password. Check the password, or choose another name."
+	who, err := s.claimAs(r, req, Identity{User: entry.User})
+	if hasPassword && problem.Is(err, problem.NameTaken) {
+		problem.From(err).Title = "That name is taken, and this is not its password. " +
+			"Check the password, or choose another name."
 	}
 	return who, err
+}
+
+// takeFreeName lets the client claim or use a name that has no owner.
+func (s *NameSignIn) takeFreeName(r *http.Request, req nameRequest) (Identity, error) {
+	// Bots at unlimited addresses, such as load tests, claim no names unless they send a password.
+	// This grants nothing, so it does no harm if a proxy makes a remote client look local.
+	isUnlimitedBot := s.clients.Of(r).Unlimited && s.claims.isProgram(r)
+	willOwn := s.board.Settings().KeepNames && (req.password != "" || !isUnlimitedBot)
+	renamedByStaff := req.keepsName() && req.current.User != req.name.Short()
+	switch {
+	case !req.keepsName() && s.identifier.isBanned(r.Context(), req.current):
+		return Identity{}, bannedProblem()
+	case !willOwn && renamedByStaff: // the name is reserved for this user
+		who, err := s.become(r, req.current, req.current.User)
+		who.Name = req.name
+		return who, err
+	case willOwn || isLong(req.name): // a long name cannot be an ID, so it needs an entry
+		return s.claimFreeName(r, req)
+	}
+	return s.useFreeName(r, req)
 }
 
 // claimFreeName makes the client the owner of a name.
-func (a *Authenticator) claimFreeName(r *http.Request, current Identity, name board.Name, password string) (Identity, error) {
-	user, nameIsID := current.User, a.deps.Registry.NamesAreIDs()
-	if keepsName := current.Name == name; !keepsName {
-		known, err := a.checkChoice(r, name, true)
-		switch {
-		case err != nil:
-			return Identity{}, err
-		case known || nameIsID: // a known name has tiles, a cooldown or a ban
-			user = name.Short()
-		case current.Anonymous: // the visitor keeps their ID, and so their tiles, cooldown and ban
-		case a.programAddress(r) != "" && name.Long() == "":
-			user = name.Short()
-		default: // derived, so that a retry finds its reservation
-			user = names.GeneratedID(a.signer.derive("user", string(name)))
-		}
-	}
-	// An anonymous visitor's name costs no sign-in quota, because a user can claim only one.
-	who, err := a.claimAs(r, current, user, name, password, current.Anonymous && (user == current.User || nameIsID))
-	// At the end of an upgrade, the client's own earlier try may have reserved the name for the other of its two possible IDs.
-	switch taken := problem.Is(err, problem.NameTaken) && !problem.From(err).Similar; {
-	case taken && nameIsID && !a.deps.Registry.NamesAreIDs():
-		return a.claimFreeName(r, current, name, password)
-	case taken && current.Anonymous && user == current.User && name.Long() == "":
-		return a.claimAs(r, current, name.Short(), name, password, true)
-	}
-	return who, err
-}
-
-// claimAs makes the client a user, and that user the owner of a name. become explains freeFirstName.
-func (a *Authenticator) claimAs(r *http.Request, current Identity, user board.UserID, name board.Name, password string, freeFirstName bool) (Identity, error) {
-	who, err := a.become(r, current, user, freeFirstName)
+func (s *NameSignIn) claimFreeName(r *http.Request, req nameRequest) (Identity, error) {
+	// While older nodes run, an owner's ID has to be their name.
+	namesAreIDs := s.registry.NamesAreIDs()
+	user, err := s.chooseUserID(r, req, namesAreIDs)
 	if err != nil {
 		return Identity{}, err
 	}
-	who.Name = name
-	return a.claim(r, who, a.proofs(r, current, user, password))
+	keepsAnonymousID := req.current.Anonymous && user == req.current.User
+
+	var who Identity
+	if keepsAnonymousID || req.current.Anonymous && namesAreIDs {
+		who = continueAs(req.current, user) // needs no quota, because an anonymous visitor can claim only one name
+	} else {
+		who, err = s.become(r, req.current, user)
+		if err != nil {
+			return Identity{}, err
+		}
+	}
+	who, err = s.claimAs(r, req, who)
+
+	// If an upgrade has just ended, the client's own earlier try may have reserved the name under its other ID.
+	isTaken := problem.Is(err, problem.NameTaken) && !problem.From(err).Similar
+	switch {
+	case isTaken && namesAreIDs && !s.registry.NamesAreIDs():
+		return s.claimFreeName(r, req)
+	case isTaken && keepsAnonymousID && !isLong(req.name):
+		return s.claimAs(r, req, continueAs(req.current, req.name.Short()))
+	}
+	return who, err
+}
+
+// chooseUserID checks that the client may claim a name, and returns the ID that it will have as its owner.
+func (s *NameSignIn) chooseUserID(r *http.Request, req nameRequest, namesAreIDs bool) (board.UserID, error) {
+	if req.keepsName() {
+		return req.current.User, nil
+	}
+	known, err := s.nameRules.checkClaim(r.Context(), req.name)
+	switch {
+	case err != nil:
+		return "", err
+	case known || namesAreIDs: // a known name keeps its tiles, cooldown and ban
+		return req.name.Short(), nil
+	case req.current.Anonymous: // so does the visitor
+		return req.current.User, nil
+	case s.claims.isProgram(r) && !isLong(req.name):
+		return req.name.Short(), nil
+	}
+	// The ID is derived and not random, so that a retry finds what the first try has reserved.
+	return names.GeneratedID(s.signer.derive("user", string(req.name))), nil
+}
+
+// claimAs claims the requested name for a user, with the proofs of the request.
+func (s *NameSignIn) claimAs(r *http.Request, req nameRequest, who Identity) (Identity, error) {
+	who.Name = req.name
+	proofs := s.claims.proofs(r, req.current, who.User, req.password)
+	return s.claims.submit(r.Context(), who, proofs)
 }
 
 // useFreeName lets the client use a name without owning it. The name is then the user's ID.
-func (a *Authenticator) useFreeName(r *http.Request, current Identity, name board.Name) (Identity, error) {
-	ctx, cancel := a.readContext(r)
+func (s *NameSignIn) useFreeName(r *http.Request, req nameRequest) (Identity, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), s.queryTimeout)
 	defer cancel()
-	if err := a.deps.Registry.CheckFree(ctx, name); err != nil {
-		return Identity{}, a.signInProblem(err)
+	if err := s.registry.CheckFree(ctx, req.name); err != nil {
+		return Identity{}, s.registryErrors.forSignIn(err)
 	}
-	if current.Name != name { // people keep the name that they are using
-		if _, err := a.checkChoice(r, name, false); err != nil {
+	if !req.keepsName() {
+		if err := s.nameRules.checkUse(r.Context(), req.name); err != nil {
 			return Identity{}, err
 		}
 	}
-	// The name becomes a second ID. Other nodes do not learn that, so one token could get a name at each of them.
-	if current.Anonymous {
-		if err := a.checkCaptcha(r); err != nil {
+	user := req.name.Short()
+	if req.current.Anonymous {
+		// Other nodes do not learn that this visitor has a name now. Without a captcha, they could get one at each.
+		if err := s.captcha.Check(r); err != nil {
 			return Identity{}, err
 		}
-	}
-	// An anonymous visitor's first name costs no sign-in quota. replacedSet allows only one such name.
-	who, err := a.become(r, current, name.Short(), current.Anonymous)
-	if err == nil && current.Anonymous && !a.replaced.add(current.User) {
-		return a.become(r, current, name.Short(), false) // a parallel request was faster
-	}
-	return who, err
-}
-
-// checkChoice refuses the names that guests may not pick for themselves: titles of the staff, and the names of imported painters.
-// willOwn is false if the guest will only use the name, without owning it. Such guests may go on using a title that the board knows.
-// For a claim, known says whether the board has seen a user with this name as their ID.
-func (a *Authenticator) checkChoice(r *http.Request, name board.Name, willOwn bool) (known bool, err error) {
-	title := names.IsStaffTitle(name)
-	if willOwn || title {
-		ctx, cancel := a.readContext(r)
-		defer cancel()
-		if known, err = a.deps.Users.KnownUser(ctx, name.Short()); err != nil {
-			return false, a.signInProblem(err)
+		isFirstName := s.replaced.add(req.current.User) // false if a parallel request was faster
+		if isFirstName {
+			return continueAs(req.current, user), nil
 		}
 	}
-	switch {
-	case title && (willOwn || !known):
-		return false, nameProblem(names.ErrReserved)
-	case known && name.Long() != "": // both would show under the same short form
-		return false, problem.New(problem.NameTaken, "")
-	case known && willOwn && a.deps.Board.Settings().KeepNames:
-		return true, a.checkNotImported(r, name.Short())
-	}
-	return known, nil
+	return s.become(r, req.current, user)
 }
 
-func (a *Authenticator) checkNotImported(r *http.Request, user board.UserID) error {
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	newest, _, err := a.deps.History.UserHistory(ctx, user, board.HistoryQuery{Limit: 1, WithHidden: true})
+// become returns the identity of the user whom the client is from now on, and charges the sign-in quota.
+// A client that becomes another user is a newcomer.
+func (s *NameSignIn) become(r *http.Request, current Identity, user board.UserID) (Identity, error) {
+	if current.User == user {
+		return continueAs(current, user), s.clients.TakeSignIn(r)
+	}
+	who, err := s.newcomers.admit(r, user)
 	if err != nil {
-		return a.signInProblem(err)
+		return Identity{}, err
 	}
-	if len(newest) > 0 && newest[0].Kind == board.KindImport.String() {
-		return problem.New(problem.NameTaken, "it belongs to a painter in the board's imported history")
-	}
-	return nil
+	return who, s.clients.TakeSignIn(r)
 }
 
-// become returns the identity of the user whom the client is from now on. It takes one sign-in from the network's quota, unless freeFirstName
-// says that an anonymous visitor chooses a name. Such visitors and people who stay the same user are not admitted
-// again, and their newcomers' wait does not start over. Everybody else is a newcomer.
-func (a *Authenticator) become(r *http.Request, current Identity, user board.UserID, freeFirstName bool) (Identity, error) {
-	stays := freeFirstName || current.User == user
-	who := Identity{User: user, Name: board.Name(user), sinceMs: cmp.Or(current.sinceMs, time.Now().UnixMilli()), waitMs: current.waitMs}
-	var err error
-	if !stays {
-		who, err = a.admit(r, user)
+// continueAs returns the identity of somebody who was admitted before, under this ID. Their wait does not start over.
+func continueAs(current Identity, user board.UserID) Identity {
+	return Identity{
+		User:    user,
+		Name:    board.Name(user),
+		sinceMs: cmp.Or(current.sinceMs, time.Now().UnixMilli()),
+		waitMs:  current.waitMs,
 	}
-	if err == nil && !freeFirstName {
-		err = a.deps.Clients.TakeSignIn(r)
-	}
-	return who, err
-}
-
-// claim records who as the owner of their name.
-func (a *Authenticator) claim(r *http.Request, who Identity, c board.Claim) (Identity, error) {
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	c.User, c.Name, c.SinceMs, c.WaitMs = who.User, board.UserID(who.Name), who.sinceMs, who.waitMs
-	entry, err := a.deps.Registry.ClaimName(ctx, c)
-	if err != nil {
-		return Identity{}, a.signInProblem(err)
-	}
-	return identityOf(entry), nil
-}
-
-// nameProblem converts an error from package names to a problem.
-func nameProblem(err error) error {
-	if errors.Is(err, names.ErrReserved) {
-		return problem.New(problem.Reserved, "")
-	}
-	return problem.New(problem.UserName, err.Error())
-}
-
-// isBadName reports whether an error comes from nameProblem.
-func isBadName(err error) bool {
-	return problem.Is(err, problem.Reserved) || problem.Is(err, problem.UserName)
-}
-
-// resolveName returns a name that a client has sent, normally in its canonical spelling.
-// A user whom the board already knows by the given spelling keeps it, along with their cooldown and bans.
-func (a *Authenticator) resolveName(r *http.Request, text string) (board.Name, error) {
-	name, err := names.Choose(text)
-	if err == nil && string(name) == text {
-		return name, nil
-	}
-	if exact, parseErr := board.ParseUserID(text); parseErr == nil && !errors.Is(err, names.ErrReserved) {
-		ctx, cancel := a.readContext(r)
-		defer cancel()
-		known, readErr := a.deps.Users.KnownUser(ctx, exact)
-		if readErr != nil {
-			a.deps.Log.Warn("cannot look up a user", "err", readErr)
-			return "", problem.Refusal(board.CodeStore, 0)
-		}
-		if known {
-			return board.Name(exact), nil
-		}
-	}
-	if err != nil {
-		return "", nameProblem(err)
-	}
-	return name, nil
 }

@@ -125,7 +125,7 @@ var policyHost = regexp.MustCompile(`^[A-Za-z0-9.-]+(:[0-9]+)?$`)
 // does not count as 'self'. While the captcha is on, it also allows the provider's script and frame.
 func (a *API) policyFor(r *http.Request) string {
 	policy := a.policy
-	if origin := a.deps.CaptchaOrigin; a.deps.Auth.Captcha() != nil {
+	if origin := a.deps.CaptchaOrigin; a.deps.Auth.Captcha.Widget() != nil {
 		policy = strings.Replace(policy, "script-src 'self'", "frame-src "+origin+"; script-src 'self' "+origin, 1)
 	}
 	if !policyHost.MatchString(r.Host) {
@@ -148,8 +148,8 @@ func (a *API) GetIndex(w http.ResponseWriter, r *http.Request) error {
 	}
 	poll, cache := a.deps.Poll(), respond.CacheRevalidate
 	if !poll {
-		a.deps.Auth.Welcome(w, r)
-		a.deps.Auth.SetHint(w, r)
+		a.deps.Auth.Anonymous.Welcome(w, r)
+		a.deps.Auth.Cookies.SetHint(w, r)
 	} else if a.mayShareIndex(r) {
 		cache = cacheIndex
 	}
@@ -195,7 +195,7 @@ func (a *API) serveFile(w http.ResponseWriter, r *http.Request, f *file, cache s
 	h.Set("Content-Security-Policy", a.policyFor(r))
 	h.Set("Referrer-Policy", "same-origin")
 	etag := f.etag
-	if a.deps.Auth.Captcha() != nil {
+	if a.deps.Auth.Captcha.Widget() != nil {
 		etag += "-captcha" // after a 304, a cache may keep the old policy
 	}
 	respond.Negotiated(w, r, f.mediaType, etag, f.body, f.gzip())

@@ -62,10 +62,10 @@ func (a *API) PostPlacement(w http.ResponseWriter, r *http.Request) error {
 	if a.deps.RefusesPlacements() {
 		return problem.Refusal(board.CodeDraining, 0)
 	}
-	if waitMs := a.deps.Auth.NewcomerWaitMs(who, time.Now()); waitMs > 0 {
+	if waitMs := a.deps.Auth.Newcomers.WaitMs(who, time.Now()); waitMs > 0 {
 		return problem.Refusal(board.CodeCooldown, waitMs)
 	}
-	onTurn := a.deps.Auth.RecordNetwork(who, a.deps.Auth.Origin(r))
+	onTurn := a.deps.Auth.Origins.RecordPlacement(who, a.deps.Auth.Origins.Of(r))
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()
 	outcome := a.deps.Placer.PlaceWithCallback(ctx, request, onTurn)

@@ -16,15 +16,15 @@ func (a *API) GetWebsocket(w http.ResponseWriter, r *http.Request) error {
 	if err := a.deps.Sessions.CheckUpgrade(r); err != nil {
 		return err
 	}
-	who, err := a.deps.Auth.Identify(r)
+	who, err := a.deps.Auth.Identifier.Identify(r)
 	if err == nil {
 		err = a.checkOrigin(r, who)
 	}
 	if err == nil {
-		err = a.deps.Sessions.Serve(w, r, a.sessionUser(who, a.deps.Auth.Origin(r)))
+		err = a.deps.Sessions.Serve(w, r, a.sessionUser(who, a.deps.Auth.Origins.Of(r)))
 	}
 	if err != nil {
-		a.deps.Auth.DropBadCookie(w, r, who, err)
+		a.deps.Auth.Issuer.DropBadCookie(w, r, who, err)
 	}
 	return err
 }
@@ -34,10 +34,10 @@ func (a *API) sessionUser(who auth.Identity, from networks.Origin) ws.User {
 	if who.User == "" {
 		return ws.User{}
 	}
-	user := ws.User{ID: who.User, Name: who.Name, SignedOut: func(now time.Time) bool { return a.deps.Auth.SignedOut(who, now) }}
-	user.Placing = func() ws.OnTurn { return a.deps.Auth.RecordNetwork(who, from) }
-	if a.deps.Auth.NewcomerWaitMs(who, time.Now()) > 0 {
-		user.WaitMs = func(now time.Time) int64 { return a.deps.Auth.NewcomerWaitMs(who, now) }
+	user := ws.User{ID: who.User, Name: who.Name, SignedOut: func(now time.Time) bool { return a.deps.Auth.Identifier.SignedOut(who, now) }}
+	user.Placing = func() ws.OnTurn { return a.deps.Auth.Origins.RecordPlacement(who, from) }
+	if a.deps.Auth.Newcomers.WaitMs(who, time.Now()) > 0 {
+		user.WaitMs = func(now time.Time) int64 { return a.deps.Auth.Newcomers.WaitMs(who, now) }
 	}
 	if a.deps.Auth.Mode() == auth.Proxy {
 		user.MaxAge = a.deps.AuthRecheck

@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/auth/accounts"
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
@@ -54,18 +55,18 @@ func New(deps Deps) *API {
 
 // Options says how people sign in. It is all that strangers learn about a private board.
 type Options struct {
-	Auth      auth.Mode       `json:"auth"`                  // the sign-in mode
-	SignInURL string          `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
-	Accounts  []auth.Provider `json:"accounts,omitempty"`
-	Room      bool            `json:"room,omitempty"`    // newcomers need the room code
-	Captcha   *captcha.Widget `json:"captcha,omitempty"` // newcomers must solve it
-	KeepNames bool            `json:"keep_names,omitempty"`
+	Auth      auth.Mode           `json:"auth"`                  // the sign-in mode
+	SignInURL string              `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
+	Accounts  []accounts.Provider `json:"accounts,omitempty"`
+	Room      bool                `json:"room,omitempty"`    // newcomers need the room code
+	Captcha   *captcha.Widget     `json:"captcha,omitempty"` // newcomers must solve it
+	KeepNames bool                `json:"keep_names,omitempty"`
 }
 
 func (a *API) Options() Options {
 	return Options{
-		Auth: a.deps.Auth.Mode(), SignInURL: a.deps.SignInURL, Accounts: a.deps.Auth.Providers(),
-		Room: a.deps.Auth.RoomCode() != "", Captcha: a.deps.Auth.Captcha(), KeepNames: a.deps.Settings().KeepNames,
+		Auth: a.deps.Auth.Mode(), SignInURL: a.deps.SignInURL, Accounts: a.deps.Auth.Accounts.Providers(),
+		Room: a.deps.Auth.Newcomers.RoomCode() != "", Captcha: a.deps.Auth.Captcha.Widget(), KeepNames: a.deps.Settings().KeepNames,
 	}
 }
 
@@ -77,7 +78,7 @@ func (a *API) GetSignIn(w http.ResponseWriter, _ *http.Request) error {
 // PostLogin answers POST /api/login/{name}, for this API and that of 2017.
 func (a *API) PostLogin(w http.ResponseWriter, r *http.Request) error {
 	r.Body = http.MaxBytesReader(w, r.Body, loginBytesMax)
-	in, err := a.deps.Auth.Login(w, r, auth.PathName(r, "name"), r.FormValue("passwd"))
+	in, err := a.deps.Auth.Names.Login(w, r, auth.PathName(r, "name"), r.FormValue("passwd"))
 	if err != nil {
 		return a.failLogin(w, r, err)
 	}
@@ -99,22 +100,22 @@ type Me struct {
 
 // GetMe answers GET /api/v1/me.
 func (a *API) GetMe(w http.ResponseWriter, r *http.Request) error {
-	who, err := a.deps.Auth.Identify(r)
+	who, err := a.deps.Auth.Identifier.Identify(r)
 	if err != nil {
-		a.deps.Auth.DropBadCookie(w, r, who, err)
+		a.deps.Auth.Issuer.DropBadCookie(w, r, who, err)
 		return err
 	}
 	if who.User == "" {
 		return httpjson.Write(w, http.StatusOK, Me{})
 	}
-	a.deps.Auth.SetHint(w, r)
+	a.deps.Auth.Cookies.SetHint(w, r)
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()
 	status, err := a.deps.UserStatus(ctx, who.User)
 	if err != nil {
 		return problem.Store(err)
 	}
-	if waitMs := a.deps.Auth.NewcomerWaitMs(who, time.Now()); waitMs > status.WaitMs {
+	if waitMs := a.deps.Auth.Newcomers.WaitMs(who, time.Now()); waitMs > status.WaitMs {
 		status.WaitMs = waitMs
 		if status.Turns != (board.Turns{}) {
 			status.Turns = board.Turns{NextMs: waitMs}
@@ -155,7 +156,7 @@ func (a *API) writeLogin(w http.ResponseWriter, r *http.Request, in auth.SignedI
 	if a.deps.Legacy == nil {
 		return httpjson.Write(w, http.StatusOK, in)
 	}
-	a.deps.Auth.SetCookie2017(w, r, in.Token)
+	a.deps.Auth.Cookies.Set2017(w, r, in.Token)
 	answer := a.deps.Legacy.SignIn(in.ID, in.Token, "")
 	if a.isForm2017(r) {
 		return httpjson.Write(w, http.StatusOK, formLoginResponse{answer})

@@ -66,7 +66,7 @@ func (a *Reporting) reporting(read func(http.ResponseWriter, *http.Request) (boa
 			return tooMany
 		}
 		if err != nil {
-			return a.Auth.RegistryError(err)
+			return a.Auth.RegistryErrors.Problem(err)
 		}
 		return httpjson.Write(w, http.StatusAccepted, struct{}{})
 	}

@@ -49,7 +49,7 @@ func (a *Reports) settleReport(w http.ResponseWriter, r *http.Request) error {
 	}
 	report, err := a.Registry.SettleReport(r.Context(), r.PathValue("id"), body.State, by)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	return httpjson.Write(w, http.StatusOK, staff.WithNames(r.Context(), a.Registry, naming.Namer.Report, report))
 }

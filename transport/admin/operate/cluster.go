@@ -60,7 +60,7 @@ func (a *Cluster) postFinishUpgrade(w http.ResponseWriter, r *http.Request) erro
 	}
 	report, err := a.Registry.FinishUpgrade(r.Context(), body.By, body.Why)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	return httpjson.Write(w, http.StatusOK, report)
 }

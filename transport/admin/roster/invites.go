@@ -67,7 +67,7 @@ func (a *Invites) postInvites(w http.ResponseWriter, r *http.Request) error {
 	}
 	created, err := a.Registry.CreateInvites(r.Context(), request)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("invites made", "count", len(created), "by", request.By, "why", request.Why)
 	return httpjson.Write(w, http.StatusCreated, withLinks(r, a.Registry, a.Auth, created))
@@ -148,7 +148,7 @@ func (a *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 		return problem.New(problem.NotFound, err.Error())
 	}
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("invites revoked", "count", len(revoked), "by", body.By, "why", body.Why)
 	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, revoked))

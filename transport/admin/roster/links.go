@@ -39,7 +39,7 @@ func withLinks(r *http.Request, registry *people.Service, signIn *auth.Authentic
 		}
 		secret := !isHost || atDesk && (entry.HadRole && entry.UsedMs != 0 || ofOtherHosts[entry.ID])
 		if !secret && mode.HasLinks() && (v.State == "open" || v.State == "used") {
-			v.Link = signIn.Link(entry.ID)
+			v.Link = signIn.Links.URL(entry.ID)
 		}
 		list = append(list, v)
 	}

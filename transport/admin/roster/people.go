@@ -124,7 +124,7 @@ func (a *People) postRename(w http.ResponseWriter, r *http.Request) error {
 	}
 	entry, err := a.Registry.Rename(r.Context(), c)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("player renamed", "user", c.User, "by", c.By, "why", c.Why)
 	return httpjson.Write(w, http.StatusOK, PersonChanged{entry.Name, entry.DisplayName})
@@ -141,7 +141,7 @@ func (a *People) postErase(w http.ResponseWriter, r *http.Request) error {
 	}
 	entry, err := a.Registry.Erase(r.Context(), c)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("player erased", "now", entry.Name, "by", c.By, "why", c.Why)
 	return httpjson.Write(w, http.StatusOK, PersonChanged{User: entry.Name})
@@ -167,7 +167,7 @@ func (a *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
 	}
 	entry, err := a.Registry.ReplaceLink(r.Context(), c)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("link replaced", "user", c.User, "by", c.By, "why", c.Why)
 	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, []board.NameEntry{entry})[0])

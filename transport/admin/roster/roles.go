@@ -42,7 +42,7 @@ func (a *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
 	}
 	entry, err := a.Registry.SetRole(r.Context(), request)
 	if err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
 	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, []board.NameEntry{entry})[0])

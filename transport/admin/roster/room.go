@@ -37,7 +37,7 @@ type roomResponse struct {
 // getRoom answers GET /room.
 func (a *Room) getRoom(w http.ResponseWriter, _ *http.Request) error {
 	response := roomResponse{Link: a.PublicURL() + "/"}
-	if code := a.Auth.RoomCode(); code != "" {
+	if code := a.Auth.Newcomers.RoomCode(); code != "" {
 		response = roomResponse{Code: code[:len(code)/2] + "-" + code[len(code)/2:], Link: response.Link + auth.RoomMark + code}
 	}
 	return httpjson.Write(w, http.StatusOK, response)
@@ -61,7 +61,7 @@ func (a *Room) postRoom(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if err := a.Registry.SetRoom(r.Context(), *body.On, body.By, body.Why); err != nil {
-		return a.Auth.RegistryError(err)
+		return a.Auth.RegistryErrors.Problem(err)
 	}
 	a.Log.Info("room code changed", "on", *body.On, "by", body.By, "why", body.Why)
 	return a.getRoom(w, r)

@@ -159,7 +159,7 @@ func captchaUses(s *board.Settings) (n int) {
 
 // checkCaptchaPossible refuses a captcha that would keep all newcomers out, or that older nodes would ignore.
 func (a *Settings) checkCaptchaPossible(r *http.Request) error {
-	if !a.Auth.HasCaptchaKeys() {
+	if !a.Auth.Captcha.HasKeys() {
 		return problem.New(problem.Refused, "the captcha needs keys: the operator starts placed with --captcha-site-key and --captcha-secret-file")
 	}
 	return a.Registry.UseFeature(r.Context(), feature.Captchas)

@@ -1,7 +1,3 @@
-// Package captcha asks Cloudflare Turnstile whether a token stands for a solved captcha.
-//
-// The page loads Turnstile's widget, which gives the browser a token. A token is valid once, and for five minutes.
-// See https://developers.cloudflare.com/turnstile/get-started/server-side-validation/.
 package captcha
 
 import (
@@ -12,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +15,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/transport/auth/oauth"
 )
 
 const (
@@ -49,59 +43,6 @@ type passingError struct{ error }
 // rejections are the provider's error codes that blame the token.
 var rejections = []string{"missing-input-response", "invalid-input-response", "timeout-or-duplicate"}
 
-// Config holds the keys of a Turnstile widget. A node without keys has neither of them.
-type Config struct {
-	SiteKey string // public
-	Secret  string // never logged
-	Origin  string // of the provider, such as "https://challenges.cloudflare.com"
-}
-
-// HasKeys reports whether the node can check captchas.
-func (c Config) HasKeys() bool { return c.SiteKey != "" }
-
-// TestKeyWarning returns a warning if a key is one of Cloudflare's published test keys, or else "".
-func (c Config) TestKeyWarning() string {
-	if !testKeyPattern.MatchString(c.SiteKey) && !testKeyPattern.MatchString(c.Secret) {
-		return ""
-	}
-	return "the captcha has Cloudflare's test keys, which let everybody in, or nobody. " +
-		"Start the node with the keys of your own widget"
-}
-
-var (
-	testKeyPattern = regexp.MustCompile(`^[123]x0{20,}[A-Z]{2}$`)
-	keyPattern     = regexp.MustCompile(`^[\w-]+$`)
-	originPattern  = regexp.MustCompile(`^https?://[A-Za-z0-9.-]+(:[0-9]+)?$`) // what a Content-Security-Policy can name
-)
-
-// Validate reports the first invalid value.
-func (c Config) Validate() error {
-	switch {
-	case c.SiteKey == "" && c.Secret == "":
-		return nil
-	case c.SiteKey == "" || c.Secret == "":
-		return errors.New("the captcha needs two keys: --captcha-site-key, and --captcha-secret-file or PLACED_CAPTCHA_SECRET")
-	case !keyPattern.MatchString(c.SiteKey) || !keyPattern.MatchString(c.Secret):
-		return errors.New("a key of the captcha has only letters, digits, - and _: copy it again from Cloudflare's dashboard")
-	case c.SiteKey == c.Secret:
-		return errors.New("the captcha's site key and secret key are the same: Cloudflare's dashboard shows two keys")
-	case !originPattern.MatchString(c.Origin):
-		return fmt.Errorf("--captcha-origin %q is not of the form https://host[:port]", c.Origin)
-	}
-	return oauth.CheckURL("--captcha-origin", c.Origin)
-}
-
-// Widget is what a page needs to show the captcha.
-type Widget struct {
-	SiteKey   string `json:"site_key"`
-	ScriptURL string `json:"script_url"`
-}
-
-// Widget returns the public part of the configuration.
-func (c Config) Widget() *Widget {
-	return &Widget{SiteKey: c.SiteKey, ScriptURL: c.Origin + "/turnstile/v0/api.js"}
-}
-
 // UsedTokens is a record of used tokens that all nodes share.
 type UsedTokens interface {
 	// MarkUsed records a token as used. Among all calls with this token, at most one returns true.
@@ -116,8 +57,8 @@ type Verifier struct {
 	used   UsedTokens
 }
 
-// New returns a Verifier. It contacts the provider only when it gets a token.
-func New(cfg Config, used UsedTokens) *Verifier {
+// NewVerifier returns a Verifier. It contacts the provider only when it gets a token.
+func NewVerifier(cfg Config, used UsedTokens) *Verifier {
 	keepSecret := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse } // a redirect would pass it on
 	return &Verifier{
 		cfg:    cfg,

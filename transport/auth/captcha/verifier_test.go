@@ -38,7 +38,7 @@ func (p provider) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (p provider) verifier(secret string) *Verifier {
-	v := New(Config{SiteKey: "site", Secret: secret, Origin: "http://localhost"}, captchas.NewUsedTokens(mem.New()))
+	v := NewVerifier(Config{SiteKey: "site", Secret: secret, Origin: "http://localhost"}, captchas.NewUsedTokens(mem.New()))
 	v.client.Transport = p
 	return v
 }

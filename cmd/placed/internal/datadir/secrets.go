@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/auth/secret"
 )
 
 // Files of secrets in the data directory, made at the first start and readable by their owner only.
@@ -22,14 +22,14 @@ const (
 
 // AdminToken returns the operators' token: PLACED_ADMIN_TOKEN, or the one in the data directory, made when it is missing.
 func AdminToken(dir string) (string, error) {
-	return secret("PLACED_ADMIN_TOKEN", filepath.Join(dir, AdminTokenFile))
+	return givenOrLoaded("PLACED_ADMIN_TOKEN", filepath.Join(dir, AdminTokenFile))
 }
 
 // MetricsToken returns the token that reads /metrics and nothing else: PLACED_METRICS_TOKEN, or the one in the data directory, made when
 // it is missing. A node that may not write there has none: its metrics need the admin token.
 func MetricsToken(dir string) (string, error) {
 	path := filepath.Join(dir, MetricsTokenFile)
-	token, err := secret("PLACED_METRICS_TOKEN", path)
+	token, err := givenOrLoaded("PLACED_METRICS_TOKEN", path)
 	if _, statErr := os.Stat(path); err != nil && errors.Is(statErr, fs.ErrNotExist) {
 		return "", nil
 	}
@@ -38,7 +38,7 @@ func MetricsToken(dir string) (string, error) {
 
 // SessionKey returns the key that signs sessions: PLACED_SESSION_KEY (hexadecimal), or the one in the data directory.
 func SessionKey(dir string) ([]byte, error) {
-	text, err := secret("PLACED_SESSION_KEY", filepath.Join(dir, SessionKeyFile))
+	text, err := givenOrLoaded("PLACED_SESSION_KEY", filepath.Join(dir, SessionKeyFile))
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func HasSessionKeyFile(dir string) bool {
 
 // JoinKey returns the bytes of an owner's join secret, from the data directory. The file is made when it is missing.
 func JoinKey(dir string) ([]byte, error) {
-	text, err := auth.LoadSecret(filepath.Join(dir, JoinKeyFile))
+	text, err := secret.Load(filepath.Join(dir, JoinKeyFile))
 	if err != nil {
 		return nil, err
 	}
@@ -65,10 +65,10 @@ func JoinKey(dir string) ([]byte, error) {
 	return key[:], nil
 }
 
-// secret returns a secret from the environment, else from its file.
-func secret(variable, path string) (string, error) {
+// givenOrLoaded returns a secret from the environment, else from its file.
+func givenOrLoaded(variable, path string) (string, error) {
 	if v := os.Getenv(variable); v != "" {
 		return v, nil
 	}
-	return auth.LoadSecret(path)
+	return secret.Load(path)
 }

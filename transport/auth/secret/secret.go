@@ -1,4 +1,5 @@
-package auth
+// Package secret keeps a secret, such as the session key, in a file, and generates it on first use.
+package secret
 
 import (
 	"crypto/rand"
@@ -14,12 +15,15 @@ import (
 	"github.com/placed-board/placed/internal/textfile"
 )
 
-// LoadSecret returns the secret in a file. It creates a missing file with 32 random bytes in hexadecimal, readable only by its owner.
-// It rejects a file that others can read.
-func LoadSecret(path string) (string, error) {
+// charsMin is the length of the shortest secret that Load accepts.
+const charsMin = 32
+
+// Load returns the secret in a file. It rejects a file that others can read.
+// It creates a missing file with 32 random bytes in hexadecimal, readable only by its owner.
+func Load(path string) (string, error) {
 	b, err := textfile.ReadSecret(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if err := makeSecret(path); err != nil {
+		if err := create(path); err != nil {
 			return "", fmt.Errorf("auth: make secret: %w", err)
 		}
 		b, err = textfile.ReadSecret(path)
@@ -31,14 +35,15 @@ func LoadSecret(path string) (string, error) {
 		return "", fmt.Errorf("auth: %s: %w", path, err)
 	}
 	secret := strings.TrimSpace(string(b))
-	if len(secret) < secretCharsMin {
-		return "", fmt.Errorf("auth: secret %s is shorter than %d characters", path, secretCharsMin)
+	if len(secret) < charsMin {
+		return "", fmt.Errorf("auth: secret %s is shorter than %d characters", path, charsMin)
 	}
 	return secret, nil
 }
 
-// makeSecret writes a temporary file and links it to path. Racing processes thus get the same secret, and never a partial one.
-func makeSecret(path string) error {
+// create writes a temporary file and links it to path.
+// Racing processes thus get the same secret, and never a partial one.
+func create(path string) error {
 	var secret [32]byte
 	rand.Read(secret[:])
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".secret-*") // mode 0600
@@ -56,6 +61,3 @@ func makeSecret(path string) error {
 	}
 	return nil
 }
-
-// secretCharsMin is the length of the shortest secret that LoadSecret accepts.
-const secretCharsMin = 32

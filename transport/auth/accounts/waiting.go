@@ -1,4 +1,4 @@
-package auth
+package accounts
 
 import (
 	"fmt"
@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// waitingPageMax is the longest wait before the waiting page asks again. It is well below stepTTL, so the cookie stays valid.
+	// waitingPageMax is the longest wait before the waiting page asks again.
+	// The secret's cookie lasts much longer, so it stays valid.
 	waitingPageMax = time.Minute
 	// waitingSpread is the most that is added to a wait at random, so that the browsers do not all return at once.
 	waitingSpread = 4 * time.Second
@@ -41,16 +42,19 @@ const waitingPage = `<!doctype html>
 </html>
 `
 
-// writeWaitingPage answers with a page that repeats the request after a wait. So the node queues nobody, and no request stays
-// silent until a proxy times out. The status is 200, because CDNs may replace the page of an error.
+// writeWaitingPage answers with a page that repeats the request after a wait.
+// So the node queues nobody, and no request stays silent until a proxy times out.
+// The status is 200, because CDNs may replace the page of an error.
 func writeWaitingPage(w http.ResponseWriter, r *http.Request, wait time.Duration) {
-	seconds := (min(wait, waitingPageMax)+rand.N(waitingSpread))/time.Second + 1
+	wait = min(wait, waitingPageMax) + rand.N(waitingSpread)
+	seconds := int(wait/time.Second) + 1
 	query := r.URL.Query()
 	query.Set(waitedParameter, "1")
-	code := language.Of(r, waitingTexts)
+	lang := language.Of(r, waitingTexts)
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
-	w.Header().Set("Referrer-Policy", "no-referrer") // the address has the code
-	page := fmt.Sprintf(waitingPage, code, int(seconds), html.EscapeString("?"+query.Encode()), waitingTexts[code])
+	w.Header().Set("Referrer-Policy", "no-referrer") // the address has the provider's code
+	target := html.EscapeString("?" + query.Encode())
+	page := fmt.Sprintf(waitingPage, lang, seconds, target, waitingTexts[lang])
 	_, _ = io.WriteString(w, page) // the browser may have left
 }
