@@ -146,7 +146,7 @@ func withCommas(n int) string {
 	return fmt.Sprintf("%s,%03d", withCommas(n/1000), n%1000)
 }
 
-// TestDocumentedValues compares what docs/test-vectors.md says of the values in golden.json with these values, name by name.
+// TestDocumentedValues compares what docs/protocol.md says of the values in golden.json with these values, name by name.
 func TestDocumentedValues(t *testing.T) {
 	want := map[string]map[string]bool{}
 	for _, c := range goldenCases() {
@@ -158,7 +158,7 @@ func TestDocumentedValues(t *testing.T) {
 		}
 		addNames(want[kind], plain)
 	}
-	rows := tables(t, "test-vectors.md")["| type | fields of `value` |"]
+	rows := tables(t, "protocol.md")["| type | fields of `value` |"]
 	if len(rows) != len(want) {
 		t.Errorf("%d types are documented, there are %d", len(rows), len(want))
 	}
@@ -170,7 +170,7 @@ func TestDocumentedValues(t *testing.T) {
 			}
 		}
 		if !maps.Equal(documented, want[kind]) {
-			t.Errorf("%s: docs/test-vectors.md names %v, the golden values have %v", kind, slices.Sorted(maps.Keys(documented)), slices.Sorted(maps.Keys(want[kind])))
+			t.Errorf("%s: docs/protocol.md names %v, the golden values have %v", kind, slices.Sorted(maps.Keys(documented)), slices.Sorted(maps.Keys(want[kind])))
 		}
 	}
 }
@@ -196,13 +196,13 @@ func TestDocumentedExamples(t *testing.T) {
 	for _, c := range goldenCases() {
 		byName[c.name] = hex.EncodeToString(encodeAny(c.message))
 	}
-	rows := tables(t, "test-vectors.md")["| message | bytes |"]
+	rows := tables(t, "protocol.md")["| message | bytes |"]
 	if len(rows) < 5 {
 		t.Errorf("got %d examples, want at least 5", len(rows))
 	}
 	for _, row := range rows {
 		if got := strings.Trim(row[1], "`"); byName[row[0]] != got || got == "" {
-			t.Errorf("example %q: docs/test-vectors.md says %s, the golden message is %s", row[0], got, byName[row[0]])
+			t.Errorf("example %q: docs/protocol.md says %s, the golden message is %s", row[0], got, byName[row[0]])
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 const ctlIntroduction = `
 This page lists every command and flag of placed ctl, which changes a running node through its operators' listener.
-[settings.md](settings.md) and [moderation-commands.md](moderation-commands.md) explain them, with examples. These flags work with every command:
+[settings.md](settings.md) and [moderation.md](moderation.md#from-the-command-line) explain them, with examples. These flags work with every command:
 `
 
 const serveIntroduction = `

@@ -1,4 +1,4 @@
-// The dialog with the top lists of players and groups, and the player's own rank (docs/rankings.md).
+// The dialog with the top lists of players and groups, and the player's own rank (docs/playing.md).
 
 import { addTexts, h, numberText, setText, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
