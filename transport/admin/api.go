@@ -11,11 +11,10 @@ import (
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/groups"
+	peoplegroups "github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/admin/moderate"
 	"github.com/placed-board/placed/transport/admin/operate"
-	"github.com/placed-board/placed/transport/admin/roster"
 	"github.com/placed-board/placed/transport/admin/setup"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
@@ -29,6 +28,8 @@ type Operations interface {
 	moderation.Settings
 	staff.Users
 	moderate.JobRunner
+	moderate.StampPlanner
+	moderate.Extent
 	operate.Verifier
 	attachment.Blobs
 	// Status describes this node.
@@ -37,203 +38,85 @@ type Operations interface {
 
 // Board reads the current board.
 type Board interface {
-	Settings() board.SettingsRecord
-	Epoch() uint64
-	EachChunk(ctx context.Context, area board.Rect, visit func(board.PastChunk)) error
-	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
+	moderate.Board
+	operate.Board
 }
 
-// Deps are the dependencies of an API. Exporter and Drain are optional.
+// Deps are the dependencies of an API.
 type Deps struct {
 	Operations  Operations
 	Registry    *people.Service
 	Moderation  *moderation.Service
-	Groups      *groups.Service
+	Groups      *peoplegroups.Service
 	Board       Board
 	Events      setup.EventArchive
 	Players     Players
 	ClusterInfo operate.ClusterInfo
-	AddDelays   func(context.Context, []board.RegionReport) // may be nil
 	Maintenance operate.Maintenance
-	Exporter    operate.Exporter
+	Exporter    operate.Exporter // optional
+	Attachments *attachment.Store
 	Auth        *auth.Authenticator
 	Clients     *limit.Clients
 	Problems    *problem.Writer
 	Log         *slog.Logger
 
-	Status    func(context.Context) board.Status // Operations.Status, with the server's sessions and warnings
-	Drain     func()                             // asks the process to drain and exit; must not block
-	PublicURL func() string                      // the page's address, for links
-	GuestURL  func(*http.Request) string         // the page's address for other people than the sender of a request
+	// Status is Operations.Status with the server's sessions and warnings.
+	Status func(context.Context) board.Status
+	// AddDelays fills in the waiting times of regions. It is optional.
+	AddDelays func(context.Context, []board.RegionReport)
+	// Drain asks the process to drain and exit, and must not block. It is optional.
+	Drain func()
+	// ParsePalette reads the colours in a file. It is optional.
+	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
 
-	GuestAddresses func(*http.Request) []GuestAddress // the alternatives to GuestURL
+	// PublicURL returns the page's address, for links.
+	PublicURL func() string
+	// GuestURL returns the page's address for other people than the sender of a request.
+	GuestURL func(*http.Request) string
+	// GuestAddresses returns the alternatives to GuestURL.
+	GuestAddresses func(*http.Request) []GuestAddress
 
-	Memory       memlimit.Limit // bounds logos and stamps
-	Attachments  *attachment.Store
-	ParsePalette func(file []byte) ([]board.PaletteEntry, error) // nil refuses palette files
-
+	// Memory bounds the size of logos and stamps.
+	Memory memlimit.Limit
 	// DeskTimeout bounds an ordinary request at the desk. A write that takes longer is answered with "outcome_unknown".
 	DeskTimeout time.Duration
 	// WriteTimeout bounds each write of a streamed response.
 	WriteTimeout time.Duration
 }
 
-// API holds the routes. It is safe for concurrent use.
+// API holds the routes of the staff. It is safe for concurrent use.
 type API struct {
-	deps                            Deps
-	routes, logRoutes, playerRoutes []route.Route
+	operatorRoutes []route.Route // the desk serves most of them too
+	deskOnlyRoutes []route.Route
+	playerRoutes   []route.Route
 
-	origins http.CrossOriginProtection // of the desk. It trusts no other origin, not even those that may place tiles
+	deskGuard   *deskGuard
+	deskTimeout time.Duration
 }
 
 // New returns the API of a node.
 func New(deps Deps) *API {
-	users := &staff.UserFinder{
-		Registry:   deps.Registry,
-		Operations: deps.Operations,
+	users := &staff.UserFinder{Registry: deps.Registry, Users: deps.Operations}
+	pictures := &staff.PictureGate{Memory: deps.Memory, Log: deps.Log}
+	return &API{
+		operatorRoutes: slices.Concat(
+			setupRoutes(&deps, pictures),
+			moderateRoutes(&deps, users, pictures),
+			rosterRoutes(&deps, users),
+			operateRoutes(&deps),
+		),
+		deskOnlyRoutes: deskOnlyRoutes(&deps),
+		playerRoutes:   playerRoutes(&deps),
+		deskGuard:      &deskGuard{identifier: deps.Auth.Identifier, registry: deps.Registry},
+		deskTimeout:    deps.DeskTimeout,
 	}
-	pictures := &staff.Pictures{
-		Log:    deps.Log,
-		Memory: deps.Memory,
-	}
-	a := &API{deps: deps}
-	for _, handlers := range []interface{ Routes() []route.Route }{
-		&setup.Settings{
-			Registry:    deps.Registry,
-			Moderation:  deps.Moderation,
-			Auth:        deps.Auth,
-			Attachments: deps.Attachments,
-			Board:       deps.Board,
-			Operations:  deps.Operations,
-		},
-		&setup.Uploads{
-			Attachments:  deps.Attachments,
-			Pictures:     pictures,
-			ParsePalette: deps.ParsePalette,
-		},
-		&setup.Events{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Board:      deps.Board,
-			Archive:    deps.Events,
-		},
-		&moderate.Bans{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Users:      users,
-		},
-		&moderate.Jobs{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Log:        deps.Log,
-			Board:      deps.Board,
-			Users:      users,
-			Operations: deps.Operations,
-		},
-		&moderate.Stamps{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Board:      deps.Board,
-			Pictures:   pictures,
-			Operations: deps.Operations,
-		},
-		&moderate.Removals{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Board:      deps.Board,
-			Users:      users,
-			Operations: deps.Operations,
-		},
-		moderate.NewPainters(deps.Moderation, deps.Registry),
-		&moderate.Reports{
-			Registry: deps.Registry,
-			Auth:     deps.Auth,
-		},
-		&moderate.Groups{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Groups:     deps.Groups,
-			Users:      users,
-		},
-		&moderate.ModeratorUndo{
-			Registry:   deps.Registry,
-			Moderation: deps.Moderation,
-			Board:      deps.Board,
-			Users:      users,
-		},
-		&roster.People{
-			Registry: deps.Registry,
-			Auth:     deps.Auth,
-			Log:      deps.Log,
-			Users:    users,
-		},
-		&roster.Invites{
-			Registry: deps.Registry,
-			Auth:     deps.Auth,
-			Log:      deps.Log,
-			Users:    users,
-		},
-		&roster.Roles{
-			Registry: deps.Registry,
-			Auth:     deps.Auth,
-			Log:      deps.Log,
-		},
-		&roster.Room{
-			Registry:  deps.Registry,
-			Auth:      deps.Auth,
-			Log:       deps.Log,
-			PublicURL: deps.PublicURL,
-		},
-		&operate.Cluster{
-			Registry:    deps.Registry,
-			Auth:        deps.Auth,
-			Log:         deps.Log,
-			ClusterInfo: deps.ClusterInfo,
-			AddDelays:   deps.AddDelays,
-			Status:      deps.Status,
-			Drain:       deps.Drain,
-		},
-		&operate.Exports{
-			Problems:     deps.Problems,
-			Log:          deps.Log,
-			Exporter:     deps.Exporter,
-			WriteTimeout: deps.WriteTimeout,
-		},
-		&operate.Backups{
-			Log:          deps.Log,
-			Board:        deps.Board,
-			Maintenance:  deps.Maintenance,
-			WriteTimeout: deps.WriteTimeout,
-		},
-		&operate.Verification{
-			Problems:     deps.Problems,
-			Log:          deps.Log,
-			WriteTimeout: deps.WriteTimeout,
-			Operations:   deps.Operations,
-		},
-	} {
-		a.routes = append(a.routes, handlers.Routes()...)
-	}
-	a.logRoutes = (&moderate.Log{
-		Registry:   deps.Registry,
-		Moderation: deps.Moderation,
-	}).Routes()
-	a.playerRoutes = (&moderate.Reporting{
-		Registry:    deps.Registry,
-		Groups:      deps.Groups,
-		Auth:        deps.Auth,
-		Clients:     deps.Clients,
-		Board:       deps.Board,
-		DeskTimeout: deps.DeskTimeout,
-	}).Routes()
-	return a
 }
 
 // Routes returns the routes of operators, without the prefix /admin/v1.
-func (a *API) Routes() []route.Route { return slices.Clone(a.routes) }
+func (a *API) Routes() []route.Route { return slices.Clone(a.operatorRoutes) }
 
 // PlayerRoutes returns the routes by which players report a tile or a group.
-func (a *API) PlayerRoutes() []route.Route { return a.playerRoutes }
+func (a *API) PlayerRoutes() []route.Route { return slices.Clone(a.playerRoutes) }
 
-// OperatorName returns the name that a request with the admin token gives for its operator, or a default.
+// OperatorName returns the operator's name in a request with the admin token, or a default if it has no valid one.
 func OperatorName(r *http.Request) string { return staff.OperatorName(r) }

@@ -5,6 +5,8 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -35,30 +37,54 @@ type GuestAddress struct {
 	Adapter string `json:"adapter"` // the system's name for the network adapter; may be empty
 }
 
-// getOverview also answers while the store is down, because that is when hosts need the health report. It leaves out what it cannot read.
-func (a *API) getOverview(w http.ResponseWriter, r *http.Request) error {
+// deskOverview serves the Overview. Deps describes its fields.
+type deskOverview struct {
+	board          Board
+	moderation     *moderation.Service
+	registry       *people.Service
+	status         func(context.Context) board.Status
+	guestURL       func(*http.Request) string
+	guestAddresses func(*http.Request) []GuestAddress
+}
+
+// Routes returns the route of the overview.
+func (h *deskOverview) Routes() []route.Route {
+	return []route.Route{
+		{Method: "GET", Path: "/{$}", Role: route.Moderator, Handle: h.getOverview},
+	}
+}
+
+// getOverview also answers while the store is down, because that is when hosts need the warnings.
+// It leaves out what it cannot read.
+func (h *deskOverview) getOverview(w http.ResponseWriter, r *http.Request) error {
 	ctx, cancel := context.WithTimeout(r.Context(), staff.LookupTimeout)
 	defer cancel()
-	status := a.deps.Status(ctx)
-	o := Overview{
-		Role: a.deps.Registry.RoleOf(route.CallerOf(r).User), URL: a.deps.GuestURL(r), People: status.Online, Settings: a.deps.Board.Settings(),
-		Ready: status.Readiness.Ready, Reasons: status.Readiness.Reasons, Warnings: status.Warnings, Backup: status.Backup,
+	status := h.status(ctx)
+	overview := Overview{
+		Role:     h.registry.RoleOf(route.CallerOf(r).User),
+		URL:      h.guestURL(r),
+		People:   status.Online,
+		Settings: h.board.Settings(),
+		Ready:    status.Readiness.Ready,
+		Reasons:  status.Readiness.Reasons,
+		Warnings: status.Warnings,
+		Backup:   status.Backup,
 	}
-	if o.Role == board.RoleHost {
-		o.Addresses = a.deps.GuestAddresses(r)
+	if overview.Role == board.RoleHost {
+		overview.Addresses = h.guestAddresses(r)
 	}
-	for _, report := range a.deps.Registry.Reports() {
+	for _, report := range h.registry.Reports() {
 		if report.State == board.ReportOpen {
-			o.OpenReports++
+			overview.OpenReports++
 		}
 	}
-	if o.Settings.Frozen {
-		o.FrozenBy, o.FrozenWhy = a.deps.Moderation.FrozenBy(ctx, o.Settings.Version)
+	if overview.Settings.Frozen {
+		overview.FrozenBy, overview.FrozenWhy = h.moderation.FrozenBy(ctx, overview.Settings.Version)
 	}
-	o.JobsRunning = a.deps.Moderation.Running(ctx)
-	staff.ReplaceIDs(ctx, a.deps.Registry, func(n naming.Namer) {
-		n.Settings(&o.Settings)
-		n.By(&o.FrozenBy)
+	overview.JobsRunning = h.moderation.Running(ctx)
+	staff.ReplaceIDs(ctx, h.registry, func(n naming.Namer) {
+		n.Settings(&overview.Settings)
+		n.By(&overview.FrozenBy)
 	})
-	return httpjson.Write(w, http.StatusOK, o)
+	return httpjson.Write(w, http.StatusOK, overview)
 }

@@ -1,7 +1,17 @@
-// Package admin is the HTTP API of operators, hosts and moderators: settings, bans, rollbacks, invites, reports, exports and backups.
+// Package admin assembles the HTTP API of the staff: operators, hosts and moderators. It owns the list of all route
+// tables and the access rules of the desk, which is the panel on the page where hosts and moderators work.
 //
-// Each file has one subject. It begins with any interface that it needs from the node and with its routes, and the handlers follow.
-// A handler reads the request, checks the role, makes one call, and adds names. The rules of moderation are in package moderation.
-// Operators call the routes under /admin/v1, on their own listener. Moderators and hosts call them under /api/v1/desk (desk.go), as far as
-// their role allows. Begin with room.go, which is short.
+// Operators call the routes under /admin/v1, on their own listener. Hosts and moderators call the same handlers under
+// /api/v1/desk, as far as their role allows. The handlers are in four packages:
+//
+//	setup     settings, uploads and events
+//	moderate  bans, rollbacks, removals, reports, groups and the log
+//	roster    people, invites, roles and the room code
+//	operate   the cluster, exports, backups and verification
+//
+// Each subject there has one file, with a type that holds what its handlers need, its routes, and the handlers.
+// A handler reads the request, makes one call, and replaces the user IDs in the answer by names.
+// Package internal/staff has the helpers that they share.
+//
+// Begin with roster/room.go, which is short. Then read routes.go and desk.go.
 package admin

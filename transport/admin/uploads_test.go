@@ -19,6 +19,7 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/transport/attachment"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -54,7 +55,7 @@ func (u *watchedUploads) PutBlob(context.Context, []byte) (string, error) {
 // A picture may take hundreds of megabytes. Several at once would end a small node, and the event with it.
 func TestPicturesAreDecodedOneAtATime(t *testing.T) {
 	uploads := &watchedUploads{t: t}
-	uploads.api = New(Deps{Attachments: &attachment.Store{Blobs: uploads}})
+	uploads.api = New(Deps{Auth: &auth.Authenticator{}, Attachments: &attachment.Store{Blobs: uploads}})
 	var all sync.WaitGroup
 	for range 8 {
 		all.Go(func() {
@@ -90,7 +91,7 @@ func TestPicturesObeyTheMemoryLimit(t *testing.T) {
 		var log strings.Builder
 		api := New(Deps{
 			Memory: c.limit, Attachments: &attachment.Store{Blobs: discardedBlobs{}},
-			Log: slog.New(slog.NewTextHandler(&log, nil)),
+			Auth: &auth.Authenticator{}, Log: slog.New(slog.NewTextHandler(&log, nil)),
 		})
 		body := c.file
 		if c.path == stamp {

@@ -88,19 +88,27 @@ func readGroupName(w http.ResponseWriter, r *http.Request, who auth.Identity) (b
 	if err != nil {
 		return "", err
 	}
-	return ParseName(text, who.Role != board.RoleNone)
+	name, err := ParseName(text)
+	if err != nil {
+		return "", err
+	}
+	if who.Role == board.RoleNone && names.IsStaffTitle(name) {
+		return "", problem.New(problem.Reserved, "")
+	}
+	return name, nil
 }
 
 // ParseName applies the rules for the names of players to that of a group. The error is a problem.
-func ParseName(text string, byStaff bool) (board.Name, error) {
-	switch name, err := names.Choose(text); {
-	case errors.Is(err, names.ErrReserved) || err == nil && !byStaff && names.IsStaffTitle(name):
+// It allows the titles of the staff, which only the staff may give to a group.
+func ParseName(text string) (board.Name, error) {
+	name, err := names.Choose(text)
+	if errors.Is(err, names.ErrReserved) {
 		return "", problem.New(problem.Reserved, "")
-	case err != nil:
-		return "", problem.New(problem.UserName, err.Error())
-	default:
-		return name, nil
 	}
+	if err != nil {
+		return "", problem.New(problem.UserName, err.Error())
+	}
+	return name, nil
 }
 
 // putName answers PUT /api/v1/groups/{group}/name.

@@ -2,6 +2,8 @@ package moderate
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -18,116 +20,142 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Bans handles the routes of this file.
-type Bans struct {
-	Registry   *people.Service
-	Moderation *moderation.Service
-	Users      *staff.UserFinder
-}
-
-// Routes returns the table of routes.
-func (a *Bans) Routes() []route.Route {
-	return []route.Route{
-		{Method: "GET", Path: "/bans", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: a.getBans},
-		{Method: "POST", Path: "/bans", Role: route.Moderator, Handle: a.postBan},
-		{Method: "DELETE", Path: "/bans/{user}", Role: route.Moderator, Handle: a.deleteBan},
-	}
-}
-
-// banRequest is the body of POST /bans.
-type banRequest struct {
-	User             string `json:"user"`
-	UntilMs          *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
-	Reason           string `json:"reason"`   // what the banned user reads
-	Unseen           bool   `json:"unseen"`   // allow a user that the board has never seen
-	Shorten          bool   `json:"shorten"`  // at the desk, also replace a ban that ends later
-	staff.Authorship        // Why is the moderators' own note
-}
-
 // bansListedMax is the largest and the default size of a page of bans. Older ones are on the next page.
 const bansListedMax = 10_000
 
+// Bans lists, sets and lifts bans.
+type Bans struct {
+	Moderation *moderation.Service
+	Registry   *people.Service
+	Users      *staff.UserFinder
+}
+
+// Routes returns the routes of bans.
+func (h *Bans) Routes() []route.Route {
+	return []route.Route{
+		{Method: "GET", Path: "/bans", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getBans},
+		{Method: "POST", Path: "/bans", Role: route.Moderator, Handle: h.postBan},
+		{Method: "DELETE", Path: "/bans/{user}", Role: route.Moderator, Handle: h.deleteBan},
+	}
+}
+
 // getBans answers GET /bans?q=TEXT&active=1&offset=N&limit=N, newest first.
-func (a *Bans) getBans(w http.ResponseWriter, r *http.Request) error {
+func (h *Bans) getBans(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	offset, offsetErr := strconv.Atoi(cmp.Or(query.Get("offset"), "0"))
 	limit, limitErr := strconv.Atoi(cmp.Or(query.Get("limit"), strconv.Itoa(bansListedMax)))
-	active, activeErr := strconv.ParseBool(cmp.Or(query.Get("active"), "0"))
-	if cmp.Or(offsetErr, limitErr, activeErr) != nil || offset < 0 || limit < 1 || limit > bansListedMax {
-		return problem.New(problem.BadRequest, "offset must be 0 or more, limit 1 to "+strconv.Itoa(bansListedMax)+", and active 0 or 1")
+	onlyActive, activeErr := strconv.ParseBool(cmp.Or(query.Get("active"), "0"))
+	malformed := errors.Join(offsetErr, limitErr, activeErr) != nil
+	if malformed || offset < 0 || limit < 1 || limit > bansListedMax {
+		return staff.BadRequestf("offset must be 0 or more, limit 1 to %d, and active 0 or 1", bansListedMax)
 	}
-	bans, err := a.Moderation.Bans(r.Context())
+
+	bans, err := h.Moderation.Bans(r.Context())
 	if err != nil {
 		return err
 	}
-	if active {
+	if onlyActive {
 		bans = slices.DeleteFunc(bans, func(ban board.Ban) bool { return !staff.InFuture(ban.UntilMs) })
 	}
-	if query.Get("q") != "" {
-		matches, named := names.Search(query.Get("q")), staff.ListWithNames(r.Context(), a.Registry, naming.Namer.Ban, bans)
-		var found []board.Ban
-		for i, ban := range named {
-			if matches(string(ban.User), string(ban.By), ban.Reason, ban.Why) {
-				found = append(found, bans[i])
-			}
-		}
-		bans = found
+	if text := query.Get("q"); text != "" {
+		bans = h.search(r.Context(), bans, text)
 	}
 	bans = bans[min(offset, len(bans)):]
-	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), a.Registry, naming.Namer.Ban, bans[:min(limit, len(bans))]))
+	bans = bans[:min(limit, len(bans))]
+	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), h.Registry, naming.Namer.Ban, bans))
 }
 
-func (a *Bans) postBan(w http.ResponseWriter, r *http.Request) error {
+// search returns the bans whose names or reasons contain the text. The result still has IDs instead of names.
+func (h *Bans) search(ctx context.Context, bans []board.Ban, text string) []board.Ban {
+	matches := names.Search(text)
+	var found []board.Ban
+	for i, named := range staff.ListWithNames(ctx, h.Registry, naming.Namer.Ban, bans) {
+		if matches(string(named.User), string(named.By), named.Reason, named.Why) {
+			found = append(found, bans[i])
+		}
+	}
+	return found
+}
+
+// banRequest is the body of POST /bans. Its field Why is the moderators' own note.
+type banRequest struct {
+	User    string `json:"user"`
+	UntilMs *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
+	Reason  string `json:"reason"`   // what the banned user reads
+	Unseen  bool   `json:"unseen"`   // allow a user that the board has never seen
+	Shorten bool   `json:"shorten"`  // at the desk, also replace a ban that ends later
+	staff.Authorship
+}
+
+func (h *Bans) postBan(w http.ResponseWriter, r *http.Request) error {
 	var body banRequest
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	until := board.BannedForever
+	untilMs := board.BannedForever
 	if body.UntilMs != nil {
-		until = *body.UntilMs
+		untilMs = *body.UntilMs
 	}
-	if !staff.InFuture(until) {
-		return problem.New(problem.BadRequest, "until_ms must be in the future. Leave it out for a permanent ban. To lift a ban, delete it")
+	if !staff.InFuture(untilMs) {
+		return problem.New(problem.BadRequest,
+			"until_ms must be in the future. Leave it out for a permanent ban. To lift a ban, delete it")
 	}
-	return a.setBan(w, r, body, until)
+	return h.setBan(w, r, body, untilMs)
 }
 
-// deleteBan takes who and why from the query, because a DELETE has no body.
-func (a *Bans) deleteBan(w http.ResponseWriter, r *http.Request) error {
-	query := r.URL.Query()
-	body := banRequest{User: auth.PathName(r, "user"), Authorship: staff.Authorship{By: query.Get("by"), Why: query.Get("why")}}
-	if err := body.Check(r); err != nil {
-		return err
-	}
-	return a.setBan(w, r, body, 0)
-}
-
-func (a *Bans) setBan(w http.ResponseWriter, r *http.Request, b banRequest, untilMs int64) error {
-	if err := checkBanTexts(b.Why, b.Reason); err != nil {
-		return err
-	}
-	user, err := a.Users.ResolveUser(r.Context(), b.User, b.Unseen)
+// deleteBan answers DELETE /bans/{user}?why=TEXT.
+func (h *Bans) deleteBan(w http.ResponseWriter, r *http.Request) error {
+	const liftedUntilMs = 0 // a ban that ends at this time is lifted
+	author, err := staff.AuthorshipInQuery(r)
 	if err != nil {
 		return err
 	}
-	if err := staff.CheckOutranks(r, a.Registry, user); err != nil {
+	body := banRequest{User: auth.PathName(r, "user"), Authorship: author}
+	return h.setBan(w, r, body, liftedUntilMs)
+}
+
+// setBan replaces a user's ban, and answers with the end of the ban that applies afterwards.
+func (h *Bans) setBan(w http.ResponseWriter, r *http.Request, body banRequest, untilMs int64) error {
+	if err := checkBanTexts(body.Why, body.Reason); err != nil {
 		return err
 	}
-	ban := board.Ban{User: user, UntilMs: untilMs, By: board.UserID(b.By), Why: b.Why, Reason: b.Reason}
-	request := moderation.BanRequest{Ban: ban, Shorten: b.Shorten, ByOperator: route.CallerOf(r).Has(route.Operator)}
-	if untilMs, err = a.Moderation.Ban(r.Context(), request); err != nil {
+	resolve := h.Users.Resolve
+	if body.Unseen {
+		resolve = h.Users.ResolveEvenUnseen
+	}
+	user, err := resolve(r.Context(), body.User)
+	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, map[string]any{"user": staff.NameOf(r.Context(), a.Registry, user), "until_ms": untilMs})
+	if err := staff.CheckOutranks(r, h.Registry, user); err != nil {
+		return err
+	}
+	endsMs, err := h.Moderation.Ban(r.Context(), moderation.BanRequest{
+		Ban: board.Ban{
+			User:    user,
+			UntilMs: untilMs,
+			By:      board.UserID(body.By),
+			Why:     body.Why,
+			Reason:  body.Reason,
+		},
+		Shorten:    body.Shorten,
+		ByOperator: route.CallerOf(r).Has(route.Operator),
+	})
+	if err != nil {
+		return err
+	}
+	name := staff.NameOf(r.Context(), h.Registry, user)
+	return httpjson.Write(w, http.StatusOK, map[string]any{"user": name, "until_ms": endsMs})
 }
 
 // checkBanTexts refuses a reason that cannot be shown, or that is too long together with the moderators' note.
 func checkBanTexts(why, reason string) error {
-	if fault := staff.TextFault(reason); fault != "" {
-		return staff.BadRequestf("reason: %s", fault)
+	if err := staff.CheckText(reason); err != nil {
+		return staff.BadRequestf("reason: %v", err)
 	}
-	if err := (&board.Ban{Why: why, Reason: reason}).CheckTexts(); err != nil {
-		return staff.BadRequestf("%v", err)
+	ban := board.Ban{Why: why, Reason: reason}
+	if err := ban.CheckTexts(); err != nil {
+		return problem.New(problem.BadRequest, err.Error())
 	}
 	return nil
 }

@@ -1,15 +1,7 @@
-// Package moderate has the routes by which the staff moderates a board.
+// Package moderate has the routes by which the staff moderates a board, and those by which players report a tile or a
+// group. The handlers read requests and add names; package moderation has the rules.
+//
+// A job changes many tiles at once. A rollback is a job that reverts placements, and a stamp is one that paints a
+// picture. A removal rolls back many users, and may ban them. A dry run changes nothing: it answers with a plan, which
+// says what the request would do now. Begin with bans.go, and then read jobs.go.
 package moderate
-
-import (
-	"context"
-
-	"github.com/placed-board/placed/board"
-)
-
-// Board reads the current board.
-type Board interface {
-	Settings() board.SettingsRecord
-	EachChunk(ctx context.Context, area board.Rect, visit func(board.PastChunk)) error
-	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
-}

@@ -9,50 +9,56 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// drawPlan draws the live board with a plan's changes. The parameters rect and shrink may choose the view.
+// drawPlan draws the live board with a plan's changes. The request's parameters rect and shrink may choose the view.
 // In a picture that is scaled down, a changed tile colours its whole pixel, so that it does not vanish.
 func drawPlan(r *http.Request, live Board, plan *board.RollbackPlan) (board.Preview, error) {
-	out := board.Preview{Tiles: plan.Tiles, Events: plan.Events}
-	view, err := picture.ParseView(r.URL.Query().Get("rect"), r.URL.Query().Get("shrink"))
+	preview := board.Preview{Tiles: plan.Tiles, Events: plan.Events}
+	query := r.URL.Query()
+	view, err := picture.ParseView(query.Get("rect"), query.Get("shrink"))
 	if err != nil {
-		return out, err
+		return preview, err
 	}
 	settings := live.Settings().Settings
-	bounds := settings.Bounds()
-	if view.Rect == (board.Rect{}) {
-		if bounds = previewArea(plan, bounds); !bounds.Valid() {
-			return out, nil
+	area := settings.Bounds()
+	if view.Rect == (board.Rect{}) { // the request has no rect
+		area = previewArea(plan, area)
+		if !area.Valid() {
+			return preview, nil // there is nothing to draw
 		}
 	}
-	if view, err = view.Within(bounds); err != nil {
-		return out, err
+	view, err = view.Within(area)
+	if err != nil {
+		return preview, err
 	}
+
 	canvas := picture.NewCanvas(view)
 	if err := live.EachChunk(r.Context(), view.Rect, canvas.Add); err != nil {
-		return out, moderation.SearchError(r.Context(), err)
+		return preview, moderation.SearchError(r.Context(), err)
 	}
 	for at, colour := range plan.Changes {
 		canvas.Set(at, colour)
 	}
-	if out.PNG, err = canvas.PNG(settings.Palette); err != nil {
-		return out, problem.Bug(err)
+	preview.PNG, err = canvas.PNG(settings.Palette)
+	if err != nil {
+		return preview, problem.Bug(err)
 	}
-	out.Picture = view.Rect
+	preview.Picture = view.Rect
 	if view.Shrink > 1 {
-		out.Shrink = view.Shrink
+		preview.Shrink = view.Shrink
 	}
-	return out, nil
+	return preview, nil
 }
 
-// previewArea returns the part of the jobs' rectangle that the board shows. If that would be scaled down, it returns only the blocks
-// around the changes, which may be none.
-func previewArea(plan *board.RollbackPlan, bounds board.Rect) (area board.Rect) {
-	shown := plan.Picture.Intersect(bounds)
-	if picture.ShrinkFor(shown, picture.PixelsMax) == 1 {
-		return shown
+// previewArea returns the part of the plan's rectangle that lies on the board. If that would have to be scaled down,
+// it returns only the blocks around the changes, which may be none.
+func previewArea(plan *board.RollbackPlan, bounds board.Rect) board.Rect {
+	onBoard := plan.Picture.Intersect(bounds)
+	if picture.ShrinkFor(onBoard, picture.PixelsMax) == 1 {
+		return onBoard
 	}
+	var changed board.Rect
 	for at := range plan.Changes {
-		area = area.Union(at.Block().Rect())
+		changed = changed.Union(at.Block().Rect())
 	}
-	return area.Intersect(shown)
+	return changed.Intersect(onBoard)
 }

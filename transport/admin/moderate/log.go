@@ -12,7 +12,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -20,89 +19,107 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Log handles the routes of this file.
+// Log shows what the staff has done.
 type Log struct {
-	Registry   *people.Service
 	Moderation *moderation.Service
+	Names      naming.Directory
 }
 
-// Routes returns the table of routes.
-func (a *Log) Routes() []route.Route {
+// Routes returns the route of the log.
+func (h *Log) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/log", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: a.getLog},
+		{Method: "GET", Path: "/log", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getLog},
 	}
 }
 
-// getLog answers GET /api/v1/desk/log?before=MS&q=TEXT&by=NAME, newest first.
-func (a *Log) getLog(w http.ResponseWriter, r *http.Request) error {
-	beforeMs, err := strconv.ParseInt(cmp.Or(r.URL.Query().Get("before"), "0"), 10, 64)
+// getLog answers GET /log?before=MS&q=TEXT&by=NAME with a page of entries, newest first.
+func (h *Log) getLog(w http.ResponseWriter, r *http.Request) error {
+	query := r.URL.Query()
+	beforeMs, err := strconv.ParseInt(cmp.Or(query.Get("before"), "0"), 10, 64)
 	if err != nil || beforeMs < 0 {
 		return problem.New(problem.BadRequest, "before must be a time in Unix milliseconds")
 	}
-	entries, err := a.Moderation.Log(r.Context())
+	if beforeMs == 0 { // the first page
+		beforeMs = math.MaxInt64
+	}
+	entries, err := h.Moderation.Log(r.Context())
 	if err != nil {
 		return err
 	}
-	beforeMs = cmp.Or(beforeMs, math.MaxInt64)
-	if text, by := r.URL.Query().Get("q"), r.URL.Query().Get("by"); text != "" || by != "" {
-		return httpjson.Write(w, http.StatusOK, moderation.LogPage(a.searchLog(r.Context(), entries, text, by), beforeMs))
+
+	text := query.Get("q")
+	by := query.Get("by")
+	if text != "" || by != "" {
+		found := h.search(r.Context(), entries, text, by)
+		return httpjson.Write(w, http.StatusOK, moderation.LogPage(found, beforeMs))
 	}
-	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), a.Registry, nameLogEntry, moderation.LogPage(entries, beforeMs)))
+	page := moderation.LogPage(entries, beforeMs)
+	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), h.Names, nameLogEntry, page))
 }
 
-// searchLog returns the entries that contain text and whose author is by, with names instead of IDs. An empty text or by matches all.
-func (a *Log) searchLog(ctx context.Context, entries []moderation.LogEntry, text, by string) []moderation.LogEntry {
-	entries = staff.ListWithNames(ctx, a.Registry, func(n naming.Namer, e *moderation.LogEntry) {
-		nameLogEntry(n, e)
-		if text != "" {
-			naming.Each(e.Removed, n.User)
+// search returns the entries that contain text and whose author is by, with names instead of IDs.
+// An empty text or by matches all entries.
+func (h *Log) search(ctx context.Context, entries []moderation.LogEntry, text, by string) []moderation.LogEntry {
+	nameForSearch := func(n naming.Namer, entry *moderation.LogEntry) {
+		nameLogEntry(n, entry)
+		if text != "" { // only a search for text needs the names of all removed users
+			naming.Each(entry.Removed, n.User)
 		}
-	}, entries)
-	matches, author := names.Search(text), string(board.Name(strings.TrimSpace(by)).Short())
-	return slices.DeleteFunc(entries, func(e moderation.LogEntry) bool {
-		texts := append(asTexts(e.Removed), e.By, e.Target, e.Why, e.TemplateTitle)
-		if e.Ban != nil {
-			texts = append(texts, e.Ban.Reason)
-		}
-		if e.Undoes != nil {
-			texts = append(texts, jobTarget(e.Undoes))
-		}
-		return by != "" && !strings.EqualFold(e.By, author) || !matches(texts...)
+	}
+	entries = staff.ListWithNames(ctx, h.Names, nameForSearch, entries)
+
+	containsText := names.Search(text)
+	author := string(board.Name(strings.TrimSpace(by)).Short())
+	return slices.DeleteFunc(entries, func(entry moderation.LogEntry) bool {
+		byOther := by != "" && !strings.EqualFold(entry.By, author)
+		return byOther || !containsText(searchedTexts(&entry)...)
 	})
 }
 
-// nameLogEntry replaces the IDs in an entry of the log.
-func nameLogEntry(n naming.Namer, e *moderation.LogEntry) {
-	n.By(&e.By)
-	if plan, changed := e.Changes["plan"].([]board.PlannedChange); changed {
-		e.Changes["plan"] = n.Plan(plan)
+// searchedTexts returns the texts of an entry in which a search looks.
+func searchedTexts(entry *moderation.LogEntry) []string {
+	texts := asTexts(entry.Removed)
+	texts = append(texts, entry.By, entry.Target, entry.Why, entry.TemplateTitle)
+	if entry.Ban != nil {
+		texts = append(texts, entry.Ban.Reason)
 	}
-	if e.Ban != nil {
-		n.Ban(e.Ban)
+	if entry.Undoes != nil {
+		texts = append(texts, joinUsers(entry.Undoes.Users.Users()))
 	}
-	if e.Report != nil {
-		n.Report(e.Report)
+	return texts
+}
+
+// nameLogEntry replaces the IDs in an entry of the log by names.
+func nameLogEntry(n naming.Namer, entry *moderation.LogEntry) {
+	n.By(&entry.By)
+	if plan, changed := entry.Changes["plan"].([]board.PlannedChange); changed {
+		entry.Changes["plan"] = n.Plan(plan)
 	}
-	if e.Undoes != nil {
-		n.Job(e.Undoes)
+	if entry.Ban != nil {
+		n.Ban(entry.Ban)
 	}
-	if e.Reversed != nil {
-		n.ModeratorUndo(e.Reversed)
+	if entry.Report != nil {
+		n.Report(entry.Report)
+	}
+	if entry.Undoes != nil {
+		n.Job(entry.Undoes)
+	}
+	if entry.Reversed != nil {
+		n.ModeratorUndo(entry.Reversed)
 	}
 	switch {
-	case e.Removal != nil:
-		n.Removal(e.Removal)
-		e.Target = strings.Join(asTexts(e.Removal.Sample), ", ")
-	case e.Job != nil:
-		n.Job(e.Job)
-		e.Target = jobTarget(e.Job)
-	case e.What != moderation.WhatRoom && e.Group == "":
-		n.User((*board.UserID)(&e.Target))
+	case entry.Removal != nil:
+		n.Removal(entry.Removal)
+		entry.Target = joinUsers(entry.Removal.Sample)
+	case entry.Job != nil:
+		n.Job(entry.Job)
+		entry.Target = joinUsers(entry.Job.Users.Users())
+	case entry.What != moderation.WhatRoom && entry.Group == "": // the target is a user
+		n.User((*board.UserID)(&entry.Target))
 	}
 }
 
-// jobTarget lists the users whose placements a job reverts.
-func jobTarget(job *board.Job) string { return strings.Join(asTexts(job.Users.Users()), ", ") }
+func joinUsers(users []board.UserID) string { return strings.Join(asTexts(users), ", ") }
 
 func asTexts(users []board.UserID) []string {
 	texts := make([]string, len(users))

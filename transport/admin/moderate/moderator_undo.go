@@ -17,74 +17,86 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// ModeratorUndo handles the routes of this file.
+// ModeratorUndo undoes everything that one moderator or host has done since some time.
 type ModeratorUndo struct {
-	Registry   *people.Service
 	Moderation *moderation.Service
 	Board      Board
+	Registry   *people.Service
 	Users      *staff.UserFinder
 }
 
-// Routes returns the table of routes.
-func (a *ModeratorUndo) Routes() []route.Route {
+// Routes returns the route of the undo.
+func (h *ModeratorUndo) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/moderators/undo", Role: route.Host, Timeout: staff.SearchTimeout, Handle: a.postModeratorUndo},
+		{Method: "POST", Path: "/moderators/undo", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postUndo},
 	}
 }
 
-// postModeratorUndo answers a dry run with 200 and what would happen; else it stores the undo and answers 202 with its counts.
-func (a *ModeratorUndo) postModeratorUndo(w http.ResponseWriter, r *http.Request) error {
+// postUndo stores the undo, and answers 202 with its counts. A dry run gets 200 with the counts and a picture.
+func (h *ModeratorUndo) postUndo(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
 		User    string `json:"user"`
 		SinceMs int64  `json:"since_ms"`
 		staff.Confirmation
 	}
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
 	if body.SinceMs <= 0 || body.SinceMs > time.Now().UnixMilli() {
 		return problem.New(problem.BadRequest, "since_ms is needed: Unix milliseconds in the past")
 	}
-	moderator, err := a.resolveStaff(r.Context(), body.User)
+	moderator, err := h.resolveModerator(r.Context(), body.User)
 	if err != nil {
 		return err
 	}
-	if body.By == string(moderator) { // repeating the request would reverse it
-		return problem.New(problem.Forbidden, "you cannot undo all of your own actions. Undo them one by one in the log")
+	if body.By == string(moderator) { // a repeated request would undo this undo
+		return problem.New(problem.Forbidden,
+			"you cannot undo all of your own actions. Undo them one by one in the log")
 	}
-	if err := staff.CheckOutranks(r, a.Registry, moderator); err != nil {
+	if err := staff.CheckOutranks(r, h.Registry, moderator); err != nil {
 		return err
 	}
+
 	request := board.BulkAction{Moderator: moderator, SinceMs: body.SinceMs, By: body.By, Why: body.Why}
 	if *body.DryRun {
-		undo, jobs, err := a.Moderation.PlanModeratorUndo(r.Context(), request)
-		if err == nil {
-			undo.Preview, err = drawPlan(r, a.Board, &jobs)
-		}
-		if err != nil {
-			return err
-		}
-		return httpjson.Write(w, http.StatusOK, staff.WithNames(r.Context(), a.Registry, naming.Namer.ModeratorUndo, undo))
+		return h.preview(w, r, request)
 	}
-	undo, err := a.Moderation.UndoModerator(r.Context(), request)
+	undo, err := h.Moderation.UndoModerator(r.Context(), request)
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(r.Context(), a.Registry, naming.Namer.ModeratorUndo, undo))
+	undo = staff.WithNames(r.Context(), h.Registry, naming.Namer.ModeratorUndo, undo)
+	return httpjson.Write(w, http.StatusAccepted, undo)
 }
 
-// resolveStaff returns the user with this name if they have ever had a role. Operators record any name that they like, so a player's name
-// in the log does not mean that the player has acted.
-func (a *ModeratorUndo) resolveStaff(ctx context.Context, name string) (board.UserID, error) {
-	if err := a.Registry.Refresh(ctx); err != nil {
+// preview answers a dry run.
+func (h *ModeratorUndo) preview(w http.ResponseWriter, r *http.Request, request board.BulkAction) error {
+	undo, plan, err := h.Moderation.PlanModeratorUndo(r.Context(), request)
+	if err != nil {
+		return err
+	}
+	undo.Preview, err = drawPlan(r, h.Board, &plan)
+	if err != nil {
+		return err
+	}
+	undo = staff.WithNames(r.Context(), h.Registry, naming.Namer.ModeratorUndo, undo)
+	return httpjson.Write(w, http.StatusOK, undo)
+}
+
+// resolveModerator returns the user with this name if they have ever had a role.
+// Operators record any name that they like, so a player's name in the log does not mean that the player has acted.
+func (h *ModeratorUndo) resolveModerator(ctx context.Context, name string) (board.UserID, error) {
+	if err := h.Registry.Refresh(ctx); err != nil {
 		return "", err
 	}
-	user, err := a.Users.ResolveKnownUser(ctx, name)
-	if err != nil && !errors.Is(err, board.ErrRefused) {
+	user, err := h.Users.Resolve(ctx, name)
+	unknown := errors.Is(err, board.ErrRefused)
+	if err != nil && !unknown {
 		return "", err
 	}
-	if err != nil || !a.Registry.HadRole(user) {
-		return "", fmt.Errorf("%w: nobody called %.60q has been a moderator or host. Undo an operator's actions one by one in the log", board.ErrRefused, name)
+	if unknown || !h.Registry.HadRole(user) {
+		return "", fmt.Errorf("%w: nobody called %.60q has been a moderator or host. "+
+			"Undo an operator's actions one by one in the log", board.ErrRefused, name)
 	}
 	return user, nil
 }

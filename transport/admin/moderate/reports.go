@@ -13,26 +13,27 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Reports handles the routes of this file.
+// Reports lets moderators read and close the reports that PlayerReports has taken.
 type Reports struct {
-	Registry *people.Service
-	Auth     *auth.Authenticator
+	Registry       *people.Service
+	RegistryErrors *auth.RegistryErrors
 }
 
-// Routes returns the table of routes.
-func (a *Reports) Routes() []route.Route {
+// Routes returns the moderators' routes of reports.
+func (h *Reports) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/reports", Role: route.Moderator, Handle: a.getReports},
-		{Method: "POST", Path: "/reports/{id}", Role: route.Moderator, Handle: a.settleReport},
+		{Method: "GET", Path: "/reports", Role: route.Moderator, Handle: h.getReports},
+		{Method: "POST", Path: "/reports/{id}", Role: route.Moderator, Handle: h.closeReport},
 	}
 }
 
-func (a *Reports) getReports(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), a.Registry, naming.Namer.Report, a.Registry.Reports()))
+func (h *Reports) getReports(w http.ResponseWriter, r *http.Request) error {
+	reports := h.Registry.Reports()
+	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), h.Registry, naming.Namer.Report, reports))
 }
 
-// settleReport answers POST /reports/{id} with the closed report, or 409 if it is not open.
-func (a *Reports) settleReport(w http.ResponseWriter, r *http.Request) error {
+// closeReport answers POST /reports/{id} with the closed report, or 409 if it is not open.
+func (h *Reports) closeReport(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
 		State board.ReportState `json:"state"`
 		By    string            `json:"by"`
@@ -40,16 +41,16 @@ func (a *Reports) settleReport(w http.ResponseWriter, r *http.Request) error {
 	if err := httpjson.Read(w, r, staff.BodyBytesMax, &body); err != nil {
 		return err
 	}
-	by, _, err := staff.AuthorAndReason(r, body.By, "")
-	if err == nil && body.State != board.ReportSettled && body.State != board.ReportDismissed {
-		err = problem.New(problem.BadRequest, "state must be settled or dismissed")
-	}
+	author, err := staff.AuthorshipOf(r, staff.Authorship{By: body.By})
 	if err != nil {
 		return err
 	}
-	report, err := a.Registry.SettleReport(r.Context(), r.PathValue("id"), body.State, by)
-	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+	if body.State != board.ReportSettled && body.State != board.ReportDismissed {
+		return problem.New(problem.BadRequest, "state must be settled or dismissed")
 	}
-	return httpjson.Write(w, http.StatusOK, staff.WithNames(r.Context(), a.Registry, naming.Namer.Report, report))
+	report, err := h.Registry.SettleReport(r.Context(), r.PathValue("id"), body.State, author.By)
+	if err != nil {
+		return h.RegistryErrors.Problem(err)
+	}
+	return httpjson.Write(w, http.StatusOK, staff.WithNames(r.Context(), h.Registry, naming.Namer.Report, report))
 }

@@ -2,6 +2,7 @@ package moderate
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -24,19 +25,24 @@ import (
 // stampTimeout is how long a request for a stamp may take, since phones upload slowly. Then it fails.
 const stampTimeout = 50 * time.Second
 
-// Stamps handles the routes of this file.
-type Stamps struct {
-	Registry   *people.Service
-	Moderation *moderation.Service
-	Board      Board
-	Pictures   *staff.Pictures
-	Operations JobRunner
+// StampPlanner says what a stamp would do now.
+type StampPlanner interface {
+	PlanStamp(ctx context.Context, stamp *board.Stamp, by, why string) (board.RollbackPlan, error)
 }
 
-// Routes returns the table of routes.
-func (a *Stamps) Routes() []route.Route {
+// Stamps paints an uploaded picture onto the board.
+type Stamps struct {
+	Planner    StampPlanner
+	Moderation *moderation.Service
+	Board      Board
+	Registry   *people.Service
+	Pictures   *staff.PictureGate
+}
+
+// Routes returns the route of stamps.
+func (h *Stamps) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/stamp", Role: route.Host, Timeout: stampTimeout, Handle: a.postStamp},
+		{Method: "POST", Path: "/stamp", Role: route.Host, Timeout: stampTimeout, Handle: h.postStamp},
 	}
 }
 
@@ -45,8 +51,8 @@ type stampRequest struct {
 	Picture []byte `json:"picture"` // a file
 	X       int    `json:"x"`
 	Y       int    `json:"y"`
-	Width   int    `json:"width"` // in tiles; none: one tile per pixel
-	Protect bool   `json:"protect"`
+	Width   int    `json:"width"`   // in tiles; none: one tile per pixel
+	Protect bool   `json:"protect"` // keep players from painting over it
 	staff.Confirmation
 }
 
@@ -56,49 +62,74 @@ type stampPreview struct {
 	OffPalette int `json:"off_palette"` // tiles that get the nearest colour instead of their own
 }
 
-// postStamp answers a dry run with 200 and what would happen; else it starts the job and answers 202 with it.
-func (a *Stamps) postStamp(w http.ResponseWriter, r *http.Request) error {
-	if !a.Pictures.Decoding.TryLock() {
+// postStamp starts a stamp, and answers 202 with its job. A dry run gets 200 with a stampPreview.
+func (h *Stamps) postStamp(w http.ResponseWriter, r *http.Request) error {
+	ctx := r.Context()
+	budget, admitted := h.Pictures.TryAdmit()
+	if !admitted {
 		return problem.New(problem.Running, "the node is reading another picture. Try again in a moment")
 	}
-	defer a.Pictures.EndDecoding()
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(stampTimeout)) // if that fails, the server's shorter timeout applies
-	var body stampRequest
-	budget := a.Pictures.Budget()
-	if err := staff.ReadChange(w, r, budget.FileBytesMax()*4/3+staff.BodyBytesMax, &body); err != nil {
-		return a.Pictures.ExplainFileSize(err, budget)
-	}
-	if err := a.Pictures.CheckPicture(body.Picture, budget); err != nil {
-		return err
-	}
-	settings := a.Board.Settings().Settings
-	stamp, offPalette, err := body.stamp(&settings)
+	defer h.Pictures.Release()
+	body, err := readStampRequest(w, r, budget)
 	if err != nil {
 		return err
 	}
+	settings := h.Board.Settings().Settings
+	stamp, offPalette, err := body.toStamp(&settings)
+	if err != nil {
+		return err
+	}
+
 	if *body.DryRun {
-		if err := a.Registry.CheckFeature(feature.Stamps); err != nil {
+		preview, err := h.preview(ctx, &stamp, settings.Palette, body.Authorship)
+		if err != nil {
 			return err
 		}
-		preview := stampPreview{OffPalette: offPalette}
-		if preview.RollbackPlan, err = a.Operations.PlanStamp(r.Context(), &stamp, body.By, body.Why); err != nil {
-			return err
-		}
-		preview.Job = staff.WithNames(r.Context(), a.Registry, naming.Namer.Job, preview.Job)
-		if preview.PNG, err = picture.PNG(preview.Picture, preview.Colours, settings.Palette); err != nil {
-			return err
-		}
-		return httpjson.Write(w, http.StatusOK, preview)
+		return httpjson.Write(w, http.StatusOK, stampPreview{RollbackPreview: preview, OffPalette: offPalette})
 	}
-	job, err := a.Moderation.Stamp(r.Context(), &stamp, body.Protect, body.By, body.Why)
+	job, err := h.Moderation.Stamp(ctx, &stamp, body.Protect, body.By, body.Why)
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(r.Context(), a.Registry, naming.Namer.Job, job))
+	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(ctx, h.Registry, naming.Namer.Job, job))
 }
 
-// stamp validates the request, and converts its picture.
-func (b *stampRequest) stamp(s *board.Settings) (stamp board.Stamp, offPalette int, _ error) {
+// preview plans a stamp, and draws its result.
+func (h *Stamps) preview(
+	ctx context.Context, stamp *board.Stamp, palette []board.PaletteEntry, author staff.Authorship,
+) (RollbackPreview, error) {
+	if err := h.Registry.CheckFeature(feature.Stamps); err != nil {
+		return RollbackPreview{}, err
+	}
+	plan, err := h.Planner.PlanStamp(ctx, stamp, author.By, author.Why)
+	if err != nil {
+		return RollbackPreview{}, err
+	}
+	plan.Job = staff.WithNames(ctx, h.Registry, naming.Namer.Job, plan.Job)
+	png, err := picture.PNG(plan.Picture, plan.Colours, palette)
+	if err != nil {
+		return RollbackPreview{}, err
+	}
+	return RollbackPreview{RollbackPlan: plan, PNG: png}, nil
+}
+
+// readStampRequest reads the body, if the node has the memory to decode its picture.
+func readStampRequest(w http.ResponseWriter, r *http.Request, budget staff.PictureBudget) (*stampRequest, error) {
+	// If this fails, the server's shorter timeout applies.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(stampTimeout))
+	base64BytesMax := budget.FileBytesMax() * 4 / 3
+	var body stampRequest
+	if err := staff.ReadLargeChange(w, r, base64BytesMax+staff.BodyBytesMax, &body); err != nil {
+		return nil, budget.ExplainTooLarge(err)
+	}
+	if err := budget.Check(body.Picture); err != nil {
+		return nil, err
+	}
+	return &body, nil
+}
+
+// toStamp validates the request, and converts its picture to tiles. It also counts those that had to change colour.
+func (b *stampRequest) toStamp(settings *board.Settings) (stamp board.Stamp, offPalette int, _ error) {
 	if min(b.X, b.Y, b.Width) < 0 || max(b.X, b.Y, b.Width) > board.SideMax {
 		return stamp, 0, staff.BadRequestf("x, y and width must be within 0..%d", board.SideMax)
 	}
@@ -108,34 +139,48 @@ func (b *stampRequest) stamp(s *board.Settings) (stamp board.Stamp, offPalette i
 	}
 	width := cmp.Or(b.Width, decoded.Size().X)
 	rect := board.Rect{X: b.X, Y: b.Y, Width: width, Height: imagefile.HeightAt(decoded, width)}
-	if fault := fitFault(decoded, rect, s); fault != "" {
-		return stamp, 0, problem.New(problem.Refused, fault)
+	if err := checkStampFits(decoded, rect, settings); err != nil {
+		return stamp, 0, err
 	}
-	stamp, offPalette = imagefile.Tiles(decoded, width, s.Palette)
-	if !slices.ContainsFunc(stamp.Colours, func(c int16) bool { return c != board.Transparent }) {
-		return stamp, 0, problem.New(problem.BadRequest, "the whole picture is transparent: choose another picture or width")
+	stamp, offPalette = imagefile.Tiles(decoded, width, settings.Palette)
+	isOpaque := func(colour int16) bool { return colour != board.Transparent }
+	if !slices.ContainsFunc(stamp.Colours, isOpaque) {
+		return stamp, 0, staff.BadRequestf("the whole picture is transparent: choose another picture or width")
 	}
 	stamp.Rect = rect
 	return stamp, offPalette, nil
 }
 
-// fitFault returns why a picture does not fit at a rectangle of the board, and what to do. It returns "" if it fits.
-func fitFault(decoded *imagefile.Picture, r board.Rect, s *board.Settings) string {
-	widthMax := sort.Search(s.Width, func(i int) bool {
-		height := imagefile.HeightAt(decoded, i+1)
-		return height > s.Height || (i+1)*height > board.StampTilesMax
-	})
-	size := fmt.Sprintf("the stamp has %dx%d tiles", r.Width, r.Height)
+// checkStampFits refuses a picture that does not fit at a rectangle of the board, and says what to do.
+func checkStampFits(decoded *imagefile.Picture, rect board.Rect, settings *board.Settings) error {
+	refuse := func(format string, args ...any) error {
+		size := fmt.Sprintf("the stamp has %dx%d tiles, ", rect.Width, rect.Height)
+		return problem.New(problem.Refused, size+fmt.Sprintf(format, args...))
+	}
+	widthMax := stampWidthMax(decoded, settings)
 	switch {
 	case widthMax == 0:
-		return fmt.Sprintf("%s, and is too tall for the board at any width. Crop the picture", size)
-	case r.Width > s.Width || r.Height > s.Height:
-		return fmt.Sprintf("%s, but the board has only %dx%d. Choose a width of at most %d", size, s.Width, s.Height, widthMax)
-	case r.Width > widthMax:
-		return fmt.Sprintf("%s, but may have only %d. Choose a width of at most %d", size, board.StampTilesMax, widthMax)
-	case r.X+r.Width > s.Width || r.Y+r.Height > s.Height:
-		return fmt.Sprintf("%s, so at (%d,%d) it sticks out of the board. Move it to (%d,%d), or choose a smaller width",
-			size, r.X, r.Y, min(r.X, s.Width-r.Width), min(r.Y, s.Height-r.Height))
+		return refuse("and is too tall for the board at any width. Crop the picture")
+	case rect.Width > settings.Width || rect.Height > settings.Height:
+		return refuse("but the board has only %dx%d. Choose a width of at most %d",
+			settings.Width, settings.Height, widthMax)
+	case rect.Width > widthMax:
+		return refuse("but may have only %d. Choose a width of at most %d", board.StampTilesMax, widthMax)
+	case rect.X+rect.Width > settings.Width || rect.Y+rect.Height > settings.Height:
+		fittingX := min(rect.X, settings.Width-rect.Width)
+		fittingY := min(rect.Y, settings.Height-rect.Height)
+		return refuse("so at (%d,%d) it sticks out of the board. Move it to (%d,%d), or choose a smaller width",
+			rect.X, rect.Y, fittingX, fittingY)
 	}
-	return ""
+	return nil
+}
+
+// stampWidthMax returns the largest width at which a picture fits the board and board.StampTilesMax, or 0.
+func stampWidthMax(decoded *imagefile.Picture, settings *board.Settings) int {
+	nextIsTooWide := func(width int) bool {
+		next := width + 1
+		height := imagefile.HeightAt(decoded, next)
+		return height > settings.Height || next*height > board.StampTilesMax
+	}
+	return sort.Search(settings.Width, nextIsTooWide)
 }

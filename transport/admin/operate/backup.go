@@ -19,45 +19,46 @@ type Maintenance interface {
 	// Backup writes an archive of the current board.
 	// If the store cannot make one now, it writes nothing and the error wraps board.ErrRefused.
 	Backup(ctx context.Context, w io.Writer) error
-	// Reset replaces the board with an empty one that has a new epoch and the same settings. It returns once the reset is recorded.
-	// The node then closes its sessions and restarts.
+	// Reset replaces the board with an empty one that has a new epoch and the same settings.
+	// It returns once the reset is recorded. The node then closes its sessions and restarts.
 	Reset(ctx context.Context, by, why string) error
 }
 
-// Board names the current board.
+// Board knows the epoch, which identifies the board between two resets.
 type Board interface {
 	Epoch() uint64
 }
 
-// Backups handles the routes of this file.
+// Backups sends a backup of the board, and resets it.
 type Backups struct {
-	Log          *slog.Logger
-	Board        Board
 	Maintenance  Maintenance
-	WriteTimeout time.Duration
+	Board        Board
+	WriteTimeout time.Duration // of each write of the archive
+	Log          *slog.Logger
 }
 
-// Routes returns the table of routes.
-func (a *Backups) Routes() []route.Route {
+// Routes returns the routes of backups and resets.
+func (h *Backups) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/backup", Role: route.Host, Timeout: downloadTimeout, Handle: a.postBackup},
-		{Method: "POST", Path: "/reset", Role: route.Operator, Handle: a.postReset},
+		{Method: "POST", Path: "/backup", Role: route.Host, Timeout: downloadTimeout, Handle: h.postBackup},
+		{Method: "POST", Path: "/reset", Role: route.Operator, Handle: h.postReset},
 	}
 }
 
 // archiveBufferBytes is the size of the buffer in front of the response.
 const archiveBufferBytes = 256 << 10
 
-// postBackup streams the archive. If that fails halfway, it aborts the connection, so a partial archive never looks complete.
-func (a *Backups) postBackup(w http.ResponseWriter, r *http.Request) error {
-	by, _, err := staff.AuthorAndReason(r, r.URL.Query().Get("by"), "")
+// postBackup streams the archive. If that fails halfway, it aborts the connection, so that a partial archive never
+// looks complete.
+func (h *Backups) postBackup(w http.ResponseWriter, r *http.Request) error {
+	author, err := staff.AuthorshipOf(r, staff.Authorship{By: r.URL.Query().Get("by")})
 	if err != nil {
 		return err
 	}
-	out := newDownload(w, a.WriteTimeout, "application/x-tar", "tar")
+	out := newDownload(w, h.WriteTimeout, "application/x-tar", "tar")
 	buffered := bufio.NewWriterSize(out, archiveBufferBytes)
 	began := time.Now()
-	err = a.Maintenance.Backup(r.Context(), buffered)
+	err = h.Maintenance.Backup(r.Context(), buffered)
 	if err != nil && !out.started {
 		return err
 	}
@@ -65,10 +66,10 @@ func (a *Backups) postBackup(w http.ResponseWriter, r *http.Request) error {
 		err = buffered.Flush()
 	}
 	if err != nil {
-		a.Log.Warn("a backup was aborted", "by", by, "err", err)
+		h.Log.Warn("a backup was aborted", "by", author.By, "err", err)
 		panic(http.ErrAbortHandler)
 	}
-	a.Log.Info("backed up", "by", by, "ms", time.Since(began).Milliseconds())
+	h.Log.Info("backed up", "by", author.By, "ms", time.Since(began).Milliseconds())
 	return nil
 }
 
@@ -78,15 +79,17 @@ type resetRequest struct {
 	staff.Authorship
 }
 
-func (a *Backups) postReset(w http.ResponseWriter, r *http.Request) error {
+func (h *Backups) postReset(w http.ResponseWriter, r *http.Request) error {
 	var body resetRequest
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	if epoch := fmt.Sprintf("%016x", a.Board.Epoch()); body.Epoch != epoch {
-		return problem.New(problem.Refused, fmt.Sprintf("the board's epoch is %s, not %q: is it reset already?", epoch, body.Epoch))
+	epoch := fmt.Sprintf("%016x", h.Board.Epoch())
+	if body.Epoch != epoch {
+		detail := fmt.Sprintf("the board's epoch is %s, not %q: is it reset already?", epoch, body.Epoch)
+		return problem.New(problem.Refused, detail)
 	}
-	if err := a.Maintenance.Reset(r.Context(), body.By, body.Why); err != nil {
+	if err := h.Maintenance.Reset(r.Context(), body.By, body.Why); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusAccepted)

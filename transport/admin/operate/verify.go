@@ -13,31 +13,34 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
+// progressEvery is the minimum time between progress lines.
+const progressEvery = 200 * time.Millisecond
+
 // Verifier checks the board's invariants.
 type Verifier interface {
 	// Verify replays all journals. It calls progress now and then, from one goroutine.
 	Verify(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error)
 }
 
-// Verification handles the routes of this file.
+// Verification checks the board's invariants for `placed ctl verify`.
 type Verification struct {
+	Verifier     Verifier
+	WriteTimeout time.Duration // of each line of the answer
 	Problems     *problem.Writer
 	Log          *slog.Logger
-	WriteTimeout time.Duration
-	Operations   Verifier
 
-	verifying sync.Mutex // held while a verify runs; a second one is refused
+	running sync.Mutex // held during a verification; a second one is refused
 }
 
-// Routes returns the table of routes.
-func (a *Verification) Routes() []route.Route {
+// Routes returns the route of the verification.
+func (h *Verification) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/verify", Role: route.Operator, Handle: a.postVerify},
+		{Method: "POST", Path: "/verify", Role: route.Operator, Handle: h.postVerify},
 	}
 }
 
-// VerifyLine is one line of the answer to POST /verify, application/x-ndjson: any number of progress lines, then
-// one with the report, or with the error that ended it.
+// VerifyLine is one line of the answer to POST /verify. The answer has any number of progress lines.
+// Its last line has the report, or the error that ended the verification.
 type VerifyLine struct {
 	Done   *int                `json:"done,omitempty"` // progress: blocks replayed
 	Total  *int                `json:"total,omitempty"`
@@ -45,40 +48,46 @@ type VerifyLine struct {
 	Error  string              `json:"error,omitempty"`
 }
 
-// progressEvery is the minimum time between progress lines.
-const progressEvery = 200 * time.Millisecond
-
 // postVerify replays all journals and streams its progress. It stops when the client disconnects.
-func (a *Verification) postVerify(w http.ResponseWriter, r *http.Request) error {
-	if !a.verifying.TryLock() {
+func (h *Verification) postVerify(w http.ResponseWriter, r *http.Request) error {
+	if !h.running.TryLock() {
 		return problem.New(problem.Running, "another verify is running. Try again when it has finished")
 	}
-	defer a.verifying.Unlock()
-	control := http.NewResponseController(w)
+	defer h.running.Unlock()
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	w.WriteHeader(http.StatusOK)
+
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	write := func(line VerifyLine) {
-		control.SetWriteDeadline(time.Now().Add(a.WriteTimeout))
-		if err := json.NewEncoder(w).Encode(line); err != nil || control.Flush() != nil {
+	send := func(line VerifyLine) {
+		if err := h.writeLine(w, line); err != nil {
 			cancel()
 		}
 	}
-	var last time.Time
-	report, err := a.Operations.Verify(ctx, func(done, total int) {
-		if now := time.Now(); done == total || now.Sub(last) >= progressEvery {
-			last = now
-			write(VerifyLine{Done: &done, Total: &total})
+	var progressSentAt time.Time
+	report, err := h.Verifier.Verify(ctx, func(done, total int) {
+		if done == total || time.Since(progressSentAt) >= progressEvery {
+			progressSentAt = time.Now()
+			send(VerifyLine{Done: &done, Total: &total})
 		}
 	})
 	if err != nil {
-		a.Log.Warn("verify failed", "err", err)
-		a.Problems.Count(board.CodeStore.String())
-		write(VerifyLine{Error: "the journals could not be read to their end: " + err.Error()})
+		h.Log.Warn("verify failed", "err", err)
+		h.Problems.Count(board.CodeStore.String())
+		send(VerifyLine{Error: "the journals could not be read to their end: " + err.Error()})
 		return nil
 	}
-	a.Log.Info("verified", "placements", report.Placements, "violations", report.Count, "ms", report.ElapsedMs)
-	write(VerifyLine{Report: &report})
+	h.Log.Info("verified", "placements", report.Placements, "violations", report.Count, "ms", report.ElapsedMs)
+	send(VerifyLine{Report: &report})
 	return nil
+}
+
+// writeLine sends one line at once.
+func (h *Verification) writeLine(w http.ResponseWriter, line VerifyLine) error {
+	control := http.NewResponseController(w)
+	control.SetWriteDeadline(time.Now().Add(h.WriteTimeout))
+	if err := json.NewEncoder(w).Encode(line); err != nil {
+		return err
+	}
+	return control.Flush()
 }

@@ -1,2 +1,6 @@
-// Package roster has the routes for people, invites, roles and the room code.
+// Package roster has the routes by which the staff decides who takes part. They list, rename and erase people, make
+// and revoke invites, give roles, and set the room code.
+//
+// The registry (package people) records all of that. An entry of the registry is an invite or a claimed name, and has
+// its own ID. A personal link signs somebody in as the user of one entry. Begin with room.go, which is short.
 package roster

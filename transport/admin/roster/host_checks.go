@@ -14,37 +14,45 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// checkNotSelf keeps hosts from locking themselves out by changing their own role or link. targets are names or IDs of entries.
+// The checks in this file protect hosts from themselves and from each other. Operators pass them all.
+// A target is what a request says about whom it changes: a name or an ID.
+
+// checkNotSelf keeps hosts from locking themselves out by changing their own role or link.
 func checkNotSelf(r *http.Request, registry *people.Service, targets ...string) error {
 	caller := route.CallerOf(r)
 	if caller.Has(route.Operator) {
 		return nil
 	}
 	own, _ := registry.EntryOf(r.Context(), caller.User, "")
-	if own.User = caller.User; isAmong(r.Context(), registry, own, targets) {
+	own.User = caller.User // also if the entry could not be read
+	if isTargeted(r.Context(), registry, own, targets) {
 		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
 	}
 	return nil
 }
 
-// checkNoHost keeps hosts from erasing a host, or ending their link. targets are names, or IDs of users or entries.
-// It covers former hosts too, because hosts can remove each other's role.
+// checkNoHost keeps hosts from erasing a host, or ending a host's link.
+// It protects former hosts too, because hosts can remove each other's role.
 func checkNoHost(r *http.Request, registry *people.Service, targets ...string) error {
-	if err := checkNotSelf(r, registry, targets...); err != nil || route.CallerOf(r).Has(route.Operator) {
+	if route.CallerOf(r).Has(route.Operator) {
+		return nil
+	}
+	if err := checkNotSelf(r, registry, targets...); err != nil {
 		return err
 	}
 	for _, host := range registry.EverHosts() {
 		name := board.Name(staff.NameOf(r.Context(), registry, host.User))
 		host.SetName(name)
-		if slices.Contains(targets, string(host.User)) || isAmong(r.Context(), registry, host, targets) {
-			return problem.New(problem.Forbidden, fmt.Sprintf("%s is a host, or has been one. Ask an operator to do this with placed ctl", name))
+		if slices.Contains(targets, string(host.User)) || isTargeted(r.Context(), registry, host, targets) {
+			detail := fmt.Sprintf("%s is a host, or has been one. Ask an operator to do this with placed ctl", name)
+			return problem.New(problem.Forbidden, detail)
 		}
 	}
 	return nil
 }
 
-// isAmong reports whether one of the targets is an entry's ID, or a name of its user.
-func isAmong(ctx context.Context, registry *people.Service, entry board.NameEntry, targets []string) bool {
+// isTargeted reports whether one of the targets is the entry's ID, or a name of its user.
+func isTargeted(ctx context.Context, registry *people.Service, entry board.NameEntry, targets []string) bool {
 	return slices.ContainsFunc(targets, func(target string) bool {
 		owner, _ := registry.Owner(ctx, board.Name(target)) // finds former names too
 		return target == entry.ID || owner.User == entry.User || names.Same(board.Name(target), entry.FullName())

@@ -17,25 +17,49 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Invites handles the routes of this file.
+// invitesPerRequestMax is how many invites one request may create or revoke, in one commit. More are refused.
+const invitesPerRequestMax = 250
+
+// Invites lists, creates and revokes invites.
 type Invites struct {
 	Registry *people.Service
 	Auth     *auth.Authenticator
-	Log      *slog.Logger
 	Users    *staff.UserFinder
+	Log      *slog.Logger
 }
 
-// Routes returns the table of routes.
-func (a *Invites) Routes() []route.Route {
+// Routes returns the routes of invites.
+func (h *Invites) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/invites", Role: route.Host, Timeout: staff.SearchTimeout, Handle: a.needsLinks(a.getInvites)},
-		{Method: "POST", Path: "/invites", Role: route.Host, Timeout: staff.SearchTimeout, Handle: a.needsLinks(a.postInvites)},
-		{Method: "POST", Path: "/invites/revoke", Role: route.Host, Timeout: staff.SearchTimeout, Handle: a.postRevoke},
+		{Method: "GET", Path: "/invites", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.getInvites},
+		{Method: "POST", Path: "/invites", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postInvites},
+		{Method: "POST", Path: "/invites/revoke", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postRevoke},
 	}
 }
 
-// invitesPerRequestMax is how many invites one request may create or revoke. They form one commit.
-const invitesPerRequestMax = 250
+// checkHasLinks refuses a request if the board's sign-in mode has no personal links.
+func (h *Invites) checkHasLinks() error {
+	if !h.Auth.Mode().HasLinks() {
+		return problem.New(problem.Refused, "this board has no invites: start placed with --auth=invite")
+	}
+	return nil
+}
+
+// getInvites answers GET /invites. With claims=false, it leaves out the names that players have claimed.
+func (h *Invites) getInvites(w http.ResponseWriter, r *http.Request) error {
+	if err := h.checkHasLinks(); err != nil {
+		return err
+	}
+	if r.URL.Query().Get("claims") == "false" {
+		invites := h.Registry.Invites(r.Context())
+		return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, invites))
+	}
+	entries, err := h.Registry.Entries(r.Context())
+	if err != nil {
+		return err
+	}
+	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, entries))
+}
 
 // createInvitesRequest is the body of POST /invites: names, or a count of unnamed invites.
 type createInvitesRequest struct {
@@ -45,134 +69,132 @@ type createInvitesRequest struct {
 	staff.Authorship
 }
 
-// needsLinks returns the handler if the board's sign-in mode has personal links, or else one that refuses.
-func (a *Invites) needsLinks(handler route.Handler) route.Handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if a.Auth.Mode().HasLinks() {
-			return handler(w, r)
-		}
-		return problem.New(problem.Refused, "this board has no invites: start placed with --auth=invite")
-	}
-}
-
 // postInvites answers POST /invites with 201 and the new links. It creates all invites or none.
-func (a *Invites) postInvites(w http.ResponseWriter, r *http.Request) error {
+func (h *Invites) postInvites(w http.ResponseWriter, r *http.Request) error {
+	if err := h.checkHasLinks(); err != nil {
+		return err
+	}
 	var body createInvitesRequest
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	request, err := body.request()
+	request, err := body.forRegistry()
 	if err != nil {
 		return err
 	}
-	created, err := a.Registry.CreateInvites(r.Context(), request)
+	created, err := h.Registry.CreateInvites(r.Context(), request)
 	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+		return h.Auth.RegistryErrors.Problem(err)
 	}
-	a.Log.Info("invites made", "count", len(created), "by", request.By, "why", request.Why)
-	return httpjson.Write(w, http.StatusCreated, withLinks(r, a.Registry, a.Auth, created))
+	h.Log.Info("invites made", "count", len(created), "by", request.By, "why", request.Why)
+	return httpjson.Write(w, http.StatusCreated, withLinks(r, h.Registry, h.Auth, created))
 }
 
-func (b *createInvitesRequest) request() (board.InviteRequest, error) {
-	q := board.InviteRequest{Count: b.Count, ExpiresMs: b.ExpiresMs, By: b.By, Why: b.Why}
-	for _, name := range b.Names {
-		user, err := names.Choose(name)
+// forRegistry validates the body, and converts it.
+func (b *createInvitesRequest) forRegistry() (board.InviteRequest, error) {
+	request := board.InviteRequest{Count: b.Count, ExpiresMs: b.ExpiresMs, By: b.By, Why: b.Why}
+	for _, typed := range b.Names {
+		name, err := names.Choose(typed)
 		if err != nil {
-			return q, problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", name, err))
+			return request, problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", typed, err))
 		}
-		q.Names = append(q.Names, board.UserID(user))
-	}
-	if len(b.Names) > 0 && b.Count != 0 && b.Count != len(b.Names) {
-		return q, problem.New(problem.BadRequest, "count and names do not agree: give one of them")
+		request.Names = append(request.Names, board.UserID(name))
 	}
 	if len(b.Names) > 0 {
-		q.Count = len(b.Names)
+		if b.Count != 0 && b.Count != len(b.Names) {
+			return request, staff.BadRequestf("count and names do not agree: give one of them")
+		}
+		request.Count = len(b.Names)
 	}
-	if q.Count < 1 || q.Count > invitesPerRequestMax {
-		return q, staff.BadRequestf("1 to %d invites can be made at once", invitesPerRequestMax)
+	if request.Count < 1 || request.Count > invitesPerRequestMax {
+		return request, staff.BadRequestf("1 to %d invites can be made at once", invitesPerRequestMax)
 	}
 	if b.ExpiresMs != 0 && !staff.InFuture(b.ExpiresMs) {
-		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for invites that never expire")
+		const advice = "expires_ms must be in the future. Leave it out for invites that never expire"
+		return request, problem.New(problem.BadRequest, advice)
 	}
-	return q, nil
-}
-
-// getInvites answers GET /invites. With claims=false, it leaves out the names that players have claimed.
-func (a *Invites) getInvites(w http.ResponseWriter, r *http.Request) error {
-	if r.URL.Query().Get("claims") == "false" {
-		return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, a.Registry.Invites(r.Context())))
-	}
-	entries, err := a.Registry.Entries(r.Context())
-	if err != nil {
-		return err
-	}
-	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, entries))
+	return request, nil
 }
 
 // revokeRequest is the body of POST /invites/revoke.
 type revokeRequest struct {
-	Invites []string `json:"invites"` // ids, names or links
+	Invites []string `json:"invites"` // IDs, names or links
 	staff.Authorship
 }
 
 // postRevoke answers POST /invites/revoke with the newly revoked invites. If one does not exist, it revokes none.
-// It also signs out users who have no link. Their sessions close immediately on this node,
-// and within a second on others.
-func (a *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
+// It also signs out users who have no link. Sessions close at once on this node, and within a second on others.
+func (h *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	var body revokeRequest
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	if len(body.Invites) < 1 || len(body.Invites) > invitesPerRequestMax {
+	targets := body.Invites
+	if len(targets) < 1 || len(targets) > invitesPerRequestMax {
 		return staff.BadRequestf("name 1 to %d invites, by id, by the user's name or by link", invitesPerRequestMax)
 	}
-	for i, name := range body.Invites {
-		if id, ok := a.Auth.Signer().EntryOfLink(name); ok {
-			body.Invites[i] = id
+	for i, target := range targets {
+		if id, isLink := h.Auth.Signer().EntryOfLink(target); isLink {
+			targets[i] = id
 		}
 	}
-	if err := checkNoHost(r, a.Registry, body.Invites...); err != nil {
+	if err := checkNoHost(r, h.Registry, targets...); err != nil {
 		return err
 	}
-	users, others, err := a.findSignedIn(r.Context(), body.Invites)
+	users, invites, err := h.splitTargets(r.Context(), targets)
 	if err != nil {
 		return err
 	}
-	for _, user := range users { // a short name may stand for a host
-		if err := checkNoHost(r, a.Registry, string(user)); err != nil {
+	for _, user := range users { // again, because a short name may stand for a host
+		if err := checkNoHost(r, h.Registry, string(user)); err != nil {
 			return err
 		}
 	}
-	revoked, err := a.Registry.Revoke(r.Context(), others, body.By, body.Why, users...)
+
+	revoked, err := h.Registry.Revoke(r.Context(), invites, body.By, body.Why, users...)
 	if errors.Is(err, board.ErrEntryUnknown) {
 		return problem.New(problem.NotFound, err.Error())
 	}
 	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+		return h.Auth.RegistryErrors.Problem(err)
 	}
-	a.Log.Info("invites revoked", "count", len(revoked), "by", body.By, "why", body.Why)
-	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, revoked))
+	h.Log.Info("invites revoked", "count", len(revoked), "by", body.By, "why", body.Why)
+	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, revoked))
 }
 
-// findSignedIn returns the users who have one of these names and may be signed in without a link, and the other texts.
-func (a *Invites) findSignedIn(ctx context.Context, texts []string) (users []board.UserID, others []string, _ error) {
-	if mode := a.Auth.Mode(); mode != auth.Open && mode.HasLinks() {
-		return nil, texts, nil
+// splitTargets finds the targets that name a user who may be signed in without a link. It takes the others for invites.
+func (h *Invites) splitTargets(ctx context.Context, targets []string) ([]board.UserID, []string, error) {
+	mode := h.Auth.Mode()
+	everybodyHasLink := mode.HasLinks() && mode != auth.Open
+	if everybodyHasLink {
+		return nil, targets, nil
 	}
-	for _, text := range texts {
-		user, known, err := a.Users.UserCalled(ctx, board.Name(text))
-		if _, short := names.AnonymousPrefixOf(text); err == nil && !known && short {
-			user, err = a.Users.GuessUser(ctx, board.Name(text))
-			known = err == nil
-		}
-		switch {
-		case err != nil && !errors.Is(err, board.ErrRefused): // a refusal means that no single user has the short name
+	var users []board.UserID
+	var invites []string
+	for _, target := range targets {
+		match, err := h.findUser(ctx, board.Name(target))
+		if err != nil && !errors.Is(err, board.ErrRefused) { // a refusal means that no single user has the short name
 			return nil, nil, err
-		case known:
-			users = append(users, user)
-		default:
-			others = append(others, text)
+		}
+		if match.Known {
+			users = append(users, match.User)
+		} else {
+			invites = append(invites, target)
 		}
 	}
-	return users, others, nil
+	return users, invites, nil
+}
+
+// findUser looks up an exact name, or else the short name of an anonymous user.
+func (h *Invites) findUser(ctx context.Context, name board.Name) (staff.Match, error) {
+	match, err := h.Users.LookUp(ctx, name)
+	_, isShortName := names.AnonymousPrefixOf(string(name))
+	if err != nil || match.Known || !isShortName {
+		return match, err
+	}
+	user, err := h.Users.Guess(ctx, name)
+	if err != nil {
+		return staff.Match{}, err
+	}
+	return staff.Match{Name: name, User: user, Known: true}, nil
 }

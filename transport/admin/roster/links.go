@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -15,33 +14,50 @@ import (
 // EntryWithLink is an entry of the registry, with its state and its personal link.
 type EntryWithLink struct {
 	board.NameEntry
-	State string `json:"state"`
-	Link  string `json:"link,omitempty"` // only for a valid entry
+	State string `json:"state"`          // "open", "used", "expired" or "revoked"
+	Link  string `json:"link,omitempty"` // only if it is valid, and the caller may see it
 }
 
-// withLinks adds states, and links unless the caller is only a moderator. The desk never shows a used link that has or had a role. Otherwise a host could
-// remove the role, copy the link, restore the role, and act under that name.
-// It shows a host's unused link only to the host who has made it.
-func withLinks(r *http.Request, registry *people.Service, signIn *auth.Authenticator, entries []board.NameEntry) []EntryWithLink {
+// withLinks returns entries as the request's caller may see them.
+func withLinks(r *http.Request, names naming.Directory, a *auth.Authenticator, list []board.NameEntry) []EntryWithLink {
 	caller := route.CallerOf(r)
-	atDesk, isHost := !caller.Has(route.Operator), caller.Has(route.Host)
-	ofOtherHosts := map[string]bool{} // by ID
-	for _, entry := range entries {
-		ofOtherHosts[entry.ID] = entry.Role == board.RoleHost && entry.By != string(caller.User)
-	}
-	entries = staff.ListWithNames(r.Context(), registry, func(n naming.Namer, entry *board.NameEntry) { n.By(&entry.By) }, entries)
-	now, mode := time.Now().UnixMilli(), signIn.Mode()
-	list := make([]EntryWithLink, 0, len(entries))
-	for _, entry := range entries {
-		v := EntryWithLink{NameEntry: entry, State: entry.State(now)}
-		if entry.RevokedMs == 0 && entry.SignIn != "" && entry.SignIn != string(mode) {
-			v.State = "expired" // it was claimed in another sign-in mode
+	nowMs := time.Now().UnixMilli()
+	mode := a.Mode()
+	shown := make([]EntryWithLink, len(list))
+	for i, entry := range list {
+		state := entry.State(nowMs)
+		claimedInOtherMode := entry.SignIn != "" && entry.SignIn != string(mode)
+		if claimedInOtherMode && entry.RevokedMs == 0 {
+			state = "expired"
 		}
-		secret := !isHost || atDesk && (entry.HadRole && entry.UsedMs != 0 || ofOtherHosts[entry.ID])
-		if !secret && mode.HasLinks() && (v.State == "open" || v.State == "used") {
-			v.Link = signIn.Links.URL(entry.ID)
+		shown[i] = EntryWithLink{NameEntry: entry, State: state}
+		valid := state == "open" || state == "used"
+		if valid && mode.HasLinks() && maySeeLink(caller, &entry) {
+			shown[i].Link = a.Links.URL(entry.ID)
 		}
-		list = append(list, v)
 	}
-	return list
+	nameAuthor := func(n naming.Namer, entry *EntryWithLink) { n.By(&entry.By) }
+	return staff.ListWithNames(r.Context(), names, nameAuthor, shown)
+}
+
+// withLink is withLinks for one entry.
+func withLink(r *http.Request, names naming.Directory, a *auth.Authenticator, entry board.NameEntry) EntryWithLink {
+	return withLinks(r, names, a, []board.NameEntry{entry})[0]
+}
+
+// maySeeLink reports whether a caller may see the link of an entry, with which they could act under its name.
+func maySeeLink(caller route.Caller, entry *board.NameEntry) bool {
+	switch {
+	case caller.Has(route.Operator):
+		return true
+	case !caller.Has(route.Host):
+		return false
+	case entry.HadRole && entry.UsedMs != 0:
+		// A former role counts too. Otherwise a host could remove the role, copy the link, and restore the role.
+		return false
+	case entry.Role == board.RoleHost:
+		return entry.By == string(caller.User) // only the host who has made the link
+	default:
+		return true
+	}
 }

@@ -19,26 +19,26 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// People handles the routes of this file.
+// peoplePerPage is how many people a page lists, besides those whose name looks like the search text.
+const peoplePerPage = 50
+
+// People lists, renames and erases players, and gives them new links.
 type People struct {
 	Registry *people.Service
 	Auth     *auth.Authenticator
-	Log      *slog.Logger
 	Users    *staff.UserFinder
+	Log      *slog.Logger
 }
 
-// Routes returns the table of routes.
-func (a *People) Routes() []route.Route {
+// Routes returns the routes of people.
+func (h *People) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/people", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: a.getPeople},
-		{Method: "POST", Path: "/people/rename", Role: route.Moderator, Handle: a.postRename},
-		{Method: "POST", Path: "/people/erase", Role: route.Host, Handle: a.postErase},
-		{Method: "POST", Path: "/people/link", Role: route.Host, Handle: a.postNewLink},
+		{Method: "GET", Path: "/people", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getPeople},
+		{Method: "POST", Path: "/people/rename", Role: route.Moderator, Handle: h.postRename},
+		{Method: "POST", Path: "/people/erase", Role: route.Host, Handle: h.postErase},
+		{Method: "POST", Path: "/people/link", Role: route.Host, Handle: h.postNewLink},
 	}
 }
-
-// peoplePage is how many people a page lists, besides those whose name looks like the search text.
-const peoplePage = 50
 
 // PeoplePage is the answer to GET /people.
 type PeoplePage struct {
@@ -46,37 +46,43 @@ type PeoplePage struct {
 	Next   string          `json:"next,omitempty"` // empty on the last page
 }
 
-// getPeople answers GET /people?search=TEXT&page=TOKEN with people whose name contains the text.
-// The first page begins with those whose whole name looks like it, so a known name is found at once on a board of any size.
-func (a *People) getPeople(w http.ResponseWriter, r *http.Request) error {
-	page, text := r.URL.Query().Get("page"), strings.TrimSpace(r.URL.Query().Get("search"))
-	var search board.Name
-	var alike []board.NameEntry
-	var err error
-	if text != "" {
-		if search, err = names.Parse(text); err != nil {
-			return problem.New(problem.BadRequest, "search: "+err.Error())
+// getPeople answers GET /people?search=TEXT&page=TOKEN with people whose name contains the text. The first page begins
+// with those whose whole name looks like it, so a known name is found at once on a board of any size.
+func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
+	page := r.URL.Query().Get("page")
+	var part string // in lower case
+	var lookalikes []board.NameEntry
+	if text := strings.TrimSpace(r.URL.Query().Get("search")); text != "" {
+		name, err := names.Parse(text)
+		if err != nil {
+			return staff.BadRequestf("search: %v", err)
 		}
-		if alike, err = a.Registry.Like(r.Context(), search); err != nil {
+		part = strings.ToLower(string(name))
+		lookalikes, err = h.Registry.Like(r.Context(), name)
+		if err != nil {
 			return err
 		}
 	}
-	part := strings.ToLower(string(search))
-	found, next, err := a.Registry.Search(r.Context(), func(entry *board.NameEntry) bool {
-		listed := slices.ContainsFunc(alike, func(other board.NameEntry) bool { return other.ID == entry.ID })
-		return entry.User != "" && !listed && strings.Contains(strings.ToLower(string(entry.FullName())), part)
-	}, page, peoplePage)
+
+	matches := func(entry *board.NameEntry) bool {
+		listedFirst := slices.ContainsFunc(lookalikes, func(other board.NameEntry) bool { return other.ID == entry.ID })
+		if entry.User == "" || listedFirst {
+			return false
+		}
+		return strings.Contains(strings.ToLower(string(entry.FullName())), part)
+	}
+	found, next, err := h.Registry.Search(r.Context(), matches, page, peoplePerPage)
 	if errors.Is(err, board.ErrCursor) {
 		return problem.New(problem.BadRequest, "page is not from this list. Start again from the first page")
 	}
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(found, func(x, y board.NameEntry) int { return cmp.Compare(x.Name.FoldName(), y.Name.FoldName()) })
+	slices.SortFunc(found, func(a, b board.NameEntry) int { return cmp.Compare(a.Name.FoldName(), b.Name.FoldName()) })
 	if page == "" {
-		found = append(alike, found...)
+		found = append(lookalikes, found...)
 	}
-	return httpjson.Write(w, http.StatusOK, PeoplePage{withLinks(r, a.Registry, a.Auth, found), next})
+	return httpjson.Write(w, http.StatusOK, PeoplePage{People: withLinks(r, h.Registry, h.Auth, found), Next: next})
 }
 
 // personRequest is the body of the routes that change one person.
@@ -92,83 +98,92 @@ type PersonChanged struct {
 	DisplayName board.Name   `json:"display_name,omitempty"`
 }
 
-// readPersonChange reads a personRequest. It leaves the name as it was sent.
-func (a *People) readPersonChange(w http.ResponseWriter, r *http.Request) (c board.PersonChange, err error) {
+// readChange reads a personRequest, and finds its user. It does not check the new name.
+func (h *People) readChange(w http.ResponseWriter, r *http.Request) (board.PersonChange, error) {
 	var body personRequest
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
-		return c, err
+	if err := staff.ReadChange(w, r, &body); err != nil {
+		return board.PersonChange{}, err
 	}
-	c = board.PersonChange{Name: board.Name(body.Name), Staff: true, By: body.By, Why: body.Why}
-	c.User, err = a.Users.ResolveKnownUser(r.Context(), body.User)
-	return c, err
+	user, err := h.Users.Resolve(r.Context(), body.User)
+	if err != nil {
+		return board.PersonChange{}, err
+	}
+	return board.PersonChange{User: user, Name: board.Name(body.Name), Staff: true, By: body.By, Why: body.Why}, nil
 }
 
-// postRename answers POST /people/rename. The old name leaves this node's answers at once, and those of others within a second.
-func (a *People) postRename(w http.ResponseWriter, r *http.Request) error {
-	c, err := a.readPersonChange(w, r)
-	if err == nil && c.User != route.CallerOf(r).User {
-		err = staff.CheckOutranks(r, a.Registry, c.User)
-	}
+// postRename answers POST /people/rename. This node hides the old name at once, and others within a second.
+func (h *People) postRename(w http.ResponseWriter, r *http.Request) error {
+	change, err := h.readChange(w, r)
 	if err != nil {
 		return err
 	}
-	if c.Name, err = names.Choose(string(c.Name)); err != nil {
+	if change.User != route.CallerOf(r).User {
+		if err := staff.CheckOutranks(r, h.Registry, change.User); err != nil {
+			return err
+		}
+	}
+	change.Name, err = names.Choose(string(change.Name))
+	if err != nil {
 		return problem.New(problem.UserName, err.Error())
 	}
-	other, known, err := a.Users.UserCalled(r.Context(), c.Name) // somebody may have painted under it without owning it
+	// Somebody may have painted under the new name without an entry in the registry.
+	holder, err := h.Users.LookUp(r.Context(), change.Name)
 	if err != nil {
 		return err
 	}
-	if known && other != c.User {
-		return problem.New(problem.NameTaken, fmt.Sprintf("%q is taken", c.Name))
+	if holder.Known && holder.User != change.User {
+		return problem.New(problem.NameTaken, fmt.Sprintf("%q is taken", change.Name))
 	}
-	entry, err := a.Registry.Rename(r.Context(), c)
+
+	entry, err := h.Registry.Rename(r.Context(), change)
 	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+		return h.Auth.RegistryErrors.Problem(err)
 	}
-	a.Log.Info("player renamed", "user", c.User, "by", c.By, "why", c.Why)
-	return httpjson.Write(w, http.StatusOK, PersonChanged{entry.Name, entry.DisplayName})
+	h.Log.Info("player renamed", "user", change.User, "by", change.By, "why", change.Why)
+	return httpjson.Write(w, http.StatusOK, PersonChanged{User: entry.Name, DisplayName: entry.DisplayName})
 }
 
 // postErase answers POST /people/erase.
-func (a *People) postErase(w http.ResponseWriter, r *http.Request) error {
-	c, err := a.readPersonChange(w, r)
-	if err == nil && c.User != route.CallerOf(r).User {
-		err = checkNoHost(r, a.Registry, string(c.User))
-	}
+func (h *People) postErase(w http.ResponseWriter, r *http.Request) error {
+	change, err := h.readChange(w, r)
 	if err != nil {
 		return err
 	}
-	entry, err := a.Registry.Erase(r.Context(), c)
-	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+	if change.User != route.CallerOf(r).User {
+		if err := checkNoHost(r, h.Registry, string(change.User)); err != nil {
+			return err
+		}
 	}
-	a.Log.Info("player erased", "now", entry.Name, "by", c.By, "why", c.Why)
+	entry, err := h.Registry.Erase(r.Context(), change)
+	if err != nil {
+		return h.Auth.RegistryErrors.Problem(err)
+	}
+	h.Log.Info("player erased", "now", entry.Name, "by", change.By, "why", change.Why)
 	return httpjson.Write(w, http.StatusOK, PersonChanged{User: entry.Name})
 }
 
-// postNewLink answers POST /people/link with the person's new entry. Their old link ends, and their devices are signed out.
-// On a board without links, it lets somebody in again whom the staff has signed out.
-func (a *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
-	c, err := a.readPersonChange(w, r)
-	if err == nil {
-		err = checkNoHost(r, a.Registry, string(c.User))
-	}
+// postNewLink answers POST /people/link with the person's new entry. Their old link ends, and their devices are signed
+// out. On a board without links, it lets somebody in again whom the staff has signed out.
+func (h *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
+	change, err := h.readChange(w, r)
 	if err != nil {
 		return err
 	}
-	if !a.Auth.Mode().HasLinks() {
-		if err := a.Registry.Refresh(r.Context()); err != nil {
+	if err := checkNoHost(r, h.Registry, string(change.User)); err != nil {
+		return err
+	}
+	if !h.Auth.Mode().HasLinks() {
+		if err := h.Registry.Refresh(r.Context()); err != nil {
 			return err
 		}
-		if !a.Registry.LockedOut(c.User) {
+		if !h.Registry.LockedOut(change.User) {
 			return problem.New(problem.Refused, "this board has no links, and that player is not signed out")
 		}
 	}
-	entry, err := a.Registry.ReplaceLink(r.Context(), c)
+	entry, err := h.Registry.ReplaceLink(r.Context(), change)
 	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+		return h.Auth.RegistryErrors.Problem(err)
 	}
-	a.Log.Info("link replaced", "user", c.User, "by", c.By, "why", c.Why)
-	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, []board.NameEntry{entry})[0])
+	h.Log.Info("link replaced", "user", change.User, "by", change.By, "why", change.Why)
+	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry, h.Auth, entry))
 }

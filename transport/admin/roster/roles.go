@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"context"
 	"log/slog"
 	"net/http"
 
@@ -14,61 +15,76 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Roles handles the routes of this file.
+// Roles lists the moderators and hosts, and gives and removes these roles.
 type Roles struct {
 	Registry *people.Service
 	Auth     *auth.Authenticator
 	Log      *slog.Logger
 }
 
-// Routes returns the table of routes.
-func (a *Roles) Routes() []route.Route {
+// Routes returns the routes of roles.
+func (h *Roles) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/moderators", Role: route.Host, Handle: a.getModerators},
-		{Method: "POST", Path: "/moderators", Role: route.Host, Handle: a.postModerator},
+		{Method: "GET", Path: "/moderators", Role: route.Host, Handle: h.getModerators},
+		{Method: "POST", Path: "/moderators", Role: route.Host, Handle: h.postModerator},
 	}
 }
 
 // getModerators answers GET /moderators.
-func (a *Roles) getModerators(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, a.Registry.Moderators(r.Context())))
+func (h *Roles) getModerators(w http.ResponseWriter, r *http.Request) error {
+	entries := h.Registry.Moderators(r.Context())
+	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, entries))
 }
 
 // postModerator answers POST /moderators with the entry of the name. Other nodes follow within a second.
-func (a *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
-	request, err := a.readRoleRequest(w, r)
+func (h *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
+	var request board.RoleRequest
+	if err := httpjson.Read(w, r, staff.BodyBytesMax, &request); err != nil {
+		return err
+	}
+	name, err := h.nameForRole(r.Context(), request.Name)
 	if err != nil {
 		return err
 	}
-	entry, err := a.Registry.SetRole(r.Context(), request)
-	if err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+	request.Name = name
+	if err := h.checkRequest(r, &request); err != nil {
+		return err
 	}
-	a.Log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
-	return httpjson.Write(w, http.StatusOK, withLinks(r, a.Registry, a.Auth, []board.NameEntry{entry})[0])
+	author, err := staff.AuthorshipOf(r, staff.Authorship{By: request.By, Why: request.Why})
+	if err != nil {
+		return err
+	}
+	request.By = author.By
+
+	entry, err := h.Registry.SetRole(r.Context(), request)
+	if err != nil {
+		return h.Auth.RegistryErrors.Problem(err)
+	}
+	h.Log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
+	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry, h.Auth, entry))
 }
 
-func (a *Roles) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.RoleRequest, err error) {
-	if err = httpjson.Read(w, r, staff.BodyBytesMax, &q); err != nil {
-		return q, err
+// nameForRole applies the rules for new names to a name that has no entry yet.
+// It leaves any other name as it is, because that may be older than the rules.
+func (h *Roles) nameForRole(ctx context.Context, typed board.UserID) (board.UserID, error) {
+	owner, _ := h.Registry.Owner(ctx, board.Name(typed))
+	if owner.ID != "" {
+		return typed, nil
 	}
-	if owner, _ := a.Registry.Owner(r.Context(), board.Name(q.Name)); owner.ID == "" { // an owner's name may have an older spelling
-		name, err := names.Choose(string(q.Name))
-		if err != nil {
-			return q, problem.New(problem.UserName, err.Error())
-		}
-		q.Name = board.UserID(name)
+	name, err := names.Choose(string(typed))
+	if err != nil {
+		return "", problem.New(problem.UserName, err.Error())
 	}
-	if q.ExpiresMs != 0 && !staff.InFuture(q.ExpiresMs) {
-		return q, problem.New(problem.BadRequest, "expires_ms must be in the future. Leave it out for a role that never expires")
+	return board.UserID(name), nil
+}
+
+// checkRequest refuses a role that has expired already, and a change that a host may not make.
+func (h *Roles) checkRequest(r *http.Request, request *board.RoleRequest) error {
+	if request.ExpiresMs != 0 && !staff.InFuture(request.ExpiresMs) {
+		return staff.BadRequestf("expires_ms must be in the future. Leave it out for a role that never expires")
 	}
-	check := checkNotSelf
-	if q.NewLink {
-		check = checkNoHost
+	if request.NewLink {
+		return checkNoHost(r, h.Registry, string(request.Name))
 	}
-	if err = check(r, a.Registry, string(q.Name)); err != nil {
-		return q, err
-	}
-	q.By, q.Why, err = staff.AuthorAndReason(r, q.By, q.Why)
-	return q, err
+	return checkNotSelf(r, h.Registry, string(request.Name))
 }

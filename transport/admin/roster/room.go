@@ -12,19 +12,19 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Room handles the routes of this file.
+// Room shows and changes the room code, which newcomers must enter to join the board.
 type Room struct {
 	Registry  *people.Service
 	Auth      *auth.Authenticator
+	PublicURL func() string // the page's address
 	Log       *slog.Logger
-	PublicURL func() string
 }
 
-// Routes returns the table of routes.
-func (a *Room) Routes() []route.Route {
+// Routes returns the routes of the room code.
+func (h *Room) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/room", Role: route.Host, Handle: a.getRoom},
-		{Method: "POST", Path: "/room", Role: route.Host, Handle: a.postRoom},
+		{Method: "GET", Path: "/room", Role: route.Host, Handle: h.getRoom},
+		{Method: "POST", Path: "/room", Role: route.Host, Handle: h.postRoom},
 	}
 }
 
@@ -35,34 +35,34 @@ type roomResponse struct {
 }
 
 // getRoom answers GET /room.
-func (a *Room) getRoom(w http.ResponseWriter, _ *http.Request) error {
-	response := roomResponse{Link: a.PublicURL() + "/"}
-	if code := a.Auth.Newcomers.RoomCode(); code != "" {
-		response = roomResponse{Code: code[:len(code)/2] + "-" + code[len(code)/2:], Link: response.Link + auth.RoomMark + code}
+func (h *Room) getRoom(w http.ResponseWriter, _ *http.Request) error {
+	response := roomResponse{Link: h.PublicURL() + "/"}
+	if code := h.Auth.Newcomers.RoomCode(); code != "" {
+		half := len(code) / 2
+		response.Code = code[:half] + "-" + code[half:]
+		response.Link += auth.RoomMark + code
 	}
 	return httpjson.Write(w, http.StatusOK, response)
 }
 
 // postRoom answers POST /room: it makes a new code or turns it off. People who are signed in stay.
-func (a *Room) postRoom(w http.ResponseWriter, r *http.Request) error {
+func (h *Room) postRoom(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
 		On *bool `json:"on"`
 		staff.Authorship
 	}
-	err := staff.ReadChange(w, r, staff.BodyBytesMax, &body)
-	switch {
-	case err != nil:
-	case body.On == nil:
-		err = problem.New(problem.BadRequest, `send "on": true for a new code, or false for none`)
-	case !a.Auth.Mode().HasNewcomers():
-		err = problem.New(problem.Refused, "a room code works only with --auth=open or --auth=accounts")
-	}
-	if err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	if err := a.Registry.SetRoom(r.Context(), *body.On, body.By, body.Why); err != nil {
-		return a.Auth.RegistryErrors.Problem(err)
+	if body.On == nil {
+		return problem.New(problem.BadRequest, `send "on": true for a new code, or false for none`)
 	}
-	a.Log.Info("room code changed", "on", *body.On, "by", body.By, "why", body.Why)
-	return a.getRoom(w, r)
+	if !h.Auth.Mode().HasNewcomers() {
+		return problem.New(problem.Refused, "a room code works only with --auth=open or --auth=accounts")
+	}
+	if err := h.Registry.SetRoom(r.Context(), *body.On, body.By, body.Why); err != nil {
+		return h.Auth.RegistryErrors.Problem(err)
+	}
+	h.Log.Info("room code changed", "on", *body.On, "by", body.By, "why", body.Why)
+	return h.getRoom(w, r)
 }

@@ -1,11 +1,6 @@
-// Package setup has the routes by which the staff sets up a board: settings, uploads and events.
+// Package setup has the routes by which the staff sets up a board. They change the settings, take the files that the
+// settings refer to, and end one event to begin the next.
+//
+// The plan is the list of changes of the settings that are scheduled for later. An attachment is a stored file: the
+// rules, the links or the logo. Begin with Settings.putSettings in settings.go.
 package setup
-
-import (
-	"github.com/placed-board/placed/board"
-)
-
-// Board reads the current board.
-type Board interface {
-	Settings() board.SettingsRecord
-}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
@@ -22,52 +21,52 @@ type EventArchive interface {
 	FinishedEvents(ctx context.Context) ([]board.FinishedEvent, error)
 }
 
-// Events handles the routes of this file.
+// Events ends the current event, and lists and corrects the finished ones. Events are numbered from 1.
 type Events struct {
-	Registry   *people.Service
+	Archive    EventArchive
 	Moderation *moderation.Service
 	Board      Board
-	Archive    EventArchive
+	Names      naming.Directory
 }
 
-// Routes returns the table of routes.
-func (a *Events) Routes() []route.Route {
+// Routes returns the routes of events.
+func (h *Events) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/finished-events", Role: route.Moderator, Handle: a.getFinishedEvents},
-		{Method: "POST", Path: "/finished-events/{event}", Role: route.Host, Handle: a.postFinishedEvent},
-		{Method: "POST", Path: "/next-event", Role: route.Host, Timeout: staff.SearchTimeout, Handle: a.postNextEvent},
+		{Method: "GET", Path: "/finished-events", Role: route.Moderator, Handle: h.getFinished},
+		{Method: "POST", Path: "/finished-events/{event}", Role: route.Host, Handle: h.postCorrection},
+		{Method: "POST", Path: "/next-event", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postNextEvent},
 	}
 }
 
-func (a *Events) getFinishedEvents(w http.ResponseWriter, r *http.Request) error {
-	events, err := a.Archive.FinishedEvents(r.Context())
+func (h *Events) getFinished(w http.ResponseWriter, r *http.Request) error {
+	events, err := h.Archive.FinishedEvents(r.Context())
 	if err != nil {
 		return err
 	}
 	return httpjson.Write(w, http.StatusOK, events)
 }
 
-// postFinishedEvent answers POST /finished-events/{event} with the corrected event.
-func (a *Events) postFinishedEvent(w http.ResponseWriter, r *http.Request) error {
+// postCorrection answers POST /finished-events/{event} with the corrected event.
+func (h *Events) postCorrection(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
 		board.EventCorrection
 		staff.Authorship
 	}
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
 	if err := body.Validate(); err != nil {
-		return staff.BadRequestf("%v", err)
+		return problem.New(problem.BadRequest, err.Error())
 	}
-	number, _ := strconv.Atoi(r.PathValue("event")) // no event has the number 0
-	err := a.Moderation.CorrectEvent(r.Context(), number, body.EventCorrection, body.By, body.Why)
+	number, _ := strconv.Atoi(r.PathValue("event")) // any other text gives 0, which no event has
+	err := h.Moderation.CorrectEvent(r.Context(), number, body.EventCorrection, body.By, body.Why)
 	if errors.Is(err, moderation.ErrNoEvent) {
 		return problem.New(problem.NotFound, err.Error())
 	}
 	if err != nil {
 		return err
 	}
-	events, err := a.Archive.FinishedEvents(r.Context())
+	events, err := h.Archive.FinishedEvents(r.Context())
 	if err != nil {
 		return err
 	}
@@ -75,20 +74,20 @@ func (a *Events) postFinishedEvent(w http.ResponseWriter, r *http.Request) error
 }
 
 // postNextEvent answers POST /next-event with the job that clears the board.
-func (a *Events) postNextEvent(w http.ResponseWriter, r *http.Request) error {
+func (h *Events) postNextEvent(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
-		Ends int `json:"ends"`
+		Ends int `json:"ends"` // the number of the current event, so that a repeated request cannot end the next one
 		staff.Authorship
 	}
-	if err := staff.ReadChange(w, r, staff.BodyBytesMax, &body); err != nil {
+	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	job, err := a.Moderation.EndEvent(r.Context(), body.Ends, body.By, body.Why)
+	job, err := h.Moderation.EndEvent(r.Context(), body.Ends, body.By, body.Why)
 	if errors.Is(err, board.ErrConflict) {
-		return conflict(r, a.Board, a.Registry)
+		return conflict(r.Context(), h.Board, h.Names)
 	}
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(r.Context(), a.Registry, naming.Namer.Job, job))
+	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(r.Context(), h.Names, naming.Namer.Job, job))
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -15,15 +14,15 @@ import (
 
 // A route's role says who may call it. The checks in this file go further: they depend on what the request asks for.
 
-// checkMayChange refuses a change of settings that exceeds the caller's role, whether it is immediate, planned or a cancellation.
-func checkMayChange(r *http.Request, change *settingsChange, plan []board.PlannedChange) error {
-	caller := route.CallerOf(r)
+// checkMayChange refuses a change of settings that exceeds the caller's role.
+// Planning a change, or cancelling it, takes at least the role that making it would take.
+func checkMayChange(caller route.Caller, change *settingsChange, plan []board.PlannedChange) error {
 	switch {
 	case caller.Has(route.Operator):
 		return nil
 	case change.Settings != nil:
 		return problem.New(problem.Forbidden, "only an operator may replace all settings. Send a patch instead")
-	case len(change.PlanAdd)+len(change.PlanRemove) > 0 && !caller.Has(route.Host):
+	case change.changesPlan() && !caller.Has(route.Host):
 		return problem.New(problem.Forbidden, "ask a host to change the plan")
 	}
 	var patches []json.RawMessage
@@ -35,7 +34,7 @@ func checkMayChange(r *http.Request, change *settingsChange, plan []board.Planne
 	}
 	for _, planned := range plan {
 		if slices.Contains(change.PlanRemove, planned.ID) {
-			patch, _ := json.Marshal(planned.Patch) // it was stored as JSON
+			patch, _ := json.Marshal(planned.Patch) // cannot fail, because it was stored as JSON
 			patches = append(patches, patch)
 		}
 	}
@@ -47,16 +46,18 @@ func checkMayChange(r *http.Request, change *settingsChange, plan []board.Planne
 	return nil
 }
 
+// checkMayPatch refuses a patch with a setting that the caller, a host or moderator, may not change.
 func checkMayPatch(caller route.Caller, patch json.RawMessage) error {
 	var fields map[string]json.RawMessage
 	if err := httpjson.DecodeStrict(patch, &fields); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		switch field, _ := board.SettingNamed(name); {
-		case field.Role == board.RoleNone: // unknown, or only for operators
+		setting, _ := board.SettingNamed(name)
+		if setting.Role == board.RoleNone { // unknown, or only for operators
 			return problem.New(problem.Forbidden, fmt.Sprintf("ask an operator to change %.40q with placed ctl", name))
-		case !caller.Has(route.RoleOf(field.Role)):
+		}
+		if !caller.Has(route.RoleOf(setting.Role)) {
 			return problem.New(problem.Forbidden, fmt.Sprintf("ask a host to change %q", name))
 		}
 	}
@@ -64,18 +65,19 @@ func checkMayPatch(caller route.Caller, patch json.RawMessage) error {
 }
 
 // checkMayOpenOrClose lets only hosts and operators open or close the board.
-// A frozen board is either paused or closed. Moderators may not turn closed into paused, because they could then resume.
-func checkMayOpenOrClose(r *http.Request, current, next *board.Settings) error {
-	caller := route.CallerOf(r)
+// Moderators may not turn a closed board into a paused one either, because they could then resume it.
+func checkMayOpenOrClose(caller route.Caller, current, next *board.Settings) error {
 	switch {
 	case caller.Has(route.Host):
 		return nil
 	case isClosed(current) && !isClosed(next):
 		return problem.New(problem.Forbidden, "the board is closed. Ask a host to open it")
 	case !isClosed(current) && isClosed(next):
-		return problem.New(problem.Forbidden, `ask a host to close the board. To pause it, set both "frozen" and "paused"`)
+		return problem.New(problem.Forbidden,
+			`ask a host to close the board. To pause it, set both "frozen" and "paused"`)
 	}
 	return nil
 }
 
+// isClosed reports whether the board is closed. A frozen board is either paused or closed.
 func isClosed(s *board.Settings) bool { return s.Frozen && !s.Paused }

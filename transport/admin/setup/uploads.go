@@ -15,71 +15,77 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// uploadTimeout is how long a file may take to arrive and be stored, since phones upload slowly. Then the request fails.
-const uploadTimeout = 50 * time.Second
+const (
+	// uploadTimeout is how long a file may take to arrive and be stored, since phones upload slowly.
+	// Then the request fails.
+	uploadTimeout = 50 * time.Second
+	// paletteFileBytesMax is the size of the largest palette file. A larger one is refused.
+	paletteFileBytesMax = 1 << 20
+)
 
-// Uploads handles the routes of this file.
+// Uploads takes files, and answers with a value for a later change of the settings. It changes no setting itself.
 type Uploads struct {
 	Attachments  *attachment.Store
-	Pictures     *staff.Pictures
-	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
+	Pictures     *staff.PictureGate
+	ParsePalette func(file []byte) ([]board.PaletteEntry, error) // optional; without it, palette files are refused
 }
 
-// These routes take a file, and answer with a value for a later change of the settings. They change no setting themselves.
-func (a *Uploads) Routes() []route.Route {
+// Routes returns the routes that take a file.
+func (h *Uploads) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/attachments/{kind}", Role: route.Host, Timeout: uploadTimeout, Handle: a.postAttachment},
-		{Method: "POST", Path: "/palette/parse", Role: route.Host, Timeout: uploadTimeout, Handle: a.postPaletteFile},
+		{Method: "POST", Path: "/attachments/{kind}", Role: route.Host, Timeout: uploadTimeout, Handle: h.postFile},
+		{Method: "POST", Path: "/palette/parse", Role: route.Host, Timeout: uploadTimeout, Handle: h.postPalette},
 	}
 }
 
-// postAttachment answers POST /attachments/{kind} with the ID of the stored rules, links or logo.
-func (a *Uploads) postAttachment(w http.ResponseWriter, r *http.Request) error {
+// postFile answers POST /attachments/{kind} with the ID of the stored rules, links or logo.
+func (h *Uploads) postFile(w http.ResponseWriter, r *http.Request) error {
 	kind := board.Attachment(r.PathValue("kind"))
-	var file []byte
-	var err error
 	if kind == board.AttachmentLogo {
-		a.Pictures.Decoding.Lock() // before the body is read, so that waiting uploads take no memory
-		defer a.Pictures.EndDecoding()
-		file, err = a.readLogo(w, r)
-	} else {
-		file, err = readUpload(w, r, kind.BytesMax())
+		return h.postLogo(w, r)
 	}
+	file, err := readUpload(w, r, kind.BytesMax())
 	if err != nil {
 		return err
 	}
-	id, err := a.Attachments.Put(r.Context(), kind, file)
+	return h.store(w, r, kind, file)
+}
+
+// postLogo stores the logo, if the node has the memory to decode it.
+func (h *Uploads) postLogo(w http.ResponseWriter, r *http.Request) error {
+	budget := h.Pictures.Admit() // before the body is read, so that waiting uploads take no memory
+	defer h.Pictures.Release()
+	file, err := readUpload(w, r, budget.FileBytesMax())
+	if err != nil {
+		return budget.ExplainTooLarge(err)
+	}
+	if err := budget.Check(file); err != nil {
+		return err
+	}
+	return h.store(w, r, board.AttachmentLogo, file)
+}
+
+// store stores an attachment, and answers with its ID.
+func (h *Uploads) store(w http.ResponseWriter, r *http.Request, kind board.Attachment, file []byte) error {
+	id, err := h.Attachments.Put(r.Context(), kind, file)
 	if err != nil {
 		return err
 	}
 	return httpjson.Write(w, http.StatusOK, map[string]string{"id": id})
 }
 
-// readLogo returns the request's body, if the node has the memory to decode it.
-func (a *Uploads) readLogo(w http.ResponseWriter, r *http.Request) ([]byte, error) {
-	budget := a.Pictures.Budget()
-	file, err := readUpload(w, r, budget.FileBytesMax())
-	if err != nil {
-		return nil, a.Pictures.ExplainFileSize(err, budget)
-	}
-	return file, a.Pictures.CheckPicture(file, budget)
-}
-
-// paletteFileBytesMax is the size of the largest palette file. A larger one is refused.
-const paletteFileBytesMax = 1 << 20
-
-// postPaletteFile answers POST /palette/parse with the colours in a file.
-func (a *Uploads) postPaletteFile(w http.ResponseWriter, r *http.Request) error {
-	if a.ParsePalette == nil {
+// postPalette answers POST /palette/parse with the colours in a file.
+func (h *Uploads) postPalette(w http.ResponseWriter, r *http.Request) error {
+	if h.ParsePalette == nil {
 		return problem.New(problem.Refused, "this server cannot read palette files")
 	}
 	file, err := readUpload(w, r, paletteFileBytesMax)
 	if err != nil {
 		return err
 	}
-	palette, err := a.ParsePalette(file)
-	if n := len(palette); n > board.PaletteMax {
-		err = fmt.Errorf("the file has %d colours: remove all but %d", n, board.PaletteMax)
+	palette, err := h.ParsePalette(file)
+	if len(palette) > board.PaletteMax {
+		return problem.Faults(fmt.Errorf("the file has %d colours: remove all but %d", len(palette), board.PaletteMax))
 	}
 	if err != nil {
 		return problem.Faults(err)
@@ -93,13 +99,14 @@ func readUpload(w http.ResponseWriter, r *http.Request, bytesMax int64) ([]byte,
 	if r.ContentLength > bytesMax {
 		return nil, tooLarge
 	}
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // if that fails, the server's shorter timeout applies
+	// If this fails, the server's shorter timeout applies.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout))
 	file, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bytesMax))
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return nil, tooLarge
 	}
 	if err != nil {
-		return nil, problem.New(problem.BadRequest, "the file did not arrive completely: try again, or choose a smaller one")
+		return nil, staff.BadRequestf("the file did not arrive completely: try again, or choose a smaller one")
 	}
 	return file, nil
 }

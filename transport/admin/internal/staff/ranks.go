@@ -10,10 +10,12 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// CheckOutranks refuses to act on somebody whose role is as high as the caller's.
+// CheckOutranks refuses to act on a user whose role is at least as high as the caller's.
 func CheckOutranks(r *http.Request, registry *people.Service, user board.UserID) error {
-	if role := registry.RoleOf(user); route.RoleOf(role) >= route.CallerOf(r).Role {
-		return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", NameOf(r.Context(), registry, user), role))
+	role := registry.RoleOf(user)
+	if route.RoleOf(role) < route.CallerOf(r).Role {
+		return nil
 	}
-	return nil
+	name := NameOf(r.Context(), registry, user)
+	return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", name, role))
 }

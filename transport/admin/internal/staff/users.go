@@ -5,13 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/internal/spelling"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -24,143 +22,145 @@ type Users interface {
 	FindUsers(ctx context.Context, match func(board.UserID) bool, limit int) ([]board.UserID, error)
 }
 
-// suggestionsMax is how many similar names are suggested for an unknown user.
-const suggestionsMax = 5
-
-// UserFinder finds the user for a name that the staff has typed.
+// UserFinder finds the user for a text that the staff has typed: a current name, a former name, or an ID.
+// If the text stands for nobody, the error wraps board.ErrRefused.
 type UserFinder struct {
-	Registry   *people.Service
-	Operations Users
+	Registry *people.Service
+	Users    Users
 }
 
-// ResolveUser returns the user for a name that the staff has typed: a current or former name, or an ID. It expands the short name of an
-// anonymous user if that is unique. An unknown name is probably a typo. Unless unseen is set, the error then wraps board.ErrRefused and
-// suggests similar names.
-func (a *UserFinder) ResolveUser(ctx context.Context, text string, unseen bool) (board.UserID, error) {
+// Match is the result of looking up one name.
+type Match struct {
+	Name  board.Name
+	User  board.UserID // "" if the name can belong to nobody, such as an erased one
+	Known bool         // the board has seen the user
+}
+
+// Resolve returns a user whom the board has seen. It also accepts the short name of an anonymous user, if that is
+// unique. An unknown name is probably a typo, so the error suggests similar names.
+func (f *UserFinder) Resolve(ctx context.Context, text string) (board.UserID, error) {
+	match, err := f.lookUpTyped(ctx, text)
+	if err != nil || match.Known {
+		return match.User, err
+	}
+	return f.Guess(ctx, match.Name)
+}
+
+// ResolveEvenUnseen is Resolve, but it also accepts somebody whom the board has not seen yet.
+func (f *UserFinder) ResolveEvenUnseen(ctx context.Context, text string) (board.UserID, error) {
+	match, err := f.lookUpTyped(ctx, text)
+	if err != nil || match.Known || match.User != "" {
+		return match.User, err
+	}
+	return f.Guess(ctx, match.Name)
+}
+
+// lookUpTyped looks up a name as it was typed. If the board does not know that, it tries the normalised spelling.
+func (f *UserFinder) lookUpTyped(ctx context.Context, text string) (Match, error) {
+	name, err := parseName(text)
+	if err != nil {
+		return Match{}, err
+	}
+	match, err := f.LookUp(ctx, name)
+	if err != nil || match.Known {
+		return match, err
+	}
+	if normalised, err := names.Parse(text); err == nil && normalised != name {
+		return f.LookUp(ctx, normalised)
+	}
+	return match, nil
+}
+
+// LookUp finds the user for exactly this name.
+func (f *UserFinder) LookUp(ctx context.Context, name board.Name) (Match, error) {
+	nobody := Match{Name: name}
+	owner, err := f.Registry.Owner(ctx, name) // a user without an entry in the registry has only the field User
+	if f.Registry.IsErasedName(owner.User, name) {
+		return nobody, nil
+	}
+	hasEntry := owner.ID != ""
+	hasOtherName := owner.User != "" && owner.FullName() != name
+	if hasEntry || hasOtherName || f.Registry.HasReported(owner.User) {
+		return Match{Name: name, User: owner.User, Known: true}, nil
+	}
+	if owner.User != "" {
+		seen, err := f.Users.KnownUser(ctx, owner.User)
+		hasOtherID := owner.User != name.Short() // only the registry can have given them this name
+		return Match{Name: name, User: owner.User, Known: seen || hasOtherID}, err
+	}
+	if errors.Is(err, board.ErrEntryUnknown) {
+		return nobody, nil
+	}
+	return nobody, err
+}
+
+// ResolvePainter is Resolve for a text from a list of painters. It also accepts the ID of somebody who was erased a
+// short while ago. Otherwise the erasure of one troll would make a whole rollback fail.
+func (f *UserFinder) ResolvePainter(ctx context.Context, text string) (board.UserID, error) {
+	if id := board.UserID(text); f.Registry.RecentlyErased(id) {
+		return id, nil
+	}
+	return f.Resolve(ctx, text)
+}
+
+// lookupsAtOnce is how many names ResolveExactPainters looks up in parallel. The others wait.
+const lookupsAtOnce = 32
+
+// ResolveExactPainters is ResolvePainter for many texts, which must be exact names or IDs. Its error is about the first
+// bad one. It suggests no names, because that takes a scan of all users.
+func (f *UserFinder) ResolveExactPainters(ctx context.Context, texts []string) ([]board.UserID, error) {
+	if err := f.Registry.Refresh(ctx); err != nil { // another node may have just given out a name
+		return nil, err
+	}
+	users := make([]board.UserID, len(texts))
+	errs := make([]error, len(texts))
+	lookups, untilFailure := errgroup.WithContext(ctx)
+	lookups.SetLimit(lookupsAtOnce)
+	for i, text := range texts {
+		if untilFailure.Err() != nil {
+			break
+		}
+		lookups.Go(func() error {
+			// A failure does not cancel the running lookups, because one of them may have an earlier bad name.
+			users[i], errs[i] = f.resolveExactPainter(ctx, text)
+			return errs[i]
+		})
+	}
+	_ = lookups.Wait() // errs has its error
+	if firstErr := cmp.Or(errs...); firstErr != nil {
+		return nil, firstErr
+	}
+	return users, ctx.Err()
+}
+
+func (f *UserFinder) resolveExactPainter(ctx context.Context, text string) (board.UserID, error) {
+	if id := board.UserID(text); f.Registry.RecentlyErased(id) {
+		return id, nil
+	}
+	name, err := parseName(text)
+	if err != nil {
+		return "", err
+	}
+	match, err := f.LookUp(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	if !match.Known {
+		return "", fmt.Errorf("%w. Give the exact name or the ID", nobodyCalled(name))
+	}
+	return match.User, nil
+}
+
+// parseName parses the name of an existing user. The error is a problem.
+func parseName(text string) (board.Name, error) {
 	name, err := names.Existing(text)
 	if err != nil {
 		return "", problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", text, err))
 	}
-	user, known, err := a.UserCalled(ctx, name)
-	if normalised, invalid := names.Parse(text); err == nil && !known && invalid == nil && normalised != name {
-		name = normalised
-		user, known, err = a.UserCalled(ctx, name)
-	}
-	if err != nil || known || unseen && user != "" {
-		return user, err
-	}
-	return a.GuessUser(ctx, name)
+	return name, nil
 }
 
-// ResolveKnownUser is ResolveUser for requests that make no sense for somebody whom the board has not seen.
-func (a *UserFinder) ResolveKnownUser(ctx context.Context, text string) (board.UserID, error) {
-	return a.ResolveUser(ctx, text, false)
-}
-
-// ResolvePainter is for rollbacks and removals, whose users come from a list of painters. It calls resolve, unless the text is
-// the ID of somebody who was erased a short while ago. Otherwise one troll's erasure would make the whole request fail.
-func (a *UserFinder) ResolvePainter(ctx context.Context, text string, resolve func(context.Context, string) (board.UserID, error)) (board.UserID, error) {
-	if id := board.UserID(text); a.Registry.RecentlyErased(id) {
-		return id, nil
-	}
-	return resolve(ctx, text)
-}
-
-// UserCalled returns the user for exactly this name, and whether the board knows them. An erased name leads to nobody.
-func (a *UserFinder) UserCalled(ctx context.Context, name board.Name) (user board.UserID, known bool, err error) {
-	owner, err := a.Registry.Owner(ctx, name)
-	switch {
-	case a.Registry.IsErasedName(owner.User, name):
-		return "", false, nil
-	case owner.ID != "" || owner.User != "" && owner.FullName() != name || a.Registry.HasReported(owner.User):
-		return owner.User, true, nil
-	case owner.User != "":
-		known, err = a.Operations.KnownUser(ctx, owner.User)
-		return owner.User, known || owner.User != name.Short(), err
-	case errors.Is(err, board.ErrEntryUnknown):
-		return "", false, nil
-	}
-	return "", false, err
-}
-
-// GuessUser returns the one anonymous user with this short name, or else an error with suggestions.
-func (a *UserFinder) GuessUser(ctx context.Context, name board.Name) (board.UserID, error) {
-	prefix, short := names.AnonymousPrefixOf(string(name))
-	var candidates []board.Name // anonymous users with this short name
-	similar := similarNames{name: string(name), lookalikes: names.NewIndex(name), distance: map[board.Name]int{}}
-	// FindUsers only scans here. With a limit of 1, returning true ends the scan.
-	if _, err := a.Operations.FindUsers(ctx, func(user board.UserID) bool {
-		if short && strings.HasPrefix(string(user), prefix) && !slices.Contains(candidates, board.Name(user)) {
-			candidates = append(candidates, board.Name(user))
-		}
-		if !a.Registry.IsErasedName(user, board.Name(user)) {
-			similar.add(board.Name(user))
-		}
-		return len(candidates) >= suggestionsMax
-	}, 1); err != nil {
-		return "", err
-	}
-	if len(candidates) == 1 {
-		return candidates[0].Short(), nil
-	}
-	if len(candidates) == 0 {
-		a.addOwnedNames(ctx, &similar)
-		candidates = similar.best()
-	}
-	if len(candidates) == 0 {
-		return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; the name has to be exact", board.ErrRefused, name)
-	}
-	var quoted []string
-	for _, other := range candidates { // an ID may be a former name
-		quoted = append(quoted, fmt.Sprintf("%q", NameOf(ctx, a.Registry, other.Short())))
-	}
-	quoted = slices.Compact(slices.Sorted(slices.Values(quoted)))
-	return "", fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, name, strings.Join(quoted, " or "))
-}
-
-// addOwnedNames adds the names in the registry, as far as it can read them within LookupTimeout.
-func (a *UserFinder) addOwnedNames(ctx context.Context, similar *similarNames) {
-	ctx, cancel := context.WithTimeout(ctx, LookupTimeout)
-	defer cancel()
-	add := func(entry *board.NameEntry) bool {
-		if entry.User != "" {
-			similar.add(entry.FullName())
-		}
-		return false
-	}
-	alike, _ := a.Registry.Like(ctx, board.Name(similar.name))
-	for i := range alike {
-		add(&alike[i])
-	}
-	_, _, _ = a.Registry.Search(ctx, add, "", 1)
-}
-
-// similarNames collects the users whose names are most similar to name.
-type similarNames struct {
-	name       string
-	lookalikes *names.Index       // finds lookalikes of name
-	distance   map[board.Name]int // spelling distance from name
-}
-
-// add records a user with a similar name. When there are many, it keeps only the closest.
-func (l *similarNames) add(other board.Name) {
-	distance := spelling.Difference(l.name, string(other))
-	if len(l.lookalikes.Like(other)) > 0 {
-		distance = 0
-	}
-	if distance < 0 {
-		return
-	}
-	l.distance[other] = distance
-	if len(l.distance) > 10*suggestionsMax {
-		best := l.best()
-		maps.DeleteFunc(l.distance, func(name board.Name, _ int) bool { return !slices.Contains(best, name) })
-	}
-}
-
-func (l *similarNames) best() []board.Name {
-	users := slices.SortedFunc(maps.Keys(l.distance), func(a, b board.Name) int {
-		return cmp.Or(cmp.Compare(l.distance[a], l.distance[b]), cmp.Compare(a, b))
-	})
-	return users[:min(len(users), suggestionsMax)]
+// nobodyCalled returns the refusal of an unknown name. The caller adds advice.
+func nobodyCalled(name board.Name) error {
+	return fmt.Errorf("%w: nobody called %q has placed anything or is here now", board.ErrRefused, name)
 }

@@ -1,0 +1,69 @@
+package setup
+
+import (
+	"context"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// useFeatures tells the registry which features the next settings use. It refuses one that an older node would ignore.
+// Planned changes count too, because nothing can refuse them when they are due.
+func (h *Settings) useFeatures(ctx context.Context, current, next *board.Settings) error {
+	if next.SavesTurns() || slices.ContainsFunc(next.Plan, savesTurns) {
+		if err := h.Registry.UseFeature(ctx, feature.SavedTurns); err != nil {
+			return err
+		}
+	}
+	if next.Private || slices.ContainsFunc(next.Plan, makesPrivate) {
+		if err := h.Registry.UseFeature(ctx, feature.PrivateBoards); err != nil {
+			return err
+		}
+	}
+	if captchaUses(next) > captchaUses(current) {
+		if err := h.useCaptcha(ctx); err != nil {
+			return err
+		}
+	}
+	if next.OpenArea.Valid() || slices.ContainsFunc(next.Plan, setsOpenArea) {
+		return h.Registry.UseFeature(ctx, feature.OpenAreas)
+	}
+	return nil
+}
+
+// useCaptcha also refuses a captcha without keys, which would keep all newcomers out.
+func (h *Settings) useCaptcha(ctx context.Context) error {
+	if !h.Auth.Captcha.HasKeys() {
+		return problem.New(problem.Refused,
+			"the captcha needs keys: the operator starts placed with --captcha-site-key and --captcha-secret-file")
+	}
+	return h.Registry.UseFeature(ctx, feature.Captchas)
+}
+
+func savesTurns(c board.PlannedChange) bool {
+	return c.Patch.SavedTurns != nil && *c.Patch.SavedTurns > 1
+}
+
+func makesPrivate(c board.PlannedChange) bool {
+	return c.Patch.Private != nil && *c.Patch.Private
+}
+
+func setsOpenArea(c board.PlannedChange) bool {
+	return c.Patch.OpenArea != nil && c.Patch.OpenArea.Valid()
+}
+
+// captchaUses counts how often the settings and their planned changes turn the captcha on.
+func captchaUses(s *board.Settings) int {
+	uses := 0
+	if s.Captcha {
+		uses++
+	}
+	for _, change := range s.Plan {
+		if change.Patch.Captcha != nil && *change.Patch.Captcha {
+			uses++
+		}
+	}
+	return uses
+}
