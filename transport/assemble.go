@@ -54,7 +54,7 @@ func (s *Server) assemble() error {
 	s.attachments = &attachment.Store{Blobs: deps.Admin}
 	s.adminAPI = admin.New(admin.Deps{
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
-		Registry: deps.Names, Players: deps.Placer, Auth: s.auth, Clients: s.clients, Problems: s.problems, Log: s.log,
+		Registry: deps.Names, Auth: s.auth, Clients: s.clients, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, GuestURL: s.guestURL, DeskTimeout: cfg.QueryTimeout, WriteTimeout: responseTimeout,
 		GuestAddresses: s.guestAddresses, Moderation: deps.Moderation, Groups: deps.Groups, Events: deps.Archive,
 		Attachments: s.attachments, ParsePalette: deps.ParsePalette, AddDelays: deps.AddDelays, Memory: cfg.Memory,

@@ -50,7 +50,6 @@ type Deps struct {
 	Groups      *peoplegroups.Service
 	Board       Board
 	Events      setup.EventArchive
-	Players     Players
 	ClusterInfo operate.ClusterInfo
 	Maintenance operate.Maintenance
 	Exporter    operate.Exporter // optional

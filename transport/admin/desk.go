@@ -18,11 +18,6 @@ import (
 // DeskPath begins the paths of the desk.
 const DeskPath = "/api/v1/desk"
 
-// Players knows who is banned.
-type Players interface {
-	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
-}
-
 // AddDesk serves the desk: the operators' routes that a moderator or host may call, and the desk's own routes.
 // The parameter more adds operators' routes that other packages handle.
 func (a *API) AddDesk(mux *route.Mux, more ...route.Route) {
