@@ -16,7 +16,7 @@ const root = ".."
 var checked = []string{
 	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/moderation.md",
 	"docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/failures.md", "docs/host-an-event.md", "docs/adr/*.md",
-	"docs/settings.md", "docs/secrets.md", "docs/backups.md", "docs/monitoring.md", "docs/upgrading.md", "docs/domain.md", "docs/watchers.md",
+	"docs/secrets.md", "docs/backups.md", "docs/monitoring.md", "docs/upgrading.md", "docs/domain.md", "docs/watchers.md",
 	"docs/README.md", "docs/install.md", "docs/glossary.md", "docs/what-survives.md",
 	"docs/http-api.md", "docs/privacy.md",
 }

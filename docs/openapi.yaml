@@ -2376,7 +2376,7 @@ paths:
       operationId: adminGetExport
       summary: The history of the board, or a picture of it
       description: >-
-        Streams the export (export.md).
+        Streams the export (data.md).
         The trailer Placed-Placements has the number of placements, and is missing if the stream was cut short.
         The status is 409 while another export runs. Unless names is set, keyed hashes replace user names.
       security: [{admin: []}]
@@ -3273,7 +3273,7 @@ paths:
       operationId: deskGetExport
       summary: The history of the board, or a picture of it (host)
       description: >-
-        Streams the export (export.md). The trailer Placed-Placements has the number of placements, and is missing if the stream was cut short. The status is 409 while another export runs. Unless names is set, keyed hashes replace user names.
+        Streams the export (data.md). The trailer Placed-Placements has the number of placements, and is missing if the stream was cut short. The status is 409 while another export runs. Unless names is set, keyed hashes replace user names.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png, gif], default: csv}}

@@ -13,7 +13,11 @@ import (
 
 const ctlIntroduction = `
 This page lists every command and flag of placed ctl, which changes a running node through its operators' listener.
-[settings.md](settings.md) and [moderation.md](moderation.md#from-the-command-line) explain them, with examples. These flags work with every command:
+[operations.md](operations.md#changing-settings) and [moderation.md](moderation.md#from-the-command-line) explain them, with examples. These flags work with every command:
+`
+
+const sharedWithSettingsSet = `
+It also takes these options of [settings set](#settings-set): %s.
 `
 
 const serveIntroduction = `
@@ -21,24 +25,55 @@ This page lists every flag of placed serve, which runs a node. It is the default
 [operations.md](operations.md) explains how to run a node. [ctl.md](ctl.md) lists the commands that change a running one.
 
 Each flag has an environment variable. If both are set, the flag wins.
-Tokens, keys and passwords have no flags: [secrets.md](secrets.md) lists their variables and files.
+Tokens, keys and passwords have no flags, only [files and variables](secrets.md).
 `
 
 // TestCtlReference keeps docs/ctl.md equal to the commands and flags of placed ctl. With -update, it rewrites the file.
 func TestCtlReference(t *testing.T) {
 	ctl := topCommand(t, "ctl")
 	var page strings.Builder
-	page.WriteString(ctlIntroduction + optionTable(ctl))
+	page.WriteString(ctlIntroduction + optionTable(nil, visibleFlags(ctl)))
+	var settingsSet *kong.Node
 	for _, command := range ctl.Leaves(true) {
-		usage := []string{"placed", commandName(command)}
-		for _, argument := range command.Positional {
-			usage = append(usage, argument.Summary())
-		}
 		heading := strings.TrimPrefix(commandName(command), "ctl ")
-		fmt.Fprintf(&page, "\n## %s\n%s\n```\n%s\n```\n", heading, command.Help, strings.Join(usage, " "))
-		page.WriteString(optionTable(command))
+		fmt.Fprintf(&page, "\n## %s\n%s\n%s", heading, command.Help, usageBlock(command))
+		flags := visibleFlags(command)
+		switch heading {
+		case "settings set":
+			settingsSet = command
+		case "settings plan add":
+			var shared []string
+			flags, shared = splitShared(flags, visibleFlags(settingsSet))
+			fmt.Fprintf(&page, sharedWithSettingsSet, strings.Join(shared, ", "))
+		}
+		page.WriteString(optionTable(command.Positional, flags))
 	}
 	checkReference(t, ctl, page.String())
+}
+
+// usageBlock shows the order of a command's arguments. It returns "" if there are none.
+func usageBlock(command *kong.Node) string {
+	if len(command.Positional) == 0 {
+		return ""
+	}
+	usage := []string{"placed", commandName(command)}
+	for _, argument := range command.Positional {
+		usage = append(usage, argument.Summary())
+	}
+	return "```\n" + strings.Join(usage, " ") + "\n```\n"
+}
+
+// splitShared returns the flags that others lacks, and the names of those that it has with the same help.
+func splitShared(flags, others []*kong.Flag) (own []*kong.Flag, shared []string) {
+	for _, flag := range flags {
+		same := func(other *kong.Flag) bool { return other.Name == flag.Name && other.Help == flag.Help }
+		if slices.ContainsFunc(others, same) {
+			shared = append(shared, inCode("--"+flag.Name))
+		} else {
+			own = append(own, flag)
+		}
+	}
+	return own, shared
 }
 
 // TestServeReference keeps docs/serve.md equal to the flags of placed serve. With -update, it rewrites the file.
@@ -114,7 +149,7 @@ func flagName(flag *kong.Flag) string {
 }
 
 // optionTable lists the arguments and flags of a command. It returns "" if there are none.
-func optionTable(command *kong.Node) string {
+func optionTable(arguments []*kong.Positional, flags []*kong.Flag) string {
 	var rows [][]string
 	add := func(name string, v *kong.Value) {
 		help := v.Help
@@ -123,10 +158,10 @@ func optionTable(command *kong.Node) string {
 		}
 		rows = append(rows, []string{inCode(name), escapeCell(help)})
 	}
-	for _, argument := range command.Positional {
+	for _, argument := range arguments {
 		add(argument.Summary(), argument)
 	}
-	for _, flag := range visibleFlags(command) {
+	for _, flag := range flags {
 		add(flagName(flag), flag.Value)
 	}
 	if len(rows) == 0 {

@@ -1,4 +1,5 @@
-// Package regionadvice tells operators whether another region size would help. docs/regions.md has the measurements behind its rules.
+// Package regionadvice tells operators whether another region size would help.
+// docs/crowds.md gives the reasons for its rules, under "Regions".
 package regionadvice
 
 import (
