@@ -71,18 +71,23 @@ const (
 func New(deps Deps) *API {
 	encoded, _ := lru.New(encodedMax) // only a size below 1 fails
 	return &API{
-		deps: deps, encoded: encoded,
-		foundings:      limit.NewQuota[netip.Prefix](foundingsPerDay, 24*time.Hour/foundingsPerDay, "too many groups were founded from your network"),
-		addressFollows: limit.NewQuota[netip.Prefix](addressFollowsPerHour, time.Hour/addressFollowsPerHour, "too many players at your address have changed their group"),
-		follows:        limit.NewQuota[board.UserID](followsBurst, followEvery, "you have changed your group too often"),
-		edits:          limit.NewQuota[board.UserID](editsBurst, editEvery, "you have edited too often"),
-		reservations:   limit.NewQuota[board.UserID](reservationsBurst, reservationEvery, "you have asked for too many tiles"),
+		deps:    deps,
+		encoded: encoded,
+		foundings: limit.NewQuota[netip.Prefix](foundingsPerDay, 24*time.Hour/foundingsPerDay,
+			"too many groups were founded from your network"),
+		addressFollows: limit.NewQuota[netip.Prefix](addressFollowsPerHour, time.Hour/addressFollowsPerHour,
+			"too many players at your address have changed their group"),
+		follows: limit.NewQuota[board.UserID](followsBurst, followEvery, "you have changed your group too often"),
+		edits:   limit.NewQuota[board.UserID](editsBurst, editEvery, "you have edited too often"),
+		reservations: limit.NewQuota[board.UserID](reservationsBurst, reservationEvery,
+			"you have asked for too many tiles"),
 	}
 }
 
 // Routes returns the routes of players.
 func (a *API) Routes() []route.Route {
 	const group = "/api/v1/groups/{group}"
+	const template = group + "/templates/{template}"
 	routes := []route.Route{
 		{Method: "GET", Path: group, Role: route.Anyone, Handle: a.getGroup},
 		{Method: "GET", Path: group + "/pictures/{picture}", Role: route.Anyone, Handle: a.getPicture},
@@ -99,8 +104,8 @@ func (a *API) Routes() []route.Route {
 		{Method: "POST", Path: group + "/founder", Role: route.Named, Handle: a.editing(a.postFounder)},
 		{Method: "POST", Path: group + "/editors", Role: route.Named, Handle: a.editing(a.postEditor)},
 		{Method: "DELETE", Path: group + "/editors", Role: route.Named, Handle: a.editing(a.deleteEditor)},
-		{Method: "PUT", Path: group + "/templates/{template}", Role: route.Named, Handle: a.editing(a.putTemplate)},
-		{Method: "DELETE", Path: group + "/templates/{template}", Role: route.Named, Handle: a.editing(a.deleteTemplate)},
+		{Method: "PUT", Path: template, Role: route.Named, Handle: a.editing(a.putTemplate)},
+		{Method: "DELETE", Path: template, Role: route.Named, Handle: a.editing(a.deleteTemplate)},
 	}
 	for i := range routes {
 		routes[i].Handle = a.unlessOff(routes[i].Handle)
@@ -108,7 +113,8 @@ func (a *API) Routes() []route.Route {
 	return routes
 }
 
-// unlessOff refuses a request while groups are off. Otherwise it adds the timeout, and translates the errors of the service.
+// unlessOff refuses a request while groups are off.
+// Otherwise it adds the timeout, and translates the errors of the service.
 func (a *API) unlessOff(handle route.Handler) route.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if a.deps.Settings().GroupsOff {

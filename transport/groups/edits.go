@@ -24,7 +24,8 @@ const (
 )
 
 // tilesNeeded returns how many more tiles somebody must place to found a group.
-// While players wait for the opening, they cannot place and need none. A pause does not count, because moderators pause during raids.
+// While players wait for the opening, they cannot place and need none.
+// A pause does not count, because moderators pause during raids.
 func (a *API) tilesNeeded(ctx context.Context, who auth.Identity) (int, error) {
 	if who.Role != board.RoleNone {
 		return 0, nil
@@ -55,7 +56,8 @@ func (a *API) postGroup(w http.ResponseWriter, r *http.Request, who auth.Identit
 		return err
 	}
 	if needed > 0 {
-		return problem.New(problem.Forbidden, fmt.Sprintf("founding a group takes %d placed tiles. Place %d more", tilesToFound, needed))
+		detail := fmt.Sprintf("founding a group takes %d placed tiles. Place %d more", tilesToFound, needed)
+		return problem.New(problem.Forbidden, detail)
 	}
 	client := a.deps.Clients.Of(r)
 	counted := !client.Unlimited && who.Role == board.RoleNone
@@ -194,13 +196,15 @@ func (a *API) namedMember(r *http.Request, who auth.Identity, text string) (boar
 	}
 	members := a.deps.Groups.Members(groupOf(r), who.User, func(user board.UserID) bool {
 		isUser := func(entry board.NameEntry) bool { return entry.User == user }
-		return slices.ContainsFunc(alike, isUser) || strings.EqualFold(string(user), string(name)) // a name without an entry is its ID
+		idMatches := strings.EqualFold(string(user), string(name)) // a user without an entry has their ID as a name
+		return idMatches || slices.ContainsFunc(alike, isUser)
 	})
 	called, err := a.deps.Names.NamesOf(r.Context(), members)
 	if err != nil {
 		return "", problem.Store(err)
 	}
-	members = slices.DeleteFunc(members, func(user board.UserID) bool { return !strings.EqualFold(string(called[user]), string(name)) })
+	hasOtherName := func(user board.UserID) bool { return !strings.EqualFold(string(called[user]), string(name)) }
+	members = slices.DeleteFunc(members, hasOtherName)
 	if len(members) == 1 {
 		return members[0], nil
 	}
@@ -212,11 +216,14 @@ func (a *API) putTemplate(w http.ResponseWriter, r *http.Request, who auth.Ident
 	var edit board.TemplateEdit
 	err := httpjson.Read(w, r, templateBytesMax, &edit)
 	if problem.Is(err, problem.TooLarge) {
-		return problem.New(problem.TooLarge, fmt.Sprintf("a template has at most %d tiles, such as 256x256. Make it smaller, or split it", board.TemplateTilesMax))
+		const format = "a template has at most %d tiles, such as 256x256. Make it smaller, or split it"
+		return problem.New(problem.TooLarge, fmt.Sprintf(format, board.TemplateTilesMax))
 	}
-	if err == nil {
-		err = a.deps.Groups.PutTemplate(r.Context(), groupOf(r), who.User, r.PathValue("template"), edit, new(a.deps.Settings().Settings))
+	if err != nil {
+		return err
 	}
+	settings := a.deps.Settings().Settings
+	err = a.deps.Groups.PutTemplate(r.Context(), groupOf(r), who.User, r.PathValue("template"), edit, &settings)
 	return a.writeOutcome(w, r, err)
 }
 
@@ -226,5 +233,6 @@ func (a *API) deleteTemplate(w http.ResponseWriter, r *http.Request, who auth.Id
 	if err != nil {
 		return problem.New(problem.BadRequest, "send the template's version in the query")
 	}
-	return a.writeOutcome(w, r, a.deps.Groups.DeleteTemplate(r.Context(), groupOf(r), who.User, r.PathValue("template"), version))
+	err = a.deps.Groups.DeleteTemplate(r.Context(), groupOf(r), who.User, r.PathValue("template"), version)
+	return a.writeOutcome(w, r, err)
 }

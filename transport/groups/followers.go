@@ -31,7 +31,8 @@ func (a *API) getMine(w http.ResponseWriter, r *http.Request, who auth.Identity)
 }
 
 func (a *API) writeMine(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
-	editing, err := a.deps.Groups.List(r.Context(), func(g *board.Group) bool { return slices.Contains(g.Editors, who.User) })
+	mayEdit := func(g *board.Group) bool { return slices.Contains(g.Editors, who.User) }
+	editing, err := a.deps.Groups.List(r.Context(), mayEdit)
 	naming.Each(editing, func(g *board.GroupSummary) { g.NamedBy = "" }) // only the staff sees authors
 	if err == nil {
 		err = naming.Apply(r.Context(), a.deps.Names, func(n naming.Namer) { naming.Each(editing, n.GroupSummary) })
@@ -71,7 +72,8 @@ func (a *API) putFollowing(w http.ResponseWriter, r *http.Request, who auth.Iden
 	return a.writeMine(w, r, who)
 }
 
-// postReservation answers POST /api/v1/groups/{group}/reservations. The caller need not follow the group, which may be the pinned one.
+// postReservation answers POST /api/v1/groups/{group}/reservations.
+// The caller need not follow the group, which may be the pinned one.
 func (a *API) postReservation(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
 	var body struct {
 		Tiles []board.Point `json:"tiles"`
@@ -89,7 +91,8 @@ func (a *API) postReservation(w http.ResponseWriter, r *http.Request, who auth.I
 	if err != nil {
 		return err
 	}
-	request := board.ReserveRequest{Group: g.ID, User: who.User, Tiles: body.Tiles, HelpingMs: a.deps.Settings().CooldownMs + helpingSlackMs}
+	helpingMs := a.deps.Settings().CooldownMs + helpingSlackMs
+	request := board.ReserveRequest{Group: g.ID, User: who.User, Tiles: body.Tiles, HelpingMs: helpingMs}
 	reservation, err := a.deps.Groups.Reserve(r.Context(), request)
 	if err != nil {
 		return problem.Refusal(board.CodeBusy, 0)

@@ -14,7 +14,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// How long caches may keep answers. A picture never changes, but one that moderators have removed has to leave the caches.
+// How long caches may keep answers.
+// A picture never changes, but one that moderators have removed has to leave the caches.
 const (
 	cacheGroup    = "public, max-age=1"
 	cacheActivity = "public, max-age=5"
@@ -59,10 +60,11 @@ func (a *API) writeGroup(w http.ResponseWriter, r *http.Request, id board.GroupI
 // encode returns a group's JSON, with the names of its editors. All followers share the bytes.
 func (a *API) encode(ctx context.Context, id board.GroupID, version uint64) (encodedGroup, error) {
 	g, err := a.deps.Groups.Group(ctx, id, version)
-	if err == nil {
-		err = naming.Apply(ctx, a.deps.Names, func(n naming.Namer) { naming.Each(g.Editors, n.User) }) // an ID may be a former name
-	}
 	if err != nil {
+		return encodedGroup{}, err
+	}
+	nameEditors := func(n naming.Namer) { naming.Each(g.Editors, n.User) } // an ID may be a former name
+	if err := naming.Apply(ctx, a.deps.Names, nameEditors); err != nil {
 		return encodedGroup{}, err
 	}
 	key := encodedKey{GroupVersion: board.GroupVersion{ID: id, Version: g.Version}}
@@ -103,5 +105,6 @@ func (a *API) getActivity(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return problem.Refusal(board.CodeBusy, 0)
 	}
-	return httpjson.WriteCached(w, http.StatusOK, cacheActivity, board.GroupActivity{Followers: g.Followers, Helping: counted.Helping})
+	activity := board.GroupActivity{Followers: g.Followers, Helping: counted.Helping}
+	return httpjson.WriteCached(w, http.StatusOK, cacheActivity, activity)
 }

@@ -1,7 +1,9 @@
-// Package live serves the live feed: the board's changes, one second in each answer, for pages that poll instead of holding a websocket.
-// Such pages are called watchers. Every answer is the same for all of them, so caches can serve it (docs/protocol.md, section 14).
+// Package live serves the live feed: the board's changes, one second in each answer. It is for watchers, which are
+// pages that poll instead of holding a websocket. Every answer is the same for all of them, so caches can serve it
+// (docs/protocol.md, section 14).
 //
-// Begin with Server.getSecond. watchers.go estimates how many pages poll. Package limit protects a node that has no cache in front.
+// Begin with Server.getSecond. watchers.go estimates how many pages poll.
+// Package limit protects a node that has no cache in front.
 package live
 
 import (
@@ -33,7 +35,8 @@ const (
 )
 
 const (
-	// earlyMax is how long before its end a second may be requested. Earlier requests get 404, which caches forget before the second exists.
+	// earlyMax is how long before its end a second may be requested.
+	// Earlier requests get 404, which caches forget before the second exists.
 	earlyMax = 1500 * time.Millisecond
 	// holdMax is how long a request waits for its second. Then the feed has stalled, and the request gets "busy".
 	holdMax = 3 * time.Second
@@ -48,7 +51,8 @@ type Feed interface {
 	// Seconds returns the oldest second that the node keeps, and the open one, which will hold the next changes.
 	// They are equal while the board loads, and until its first second ends.
 	Seconds() (oldest, open int64)
-	// Second waits until a second exists. It returns nil if the second is too old, or if ctx ends first. Nobody may change the result.
+	// Second waits until a second exists. It returns nil if the second is too old, or if ctx ends first.
+	// Nobody may change the result.
 	Second(ctx context.Context, n int64) *wire.Second
 }
 
@@ -112,7 +116,8 @@ func (s *Server) Has(path string) bool {
 	return ok
 }
 
-// find is Has, and also returns the number of the second. A second has only one path, so nobody can bypass a cache by another spelling.
+// find is Has, and also returns the number of the second.
+// A second has only one path, so nobody can bypass a cache by another spelling.
 func (s *Server) find(path string) (n int64, ok bool) {
 	n, err := strconv.ParseInt(path[strings.LastIndexByte(path, '/')+1:], 10, 64)
 	if err != nil || path != fmt.Sprintf("%s%016x/%d", Prefix, s.deps.Epoch(), n) {
@@ -154,10 +159,11 @@ func (s *Server) missing(w http.ResponseWriter) error {
 	}
 	w.Header().Set(HeaderSecond, strconv.FormatInt(open-1, 10))
 	w.Header().Set(HeaderEpoch, fmt.Sprintf("%016x", s.deps.Epoch()))
-	return problem.New(problem.NotFound, "this node does not have that second or epoch: see the headers "+HeaderSecond+" and "+HeaderEpoch).ForAll()
+	detail := "this node does not have that second or epoch: see the headers " + HeaderSecond + " and " + HeaderEpoch
+	return problem.New(problem.NotFound, detail).ForAll()
 }
 
-// encode returns the body of a second, with what only the server knows. Every call for that second returns the same bytes.
+// encode returns the body of a second. Every call for that second returns the same bytes.
 func (s *Server) encode(second *wire.Second) []byte {
 	s.mu.Lock()
 	slot := &s.bodies[second.Second%wire.SecondsKept]
@@ -169,10 +175,14 @@ func (s *Server) encode(second *wire.Second) []byte {
 	return body()
 }
 
+// complete returns a copy of a second, with the fields that only the server knows.
 func (s *Server) complete(second wire.Second) *wire.Second {
-	watchers, groups := s.Watchers(), s.deps.GroupsEdited((second.Second-groupsSeconds)*1000)
-	second.Poll, second.Online = s.deps.Poll(), uint64(s.deps.Online())
-	second.Watchers, second.Report = uint64(watchers), uint64(s.watchers.publishedN(time.Now().Unix(), s.deps.Peers.OtherWatchers()))
+	second.Poll = s.deps.Poll()
+	second.Online = uint64(s.deps.Online())
+	second.Watchers = uint64(s.Watchers())
+	second.Report = uint64(s.watchers.publishedN(time.Now().Unix(), s.deps.Peers.OtherWatchers()))
+	editedSinceMs := (second.Second - groupsSeconds) * 1000
+	groups := s.deps.GroupsEdited(editedSinceMs)
 	second.Groups = groups[:min(len(groups), wire.SecondGroupsMax)]
 	return &second
 }

@@ -11,17 +11,20 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// A cache hides the watchers from the node, so a sample of them reports. Each second publishes a number N. Once a minute, a page reports
-// with probability 1/N, and names that N. The sum of the Ns in the last minute estimates the watchers.
+// A cache hides the watchers from the node, so a sample of them reports. Each second publishes a number N.
+// Once a minute, a page reports with probability 1/N, and names that N.
+// The sum of the Ns in the last minute estimates the watchers.
 const (
 	reportEverySeconds = 60
-	// reportsPerSecond is what the nodes aim at together: no more than a cache's requests for seconds. The estimate is then off by about 13 %.
+	// reportsPerSecond is what the nodes aim at together: no more than a cache's requests for seconds.
+	// The estimate is then off by about 13 %.
 	reportsPerSecond = 1
 	// rushSeconds is how soon N follows a rush of new watchers. The estimate takes a minute for that.
 	rushSeconds = 5
 	// reportMax is the largest N. Above 60 million watchers, the nodes get more reports than they aim at.
 	reportMax = 1_000_000
-	// addressWatchersMax is for how many watchers one address may report in a minute. Further reports are ignored, but never its first.
+	// addressWatchersMax is for how many watchers one address may report in a minute.
+	// Further reports are ignored, but never its first.
 	addressWatchersMax = 2000
 	// addressesMax is how many addresses may report in a minute. Reports of further ones are ignored.
 	addressesMax = 65_536
@@ -38,8 +41,8 @@ type estimate struct {
 	addresses map[netip.Prefix]int // the watchers that each has reported in that minute
 }
 
-// report counts a report. It counts at most twice the N that this node publishes, because a page may have an older N, or that of another node.
-// An unlimited address may report any number of times. others is the share of the other nodes.
+// report counts a report. It counts at most twice the N that this node publishes, because a page may have an older N,
+// or that of another node. An unlimited address may report any number of times. others is the share of the other nodes.
 func (e *estimate) report(now int64, from netip.Prefix, unlimited bool, n, others int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -47,7 +50,9 @@ func (e *estimate) report(now int64, from netip.Prefix, unlimited bool, n, other
 		e.minute, e.addresses = minute, map[netip.Prefix]int{}
 	}
 	n = min(n, 2*e.chooseN(now, others))
-	if had := e.addresses[from]; !unlimited && had > 0 && had+n > addressWatchersMax || len(e.addresses) >= addressesMax {
+	reported := e.addresses[from]
+	overLimit := !unlimited && reported > 0 && reported+n > addressWatchersMax
+	if overLimit || len(e.addresses) >= addressesMax {
 		return
 	}
 	e.addresses[from] += n

@@ -17,10 +17,11 @@ import (
 
 // Board answers questions about the board. Only Tile may take longer than a memory access.
 type Board interface {
-	// BoardBody returns the encoded board (wire.BoardBody) and its tick; nil until the board is loaded. Nobody changes the bytes.
+	// BoardBody returns the encoded board (wire.BoardBody) and its tick; nil until the board is loaded.
+	// Nobody changes the bytes.
 	BoardBody() (body []byte, tick uint64)
-	// ChunkImage returns a packed image of one chunk and its sequence; ok is false while the board is not loaded and for chunks outside it.
-	// It may be newer than BoardBody.
+	// ChunkImage returns a packed image of one chunk and its sequence. It may be newer than BoardBody.
+	// ok is false while the board is not loaded, and for chunks outside it.
 	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
 	// Tile tells who placed a tile and when.
 	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
@@ -32,8 +33,8 @@ type Board interface {
 
 // Placer handles placements and knows users' cooldowns.
 type Placer interface {
-	// Place waits for the verdict: accepted or refused.
-	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
+	// Place waits for the verdict: accepted or refused. It returns "charged" if a recorded placement takes over a
+	// second to reach the board, and "unknown" if ctx ends first.
 	Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
 	// UserStatus returns a user's turn and remaining cooldown.
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
@@ -80,12 +81,16 @@ type Host interface {
 	ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string)
 	// Upgrade turns a request into a websocket whose input is ignored, or sends an error.
 	// It calls join with the handshake response, which join must send first, and leave when the connection ends.
-	Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn))
+	Upgrade(
+		w http.ResponseWriter, r *http.Request,
+		join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn),
+	)
 }
 
 // Config holds the settings of a LegacyAPI.
 type Config struct {
-	Key          []byte        // signs modhashes and websocket addresses, at least KeyBytesMin bytes; all nodes of a board share it
+	// Key signs modhashes and websocket addresses. It has at least KeyBytesMin bytes, and all nodes share it.
+	Key          []byte
 	PlaceTimeout time.Duration // of a placement and of a rectangle
 	QueryTimeout time.Duration // of a query
 }
@@ -136,7 +141,8 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 	}
 	api := &LegacyAPI{cfg: cfg, deps: deps}
 	var err error
-	if api.metrics, err = newMetrics(deps.Registry, api); err != nil {
+	api.metrics, err = newMetrics(deps.Registry, api)
+	if err != nil {
 		return nil, fmt.Errorf("place2017: register metrics: %w", err)
 	}
 	api.hub = newHub(deps.Board, deps.Host, api.metrics)
@@ -144,8 +150,8 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 	return api, nil
 }
 
-// Routes returns the routes. As in 2017, the JSON routes exist only with the suffix ".json". Their handlers send errors in the form of 2017,
-// so postDrawRect checks the admin token itself.
+// Routes returns the routes. As in 2017, the JSON routes exist only with the suffix ".json".
+// Their handlers send errors in the form of 2017, so postDrawRect checks the admin token itself.
 func (api *LegacyAPI) Routes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/api/place/board-bitmap", Role: route.Anyone, Handle: route.Plain(api.getBitmap)},

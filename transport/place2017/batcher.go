@@ -17,7 +17,8 @@ const (
 	batchTilesMax = 1000
 )
 
-// batcher batches operators' changes, which arrive over several ticks. Each drawrect rectangle becomes one message, as in 2017.
+// batcher batches operators' changes, which arrive over several ticks.
+// Each drawrect rectangle becomes one message, as in 2017.
 // A tile that a user places meanwhile is removed from its batch, so a late batch never overwrites a newer colour.
 type batcher struct {
 	rects   []*clearRect
@@ -37,7 +38,12 @@ type clearRect struct {
 }
 
 func (b *batcher) begin(rect board.Rect, now time.Time) {
-	b.rects = append(b.rects, &clearRect{rect: rect, repainted: map[board.Point]struct{}{}, cleared: map[board.Point]struct{}{}, at: now})
+	b.rects = append(b.rects, &clearRect{
+		rect:      rect,
+		repainted: map[board.Point]struct{}{},
+		cleared:   map[board.Point]struct{}{},
+		at:        now,
+	})
 }
 
 // end marks the oldest unfinished clear of rect as done.
@@ -127,7 +133,10 @@ func (b *batcher) due(now time.Time) [][]board.PlacedTile {
 		out = append(out, c.tiles())
 		return true
 	})
-	if n := len(b.tiles); n > 0 && (n >= batchTilesMax || now.Sub(b.lastAt) >= batchQuiet || now.Sub(b.firstAt) >= batchDelayMax) {
+	full := len(b.tiles) >= batchTilesMax
+	quiet := now.Sub(b.lastAt) >= batchQuiet
+	overdue := now.Sub(b.firstAt) >= batchDelayMax
+	if len(b.tiles) > 0 && (full || quiet || overdue) {
 		out = slices.AppendSeq(out, slices.Chunk(b.tiles, batchTilesMax))
 		b.tiles, b.index = nil, nil
 	}

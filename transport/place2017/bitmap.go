@@ -36,8 +36,8 @@ func (b *bitmap) of(body []byte) ([]byte, error) {
 	return packed, nil
 }
 
-// pack returns the tiles of an encoded board row by row, two to a byte, the left one in the high bits; rows follow each other
-// without a gap.
+// pack returns the tiles of an encoded board row by row, two to a byte, the left one in the high bits.
+// Rows follow each other without a gap.
 func pack(encoded []byte) ([]byte, error) {
 	body, err := wire.DecodeBoard(encoded)
 	if err != nil {
@@ -81,8 +81,11 @@ func (api *LegacyAPI) awaitBitmap(ctx context.Context, chunk board.ChunkID, sequ
 		if settings := api.deps.Board.Settings(); !settings.Whole() {
 			return // there is no bitmap
 		}
-		if body, _ := api.deps.Board.BoardBody(); len(body) > 0 && (len(seen) == 0 || &body[0] != &seen[0]) {
-			if seen = body; sequenceIn(body, chunk) >= sequence {
+		body, _ := api.deps.Board.BoardBody()
+		isNew := len(body) > 0 && (len(seen) == 0 || &body[0] != &seen[0]) // a changed board comes in another slice
+		if isNew {
+			seen = body
+			if sequenceIn(body, chunk) >= sequence {
 				return
 			}
 		}

@@ -19,7 +19,8 @@ const coloursMax = 16
 func (api *LegacyAPI) settings(w http.ResponseWriter) (*board.Settings, bool) {
 	s := api.deps.Board.Settings().Settings
 	if len(s.Palette) > coloursMax {
-		api.fail(w, reasonColours, http.StatusConflict, 0, fmt.Sprintf("This board has %d colours; the API of 2017 has %d.", len(s.Palette), coloursMax))
+		message := fmt.Sprintf("This board has %d colours; the API of 2017 has %d.", len(s.Palette), coloursMax)
+		api.fail(w, reasonColours, http.StatusConflict, 0, message)
 		return nil, false
 	}
 	return &s, true
@@ -76,7 +77,8 @@ func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
 	colour := clamped(r, "color", 0, len(settings.Palette)-1, 0)
 	ctx, cancel := context.WithTimeout(r.Context(), api.cfg.PlaceTimeout)
 	defer cancel()
-	outcome := api.place(ctx, board.PlaceRequest{User: user, Nonce: rand.Uint64(), At: at, Colour: board.Colour(colour)})
+	request := board.PlaceRequest{User: user, Nonce: rand.Uint64(), At: at, Colour: board.Colour(colour)}
+	outcome := api.place(ctx, request)
 	switch outcome.Verdict {
 	case board.VerdictAccepted, board.VerdictCharged:
 		wait := outcome.WaitMs
@@ -87,7 +89,8 @@ func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
 	case board.VerdictRefused:
 		api.failCode(w, outcome.Code, outcome.WaitMs)
 	case board.VerdictUnknown:
-		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, retryAfter, "Nobody knows yet what became of your placement.")
+		const message = "Nobody knows yet what became of your placement."
+		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, retryAfter, message)
 	}
 }
 
@@ -95,7 +98,7 @@ func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
 const placementPollEvery = 100 * time.Millisecond
 
 // place submits a placement and waits until the bitmap shows it, as 2017 clients expect.
-// If ctx ends while it is pending, the verdict is "charged". That is a success too, because the tile will reach the board.
+// If ctx ends while it is pending, the verdict is "charged". That is a success too: the tile will reach the board.
 func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
 	outcome := api.submit(ctx, request)
 	if outcome.Verdict == board.VerdictAccepted {
@@ -135,7 +138,8 @@ func (api *LegacyAPI) getTime(w http.ResponseWriter, r *http.Request) {
 		api.failCode(w, board.CodeStore, 0)
 		return
 	}
-	writeJSON(w, http.StatusOK, map[string]seconds{"wait_seconds": secondsOf(max(status.WaitMs, api.deps.Host.NewcomerWaitMs(r)))})
+	waitMs := max(status.WaitMs, api.deps.Host.NewcomerWaitMs(r))
+	writeJSON(w, http.StatusOK, map[string]seconds{"wait_seconds": secondsOf(waitMs)})
 }
 
 // pixel is the answer to GET /api/place/pixel.json for a tile that somebody has placed.
@@ -175,7 +179,8 @@ func (api *LegacyAPI) getPixel(w http.ResponseWriter, r *http.Request) {
 		api.failCode(w, board.CodeStore, 0)
 		return
 	}
-	writeJSON(w, http.StatusOK, pixel{UserName: name, Colour: tile.Colour, X: at.X, Y: at.Y, Timestamp: secondsOf(tile.AtMs)})
+	answer := pixel{UserName: name, Colour: tile.Colour, X: at.X, Y: at.Y, Timestamp: secondsOf(tile.AtMs)}
+	writeJSON(w, http.StatusOK, answer)
 }
 
 // rectSideMax is the largest side of a rectangle.
@@ -219,7 +224,8 @@ func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
 	done, err := api.clear(ctx, rect, by)
 	switch {
 	case errors.Is(err, board.ErrUnknown):
-		api.fail(w, reasonJob, http.StatusServiceUnavailable, retryAfter, "Nobody knows yet whether the rectangle will be cleared.")
+		const message = "Nobody knows yet whether the rectangle will be cleared."
+		api.fail(w, reasonJob, http.StatusServiceUnavailable, retryAfter, message)
 	case err != nil:
 		api.fail(w, reasonJob, http.StatusServiceUnavailable, retryAfter, "The rectangle was not cleared: "+err.Error())
 	case !done:

@@ -22,7 +22,8 @@ func (api *LegacyAPI) readForm(w http.ResponseWriter, r *http.Request) bool {
 		r.Header.Set("Content-Type", formType)
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, FormBytesMax)
-	err := errors.Join(r.ParseForm(), r.ParseMultipartForm(FormBytesMax)) // ParseMultipartForm alone can drop the error of ParseForm
+	// ParseMultipartForm alone can drop the error of ParseForm.
+	err := errors.Join(r.ParseForm(), r.ParseMultipartForm(FormBytesMax))
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		api.fail(w, reasonBody, http.StatusRequestEntityTooLarge, 0, "That request is too large.")
 		return false

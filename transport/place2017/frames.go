@@ -79,8 +79,12 @@ func appendBatch(dst []byte, tiles []board.PlacedTile) []byte {
 }
 
 func activityFrame(count int) wire.Prepared {
-	return appendFrame(nil, func(dst []byte) []byte { return fmt.Appendf(dst, `{"type":"activity","payload":{"count":%d}}`, count) })
+	return appendFrame(nil, func(dst []byte) []byte {
+		return fmt.Appendf(dst, `{"type":"activity","payload":{"count":%d}}`, count)
+	})
 }
 
 // refreshFrame tells a page to reload.
-var refreshFrame wire.Prepared = appendFrame(nil, func(dst []byte) []byte { return append(dst, `{"type":"refresh","payload":{}}`...) })
+var refreshFrame wire.Prepared = appendFrame(nil, func(dst []byte) []byte {
+	return append(dst, `{"type":"refresh","payload":{}}`...)
+})

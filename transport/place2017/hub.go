@@ -20,7 +20,8 @@ import (
 
 // Bounds of a hub.
 const (
-	// pendingMax is how many placements may wait to be encoded. On overflow, they are dropped and all sessions get a refresh.
+	// pendingMax is how many placements may wait to be encoded.
+	// On overflow, they are dropped and all sessions get a refresh.
 	pendingMax = 65_536
 	// writeBytesMax is how much goes out in one write.
 	writeBytesMax = 64 * 1024
@@ -203,7 +204,8 @@ func (h *hub) takePending() ([]board.PlacedTile, bool) {
 	return placed, lost
 }
 
-// checkSettings sends a refresh when the board's size changes. It closes all sessions when colours no longer fit in four bits.
+// checkSettings sends a refresh when the board's size changes.
+// It closes all sessions when colours no longer fit in four bits.
 func (h *hub) checkSettings() {
 	settings := h.board.Settings()
 	if len(settings.Palette) > coloursMax {
@@ -268,8 +270,8 @@ func (e *encoded) add(appendTo func([]byte) []byte) {
 	e.ends = append(e.ends, len(e.bytes))
 }
 
-// splitWrites cuts a round's frames into writes of at most writeBytesMax, between frames; a frame above that is a write of its
-// own.
+// splitWrites cuts a round's frames into writes of at most writeBytesMax. It cuts only between frames, so a larger
+// frame is a write of its own.
 func splitWrites(e encoded) (writes []wire.Prepared) {
 	start, end := 0, 0
 	for _, next := range e.ends {

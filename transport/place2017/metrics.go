@@ -55,8 +55,8 @@ type metrics struct {
 func newMetrics(reg prometheus.Registerer, api *LegacyAPI) (*metrics, error) {
 	set := counters.Set{Registry: reg}
 	reasons := []string{
-		reasonUser, reasonNumber, reasonColour, reasonModhash, reasonOperator, reasonGuesses, reasonColours, reasonLarge, reasonBody,
-		reasonUnknown, reasonJob, reasonSignature, reasonExpired, reasonNotWebsocket,
+		reasonUser, reasonNumber, reasonColour, reasonModhash, reasonOperator, reasonGuesses, reasonColours,
+		reasonLarge, reasonBody, reasonUnknown, reasonJob, reasonSignature, reasonExpired, reasonNotWebsocket,
 	}
 	for _, r := range board.Refusals {
 		if r.Code != board.CodeOK {
@@ -64,13 +64,18 @@ func newMetrics(reg prometheus.Registerer, api *LegacyAPI) (*metrics, error) {
 		}
 	}
 	m := &metrics{
-		refusals:  set.Vec("placed_2017_refusals_total", "Requests of the 2017 API that were refused, by reason.", "reason", reasons...),
-		frames:    set.Vec("placed_2017_frames_total", "Websocket messages of the 2017 API encoded, by type.", "type", framePlace, frameBatch, frameActivity, frameRefresh),
-		refreshes: set.Vec("placed_2017_refreshes_total", "Sessions of the 2017 API told to reload their page, by cause.", "cause", causeSlow, causeLost, causeResized, causeOperator),
-		closed:    set.Vec("placed_2017_closed_total", "Sessions of the 2017 API closed by it, by cause.", "cause", causeStalled, causeColours),
-		skipped:   set.Counter("placed_2017_skipped_total", "Writes that a slow session of the 2017 API did not get."),
+		refusals: set.Vec("placed_2017_refusals_total", "Requests of the 2017 API that were refused, by reason.",
+			"reason", reasons...),
+		frames: set.Vec("placed_2017_frames_total", "Websocket messages of the 2017 API encoded, by type.",
+			"type", framePlace, frameBatch, frameActivity, frameRefresh),
+		refreshes: set.Vec("placed_2017_refreshes_total",
+			"Sessions of the 2017 API told to reload their page, by cause.",
+			"cause", causeSlow, causeLost, causeResized, causeOperator),
+		closed: set.Vec("placed_2017_closed_total", "Sessions of the 2017 API closed by it, by cause.",
+			"cause", causeStalled, causeColours),
+		skipped: set.Counter("placed_2017_skipped_total", "Writes that a slow session of the 2017 API did not get."),
 	}
-	set.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_2017_sessions", Help: "Open websockets of the 2017 API."},
-		func() float64 { return float64(api.hub.count()) }))
+	sessions := prometheus.GaugeOpts{Name: "placed_2017_sessions", Help: "Open websockets of the 2017 API."}
+	set.Add(prometheus.NewGaugeFunc(sessions, func() float64 { return float64(api.hub.count()) }))
 	return m, set.Err()
 }

@@ -91,8 +91,9 @@ func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
 // It holds only the configuration, and redirects browsers to /place.
 func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
 	user, _ := api.deps.Host.Visitor(r)
-	page := `<!doctype html><html><head><title>place</title><script id="config">` + configStart + string(api.config(r, user)) + configEnd +
-		`</script><meta http-equiv="refresh" content="0; url=` + html.EscapeString(api.deps.Host.BasePath()) + `/place"></head><body></body></html>`
+	script := `<script id="config">` + configStart + string(api.config(r, user)) + configEnd + `</script>`
+	redirect := `<meta http-equiv="refresh" content="0; url=` + html.EscapeString(api.deps.Host.BasePath()) + `/place">`
+	page := `<!doctype html><html><head><title>place</title>` + script + redirect + `</head><body></body></html>`
 	h := w.Header()
 	h.Set("Cache-Control", httpjson.CacheNone)
 	h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
@@ -117,15 +118,23 @@ func (api *LegacyAPI) redirectToPlace(w http.ResponseWriter, r *http.Request) {
 func (api *LegacyAPI) config(r *http.Request, user board.UserID) []byte {
 	s := api.deps.Board.Settings()
 	c := pageConfig{
-		WebsocketURL: api.websocketURL(r), Width: s.Width, Height: s.Height, Cooldown: plainSeconds(s.CooldownMs),
-		Fullscreen: isOn(r, "webview"), HideUI: isOn(r, "hide_palette"), ActiveVisitors: api.visitors(), Logged: false, Modhash: false,
-		CurrentOrigin: api.origin(r),
+		WebsocketURL:   api.websocketURL(r),
+		Width:          s.Width,
+		Height:         s.Height,
+		Cooldown:       plainSeconds(s.CooldownMs),
+		Fullscreen:     isOn(r, "webview"),
+		HideUI:         isOn(r, "hide_palette"),
+		ActiveVisitors: api.visitors(),
+		Logged:         false,
+		Modhash:        false,
+		CurrentOrigin:  api.origin(r),
 	}
 	if user != "" {
 		ctx, cancel := api.readContext(r)
 		defer cancel()
 		waitMs := api.deps.Host.NewcomerWaitMs(r)
-		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil { // after an error, draw.json still reports the cooldown
+		// After an error here, draw.json still reports the cooldown.
+		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil {
 			waitMs = max(waitMs, status.WaitMs)
 		}
 		c.Logged, _ = api.nameOf(r, user)
@@ -171,7 +180,8 @@ func isOn(r *http.Request, name string) bool {
 // visitors counts all people online, whichever API they use.
 func (api *LegacyAPI) visitors() int { return api.deps.Board.Online() + api.hub.count() }
 
-// websocketURL returns a URL that is valid for an hour. It has only one parameter, because some bots cannot decode a JSON-escaped "&".
+// websocketURL returns a URL that is valid for an hour.
+// It has only one parameter, because some bots cannot decode a JSON-escaped "&".
 func (api *LegacyAPI) websocketURL(r *http.Request) string {
 	scheme := "ws://"
 	if api.deps.Host.Secure(r) {

@@ -139,8 +139,8 @@ func (api *LegacyAPI) failCode(w http.ResponseWriter, code board.Code, waitMs in
 		api.failForm(w, errBadNumber("x", s.Width), errBadNumber("y", s.Height))
 	case board.CodeSignIn:
 		api.failForm(w, errUser)
-	case board.CodeOK, board.CodeBadMessage:
-		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence) // not expected for a placement
+	case board.CodeOK, board.CodeBadMessage: // not expected for a placement
+		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence)
 	default: // the node cannot place now: store, loading, draining or clock
 		api.fail(w, refusal.Label, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence)
 	}

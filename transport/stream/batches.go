@@ -14,16 +14,18 @@ import (
 
 // Bounds of reading the journal.
 const (
-	// pollEvery is how often a node asks for a row that does not exist yet, or repeats a failed read. It asks only for listeners.
+	// pollEvery is how often a node asks for a row that does not exist yet, or repeats a failed read.
+	// It asks only while somebody listens.
 	pollEvery = 250 * time.Millisecond
 	// polls is how often it asks for one batch. Then the batch is empty, and the listeners that remain ask for another.
 	polls = 8
 	// readTimeout ends one read. It then counts as failed.
 	readTimeout = 5 * time.Second
-	// batchKept is how long a batch serves further listeners. So a rollback or a new name can take that much longer to show.
+	// batchKept is how long a batch serves further listeners.
+	// So a rollback or a new name can take that much longer to show.
 	batchKept = time.Second
-	// liveRows is how far a batch may lie behind the end of the journal. Older batches are read one at a time, and are not kept.
-	// So listeners in the past share at most one processor, and do not delay the others.
+	// liveRows is how far a batch may lie behind the end of the journal. Older batches are read one at a time,
+	// and are not kept. So listeners in the past share at most one processor, and do not delay the others.
 	liveRows = 16
 	// Listeners write a batch one after another, writeGap apart, because a burst of writes would delay placements.
 	// After writeSlots listeners the delay starts at 0 again, so that nobody waits longer.

@@ -15,15 +15,17 @@ import (
 
 // Bounds of one stream.
 const (
-	// heartbeatEvery is how often a listener gets its position, with or without events. Proxies close streams that are silent.
+	// heartbeatEvery is how often a listener gets its position, with or without events. Proxies close silent streams.
 	heartbeatEvery = 5 * time.Second
 	// writeTimeout is how long a listener may take to accept a batch. Then its stream ends, and it can resume.
 	writeTimeout = 30 * time.Second
 	// closeTimeout replaces writeTimeout when the stream has to end.
 	closeTimeout = time.Second
-	// storeTimeout is how long a stream stays open while the journal cannot be read. Then it ends, so that the listener can try another node.
+	// storeTimeout is how long a stream stays open while the journal cannot be read.
+	// Then it ends, so that the listener can try another node.
 	storeTimeout = 30 * time.Second
-	// sendBufferBytes is the kernel's send buffer of a stream; Linux doubles it. When it is full, only that stream waits.
+	// sendBufferBytes is the kernel's send buffer of a stream; Linux doubles it.
+	// When it is full, only that stream waits.
 	sendBufferBytes = 64 << 10
 )
 
@@ -62,11 +64,13 @@ func (l *listener) run(ctx context.Context, journal *batches) (reason string) {
 		case <-b.done:
 			switch {
 			case b.err == nil:
-				failingSince, err = time.Time{}, l.sendBatch(ctx, b)
+				failingSince = time.Time{}
+				err = l.sendBatch(ctx, b)
 			case failingSince.IsZero():
 				failingSince = time.Now()
 			case time.Since(failingSince) >= storeTimeout:
-				_ = l.send(ctx, []byte(": This node cannot read the events at the moment. Connect again with your last ID.\n\n"))
+				const comment = ": This node cannot read the events at the moment. Connect again with your last ID.\n\n"
+				_ = l.send(ctx, []byte(comment))
 				return endedStore
 			}
 			b = journal.from(l.at.row)
@@ -79,7 +83,8 @@ func (l *listener) run(ctx context.Context, journal *batches) (reason string) {
 }
 
 // sendPosition sends an ID without data. EventSource remembers it, and reports no event.
-// Firefox discards such an ID, so it gets a named event with empty data. Other listeners would take that for a placement.
+// Firefox discards such an ID, so it gets a named event with empty data.
+// Other listeners would take that for a placement.
 func (l *listener) sendPosition(ctx context.Context) error {
 	text := l.at.appendID(nil, l.epoch)
 	if l.firefox {
@@ -88,7 +93,8 @@ func (l *listener) sendPosition(ctx context.Context) error {
 	return l.send(ctx, append(text, '\n'))
 }
 
-// isFirefoxEventSource reports whether the request is from an EventSource in Firefox. A plain fetch sends another Accept.
+// isFirefoxEventSource reports whether the request is from an EventSource in Firefox.
+// A plain fetch sends another Accept header.
 func isFirefoxEventSource(r *http.Request) bool {
 	return r.Header.Get("Accept") == "text/event-stream" && strings.Contains(r.UserAgent(), "Gecko/")
 }
@@ -109,7 +115,8 @@ func (l *listener) sendBatch(ctx context.Context, b *batch) error {
 			*text = append(*text, e.text...)
 		}
 	}
-	if l.at = (position{row: b.next}); len(*text) == 0 {
+	l.at = position{row: b.next}
+	if len(*text) == 0 {
 		return nil
 	}
 	return l.send(ctx, *text)

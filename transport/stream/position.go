@@ -6,7 +6,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// position is a place in the event journal: a row, and how many of its placements lie before. An event's ID is the position after it.
+// position is a place in the event journal: a row, and how many of its placements lie before.
+// An event's ID is the position after it.
 type position struct {
 	row   uint64
 	index int

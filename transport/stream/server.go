@@ -1,6 +1,7 @@
 // Package stream sends the event journal to listeners as server-sent events (docs/events.md). Begin with Server.Serve.
 //
-// Each listener has its own goroutine and its own position, and nothing is queued for it. So a slow listener delays nobody (I7).
+// Each listener has its own goroutine and its own position, and nothing is queued for it.
+// So a slow listener delays nobody (I7).
 package stream
 
 import (
@@ -26,7 +27,8 @@ import (
 type Journal interface {
 	// EventsEnd returns the number of the row that the journal gets next, or 0 if the journal has not started yet.
 	EventsEnd(ctx context.Context) (uint64, error)
-	// EventRows returns some rows from a row on, or none if that row does not exist yet. Items with Hidden set must not be sent.
+	// EventRows returns some rows from a row on, or none if that row does not exist yet.
+	// Items with Hidden set must not be sent.
 	EventRows(ctx context.Context, from uint64) ([][]board.HistoryItem, error)
 }
 
@@ -78,12 +80,16 @@ const (
 func New(cfg Config, deps Deps) *Server {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
-		cfg: cfg, deps: deps, close: cancel, byAddress: map[netip.Prefix]int{},
-		batches: batches{deps: deps, ctx: ctx, past: make(chan struct{}, 1), byRow: map[uint64]*batch{}},
-		ended: deps.Metrics.Vec("placed_event_streams_ended_total", "Event streams that have ended, by reason.", "reason",
-			endedLeft, endedSlow, endedStore, endedStopping),
+		cfg:       cfg,
+		deps:      deps,
+		close:     cancel,
+		byAddress: map[netip.Prefix]int{},
+		batches:   batches{deps: deps, ctx: ctx, past: make(chan struct{}, 1), byRow: map[uint64]*batch{}},
+		ended: deps.Metrics.Vec("placed_event_streams_ended_total", "Event streams that have ended, by reason.",
+			"reason", endedLeft, endedSlow, endedStore, endedStopping),
 	}
-	deps.Metrics.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_event_streams", Help: "Open event streams."}, func() float64 {
+	gauge := prometheus.GaugeOpts{Name: "placed_event_streams", Help: "Open event streams."}
+	deps.Metrics.Add(prometheus.NewGaugeFunc(gauge, func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return float64(s.open)
@@ -138,7 +144,8 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, request Request) 
 	return nil
 }
 
-// closeIfStalled closes an HTTP/2 connection unless its stream ends soon. A stream's deadline cannot end a write to a full socket.
+// closeIfStalled closes an HTTP/2 connection unless its stream ends soon.
+// A stream's deadline cannot end a write to a full socket.
 func closeIfStalled(socket net.Conn, ended <-chan struct{}) {
 	select {
 	case <-ended:
@@ -168,15 +175,18 @@ func (s *Server) release(client *limit.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open--
-	if s.byAddress[client.Prefix()]--; s.byAddress[client.Prefix()] == 0 {
-		delete(s.byAddress, client.Prefix())
+	address := client.Prefix()
+	s.byAddress[address]--
+	if s.byAddress[address] == 0 {
+		delete(s.byAddress, address)
 	}
 }
 
 // start returns the position in an event ID, or the end of the journal for "". The error is a problem.
 func (s *Server) start(ctx context.Context, id string) (at position, err error) {
 	if id != "" {
-		if at, err = parseID(id, s.deps.Epoch()); err != nil {
+		at, err = parseID(id, s.deps.Epoch())
+		if err != nil {
 			return at, err
 		}
 	}

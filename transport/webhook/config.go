@@ -46,10 +46,12 @@ const (
 
 var allKinds = []string{kindReports, kindOpenings, kindClosings, kindPauses, kindNodes, kindBackups}
 
+func isUnknownKind(kind string) bool { return !slices.Contains(allKinds, kind) }
+
 // Config describes one receiver. The webhooks file is a JSON list of these.
 type Config struct {
 	URL     string   `json:"url"`     // a secret
-	Name    string   `json:"name"`    // replaces the URL in logs and metrics; default: the service and the position, such as discord-1
+	Name    string   `json:"name"`    // for logs and metrics; default: the service and the position, such as discord-1
 	Service string   `json:"service"` // discord, slack or json; default: by the URL
 	Events  []string `json:"events"`  // default: all kinds
 	Secret  string   `json:"secret"`  // for json: "whsec_" and the signing key in base64
@@ -87,7 +89,8 @@ func (s Source) Load() ([]*Receiver, error) {
 	case s.Text != "":
 		return nil, errors.New("list them in either --webhooks-file or PLACED_WEBHOOKS, not in both")
 	case urlAsPath.MatchString(s.File):
-		return nil, errors.New("--webhooks-file takes a file, because others on this machine can read flags: put the URL into one, or into PLACED_WEBHOOKS")
+		return nil, errors.New("--webhooks-file takes a file, because others on this machine can read flags: " +
+			"put the URL into one, or into PLACED_WEBHOOKS")
 	}
 	if err := secretfile.Check(s.File, secretfile.Group); err != nil {
 		return nil, fmt.Errorf("--webhooks-file: %w", err)
@@ -114,7 +117,8 @@ func parse(text []byte) ([]*Receiver, error) {
 		if err != nil {
 			return nil, fmt.Errorf("webhook %d: %w", i+1, err)
 		}
-		if same := slices.IndexFunc(receivers, func(other *Receiver) bool { return other.id == r.id || other.Name == r.Name }); same >= 0 {
+		clashes := func(other *Receiver) bool { return other.id == r.id || other.Name == r.Name }
+		if same := slices.IndexFunc(receivers, clashes); same >= 0 {
 			return nil, fmt.Errorf("webhook %d has the url or the name of webhook %d: give each its own", i+1, same+1)
 		}
 		receivers = append(receivers, r)
@@ -141,7 +145,8 @@ func decode(text []byte) (configs []Config, _ error) {
 	case urlAsPath.MatchString(err.Error()):
 		err = errors.New("a URL is the name of a field")
 	}
-	return nil, fmt.Errorf(`%w; write a JSON list like [{"url": "https://...", "events": ["reports"]}]`, textfile.ExplainJSON(text, err))
+	const example = `[{"url": "https://...", "events": ["reports"]}]`
+	return nil, fmt.Errorf("%w; write a JSON list like %s", textfile.ExplainJSON(text, err), example)
 }
 
 var validName = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)
@@ -156,7 +161,12 @@ func newReceiver(c Config, position int) (*Receiver, error) {
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(c.URL))
-	r := &Receiver{service: cmp.Or(c.Service, recognised, serviceJSON), url: u, id: hex.EncodeToString(sum[:8]), kinds: c.Events}
+	r := &Receiver{
+		service: cmp.Or(c.Service, recognised, serviceJSON),
+		url:     u,
+		id:      hex.EncodeToString(sum[:8]),
+		kinds:   c.Events,
+	}
 	r.Name = cmp.Or(c.Name, fmt.Sprintf("%s-%d", r.service, position))
 	if r.kinds == nil {
 		r.kinds = allKinds
@@ -169,12 +179,13 @@ func newReceiver(c Config, position int) (*Receiver, error) {
 		return nil, fmt.Errorf("the url belongs to %s: leave out service", recognised)
 	case !validName.MatchString(r.Name):
 		return nil, errors.New("name must be 1 to 32 lower-case letters, digits or hyphens")
-	case len(r.kinds) == 0 || slices.ContainsFunc(r.kinds, func(kind string) bool { return !slices.Contains(allKinds, kind) }):
+	case len(r.kinds) == 0 || slices.ContainsFunc(r.kinds, isUnknownKind):
 		return nil, fmt.Errorf("events must list one or more of %s", strings.Join(allKinds, ", "))
 	case r.service != serviceJSON && c.Secret != "":
 		return nil, fmt.Errorf("%s checks no signature: leave out secret", r.service)
 	case r.service == serviceJSON && (err != nil || len(r.key) < keyBytesMin || len(r.key) > keyBytesMax):
-		return nil, fmt.Errorf(`this url gets signed JSON, so its entry needs a "secret" of %d to %d bytes in base64. Make one with: echo whsec_$(openssl rand -base64 32)`, keyBytesMin, keyBytesMax)
+		return nil, fmt.Errorf(`this url gets signed JSON, so its entry needs a "secret" of %d to %d bytes in base64. `+
+			"Make one with: echo whsec_$(openssl rand -base64 32)", keyBytesMin, keyBytesMax)
 	}
 	if r.service == serviceDiscord {
 		query := u.Query()
@@ -191,12 +202,16 @@ var knownServices = []struct {
 	advice     string
 }{
 	{
-		serviceDiscord, regexp.MustCompile(`(?i)^(\w+\.)?discord(app)?\.com$`), regexp.MustCompile(`^/api(/v\d+)?/webhooks/\d+/[\w-]+$`),
-		"in the channel's settings, choose Integrations, Webhooks, Copy Webhook URL",
+		service: serviceDiscord,
+		host:    regexp.MustCompile(`(?i)^(\w+\.)?discord(app)?\.com$`),
+		path:    regexp.MustCompile(`^/api(/v\d+)?/webhooks/\d+/[\w-]+$`),
+		advice:  "in the channel's settings, choose Integrations, Webhooks, Copy Webhook URL",
 	},
 	{
-		serviceSlack, regexp.MustCompile(`(?i)^([\w-]+\.)?slack(-gov)?\.com$`), regexp.MustCompile(`^/services/\w+/\w+/\w+$`),
-		"copy the URL under Incoming Webhooks in your Slack app's settings",
+		service: serviceSlack,
+		host:    regexp.MustCompile(`(?i)^([\w-]+\.)?slack(-gov)?\.com$`),
+		path:    regexp.MustCompile(`^/services/\w+/\w+/\w+$`),
+		advice:  "copy the URL under Incoming Webhooks in your Slack app's settings",
 	},
 }
 
@@ -207,7 +222,8 @@ func serviceOf(u *url.URL) (string, error) {
 			continue
 		}
 		if u.Scheme != "https" || !known.path.MatchString(u.Path) {
-			return "", fmt.Errorf("the url belongs to %s, but is not that of a webhook: %s", known.service, known.advice)
+			const format = "the url belongs to %s, but is not that of a webhook: %s"
+			return "", fmt.Errorf(format, known.service, known.advice)
 		}
 		return known.service, nil
 	}

@@ -51,7 +51,8 @@ func (r *Receiver) encode(m *message) (http.Header, []byte, error) {
 		header.Set("Webhook-Signature", sign(r.key, m.id, timestamp, body))
 	}
 	if password, ok := r.url.User.Password(); ok {
-		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(r.url.User.Username()+":"+password)))
+		credentials := r.url.User.Username() + ":" + password
+		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(credentials)))
 	}
 	return header, body, err
 }
@@ -65,14 +66,19 @@ func sign(key []byte, id, timestamp string, body []byte) string {
 
 // forDiscord puts each untrusted text into a code span, in which Discord shows no markup, mention or link.
 func forDiscord(m *message) object {
+	codeSpan := func(text string) string { return "`" + strings.ReplaceAll(text, "`", "'") + "`" }
 	var lines []string
 	for _, l := range m.lines {
-		lines = append(lines, l.render(func(text string) string { return "`" + strings.ReplaceAll(text, "`", "'") + "`" }))
+		lines = append(lines, l.render(codeSpan))
 	}
 	if m.label != "" {
 		lines = append(lines, m.label+": <"+m.Data.URL+">")
 	}
-	return object{"content": strings.Join(lines, "\n"), "allowed_mentions": object{"parse": []string{}}, "flags": discordSuppressEmbeds}
+	return object{
+		"content":          strings.Join(lines, "\n"),
+		"allowed_mentions": object{"parse": []string{}},
+		"flags":            discordSuppressEmbeds,
+	}
 }
 
 var (
@@ -81,22 +87,32 @@ var (
 	linkPart = regexp.MustCompile(`:/|\.[\pL\pN]`)
 )
 
-// forSlack uses blocks of plain text, which have no markup or mentions. Slack does not promise that for links, so a space breaks each one.
+// forSlack uses blocks of plain text, which have no markup or mentions.
+// Slack may still find links in them, so a thin space breaks each one.
 func forSlack(m *message) object {
+	const hairSpace = "\u200a"
+	breakLink := func(part string) string { return part[:1] + hairSpace + part[1:] }
 	quote := func(text string) string {
-		text = linkPart.ReplaceAllStringFunc(text, func(part string) string { return part[:1] + "\u200a" + part[1:] }) // a hair space
+		text = linkPart.ReplaceAllStringFunc(text, breakLink)
 		return "“" + slackEscaper.Replace(text) + "”"
 	}
 	var blocks []object
 	for _, l := range m.lines {
-		blocks = append(blocks, object{"type": "section", "text": object{"type": "plain_text", "text": l.render(quote), "emoji": false}})
+		text := object{"type": "plain_text", "text": l.render(quote), "emoji": false}
+		blocks = append(blocks, object{"type": "section", "text": text})
 	}
 	if m.label != "" {
 		link := "<" + slackEscaper.Replace(m.Data.URL) + "|" + m.label + ">"
-		blocks = append(blocks, object{"type": "section", "text": object{"type": "mrkdwn", "text": link, "verbatim": true}})
+		text := object{"type": "mrkdwn", "text": link, "verbatim": true}
+		blocks = append(blocks, object{"type": "section", "text": text})
 	}
-	// Notifications show "text".
-	return object{"text": m.lines[0].render(quote), "mrkdwn": false, "blocks": blocks, "unfurl_links": false, "unfurl_media": false}
+	return object{
+		"text":         m.lines[0].render(quote), // shown in notifications
+		"mrkdwn":       false,
+		"blocks":       blocks,
+		"unfurl_links": false,
+		"unfurl_media": false,
+	}
 }
 
 // render returns the line, with each string cleaned, cut and quoted.
@@ -120,7 +136,8 @@ func oneLine(text string) string {
 // cut shortens a text to room UTF-16 units and an ellipsis. It also returns the room that is left.
 func cut(text string, room int) (string, int) {
 	for i, r := range text {
-		if room -= utf16.RuneLen(r); room < 0 {
+		room -= utf16.RuneLen(r)
+		if room < 0 {
 			return text[:i] + "…", 0
 		}
 	}

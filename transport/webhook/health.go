@@ -19,7 +19,7 @@ import (
 const (
 	// notReadyGrace is how long a node may be not ready or missing before an alarm is sent.
 	notReadyGrace = time.Minute
-	// startGrace replaces notReadyGrace until a node is ready for the first time, because a large board takes a while to load.
+	// startGrace replaces notReadyGrace until a node is first ready, because a large board takes a while to load.
 	startGrace = 5 * time.Minute
 	// missingKept is how long a missing node is remembered. A later return is not announced.
 	missingKept = 24 * time.Hour
@@ -47,7 +47,8 @@ func openAlarm(file string, dueAt time.Time) alarm {
 }
 
 func (a *alarm) setSent(sent bool) {
-	if a.sent = sent; sent {
+	a.sent = sent
+	if sent {
 		os.WriteFile(a.file, nil, 0o600) // fails on a full disk. Then only this process remembers
 	} else {
 		os.Remove(a.file) // may not exist
@@ -133,7 +134,8 @@ func (w *watcher) watchPeers(ctx context.Context, cluster board.ClusterReport) e
 		case time.Since(p.seenAt) > missingKept:
 			delete(w.peers, address)
 		case !p.missing && m.Address == "" && time.Since(p.seenAt) >= notReadyGrace:
-			if err := w.sendOnce(ctx, lossOf(p.incarnation), w.site().notReady(address, []string{reasonMissing})); err != nil {
+			lost := w.site().notReady(address, []string{reasonMissing})
+			if err := w.sendOnce(ctx, lossOf(p.incarnation), lost); err != nil {
 				return err
 			}
 			p.missing = true

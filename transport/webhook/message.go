@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// reportsListedMax is how many reports a message lists. It only counts the others. With lineUnitsMax, this keeps it within Discord's limit.
+// reportsListedMax is how many reports a message lists. It only counts the others.
+// With lineUnitsMax, this keeps it within Discord's limit.
 const reportsListedMax = 5
 
 // message is what one request tells a receiver. Chats get its lines, and other receivers its exported fields.
@@ -46,7 +47,7 @@ type report struct {
 	GroupName board.Name    `json:"group_name,omitempty"`
 }
 
-// line is one line of a chat message. Each argument that is a string may come from anybody, so render cleans and quotes it.
+// line is one line of a chat message. A string among its args may come from anybody, so render cleans and quotes it.
 type line struct {
 	format string
 	args   []any
@@ -76,21 +77,32 @@ func (s site) reported(count int, listed []report, at time.Time) *message {
 	m := s.message("reports.created", at, headline)
 	m.Data.Count, m.Data.Reports, m.Data.URL, m.label = count, listed, s.url+"?desk=reports", "Open the reports"
 	for _, r := range listed {
-		l := line{"Tile %d, %d by %s, reported as %s", []any{r.X, r.Y, string(r.Painter), r.Reason}}
-		if r.Group != "" && r.Painter == "" {
-			l = line{"Group %s, reported as %s", []any{string(r.GroupName), r.Reason}}
-		} else if r.Group != "" {
-			l = line{"Group %s, reported as %s for what %s made", []any{string(r.GroupName), r.Reason, string(r.Painter)}}
-		}
-		if r.Text != "" {
-			l = line{l.format + ": %s", append(l.args, r.Text)}
-		}
-		m.lines = append(m.lines, l)
+		m.lines = append(m.lines, r.line())
 	}
 	if more := count - len(listed); more > 0 {
 		m.lines = append(m.lines, line{"And %d more.", []any{more}})
 	}
 	return m
+}
+
+// line describes a report in a chat message.
+func (r *report) line() line {
+	painter := string(r.Painter)
+	group := string(r.GroupName)
+	var l line
+	switch {
+	case r.Group == "":
+		l = line{"Tile %d, %d by %s, reported as %s", []any{r.X, r.Y, painter, r.Reason}}
+	case painter == "":
+		l = line{"Group %s, reported as %s", []any{group, r.Reason}}
+	default:
+		l = line{"Group %s, reported as %s for what %s made", []any{group, r.Reason, painter}}
+	}
+	if r.Text != "" {
+		l.format += ": %s"
+		l.args = append(l.args, r.Text)
+	}
+	return l
 }
 
 // change is a version of the settings that opens, closes, pauses or resumes the board.
@@ -140,8 +152,10 @@ func (s site) ready(node string) *message {
 }
 
 func (s site) backupFailing(node, reason string) *message {
-	m := s.message("backup.failing", time.Now(), "the backup of node %s is failing. Its newest changes are not safe.", node)
-	m.Data.Node, m.Data.Reasons = node, []string{reason}
+	const format = "the backup of node %s is failing. Its newest changes are not safe."
+	m := s.message("backup.failing", time.Now(), format, node)
+	m.Data.Node = node
+	m.Data.Reasons = []string{reason}
 	m.lines = append(m.lines, line{"Why: %s", []any{reason}})
 	return m
 }

@@ -16,10 +16,14 @@ type metrics struct {
 
 func newMetrics(registry prometheus.Registerer) *metrics {
 	m := &metrics{
-		messages: prometheus.NewCounterVec(
-			prometheus.CounterOpts{Name: "placed_webhook_messages_total", Help: "Messages to webhooks that were sent, retried or dropped."}, []string{"webhook", "result"}),
-		failing: prometheus.NewGaugeVec(
-			prometheus.GaugeOpts{Name: "placed_webhook_failing", Help: "1 if the last request to this webhook failed, else 0."}, []string{"webhook"}),
+		messages: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "placed_webhook_messages_total",
+			Help: "Messages to webhooks that were sent, retried or dropped.",
+		}, []string{"webhook", "result"}),
+		failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "placed_webhook_failing",
+			Help: "1 if the last request to this webhook failed, else 0.",
+		}, []string{"webhook"}),
 	}
 	registry.MustRegister(m.messages, m.failing)
 	return m

@@ -1,8 +1,8 @@
-// Package webhook tells Discord, Slack or any URL about reports, openings, closings, nodes that are not ready, and failing
-// backups. Begin reading at watcher.poll.
+// Package webhook tells Discord, Slack or any URL about reports, openings, closings, nodes that are not ready, and
+// failing backups. Begin reading at watcher.poll.
 //
-// Nothing calls this package when something happens, and it has no queue. Each receiver has a goroutine, its watcher, which polls the node
-// for news. So a slow receiver delays only its own messages, and what piles up meanwhile is combined.
+// Nothing calls this package when something happens, and it has no queue. Each receiver has a goroutine, its watcher,
+// which polls the node for news. So a slow receiver delays only its own messages, and what piles up is combined.
 //
 // Every node sees the same events. A watcher claims an event in the store before it sends it, so only one does.
 package webhook
@@ -32,17 +32,22 @@ type Deps struct {
 	PageURL string // without a slash at the end
 	Node    string // this node's name in messages
 	Dir     string // for files that survive a restart
-	// RestoredMs is when the board was last restored, or 0. What was due before then is not sent, because the backup may lack its claim.
+	// RestoredMs is when the board was last restored, or 0.
+	// What was due before then is not sent, because the backup may lack its claim.
 	RestoredMs int64
 
-	Settings     func() board.SettingsRecord
-	SettingsFrom func(ctx context.Context, version uint64) ([]board.SettingsRecord, error)  // ascending, with that version
-	Reports      func() []board.Report                                                      // the open ones newest first
-	NamesOf      func(context.Context, []board.UserID) (map[board.UserID]board.Name, error) // IDs stand in for names that it cannot read
-	Cluster      func(context.Context) board.ClusterReport
-	Status       func(context.Context) board.Status
-	Backup       func() *board.BackupStatus // nil unless this node sends a continuous backup
-	// Claim reports whether claimant is the first, on any node, to claim a key. A claim never expires. After an error, it is safe to retry.
+	Settings func() board.SettingsRecord
+	// SettingsFrom returns a version of the settings and all later ones, oldest first.
+	SettingsFrom func(ctx context.Context, version uint64) ([]board.SettingsRecord, error)
+	// Reports returns the reports. The open ones are sorted newest first.
+	Reports func() []board.Report
+	// NamesOf returns the names of users. IDs stand in for names that it cannot read.
+	NamesOf func(context.Context, []board.UserID) (map[board.UserID]board.Name, error)
+	Cluster func(context.Context) board.ClusterReport
+	Status  func(context.Context) board.Status
+	Backup  func() *board.BackupStatus // nil unless this node sends a continuous backup
+	// Claim reports whether claimant is the first, on any node, to claim a key.
+	// A claim never expires. After an error, it is safe to retry.
 	Claim func(ctx context.Context, key, claimant string) (bool, error)
 
 	Transport http.RoundTripper
@@ -79,7 +84,8 @@ func (n *Notifier) Worker(deps Deps) (worker.Worker, error) {
 	if err != nil {
 		return worker.Worker{}, fmt.Errorf("webhooks: %w", err)
 	}
-	return worker.Worker{Name: "webhooks", Round: func(ctx context.Context) error { return n.serve(ctx, &deps, list) }}, nil
+	round := func(ctx context.Context) error { return n.serve(ctx, &deps, list) }
+	return worker.Worker{Name: "webhooks", Round: round}, nil
 }
 
 // serve runs watchers until ctx ends, the list changes, or a watcher panics.
@@ -116,7 +122,8 @@ func (n *Notifier) serve(ctx context.Context, deps *Deps, list *reload.Value[[]*
 func (n *Notifier) Warnings() (warnings []string) {
 	for _, w := range *n.watchers.Load() {
 		if err := w.failure.Load(); err != nil {
-			warnings = append(warnings, fmt.Sprintf("the last message to the webhook %s failed: %v", w.receiver.Name, *err))
+			warning := fmt.Sprintf("the last message to the webhook %s failed: %v", w.receiver.Name, *err)
+			warnings = append(warnings, warning)
 		}
 	}
 	return warnings

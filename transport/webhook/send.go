@@ -21,7 +21,8 @@ const (
 	requestTimeout = 15 * time.Second
 	// responseBytesMax is how much of a response is read. The rest is ignored.
 	responseBytesMax = 8 << 10
-	// requestGap is the least time between two requests of a node to a receiver. It is Slack's limit; Discord sends its limit in each response.
+	// requestGap is the least time between two requests of a node to a receiver.
+	// It is Slack's limit; Discord sends its limit in each response.
 	requestGap = time.Second
 	// retryAfterMax bounds the wait that a receiver can ask for. A longer one is shortened to this.
 	retryAfterMax = time.Hour
@@ -60,7 +61,8 @@ func (r *Receiver) post(ctx context.Context, transport http.RoundTripper, m *mes
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return outcome{err: fmt.Errorf("it did not answer within %v", requestTimeout), retry: true}
-	case err != nil && strings.Contains(err.Error(), "malformed"): // such an error quotes the response, which may quote the request
+	case err != nil && strings.Contains(err.Error(), "malformed"):
+		// Such an error quotes the response, which may quote the secret URL.
 		return outcome{err: errors.New("its answer is not HTTP: check the scheme and the port of the url"), retry: true}
 	case err != nil:
 		return outcome{err: fmt.Errorf("it cannot be reached: %w", err), retry: true}
@@ -75,7 +77,8 @@ func (r *Receiver) post(ctx context.Context, transport http.RoundTripper, m *mes
 // judge says what a response means.
 func (r *Receiver) judge(status int, body []byte) outcome {
 	answered := fmt.Sprintf("it answered %d%s", status, r.errorCode(body))
-	// Discord restricts addresses that keep using a deleted webhook or a wrong token. Another receiver may answer so while it is redeployed.
+	// Discord restricts addresses that keep using a deleted webhook or a wrong token.
+	// Another receiver may give the same answers while it is redeployed.
 	deleted := r.service != serviceJSON && (status == http.StatusNotFound || status == http.StatusUnauthorized)
 	switch {
 	case status/100 == 2:
@@ -85,7 +88,8 @@ func (r *Receiver) judge(status int, body []byte) outcome {
 	case status == http.StatusGone && r.service == serviceSlack:
 		return outcome{err: fmt.Errorf("%s, so its channel is archived: unarchive it, or replace the url", answered)}
 	case status == http.StatusGone || deleted:
-		return outcome{err: fmt.Errorf("%s, so this webhook no longer exists: make a new one and replace the url", answered), gone: true}
+		err := fmt.Errorf("%s, so this webhook no longer exists: make a new one and replace the url", answered)
+		return outcome{err: err, gone: true}
 	case status == http.StatusTooManyRequests:
 		return outcome{err: fmt.Errorf("%s, because it gets too many requests", answered), retry: true}
 	case status >= 500 || status == http.StatusRequestTimeout || status == http.StatusNotFound:
@@ -96,7 +100,8 @@ func (r *Receiver) judge(status int, body []byte) outcome {
 
 var slackError = regexp.MustCompile(`^[a-z_]{1,40}$`)
 
-// errorCode returns the service's name for an error, such as " (channel_is_archived)", or "". Any other text of a body may quote the URL.
+// errorCode returns the service's name for an error, such as " (channel_is_archived)", or "".
+// It returns no other text of the body, because that may quote the URL.
 func (r *Receiver) errorCode(body []byte) string {
 	var discord struct{ Code int }
 	switch {
@@ -139,7 +144,8 @@ func (w *watcher) send(ctx context.Context, m *message) bool {
 			return true
 		case !o.retry || attempt == len(retryPauses) || ctx.Err() != nil:
 			w.count(resultDropped)
-			w.log.Warn("a webhook did not take a message, so it is dropped", "type", m.Type, "attempts", attempt+1, "err", o.err)
+			w.log.Warn("a webhook did not take a message, so it is dropped",
+				"type", m.Type, "attempts", attempt+1, "err", o.err)
 			return false
 		}
 		pause := max(retryPauses[attempt], o.wait)

@@ -17,11 +17,13 @@ import (
 const (
 	// pollEvery is how often a watcher looks for news, and a Notifier for a changed list.
 	pollEvery = time.Second
-	// catchUp is how far a new watcher looks back, for events that no node could send during a restart. It ignores older ones.
+	// catchUp is how far a new watcher looks back, for events that no node could send during a restart.
+	// It ignores older ones.
 	catchUp = 10 * time.Minute
-	// reportsEvery is the least time between a node's messages about reports. The next message combines those that arrive meanwhile.
+	// reportsEvery is the least time between a node's messages about reports.
+	// The next message combines those that arrive meanwhile.
 	reportsEvery = 30 * time.Second
-	// changesMax is how many openings, closings and pauses may wait for a receiver. Beyond that, the oldest are dropped.
+	// changesMax is how many openings, closings and pauses may wait for a receiver. Then the oldest are dropped.
 	changesMax = 8
 	// storeTimeout bounds one call of the store. After a failure, the next poll repeats the call.
 	storeTimeout = 3 * time.Second
@@ -42,9 +44,11 @@ type watcher struct {
 	gone       bool                  // the receiver no longer exists
 	failure    atomic.Pointer[error] // of the last attempt; nil after a success
 
-	version     uint64          // of the newest settings that were read
-	changes     []change        // not claimed yet, oldest first
-	seenReports map[string]bool // by ID: those that some node has claimed. An undo can reopen one, so all stay; a board limits its reports
+	version uint64   // of the newest settings that were read
+	changes []change // not claimed yet, oldest first
+	// seenReports has the IDs of the reports that some node has claimed. None is deleted, because an undo can reopen a
+	// report. The board's limit on reports bounds its size.
+	seenReports map[string]bool
 	reportedAt  time.Time
 	health
 }
@@ -71,7 +75,8 @@ func (w *watcher) run(ctx context.Context, stop <-chan struct{}) {
 		case <-time.After(max(pollEvery, time.Until(w.quietUntil))):
 		}
 		if err := w.poll(ctx); err != nil {
-			w.log.Debug("a webhook's messages wait for the store", "err", err) // the node has warned about its store already
+			// This is no warning, because the node has warned about its store already.
+			w.log.Debug("a webhook's messages wait for the store", "err", err)
 		}
 	}
 }
@@ -108,7 +113,8 @@ func (w *watcher) claim(ctx context.Context, event string) (bool, error) {
 	if w.gone { // leave the event to a node with a working URL
 		return false, nil
 	}
-	if !worker.Sleep(ctx, time.Until(w.quietUntil)) { // claim as late as possible, because a claimed message is lost if the node stops
+	// Claim as late as possible, because a claimed message is lost if the node stops.
+	if !worker.Sleep(ctx, time.Until(w.quietUntil)) {
 		return false, ctx.Err()
 	}
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
@@ -135,7 +141,9 @@ func (w *watcher) readChanges(ctx context.Context) error {
 	records, err := w.deps.SettingsFrom(ctx, w.version)
 	for i := 1; i < len(records); i++ {
 		before, after := &records[i-1], &records[i]
-		repeated := len(before.Plan) > len(after.Plan) && before.Plan[0].AtMs < w.deps.RestoredMs // the backup still had it on its plan
+		// After a restore, the board repeats the planned changes that the backup still had on its plan.
+		wasPlanned := len(before.Plan) > len(after.Plan)
+		repeated := wasPlanned && before.Plan[0].AtMs < w.deps.RestoredMs
 		if c, ok := changeBetween(before, after); ok && !repeated && c.atMs >= w.sinceMs && w.receiver.wants(c.kind) {
 			w.changes = append(w.changes, c)
 		}
@@ -156,10 +164,12 @@ func (w *watcher) sendReports(ctx context.Context) (err error) {
 			continue
 		}
 		var mine bool
-		if mine, err = w.claim(ctx, "report/"+r.ID); err != nil {
+		mine, err = w.claim(ctx, "report/"+r.ID)
+		if err != nil {
 			break
 		}
-		if w.seenReports[r.ID] = true; mine {
+		w.seenReports[r.ID] = true
+		if mine {
 			claimed = append(claimed, r)
 		}
 	}
@@ -176,7 +186,16 @@ func (w *watcher) list(ctx context.Context, reports []board.Report) (listed []re
 	defer cancel()
 	for _, r := range reports[:min(len(reports), reportsListedMax)] {
 		names, _ := w.deps.NamesOf(ctx, []board.UserID{r.User}) // an ID will do
-		listed = append(listed, report{ID: r.ID, X: r.X, Y: r.Y, Painter: names[r.User], Reason: r.Reason, Text: r.Text, Group: r.Group, GroupName: r.GroupName})
+		listed = append(listed, report{
+			ID:        r.ID,
+			X:         r.X,
+			Y:         r.Y,
+			Painter:   names[r.User],
+			Reason:    r.Reason,
+			Text:      r.Text,
+			Group:     r.Group,
+			GroupName: r.GroupName,
+		})
 	}
 	return listed
 }
