@@ -1,5 +1,5 @@
 // Package groups has the HTTP routes by which players found, edit and follow groups. It limits how often they ask.
-// Package people/groups has the rules, and package admin the staff's routes. Begin with API.Routes.
+// Package people/groups has the rules, and admin/moderate the staff's routes. Begin with API.Routes.
 package groups
 
 import (
