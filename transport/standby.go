@@ -45,6 +45,9 @@ func Standby(cfg Config, log *slog.Logger, reason string) (stop func(), err erro
 		if s.adminLn != nil {
 			operators.Close()
 		}
+		if s.secondLn != nil {
+			s.secondLn.Close()
+		}
 	}, nil
 }
 
