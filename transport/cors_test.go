@@ -7,9 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/transport/internal/origin"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
@@ -99,12 +96,10 @@ func TestCORSOnEarlyRefusals(t *testing.T) {
 		}
 	})
 
-	standby := &Server{
-		cfg:      Config{AllowedOrigins: []string{origin.Any}, BasePath: "/board"},
-		problems: problem.NewWriter(slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()}),
-	}
+	cfg := &Config{AllowedOrigins: []string{origin.Any}, BasePath: "/board"}
+	standby := standbyHandler(cfg, slog.New(slog.DiscardHandler), "no board yet")
 	w := httptest.NewRecorder()
-	standby.standbyHandler("no board yet")(w, httptest.NewRequest("GET", "/board"+boardPath, nil))
+	standby(w, httptest.NewRequest("GET", "/board"+boardPath, nil))
 	if w.Code != http.StatusServiceUnavailable || grant(w.Header()) != "*" {
 		t.Errorf("on standby: status %d, %v", w.Code, w.Header())
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/internal/certificate"
 	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/liveboard"
 	"github.com/placed-board/placed/transport/past"
@@ -48,43 +50,71 @@ type Archive interface {
 	past.Events
 }
 
-// Deps are the dependencies of a Server. Drain, Exporter, Rankings, Certificates and LegacyAPI are optional.
+// Certificates supplies a certificate that the node gets by itself (package domain).
+type Certificates interface {
+	certificate.Manager
+	// AnswerChallenge answers a request of the certificate authority, and reports whether r is one.
+	AnswerChallenge(w http.ResponseWriter, r *http.Request) bool
+	// Warning says what the operator must look at, or "" for nothing.
+	Warning() string
+}
+
+// Deps are the dependencies of a Server.
 type Deps struct {
+	// The actors.
 	Sessions    ws.Sessions
 	Placer      placing.Placer
 	Board       BoardReader
 	Admin       admin.Operations
 	ClusterInfo operate.ClusterInfo
-	// AddDelays fills in the waiting times and refusals of regions; nil leaves them out.
-	AddDelays   func(context.Context, []board.RegionReport)
-	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
-	History     histories.Source
-	Events      stream.Journal
-	Past        past.Source
-	Rankings    rankings.Source
-	Archive     Archive
+
+	// What reads the journals.
+	History histories.Source
+	Events  stream.Journal
+	Past    past.Source
+	Archive Archive
+
+	// The services.
 	Names       *people.Service
 	Networks    *networks.Service
 	Captchas    captcha.UsedTokens
 	Groups      *groups.Service
 	Moderation  *moderation.Service
 	Maintenance operate.Maintenance
-	Exporter    operate.Exporter
-	Workers     *worker.Group // runs the background work of the node, and knows its warnings
-	Log         *slog.Logger
-	Metrics     *prometheus.Registry
-	// Listen opens the listener for an address of the Config; nil listens on TCP.
-	Listen func(address string) (net.Listener, error)
+
+	Workers *worker.Group // runs the background work of the node, and knows its warnings
+	Log     *slog.Logger
+	Metrics *prometheus.Registry
+
+	// The fields below are optional.
+
+	Rankings rankings.Source
+	Exporter operate.Exporter
 	// Certificates replaces Config.CertFile and Config.KeyFile.
 	Certificates Certificates
-	// Warnings returns what the status shows besides the warnings of the server itself; nil for none.
+	// Listen opens the listener for an address of the Config. Without it, the server listens on TCP.
+	Listen func(address string) (net.Listener, error)
+	// Drain asks the process to drain and exit, and must not block. Without it, requests to drain are refused.
+	Drain func()
+	// AddDelays fills in the waiting times and refusals of regions.
+	AddDelays func(context.Context, []board.RegionReport)
+	// Warnings returns this node's warnings, apart from those of the server itself.
 	Warnings func() []string
-	// OtherWarnings returns the warnings of the other nodes, apart from those in own; nil for none.
+	// OtherWarnings returns the warnings of the other nodes, apart from those in own.
 	OtherWarnings func(own []string) []string
-	// Backup returns the state of the board's continuous backup, or nil if it has none. It is optional.
+	// Backup returns the state of the board's continuous backup, or nil if it has none.
 	Backup func() *board.BackupStatus
-	// ParsePalette reads the colours in a file that a host has sent; nil refuses such files.
+	// ParsePalette reads the colours in a file that a host has sent. Without it, such files are refused.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
-	// LegacyAPI builds the 2017 API; nil for none.
+	// LegacyAPI builds the API of 2017.
 	LegacyAPI func(host *LegacyHost) (LegacyAPI, error)
+}
+
+// complete reports whether the dependencies that every server needs are set.
+func (d *Deps) complete() bool {
+	return d.Sessions != nil && d.Placer != nil && d.Board != nil && d.Admin != nil &&
+		d.History != nil && d.Past != nil && d.Archive != nil && d.Events != nil &&
+		d.ClusterInfo != nil && d.Names != nil && d.Networks != nil && d.Groups != nil &&
+		d.Maintenance != nil && d.Moderation != nil && d.Workers != nil && d.Log != nil &&
+		d.Metrics != nil
 }

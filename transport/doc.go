@@ -1,7 +1,23 @@
-// Package transport is the HTTP server of a node: its two listeners, the page, and the routes for the board and its history. It holds no
-// state of the board, and reaches the actors through the interfaces in Deps.
+// Package transport is the HTTP server of a node: its listeners, the checks that every request passes, and the table
+// of routes. It holds no state of the board, and reaches the actors through the interfaces in Deps.
 //
-// It assembles these packages, each of which imports only those listed before it:
+// The public listener serves players, and the desk: the page and API of hosts and moderators.
+// The admin listener serves operators. A stranger is a visitor of a private board who is not signed in.
+//
+// The handlers are in packages by subject:
+//
+//   - liveboard: the board as it is now, its pictures and its tiles
+//   - placing: a placement by POST, and the opening of a websocket
+//   - live: the live feed, for pages that poll
+//   - stream: the event stream
+//   - past, histories: earlier boards and heat maps; the histories of tiles and users
+//   - rankings, groups, directory: the top lists; editing and following groups; the list of groups
+//   - page, preview, atlas: the web page; the previews of links; the pages of finished events
+//   - signin, about: signing in by name; the config and the OpenAPI document
+//   - admin: the API of operators, hosts and moderators
+//   - place2017: the API of r/place in 2017, which plugs in through Deps.LegacyAPI
+//
+// They build on these packages, each of which imports only those before it:
 //
 //   - problem: error responses, as JSON for programs and as a page for people
 //   - httpjson: JSON bodies
@@ -9,10 +25,6 @@
 //   - limit: limits per client address, and trusted proxies
 //   - auth: who a request comes from
 //   - ws: websocket sessions
-//   - groups: the routes by which players found, edit and follow groups
-//   - admin: the API of operators, hosts and moderators
 //
-// Package place2017, the API of r/place in 2017, plugs in through Deps.LegacyAPI.
-//
-// Begin with the table of routes and Server.ServeHTTP in routes.go.
+// Begin with the table in routes.go, then read Server.ServeHTTP in middleware.go. assemble.go connects the parts.
 package transport

@@ -9,34 +9,53 @@ import (
 	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/stream"
 )
 
-// getEvents answers GET /api/v1/events: placements as server-sent events.
-func (s *Server) getEvents(w http.ResponseWriter, r *http.Request) error {
-	query, err := params.Query(r, "after", "rect", "user")
+// eventStream has the route of the event stream. Package stream sends the events.
+type eventStream struct {
+	streams *stream.Server
+	clients *limit.Clients
+	access  *access
+}
+
+// getEvents answers GET /api/v1/events with placements as server-sent events.
+func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
+	request, err := readStreamRequest(r)
 	if err != nil {
 		return err
 	}
-	// The header wins, because EventSource reconnects to its first URL.
+	if err := e.clients.TakeCost(r, histories.Cost); err != nil {
+		return err
+	}
+	signedOut := e.access.signedOutCheck(r)
+	request.Refused = func() bool { return e.access.private() && signedOut(time.Now()) }
+	return e.streams.Serve(w, r, request)
+}
+
+// readStreamRequest reads where a listener wants to begin, and which placements it wants.
+func readStreamRequest(r *http.Request) (stream.Request, error) {
+	query, err := params.Query(r, "after", "rect", "user")
+	if err != nil {
+		return stream.Request{}, err
+	}
+	// The header wins, because a browser's EventSource reconnects to its first URL.
 	request := stream.Request{After: cmp.Or(r.Header.Get("Last-Event-ID"), query["after"])}
 	if text, given := query["rect"]; given {
 		rect, ok := picture.ParseRect(text)
 		if !ok {
-			return problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
+			return stream.Request{}, problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
 		}
 		request.Rect = rect
 	}
 	if text, given := query["user"]; given {
-		if request.User, err = board.ParseName(text); err != nil {
-			return problem.New(problem.UserName, err.Error())
+		name, err := board.ParseName(text)
+		if err != nil {
+			return stream.Request{}, problem.New(problem.UserName, err.Error())
 		}
+		request.User = name
 	}
-	if err := s.clients.TakeCost(r, histories.Cost); err != nil {
-		return err
-	}
-	signedOut := s.listenerSignedOut(r)
-	request.Refused = func() bool { return s.private() && signedOut(time.Now()) }
-	return s.streams.Serve(w, r, request)
+	return request, nil
 }

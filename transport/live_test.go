@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/live"
@@ -167,7 +168,7 @@ func TestNearlyFullNodeAsksPagesToPoll(t *testing.T) {
 		for sessions := 1; sessions <= 10; sessions++ {
 			defer h.dial().Close()
 			synctest.Wait()
-			var config configResponse
+			var config about.ConfigResponse
 			if decodeOK(t, h.do("GET", "/api/v1/config", ""), &config); config.Poll != (sessions == 10) {
 				t.Errorf("with %d of 10 sessions, poll is %v", sessions, config.Poll)
 			}

@@ -52,7 +52,7 @@ func TestAFullGateRefusesPlayersButNotViewers(t *testing.T) {
 		pileUp, release := stallPlacements(h)
 		pileUp(limit.GateSlots - 1)
 		wantStatus(t, "a past board with the last slot", h.do("GET", pastPath+"?at_ms=4000", ""), 200)
-		if warnings := fmt.Sprint(h.clients.Warnings()); h.overloaded() || strings.Contains(warnings, "Lengthen the cooldown") {
+		if warnings := fmt.Sprint(h.clients.Warnings()); h.admission.overloaded() || strings.Contains(warnings, "Lengthen the cooldown") {
 			t.Errorf("a node with a free slot counts as overloaded, or warns: %q", warnings)
 		}
 		pileUp(1)
@@ -64,7 +64,7 @@ func TestAFullGateRefusesPlayersButNotViewers(t *testing.T) {
 
 		for _, class := range []limit.Class{limit.Placing, limit.Connecting, limit.Other} {
 			for range limit.GateQueueMax {
-				go h.gate.Enter(t.Context(), class)
+				go h.admission.gate.Enter(t.Context(), class)
 			}
 		}
 		synctest.Wait()
@@ -99,7 +99,7 @@ func TestAShortBurstWaitsAndIsNotRefused(t *testing.T) {
 	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
 		pileUp, release := stallPlacements(h)
 		pileUp(limit.GateSlots + limit.GateQueueMax - 1)
-		if !h.overloaded() {
+		if !h.admission.overloaded() {
 			t.Error("background work is not told to wait")
 		}
 		time.AfterFunc(limit.GateWaitMax/2, release)
@@ -167,7 +167,7 @@ func TestClassesOfRequests(t *testing.T) {
 	} {
 		r := httptest.NewRequest("GET", c.path, nil)
 		r.Header.Set("Authorization", "Bearer "+c.token)
-		if got := h.classOf(r); got != c.want {
+		if got := h.admission.classOf(r); got != c.want {
 			t.Errorf("%s with the token %q: got class %d, want %d", c.path, c.token, got, c.want)
 		}
 	}

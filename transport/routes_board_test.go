@@ -19,6 +19,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/liveboard"
@@ -225,7 +226,7 @@ func TestTile(t *testing.T) {
 func TestConfig(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Version = "v9" })
 	res := h.do("GET", "/api/v1/config", "", h.bearer("zoe-7"))
-	var got configResponse
+	var got about.ConfigResponse
 	if p := httpjson.DecodeStrict(res.body, &got); p != nil {
 		t.Fatal(p)
 	}

@@ -98,7 +98,7 @@ func TestTLSRejectsPlainHTTPAndOldVersions(t *testing.T) {
 // TestSecondAddress: a container serves on two ports, but must also start if it may not bind the second.
 func TestSecondAddress(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SecondListen = "127.0.0.1:0" })
-	second := h.secondLn.Addr().String()
+	second := h.listeners.current().second.Addr().String()
 	wantStatus(t, "the second address", h.do("GET", "http://"+second+livezPath, ""), 200)
 	h = start(t, func(cfg *Config) { cfg.SecondListen = second })
 	wantStatus(t, "the first address alone", h.do("GET", livezPath, ""), 200)

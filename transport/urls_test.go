@@ -17,13 +17,13 @@ func TestGuestURL(t *testing.T) {
 		"https://place.example":       func(cfg *Config) { cfg.PublicURL = "https://place.example/" },
 	} {
 		s := newHarness(t, change, nil)
-		if got := s.guestURL(&http.Request{Host: "192.0.2.7:8080"}); got != want {
+		if got := s.urls.ForGuests(&http.Request{Host: "192.0.2.7:8080"}); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 	s := newHarness(t, nil, nil)
-	s.publicLn = lanListener{}
-	if got := s.guestURL(&http.Request{Host: "localhost:8080"}); got != "http://192.0.2.7:8080" {
+	s.listeners.setPublic(lanListener{})
+	if got := s.urls.ForGuests(&http.Request{Host: "localhost:8080"}); got != "http://192.0.2.7:8080" {
 		t.Errorf("a host on localhost hands out %s", got)
 	}
 }
@@ -31,12 +31,12 @@ func TestGuestURL(t *testing.T) {
 // TestGuestAddresses: a host may choose among the machine's addresses, unless the page is known under another name.
 func TestGuestAddresses(t *testing.T) {
 	s := newHarness(t, nil, nil)
-	s.publicLn = lanListener{}
+	s.listeners.setPublic(lanListener{})
 	own := []admin.GuestAddress{{URL: "http://192.0.2.7:8080"}}
 	for host, want := range map[string][]admin.GuestAddress{
 		"localhost:8080": own, "[::1]:8080": own, "192.0.2.7:8080": own, "place.example": nil, "198.51.100.1:8080": nil,
 	} {
-		if got := s.guestAddresses(&http.Request{Host: host}); !slices.Equal(got, want) {
+		if got := s.urls.GuestAddresses(&http.Request{Host: host}); !slices.Equal(got, want) {
 			t.Errorf("%s: got %v, want %v", host, got, want)
 		}
 	}

@@ -32,8 +32,8 @@ func (a *API) GetFile(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// GetFileForStaff answers GET /finished-events/{event}/{file}. It serves hidden events too, so that the staff can clean them.
-func (a *API) GetFileForStaff(w http.ResponseWriter, r *http.Request) error {
+// GetStaffFile answers GET /finished-events/{event}/{file}. It serves hidden events too, so that the staff can clean them.
+func (a *API) GetStaffFile(w http.ResponseWriter, r *http.Request) error {
 	return a.serveArchiveFile(w, r, true)
 }
 

@@ -1,0 +1,212 @@
+package transport
+
+import (
+	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/about"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/atlas"
+	"github.com/placed-board/placed/transport/attachment"
+	"github.com/placed-board/placed/transport/directory"
+	"github.com/placed-board/placed/transport/groups"
+	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/internal/respond"
+	"github.com/placed-board/placed/transport/liveboard"
+	"github.com/placed-board/placed/transport/page"
+	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/placing"
+	"github.com/placed-board/placed/transport/preview"
+	"github.com/placed-board/placed/transport/rankings"
+	"github.com/placed-board/placed/transport/signin"
+)
+
+// assembleReading builds the handlers that read the board, its past and its players.
+func (s *Server) assembleReading(set *counters.Set) {
+	cfg, deps := &s.cfg, &s.deps
+	s.directory = directory.New(directory.Deps{
+		Groups:   deps.Groups,
+		Board:    deps.Board,
+		Clients:  s.clients,
+		Settings: deps.Board.Settings,
+		Memory:   cfg.Memory,
+		Timeout:  cfg.QueryTimeout,
+	})
+	s.liveboard = liveboard.New(liveboard.Deps{
+		Feed:        deps.Board,
+		Chunks:      deps.Board,
+		Tiles:       deps.Board,
+		Names:       deps.Names,
+		Clients:     s.clients,
+		Metrics:     set,
+		Settings:    deps.Board.Settings,
+		GroupOfTile: s.directory.GroupOfTile,
+		Memory:      cfg.Memory,
+		RenderEvery: cfg.RenderEvery,
+		Timeout:     cfg.QueryTimeout,
+	})
+	s.past = past.New(past.Deps{
+		Source:   deps.Past,
+		Events:   deps.Archive,
+		Clients:  s.clients,
+		Epoch:    deps.Board.Epoch,
+		Settings: deps.Board.Settings,
+		Memory:   cfg.Memory,
+		Timeout:  cfg.QueryTimeout,
+	})
+	s.histories = histories.New(histories.Deps{
+		Source:   deps.History,
+		Names:    deps.Names,
+		Clients:  s.clients,
+		Epoch:    deps.Board.Epoch,
+		Settings: deps.Board.Settings,
+		Timeout:  cfg.QueryTimeout,
+	})
+	s.rankings = rankings.New(rankings.Deps{
+		Source:   deps.Rankings,
+		Names:    deps.Names,
+		Clients:  s.clients,
+		Settings: deps.Board.Settings,
+		Timeout:  cfg.QueryTimeout,
+	})
+}
+
+// assemblePages builds the handlers of what people open in a browser.
+func (s *Server) assemblePages() (err error) {
+	cfg, deps := &s.cfg, &s.deps
+	s.preview = preview.New(preview.Deps{
+		Board:    deps.Board,
+		Groups:   deps.Groups,
+		Clients:  s.clients,
+		Settings: deps.Board.Settings,
+		Artwork:  s.directory.Artwork,
+		PageURL:  s.urls.ForSender,
+		Timeout:  cfg.QueryTimeout,
+	})
+	s.page, err = page.New(page.Deps{
+		Web:           cfg.Web,
+		Auth:          s.auth,
+		Attachments:   &attachment.Store{Blobs: deps.Admin},
+		FileRequests:  s.metrics.fileRequests,
+		Settings:      deps.Board.Settings,
+		MaySeeBoard:   s.access.maySeeBoard,
+		Poll:          s.pagesPoll,
+		PreviewTags:   s.preview.Tags,
+		BasePath:      cfg.BasePath,
+		EmbedOrigins:  cfg.EmbedOrigins,
+		CaptchaOrigin: cfg.Captcha.Origin,
+		JWTCookie:     cfg.JWTCookie,
+		Timeout:       cfg.QueryTimeout,
+	})
+	if err != nil {
+		return err
+	}
+	s.atlas = atlas.New(atlas.Deps{
+		Source:       deps.Archive,
+		Problems:     s.problems,
+		Policy:       s.page.Policy(),
+		Memory:       cfg.Memory,
+		Timeout:      cfg.QueryTimeout,
+		WriteTimeout: responseTimeout,
+	})
+	return nil
+}
+
+// assembleLegacy builds the 2017 API, if the server has it.
+func (s *Server) assembleLegacy() (err error) {
+	cfg, deps := &s.cfg, &s.deps
+	s.legacy = &legacy2017{authMode: cfg.Auth, problems: s.problems}
+	if deps.LegacyAPI == nil {
+		return nil
+	}
+	s.legacy.api, err = deps.LegacyAPI(&LegacyHost{
+		auth:       s.auth,
+		access:     s.access,
+		adminToken: s.adminToken,
+		names:      deps.Names,
+		networks:   deps.Networks,
+		sessions:   s.sessions,
+		page:       s.page,
+		urls:       s.urls,
+		origins:    cfg.AllowedOrigins,
+		health:     s.health,
+		settings:   deps.Board.Settings,
+		writeError: s.legacy.writeError,
+	})
+	return err
+}
+
+// assemblePlaying builds the handlers that a player needs to take part: config, sign-in, placing and groups.
+func (s *Server) assemblePlaying() {
+	cfg, deps := &s.cfg, &s.deps
+	s.signin = signin.New(signin.Deps{
+		Auth:       s.auth,
+		Problems:   s.problems,
+		Settings:   deps.Board.Settings,
+		UserStatus: deps.Placer.UserStatus,
+		Legacy:     s.legacy.api,
+		FailLegacy: s.legacy.writeError,
+		SignInURL:  cfg.SignInURL,
+		Timeout:    cfg.QueryTimeout,
+	})
+	s.placing = placing.New(placing.Deps{
+		Placer:            deps.Placer,
+		Sessions:          s.sessions,
+		Auth:              s.auth,
+		RefusesPlacements: s.health.refusesPlacements,
+		Origins:           cfg.AllowedOrigins,
+		AuthRecheck:       cfg.AuthRecheck,
+		Timeout:           cfg.PlaceTimeout,
+	})
+	s.groupsAPI = groups.New(groups.Deps{
+		Groups:          deps.Groups,
+		Names:           deps.Names,
+		Clients:         s.clients,
+		Settings:        deps.Board.Settings,
+		UserStatus:      deps.Placer.UserStatus,
+		WriteNegotiated: respond.Negotiated,
+		Timeout:         cfg.QueryTimeout,
+	})
+	s.about = about.New(about.Deps{
+		Board:             deps.Board,
+		SignInOptions:     s.signin.Options,
+		Watchers:          s.live.Watchers,
+		Poll:              s.pagesPoll,
+		PublicURL:         s.urls.Public,
+		CacheControl:      s.page.CacheUnhashed,
+		Version:           cfg.Version,
+		BasePath:          cfg.BasePath,
+		MessagesPerSecond: cfg.MessagesPerSecond,
+		PingAfter:         cfg.PingAfter,
+		DeadAfter:         cfg.DeadAfter,
+	})
+}
+
+// assembleAdmin builds the API of operators, hosts and moderators.
+func (s *Server) assembleAdmin() {
+	cfg, deps := &s.cfg, &s.deps
+	s.adminAPI = admin.New(admin.Deps{
+		Operations:     deps.Admin,
+		Board:          deps.Board,
+		ClusterInfo:    deps.ClusterInfo,
+		Maintenance:    deps.Maintenance,
+		Exporter:       deps.Exporter,
+		Registry:       deps.Names,
+		Auth:           s.auth,
+		Clients:        s.clients,
+		Problems:       s.problems,
+		Log:            s.log,
+		Status:         s.status,
+		Drain:          deps.Drain,
+		PublicURL:      s.urls.Public,
+		GuestURL:       s.urls.ForGuests,
+		DeskTimeout:    cfg.QueryTimeout,
+		WriteTimeout:   responseTimeout,
+		GuestAddresses: s.urls.GuestAddresses,
+		Moderation:     deps.Moderation,
+		Groups:         deps.Groups,
+		Events:         deps.Archive,
+		Attachments:    &attachment.Store{Blobs: deps.Admin},
+		ParsePalette:   deps.ParsePalette,
+		AddDelays:      deps.AddDelays,
+		Memory:         cfg.Memory,
+	})
+}

@@ -1,0 +1,138 @@
+package transport
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/internal/origin"
+	"github.com/placed-board/placed/transport/internal/pageurl"
+	"github.com/placed-board/placed/transport/page"
+	"github.com/placed-board/placed/transport/ws"
+	"github.com/placed-board/placed/wire"
+)
+
+// LegacyHost gives the 2017 API what it needs from the server. It implements place2017.Host.
+type LegacyHost struct {
+	auth       *auth.Authenticator
+	access     *access
+	adminToken *adminToken
+	names      naming.Directory
+	networks   *networks.Service
+	sessions   *ws.Server
+	page       *page.API
+	urls       *pageurl.Builder
+	origins    origin.List
+	health     *health
+	settings   func() board.SettingsRecord
+	writeError func(http.ResponseWriter, error) // in the format of 2017
+}
+
+// Visitor returns the user of a request, or "" for an invalid token.
+// It also reports whether the request has a bearer token, which pages of other sites cannot make a browser send.
+func (h *LegacyHost) Visitor(r *http.Request) (user board.UserID, bearer bool) {
+	who, err := h.auth.Identifier.Identify(r)
+	if err != nil {
+		return "", false
+	}
+	return who.User, who.By == auth.ByBearer
+}
+
+// NamesOf returns the names of users. After an error, IDs stand in for those that it could not read.
+func (h *LegacyHost) NamesOf(ctx context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
+	return h.names.NamesOf(ctx, users)
+}
+
+// Upgrade turns a request into a websocket that only listens, or answers why it cannot. See ws.Server.Serve2017.
+func (h *LegacyHost) Upgrade(
+	w http.ResponseWriter,
+	r *http.Request,
+	join func(conn wire.Conn, handshake wire.Prepared),
+	leave func(conn wire.Conn),
+) {
+	if err := h.sessions.Serve2017(w, r, h.access.signedOutCheck(r), join, leave); err != nil {
+		h.writeError(w, err)
+	}
+}
+
+// NewcomerWaitMs returns how long the user of a request still waits before the first tile.
+func (h *LegacyHost) NewcomerWaitMs(r *http.Request) int64 {
+	if h.settings().NewcomerWaitMs == 0 {
+		return 0 // saves checking the token again
+	}
+	who, _ := h.auth.Identifier.Identify(r)
+	return h.auth.Newcomers.WaitMs(who, time.Now())
+}
+
+// Placing records the network of a user who is about to place a tile.
+func (h *LegacyHost) Placing(r *http.Request, user board.UserID) {
+	if !h.networks.NeedsRecord(user) {
+		return // saves checking the token again
+	}
+	who, err := h.auth.Identifier.Identify(r)
+	if err != nil {
+		return
+	}
+	onTurn := h.auth.Origins.RecordPlacement(who, h.auth.Origins.Of(r))
+	if onTurn != nil {
+		// This API learns neither the user's turn nor the time of their previous placement.
+		// That costs little: bots place often, so the node soon knows them.
+		const unknownTurn, unknownTime = 0, 0
+		onTurn(unknownTurn, unknownTime)
+	}
+}
+
+// Auth names how people sign in.
+func (h *LegacyHost) Auth() string { return string(h.auth.Mode()) }
+
+// Operator reports whether a request has the admin token, and returns the name that the operator has given.
+// wait is positive after too many wrong tokens. A user's valid token does not count as wrong.
+func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Duration) {
+	token, bearer := auth.CutBearer(r.Header.Get("Authorization"))
+	if !bearer {
+		return "", false, 0
+	}
+	if h.adminToken.matches(token) {
+		h.adminToken.recordRight()
+		return admin.OperatorName(r), true, 0
+	}
+	if user, _ := h.Visitor(r); user != "" {
+		return "", false, 0
+	}
+	message := "a request to the 2017 API came with a wrong admin token"
+	if !h.adminToken.exists() {
+		message = "a request to the 2017 API came with a token, " +
+			"but no admin token is valid without an operators' listener (--admin-listen)"
+	}
+	wait, _ = h.adminToken.recordWrong(r, message)
+	return "", false, wait
+}
+
+// Secure reports whether the client uses TLS, to this node or to a proxy.
+func (h *LegacyHost) Secure(r *http.Request) bool { return h.urls.Secure(r) }
+
+// AllowedOrigin reports whether an origin may read responses (CORS).
+func (h *LegacyHost) AllowedOrigin(r *http.Request, from string) bool {
+	return h.origins.Trusts(from, r.Host)
+}
+
+// BasePath returns the prefix of all public paths, such as "/board", or "".
+func (h *LegacyHost) BasePath() string { return h.urls.BasePath }
+
+// Draining reports whether the node refuses placements because it is stopping.
+// It is false while other nodes can take them, but Upgrade still refuses new sessions.
+func (h *LegacyHost) Draining() bool { return h.health.refusesPlacements() }
+
+// ServePage serves the page with inline scripts in its head. A new visitor gets an identity first.
+// scripts returns the scripts for a user, as pairs of an element ID (or "") and a source.
+func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string) {
+	known, _ := h.Visitor(r)
+	newcomer := h.auth.Anonymous.Welcome(w, r)
+	h.page.ServeWithScripts(w, r, scripts(cmp.Or(newcomer, known)))
+}
