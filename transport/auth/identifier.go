@@ -37,7 +37,9 @@ type Identifier struct {
 	metrics   *metrics
 }
 
-func newIdentifier(cfg Config, deps Deps, signer *Signer, rules *nameRules, replaced *replacedSet, m *metrics) *Identifier {
+func newIdentifier(
+	cfg Config, deps Deps, signer *Signer, rules *nameRules, replaced *replacedSet, m *metrics,
+) *Identifier {
 	return &Identifier{
 		mode:         cfg.Mode,
 		authHeader:   cfg.AuthHeader,

@@ -2,7 +2,7 @@
 // auth signs in the person whom it has verified. Begin reading at Flow.Begin, then Flow.Finish.
 //
 // A node keeps no state between the two. A cookie holds a random secret, from which both derive the OAuth state, the
-// PKCE verifier and the nonce. The secret appears in no URL, so a stolen callback address is useless in another browser.
+// PKCE verifier and the nonce. The secret is in no URL, so a stolen callback address is useless in another browser.
 package accounts
 
 import (

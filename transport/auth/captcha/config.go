@@ -30,7 +30,8 @@ func (c Config) TestKeyWarning() string {
 var (
 	testKeyPattern = regexp.MustCompile(`^[123]x0{20,}[A-Z]{2}$`)
 	keyPattern     = regexp.MustCompile(`^[\w-]+$`)
-	originPattern  = regexp.MustCompile(`^https?://[A-Za-z0-9.-]+(:[0-9]+)?$`) // what a Content-Security-Policy can name
+	// originPattern matches what a Content-Security-Policy can name.
+	originPattern = regexp.MustCompile(`^https?://[A-Za-z0-9.-]+(:[0-9]+)?$`)
 )
 
 // Validate reports the first invalid value.
@@ -39,9 +40,11 @@ func (c Config) Validate() error {
 	case c.SiteKey == "" && c.Secret == "":
 		return nil
 	case c.SiteKey == "" || c.Secret == "":
-		return errors.New("the captcha needs two keys: --captcha-site-key, and --captcha-secret-file or PLACED_CAPTCHA_SECRET")
+		return errors.New("the captcha needs two keys: " +
+			"--captcha-site-key, and --captcha-secret-file or PLACED_CAPTCHA_SECRET")
 	case !keyPattern.MatchString(c.SiteKey) || !keyPattern.MatchString(c.Secret):
-		return errors.New("a key of the captcha has only letters, digits, - and _: copy it again from Cloudflare's dashboard")
+		return errors.New("a key of the captcha has only letters, digits, - and _: " +
+			"copy it again from Cloudflare's dashboard")
 	case c.SiteKey == c.Secret:
 		return errors.New("the captcha's site key and secret key are the same: Cloudflare's dashboard shows two keys")
 	case !originPattern.MatchString(c.Origin):

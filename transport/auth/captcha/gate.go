@@ -168,7 +168,8 @@ func (g *Gate) CheckAtMostOnce(r *http.Request) *http.Request {
 	return withVerdict(r, sync.OnceValue(func() error { return g.Check(r) }))
 }
 
-// MarkPassed returns a copy of the request that passes Check. The caller has proof of a captcha that was solved earlier.
+// MarkPassed returns a copy of the request that passes Check.
+// The caller has proof that the client has solved a captcha earlier.
 func MarkPassed(r *http.Request) *http.Request {
 	return withVerdict(r, func() error { return nil })
 }

@@ -39,13 +39,15 @@ type Health struct {
 // NewHealth returns the Health of a node that has checked nothing yet.
 func NewHealth(log *slog.Logger) *Health { return &Health{log: log} }
 
-// Note records a result of Verifier.Verify, and logs a warning that begins with it.
+// Note records a result of Verifier.Verify, and logs a warning if it is the start of a problem.
 func (h *Health) Note(result error, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
 	case result == nil:
-		h.passedAt, h.outage, h.rejected, h.otherSite = now, nil, 0, nil
+		h.passedAt = now
+		h.outage = nil
+		h.forgetRejections()
 	case errors.Is(result, errNotAsked): // says nothing about the keys
 	case errors.Is(result, ErrRejected):
 		h.noteRejection(result, now)
@@ -53,14 +55,15 @@ func (h *Health) Note(result error, now time.Time) {
 		if !h.hasOutage(now) {
 			h.log.Warn("newcomers cannot join, because their captchas cannot be checked", "err", result)
 		}
-		h.outage, h.outageAt = result, now
+		h.outage = result
+		h.outageAt = now
 	}
 }
 
 func (h *Health) noteRejection(result error, now time.Time) {
 	warned := h.rejectsAll(now)
 	if now.Sub(h.rejectedAt) > rejectionWindow {
-		h.rejected, h.otherSite = 0, nil
+		h.forgetRejections()
 	}
 	h.rejected++
 	h.rejectedAt = now
@@ -74,6 +77,11 @@ func (h *Health) noteRejection(result error, now time.Time) {
 	if !warned && h.rejectsAll(now) {
 		h.log.Warn(h.rejectionWarning())
 	}
+}
+
+func (h *Health) forgetRejections() {
+	h.rejected = 0
+	h.otherSite = nil
 }
 
 // Warning says why newcomers cannot join, or returns "".
@@ -105,5 +113,6 @@ func (h *Health) rejectionWarning() string {
 	if h.otherSite != nil {
 		return fmt.Sprintf("%s: %v. %s", rejectsAll, h.otherSite, otherSiteAdvice)
 	}
-	return rejectsAll + ". Try to join in a private window. If that fails, check that both keys belong to the same widget"
+	return rejectsAll + ". Try to join in a private window. " +
+		"If that fails, check that both keys belong to the same widget"
 }

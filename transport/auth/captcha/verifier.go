@@ -26,19 +26,20 @@ const (
 	callsMax = 256
 	// timeout bounds a check, including its retries and the wait for its turn. Then the check fails, as in an outage.
 	timeout = 10 * time.Second
-	// After a passing error, a check makes up to attemptsMax calls, retryPause apart. Then it fails, as in an outage.
+	// After a transient error, a check makes up to attemptsMax calls, retryPause apart. Then it fails, as in an outage.
 	attemptsMax = 3
 	retryPause  = 300 * time.Millisecond
 )
 
-// ErrRejected says that a token is false, has expired, or was used before. Every other error of Verify is not the visitor's fault.
+// ErrRejected says that a token is false, has expired, or was used before.
+// No other error of Verify is the visitor's fault.
 var ErrRejected = errors.New("captcha: the token is not valid")
 
 // errNotAsked is the ErrRejected of a token that the provider never saw.
 var errNotAsked = fmt.Errorf("%w: it is too long", ErrRejected)
 
-// passingError is a failure after which the same call may succeed.
-type passingError struct{ error }
+// transientError is a failure after which the same call may succeed.
+type transientError struct{ error }
 
 // rejections are the provider's error codes that blame the token.
 var rejections = []string{"missing-input-response", "invalid-input-response", "timeout-or-duplicate"}
@@ -59,10 +60,11 @@ type Verifier struct {
 
 // NewVerifier returns a Verifier. It contacts the provider only when it gets a token.
 func NewVerifier(cfg Config, used UsedTokens) *Verifier {
-	keepSecret := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse } // a redirect would pass it on
+	// A redirect would pass the secret key on.
+	refuseRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Verifier{
 		cfg:    cfg,
-		client: &http.Client{CheckRedirect: keepSecret},
+		client: &http.Client{CheckRedirect: refuseRedirect},
 		slots:  make(chan struct{}, callsMax),
 		used:   used,
 	}
@@ -108,15 +110,15 @@ func (v *Verifier) markUsed(ctx context.Context, token string) error {
 	return nil
 }
 
-// askWithRetries repeats ask after a passing error.
+// askWithRetries repeats ask after a transient error.
 func (v *Verifier) askWithRetries(ctx context.Context, token string) (hostname string, err error) {
 	// The provider repeats its verdict for the same key. So the key is random, and belongs to this check alone.
 	// A key that was derived from the token would let that token pass any number of times.
 	form := url.Values{"secret": {v.cfg.Secret}, "response": {token}, "idempotency_key": {uuid.NewString()}}
 	for attempt := 1; ; attempt++ {
 		hostname, err = v.ask(ctx, form)
-		_, passing := errors.AsType[passingError](err)
-		if !passing || attempt == attemptsMax || !worker.Sleep(ctx, retryPause) {
+		_, transient := errors.AsType[transientError](err)
+		if !transient || attempt == attemptsMax || !worker.Sleep(ctx, retryPause) {
 			return hostname, err
 		}
 	}
@@ -133,7 +135,7 @@ func (v *Verifier) ask(ctx context.Context, form url.Values) (hostname string, _
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	response, err := v.client.Do(request)
 	if err != nil {
-		return "", passingError{err}
+		return "", transientError{err}
 	}
 	defer response.Body.Close()
 
@@ -146,7 +148,7 @@ func (v *Verifier) ask(ctx context.Context, form url.Values) (hostname string, _
 	err = json.NewDecoder(io.LimitReader(response.Body, answerBytesMax)).Decode(&answer)
 	switch {
 	case err != nil:
-		return "", passingError{fmt.Errorf("the provider has answered %d without a verdict", status)}
+		return "", transientError{fmt.Errorf("the provider has answered %d without a verdict", status)}
 	case answer.Success && status == http.StatusOK:
 		return answer.Hostname, nil
 	case slices.Contains(answer.Codes, "invalid-input-secret"):
@@ -156,7 +158,7 @@ func (v *Verifier) ask(ctx context.Context, form url.Values) (hostname string, _
 	}
 	err = fmt.Errorf("the provider has answered %d with the errors %.200q", status, strings.Join(answer.Codes, ", "))
 	if status >= http.StatusInternalServerError || slices.Contains(answer.Codes, "internal-error") {
-		return "", passingError{err}
+		return "", transientError{err}
 	}
 	return "", err
 }

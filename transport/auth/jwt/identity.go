@@ -40,8 +40,8 @@ const (
 
 // Reasons lists every Reason.
 var Reasons = []Reason{
-	ReasonLong, ReasonMalformed, ReasonUnsigned, ReasonAlgorithm, ReasonForged, ReasonExpired, ReasonEarly, ReasonIssuer, ReasonAudience,
-	ReasonClaims, ReasonUser,
+	ReasonLong, ReasonMalformed, ReasonUnsigned, ReasonAlgorithm, ReasonForged, ReasonExpired, ReasonEarly,
+	ReasonIssuer, ReasonAudience, ReasonClaims, ReasonUser,
 }
 
 // Refusal is the error for an invalid token. Its text is shown to users, and reveals only the name in the token.

@@ -1,6 +1,7 @@
 package jwt
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -23,13 +24,14 @@ type JWT struct {
 	keys func() []key
 }
 
-// NewJWT reads the keys. onReload gets the result of each later reload. After a failed one, the previous keys stay in use.
+// NewJWT reads the keys. onReload gets the result of each later reload.
+// After a failed one, the previous keys stay in use.
 func NewJWT(cfg Config, onReload func(error)) (*JWT, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	v := &JWT{cfg: cfg}
-	path := cfg.KeyFile + cfg.JWKSFile // one of them is ""
+	path := cmp.Or(cfg.KeyFile, cfg.JWKSFile)
 	if path == "" {
 		keys, err := cfg.loadKeys()
 		v.keys = func() []key { return keys }
@@ -52,8 +54,13 @@ func (v *JWT) Verify(token string, now time.Time) (Person, error) {
 		return Person{}, refuse(ReasonMalformed, "the token has line breaks")
 	}
 	parser := jwt.NewParser(
-		jwt.WithValidMethods([]string{v.cfg.Algorithm}), jwt.WithIssuer(v.cfg.Issuer), jwt.WithAudience(v.cfg.Audience),
-		jwt.WithExpirationRequired(), jwt.WithIssuedAt(), jwt.WithLeeway(v.cfg.Leeway), jwt.WithStrictDecoding(),
+		jwt.WithValidMethods([]string{v.cfg.Algorithm}),
+		jwt.WithIssuer(v.cfg.Issuer),
+		jwt.WithAudience(v.cfg.Audience),
+		jwt.WithExpirationRequired(),
+		jwt.WithIssuedAt(),
+		jwt.WithLeeway(v.cfg.Leeway),
+		jwt.WithStrictDecoding(),
 		jwt.WithTimeFunc(func() time.Time { return now }),
 	)
 	claims := jwt.MapClaims{}
@@ -72,7 +79,8 @@ func (v *JWT) Verify(token string, now time.Time) (Person, error) {
 	return Person{Name: name, Expires: expires.Add(v.cfg.Leeway)}, nil
 }
 
-// keyFor returns the keys that may have signed the token: the one that it names, or all. The parser has already checked the algorithm.
+// keyFor returns the keys that may have signed the token: the one that it names, or all.
+// The parser has already checked the algorithm.
 func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	if _, critical := t.Header["crit"]; critical {
 		return nil, errors.New("the token asks for extensions (crit)")
@@ -82,7 +90,7 @@ func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	err := fmt.Errorf("no key has the id %.50q", id)
 	for _, k := range v.keys() {
 		switch {
-		case named && k.id != "" && k.id != id:
+		case named && k.id != "" && k.id != id: // the token names another key
 		case k.err != nil:
 			err = &unusableKeyError{k.err}
 		default:
@@ -119,11 +127,11 @@ func (v *JWT) refusal(parsed *jwt.Token, err error) *Refusal {
 	if parsed == nil || errors.Is(err, jwt.ErrTokenMalformed) {
 		return refuse(ReasonMalformed, "the token is not a JWT")
 	}
-	switch algorithm, _ := parsed.Header["alg"].(string); {
-	case v.cfg.isAlgorithm(algorithm):
-	case algorithm == "" || strings.EqualFold(algorithm, "none"):
+	algorithm, _ := parsed.Header["alg"].(string)
+	if algorithm == "" || strings.EqualFold(algorithm, "none") {
 		return refuse(ReasonUnsigned, "the token is not signed")
-	default:
+	}
+	if !v.cfg.isAlgorithm(algorithm) {
 		return refuse(ReasonAlgorithm, "the token is not signed with %s", v.cfg.Algorithm)
 	}
 	if key, ok := errors.AsType[*unusableKeyError](err); ok {

@@ -161,19 +161,24 @@ type jwk struct {
 // ktyOf is the type of key that an algorithm takes.
 var ktyOf = map[string]string{HS256: "oct", RS256: "RSA", EdDSA: "OKP"}
 
-// isAlgorithm reports whether a token's or a key's "alg" names the algorithm. RFC 9864 calls EdDSA with Ed25519 keys "Ed25519".
+// isAlgorithm reports whether a token's or a key's "alg" names the algorithm.
+// RFC 9864 calls EdDSA with Ed25519 keys "Ed25519".
 func (c *Config) isAlgorithm(alg string) bool {
 	return alg == c.Algorithm || c.Algorithm == EdDSA && alg == "Ed25519"
 }
 
 // isSigningKey reports whether the key is for signatures of the configured algorithm.
 func (c *Config) isSigningKey(k *jwk) bool {
-	return k.Kty == ktyOf[c.Algorithm] && (k.Use == "" || k.Use == "sig") && (k.Alg == "" || c.isAlgorithm(k.Alg)) &&
-		(k.KeyOps == nil || slices.Contains(k.KeyOps, "verify")) && (k.Kty != "OKP" || k.Crv == "Ed25519")
+	rightType := k.Kty == ktyOf[c.Algorithm] && (k.Kty != "OKP" || k.Crv == "Ed25519")
+	rightAlgorithm := k.Alg == "" || c.isAlgorithm(k.Alg)
+	forSignatures := k.Use == "" || k.Use == "sig"
+	mayVerify := k.KeyOps == nil || slices.Contains(k.KeyOps, "verify")
+	return rightType && rightAlgorithm && forSignatures && mayVerify
 }
 
-// loadSet reads a JSON Web Key Set, or a single key. It skips keys for other purposes or algorithms. An unusable key is an error only if
-// no usable one remains (RFC 7517, section 5). Tokens that name it are refused with the reason.
+// loadSet reads a JSON Web Key Set, or a single key. It skips keys for other purposes or algorithms.
+// An unusable key is an error only if no usable one remains (RFC 7517, section 5).
+// Tokens that name such a key are refused with the reason.
 func (c *Config) loadSet() ([]key, error) {
 	content, err := readKeyFile(c.JWKSFile)
 	if err != nil {

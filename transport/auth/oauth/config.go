@@ -47,20 +47,39 @@ type Config struct {
 // userAgent describes this client to providers: its home, and the version of this package's requests.
 const userAgent = "(https://github.com/placed-board/placed, 1)"
 
-// presets hold the defaults of each kind of provider. None asks for a mail address. Provider.scopes has the scopes of OpenID Connect.
+// presets hold the defaults of each kind of provider. None asks for a mail address.
+// Provider.scopes has the scopes of OpenID Connect.
 var presets = map[string]Config{
 	"discord": {
-		Title: "Discord", Scopes: []string{"identify"}, NameFields: []string{"global_name", "username"},
-		AuthURL: "https://discord.com/oauth2/authorize", TokenURL: "https://discord.com/api/v10/oauth2/token", UserURL: "https://discord.com/api/v10/users/@me",
-		authStyle: oauth2.AuthStyleInHeader, userAgent: "DiscordBot " + userAgent, // Discord may block other forms
+		Title:      "Discord",
+		Scopes:     []string{"identify"},
+		NameFields: []string{"global_name", "username"},
+		AuthURL:    "https://discord.com/oauth2/authorize",
+		TokenURL:   "https://discord.com/api/v10/oauth2/token",
+		UserURL:    "https://discord.com/api/v10/users/@me",
+		authStyle:  oauth2.AuthStyleInHeader,
+		userAgent:  "DiscordBot " + userAgent, // Discord may block other forms
 	},
 	"github": {
-		Title: "GitHub", NameFields: []string{"login"},
-		AuthURL: "https://github.com/login/oauth/authorize", TokenURL: "https://github.com/login/oauth/access_token", UserURL: "https://api.github.com/user",
-		authStyle: oauth2.AuthStyleInParams,
+		Title:      "GitHub",
+		NameFields: []string{"login"},
+		AuthURL:    "https://github.com/login/oauth/authorize",
+		TokenURL:   "https://github.com/login/oauth/access_token",
+		UserURL:    "https://api.github.com/user",
+		authStyle:  oauth2.AuthStyleInParams,
 	},
-	"google": {Title: "Google", Issuer: "https://accounts.google.com", NameFields: []string{"given_name", "name"}, authStyle: oauth2.AuthStyleInParams},
-	"twitch": {Title: "Twitch", Issuer: "https://id.twitch.tv/oauth2", NameFields: []string{"preferred_username"}, authStyle: oauth2.AuthStyleInParams},
+	"google": {
+		Title:      "Google",
+		Issuer:     "https://accounts.google.com",
+		NameFields: []string{"given_name", "name"},
+		authStyle:  oauth2.AuthStyleInParams,
+	},
+	"twitch": {
+		Title:      "Twitch",
+		Issuer:     "https://id.twitch.tv/oauth2",
+		NameFields: []string{"preferred_username"},
+		authStyle:  oauth2.AuthStyleInParams,
+	},
 	"oidc":   {NameFields: []string{"preferred_username", "name"}},
 	"oauth2": {NameFields: []string{"username", "name"}},
 }
@@ -77,7 +96,8 @@ func Parse(text []byte) ([]*Provider, error) {
 		return nil, errors.New("put server_id in double quotes")
 	}
 	if err != nil {
-		return nil, fmt.Errorf(`%w; write a JSON list like [{"provider": "discord", "client_id": "...", "client_secret": "..."}]`, textfile.ExplainJSON(text, err))
+		const example = `[{"provider": "discord", "client_id": "...", "client_secret": "..."}]`
+		return nil, fmt.Errorf("%w; write a JSON list like %s", textfile.ExplainJSON(text, err), example)
 	}
 	if len(configs) == 0 {
 		return nil, errors.New("the list is empty: add a provider")
@@ -111,15 +131,7 @@ func (c *Config) complete() error {
 	case c.Provider != "oauth2" && c.AuthURL+c.TokenURL+c.UserURL+c.IDField != "":
 		return errors.New("auth_url, token_url, user_url and id_field are only for the provider oauth2")
 	}
-	c.Title, c.Issuer, c.IDField = cmp.Or(c.Title, preset.Title, c.ID), cmp.Or(c.Issuer, preset.Issuer), cmp.Or(c.IDField, "id")
-	c.AuthURL, c.TokenURL, c.UserURL = cmp.Or(c.AuthURL, preset.AuthURL), cmp.Or(c.TokenURL, preset.TokenURL), cmp.Or(c.UserURL, preset.UserURL)
-	c.authStyle, c.userAgent = preset.authStyle, cmp.Or(preset.userAgent, "placed "+userAgent)
-	if c.Scopes == nil {
-		c.Scopes = preset.Scopes
-	}
-	if c.NameFields == nil {
-		c.NameFields = preset.NameFields
-	}
+	c.applyPreset(preset)
 	if err := c.completeRequirements(); err != nil {
 		return err
 	}
@@ -129,13 +141,39 @@ func (c *Config) complete() error {
 	return cmp.Or(CheckURL("auth_url", c.AuthURL), CheckURL("token_url", c.TokenURL), CheckURL("user_url", c.UserURL))
 }
 
-// CheckURL returns an error unless secrets can travel to the address: over https, or over http to this machine. what names it in the error.
+// applyPreset fills in the fields that the accounts file leaves out.
+func (c *Config) applyPreset(preset Config) {
+	c.Title = cmp.Or(c.Title, preset.Title, c.ID)
+	c.Issuer = cmp.Or(c.Issuer, preset.Issuer)
+	c.IDField = cmp.Or(c.IDField, "id")
+	c.AuthURL = cmp.Or(c.AuthURL, preset.AuthURL)
+	c.TokenURL = cmp.Or(c.TokenURL, preset.TokenURL)
+	c.UserURL = cmp.Or(c.UserURL, preset.UserURL)
+	c.authStyle = preset.authStyle
+	c.userAgent = cmp.Or(preset.userAgent, "placed "+userAgent)
+	if c.Scopes == nil {
+		c.Scopes = preset.Scopes
+	}
+	if c.NameFields == nil {
+		c.NameFields = preset.NameFields
+	}
+}
+
+// CheckURL returns an error unless it is safe to send secrets to the address. what names the address in the error.
 func CheckURL(what, address string) error {
-	if u, err := url.Parse(address); err == nil && u.Host != "" {
-		ip, _ := netip.ParseAddr(u.Hostname())
-		if u.Scheme == "https" || u.Scheme == "http" && (ip.IsLoopback() || u.Hostname() == "localhost") {
-			return nil
-		}
+	if isSafeForSecrets(address) {
+		return nil
 	}
 	return fmt.Errorf("%s must begin with https://, or with http://localhost for a trial, but is %.200q", what, address)
+}
+
+// isSafeForSecrets reports whether an address uses https, or http to this machine.
+func isSafeForSecrets(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" {
+		return false
+	}
+	ip, _ := netip.ParseAddr(u.Hostname())
+	isLocal := ip.IsLoopback() || u.Hostname() == "localhost"
+	return u.Scheme == "https" || u.Scheme == "http" && isLocal
 }

@@ -20,13 +20,16 @@ const accountAgeDaysMax = 3650
 
 // Facts of Discord's API.
 const (
-	// An ID (a snowflake) is a 64-bit number. Above its lowest snowflakeTimeShift bits, it counts the milliseconds since snowflakeEpochMs.
+	// An ID (a snowflake) is a 64-bit number.
+	// Above its lowest snowflakeTimeShift bits, it counts the milliseconds since snowflakeEpochMs.
 	snowflakeTimeShift = 22
 	snowflakeEpochMs   = 1_420_070_400_000
 
-	memberScope       = "guilds.members.read" // allows asking about one server. The scope "guilds" would list all of a person's servers
-	memberFlagGuest   = 1 << 4                // was invited to one voice channel only
-	codeUnknownServer = 10004                 // also the answer if the server exists, but the person is not in it
+	// memberScope allows asking about one server. The scope "guilds" would list all of a person's servers.
+	memberScope = "guilds.members.read"
+
+	memberFlagGuest   = 1 << 4 // was invited to one voice channel only
+	codeUnknownServer = 10004  // also the answer if the server exists, but the person is not in it
 	codeUnknownMember = 10007
 )
 
@@ -51,7 +54,8 @@ func (c *Config) completeRequirements() error {
 	case c.MinAccountAgeDays < 0 || c.MinAccountAgeDays > accountAgeDaysMax:
 		return fmt.Errorf("min_account_age_days must be 0 to %d, but is %d", accountAgeDaysMax, c.MinAccountAgeDays)
 	case c.ServerID != "" && !validServerID.MatchString(c.ServerID):
-		return fmt.Errorf("server_id must have 17 to 20 digits, but is %.40q: in Discord's Developer Mode, right-click the server and choose Copy Server ID", c.ServerID)
+		return fmt.Errorf("server_id must have 17 to 20 digits, but is %.40q: "+
+			"in Discord's Developer Mode, right-click the server and choose Copy Server ID", c.ServerID)
 	case c.ServerID != "" && !slices.Contains(c.Scopes, memberScope):
 		c.Scopes = slices.Concat(c.Scopes, []string{memberScope})
 	}
@@ -74,7 +78,8 @@ func (p *Provider) checkAge(id string) error {
 	return nil
 }
 
-// checkMembership returns ErrNotMember only if Discord says so. If Discord gives no clear answer, it returns another error.
+// checkMembership returns ErrNotMember only if Discord says so.
+// If Discord gives no clear answer, it returns another error.
 func (p *Provider) checkMembership(ctx context.Context, token *oauth2.Token) error {
 	if p.cfg.ServerID == "" {
 		return nil
@@ -85,11 +90,14 @@ func (p *Provider) checkMembership(ctx context.Context, token *oauth2.Token) err
 		Pending bool     `json:"pending"` // has not accepted the server's rules yet
 		Flags   int      `json:"flags"`
 	}
-	status, err := p.get(ctx, token, p.cfg.UserURL+"/guilds/"+p.cfg.ServerID+"/member", &answer, http.StatusOK, http.StatusNotFound)
+	address := p.cfg.UserURL + "/guilds/" + p.cfg.ServerID + "/member"
+	status, err := p.get(ctx, token, address, &answer, http.StatusOK, http.StatusNotFound)
+	isOutsider := answer.Code == codeUnknownServer || answer.Code == codeUnknownMember
+	isGuest := answer.Flags&memberFlagGuest != 0
 	switch {
 	case err != nil:
 		return fmt.Errorf("fetch the membership: %w", err)
-	case answer.Code == codeUnknownServer || answer.Code == codeUnknownMember || answer.Pending || answer.Flags&memberFlagGuest != 0:
+	case isOutsider || isGuest || answer.Pending:
 		return ErrNotMember
 	case status != http.StatusOK || answer.Roles == nil:
 		return fmt.Errorf("fetch the membership: status %d without a member, code %d", status, answer.Code)

@@ -28,7 +28,8 @@ type discovery struct {
 
 // discover fetches the issuer's discovery document, and checks that people can sign in there.
 func discover(ctx context.Context, issuer string) (*discovery, error) {
-	provider, err := oidc.NewProvider(oidc.InsecureIssuerURLContext(ctx, issuer), issuer) // check compares the issuers instead
+	ctx = oidc.InsecureIssuerURLContext(ctx, issuer) // check compares the issuers instead
+	provider, err := oidc.NewProvider(ctx, issuer)
 	d := &discovery{provider: provider}
 	if err == nil {
 		err = provider.Claims(d)
@@ -45,21 +46,29 @@ func discover(ctx context.Context, issuer string) (*discovery, error) {
 // check returns an error that says what to change, unless people can sign in at this issuer.
 func (d *discovery) check(issuer string) error {
 	before, after, manyTenants := strings.Cut(d.Issuer, tenantMark)
-	if d.Issuer != issuer && (!manyTenants || !strings.HasPrefix(issuer, before) || !strings.HasSuffix(issuer, after)) {
-		return fmt.Errorf("the provider goes by another address: if it is the right one, set issuer to %.200q", d.Issuer)
+	isTenant := manyTenants && strings.HasPrefix(issuer, before) && strings.HasSuffix(issuer, after)
+	if d.Issuer != issuer && !isTenant {
+		return fmt.Errorf("the provider goes by another address: "+
+			"if it is the right one, set issuer to %.200q", d.Issuer)
 	}
 	hasPublicKey := func(algorithm string) bool { return algorithm != "none" && !strings.HasPrefix(algorithm, "HS") }
 	if len(d.Algorithms) > 0 && !slices.ContainsFunc(d.Algorithms, hasPublicKey) {
-		return errors.New("the provider signs ID tokens without a public key: choose a signing key or RS256 in its settings")
+		return errors.New("the provider signs ID tokens without a public key: " +
+			"choose a signing key or RS256 in its settings")
 	}
 	endpoint := d.provider.Endpoint()
-	return cmp.Or(CheckURL("authorization_endpoint", endpoint.AuthURL), CheckURL("token_endpoint", endpoint.TokenURL))
+	return cmp.Or(
+		CheckURL("authorization_endpoint", endpoint.AuthURL),
+		CheckURL("token_endpoint", endpoint.TokenURL),
+	)
 }
 
-// authStyle returns where the provider expects the client's secret. If it offers both places, each client may be registered for only one,
-// so the result is oauth2.AuthStyleAutoDetect.
+// authStyle returns where the provider expects the client's secret.
+// If it offers both places, each client may be registered for only one. Then the result is oauth2.AuthStyleAutoDetect.
 func (d *discovery) authStyle() oauth2.AuthStyle {
-	switch header, body := slices.Contains(d.AuthMethods, "client_secret_basic"), slices.Contains(d.AuthMethods, "client_secret_post"); {
+	header := slices.Contains(d.AuthMethods, "client_secret_basic")
+	body := slices.Contains(d.AuthMethods, "client_secret_post")
+	switch {
 	case header && !body:
 		return oauth2.AuthStyleInHeader
 	case body && !header:
@@ -68,7 +77,8 @@ func (d *discovery) authStyle() oauth2.AuthStyle {
 	return oauth2.AuthStyleAutoDetect
 }
 
-// lacksProfile reports whether the provider lists its scopes, and "profile" is not among them. Twitch refuses such a request.
+// lacksProfile reports whether the provider lists its scopes, and "profile" is not among them.
+// Twitch refuses a request for that scope.
 func (d *discovery) lacksProfile() bool {
 	return len(d.Scopes) > 0 && !slices.Contains(d.Scopes, "profile")
 }
@@ -83,7 +93,9 @@ func (d *discovery) verify(ctx context.Context, clientID, raw string) (id *oidc.
 	var claims struct {
 		Tenant string `json:"tid"`
 	}
-	if id.Claims(&claims) != nil || claims.Tenant == "" || id.Issuer != strings.Replace(d.Issuer, tenantMark, claims.Tenant, 1) {
+	err = id.Claims(&claims)
+	tenantIssuer := strings.Replace(d.Issuer, tenantMark, claims.Tenant, 1)
+	if err != nil || claims.Tenant == "" || id.Issuer != tenantIssuer {
 		return nil, "", fmt.Errorf("the issuer %q is not that of the tenant %q", id.Issuer, claims.Tenant)
 	}
 	return id, id.Issuer, nil

@@ -95,9 +95,10 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		default:
 			t.pause(wait)
 		}
-		if r.GetBody != nil {
+		if r.GetBody != nil { // the first try has read the body
 			r = r.Clone(r.Context())
-			if r.Body, err = r.GetBody(); err != nil {
+			r.Body, err = r.GetBody()
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -125,11 +126,13 @@ func (t *pausingTransport) isPersonal(r *http.Request, response *http.Response) 
 	return t.limitsEachPerson || response.Header.Get("X-RateLimit-Scope") == "user"
 }
 
-// retryAfter returns the wait in Retry-After, which is a number of seconds or a date. A date is read by the provider's own clock.
+// retryAfter returns the wait in Retry-After, which is a number of seconds or a date.
+// It compares a date with the provider's own clock. The wait is between pauseMin and pauseMax.
 func retryAfter(header http.Header) (wait time.Duration, ok bool) {
 	value := header.Get("Retry-After")
 	if seconds, err := strconv.ParseFloat(value, 64); err == nil && seconds >= 0 {
-		return max(time.Duration(min(seconds, pauseMax.Seconds())*float64(time.Second)), pauseMin), true
+		seconds = min(seconds, pauseMax.Seconds()) // before the conversion, which could overflow
+		return max(time.Duration(seconds*float64(time.Second)), pauseMin), true
 	}
 	at, err := http.ParseTime(value)
 	if err != nil {

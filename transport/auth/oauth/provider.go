@@ -1,5 +1,6 @@
-// Package oauth signs people in at Discord, GitHub, Google, Twitch, or any OpenID Connect or OAuth 2.0 provider. It uses the authorization code
-// flow with PKCE, and returns nothing but a permanent ID and a proposed name. Begin reading at Provider.Begin.
+// Package oauth signs people in at Discord, GitHub, Google, Twitch, or any OpenID Connect or OAuth 2.0 provider.
+// It uses the authorization code flow with PKCE, and returns nothing but a permanent ID and a proposed name.
+// Begin reading at Provider.Begin.
 //
 // It keeps no state between Begin and Finish, so one node can finish what another began.
 package oauth
@@ -35,7 +36,8 @@ const (
 // ErrIDToken says that an ID token failed a check: signature, issuer, audience, expiry or nonce.
 var ErrIDToken = errors.New("invalid ID token")
 
-// Attempt holds the values of one sign-in. Begin and Finish need the same ones, and all but RedirectURL must be unguessable.
+// Attempt holds the values of one sign-in.
+// Begin and Finish need the same ones, and all but RedirectURL must be unguessable.
 type Attempt struct {
 	RedirectURL string
 	State       string
@@ -62,11 +64,12 @@ type Provider struct {
 func newProvider(c Config) *Provider {
 	bounded := boundedTransport{tlsOnly: strings.HasPrefix(c.Issuer, "https:"), userAgent: c.userAgent}
 	transport := &pausingTransport{next: bounded, limitsEachPerson: c.Provider == "github"}
-	return &Provider{cfg: c, slots: make(chan struct{}, callsMax), transport: transport, client: &http.Client{
+	client := &http.Client{
 		Timeout:       timeout,
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}}
+	}
+	return &Provider{cfg: c, client: client, slots: make(chan struct{}, callsMax), transport: transport}
 }
 
 // ID returns the provider's name in URLs.
@@ -99,7 +102,8 @@ func (p *Provider) Begin(ctx context.Context, a Attempt) (address string, err er
 	return address, err
 }
 
-// Finish exchanges the code that the browser brought back, and returns who signed in. It discards the provider's tokens.
+// Finish exchanges the code that the browser brought back, and returns who signed in.
+// It discards the provider's tokens.
 // If the person does not meet the operator's requirements, the error is ErrNotMember or a *TooNewError.
 // If their own rate limit is used up, it is ErrPersonLimited.
 // After a *BusyError, call it again later. The code may have been used or have expired by then; see IsCodeRefused.
@@ -126,7 +130,8 @@ func IsCodeRefused(err error) bool {
 	return ok && refusal.Response.StatusCode < http.StatusInternalServerError
 }
 
-// exchange trades a code for tokens. While it is unknown where the provider expects the client's secret, it tries a header and then the body.
+// exchange trades a code for tokens.
+// While it is unknown where the provider expects the client's secret, it tries a header and then the body.
 // Package oauth2 would do that after any error, even a rate limit, and report only the second one.
 func (p *Provider) exchange(ctx context.Context, flow *oauth2.Config, code, verifier string) (*oauth2.Token, error) {
 	try := func(style oauth2.AuthStyle) (*oauth2.Token, error) {
@@ -137,7 +142,9 @@ func (p *Provider) exchange(ctx context.Context, flow *oauth2.Config, code, veri
 		}
 		return token, err
 	}
-	if known := cmp.Or(p.cfg.authStyle, flow.Endpoint.AuthStyle, oauth2.AuthStyle(p.authStyle.Load())); known != oauth2.AuthStyleAutoDetect {
+	learned := oauth2.AuthStyle(p.authStyle.Load())
+	known := cmp.Or(p.cfg.authStyle, flow.Endpoint.AuthStyle, learned)
+	if known != oauth2.AuthStyleAutoDetect {
 		return try(known)
 	}
 	token, err := try(oauth2.AuthStyleInHeader)
@@ -167,11 +174,16 @@ func (p *Provider) call(ctx context.Context, a Attempt, f func(context.Context, 
 		return err
 	}
 	return f(ctx, &oauth2.Config{
-		ClientID: p.cfg.ClientID, ClientSecret: p.cfg.ClientSecret, Scopes: p.scopes(), Endpoint: endpoint, RedirectURL: a.RedirectURL,
+		ClientID:     p.cfg.ClientID,
+		ClientSecret: p.cfg.ClientSecret,
+		Scopes:       p.scopes(),
+		Endpoint:     endpoint,
+		RedirectURL:  a.RedirectURL,
 	})
 }
 
-// endpoint returns the provider's addresses. Each sign-in repeats the discovery until it succeeds, so a node starts while its provider is down.
+// endpoint returns the provider's addresses.
+// Each sign-in repeats the discovery until it succeeds, so a node starts while its provider is down.
 func (p *Provider) endpoint(ctx context.Context) (oauth2.Endpoint, error) {
 	if p.cfg.Issuer == "" {
 		return oauth2.Endpoint{AuthURL: p.cfg.AuthURL, TokenURL: p.cfg.TokenURL}, nil
@@ -191,7 +203,8 @@ func (p *Provider) endpoint(ctx context.Context) (oauth2.Endpoint, error) {
 
 // scopes returns the scopes to ask for. An OpenID Connect provider sends no ID token without "openid".
 func (p *Provider) scopes() []string {
-	switch d := p.discovered.Load(); {
+	d := p.discovered.Load()
+	switch {
 	case d == nil || slices.Contains(p.cfg.Scopes, "openid"):
 		return p.cfg.Scopes
 	case p.cfg.Scopes == nil && !d.lacksProfile():
@@ -209,6 +222,7 @@ func (p *Provider) check() error {
 	return err
 }
 
+// fromIDToken returns the person in the ID token of an OpenID Connect provider.
 func (p *Provider) fromIDToken(ctx context.Context, token *oauth2.Token, nonce string) (Person, error) {
 	raw, _ := token.Extra("id_token").(string)
 	id, issuer, err := p.discovered.Load().verify(ctx, p.cfg.ClientID, raw)
@@ -229,6 +243,7 @@ func (p *Provider) fromIDToken(ctx context.Context, token *oauth2.Token, nonce s
 	return person, err
 }
 
+// fromUserURL asks a plain OAuth 2.0 provider whom a token belongs to, and checks the requirements for Discord.
 func (p *Provider) fromUserURL(ctx context.Context, token *oauth2.Token) (Person, error) {
 	var fields map[string]any
 	if _, err := p.get(ctx, token, p.cfg.UserURL, &fields, http.StatusOK); err != nil {
@@ -246,8 +261,11 @@ func (p *Provider) fromUserURL(ctx context.Context, token *oauth2.Token) (Person
 	return p.person(id, fields)
 }
 
-// get decodes the JSON at an address of the provider's API. It fails unless the response has one of the expected statuses.
-func (p *Provider) get(ctx context.Context, token *oauth2.Token, address string, into any, expected ...int) (status int, _ error) {
+// get decodes the JSON at an address of the provider's API.
+// It fails unless the response has one of the expected statuses.
+func (p *Provider) get(
+	ctx context.Context, token *oauth2.Token, address string, into any, expected ...int,
+) (status int, _ error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return 0, err
@@ -266,10 +284,12 @@ func (p *Provider) get(ctx context.Context, token *oauth2.Token, address string,
 	return response.StatusCode, decoder.Decode(into)
 }
 
-// contactDetail matches mail addresses and phone numbers. Many providers use them as user names, but a name on the board is public.
+// contactDetail matches mail addresses and phone numbers.
+// Many providers use them as user names, but a name on the board is public.
 var contactDetail = regexp.MustCompile(`\S@\S|^\+\d`)
 
-// person returns the person with this ID at the provider. The account names the provider by its address, not by its ID in the file.
+// person returns the person with this ID at the provider.
+// The account names the provider by its address, not by its ID in the file.
 // Otherwise user 1 of a new provider could inherit the name of user 1 of the old one.
 func (p *Provider) person(subject string, fields map[string]any) (Person, error) {
 	if subject == "" || len(subject) > subjectBytesMax {
@@ -281,14 +301,17 @@ func (p *Provider) person(subject string, fields map[string]any) (Person, error)
 	}
 	person := Person{Account: realm + " " + subject}
 	for _, field := range p.cfg.NameFields {
-		if name, _ := fields[field].(string); !contactDetail.MatchString(name) {
-			person.Name = cmp.Or(person.Name, name)
+		name, _ := fields[field].(string)
+		if name != "" && !contactDetail.MatchString(name) {
+			person.Name = name
+			break
 		}
 	}
 	return person, nil
 }
 
-// boundedTransport sets the User-Agent, limits the size of responses, and checks addresses that come from a discovery document.
+// boundedTransport sets the User-Agent, limits the size of responses, and refuses unsafe addresses.
+// Those can come from a discovery document.
 type boundedTransport struct {
 	tlsOnly   bool // a remote issuer may not point at plain HTTP ports of this machine
 	userAgent string
@@ -296,7 +319,7 @@ type boundedTransport struct {
 
 // RoundTrip implements http.RoundTripper.
 func (t boundedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	if CheckURL("", r.URL.String()) != nil || t.tlsOnly && r.URL.Scheme != "https" {
+	if !isSafeForSecrets(r.URL.String()) || t.tlsOnly && r.URL.Scheme != "https" {
 		return nil, errors.New("the address must begin with https://")
 	}
 	r = r.Clone(r.Context())

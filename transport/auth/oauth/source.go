@@ -42,7 +42,8 @@ func (s Source) Watch(reloaded func(error), log *slog.Logger) (*reload.Value[[]*
 		for _, p := range providers {
 			go func() {
 				if err := p.check(); err != nil {
-					log.Warn("nobody can sign in at this provider now", "provider", p.ID(), "err", fmt.Sprintf("%.500s", err))
+					reason := fmt.Sprintf("%.500s", err)
+					log.Warn("nobody can sign in at this provider now", "provider", p.ID(), "err", reason)
 				}
 			}()
 		}
