@@ -26,13 +26,14 @@ type Blobs interface {
 	ReadBlob(ctx context.Context, id string) ([]byte, error)
 }
 
-// Store keeps attachments as blobs. Each blob begins with its kind, so that an unchecked blob cannot be served as an attachment.
-// It is safe for concurrent use.
+// Store keeps attachments as blobs. It is safe for concurrent use.
+// Each blob begins with its kind, so that an unchecked blob cannot be served as an attachment.
 type Store struct {
 	Blobs Blobs
 }
 
-// Put checks and stores a file as a host has sent it, and returns its ID. An invalid file gets a problem that says what to do.
+// Put checks and stores a file as a host has sent it, and returns its ID.
+// An invalid file gets a problem that says what to do.
 func (s *Store) Put(ctx context.Context, kind board.Attachment, file []byte) (id string, err error) {
 	switch kind {
 	case board.AttachmentRules:
@@ -72,7 +73,9 @@ func (s *Store) CheckChange(ctx context.Context, current, next *board.Settings) 
 			}
 			_, err := s.Read(ctx, kind, id)
 			if problem.Is(err, problem.NotFound) {
-				err = problem.Faults(fmt.Errorf("%s_id %.40q is unknown: send the file to /attachments/%[1]s, and use the ID in the answer", kind, id))
+				const format = "%s_id %.40q is unknown: " +
+					"send the file to /attachments/%[1]s, and use the ID in the answer"
+				err = problem.Faults(fmt.Errorf(format, kind, id))
 			}
 			if err != nil {
 				return err

@@ -45,7 +45,9 @@ func contactAuthority(ctx context.Context, cfg Config) (*authority, error) {
 		Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: cfg.Roots}, DisableKeepAlives: true,
 	}}
 	ca.client = &acme.Client{
-		Directory: cfg.Directory, UserAgent: userAgent, HTTPClient: &http.Client{Transport: ca, Timeout: requestTimeout},
+		Directory:  cfg.Directory,
+		UserAgent:  userAgent,
+		HTTPClient: &http.Client{Transport: ca, Timeout: requestTimeout},
 	}
 	_, err := ca.getJSON(ctx, cfg.Directory, &ca.directory)
 	return ca, err

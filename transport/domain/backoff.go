@@ -4,12 +4,16 @@ import "time"
 
 // orderWaits are the waits after the first, second and later failed orders in a row. The last one repeats.
 // Let's Encrypt allows five failed validations an hour for a name.
-var orderWaits = []time.Duration{2 * time.Minute, orderWaitAfterFix, 30 * time.Minute, time.Hour, 2 * time.Hour, 4 * time.Hour, 8 * time.Hour}
+var orderWaits = []time.Duration{
+	2 * time.Minute, orderWaitAfterFix, 30 * time.Minute, time.Hour, 2 * time.Hour, 4 * time.Hour, 8 * time.Hour,
+}
 
-// orderWaitAfterFix replaces a longer wait when the operator may have removed the cause. Orders at this interval never exceed the quota.
+// orderWaitAfterFix replaces a longer wait when the operator may have removed the cause.
+// Orders at this interval never exceed the quota.
 const orderWaitAfterFix = 15 * time.Minute
 
-// failedOrders describes the orders that have failed since the last certificate. It is stored, so that it outlasts a restart.
+// failedOrders describes the orders that have failed since the last certificate.
+// It is stored, so that it outlasts a restart.
 type failedOrders struct {
 	Count      int       `json:"count"`
 	Last       time.Time `json:"last,omitzero"`        // when the last one began

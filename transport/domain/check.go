@@ -26,10 +26,12 @@ var errNoAddress = errors.New("the name has no address in DNS")
 func (m *Manager) check(ctx context.Context, port int) error {
 	addresses, err := m.lookUp(ctx)
 	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok && dnsErr.IsNotFound {
-		return fmt.Errorf("%w. At your domain's provider, add an A record for %s with this machine's public address", errNoAddress, m.cfg.Name)
+		return fmt.Errorf("%w. At your domain's provider, add an A record for %s with this machine's public address",
+			errNoAddress, m.cfg.Name)
 	}
 	if err != nil {
-		return fmt.Errorf("the DNS server gives no answer for %s. Check this machine's network, and the domain's name servers", m.cfg.Name)
+		return fmt.Errorf("the DNS server gives no answer for %s. "+
+			"Check this machine's network, and the domain's name servers", m.cfg.Name)
 	}
 	for _, address := range addresses {
 		if err := m.askForProbe(ctx, probeAddress(address.Unmap(), port)); err != nil {
@@ -54,10 +56,12 @@ func (m *Manager) lookUp(ctx context.Context) ([]netip.Addr, error) {
 	return addresses, err
 }
 
-// probeAddress returns where to ask for the probe. The authority uses port 80, which a router or firewall may forward to another port.
+// probeAddress returns where to ask for the probe.
+// The authority uses port 80, which a router or firewall may forward to another port.
 // A connection to one of this machine's own addresses is not forwarded, so it needs that other port.
 func probeAddress(address netip.Addr, port int) netip.AddrPort {
-	own := slices.ContainsFunc(lan.Addresses(netip.IPv6Unspecified()), func(a lan.Address) bool { return a.IP == address })
+	ownAddresses := lan.Addresses(netip.IPv6Unspecified())
+	own := slices.ContainsFunc(ownAddresses, func(a lan.Address) bool { return a.IP == address })
 	if !own && !address.IsLoopback() {
 		port = 80
 	}
@@ -78,19 +82,29 @@ func (m *Manager) askForProbe(ctx context.Context, at netip.AddrPort) error {
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: unverified}
 	response, err := transport.RoundTrip(request) // without a proxy or redirects
 	if err != nil {
-		return fmt.Errorf("%s points to %v, where nothing answers on port %d. If that is this machine's public address, allow the port in every firewall and router. "+
+		return fmt.Errorf("%s points to %v, where nothing answers on port %d. "+
+			"If that is this machine's public address, allow the port in every firewall and router. "+
 			"Otherwise correct the DNS record", m.cfg.Name, at.Addr(), at.Port())
 	}
-	if to, err := response.Location(); err == nil && to.Scheme == "https" && to.Hostname() == m.cfg.Name {
-		response.Body.Close()
-		request = request.Clone(ctx)
-		request.URL.Scheme, request.URL.Host = "https", net.JoinHostPort(at.Addr().String(), cmp.Or(to.Port(), "443"))
-		if response, err = transport.RoundTrip(request); err != nil || !m.isProbe(response) {
-			return fmt.Errorf("%s points to %v, where a proxy redirects to HTTPS and then does not reach this node. "+
-				`Turn that redirect off until there is a valid certificate. Cloudflare calls it "Always Use HTTPS"`, m.cfg.Name, at.Addr())
+	to, err := response.Location()
+	redirectsToHTTPS := err == nil && to.Scheme == "https" && to.Hostname() == m.cfg.Name
+	if !redirectsToHTTPS {
+		if !m.isProbe(response) {
+			return fmt.Errorf("%s points to %v, where another server answers on port %d. "+
+				"Correct the DNS record, or forward the port to this machine", m.cfg.Name, at.Addr(), at.Port())
 		}
-	} else if !m.isProbe(response) {
-		return fmt.Errorf("%s points to %v, where another server answers on port %d. Correct the DNS record, or forward the port to this machine", m.cfg.Name, at.Addr(), at.Port())
+		return nil
+	}
+
+	response.Body.Close()
+	request = request.Clone(ctx)
+	request.URL.Scheme = "https"
+	request.URL.Host = net.JoinHostPort(at.Addr().String(), cmp.Or(to.Port(), "443"))
+	response, err = transport.RoundTrip(request)
+	if err != nil || !m.isProbe(response) {
+		return fmt.Errorf("%s points to %v, where a proxy redirects to HTTPS and then does not reach this node. "+
+			`Turn that redirect off until there is a valid certificate. Cloudflare calls it "Always Use HTTPS"`,
+			m.cfg.Name, at.Addr())
 	}
 	return nil
 }

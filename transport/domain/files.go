@@ -17,7 +17,8 @@ import (
 	"github.com/placed-board/placed/internal/secretfile"
 )
 
-// files holds the paths of what a Manager stores. Each authority has a folder, so a node that switches to a real authority never serves a test certificate.
+// files holds the paths of what a Manager stores.
+// Each authority has a folder, so a node that switches to a real authority never serves a test certificate.
 type files struct {
 	account string // the account's key, PEM
 	pair    string // the certificate's key and chain, PEM. One file, so that they always match
@@ -28,7 +29,11 @@ var unsafeInFileName = regexp.MustCompile(`[^A-Za-z0-9.-]+`)
 
 func newFiles(cfg Config) files {
 	dir := filepath.Join(cfg.Dir, unsafeInFileName.ReplaceAllString(strings.TrimPrefix(cfg.Directory, "https://"), "_"))
-	return files{account: filepath.Join(dir, "account.key"), pair: filepath.Join(dir, cfg.Name+".pem"), orders: filepath.Join(dir, cfg.Name+".json")}
+	return files{
+		account: filepath.Join(dir, "account.key"),
+		pair:    filepath.Join(dir, cfg.Name+".pem"),
+		orders:  filepath.Join(dir, cfg.Name+".json"),
+	}
 }
 
 // accountKey returns the stored key, or makes one.
@@ -47,7 +52,8 @@ func (f files) accountKey() (crypto.Signer, error) {
 	if key != nil || err != nil {
 		return key, err
 	}
-	if key, err = newKey(); err != nil {
+	key, err = newKey()
+	if err != nil {
 		return nil, err
 	}
 	return key, writePEM(f.account, key, nil)

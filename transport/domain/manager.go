@@ -1,5 +1,6 @@
-// Package domain gets a certificate for one DNS name from an ACME authority (RFC 8555), and renews it. It also answers plain HTTP:
-// the authority's challenges, and a redirect for everybody else. Begin reading at Manager.Run.
+// Package domain gets a certificate for one DNS name from an ACME authority (RFC 8555), and renews it.
+// It also answers plain HTTP: the authority's challenges, and a redirect for everybody else.
+// Begin reading at Manager.Run.
 //
 // Only Run orders certificates, so no visitor can use up the authority's quota.
 package domain
@@ -35,7 +36,8 @@ type Config struct {
 	// Patience is how long the node's own reachability check may fail before the node orders a certificate anyway.
 	// Behind NAT, a node often cannot reach its own public address although everybody else can.
 	Patience time.Duration
-	// QuietMax is how long the node waits for its first HTTPS visitor. Then it warns the operator, because a node cannot see the firewalls in front of it.
+	// QuietMax is how long the node waits for its first HTTPS visitor.
+	// Then it warns the operator, because a node cannot see the firewalls in front of it.
 	QuietMax time.Duration
 }
 
@@ -46,7 +48,8 @@ func DefaultConfig() Config {
 	return Config{Directory: letsEncrypt, Patience: 2 * time.Minute, QuietMax: 3 * time.Minute}
 }
 
-// Run pauses between two steps. After a failure, the pause doubles from pauseMin to pauseMax. Orders have longer waits: see orderWaits.
+// Run pauses between two steps. After a failure, the pause doubles from pauseMin to pauseMax.
+// Orders have longer waits: see orderWaits.
 const (
 	pauseMin = time.Second
 	pauseMax = time.Minute
@@ -65,7 +68,7 @@ type Manager struct {
 	answers     sync.Map                        // the answers to pending challenges, by token
 	visited     atomic.Bool                     // a client has asked for the name over TLS
 	warning     atomic.Value                    // a string; "" for none
-	looping     atomic.Bool                     // since the last HTTPS visitor, a proxy has passed HTTPS on as plain HTTP
+	looping     atomic.Bool                     // a proxy has passed HTTPS on as HTTP since the last HTTPS visitor
 	loopOnce    sync.Once                       // the log line about that
 
 	// Only Run uses the fields below.
@@ -82,7 +85,14 @@ func Open(cfg Config, log *slog.Logger) (*Manager, error) {
 	if err != nil {
 		return nil, fmt.Errorf("domain: public URL: %w", err)
 	}
-	m := &Manager{cfg: cfg, log: log.With("domain", cfg.Name), page: page, files: newFiles(cfg), probe: rand.Text(), mayBeFixed: true}
+	m := &Manager{
+		cfg:        cfg,
+		log:        log.With("domain", cfg.Name),
+		page:       page,
+		files:      newFiles(cfg),
+		probe:      rand.Text(),
+		mayBeFixed: true,
+	}
 	key, keyErr := m.files.accountKey()
 	certificate, certificateErr := m.files.certificate()
 	m.orders, err = m.files.failedOrders()
@@ -118,9 +128,11 @@ func (m *Manager) Warning() string {
 	return warning
 }
 
-const quietWarning = "nobody has connected over HTTPS since the start. If the page does not open, allow TCP port 443 in every firewall and router in front of this machine"
+const quietWarning = "nobody has connected over HTTPS since the start. " +
+	"If the page does not open, allow TCP port 443 in every firewall and router in front of this machine"
 
-// Run gets and renews the certificate until ctx ends. plain is the address on which the caller serves the Manager over plain HTTP.
+// Run gets and renews the certificate until ctx ends.
+// plain is the address on which the caller serves the Manager over plain HTTP.
 func (m *Manager) Run(ctx context.Context, plain *net.TCPAddr) {
 	for retry := pauseMin; ctx.Err() == nil; {
 		var pause time.Duration
@@ -135,7 +147,8 @@ func (m *Manager) Run(ctx context.Context, plain *net.TCPAddr) {
 	}
 }
 
-// renew gets a new certificate if the check and the earlier failures allow an order. Otherwise the error says why it cannot.
+// renew gets a new certificate if the check and the earlier failures allow an order.
+// Otherwise the error says why it cannot.
 func (m *Manager) renew(ctx context.Context, port int) error {
 	doubt := m.check(ctx, port)
 	switch {
@@ -175,7 +188,8 @@ func (m *Manager) nextOrder() time.Time {
 	return later(next, m.failingSince.Add(m.cfg.Patience))
 }
 
-// recordAndOrder places one order, and leaves its outcome in m.orders. It returns an error only if it cannot write its files.
+// recordAndOrder places one order, and leaves its outcome in m.orders.
+// It returns an error only if it cannot write its files.
 func (m *Manager) recordAndOrder(ctx context.Context, ca *authority) error {
 	// The order counts as failed until it has succeeded, so a node that crashes in a loop also backs off.
 	start := time.Now()

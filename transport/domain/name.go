@@ -11,8 +11,8 @@ import (
 // hostNames maps a name as browsers do, and checks its letters and lengths.
 var hostNames = idna.New(idna.MapForLookup(), idna.BidiRule(), idna.VerifyDNSLength(true))
 
-// ParseName returns a DNS name in lower-case ASCII. It accepts what people copy from a browser, such as "https://Bücher.example/".
-// Its errors say why a name cannot work.
+// ParseName returns a DNS name in lower-case ASCII. Its errors say why a name cannot work.
+// It accepts what people copy from a browser, such as "https://Bücher.example/".
 func ParseName(text string) (string, error) {
 	name := strings.ToLower(strings.TrimSpace(text))
 	name = strings.TrimPrefix(strings.TrimPrefix(name, "https://"), "http://")
@@ -31,7 +31,8 @@ func ParseName(text string) (string, error) {
 	name, err := hostNames.ToASCII(strings.TrimSuffix(name, "."))
 	switch {
 	case err != nil || strings.HasSuffix(name, "."):
-		return "", errors.New("this is not a valid name. Give one name of letters, digits, hyphens and dots, such as board.example.org")
+		return "", errors.New("this is not a valid name. " +
+			"Give one name of letters, digits, hyphens and dots, such as board.example.org")
 	case name == "localhost" || strings.HasSuffix(name, ".localhost"):
 		return "", errors.New("no authority can reach localhost. To try placed on this machine, leave out --domain")
 	case !strings.Contains(name, "."):

@@ -95,7 +95,8 @@ func (m *Manager) finalize(
 	if err != nil {
 		return nil, err
 	}
-	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{DNSNames: []string{m.cfg.Name}}, key)
+	template := &x509.CertificateRequest{DNSNames: []string{m.cfg.Name}}
+	request, err := x509.CreateCertificateRequest(rand.Reader, template, key)
 	if err != nil {
 		return nil, err
 	}
@@ -142,9 +143,11 @@ func newKey() (*ecdsa.PrivateKey, error) { return ecdsa.GenerateKey(elliptic.P25
 // explainUnreachable says why the authority's directory cannot be read, and what to do.
 func explainUnreachable(directory string, err error) error {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
-		return fmt.Errorf("this machine does not trust the authority at %s. Install the package ca-certificates, or name a private authority's root with --acme-ca", directory)
+		return fmt.Errorf("this machine does not trust the authority at %s. "+
+			"Install the package ca-certificates, or name a private authority's root with --acme-ca", directory)
 	}
-	return fmt.Errorf("the authority does not answer (%w). placed keeps trying. If this lasts, check this machine's network and --acme-directory", err)
+	return fmt.Errorf("the authority does not answer (%w). placed keeps trying. "+
+		"If this lasts, check this machine's network and --acme-directory", err)
 }
 
 // explainOrder says why an order has failed, and what to do.
@@ -156,11 +159,13 @@ func explainOrder(err error) string {
 	format := "the authority refused the last order (%s)"
 	switch problem.Type {
 	case acme.ProblemTypeConnection:
-		format = "the authority could not connect to port 80 (%s). Allow that port in every firewall and router, and check the name's A and AAAA records"
+		format = "the authority could not connect to port 80 (%s). " +
+			"Allow that port in every firewall and router, and check the name's A and AAAA records"
 	case acme.ProblemTypeDNS:
 		format = "the authority could not look up the name (%s). Check its records at your domain's provider"
 	case acme.ProblemTypeUnauthorized, acme.ProblemTypeIncorrectResponse:
-		format = "the authority did not accept the proof (%s). Check that the name's A and AAAA records point only to this machine"
+		format = "the authority did not accept the proof (%s). " +
+			"Check that the name's A and AAAA records point only to this machine"
 	case acme.ProblemTypeRateLimited:
 		format = "the authority's quota is used up (%s). Wait, or choose another name"
 	}

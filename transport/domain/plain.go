@@ -9,11 +9,13 @@ import (
 // challengePath, followed by a token, is where an authority asks for the proof that this node serves the name.
 const challengePath = "/.well-known/acme-challenge/"
 
-const loopExplanation = "A proxy takes HTTPS from you, but asks this board over plain HTTP, which would redirect forever. " +
-	`If you run the board, make the proxy use HTTPS on port 443. At Cloudflare, set the SSL/TLS mode to "Full (strict)".`
+const loopExplanation = "A proxy takes HTTPS from you, but asks this board over plain HTTP, " +
+	"which would redirect forever. If you run the board, make the proxy use HTTPS on port 443. " +
+	`At Cloudflare, set the SSL/TLS mode to "Full (strict)".`
 
 // loopWarning is the operator's warning about the same. It ends when somebody connects over HTTPS.
-const loopWarning = "a proxy seems to take HTTPS from visitors, but asks this node over plain HTTP, so they would get a redirect loop. " +
+const loopWarning = "a proxy seems to take HTTPS from visitors, but asks this node over plain HTTP, " +
+	"so they would get a redirect loop. " +
 	`Make the proxy use HTTPS on port 443. At Cloudflare, set the SSL/TLS mode to "Full (strict)"`
 
 // cacheNone is the Cache-Control of all answers. A CDN that kept the redirect could also give it to HTTPS visitors.
@@ -49,7 +51,9 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if m.Certificate() == nil {
-		http.Error(w, "This board has no certificate yet. Try again in a minute. If you run it, its log says what is missing.", http.StatusServiceUnavailable)
+		const notYet = "This board has no certificate yet. Try again in a minute. " +
+			"If you run it, its log says what is missing."
+		http.Error(w, notYet, http.StatusServiceUnavailable)
 		return
 	}
 	target := *m.page

@@ -88,5 +88,6 @@ func adviceInterval(header http.Header) time.Duration {
 // certificateID names a certificate by its issuer's key and its serial number.
 func certificateID(leaf *x509.Certificate) string {
 	serial := leaf.SerialNumber.FillBytes(make([]byte, leaf.SerialNumber.BitLen()/8+1)) // DER keeps room for a sign bit
-	return base64.RawURLEncoding.EncodeToString(leaf.AuthorityKeyId) + "." + base64.RawURLEncoding.EncodeToString(serial)
+	encode := base64.RawURLEncoding.EncodeToString
+	return encode(leaf.AuthorityKeyId) + "." + encode(serial)
 }

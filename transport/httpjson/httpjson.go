@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// CacheNone is the Cache-Control of everything that depends on who asks, or on the moment. Some shared caches ignore "no-store" and obey
-// "private".
+// CacheNone is the Cache-Control of everything that depends on who asks, or on the moment.
+// Some shared caches ignore "no-store" and obey "private".
 const CacheNone = "private, no-store"
 
 // Write answers with v, which no cache may keep.
@@ -59,7 +59,8 @@ func Read(w http.ResponseWriter, r *http.Request, bytesMax int64, v any) error {
 	return DecodeStrict(body, v)
 }
 
-// DecodeStrict decodes all of body into v. It also refuses duplicate and upper-case field names, which encoding/json accepts.
+// DecodeStrict decodes all of body into v.
+// It also refuses duplicate and upper-case field names, which encoding/json accepts.
 func DecodeStrict(body []byte, v any) error {
 	if name, why := faultyName(json.NewDecoder(bytes.NewReader(body))); why != "" {
 		return problem.New(problem.BadRequest, fmt.Sprintf("field %q %s", name, why))

@@ -5,8 +5,8 @@ import "time"
 // Bucket is a token bucket. Its value is the time (Unix ns) at which it will be full again, so the zero value is full.
 type Bucket int64
 
-// Take removes cost tokens, or returns how long to wait if there are too few. A token comes back after interval; the bucket holds burst
-// tokens.
+// Take removes cost tokens, or returns how long to wait if there are too few.
+// The bucket holds burst tokens, and gets one back after each interval.
 func (b *Bucket) Take(now time.Time, cost int, interval time.Duration, burst int) (wait time.Duration, ok bool) {
 	at := now.UnixNano()
 	full := max(int64(*b), at) + int64(cost)*int64(interval)

@@ -18,7 +18,8 @@ var cdns = []struct {
 		104.24.0.0/14 172.64.0.0/13 131.0.72.0/22
 		2400:cb00::/32 2606:4700::/32 2803:f800::/32 2405:b500::/32 2405:8100::/32 2a06:98c0::/29 2c0f:f248::/32`)},
 	// https://api.fastly.com/public-ip-list
-	{"fastly", mustParsePrefixes(`23.235.32.0/20 43.249.72.0/22 103.244.50.0/24 103.245.222.0/23 103.245.224.0/24 104.156.80.0/20
+	{"fastly", mustParsePrefixes(`23.235.32.0/20 43.249.72.0/22 103.244.50.0/24 103.245.222.0/23
+		103.245.224.0/24 104.156.80.0/20
 		140.248.64.0/18 140.248.128.0/17 146.75.0.0/17 151.101.0.0/16 157.52.64.0/18 167.82.0.0/17 167.82.128.0/20
 		167.82.160.0/20 167.82.224.0/20 172.111.64.0/18 185.31.16.0/22 199.27.72.0/21 199.232.0.0/16
 		2a04:4e40::/32 2a04:4e42::/32`)},
@@ -57,8 +58,11 @@ type cdnVisit struct {
 	at   time.Time
 }
 
-// cdnAdvice is the warning about such requests. They also come if the CDN is trusted, but a later proxy replaces its header.
+// cdnAdvice is the warning about requests from a CDN's own addresses.
+// They also come if the CDN is trusted, but a later proxy replaces its header.
 func cdnAdvice(name string) string {
-	return "visitors arrive with the addresses of the CDN " + name + ", so strangers share limits and count as one network. " +
-		"If the board is behind it, add " + name + " to --trusted-proxies, and let every other proxy append to X-Forwarded-For"
+	return "visitors arrive with the addresses of the CDN " + name +
+		", so strangers share limits and count as one network. " +
+		"If the board is behind it, add " + name +
+		" to --trusted-proxies, and let every other proxy append to X-Forwarded-For"
 }

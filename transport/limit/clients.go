@@ -60,12 +60,19 @@ type Clients struct {
 const addressesMin = 65_536
 
 // NewClients returns empty tables and adds their metrics to set. Limits in the live settings override those in cfg.
-func NewClients(cfg Config, settings func() board.SettingsRecord, problems *problem.Writer, log *slog.Logger, set *counters.Set) *Clients {
+func NewClients(
+	cfg Config, settings func() board.SettingsRecord, problems *problem.Writer, log *slog.Logger, set *counters.Set,
+) *Clients {
 	addressesMax := max(addressesMin, 2*cfg.SessionsMax) // each session may come from an address of its own
+	forwarded := set.Vec("placed_forwarded_requests_total",
+		"Requests of trusted proxies and requests with X-Forwarded-For, by how the header was used.",
+		"result", forwardedUsed, forwardedClaimed, forwardedMalformed, forwardedNone, forwardedUntrusted)
 	return &Clients{
-		cfg: cfg, settings: settings, problems: problems, log: log,
-		forwarded: set.Vec("placed_forwarded_requests_total", "Requests of trusted proxies and requests with X-Forwarded-For, by how the header was used.", "result",
-			forwardedUsed, forwardedClaimed, forwardedMalformed, forwardedNone, forwardedUntrusted),
+		cfg:        cfg,
+		settings:   settings,
+		problems:   problems,
+		log:        log,
+		forwarded:  forwarded,
 		refusalLog: newRefusalLog(log, set),
 		addresses:  newClientTable(addressesMax, time.Second),
 		signIns:    newClientTable(addressesMax, time.Hour),
@@ -178,7 +185,9 @@ func (l *Clients) TakeSignIn(r *http.Request) error {
 	if ok {
 		return nil
 	}
-	p := problem.New(problem.SignIns, fmt.Sprintf("%d new guests an hour may come from one network: the next one in %v", l.signInsPerHour(), roundUp(wait)))
+	detail := fmt.Sprintf("%d new guests an hour may come from one network: the next one in %v",
+		l.signInsPerHour(), roundUp(wait))
+	p := problem.New(problem.SignIns, detail)
 	p.RetryAfterMs = max(wait.Milliseconds(), 1)
 	return p
 }
@@ -218,7 +227,8 @@ func (l *Clients) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, boo
 // AdminFailuresPerMinute is how many wrong admin tokens from one address are logged. Further ones get 429.
 const AdminFailuresPerMinute = 10
 
-// TakeAdminFailure counts a wrong admin token, even from an unlimited address. Above the limit it returns the wait and false.
+// TakeAdminFailure counts a wrong admin token, even from an unlimited address.
+// Above the limit it returns the wait and false.
 func (l *Clients) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	return l.failures.take(prefixOf(addr, addressBits4, addressBits6), now, 1, AdminFailuresPerMinute)
 }

@@ -14,8 +14,8 @@ import (
 // Listener wraps ln, so that its connections count against the limit of their address.
 func (l *Clients) Listener(ln net.Listener) net.Listener { return &listener{Listener: ln, clients: l} }
 
-// listener counts connections by address. A connection above the limit gets an answer that says so. Above twice the limit, it is closed
-// at once.
+// listener counts connections by address. A connection above the limit gets an answer that says so.
+// Above twice the limit, it is closed at once.
 type listener struct {
 	net.Listener
 	clients *Clients
@@ -31,12 +31,14 @@ func (ln *listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		c := &Conn{Conn: nc, clients: l, Addr: AddressOf(nc.RemoteAddr())}
-		if c.Unlimited = l.exempt(c.Addr); c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
+		c.Unlimited = l.exempt(c.Addr)
+		if c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
 			return c, nil // a proxy's clients are counted separately: see forwarded.go
 		}
 		entry, used := l.connect(c.Addr, time.Now())
 		c.entry.Store(entry)
-		if c.overLimit = used != withinLimit; used != overTwiceLimit {
+		c.overLimit = used != withinLimit
+		if used != overTwiceLimit {
 			return c, nil
 		}
 		l.problems.Count(problem.Connections)

@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Behind a proxy, every connection comes from the proxy's address. The node trusts X-Forwarded-For only from Config.TrustedProxies. From
-// others it ignores and counts the header.
+// Behind a proxy, every connection comes from the proxy's address.
+// The node trusts X-Forwarded-For only from Config.TrustedProxies. From others, it ignores and counts the header.
 
 // forwardedHopsMax is how many proxies in a row are followed. A longer chain counts as malformed.
 const forwardedHopsMax = 16
@@ -76,7 +76,8 @@ func ignoresHeader(r *http.Request, client *Conn) bool {
 	return client.forwarded == forwardedClaimed || client.proxy == nil && r.Header[forwardedFor] != nil
 }
 
-// detectProxy warns about a proxy that hides its clients' addresses. They all share its limits, or have none if it is unlimited.
+// detectProxy warns about a proxy that hides its clients' addresses.
+// They all share its limits, or have none if it is unlimited.
 func (l *Clients) detectProxy(r *http.Request, client *Conn) {
 	switch cdn := cdnOf(client.Addr); {
 	case cdn != "":
@@ -101,7 +102,8 @@ func (l *Clients) detectProxy(r *http.Request, client *Conn) {
 	}
 }
 
-// untrustedProxyAdvice is the warning about an ignored X-Forwarded-For. Anybody can send that header, so the text names no address.
+// untrustedProxyAdvice is the warning about an ignored X-Forwarded-For.
+// Anybody can send that header, so the text names no address.
 const untrustedProxyAdvice = "requests seem to come through an untrusted proxy or CDN, but a troll can fake that. " +
 	"If you use one, strangers share its limits and count as one network, so check the names before a removal. " +
 	"Then start placed with --trusted-proxies and cloudflare, fastly or your own proxy's address"
@@ -114,7 +116,8 @@ func (l *Clients) suspectsProxy() bool {
 }
 
 // noLimitsAdvice is the warning about a proxy that hides its clients' addresses.
-const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, because it hides their addresses: " +
+const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, " +
+	"because it hides their addresses: " +
 	"let it send X-Forwarded-For, and start placed with --trusted-proxies and the proxy's address"
 
 // warnNoLimits logs noLimitsAdvice once.
@@ -131,13 +134,16 @@ func hasProxyHeader(r *http.Request) bool {
 	return slices.ContainsFunc(proxyHeaders, func(name string) bool { return r.Header[name] != nil })
 }
 
-// namesOtherHost reports whether a local request names another host or port than the listener's, which reveals a local proxy.
+// namesOtherHost reports whether a local request names another host or port than the listener's.
+// That reveals a local proxy.
 func namesOtherHost(r *http.Request, client *Conn) bool {
 	host, port, err := net.SplitHostPort(r.Host)
 	if err != nil {
 		host, port = strings.Trim(r.Host, "[]"), ""
 	}
-	if addr, err := netip.ParseAddr(host); err == nil && !addr.IsLoopback() || err != nil && !strings.EqualFold(host, "localhost") {
+	addr, err := netip.ParseAddr(host)
+	isLoopback := err == nil && addr.IsLoopback()
+	if !isLoopback && !strings.EqualFold(host, "localhost") {
 		return true
 	}
 	if client.proxy != nil || client.Conn == nil {
@@ -150,17 +156,17 @@ func namesOtherHost(r *http.Request, client *Conn) bool {
 // LocalPagesMax is how many pages may be open on this machine before the node suspects a local proxy.
 const LocalPagesMax = 8
 
-// WarnOfHiddenProxy warns if more pages are connected from this machine than one person would open. That reveals a proxy which also
-// rewrites the Host header. After the warning, count is no longer called.
+// WarnOfHiddenProxy warns if more pages are connected from this machine than one person would open.
+// That reveals a proxy which also rewrites the Host header. After the warning, count is no longer called.
 func (l *Clients) WarnOfHiddenProxy(from netip.Addr, count func() int) {
 	if !l.proxyHidesClients.Load() && count() > LocalPagesMax {
 		l.warnNoLimits(from)
 	}
 }
 
-// clientOf reads X-Forwarded-For from the right, because each proxy appends the address of its client. The first address that is not a
-// trusted proxy is the client; everything further left may be forged. If an entry is not an address, the proxy that passed it on counts as
-// the client.
+// clientOf reads X-Forwarded-For from the right, because each proxy appends the address of its client.
+// The first address that is not a trusted proxy is the client. Everything further left may be forged.
+// If an entry is not an address, the proxy that passed it on counts as the client.
 func clientOf(proxy netip.Addr, values []string, trusted []netip.Prefix) (client netip.Addr, result string) {
 	if len(values) == 0 {
 		return proxy, forwardedNone
@@ -210,7 +216,8 @@ func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
 	return false
 }
 
-// Admit counts a websocket behind a proxy as a connection of its client's address. It returns false if that address has too many.
+// Admit counts a websocket behind a proxy as a connection of its client's address.
+// It returns false if that address has too many.
 // The count lasts until the proxy's connection closes, which it also does after a failed upgrade.
 func (l *Clients) Admit(from *Conn) bool {
 	cmp.Or(from.proxy, from).releaseWatcher() // a proxy may upgrade a connection over which it has polled

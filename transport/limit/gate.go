@@ -24,17 +24,20 @@ const (
 	// GateSlots is how many requests a node works on at once. Further ones wait in the queue of their class.
 	// With more, an overloaded node accepts more placements, but has less time for removals (ADR 0039).
 	GateSlots = 256
-	// otherSlotsMax is how many slots the class Other may take. Its requests can be slow, and placements must not wait for them.
+	// otherSlotsMax is how many slots the class Other may take.
+	// Its requests can be slow, and placements must not wait for them.
 	otherSlotsMax = GateSlots / 2
 	// GateQueueMax is how many requests of one class may wait. Further ones are refused at once.
 	GateQueueMax = 1024
-	// GateWaitMax is how long a request waits for a slot. It is then refused. A page waits three times as long for its websocket.
+	// GateWaitMax is how long a request waits for a slot. It is then refused.
+	// A page waits three times as long for its websocket.
 	GateWaitMax = 2 * time.Second
 
-	// After holdMax, a request continues without its slot. It is probably waiting for a slow client, the store or another service.
+	// After holdMax, a request continues without its slot.
+	// It is probably waiting for a slow client, the store or another service.
 	holdMax = 250 * time.Millisecond
-	// Placements and websockets keep theirs for longer, so that they cannot pile up on an overloaded node. But every slot comes free
-	// within GateWaitMax, so the staff gets in even if the store has stalled.
+	// Placements and websockets keep their slots for longer, so that they cannot pile up on an overloaded node.
+	// But every slot comes free within GateWaitMax, so the staff gets in even if the store has stalled.
 	placingHoldMax = GateWaitMax * 3 / 4
 )
 
@@ -43,8 +46,8 @@ var rotation = [...]Class{Placing, Connecting, Placing, Staff, Placing, Connecti
 
 // Gate limits the requests that a node works on at once. It is safe for concurrent use, and its zero value is ready.
 //
-// Without it, all requests of an overloaded node compete for the processors, and each takes seconds. So do moderation and
-// background work. With it, the surplus waits in a queue, where it costs nothing.
+// Without it, all requests of an overloaded node compete for the processors. Each takes seconds, and so do
+// moderation and background work. With it, the surplus waits in a queue, where it costs nothing.
 type Gate struct {
 	mu            sync.Mutex
 	taken         [classCount]int       // slots

@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// quotaKeysMax is how many keys a Quota remembers. The least recently used one is evicted, and so gets a full bucket again.
+// quotaKeysMax is how many keys a Quota remembers.
+// One more evicts the least recently used key, which so gets a full bucket again.
 const quotaKeysMax = 65_536
 
 // Quota has a token bucket for each key, such as a user or a network. It is safe for concurrent use.
@@ -22,7 +23,8 @@ type Quota[K comparable] struct {
 	buckets *simplelru.LRU
 }
 
-// NewQuota returns a Quota whose buckets hold burst tokens, and get one back after each interval. detail explains a refusal to people.
+// NewQuota returns a Quota whose buckets hold burst tokens, and get one back after each interval.
+// detail explains a refusal to people.
 func NewQuota[K comparable](burst int, interval time.Duration, detail string) *Quota[K] {
 	buckets, _ := simplelru.NewLRU(quotaKeysMax, nil) // only a size below 1 fails
 	return &Quota[K]{burst: burst, interval: interval, detail: detail, buckets: buckets}

@@ -31,17 +31,28 @@ const (
 
 // limitAdvice says for each limit what happened, and how an operator allows more.
 var limitAdvice = map[string]string{
-	Connections:    "people are turned away: too many connections from one address. To allow more: placed ctl settings set --connections-per-address NUMBER",
-	Requests:       "people are turned away: too many requests from one address. To allow more: placed ctl settings set --requests-per-second NUMBER",
-	SignIns:        "new guests are turned away: too many from one network. To allow more: placed ctl settings set --sign-ins-per-hour NUMBER",
-	Messages:       "messages are refused: too many in one session. To allow more, start placed with a higher --messages-per-second",
-	Sessions:       "people are turned away: this node has too many sessions. To allow more, start placed with a higher --sessions-max",
-	DirectWatchers: "people are turned away: too many pages poll this node directly. Put a cache in front of it (docs/cache), and name the cache in --trusted-proxies",
-	Streams:        "programs are turned away: this node has too many event streams. To allow more, start placed with a higher --event-streams-max",
-	AddressStreams: "programs are turned away: too many event streams from one address. To allow more, start placed with a higher --event-streams-per-address",
-	Placements:     "placements are refused: they come faster than this node can save them. Lengthen the cooldown, or give the node more cores or a faster store",
-	Processors:     "people are turned away: this node is overloaded. Lengthen the cooldown, or give the node more cores or a faster store",
-	Files:          "people are turned away: this process may not open more files and sockets. Raise ulimit -n, or LimitNOFILE of the systemd unit, and restart",
+	Connections: "people are turned away: too many connections from one address. " +
+		"To allow more: placed ctl settings set --connections-per-address NUMBER",
+	Requests: "people are turned away: too many requests from one address. " +
+		"To allow more: placed ctl settings set --requests-per-second NUMBER",
+	SignIns: "new guests are turned away: too many from one network. " +
+		"To allow more: placed ctl settings set --sign-ins-per-hour NUMBER",
+	Messages: "messages are refused: too many in one session. " +
+		"To allow more, start placed with a higher --messages-per-second",
+	Sessions: "people are turned away: this node has too many sessions. " +
+		"To allow more, start placed with a higher --sessions-max",
+	DirectWatchers: "people are turned away: too many pages poll this node directly. " +
+		"Put a cache in front of it (docs/cache), and name the cache in --trusted-proxies",
+	Streams: "programs are turned away: this node has too many event streams. " +
+		"To allow more, start placed with a higher --event-streams-max",
+	AddressStreams: "programs are turned away: too many event streams from one address. " +
+		"To allow more, start placed with a higher --event-streams-per-address",
+	Placements: "placements are refused: they come faster than this node can save them. " +
+		"Lengthen the cooldown, or give the node more cores or a faster store",
+	Processors: "people are turned away: this node is overloaded. " +
+		"Lengthen the cooldown, or give the node more cores or a faster store",
+	Files: "people are turned away: this process may not open more files and sockets. " +
+		"Raise ulimit -n, or LimitNOFILE of the systemd unit, and restart",
 }
 
 // refusalLogEvery is the shortest time between two log lines about one limit.
@@ -59,9 +70,12 @@ type refusalLog struct {
 
 func newRefusalLog(log *slog.Logger, set *counters.Set) *refusalLog {
 	return &refusalLog{
-		log: log, loggedAt: map[string]time.Time{}, unlogged: map[string]int{},
-		counter: set.Vec("placed_turned_away_total", "Connections, requests, sign-ins and messages that a limit has refused, by limit.", "limit",
-			slices.Collect(maps.Keys(limitAdvice))...),
+		log:      log,
+		loggedAt: map[string]time.Time{},
+		unlogged: map[string]int{},
+		counter: set.Vec("placed_turned_away_total",
+			"Connections, requests, sign-ins and messages that a limit has refused, by limit.",
+			"limit", slices.Collect(maps.Keys(limitAdvice))...),
 	}
 }
 

@@ -13,8 +13,8 @@ type client struct {
 	tokens Bucket
 }
 
-// clientTable is a bounded table of clients. An idle client with a full bucket can be evicted. If no entry can be evicted, new clients
-// share one: the table stays bounded, and every client stays limited.
+// clientTable is a bounded table of clients. An idle client with a full bucket can be evicted.
+// If no entry can be evicted, new clients share one. So the table stays bounded, and every client stays limited.
 type clientTable struct {
 	clientsMax int
 	window     time.Duration // time to refill an empty bucket
@@ -43,7 +43,8 @@ func (t *clientTable) get(key netip.Prefix, now time.Time) *client {
 			if p.conns == 0 && p.tokens.full(now) {
 				delete(t.clients, k)
 			}
-			if checked++; checked == sweepMax {
+			checked++
+			if checked == sweepMax {
 				break
 			}
 		}
@@ -66,7 +67,8 @@ func (t *clientTable) take(key netip.Prefix, now time.Time, cost, limit int) (ti
 	return t.get(key, now).tokens.Take(now, cost, t.window/time.Duration(limit), limit)
 }
 
-// setLimit resizes all buckets. Each client keeps its count of used tokens, so a higher limit helps at once. The caller holds mu.
+// setLimit resizes all buckets. The caller holds mu.
+// Each client keeps its count of used tokens, so a higher limit helps at once.
 func (t *clientTable) setLimit(limit int, now time.Time) {
 	scale := float64(t.limit) / float64(limit)
 	for _, p := range t.clients {

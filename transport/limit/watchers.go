@@ -12,19 +12,22 @@ import (
 
 // Limits of the pages that poll the live feed, which are called watchers.
 const (
-	// An address has a second bucket for seconds and chunks, so that watching leaves its placements alone. That bucket has readsFactor
-	// times the rate of the first, and holds readsWindow's worth. By default, 500 pages can load 100 chunks each at once. More get 429.
+	// An address has a second bucket for seconds and chunks, so that watching leaves its placements alone.
+	// That bucket has readsFactor times the rate of the first, and holds readsWindow's worth.
+	// By default, 500 pages can load 100 chunks each at once. More get 429.
 	readsFactor = 5
 	readsWindow = 10 * time.Second
 
-	// A trusted proxy that asks for at most cacheRequestsMax seconds in cacheWindow is taken for a cache, and no other limit applies.
-	// Its further requests count as direct polling.
+	// A trusted proxy that asks for at most cacheRequestsMax seconds in cacheWindow is taken for a cache.
+	// No other limit applies to those requests. Its further requests count as direct polling.
 	cacheRequestsMax = 100
 	cacheWindow      = 10 * time.Second
 
-	// directFactor times Config.DirectWatchersMax direct requests are served each second, so that watchers can catch up. More get "busy".
+	// In each second, a node serves directFactor times Config.DirectWatchersMax direct requests, so that watchers
+	// can catch up. More get "busy".
 	directFactor = 2
-	// spareConnections is how many connections watchers may hold on a node with all its sessions. That is half of its spare files.
+	// spareConnections is how many connections watchers may hold on a node with all its sessions.
+	// That is half of its spare files.
 	spareConnections = 500
 	// directRetryMs is how long a refused watcher has to wait.
 	directRetryMs = 5000
@@ -42,8 +45,10 @@ type directWatchers struct {
 func (l *Clients) TakeRead(w http.ResponseWriter, r *http.Request) error {
 	return l.take(w, r, func(client *Conn) (time.Duration, bool) {
 		perSecond := readsFactor * l.requestsPerSecond()
+		perWindow := int64(perSecond) * int64(readsWindow/time.Second)
 		// A bucket counts in whole nanoseconds, so it cannot hold more tokens than its window has.
-		wait, ok := l.reads.take(client.Prefix(), time.Now(), 1, int(min(int64(perSecond)*int64(readsWindow/time.Second), 1e9)))
+		burst := int(min(perWindow, 1e9))
+		wait, ok := l.reads.take(client.Prefix(), time.Now(), 1, burst)
 		if !ok {
 			l.refusalLog.record(Requests, perSecond, client.Addr)
 		}
@@ -51,7 +56,8 @@ func (l *Clients) TakeRead(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// TakeSecond is TakeRead for a second that the node can serve. It also limits the watchers of the whole node, unless a cache asks.
+// TakeSecond is TakeRead for a second that the node can serve.
+// It also limits the watchers of the whole node, unless a cache asks.
 // sessions is the number of websocket sessions, which need open files too.
 func (l *Clients) TakeSecond(w http.ResponseWriter, r *http.Request, sessions int) error {
 	conn, now := l.Of(r), time.Now()
@@ -82,7 +88,8 @@ func (d *directWatchers) take(now time.Time, perSecond int) bool {
 	return ok
 }
 
-// countAsWatcher counts the connection among those of the watchers, once and until it closes. It returns how many they have.
+// countAsWatcher counts the connection among those of the watchers, once and until it closes.
+// It returns how many connections they have.
 func (c *Conn) countAsWatcher() int {
 	connections := &c.clients.direct.connections
 	if c.Conn == nil || c.watcher.Swap(true) { // a stand-in without a socket is never closed

@@ -8,8 +8,8 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 )
 
-// From returns the problem that answers an error. An error that is no Problem comes from the board: a change was refused, its outcome is
-// unknown, or the store has failed.
+// From returns the problem that answers an error. An error that is no Problem comes from the board: a change was
+// refused, its outcome is unknown, or the store has failed.
 func From(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p

@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/transport/internal/language"
 )
 
-// reloadSeconds is how long the page of a temporary problem waits before it asks again, unless the problem names a longer wait.
+// reloadSeconds is how long the page of a temporary problem waits before it asks again.
+// The problem may name a longer wait.
 const reloadSeconds = 10
 
 // pageTexts is what the page of a problem says in one language.
@@ -63,7 +64,8 @@ type pageData struct {
 	Problem         *Problem
 }
 
-// pageTemplate needs no other file, because the node may refuse that too. It never repeats the address, which may hold a secret.
+// pageTemplate needs no other file, because the node may refuse that too.
+// It never repeats the address, which may hold a secret.
 var pageTemplate = template.Must(template.New("").Parse(`<!doctype html>
 <html lang="{{.Language}}">
 <meta charset="utf-8">

@@ -8,7 +8,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Problem is the body of every error response (RFC 9457, application/problem+json). It is also an error, so handlers can return it.
+// Problem is the body of every error response (RFC 9457, application/problem+json).
+// It is also an error, so handlers can return it.
 // Clients should switch on Code, which is the label of a board.Refusal or a key of ownProblems.
 type Problem struct {
 	Type         string `json:"type"`
@@ -41,7 +42,8 @@ type Problem struct {
 	forAll bool  // caches may keep it
 }
 
-// ForAll lets caches keep the problem for a second, and returns it. Use it only if everybody who asks for that URL gets the same problem.
+// ForAll lets caches keep the problem for a second, and returns it.
+// Use it only if everybody who asks for that URL gets the same problem.
 func (p *Problem) ForAll() *Problem {
 	p.forAll = true
 	return p
@@ -103,50 +105,93 @@ var ownProblems = map[string]struct {
 	status int
 	title  string
 }{
-	NotFound:         {http.StatusNotFound, "There is nothing here."},
-	Method:           {http.StatusMethodNotAllowed, "This address does not take that method."},
-	MediaType:        {http.StatusUnsupportedMediaType, "Send application/json."},
-	TooLarge:         {http.StatusRequestEntityTooLarge, "That request is too large."},
-	BadRequest:       {http.StatusBadRequest, "That request was not understood."},
-	Origin:           {http.StatusForbidden, "Requests from that origin are not allowed."},
-	Token:            {http.StatusUnauthorized, "Your session is not valid any more: sign in again."},
-	Private:          {http.StatusUnauthorized, "This board is private. Sign in to see it."},
-	UserName:         {http.StatusUnprocessableEntity, "That name cannot be used."},
-	Reserved:         {http.StatusUnprocessableEntity, "That name is reserved. Choose another one."},
-	SignIns:          {http.StatusTooManyRequests, "Too many new guests have come from your network just now: try again a little later, or ask the host."},
-	Auth:             {http.StatusForbidden, "People sign in to this board in another way."},
-	Proxy:            {http.StatusForbidden, "Only a trusted proxy may say who you are."},
-	Invite:           {http.StatusForbidden, "This invite is not valid. Ask the host for another one."},
-	InviteName:       {http.StatusUnprocessableEntity, "Welcome! Choose a name: it is yours from then on."},
-	Room:             {http.StatusForbidden, "New players need the current room code. Ask the host for it."},
-	Network:          {http.StatusForbidden, "New players cannot join from your network at the moment. Ask the host for an invite."},
-	NameTaken:        {http.StatusConflict, "Somebody else has that name: choose another one."},
-	Key:              {http.StatusBadRequest, "Send at most one Idempotency-Key header, of 1 to 128 printable ASCII characters."},
-	PlacementUnknown: {http.StatusServiceUnavailable, "Nobody knows yet what became of your placement: send it again with the same key."},
-	Conflict:         {http.StatusConflict, "The settings have changed in the meantime: read them again."},
-	Settings:         {http.StatusUnprocessableEntity, "Those settings are not possible."},
-	AdminToken:       {http.StatusUnauthorized, "This listener needs the admin token as a bearer token."},
-	Subprotocol:      {http.StatusBadRequest, "This server speaks the websocket subprotocol placed.v1."},
-	Upgrade:          {http.StatusUpgradeRequired, "This address takes websocket connections only."},
-	Connections:      {http.StatusTooManyRequests, "Too many connections from your network: close other pages, try again in a moment, or ask the host."},
-	BoardLarge:       {http.StatusUnprocessableEntity, "The board is too large to be sent whole: fetch its chunks, or a smaller picture."},
-	Page:             {http.StatusBadRequest, "That page token does not belong to this history. Start again from the first page."},
-	EventID:          {http.StatusBadRequest, "This board has not sent that event ID. Connect without one to hear new events."},
-	OtherBoard:       {http.StatusGone, "That event ID is from another board, or from before a restore or an import. Connect without one, and read the board again."},
-	Streams:          {http.StatusTooManyRequests, "Too many event streams are open: close one, or try again later."},
-	Rankings:         {http.StatusServiceUnavailable, "Rankings are not available at the moment: the node that counts them does not answer, or is being upgraded. Try again later."},
-	GroupsOff:        {http.StatusForbidden, "The host has turned groups off."},
-	Template:         {http.StatusUnprocessableEntity, "That template is not possible."},
-	EditConflict:     {http.StatusConflict, "Another editor has changed this template in the meantime: look at it, then edit again."},
-	Running:          {http.StatusConflict, "That is running already."},
-	Refused:          {http.StatusConflict, "That was refused: nothing has changed."},
-	ChangeUnknown:    {http.StatusServiceUnavailable, "Nobody knows yet whether that was done: look first, then ask again."},
-	Role:             {http.StatusForbidden, "You do not have the role that this tool needs."},
-	Forbidden:        {http.StatusForbidden, "You may not do that. Nothing has changed."},
-	Internal:         {http.StatusInternalServerError, "Something went wrong on our side."},
-
-	Captcha:            {http.StatusForbidden, "New players must solve a captcha on the board's page. Programs need an invite from the host."},
-	CaptchaUnavailable: {http.StatusServiceUnavailable, "The captcha cannot be checked at the moment. Try again soon, or ask the host for an invite."},
+	NotFound:   {http.StatusNotFound, "There is nothing here."},
+	Method:     {http.StatusMethodNotAllowed, "This address does not take that method."},
+	MediaType:  {http.StatusUnsupportedMediaType, "Send application/json."},
+	TooLarge:   {http.StatusRequestEntityTooLarge, "That request is too large."},
+	BadRequest: {http.StatusBadRequest, "That request was not understood."},
+	Origin:     {http.StatusForbidden, "Requests from that origin are not allowed."},
+	Token:      {http.StatusUnauthorized, "Your session is not valid any more: sign in again."},
+	Private:    {http.StatusUnauthorized, "This board is private. Sign in to see it."},
+	UserName:   {http.StatusUnprocessableEntity, "That name cannot be used."},
+	Reserved:   {http.StatusUnprocessableEntity, "That name is reserved. Choose another one."},
+	SignIns: {
+		http.StatusTooManyRequests,
+		"Too many new guests have come from your network just now: try again a little later, or ask the host.",
+	},
+	Auth:       {http.StatusForbidden, "People sign in to this board in another way."},
+	Proxy:      {http.StatusForbidden, "Only a trusted proxy may say who you are."},
+	Invite:     {http.StatusForbidden, "This invite is not valid. Ask the host for another one."},
+	InviteName: {http.StatusUnprocessableEntity, "Welcome! Choose a name: it is yours from then on."},
+	Room:       {http.StatusForbidden, "New players need the current room code. Ask the host for it."},
+	Network: {
+		http.StatusForbidden,
+		"New players cannot join from your network at the moment. Ask the host for an invite.",
+	},
+	NameTaken: {http.StatusConflict, "Somebody else has that name: choose another one."},
+	Key: {
+		http.StatusBadRequest,
+		"Send at most one Idempotency-Key header, of 1 to 128 printable ASCII characters.",
+	},
+	PlacementUnknown: {
+		http.StatusServiceUnavailable,
+		"Nobody knows yet what became of your placement: send it again with the same key.",
+	},
+	Conflict:    {http.StatusConflict, "The settings have changed in the meantime: read them again."},
+	Settings:    {http.StatusUnprocessableEntity, "Those settings are not possible."},
+	AdminToken:  {http.StatusUnauthorized, "This listener needs the admin token as a bearer token."},
+	Subprotocol: {http.StatusBadRequest, "This server speaks the websocket subprotocol placed.v1."},
+	Upgrade:     {http.StatusUpgradeRequired, "This address takes websocket connections only."},
+	Connections: {
+		http.StatusTooManyRequests,
+		"Too many connections from your network: close other pages, try again in a moment, or ask the host.",
+	},
+	BoardLarge: {
+		http.StatusUnprocessableEntity,
+		"The board is too large to be sent whole: fetch its chunks, or a smaller picture.",
+	},
+	Page: {
+		http.StatusBadRequest,
+		"That page token does not belong to this history. Start again from the first page.",
+	},
+	EventID: {
+		http.StatusBadRequest,
+		"This board has not sent that event ID. Connect without one to hear new events.",
+	},
+	OtherBoard: {
+		http.StatusGone,
+		"That event ID is from another board, or from before a restore or an import. " +
+			"Connect without one, and read the board again.",
+	},
+	Streams: {http.StatusTooManyRequests, "Too many event streams are open: close one, or try again later."},
+	Rankings: {
+		http.StatusServiceUnavailable,
+		"Rankings are not available at the moment: the node that counts them does not answer, or is being upgraded. " +
+			"Try again later.",
+	},
+	GroupsOff: {http.StatusForbidden, "The host has turned groups off."},
+	Template:  {http.StatusUnprocessableEntity, "That template is not possible."},
+	EditConflict: {
+		http.StatusConflict,
+		"Another editor has changed this template in the meantime: look at it, then edit again.",
+	},
+	Running: {http.StatusConflict, "That is running already."},
+	Refused: {http.StatusConflict, "That was refused: nothing has changed."},
+	ChangeUnknown: {
+		http.StatusServiceUnavailable,
+		"Nobody knows yet whether that was done: look first, then ask again.",
+	},
+	Role:      {http.StatusForbidden, "You do not have the role that this tool needs."},
+	Forbidden: {http.StatusForbidden, "You may not do that. Nothing has changed."},
+	Internal:  {http.StatusInternalServerError, "Something went wrong on our side."},
+	Captcha: {
+		http.StatusForbidden,
+		"New players must solve a captcha on the board's page. Programs need an invite from the host.",
+	},
+	CaptchaUnavailable: {
+		http.StatusServiceUnavailable,
+		"The captcha cannot be checked at the moment. Try again soon, or ask the host for an invite.",
+	},
 }
 
 // RetryMsDefault is the retry hint of busy answers without a better one.
@@ -168,7 +213,13 @@ func Refusal(code board.Code, waitMs int64) *Problem {
 	if waitMs <= 0 && r.Status == http.StatusServiceUnavailable {
 		waitMs = RetryMsDefault
 	}
-	return &Problem{Type: "urn:placed:problem:" + r.Label, Title: r.Sentence, Status: r.Status, Code: r.Label, RetryAfterMs: max(waitMs, 0)}
+	return &Problem{
+		Type:         "urn:placed:problem:" + r.Label,
+		Title:        r.Sentence,
+		Status:       r.Status,
+		Code:         r.Label,
+		RetryAfterMs: max(waitMs, 0),
+	}
 }
 
 // Rate returns the problem for a client that has to wait before its next request.

@@ -15,7 +15,8 @@ import (
 
 // Writer sends problems and counts them by code.
 type Writer struct {
-	// Home returns the address to which the page of a problem links, or "" for no link. It may be nil. Set it before the first Write.
+	// Home returns the address to which the page of a problem links, or "" for no link.
+	// It may be nil. Set it before the first Write.
 	Home func(*http.Request) string
 
 	log      *slog.Logger
@@ -33,7 +34,8 @@ func NewWriter(log *slog.Logger, set *counters.Set) *Writer {
 // Count counts a problem that is not sent by Write. It panics if the code is not one of Codes.
 func (pw *Writer) Count(code string) { pw.refusals[code].Inc() }
 
-// Write answers with the problem for an error, counts it, and logs its cause. Caches may keep only a problem that is marked by ForAll.
+// Write answers with the problem for an error, counts it, and logs its cause.
+// Caches may keep only a problem that is marked by ForAll.
 // A browser that navigates gets a page, and everybody else gets JSON.
 func (pw *Writer) Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := From(err)
@@ -56,7 +58,8 @@ func (pw *Writer) WriteHeader(w http.ResponseWriter, r *http.Request, p *Problem
 	}
 	pw.Count(p.Code)
 	h := w.Header()
-	for _, name := range []string{"ETag", "Content-Disposition", "Content-Encoding", "Content-Length", "Last-Modified"} {
+	bodyHeaders := []string{"ETag", "Content-Disposition", "Content-Encoding", "Content-Length", "Last-Modified"}
+	for _, name := range bodyHeaders { // the handler may have set them for the body that it meant to send
 		h.Del(name)
 	}
 	if p.forAll {

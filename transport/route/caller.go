@@ -45,7 +45,8 @@ func (c Caller) Has(needed Role) bool { return c.Role >= max(needed, Stranger) }
 
 type callerKey struct{}
 
-// CallerOf returns the caller of a route that needs SignedIn or more. For any other request, it returns the zero Caller.
+// CallerOf returns the caller of a route that needs SignedIn or more.
+// For any other request, it returns the zero Caller.
 func CallerOf(r *http.Request) Caller {
 	caller, _ := r.Context().Value(callerKey{}).(Caller)
 	return caller

@@ -1,4 +1,5 @@
-// Package route declares HTTP routes: who may call which handler. It also turns the handlers' errors into responses. Begin with Route.
+// Package route declares HTTP routes: who may call which handler. It also turns the handlers' errors into responses.
+// Begin with Route.
 package route
 
 import (
@@ -23,7 +24,8 @@ type Route struct {
 // Pattern returns the route's pattern for http.ServeMux.
 func (r Route) Pattern() string { return r.Method + " " + r.Path }
 
-// Handler answers a request. If it returns an error, it must not have sent anything: the Mux answers with problem.From(err).
+// Handler answers a request.
+// If it returns an error, it must not have sent anything: the Mux answers with problem.From(err).
 type Handler func(w http.ResponseWriter, r *http.Request) error
 
 // Plain returns the Handler for a function that sends its own errors.
@@ -37,7 +39,8 @@ func Plain(handle http.HandlerFunc) Handler {
 // Mount is a place where routes are served. The zero Mount takes only routes for Stranger.
 type Mount struct {
 	Prefix string // of all paths
-	// Identify returns the caller of a route that is not for Stranger. It may refuse with an error that says more than "forbidden".
+	// Identify returns the caller of a route that is not for Stranger.
+	// It may refuse with an error that says more than "forbidden".
 	Identify func(w http.ResponseWriter, r *http.Request, needed Role) (Caller, error)
 	// Refuse answers a request with an error of Identify. If it is nil, the Mux sends the problem.
 	Refuse  func(w http.ResponseWriter, r *http.Request, err error)

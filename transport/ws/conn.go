@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// sender sends bytes without blocking. n < len(b) without an error means that the socket is full. A sender may keep b until it is sent,
-// because nobody changes it.
+// sender sends bytes without blocking. n < len(b) without an error means that the socket is full.
+// A sender may keep b until it is sent, because nobody changes it.
 type sender interface {
 	trySend(b []byte) (n int, err error)
 	// finish closes the write side once all accepted bytes are sent. It does not block.
@@ -24,10 +24,11 @@ type sender interface {
 }
 
 // conn is the socket of one session. The subscriber uses it as a wire.Conn, and gorilla reads it through readHalf.
-// Writes hold mu and never block. The unsent part of at most one message is kept and sent first; nothing queues behind it.
+// Writes hold mu and never block. The unsent part of at most one message is kept, and is sent first.
+// Nothing queues behind it.
 //
-// conn_linux.go writes to the raw descriptor. That is safe because only shut closes the socket, after setting connShut under mu.
-// No send can therefore start or still be running when the descriptor is released.
+// conn_linux.go writes to the raw descriptor. That is safe because only shut closes the socket, after it has set
+// connShut under mu. So no send can start, or still be running, when the descriptor is released.
 type conn struct {
 	nc      net.Conn
 	out     sender
@@ -145,7 +146,8 @@ const controlBytesMax = 125
 
 var pingFrame = []byte{opPing, 0}
 
-// control sends a control frame. It drops the frame if an earlier message is still partly unsent. Otherwise it keeps what does not fit.
+// control sends a control frame, and keeps the part that does not fit.
+// It drops the frame if an earlier message is still partly unsent.
 func (c *conn) control(frame []byte) wire.WriteStatus {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -227,8 +229,8 @@ const (
 	codeLost = 1006 // the connection was lost
 )
 
-// newSender returns the fastest sender for the connection: straight to the socket where that works, else through a writing
-// goroutine (TLS, pipes, Windows).
+// newSender returns the fastest sender for the connection. That writes straight to the socket where possible.
+// For TLS, pipes and Windows, it uses a writing goroutine.
 func newSender(nc net.Conn, cfg *Config) sender {
 	socket := nc
 	if secure, ok := nc.(*tls.Conn); ok {

@@ -8,8 +8,8 @@ import (
 	"unsafe"
 )
 
-// socketSender writes to the file descriptor with a raw system call, which bypasses the scheduler and costs a quarter less.
-// MSG_DONTWAIT keeps it from blocking. conn guarantees that the descriptor is open.
+// socketSender writes to the file descriptor with a raw system call, which bypasses the scheduler and costs a
+// quarter less. MSG_DONTWAIT keeps it from blocking. conn guarantees that the descriptor is open.
 type socketSender struct {
 	tcp *net.TCPConn
 	fd  uintptr
@@ -31,9 +31,10 @@ func (s *socketSender) trySend(b []byte) (int, error) {
 	if len(b) == 0 {
 		return 0, nil
 	}
+	const flags = syscall.MSG_DONTWAIT | syscall.MSG_NOSIGNAL
+	data := unsafe.Pointer(unsafe.SliceData(b))
 	for {
-		n, _, errno := syscall.RawSyscall6(syscall.SYS_SENDTO, s.fd, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b)),
-			syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL, 0, 0)
+		n, _, errno := syscall.RawSyscall6(syscall.SYS_SENDTO, s.fd, uintptr(data), uintptr(len(b)), flags, 0, 0)
 		switch errno {
 		case 0:
 			return int(n), nil

@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// sendWithPingLocked sends a message, and a ping in the same write if one is nearly due. That saves a write and the reader's timeout.
+// sendWithPingLocked sends a message, and a ping in the same write if one is nearly due.
+// That saves a write and the reader's timeout.
 func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 	now, atMs := time.Now(), c.earlyPingAtMs.Load()
 	if atMs == 0 || now.UnixMilli() < atMs {
@@ -24,8 +25,8 @@ func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 	return status
 }
 
-// pingedMessage keeps the newest message that got a ping. Many sessions of a crowd get the same message, and a copy for each would be most
-// of the node's garbage. It is safe for concurrent use.
+// pingedMessage keeps the newest message that got a ping. It is safe for concurrent use.
+// Many sessions of a crowd get the same message, and a copy for each would be most of the node's garbage.
 type pingedMessage struct {
 	mu       sync.Mutex
 	withPing []byte // guarded by mu

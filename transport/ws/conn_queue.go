@@ -9,8 +9,8 @@ import (
 // queueMessages is how many messages a queueSender holds besides the one being written.
 const queueMessages = 16
 
-// queueSender passes messages to a goroutine that may block, and refuses more while queueMessages are waiting. It serves connections
-// without a raw socket: TLS, pipes and Windows.
+// queueSender passes messages to a goroutine that may block, and refuses more while queueMessages are waiting.
+// It serves connections without a raw socket: TLS, pipes and Windows.
 type queueSender struct {
 	nc     net.Conn
 	linger time.Duration

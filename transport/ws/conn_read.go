@@ -18,8 +18,9 @@ var (
 // readHalf is conn as the net.Conn that gorilla holds.
 type readHalf conn
 
-// Read reads from the socket. After the upgrade it also pings a silent peer, and times out if the silence lasts. It moves the deadline only
-// when that has passed, which is cheaper than on each message. Idle sessions wait here, so its stack frame must stay small.
+// Read reads from the socket. After the upgrade it also pings a silent peer, and times out if the silence lasts.
+// It moves the deadline only when that has passed, which is cheaper than moving it on each message.
+// Idle sessions wait here, so its stack frame must stay small.
 func (h *readHalf) Read(p []byte) (int, error) {
 	for {
 		n, err := h.in.Read(p)
@@ -68,7 +69,8 @@ func (c *conn) checkIdle() error {
 	defer c.mu.Unlock()
 	switch {
 	case c.state == connClosing && now.Sub(c.closedAt) < c.cfg.Linger:
-		c.nc.SetReadDeadline(c.closedAt.Add(c.cfg.Linger)) // the idle deadline passed just before Close, whose frame may still be queued
+		// The idle deadline passed just before Close, whose frame may still be queued.
+		c.nc.SetReadDeadline(c.closedAt.Add(c.cfg.Linger))
 	case c.state != connOpen:
 		return os.ErrDeadlineExceeded
 	case idle >= c.cfg.DeadAfter:
@@ -104,7 +106,8 @@ func (c *conn) startReading() {
 	}
 }
 
-// Write sends the answer to the upgrade. Later writes of gorilla are discarded, because the session sends all messages itself.
+// Write sends the answer to the upgrade.
+// It discards gorilla's later writes, because the session sends all messages itself.
 func (h *readHalf) Write(p []byte) (int, error) {
 	if h.upgraded {
 		return len(p), nil

@@ -27,13 +27,15 @@ func (s *socketSender) trySend(b []byte) (int, error) {
 	}
 	var n int
 	var err error
-	if rawErr := s.raw.Write(func(fd uintptr) bool {
+	write := func(fd uintptr) (done bool) {
 		for {
-			if n, err = syscall.Write(int(fd), b); err != syscall.EINTR {
+			n, err = syscall.Write(int(fd), b)
+			if err != syscall.EINTR {
 				return true
 			}
 		}
-	}); rawErr != nil {
+	}
+	if rawErr := s.raw.Write(write); rawErr != nil {
 		return 0, rawErr
 	}
 	switch err {

@@ -11,8 +11,9 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Each message wire.Groups makes a client fetch a group, so a node spreads these messages over time. A message has the state at the
-// moment when it is sent. So one message covers all edits since the last, and a node keeps no queue of them.
+// Each message wire.Groups makes a client fetch a group, so a node spreads these messages over time.
+// A message has the state at the moment when it is sent. So it covers all edits since the last one, and a node
+// keeps no queue of them.
 const (
 	// groupsCheckEvery is how often a node looks for sessions whose groups have changed.
 	groupsCheckEvery = 250 * time.Millisecond
@@ -92,13 +93,16 @@ func (c *groupsConn) schedule() bool {
 // GroupsWorker returns the work of sending wire.Groups to the sessions whose groups change.
 func (s *Server) GroupsWorker() worker.Worker {
 	var checked uint64
-	return worker.Worker{Name: "group-notices", Delay: groupsCheckEvery, Every: groupsCheckEvery, Round: func(context.Context) error {
-		if progress := s.deps.Groups.Progress(); s.groupsUnsent.Swap(false) || progress != checked {
+	round := func(context.Context) error {
+		progress := s.deps.Groups.Progress()
+		hadUnsent := s.groupsUnsent.Swap(false)
+		if hadUnsent || progress != checked {
 			checked = progress
 			s.scheduleGroups()
 		}
 		return nil
-	}}
+	}
+	return worker.Worker{Name: "group-notices", Delay: groupsCheckEvery, Every: groupsCheckEvery, Round: round}
 }
 
 func (s *Server) scheduleGroups() {

@@ -3,6 +3,7 @@ package ws
 import (
 	"strconv"
 
+	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/internal/counters"
@@ -45,22 +46,28 @@ const (
 
 // closeCodes are the close codes with a series of their own.
 var closeCodes = []int{
-	wire.CloseNormal, 1001, wire.CloseProtocol, wire.CloseText, codeNone, codeLost, 1008, wire.CloseTooBig, wire.CloseInternal,
-	wire.CloseRestart, wire.CloseTryLater, wire.CloseFlood, wire.CloseSilent, wire.CloseMalformed, wire.CloseSignedOut,
+	wire.CloseNormal, websocket.CloseGoingAway, wire.CloseProtocol, wire.CloseText, codeNone, codeLost,
+	websocket.ClosePolicyViolation, wire.CloseTooBig, wire.CloseInternal, wire.CloseRestart, wire.CloseTryLater,
+	wire.CloseFlood, wire.CloseSilent, wire.CloseMalformed, wire.CloseSignedOut,
 }
 
 func newMetrics(set *counters.Set, sessions func() int) *metrics {
 	m := &metrics{
-		connects: set.Vec("placed_ws_connects_total", "Websocket upgrades, by result.", "result", connectOK, connectFailed),
-		messages: set.Vec("placed_ws_messages_total", "Messages acted on, by kind.", "kind", "subscribe", "place", "repair", "get_hashes"),
-		bad: set.Vec("placed_ws_bad_messages_total", "Messages not acted on and sessions ended for them, by reason.", "reason",
-			badRate, badFlood, badMalformed, badText, badTooBig, badWebsocket, badSilent, badDraining, badSpectator, badSignedOut, badNewcomer),
+		connects: set.Vec("placed_ws_connects_total", "Websocket upgrades, by result.",
+			"result", connectOK, connectFailed),
+		messages: set.Vec("placed_ws_messages_total", "Messages acted on, by kind.",
+			"kind", "subscribe", "place", "repair", "get_hashes"),
+		bad: set.Vec("placed_ws_bad_messages_total", "Messages not acted on and sessions ended for them, by reason.",
+			"reason", badRate, badFlood, badMalformed, badText, badTooBig, badWebsocket, badSilent, badDraining,
+			badSpectator, badSignedOut, badNewcomer),
 		sent:      set.Counter("placed_ws_sent_messages_total", "Messages handed to sockets."),
 		sentBytes: set.Counter("placed_ws_sent_bytes_total", "Bytes of the messages handed to sockets."),
-		slow:      set.Counter("placed_ws_slow_client_drops_total", "Messages not taken because the socket was still full."),
-		kept:      set.Counter("placed_ws_partial_writes_total", "Messages of which a part had to wait for the socket."),
-		pings:     set.Counter("placed_ws_pings_total", "Pings sent to silent sessions."),
-		closes:    map[int]prometheus.Counter{},
+		slow: set.Counter("placed_ws_slow_client_drops_total",
+			"Messages not taken because the socket was still full."),
+		kept: set.Counter("placed_ws_partial_writes_total",
+			"Messages of which a part had to wait for the socket."),
+		pings:  set.Counter("placed_ws_pings_total", "Pings sent to silent sessions."),
+		closes: map[int]prometheus.Counter{},
 	}
 	labels := make([]string, 0, len(closeCodes)+1)
 	for _, code := range closeCodes {
@@ -71,8 +78,8 @@ func newMetrics(set *counters.Set, sessions func() int) *metrics {
 		m.closes[code] = closes[strconv.Itoa(code)]
 	}
 	m.closesOther = closes["other"]
-	set.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_ws_connections", Help: "Open websocket sessions."},
-		func() float64 { return float64(sessions()) }))
+	connections := prometheus.GaugeOpts{Name: "placed_ws_connections", Help: "Open websocket sessions."}
+	set.Add(prometheus.NewGaugeFunc(connections, func() float64 { return float64(sessions()) }))
 	return m
 }
 

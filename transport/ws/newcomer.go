@@ -14,7 +14,8 @@ func (u User) wrap(conn wire.Conn) wire.Conn {
 	return newcomerConn{conn, u.WaitMs}
 }
 
-// newcomerConn adds the newcomers' wait to wire.Me, so that the page counts down before the first try. The actors know only cooldowns.
+// newcomerConn adds the newcomers' wait to wire.Me, so that the page counts down before the first try.
+// The actors know only cooldowns.
 type newcomerConn struct {
 	wire.Conn
 	waitMs func(now time.Time) int64

@@ -30,13 +30,15 @@ const (
 	badMessagesMax   = 10 // undecodable messages, including the one that ends the session
 	handshakeTimeout = 5 * time.Second
 
-	// bytesPerSecond bounds all input, with a burst of four seconds' worth. It also stops an endless stream of empty fragments.
+	// bytesPerSecond bounds all input, with a burst of four seconds' worth.
+	// It also stops an endless stream of empty fragments.
 	bytesPerSecond = 64 * 1024
 )
 
 // Sessions handles websocket sessions and their messages. No method blocks.
 type Sessions interface {
-	// Connect takes over the write half of a new session; user "" is a spectator. The session's Hello is sent at once, with the name.
+	// Connect takes over the write half of a new session, and sends its Hello at once, with the name.
+	// user is "" for a spectator.
 	Connect(conn wire.Conn, user board.UserID, name board.Name) wire.SessionID
 	// Receive hands over one decoded message that is within the session's rate.
 	Receive(id wire.SessionID, m wire.ClientMessage)
@@ -46,7 +48,8 @@ type Sessions interface {
 	Disconnect(id wire.SessionID)
 }
 
-// OnTurn learns the turn of a new placement and the time of its user's previous one, or zeros. It may be nil, and must not block.
+// OnTurn learns the turn of a new placement and the time of its user's previous one, or zeros.
+// It may be nil, and must not block.
 type OnTurn = func(turn uint64, previousMs int64)
 
 // Deps are the dependencies of a Server.
@@ -83,7 +86,8 @@ func New(cfg Config, deps Deps) *Server {
 	return s
 }
 
-// Drain asks all clients to move to another node. After DrainMove, it closes the remaining sessions with wire.CloseRestart.
+// Drain asks all clients to move to another node.
+// After DrainMove, it closes the remaining sessions with wire.CloseRestart.
 func (s *Server) Drain(ctx context.Context) {
 	gone := s.sessionsGone()
 	move := wire.Prepare(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})

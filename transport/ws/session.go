@@ -1,7 +1,7 @@
 package ws
 
-// A websocket session: it checks the user, the limits and the format of each message, and answers invalid ones itself. Valid ones go to Sessions.
-// Its subscriber in package actors sends frames and answers through conn.
+// A session checks the user, the limits and the format of each message. It answers invalid messages itself, and
+// passes valid ones to Sessions. Its subscriber in package actors sends frames and answers through conn.
 
 import (
 	"bufio"
@@ -22,8 +22,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// session is one websocket connection, with one reading goroutine and no input queue. It reads into pooled buffers, so an idle session
-// needs only a few KiB.
+// session is one websocket connection, with one reading goroutine and no input queue.
+// It reads into pooled buffers, so an idle session needs only a few KiB.
 type session struct {
 	conn
 	server          *Server
@@ -34,7 +34,7 @@ type session struct {
 	groups          *groupsConn // nil unless the client has asked for wire.Groups
 	cancelReconnect func()      // nil unless scheduleReconnect has started its timers
 	legacy          bool        // of the 2017 API (session2017.go)
-	local           bool        // a browser on this machine; many of them suggest a local proxy that is not among the trusted ones
+	local           bool        // a browser on this machine; many of them suggest an untrusted local proxy
 
 	// Only the reading goroutine uses the fields below.
 	unlimited  bool         // exempt from the message rate
@@ -45,8 +45,8 @@ type session struct {
 	flood      limit.Bucket // floodFactor times that
 }
 
-// Buffer sizes for the handshake. gorilla reuses our reader only if that is larger than 256 bytes. Afterwards, attach shrinks it
-// to the size of a control frame, which is all that gorilla needs.
+// Buffer sizes for the handshake. gorilla reuses our reader only if that is larger than 256 bytes.
+// Afterwards, attach shrinks it to the size of a control frame, which is all that gorilla needs.
 const (
 	readBufferBytes  = 512
 	writeBufferBytes = 1024
@@ -93,7 +93,8 @@ func (s *session) start(ws *websocket.Conn) {
 	go s.read()
 }
 
-// read handles messages until the session ends. It waits outside gorilla, so that an idle session fits the initial 2 KiB stack.
+// read handles messages until the session ends.
+// It waits outside gorilla, so that an idle session fits the initial 2 KiB stack.
 // Handling a message grows the stack for good, so a new goroutine takes over when the session goes quiet.
 func (s *session) read() {
 	for {
@@ -112,7 +113,8 @@ func (s *session) read() {
 	}
 }
 
-// resetStackAfter limits how often a session replaces its goroutine. If messages come faster than this, it waits for the next pong to do so.
+// resetStackAfter limits how often a session replaces its goroutine.
+// If messages come faster than this, the session waits for the next pong to do so.
 const resetStackAfter = time.Second
 
 // shouldResetStack reports whether a new goroutine should take over after this pong or message.
@@ -227,11 +229,18 @@ func (s *session) handle(b []byte) {
 	}
 }
 
-// refuse refuses one Place message without asking the user's shard. Another copy of the same placement may still be accepted (I3).
+// refuse refuses one Place message without asking the user's shard.
+// Another copy of the same placement may still be accepted (I3).
 func (s *session) refuse(m *wire.Place, code board.Code, waitMs int64) {
-	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: board.PlaceOutcome{
-		Verdict: board.VerdictRefused, Code: code, Turn: m.Turn, Nonce: m.Nonce, At: board.Point{X: m.X, Y: m.Y}, WaitMs: waitMs,
-	}}))
+	outcome := board.PlaceOutcome{
+		Verdict: board.VerdictRefused,
+		Code:    code,
+		Turn:    m.Turn,
+		Nonce:   m.Nonce,
+		At:      board.Point{X: m.X, Y: m.Y},
+		WaitMs:  waitMs,
+	}
+	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: outcome}))
 }
 
 func (s *session) messageInterval() time.Duration {
@@ -313,7 +322,9 @@ func (s *session) readFailed(err error) int {
 
 // isConnError tells network errors from protocol errors.
 func isConnError(err error) bool {
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) {
+	endedEarly := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+	closed := errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe)
+	if endedEarly || closed {
 		return true
 	}
 	_, ok := errors.AsType[net.Error](err)

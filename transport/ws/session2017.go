@@ -16,14 +16,15 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// legacySession is a websocket of the 2017 API: it only listens. What its client sends is read and dropped, so that pongs, a
-// close and floods are noticed.
+// legacySession is a websocket of the 2017 API, whose client only listens.
+// The session reads and drops what the client sends, so that it notices pongs, a close and floods.
 type legacySession struct {
 	session
 	leave func(conn wire.Conn)
 }
 
-// Programs of 2017 may never answer a ping, so their sessions have no idle timeout. A dead peer's socket fills up instead.
+// Programs of 2017 may never answer a ping, so their sessions have no idle timeout.
+// A dead peer's socket fills up instead.
 const (
 	legacyPingAfter = 40 * time.Second // 2017 sent one after 45 s at most
 	legacyDeadAfter = 100 * 365 * 24 * time.Hour
@@ -34,8 +35,8 @@ func legacyConfig(cfg Config) *Config {
 	return &cfg
 }
 
-// Serve2017 turns a request into a session that only listens. It calls join with the handshake response, which join has to send
-// first, and leave when the connection is gone. If it returns a problem, the caller has to send it.
+// Serve2017 turns a request into a session that only listens. If it returns a problem, the caller has to send it.
+// It calls join with the handshake response, which join has to send first. It calls leave when the connection is gone.
 // signedOut is for CloseStrangers.
 func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, signedOut func(time.Time) bool,
 	join func(conn wire.Conn, handshake wire.Prepared), leave func(conn wire.Conn),
@@ -52,7 +53,10 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, signedOut fun
 	if !s.deps.Clients.Admit(from) {
 		return problem.New(problem.Connections, "")
 	}
-	session := &legacySession{session: session{server: s, user: User{SignedOut: signedOut}, legacy: true, unlimited: from.Unlimited}, leave: leave}
+	session := &legacySession{
+		session: session{server: s, user: User{SignedOut: signedOut}, legacy: true, unlimited: from.Unlimited},
+		leave:   leave,
+	}
 	var refused error
 	upgrader := newUpgrader(func(status int, reason error) {
 		problem.NameUpgrade(w.Header(), r)
@@ -117,12 +121,14 @@ func (s *legacySession) start(ws *websocket.Conn) {
 	go s.read()
 }
 
-// read drops incoming messages until the session ends. As in session.read, a new goroutine takes over when the stack has grown.
+// read drops incoming messages until the session ends.
+// As in session.read, a new goroutine takes over when the stack has grown.
 func (s *legacySession) read() {
 	for {
 		pong, err := s.wait()
 		if err == nil && !pong {
-			if err = s.drop(); err == nil {
+			err = s.drop()
+			if err == nil {
 				go s.read()
 				return
 			}

@@ -27,7 +27,8 @@ type User struct {
 	SignedOut func(now time.Time) bool
 	// Placing is called before each placement is passed on, and must not block.
 	Placing func() OnTurn
-	// WaitMs returns how long a newcomer still waits before the first tile, and must not block. It is nil for everybody else.
+	// WaitMs returns how long a newcomer still waits before the first tile, and must not block.
+	// It is nil for everybody else.
 	WaitMs func(now time.Time) int64
 	// MaxAge limits how long a session lasts before the client must reconnect and authenticate again; 0 for no limit.
 	MaxAge time.Duration
@@ -59,9 +60,10 @@ func (s *Server) checkCapacity() error {
 	return nil
 }
 
-// Serve turns a request that has passed CheckUpgrade into a session. If it returns a problem, the caller has to send it.
+// Serve turns a request that has passed CheckUpgrade into a session.
+// If it returns a problem, the caller has to send it.
 //
-// A new goroutine reads the session, because the handler's goroutine has a grown stack and holds the buffers of net/http.
+// A new goroutine reads the session, because the handler's has a grown stack and holds the buffers of net/http.
 func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) error {
 	from := s.deps.Clients.Of(r)
 	if !s.deps.Clients.Admit(from) {
@@ -91,8 +93,8 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) error 
 	return nil
 }
 
-// CloseAsBusy accepts a websocket, and closes it at once with wire.CloseTryLater. It returns false, and has sent nothing,
-// if the request is no valid handshake.
+// CloseAsBusy accepts a websocket, and closes it at once with wire.CloseTryLater.
+// It returns false, and has sent nothing, if the request is no valid handshake.
 func (s *Server) CloseAsBusy(w http.ResponseWriter, r *http.Request) bool {
 	valid := true
 	upgrader := newUpgrader(func(int, error) { valid = false })
@@ -116,11 +118,13 @@ func newUpgrader(refuse func(status int, reason error)) websocket.Upgrader {
 		WriteBufferSize:  writeBufferBytes,
 		WriteBufferPool:  &writeBuffers,
 		CheckOrigin:      func(*http.Request) bool { return true }, // the caller has checked it
-		Error:            func(_ http.ResponseWriter, _ *http.Request, status int, reason error) { refuse(status, reason) },
+		Error: func(_ http.ResponseWriter, _ *http.Request, status int, reason error) {
+			refuse(status, reason)
+		},
 	}
 }
 
-// hijacker gives gorilla the session's readHalf instead of the connection itself, and a small reader to read it through.
+// hijacker gives gorilla the session's readHalf in place of the connection, and a small reader for it.
 type hijacker struct {
 	http.ResponseWriter
 	session *session
@@ -133,7 +137,14 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	s := h.session.server
-	h.session.conn = conn{nc: nc, in: unwrap(nc), out: newSender(nc, &s.cfg), metrics: s.metrics, cfg: &s.cfg, pinged: &s.pinged}
+	h.session.conn = conn{
+		nc:      nc,
+		in:      unwrap(nc),
+		out:     newSender(nc, &s.cfg),
+		metrics: s.metrics,
+		cfg:     &s.cfg,
+		pinged:  &s.pinged,
+	}
 	half := (*readHalf)(&h.session.conn)
 	if brw.Reader.Buffered() == 0 { // otherwise gorilla rejects the client for sending data before the handshake
 		h.session.br = bufio.NewReaderSize(half, readBufferBytes)
