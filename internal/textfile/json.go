@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
+	"strings"
 )
 
 // ExplainJSON rewords an error from decoding text, for the person who wrote it. It names the line or the field, and
@@ -17,7 +19,8 @@ func ExplainJSON(text []byte, err error) error {
 		if wrong.Field == "" {
 			return fmt.Errorf("the JSON must have %s here", describeType(wrong.Type))
 		}
-		return fmt.Errorf("field %q needs %s (found: %s)", wrong.Field, describeType(wrong.Type), wrong.Value)
+		field := fieldInText(wrong.Field, text)
+		return fmt.Errorf("field %q needs %s (found: %s)", field, describeType(wrong.Type), wrong.Value)
 	}
 	syntax, ok := errors.AsType[*json.SyntaxError](err)
 	ended := ok && syntax.Error() == "unexpected end of JSON input" // json.Unmarshal says that where a Decoder says EOF
@@ -44,6 +47,18 @@ func ExplainJSON(text []byte, err error) error {
 		err = fmt.Errorf(`JSON needs straight double quotes: replace %c with "`, found)
 	}
 	return fmt.Errorf("line %d: %w", 1+bytes.Count(before, []byte("\n")), err)
+}
+
+// fieldInText returns the path of a field as the text has it, such as "patch.width".
+// The decoder's path also has the names of embedded Go structs, which the writer of the text has never seen.
+func fieldInText(path string, text []byte) string {
+	lowerText := strings.ToLower(string(text)) // the decoder ignores the case of keys
+	names := strings.Split(path, ".")
+	parents, field := names[:len(names)-1], names[len(names)-1]
+	parents = slices.DeleteFunc(parents, func(name string) bool {
+		return !strings.Contains(lowerText, `"`+strings.ToLower(name)+`"`)
+	})
+	return strings.Join(append(parents, field), ".")
 }
 
 // describeType says in JSON's terms what a Go type accepts.

@@ -25,3 +25,21 @@ func TestJSONErrorsSayWhatToWrite(t *testing.T) {
 		}
 	}
 }
+
+// People must find the field that an error names in their own text.
+func TestExplainJSONOmitsEmbeddedStructs(t *testing.T) {
+	type reason struct {
+		Why string `json:"why"`
+	}
+	type request struct {
+		reason
+		Ban struct{ reason } `json:"ban"`
+	}
+	for text, field := range map[string]string{`{"why":5}`: "why", `{"Ban":{"why":5}}`: "ban.why"} {
+		err := ExplainJSON([]byte(text), json.Unmarshal([]byte(text), new(request)))
+		want := `field "` + field + `" needs text in double quotes (found: number)`
+		if err == nil || err.Error() != want {
+			t.Errorf("%s: got %v, want %s", text, err, want)
+		}
+	}
+}
