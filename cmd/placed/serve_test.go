@@ -71,6 +71,22 @@ func TestStartupHintWorks(t *testing.T) {
 	}
 }
 
+// Behind a proxy, the advice to listen on all interfaces would let people bypass that proxy.
+func TestStartupBehindAProxy(t *testing.T) {
+	const advice, warning = "Only this machine can reach it", "WARNING: --auth=open"
+	flags := []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem"}
+
+	local := startPlaced(t, flags...)
+	wantContains(t, local.stdout.String(), advice)
+	wantLacks(t, local.stderr.String(), warning)
+
+	for _, flag := range []string{"--public-url=http://board.localhost", "--trusted-proxies=127.0.0.1"} {
+		proxied := startPlaced(t, append(flags, flag)...)
+		wantLacks(t, proxied.stdout.String(), advice)
+		wantContains(t, proxied.stderr.String(), warning)
+	}
+}
+
 // TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses and warns about --auth=open.
 func TestServeOnAllInterfaces(t *testing.T) {
 	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
