@@ -9,7 +9,6 @@ import (
 	"github.com/placed-board/placed/transport/directory"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/histories"
-	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/liveboard"
 	"github.com/placed-board/placed/transport/page"
 	"github.com/placed-board/placed/transport/past"
@@ -152,18 +151,17 @@ func (s *Server) assemblePlaying() {
 		Sessions:          s.sessions,
 		Auth:              s.auth,
 		RefusesPlacements: s.health.refusesPlacements,
-		Origins:           cfg.AllowedOrigins,
+		AllowedOrigins:    cfg.AllowedOrigins,
 		AuthRecheck:       cfg.AuthRecheck,
 		Timeout:           cfg.PlaceTimeout,
 	})
 	s.groupsAPI = groups.New(groups.Deps{
-		Groups:          deps.Groups,
-		Names:           deps.Names,
-		Clients:         s.clients,
-		Settings:        deps.Board.Settings,
-		UserStatus:      deps.Placer.UserStatus,
-		WriteNegotiated: respond.Negotiated,
-		Timeout:         cfg.QueryTimeout,
+		Groups:     deps.Groups,
+		Names:      deps.Names,
+		Clients:    s.clients,
+		Settings:   deps.Board.Settings,
+		UserStatus: deps.Placer.UserStatus,
+		Timeout:    cfg.QueryTimeout,
 	})
 	s.about = about.New(about.Deps{
 		Board:             deps.Board,

@@ -77,11 +77,11 @@ func (s *Server) publicRoutes() []route.Route {
 		{Method: "GET", Path: "/api/v1/manifest.webmanifest", Role: route.Anyone, Handle: s.page.GetManifest},
 
 		// The pictures of link previews.
-		{Method: "GET", Path: "/api/v1/preview.png", Role: route.Anyone, Handle: s.preview.GetBoardPreview},
-		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.preview.GetPreview},
+		{Method: "GET", Path: "/api/v1/preview.png", Role: route.Anyone, Handle: s.preview.GetWholeBoard},
+		{Method: "GET", Path: "/api/v1/previews/{x}/{y}/{zoom}", Role: route.Anyone, Handle: s.preview.GetSpot},
 		{
 			Method: "GET", Path: "/api/v1/groups/{group}/previews/{picture}", Role: route.Anyone,
-			Handle: s.preview.GetGroupPreview,
+			Handle: s.preview.GetTemplate,
 		},
 
 		// What the node says about itself.

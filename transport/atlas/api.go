@@ -25,9 +25,6 @@ type Source interface {
 	OpenEvent(ctx context.Context, number int, forStaff bool) (*os.File, error)
 }
 
-// indexName is the main page of an atlas.
-const indexName = "index.html"
-
 // Deps are the dependencies of an API.
 type Deps struct {
 	Source   Source
@@ -42,10 +39,11 @@ type Deps struct {
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
 	deps    Deps
-	atlases *slowcache.Cache
+	indexes *slowcache.Cache[string] // compressed main pages, by the name of their ZIP file
 }
 
 // New returns an API.
 func New(deps Deps) *API {
-	return &API{deps: deps, atlases: &slowcache.Cache{BytesMax: int(deps.Memory.ResponseCacheBytes())}}
+	cacheConfig := slowcache.Config{BytesMax: int(deps.Memory.ResponseCacheBytes())}
+	return &API{deps: deps, indexes: slowcache.New[string](cacheConfig)}
 }

@@ -21,11 +21,11 @@ const eventsHeader = "Placed-Events"
 type eventListData struct {
 	Root     string // the relative address of the board's page
 	Events   []board.FinishedEvent
-	Missing  bool
-	NotReady bool
+	Missing  bool // the event has no public atlas
+	NotReady bool // its atlas cannot be served yet
 }
 
-// eventList is the page /archive/. The feature "archive" of the board's page styles and translates it.
+// eventList is the page /archive/. The script in client/web/src/features/archive translates the texts with data-t.
 var eventList = template.Must(template.New("").Funcs(template.FuncMap{
 	"date": func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.DateOnly) },
 }).Parse(`<!doctype html>
@@ -78,22 +78,23 @@ func (a *API) GetEventList(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set(eventsHeader, strconv.Itoa(len(events)))
 	w.Header().Set("Cache-Control", respond.CacheSlow)
 	w.Header().Set("Content-Security-Policy", a.deps.Policy)
-	respond.Negotiated(w, r, respond.MediaTypes[".html"], "", body.Bytes(), nil)
+	respond.Write(w, r, respond.Content{MediaType: respond.HTML, Body: body.Bytes()})
 	return nil
 }
 
-// explainEventPage tells a visitor why /archive/{event}/ does not open. The status is that of the error's problem.
-func (a *API) explainEventPage(w http.ResponseWriter, r *http.Request, cause error) error {
+// explainFailure tells a visitor why /archive/{event}/ does not open. The status is that of the error's problem.
+func (a *API) explainFailure(w http.ResponseWriter, r *http.Request, cause error) error {
 	missing := problem.Is(cause, problem.NotFound)
 	var body bytes.Buffer
-	if err := eventList.Execute(&body, eventListData{Root: "../../", Missing: missing, NotReady: !missing}); err != nil {
+	data := eventListData{Root: "../../", Missing: missing, NotReady: !missing}
+	if err := eventList.Execute(&body, data); err != nil {
 		return problem.Bug(err)
 	}
 	if !missing {
 		askToReload(w)
 	}
 	w.Header().Set("Content-Security-Policy", a.deps.Policy)
-	a.deps.Problems.WriteHeader(w, r, problem.From(cause), respond.MediaTypes[".html"])
+	a.deps.Problems.WriteHeader(w, r, problem.From(cause), respond.HTML)
 	w.Write(body.Bytes())
 	return nil
 }

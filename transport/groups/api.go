@@ -29,8 +29,6 @@ type Deps struct {
 
 	Settings   func() board.SettingsRecord
 	UserStatus func(context.Context, board.UserID) (board.UserStatus, error)
-	// WriteNegotiated answers with a body, with the same as gzip unless that is nil, or with 304.
-	WriteNegotiated func(w http.ResponseWriter, r *http.Request, mediaType, etag string, body, gzipped []byte)
 	// Timeout bounds a request. A change that takes longer is answered with "outcome_unknown".
 	Timeout time.Duration
 }

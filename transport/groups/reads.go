@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -44,7 +45,7 @@ func (a *API) getGroup(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", cacheGroup)
-	a.deps.WriteNegotiated(w, r, "application/json", encoded.etag, encoded.body, nil)
+	respond.Write(w, r, respond.Content{MediaType: respond.JSON, Body: encoded.body, ETag: encoded.etag})
 	return nil
 }
 
@@ -91,7 +92,7 @@ func (a *API) getPicture(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", cachePicture)
-	a.deps.WriteNegotiated(w, r, "application/octet-stream", id, plain, gzipped)
+	respond.Write(w, r, respond.Content{MediaType: "application/octet-stream", Body: plain, Gzipped: gzipped, ETag: id})
 	return nil
 }
 

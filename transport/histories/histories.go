@@ -22,20 +22,25 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// Bounds of histories.
 const (
-	historyPageDefault = 50
-	historyPageMax     = 100 // placements of a page; each is a read of the store
-	Cost               = 10  // requests that a page counts as, for the limit of an address
+	pageSizeDefault = 50
+	// pageSizeMax bounds the placements of a page, because each is a read of the store. A larger limit gets 400.
+	pageSizeMax = 100
+	// Cost is how many requests a page counts as, for the rate limit of an address.
+	Cost = 10
 )
 
 // Source reads the histories of tiles and users.
 type Source interface {
 	// TileHistory returns up to query.Limit placements of a tile, newest first, and the cursor of the next page.
 	// The error wraps board.ErrCursor if the cursor belongs to another history.
-	TileHistory(ctx context.Context, p board.Point, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error)
+	TileHistory(
+		ctx context.Context, p board.Point, query board.HistoryQuery,
+	) ([]board.HistoryItem, board.HistoryCursor, error)
 	// UserHistory does the same for a user's placements.
-	UserHistory(ctx context.Context, user board.UserID, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error)
+	UserHistory(
+		ctx context.Context, user board.UserID, query board.HistoryQuery,
+	) ([]board.HistoryItem, board.HistoryCursor, error)
 }
 
 // Names translates between the IDs and the names of users.
@@ -71,73 +76,64 @@ type Page struct {
 	Next  string              `json:"next,omitempty"` // token of the next, older page; empty on the last page
 }
 
-// GetTileHistory answers GET /api/v1/tiles/{x}/{y}/history: who placed the tile before, the newest placement first.
+// readFunc reads one page of a history, like the methods of Source.
+type readFunc func(context.Context, board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error)
+
+// GetTileHistory answers GET /api/v1/tiles/{x}/{y}/history with a tile's placements, the newest first.
 func (a *API) GetTileHistory(w http.ResponseWriter, r *http.Request) error {
 	at, err := params.PathTile(r, a.deps.Settings())
 	if err != nil {
 		return err
 	}
-	return a.serveHistory(w, r, fmt.Sprintf("tile %d %d", at.X, at.Y), func(ctx context.Context, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
+	read := func(ctx context.Context, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
 		return a.deps.Source.TileHistory(ctx, at, query)
-	})
+	}
+	return a.servePage(w, r, fmt.Sprintf("tile %d %d", at.X, at.Y), read)
 }
 
-// GetUserHistory answers GET /api/v1/users/{user}/history: what the user placed, the newest placement first.
+// GetUserHistory answers GET /api/v1/users/{user}/history with a user's placements, the newest first.
 func (a *API) GetUserHistory(w http.ResponseWriter, r *http.Request) error {
 	name, err := board.ParseName(auth.PathName(r, "user"))
 	if err != nil {
 		return problem.New(problem.UserName, err.Error())
 	}
-	return a.serveHistory(w, r, "user "+string(name), func(ctx context.Context, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
+	read := func(ctx context.Context, query board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
 		user, err := a.deps.Names.UserCalled(ctx, name)
-		if user == "" {
+		if user == "" { // nobody has the name, or the lookup has failed
 			return []board.HistoryItem{}, board.HistoryCursor{}, err
 		}
 		return a.deps.Source.UserHistory(ctx, user, query)
-	})
+	}
+	return a.servePage(w, r, "user "+string(name), read)
 }
 
-// serveHistory answers with one page. Caches may keep it for a second only, because names change and rollbacks hide placements.
-// On the staff's routes, a page includes the hidden placements. Public routes have no route.Caller, so they never do.
-func (a *API) serveHistory(w http.ResponseWriter, r *http.Request, subject string,
-	read func(context.Context, board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error),
-) error {
-	query, err := params.Query(r, "page", "limit")
+// servePage answers with one page of a history. subject names the history, so that its tokens fit no other.
+func (a *API) servePage(w http.ResponseWriter, r *http.Request, subject string, read readFunc) error {
+	epoch := a.deps.Epoch()
+	query, err := readQuery(r, epoch, subject)
 	if err != nil {
 		return err
 	}
-	limit, ok := historyPageDefault, true
-	if text, given := query["limit"]; given {
-		limit, ok = params.Int(text)
-	}
-	if !ok || limit < 1 || limit > historyPageMax {
-		return problem.New(problem.BadRequest, fmt.Sprintf("limit is a whole number from 1 to %d", historyPageMax))
-	}
-	var from board.HistoryCursor
-	epoch := a.deps.Epoch()
-	if text, given := query["page"]; given {
-		if from, ok = pagetoken.Decode(text, epoch, subject); !ok {
-			return problem.New(problem.Page, "")
-		}
-	}
+	// Public routes have no route.Caller, so even a moderator sees hidden placements only on the staff's routes.
+	forStaff := route.CallerOf(r).Has(route.Moderator)
+	query.WithHidden = forStaff
 	if err := a.deps.Clients.TakeCost(r, Cost); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()
-	forStaff := route.CallerOf(r).Has(route.Moderator)
-	items, next, err := read(ctx, board.HistoryQuery{From: from, Limit: limit, WithHidden: forStaff})
+	items, next, err := read(ctx, query)
 	if errors.Is(err, board.ErrCursor) {
 		return problem.New(problem.Page, "")
-	}
-	if err == nil {
-		err = naming.Apply(ctx, a.deps.Names, func(n naming.Namer) {
-			naming.Each(items, func(item *board.HistoryItem) { n.Painter(item.Kind, &item.User, &item.DisplayName) })
-		})
 	}
 	if err != nil {
 		return problem.Store(err)
 	}
+	if err := a.addNames(ctx, items); err != nil {
+		return problem.Store(err)
+	}
+
 	page := Page{Items: items}
 	if !next.End() {
 		page.Next = pagetoken.Encode(next, epoch, subject)
@@ -145,5 +141,37 @@ func (a *API) serveHistory(w http.ResponseWriter, r *http.Request, subject strin
 	if forStaff {
 		return httpjson.Write(w, http.StatusOK, page)
 	}
+	// Only a second, because names change and rollbacks hide placements.
 	return httpjson.WriteCached(w, http.StatusOK, "public, max-age=1", page)
+}
+
+// readQuery reads the parameters "limit" and "page".
+func readQuery(r *http.Request, epoch uint64, subject string) (board.HistoryQuery, error) {
+	values, err := params.Query(r, "page", "limit")
+	if err != nil {
+		return board.HistoryQuery{}, err
+	}
+	pageSize, err := values.Count("limit", pageSizeDefault, pageSizeMax)
+	if err != nil {
+		return board.HistoryQuery{}, err
+	}
+	token, given := values["page"]
+	if !given {
+		return board.HistoryQuery{Limit: pageSize}, nil
+	}
+	from, ok := pagetoken.Decode(token, epoch, subject)
+	if !ok {
+		return board.HistoryQuery{}, problem.New(problem.Page, "")
+	}
+	return board.HistoryQuery{From: from, Limit: pageSize}, nil
+}
+
+// addNames replaces the IDs of users in the items by their names.
+func (a *API) addNames(ctx context.Context, items []board.HistoryItem) error {
+	return naming.Apply(ctx, a.deps.Names, func(n naming.Namer) {
+		for i := range items {
+			item := &items[i]
+			n.Painter(item.Kind, &item.User, &item.DisplayName)
+		}
+	})
 }

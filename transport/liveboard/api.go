@@ -19,8 +19,10 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // Feed has the encoded board, and the seconds of the live feed.
@@ -72,30 +74,58 @@ type Deps struct {
 
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
-	deps     Deps
-	salt     string // keeps ETags unique across restarts
-	board    boardCache
-	pictures *slowcache.Cache
-	answers  map[string]prometheus.Counter // by result
+	deps Deps
+
+	// The renditions of the whole board.
+	plain    plainCache
+	gzip     renderCache
+	png      renderCache
+	overview renderCache
+
+	areas   *slowcache.Cache[picture.View] // all other pictures
+	answers map[string]prometheus.Counter  // by result
 }
 
 // The results of a request for the board, as the label of placed_snapshot_requests_total.
 const (
-	boardHit       = "hit"        // served from the cache
-	boardMiss      = "miss"       // rendered for this request
-	board304       = "304"        // the client has it
-	boardNotLoaded = "not_loaded" // no board yet
+	resultHit         = "hit"        // served from the cache
+	resultMiss        = "miss"       // rendered for this request
+	resultNotModified = "304"        // the client has it
+	resultNotLoaded   = "not_loaded" // there is no board yet
 )
 
 // New returns an API and adds its metrics.
 func New(deps Deps) *API {
-	var salt [6]byte
-	rand.Read(salt[:])
-	a := &API{deps: deps, salt: hex.EncodeToString(salt[:])}
-	a.board.gzip.keepMax = gzipKeepMax
-	a.pictures = &slowcache.Cache{QueueMax: pictureQueueMax, BytesMax: int(deps.Memory.ResponseCacheBytes()), Clients: deps.Clients, Timeout: deps.Timeout}
-	a.answers = deps.Metrics.Vec("placed_snapshot_requests_total",
-		"Answers to requests for the board, by state of the cache.",
-		"cache", boardHit, boardMiss, board304, boardNotLoaded)
-	return a
+	var random [6]byte
+	rand.Read(random[:])
+	salt := hex.EncodeToString(random[:]) // keeps ETags unique across restarts
+	return &API{
+		deps:     deps,
+		plain:    plainCache{salt: salt},
+		gzip:     renderCache{name: "gzip", salt: salt, keepMin: deps.RenderEvery, keepMax: gzipKeepMax},
+		png:      renderCache{name: "png", salt: salt, keepMin: deps.RenderEvery},
+		overview: renderCache{name: "overview", salt: salt, keepMin: overviewEvery},
+		areas: slowcache.New[picture.View](slowcache.Config{
+			QueueMax: areaQueueMax,
+			BytesMax: int(deps.Memory.ResponseCacheBytes()),
+			Timeout:  deps.Timeout,
+			Clients:  deps.Clients,
+		}),
+		answers: deps.Metrics.Vec("placed_snapshot_requests_total",
+			"Answers to requests for the board, by state of the cache.",
+			"cache", resultHit, resultMiss, resultNotModified, resultNotLoaded),
+	}
+}
+
+// openSecond returns the second of the live feed that will hold the next changes.
+// Call it before reading a part of the board: that part then has all changes before this second.
+func (a *API) openSecond() int64 {
+	_, open := a.deps.Feed.Seconds()
+	return open
+}
+
+// refuseAsLoading counts and returns the problem for a board that is not loaded.
+func (a *API) refuseAsLoading() error {
+	a.answers[resultNotLoaded].Inc()
+	return problem.Refusal(board.CodeLoading, 0)
 }

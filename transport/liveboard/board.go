@@ -17,8 +17,9 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// GetBoard answers GET and HEAD /api/v1/board with a wire.BoardBody, plain or gzip.
+// GetBoard answers GET and HEAD /api/v1/board with the packed board (wire.BoardBody), plain or as gzip.
 // It ignores cookies, the query and Range, and sets no cookie, so any cache may keep the response.
+// It is the busiest route, and allocates nothing while the board is cached.
 func (a *API) GetBoard(w http.ResponseWriter, r *http.Request) error {
 	plain, err := a.plainBoard()
 	if err != nil {
@@ -26,60 +27,61 @@ func (a *API) GetBoard(w http.ResponseWriter, r *http.Request) error {
 	}
 	respond.VaryByEncoding(w.Header())
 	if !respond.AcceptsGzip(r) {
-		plain.second.addTo(w.Header())
-		a.serveRendition(w, r, plain.rendition, true, nil)
+		a.serve(w, r, plain.rendition, resultHit)
 		return nil
 	}
-	out, cached, err := a.board.gzip.get(a, plain.generation, 0, a.deps.RenderEvery, "gzip", func(etag string) (*rendition, error) {
-		body, err := respond.Compress(plain.body, respond.GzipLevel)
-		out := newRendition(body, etag, wire.BoardType)
-		out.second = plain.second
-		return out, err
-	})
+	gzipped, result, err := a.gzip.get(version{tiles: plain.generation}, plain.compress)
 	if err != nil {
 		return problem.Bug(err)
 	}
-	out.second.addTo(w.Header())
-	a.serveRendition(w, r, out, cached, valueGzip)
+	a.serve(w, r, gzipped, result)
 	return nil
 }
 
-// plainBoard returns the newest uncompressed board, or a recent one if the feed is too busy. It fails while the board is loading.
+// plainBoard returns the newest uncompressed board, or a recent one if the feed is too busy.
+// It fails while the board is loading.
 func (a *API) plainBoard() (*plainRendition, error) {
 	second := a.openSecond()
-	if plain := a.board.current(a); plain != nil {
-		plain.second.set(second)
-		plain.currentAtMs.Store(time.Now().UnixMilli())
-		return plain, nil
+	body, tick := a.deps.Feed.BoardBody()
+	if body == nil {
+		recent, ok := a.plain.recent()
+		if !ok {
+			return nil, a.refuseAsLoading()
+		}
+		return recent, nil // it keeps its old second, so a page that polls fetches what it lacks
 	}
-	if plain := a.board.recent(); plain != nil { // it keeps its old second, so a page that polls fetches what it lacks
-		return plain, nil
+	plain := a.plain.get(body, tick)
+	plain.second.set(second)
+	plain.currentAtMs.Store(time.Now().UnixMilli())
+	return plain, nil
+}
+
+// compress returns the same board as gzip.
+func (p *plainRendition) compress(etag string) (*rendition, error) {
+	body, err := respond.Compress(p.body)
+	if err != nil {
+		return nil, err
 	}
-	a.answers[boardNotLoaded].Inc()
-	return nil, problem.Refusal(board.CodeLoading, 0)
+	gzipped := newRendition(body, etag, wire.BoardType)
+	gzipped.contentEncoding = valueGzip
+	gzipped.second = p.second
+	return gzipped, nil
 }
 
 // Headers of a chunk's image.
 const (
-	HeaderSequence = "Placed-Sequence" // of the chunk
-	HeaderWidth    = "Placed-Width"    // bits of a colour: 4 or 8
+	HeaderSequence = "Placed-Sequence" // the number of the chunk's newest placement
+	HeaderWidth    = "Placed-Width"    // the bits of a colour: 4 or 8
 )
 
-// GetChunk answers GET /api/v1/chunks/{col}/{row}: the packed image of one chunk, with its sequence, width and epoch in
-// headers.
+// GetChunk answers GET /api/v1/chunks/{col}/{row} with the packed image of one chunk.
 func (a *API) GetChunk(w http.ResponseWriter, r *http.Request) error {
-	col, okCol := params.PathInt(r, "col")
-	row, okRow := params.PathInt(r, "row")
-	if !okCol || !okRow {
-		return problem.New(problem.BadRequest, "column and row are whole numbers")
-	}
-	const side = board.SideMax / board.ChunkSize
-	settings := a.deps.Settings().Settings
-	if col < 0 || row < 0 || col >= side || row >= side || !settings.HasChunk(board.NewChunkID(col, row)) {
-		return problem.Refusal(board.CodeBounds, 0)
+	chunk, err := a.pathChunk(r)
+	if err != nil {
+		return err
 	}
 	second := a.openSecond()
-	sequence, width, packed, ok := a.deps.Feed.ChunkImage(board.NewChunkID(col, row))
+	sequence, width, packed, ok := a.deps.Feed.ChunkImage(chunk)
 	if !ok {
 		return problem.Refusal(board.CodeLoading, 0)
 	}
@@ -89,8 +91,28 @@ func (a *API) GetChunk(w http.ResponseWriter, r *http.Request) error {
 	h.Set(HeaderWidth, strconv.Itoa(int(width)))
 	h.Set(live.HeaderEpoch, epoch)
 	h.Set(live.HeaderSecond, strconv.FormatInt(second, 10))
-	a.serveRendition(w, r, newRendition(packed, fmt.Sprintf(`"%s-%d-%d"`, epoch, sequence, width), wire.BoardType), true, nil)
+	etag := fmt.Sprintf(`"%s-%d-%d"`, epoch, sequence, width)
+	a.serve(w, r, newRendition(packed, etag, wire.BoardType), resultHit)
 	return nil
+}
+
+// pathChunk returns the chunk that the request's path names.
+func (a *API) pathChunk(r *http.Request) (board.ChunkID, error) {
+	col, okCol := params.PathInt(r, "col")
+	row, okRow := params.PathInt(r, "row")
+	if !okCol || !okRow {
+		return 0, problem.New(problem.BadRequest, "column and row are whole numbers")
+	}
+	const chunksPerSideMax = board.SideMax / board.ChunkSize
+	if col < 0 || row < 0 || col >= chunksPerSideMax || row >= chunksPerSideMax {
+		return 0, problem.Refusal(board.CodeBounds, 0)
+	}
+	chunk := board.NewChunkID(col, row)
+	settings := a.deps.Settings()
+	if !settings.HasChunk(chunk) {
+		return 0, problem.Refusal(board.CodeBounds, 0)
+	}
+	return chunk, nil
 }
 
 // GetTile answers GET /api/v1/tiles/{x}/{y}: who placed the tile and when.
@@ -108,8 +130,8 @@ func (a *API) GetTile(w http.ResponseWriter, r *http.Request) error {
 	details.Group = a.deps.GroupOfTile(ctx, &details)
 	err = naming.Apply(ctx, a.deps.Names, func(n naming.Namer) {
 		n.Painter(details.Kind, &details.User, &details.DisplayName)
-		if p := details.Painter; p != nil {
-			n.Painter(p.Kind, &p.User, &p.DisplayName)
+		if painter := details.Painter; painter != nil {
+			n.Painter(painter.Kind, &painter.User, &painter.DisplayName)
 		}
 	})
 	if err != nil {

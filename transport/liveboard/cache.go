@@ -2,187 +2,154 @@ package liveboard
 
 import (
 	"fmt"
-	"net/http"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/wire"
 )
 
-// cacheBoard is the Cache-Control header of all forms of the board. A shared cache asks for it about once a second and answers everybody else
-// itself.
-const cacheBoard = "public, max-age=1, stale-while-revalidate=30"
-
-// Bounds on the age of a board that visitors get. Their sessions, or the live feed's last 60 seconds, then bring it up to date.
+// Bounds on the age of a board that visitors get. Their sessions, or the live feed, then bring it up to date.
 const (
 	// gzipKeepMax is how long a compressed board stays in use at most, however slowly a busy node has made it.
 	gzipKeepMax = 3 * time.Second
-	// boardAgeMax is for how long the last board is served while the feed is too busy for a new one. Then visitors get "loading".
+	// boardAgeMax is how long an old rendition is served while no new one can be made.
+	// After that, visitors wait for the new one, or get "loading" if the feed is too busy.
 	boardAgeMax = 30 * time.Second
 )
 
-// Constant header values, shared by all responses. They must not be modified.
-var (
-	valueCacheBoard = []string{cacheBoard}
-	valueGzip       = []string{"gzip"}
-)
+// keepFactor limits a renderCache to a twentieth of a processor.
+// It keeps a rendition for this multiple of the time that it took to make.
+const keepFactor = 20
 
-// rendition is one encoded form of the board with its header values, shared by all answers.
-type rendition struct {
-	body      []byte
-	etag      string
-	mediaType []string // header values
-	tag       []string
-	length    []string
-	second    *currentSecond // shared by all forms of one board body; nil for a chunk or a picture
-	shrink    int            // of a picture; see picture.View
-}
-
-func newRendition(body []byte, etag, mediaType string) *rendition {
-	return &rendition{body: body, etag: etag, mediaType: []string{mediaType}, tag: []string{etag}, length: []string{strconv.Itoa(len(body))}}
-}
-
-// boardCache keeps the encoded forms of the newest board. It makes the gzip and PNG forms on request, at most once in RenderEvery, and spends
-// at most a twentieth of a processor on each form. On a busy node, gzipKeepMax lets the gzip form take more.
-// Until a new form is made, people get the previous one.
-type boardCache struct {
-	newest    atomic.Pointer[plainRendition]
-	mu        sync.Mutex // held while replacing newest
-	gzip, png renderCache
-	overview  renderCache
-}
-
-// plainRendition is a board body with its number, which is part of all its ETags.
+// plainRendition is the uncompressed board.
 type plainRendition struct {
 	*rendition
-	generation  uint64
-	tick        uint64       // number of the frame that the body is current with
-	currentAtMs atomic.Int64 // when it was last known to be current; 0 before that
+	generation  uint64       // counts the bodies that this process has seen. It is part of the ETag
+	tick        uint64       // the number of the newest frame in the body
+	currentAtMs atomic.Int64 // when it was last known to be current, in Unix milliseconds
 }
 
-// current returns the newest body's plain form; nil until the board is loaded.
-func (c *boardCache) current(a *API) *plainRendition {
-	body, tick := a.deps.Feed.BoardBody()
-	if body == nil {
-		return nil
+// holds reports whether p, which may be nil, has this very slice.
+// Comparing addresses is safe, because p keeps its body from being freed.
+func (p *plainRendition) holds(body []byte) bool {
+	if p == nil || len(body) == 0 {
+		return false
 	}
-	if p := c.newest.Load(); p.holds(body) {
-		return p
+	return len(body) == len(p.body) && &body[0] == &p.body[0]
+}
+
+// plainCache keeps the newest uncompressed board. It takes a lock only when the board has changed.
+type plainCache struct {
+	salt   string // begins each ETag
+	newest atomic.Pointer[plainRendition]
+	mu     sync.Mutex // held while replacing newest
+}
+
+// get returns the rendition of a body, or that of a newer one if another request has stored it.
+func (c *plainCache) get(body []byte, tick uint64) *plainRendition {
+	if newest := c.newest.Load(); newest.holds(body) {
+		return newest
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p := c.newest.Load()
-	if p.holds(body) || p != nil && tick < p.tick { // another request has stored this body or a newer one
-		return p
-	}
 	generation := uint64(1)
-	if p != nil {
-		generation = p.generation + 1
+	if newest := c.newest.Load(); newest != nil {
+		if newest.holds(body) || newest.tick > tick {
+			return newest
+		}
+		generation = newest.generation + 1
 	}
-	p = &plainRendition{rendition: newRendition(body, fmt.Sprintf(`"%s-%d"`, a.salt, generation), wire.BoardType), generation: generation, tick: tick}
-	p.second = new(currentSecond)
-	c.newest.Store(p)
-	return p
-}
-
-// recent returns the last body's plain form if it was current within boardAgeMax, and otherwise nil.
-func (c *boardCache) recent() *plainRendition {
-	if p := c.newest.Load(); p != nil && time.Since(time.UnixMilli(p.currentAtMs.Load())) <= boardAgeMax {
-		return p
+	etag := fmt.Sprintf(`"%s-%d"`, c.salt, generation)
+	next := &plainRendition{
+		rendition:  newRendition(body, etag, wire.BoardType),
+		generation: generation,
+		tick:       tick,
 	}
-	return nil
+	next.second = new(secondHeader)
+	c.newest.Store(next)
+	return next
 }
 
-// holds reports whether p holds this exact slice. Comparing addresses is safe, because p keeps its body alive.
-func (p *plainRendition) holds(body []byte) bool {
-	return p != nil && len(body) == len(p.body) && len(body) > 0 && &body[0] == &p.body[0]
+// recent returns the newest rendition, if it was current within boardAgeMax.
+func (c *plainCache) recent() (newest *plainRendition, ok bool) {
+	newest = c.newest.Load()
+	if newest == nil {
+		return nil, false
+	}
+	age := time.Since(time.UnixMilli(newest.currentAtMs.Load()))
+	return newest, age <= boardAgeMax
 }
 
-// renderCache holds the latest rendition of one kind.
+// version says which state of the board a rendition shows.
+type version struct {
+	tiles    uint64 // grows when the tiles change
+	settings uint64 // the version of the settings, for a rendition that depends on them
+}
+
+// renderCache keeps the newest rendition of a kind that takes time to make, such as gzip or PNG.
 type renderCache struct {
-	newest  atomic.Pointer[cachedRendition]
-	mu      sync.Mutex    // held while rendering
-	keepMax time.Duration // limits the effect of renderShare; 0 for no limit
+	name    string        // of the kind. It ends each ETag
+	salt    string        // begins each ETag
+	keepMin time.Duration // the minimum time between two renderings
+	keepMax time.Duration // optionally caps the time that keepFactor asks for
+
+	newest atomic.Pointer[cachedRendition]
+	mu     sync.Mutex // held while rendering
 }
 
-// cachedRendition is a rendition with the generation of the board that it was made from, and the time until which it stays in use.
 type cachedRendition struct {
 	*rendition
-	generation uint64
-	variant    uint64 // version of the other inputs, such as the palette
-	keepUntil  time.Time
+	version   version
+	keepUntil time.Time // until then it is served, even if the board has changed
 }
 
-// renderShare bounds CPU use: a rendition is kept for at least this multiple of its render time.
-const renderShare = 20
-
-// fresh returns the cached form if it is current or too recent to replace, and otherwise nil.
-func (r *renderCache) fresh(generation, variant uint64) *cachedRendition {
-	f := r.newest.Load()
-	switch {
-	case f == nil:
-		return nil
-	case f.generation > generation, f.generation == generation && f.variant == variant, time.Now().Before(f.keepUntil):
-		return f
+// canServe reports whether c, which may be nil, is up to date or too young to be replaced.
+func (c *cachedRendition) canServe(wanted version) bool {
+	if c == nil {
+		return false
 	}
-	return nil
+	return c.version == wanted || c.version.tiles > wanted.tiles || time.Now().Before(c.keepUntil)
 }
 
-// get returns a rendition of the board, and makes a new one if the cached one is old enough. While one request renders, others get the cached
-// one, unless it is very old. generation grows when the board changes. variant is a number that the rendition also depends on.
-func (r *renderCache) get(a *API, generation, variant uint64, every time.Duration, suffix string, render func(etag string) (*rendition, error),
-) (out *rendition, cached bool, err error) {
-	if f := r.fresh(generation, variant); f != nil {
-		return f.rendition, true, nil
+// renderFunc makes a rendition with the given ETag.
+type renderFunc func(etag string) (*rendition, error)
+
+// get returns the cached rendition, or makes a new one. result is resultHit or resultMiss.
+// While one request renders, the others get the previous rendition, unless that is older than boardAgeMax.
+func (c *renderCache) get(wanted version, render renderFunc) (out *rendition, result string, err error) {
+	cached := c.newest.Load()
+	if cached.canServe(wanted) {
+		return cached.rendition, resultHit, nil
 	}
-	if last := r.newest.Load(); last == nil || time.Since(last.keepUntil) > boardAgeMax {
-		r.mu.Lock()
-	} else if !r.mu.TryLock() {
-		return last.rendition, true, nil
+	mustWait := cached == nil || time.Since(cached.keepUntil) > boardAgeMax
+	if mustWait {
+		c.mu.Lock()
+	} else if !c.mu.TryLock() {
+		return cached.rendition, resultHit, nil
 	}
-	defer r.mu.Unlock()
-	if f := r.fresh(generation, variant); f != nil {
-		return f.rendition, true, nil
+	defer c.mu.Unlock()
+	cached = c.newest.Load() // another request may have rendered meanwhile
+	if cached.canServe(wanted) {
+		return cached.rendition, resultHit, nil
 	}
+
 	began := time.Now()
-	out, err = render(fmt.Sprintf(`"%s-%d.%d-%s"`, a.salt, generation, variant, suffix))
+	etag := fmt.Sprintf(`"%s-%d.%d-%s"`, c.salt, wanted.tiles, wanted.settings, c.name)
+	out, err = render(etag)
 	if err != nil {
-		return nil, false, err
+		return nil, "", err
 	}
-	now := time.Now()
-	keep := renderShare * now.Sub(began)
-	if r.keepMax > 0 {
-		keep = min(keep, r.keepMax)
-	}
-	r.newest.Store(&cachedRendition{out, generation, variant, now.Add(max(every, keep))})
-	return out, false, nil
+	keep := c.keepFor(time.Since(began))
+	c.newest.Store(&cachedRendition{rendition: out, version: wanted, keepUntil: time.Now().Add(keep)})
+	return out, resultMiss, nil
 }
 
-// serveRendition answers with a whole body, or with 304 when the client has it. encoding is that of the body, nil for none.
-func (a *API) serveRendition(w http.ResponseWriter, r *http.Request, out *rendition, cached bool, encoding []string) {
-	h := w.Header()
-	h["Etag"] = out.tag
-	h["Cache-Control"] = valueCacheBoard
-	if respond.MatchesETag(r, out.etag) {
-		a.answers[board304].Inc()
-		w.WriteHeader(http.StatusNotModified)
-		return
+// keepFor returns how long a rendition stays in use that took renderTime to make.
+func (c *renderCache) keepFor(renderTime time.Duration) time.Duration {
+	keep := keepFactor * renderTime
+	if c.keepMax > 0 {
+		keep = min(keep, c.keepMax)
 	}
-	result := boardMiss
-	if cached {
-		result = boardHit
-	}
-	a.answers[result].Inc()
-	if encoding != nil {
-		h["Content-Encoding"] = encoding
-	}
-	h["Content-Type"] = out.mediaType
-	h["Content-Length"] = out.length
-	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead {
-		w.Write(out.body)
-	}
+	return max(keep, c.keepMin)
 }

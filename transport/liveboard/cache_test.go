@@ -34,7 +34,7 @@ func (*fakeFeed) Seconds() (oldest, open int64) { return 0, time.Now().Unix() }
 func TestBusyFeedStillGivesVisitorsABoard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		feed := &fakeFeed{body: []byte("a board")}
-		a := newAPI(Deps{Feed: feed})
+		a := newAPI(Deps{Feed: feed, RenderEvery: time.Second})
 		get := func() (*httptest.ResponseRecorder, error) {
 			w := httptest.NewRecorder()
 			return w, a.GetBoard(w, httptest.NewRequest("GET", "/api/v1/board", nil))
@@ -56,13 +56,13 @@ func TestBusyFeedStillGivesVisitorsABoard(t *testing.T) {
 func TestSlowlyCompressedBoardIsSoonReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		feed := &fakeFeed{body: []byte("a board")}
-		a := newAPI(Deps{Feed: feed})
+		a := newAPI(Deps{Feed: feed, RenderEvery: time.Second})
 		isCached := func(generation uint64) bool {
-			_, cached, _ := a.board.gzip.get(a, generation, 0, time.Second, "gzip", func(etag string) (*rendition, error) {
+			_, result, _ := a.gzip.get(version{tiles: generation}, func(etag string) (*rendition, error) {
 				time.Sleep(2 * time.Second)
 				return newRendition(nil, etag, wire.BoardType), nil
 			})
-			return cached
+			return result == resultHit
 		}
 		isCached(1)
 		time.Sleep(gzipKeepMax - time.Millisecond)

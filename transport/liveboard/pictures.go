@@ -13,68 +13,76 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Bounds of the overview.
 const (
-	overviewEvery = 5 * time.Second // minimum time between renderings; longer if they are slow
+	// overviewEvery is the minimum time between two renderings of the overview.
+	overviewEvery = 5 * time.Second
+	// areaQueueMax is how many pictures of areas may wait while one is drawn. Further ones get "busy".
+	areaQueueMax = 8
 )
 
-// pictureQueueMax is how many pictures of areas may wait while one is drawn. Further ones get "busy".
-const pictureQueueMax = 8
-
-// GetBoardPNG answers GET /api/v1/board.png?rect=&shrink=. It ignores other parameters, which old programs add to bypass caches.
+// GetBoardPNG answers GET /api/v1/board.png?rect=&shrink=.
+// It ignores other parameters, which old programs add to bypass caches.
 func (a *API) GetBoardPNG(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	if len(query["rect"]) > 1 || len(query["shrink"]) > 1 {
 		return problem.New(problem.BadRequest, "send rect and shrink at most once each")
 	}
-	view, err := picture.ParsePublicView(query.Get("rect"), query.Get("shrink"))
+	asked, err := picture.ParsePublicView(query.Get("rect"), query.Get("shrink"))
 	if err != nil {
 		return err
 	}
 	settings := a.deps.Settings().Settings
-	if view, err = view.Within(settings.Bounds()); err != nil {
+	view, err := asked.Within(settings.Bounds())
+	if err != nil {
 		return err
 	}
 	if view == picture.WholeBoard(&settings, picture.PixelsMax) {
-		return a.serveWholeBoard(w, r, &a.board.png, "png", a.deps.RenderEvery, picture.PixelsMax)
+		return a.serveWholeBoard(w, r, &a.png, picture.PixelsMax)
 	}
-	return a.pictures.Serve(w, r, slowcache.Key{View: view}, "image/png", func(ctx context.Context) (slowcache.Response, error) {
-		png, err := a.drawBoard(ctx, view, settings.Palette)
+	return a.areas.Serve(w, r, view, respond.PNG, func(ctx context.Context) (slowcache.Response, error) {
+		png, err := a.draw(ctx, view, settings.Palette)
 		return slowcache.Response{Body: png, Shrink: view.Shrink}, err
 	})
 }
 
-// GetOverview answers GET /api/v1/overview.png: a small picture of the whole board, for pages that follow only the chunks in view.
+// GetOverview answers GET /api/v1/overview.png. Pages that follow only the chunks in view show it for the rest.
 func (a *API) GetOverview(w http.ResponseWriter, r *http.Request) error {
-	return a.serveWholeBoard(w, r, &a.board.overview, "overview", overviewEvery, picture.OverviewPixelsMax)
+	return a.serveWholeBoard(w, r, &a.overview, picture.OverviewPixelsMax)
 }
 
-// serveWholeBoard answers with a picture that many clients ask for. While it is drawn again, they get the previous one.
-func (a *API) serveWholeBoard(w http.ResponseWriter, r *http.Request, cache *renderCache, name string, every time.Duration, pixelsMax int) error {
+// serveWholeBoard answers with a picture of the whole board. Many clients ask for it, so it has a cache of its own.
+func (a *API) serveWholeBoard(w http.ResponseWriter, r *http.Request, cache *renderCache, pixelsMax int) error {
 	settings := a.deps.Settings().Settings
-	out, cached, err := cache.get(a, a.deps.Chunks.FrameNumber(), settings.Version, every, name, func(etag string) (*rendition, error) {
+	render := func(etag string) (*rendition, error) {
+		ctx := context.WithoutCancel(r.Context()) // other clients need the picture too
 		view := picture.WholeBoard(&settings, pixelsMax)
-		png, err := a.drawBoard(context.WithoutCancel(r.Context()), view, settings.Palette)
-		out := newRendition(png, etag, "image/png")
+		png, err := a.draw(ctx, view, settings.Palette)
+		if err != nil {
+			return nil, err
+		}
+		out := newRendition(png, etag, respond.PNG)
 		out.shrink = view.Shrink
-		return out, err
-	})
+		return out, nil
+	}
+	current := version{tiles: a.deps.Chunks.FrameNumber(), settings: settings.Version}
+	out, result, err := cache.get(current, render)
 	if errors.Is(err, slowcache.ErrNotLoaded) {
-		a.answers[boardNotLoaded].Inc()
-		return problem.Refusal(board.CodeLoading, 0)
+		return a.refuseAsLoading()
 	}
 	if err != nil {
 		return problem.Bug(err)
 	}
-	respond.SetShrink(w.Header(), out.shrink)
-	a.serveRendition(w, r, out, cached, nil)
+	a.serve(w, r, out, result)
 	return nil
 }
 
-// drawBoard returns a view of the live board as a PNG.
-func (a *API) drawBoard(ctx context.Context, view picture.View, palette []board.PaletteEntry) ([]byte, error) {
+// draw returns a view of the board as a PNG.
+func (a *API) draw(ctx context.Context, view picture.View, palette []board.PaletteEntry) ([]byte, error) {
+	if !a.deps.Chunks.Loaded() {
+		return nil, slowcache.ErrNotLoaded
+	}
 	canvas := picture.NewCanvas(view)
-	if !a.deps.Chunks.Loaded() || a.deps.Chunks.EachChunk(ctx, view.Rect, canvas.Add) != nil {
+	if err := a.deps.Chunks.EachChunk(ctx, view.Rect, canvas.Add); err != nil {
 		return nil, slowcache.ErrNotLoaded
 	}
 	return canvas.PNG(palette)

@@ -35,37 +35,34 @@ type Deps struct {
 	// PreviewTags returns the Open Graph tags for the link that a request follows.
 	PreviewTags func(*http.Request, *board.Settings) string
 
-	BasePath      string   // the prefix of all public paths, such as "/board"; may be empty
-	EmbedOrigins  []string // the sites that may show the page in a frame
-	CaptchaOrigin string   // where the captcha's script and frame come from
-	JWTCookie     string
+	BasePath      string        // the prefix of all public paths, such as "/board"; may be empty
+	EmbedOrigins  []string      // the sites that may show the page in a frame
+	CaptchaOrigin string        // where the captcha's script and frame come from
+	JWTCookie     string        // the cookie in which an identity provider keeps its token; may be empty
 	Timeout       time.Duration // how long a request waits for its answer
 }
 
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
-	deps            Deps
-	page            *page
-	policy          string     // the Content-Security-Policy, before policyFor completes it
-	indexes         *lru.Cache // a *file for each indexKey
-	attachmentCache *slowcache.Cache
+	deps        Deps
+	bundle      *bundle
+	policy      string     // the Content-Security-Policy, before policyFor completes it
+	indexes     *lru.Cache // a *file for each indexKey
+	attachments *slowcache.Cache[attachmentKey]
 }
 
 // New reads the page's files, and returns an API.
 func New(deps Deps) (*API, error) {
-	files, err := newPage(deps.Web)
+	files, err := readBundle(deps.Web)
 	if err != nil {
 		return nil, err
 	}
-	indexes, _ := lru.New(taggedIndexesMax) // only a size below 1 fails
+	indexes, _ := lru.New(indexesMax) // only a size below 1 fails
 	return &API{
-		deps:            deps,
-		page:            files,
-		policy:          files.policy(deps.EmbedOrigins),
-		indexes:         indexes,
-		attachmentCache: &slowcache.Cache{QueueMax: attachmentQueueMax},
+		deps:        deps,
+		bundle:      files,
+		policy:      newPolicy(files.scriptHashes, deps.EmbedOrigins),
+		indexes:     indexes,
+		attachments: slowcache.New[attachmentKey](slowcache.Config{QueueMax: attachmentQueueMax}),
 	}, nil
 }
-
-// Policy returns the Content-Security-Policy for other pages that use this one's scripts and styles.
-func (a *API) Policy() string { return a.policy }

@@ -1,60 +1,20 @@
 package page
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"html"
 	"net/http"
 	"regexp"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/logo"
 	"github.com/placed-board/placed/transport/internal/respond"
-	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/preview"
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// This file serves the event's rules, links and logo, and puts its title and icon into the page.
-
-// attachmentIcon is the logo in a square. It is not stored, and has the logo's ID.
-const attachmentIcon board.Attachment = "icon"
-
-var attachmentTypes = map[board.Attachment]string{
-	board.AttachmentRules: "text/plain; charset=utf-8", board.AttachmentLinks: "application/json", board.AttachmentLogo: "image/png", attachmentIcon: "image/png",
-}
-
-// attachmentQueueMax is how many attachments may wait while one is read from the store. Requests for further ones get 503.
-const attachmentQueueMax = 8
-
-// GetAttachment answers GET /api/v1/attachments/{kind}/{id}. It serves only the current settings' attachments, so a removed logo gets 404.
-func (a *API) GetAttachment(w http.ResponseWriter, r *http.Request) error {
-	kind, id := board.Attachment(r.PathValue("kind")), r.PathValue("id")
-	stored := kind
-	if kind == attachmentIcon {
-		stored = board.AttachmentLogo
-	}
-	if settings := a.deps.Settings(); id != settings.AttachmentID(stored) {
-		return problem.New(problem.NotFound, "")
-	}
-	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
-	defer cancel()
-	entry, err := a.attachmentCache.Get(ctx, slowcache.Key{What: string(kind) + "/" + id}, func(ctx context.Context) (slowcache.Response, error) {
-		file, err := a.deps.Attachments.Read(ctx, stored, id)
-		if err == nil && kind == attachmentIcon {
-			file, err = logo.Icon(file)
-		}
-		return slowcache.Response{Body: file, Settled: true}, err
-	})
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Cache-Control", respond.CacheForever)
-	respond.Negotiated(w, r, attachmentTypes[kind], id, entry.Body, entry.Gzip)
-	return nil
-}
+// This file puts the event's title and icon into the index and the manifest.
 
 // iconPath returns the address of a logo's icon, relative to the page.
 func iconPath(logoID string) string { return "api/v1/attachments/icon/" + logoID }
@@ -63,7 +23,8 @@ func iconPath(logoID string) string { return "api/v1/attachments/icon/" + logoID
 var (
 	titleTag    = regexp.MustCompile(`<title>.*</title>`)
 	manifestURL = regexp.MustCompile(`"[^"]*/manifest\.webmanifest"`)
-	iconURL     = regexp.MustCompile(`"[^"]*/icon(\.svg" type="[^"]*|-192\.png)"`)
+	// iconURL matches the address of icon-192.png, and that of icon.svg with the attribute "type" that follows it.
+	iconURL = regexp.MustCompile(`"[^"]*/icon(\.svg" type="[^"]*|-192\.png)"`)
 )
 
 // withEvent returns the head of the index with the event's title and icon.
@@ -80,26 +41,35 @@ func withEvent(head []byte, title, logoID string) []byte {
 	return head
 }
 
-// GetManifest answers GET /api/v1/manifest.webmanifest: the page's manifest with the event's title and icon.
+// GetManifest answers GET /api/v1/manifest.webmanifest with the page's manifest, with the event's title and icon.
 // Like the static manifest, it is two folders below the page, so the same relative URLs work in both.
 func (a *API) GetManifest(w http.ResponseWriter, _ *http.Request) error {
-	const root = "../../"
+	const pageFolder = "../../"
 	manifest := map[string]any{}
-	if plain, ok := a.page.files["manifest.webmanifest"]; ok {
-		if err := json.Unmarshal(plain.body, &manifest); err != nil {
+	if static, ok := a.bundle.files["manifest.webmanifest"]; ok {
+		if err := json.Unmarshal(static.body, &manifest); err != nil {
 			return problem.Bug(err)
 		}
 	}
 	settings := a.deps.Settings().Settings
-	manifest["name"], manifest["short_name"] = preview.TitleOf(&settings), preview.TitleOf(&settings)
+	title := preview.TitleOf(&settings)
+	manifest["name"] = title
+	manifest["short_name"] = title
+
+	// The page's own icons lie beside the static manifest, so they need their folder here.
 	icons, _ := manifest["icons"].([]any)
-	for _, icon := range icons {
-		if icon, ok := icon.(map[string]any); ok {
-			icon["src"] = fmt.Sprintf("%sassets/%s/%s", root, a.page.hash, icon["src"])
+	for _, item := range icons {
+		if icon, ok := item.(map[string]any); ok {
+			icon["src"] = fmt.Sprintf("%sassets/%s/%s", pageFolder, a.bundle.hash, icon["src"])
 		}
 	}
 	if settings.LogoID != "" {
-		manifest["icons"] = []map[string]string{{"src": root + iconPath(settings.LogoID), "sizes": fmt.Sprintf("%dx%[1]d", logo.IconSide), "type": "image/png"}}
+		eventIcon := map[string]string{
+			"src":   pageFolder + iconPath(settings.LogoID),
+			"sizes": fmt.Sprintf("%dx%d", logo.IconSide, logo.IconSide),
+			"type":  respond.PNG,
+		}
+		manifest["icons"] = []map[string]string{eventIcon}
 	}
 	return httpjson.WriteCached(w, http.StatusOK, a.CacheUnhashed(), manifest)
 }

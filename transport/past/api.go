@@ -9,27 +9,36 @@ package past
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/pastboard"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
 )
 
-// Source answers questions about the board's past. Its methods may take minutes.
+// Source answers questions about the board's past. Times are Unix milliseconds. Its methods may take minutes.
 type Source interface {
-	// Span returns the times of the first and the last placement in Unix milliseconds; ok is false when there are none.
+	pastboard.Source
+	pastboard.Folder
+
+	// Span returns the times of the first and the last placement. ok is false if there are no placements.
 	Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err error)
-	// FilmTimes returns up to limit ascending times that divide a period into parts with about as many public placements.
+	// FilmTimes returns up to limit ascending times. They divide a period into parts that have about the same number
+	// of public placements.
 	FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error)
 	// Heat counts users' public placements between two times, in squares of shrink by shrink tiles of an area.
 	Heat(ctx context.Context, fromMs, toMs int64, area board.Rect, shrink int) (*board.Heat, error)
-	pastboard.Source
-	pastboard.Folder
-	UnfilteredPast
+	// UnfilteredBoardAt visits the painted chunks of the board at a time, including what was rolled back.
+	// It visits those in the area, and maybe some around it.
+	UnfilteredBoardAt(
+		ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk),
+	) (settled bool, err error)
 }
 
 // Events knows the board's finished events.
@@ -52,25 +61,69 @@ type Deps struct {
 	Timeout time.Duration  // how long a request waits for its answer
 }
 
+// queueMax is how many past boards may wait while one is computed. Further requests get "busy".
+const queueMax = 32
+
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
-	deps       Deps
-	pastBoards *pastboard.Cache
-	past       *slowcache.Cache // the queue of pastBoards, and its newest results
-	heat       *slowcache.Cache // separate, so that heat maps and past boards do not wait for each other
+	deps      Deps
+	stored    *pastboard.Cache              // draws the public boards, and keeps them as files
+	responses *slowcache.Cache[responseKey] // queues the work on boards, spans and films, and keeps the results
+	heatMaps  *slowcache.Cache[heatKey]     // separate, so that heat maps and past boards do not wait for each other
+}
+
+// responseKey identifies a response in API.responses.
+type responseKey struct {
+	kind string // "span", "film", "fine film" or "board"
+
+	// Only for a board.
+	board  pastboard.Key
+	rule   int  // the version of the rule
+	unpack bool // the client does not take gzip
 }
 
 // New returns an API.
 func New(deps Deps) *API {
 	bytesMax := int(deps.Memory.ResponseCacheBytes())
 	return &API{
-		deps:       deps,
-		pastBoards: pastboard.New(deps.Source, deps.Source, deps.Epoch),
-		past:       &slowcache.Cache{QueueMax: pastQueueMax, BytesMax: bytesMax, Clients: deps.Clients, Timeout: deps.Timeout},
-		heat:       &slowcache.Cache{BytesMax: bytesMax, Clients: deps.Clients, Timeout: deps.Timeout},
+		deps:   deps,
+		stored: pastboard.New(deps.Source, deps.Source, deps.Epoch),
+		responses: slowcache.New[responseKey](slowcache.Config{
+			QueueMax: queueMax,
+			BytesMax: bytesMax,
+			Timeout:  deps.Timeout,
+			Clients:  deps.Clients,
+		}),
+		heatMaps: slowcache.New[heatKey](slowcache.Config{
+			QueueMax: 0, // no heat map waits for another one
+			BytesMax: bytesMax,
+			Timeout:  deps.Timeout,
+			Clients:  deps.Clients,
+		}),
 	}
 }
 
 // Worker returns the work of updating the stored boards after a job.
 // While busy reports true, it deletes outdated boards instead of drawing them again.
-func (a *API) Worker(busy func() bool) worker.Worker { return a.pastBoards.Worker(busy) }
+func (a *API) Worker(busy func() bool) worker.Worker { return a.stored.Worker(busy) }
+
+// checkEpoch returns 404 unless the path has this board's epoch.
+// The path includes the epoch because caches keep responses, and another board may replace this one.
+func (a *API) checkEpoch(r *http.Request) error {
+	epoch := params.EpochText(a.deps.Epoch())
+	if r.PathValue("epoch") != epoch {
+		return problem.New(problem.NotFound, "this is the board of epoch "+epoch)
+	}
+	return nil
+}
+
+// ruleVersion returns the version of the rule. It changes with each new job, and when the host opens an area.
+func (a *API) ruleVersion(r *http.Request) (int, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
+	defer cancel()
+	rule, err := a.deps.Source.RuleVersion(ctx)
+	if err != nil {
+		return 0, problem.Store(err)
+	}
+	return rule, nil
+}

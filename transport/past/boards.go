@@ -3,7 +3,6 @@ package past
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,87 +18,29 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Bounds of queries about the past.
-const (
-	StepMs       = 1000 // times must be whole seconds, for more cache hits
-	pastQueueMax = 32   // past boards that may wait for the one being computed; further requests get "busy"
-)
+// StepMs is the grid of the times for which there are past boards. Whole seconds give caches more hits.
+const StepMs = 1000
 
-// pastSpan is the time range of all placements. It is zero for an unused board.
-type pastSpan struct {
-	FirstMs int64 `json:"first_ms"` // of the first placement, Unix milliseconds
-	LastMs  int64 `json:"last_ms"`  // of the last one
-	// Event is the number of the current event. Its page is under /archive while the board is closed.
-	Event int `json:"event"`
-	// PreviousEvent is the number of the last finished event, until the next one has a placement. Pages show its ending meanwhile.
-	// It is 0 if that event is hidden.
-	PreviousEvent int `json:"previous_event,omitempty"`
-}
-
-// GetBoard answers GET /api/v1/past/{epoch}/board with the packed board and its chunk sequences at a given time.
+// GetBoard answers GET /api/v1/past/{epoch}/board?at_ms=&rect=&shrink= with the packed board at a time.
 func (a *API) GetBoard(w http.ResponseWriter, r *http.Request) error {
-	return a.servePastBoard(w, r, pastboard.Packed)
+	return a.serveBoard(w, r, pastboard.Packed)
 }
 
-// GetBoardPNG answers GET /api/v1/past/{epoch}/board.png: the board at a time.
+// GetBoardPNG answers GET /api/v1/past/{epoch}/board.png?at_ms=&rect=&shrink= with a picture of the board at a time.
 func (a *API) GetBoardPNG(w http.ResponseWriter, r *http.Request) error {
-	return a.servePastBoard(w, r, pastboard.PNG)
+	return a.serveBoard(w, r, pastboard.PNG)
 }
 
-// GetSpan answers GET /api/v1/past/{epoch} with the times of the first and last placements.
-func (a *API) GetSpan(w http.ResponseWriter, r *http.Request) error {
+// serveBoard answers with a public past board: from its file if that is current, or else newly drawn.
+func (a *API) serveBoard(w http.ResponseWriter, r *http.Request, format pastboard.Format) error {
 	if err := a.checkEpoch(r); err != nil {
 		return err
 	}
-	if _, err := params.Query(r); err != nil {
-		return err
-	}
-	return a.past.Serve(w, r, slowcache.Key{What: "span"}, "application/json", func(ctx context.Context) (slowcache.Response, error) {
-		first, last, used, err := a.deps.Source.Span(ctx)
-		if err != nil {
-			return slowcache.Response{}, err
-		}
-		finished, err := a.deps.Events.FinishedEvents(ctx)
-		if err != nil {
-			return slowcache.Response{}, err
-		}
-		n := len(finished)
-		span := pastSpan{FirstMs: first, LastMs: last, Event: n + 1}
-		if !used && n > 0 && !finished[n-1].Hidden {
-			span.PreviousEvent = n
-		}
-		body, err := json.Marshal(span)
-		return slowcache.Response{Body: body}, err
-	})
-}
-
-// checkEpoch returns 404 unless the path has this board's epoch.
-// The URL includes the epoch because caches keep responses, and another board may replace this one.
-func (a *API) checkEpoch(r *http.Request) error {
-	if epoch := params.EpochText(a.deps.Epoch()); r.PathValue("epoch") != epoch {
-		return problem.New(problem.NotFound, "this is the board of epoch "+epoch)
-	}
-	return nil
-}
-
-// servePastBoard answers with an encoding of the board at the query's time, in the query's view.
-func (a *API) servePastBoard(w http.ResponseWriter, r *http.Request, format pastboard.Format) error {
-	if err := a.checkEpoch(r); err != nil {
-		return err
-	}
-	query, err := params.Query(r, "at_ms", "rect", "shrink")
+	key, err := readBoardKey(r, format)
 	if err != nil {
 		return err
 	}
-	at, ok := params.Int(query["at_ms"])
-	if !ok || at < 0 || at%StepMs != 0 || int64(at) > time.Now().UnixMilli() {
-		return problem.New(problem.BadRequest, fmt.Sprintf("at_ms is needed: a time in the past in Unix milliseconds, a multiple of %d", StepMs))
-	}
-	view, err := picture.ParsePublicView(query["rect"], query["shrink"])
-	if err != nil {
-		return err
-	}
-	if err := a.checkPublicAt(r, int64(at)); err != nil { // before the cache, which keeps a settled board for ever
+	if err := a.checkPublicAt(r, key.AtMs); err != nil { // before the caches, which keep a settled board for ever
 		return err
 	}
 	rule, err := a.ruleVersion(r)
@@ -109,68 +50,120 @@ func (a *API) servePastBoard(w http.ResponseWriter, r *http.Request, format past
 	if err := a.deps.Clients.TakeCost(r, slowcache.Cost); err != nil {
 		return err
 	}
-	key := pastboard.Key{AtMs: int64(at), View: view, Format: format}
+
 	unpack := format.Gzipped() && !respond.AcceptsGzip(r)
-	if info, ok := a.pastBoards.Find(key, rule); ok && !unpack {
-		if writePast(w, r, format, info, func() (io.ReadCloser, error) { return a.pastBoards.Open(key, info) }) == nil {
+	info, isStored := a.stored.Find(key, rule)
+	if isStored && !unpack {
+		openFile := func() (io.ReadCloser, error) { return a.stored.Open(key, info) }
+		if err := writeBoard(w, r, format, info, openFile); err == nil {
 			return nil
 		}
+		// The file cannot be opened. Drawing the board replaces it.
 	}
-	entry, err := a.past.Await(r, slowcache.Key{What: string(format), At: key.AtMs, View: view, Rule: rule, Unpacked: unpack}, a.drawPast(key, unpack))
+	return a.drawAndServe(w, r, responseKey{kind: "board", board: key, rule: rule, unpack: unpack})
+}
+
+// readBoardKey returns the board that the request's query asks for.
+func readBoardKey(r *http.Request, format pastboard.Format) (pastboard.Key, error) {
+	query, err := params.Query(r, "at_ms", "rect", "shrink")
+	if err != nil {
+		return pastboard.Key{}, err
+	}
+	number, ok := params.Int(query["at_ms"])
+	atMs := int64(number)
+	if !ok || atMs < 0 || atMs%StepMs != 0 || atMs > time.Now().UnixMilli() {
+		detail := fmt.Sprintf("at_ms is needed: a time in the past in Unix milliseconds, a multiple of %d", StepMs)
+		return pastboard.Key{}, problem.New(problem.BadRequest, detail)
+	}
+	view, err := picture.ParsePublicView(query["rect"], query["shrink"])
+	if err != nil {
+		return pastboard.Key{}, err
+	}
+	return pastboard.Key{AtMs: atMs, View: view, Format: format}, nil
+}
+
+// checkPublicAt returns 404 if a time belongs to a hidden event.
+func (a *API) checkPublicAt(r *http.Request, atMs int64) error {
+	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
+	defer cancel()
+	hidden, err := a.deps.Events.HiddenAt(ctx, atMs)
+	if err != nil {
+		return problem.Store(err)
+	}
+	if hidden {
+		return problem.New(problem.NotFound, "the event of that time is not public")
+	}
+	return nil
+}
+
+// drawAndServe waits in the queue until a board is drawn, and answers with it.
+func (a *API) drawAndServe(w http.ResponseWriter, r *http.Request, key responseKey) error {
+	drawn, err := a.responses.Await(r, key, func(ctx context.Context) (slowcache.Response, error) {
+		return a.draw(ctx, key)
+	})
 	if err != nil {
 		return err
 	}
-	info := pastboard.Info{Hash: entry.Hash, Bytes: int64(len(entry.Body)), Shrink: entry.Shrink, Settled: entry.Settled}
-	return writePast(w, r, format, info, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(entry.Body)), nil })
-}
-
-// drawPast returns the computation of a past board.
-func (a *API) drawPast(key pastboard.Key, unpack bool) slowcache.ComputeFunc {
-	return func(ctx context.Context) (slowcache.Response, error) {
-		if err := slowcache.CheckMemory(a.deps.Memory); err != nil {
-			return slowcache.Response{}, err
-		}
-		drawn, err := a.pastBoards.Draw(ctx, key)
-		if errors.Is(err, pastboard.ErrChanging) {
-			return slowcache.Response{}, slowcache.ErrBusy
-		}
-		if err == nil && unpack {
-			drawn.Body, err = a.pastBoards.Unpack(drawn.Body)
-		}
-		return slowcache.Response{Body: drawn.Body, Settled: drawn.Settled, Shrink: drawn.Shrink, Hash: drawn.Hash, Encoded: true}, err
+	info := pastboard.Info{
+		Hash:    drawn.Hash,
+		Bytes:   int64(len(drawn.Body)),
+		Shrink:  drawn.Shrink,
+		Settled: drawn.Settled,
 	}
+	openBody := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(drawn.Body)), nil }
+	return writeBoard(w, r, key.board.Format, info, openBody)
 }
 
-// writePast answers with a past board, or with 304 if the client has it. open returns the body, gzipped if the format and the client allow that.
-// If open fails, writePast has written nothing.
-func writePast(w http.ResponseWriter, r *http.Request, format pastboard.Format, info pastboard.Info, open func() (io.ReadCloser, error)) error {
+// draw computes the response for a board.
+func (a *API) draw(ctx context.Context, key responseKey) (slowcache.Response, error) {
+	if err := slowcache.CheckMemory(a.deps.Memory); err != nil {
+		return slowcache.Response{}, err
+	}
+	drawn, err := a.stored.Draw(ctx, key.board)
+	if errors.Is(err, pastboard.ErrChanging) {
+		return slowcache.Response{}, slowcache.ErrBusy
+	}
+	if err != nil {
+		return slowcache.Response{}, err
+	}
+	response := slowcache.Response{
+		Body:     drawn.Body,
+		Settled:  drawn.Settled,
+		Shrink:   drawn.Shrink,
+		Hash:     drawn.Hash,
+		SkipGzip: true,
+	}
+	if key.unpack {
+		response.Body, err = a.stored.Unpack(drawn.Body)
+	}
+	return response, err
+}
+
+// openFunc opens the body of a past board. It is gzip if both the format and the client allow that.
+type openFunc func() (io.ReadCloser, error)
+
+// writeBoard answers with a past board, or with 304 if the client has it. If open fails, it writes nothing.
+func writeBoard(
+	w http.ResponseWriter, r *http.Request, format pastboard.Format, info pastboard.Info, open openFunc,
+) error {
 	gzipped := format.Gzipped() && respond.AcceptsGzip(r)
 	etag := fmt.Sprintf(`"%016x"`, info.Hash)
 	if gzipped {
 		etag = fmt.Sprintf(`"%016x-gzip"`, info.Hash)
 	}
-	var body io.ReadCloser
-	clientHasIt := info.Settled && respond.MatchesETag(r, etag)
-	if !clientHasIt {
-		var err error
-		if body, err = open(); err != nil {
-			return err
-		}
-		defer body.Close()
-	}
 	h := w.Header()
-	h.Set("Cache-Control", respond.CacheSlow)
-	respond.SetShrink(h, info.Shrink)
-	if format.Gzipped() {
-		respond.VaryByEncoding(h)
-	}
-	if info.Settled {
-		h.Set("ETag", etag)
-	}
-	if clientHasIt {
+	if info.Settled && respond.MatchesETag(r, etag) {
+		setCacheHeaders(h, format, info, etag)
 		w.WriteHeader(http.StatusNotModified)
 		return nil
 	}
+
+	body, err := open()
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	setCacheHeaders(h, format, info, etag)
 	if gzipped {
 		h.Set("Content-Encoding", "gzip")
 	}
@@ -183,26 +176,14 @@ func writePast(w http.ResponseWriter, r *http.Request, format pastboard.Format, 
 	return nil
 }
 
-// checkPublicAt returns 404 if a time belongs to a hidden event.
-func (a *API) checkPublicAt(r *http.Request, atMs int64) error {
-	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
-	defer cancel()
-	switch hidden, err := a.deps.Events.HiddenAt(ctx, atMs); {
-	case err != nil:
-		return problem.Store(err)
-	case hidden:
-		return problem.New(problem.NotFound, "the event of that time is not public")
+// setCacheHeaders sets the headers that a past board has with status 200 and with 304.
+func setCacheHeaders(h http.Header, format pastboard.Format, info pastboard.Info, etag string) {
+	h.Set("Cache-Control", respond.CacheSlow)
+	respond.SetShrink(h, info.Shrink)
+	if format.Gzipped() {
+		respond.VaryByEncoding(h)
 	}
-	return nil
-}
-
-// ruleVersion returns the part of a cache's key that changes with each new job or open area.
-func (a *API) ruleVersion(r *http.Request) (int, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
-	defer cancel()
-	rule, err := a.deps.Source.RuleVersion(ctx)
-	if err != nil {
-		return 0, problem.Store(err)
+	if info.Settled {
+		h.Set("ETag", etag)
 	}
-	return rule, nil
 }

@@ -8,18 +8,19 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/transport/internal/params"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
-	"github.com/placed-board/placed/transport/problem"
 )
 
-// filmTimesMax is how many past boards the page's film needs at most, besides the first and the last.
-// All pages ask for the same ones. They fit into slowcache.EntriesMax, for a node that cannot store them.
-const filmTimesMax = 16
+// How many past boards a page needs at most, besides the first and the last. All pages ask for the same ones.
+const (
+	// filmTimesMax is for the page's film. Its boards fit into slowcache.EntriesMax, for a node without files.
+	filmTimesMax = 16
+	// fineTimesMax is for the slider of the page's history, which stops at each time.
+	fineTimesMax = 64
+)
 
-// fineTimesMax is the same for the page's history, whose slider stops at each time.
-const fineTimesMax = 64
-
-// GetFilmTimes answers GET /api/v1/past/{epoch}/film with the times of the boards from which a page makes a film.
+// GetFilmTimes answers GET /api/v1/past/{epoch}/film?fine=1 with the times of the boards that make up a film.
 func (a *API) GetFilmTimes(w http.ResponseWriter, r *http.Request) error {
 	if err := a.checkEpoch(r); err != nil {
 		return err
@@ -28,15 +29,18 @@ func (a *API) GetFilmTimes(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	key, limit := slowcache.Key{What: "film"}, filmTimesMax
-	if fine, ok := query["fine"]; ok {
-		if fine != "1" {
-			return problem.New(problem.BadRequest, "send fine=1, or leave it out")
-		}
-		key, limit = slowcache.Key{What: "fine film"}, fineTimesMax
+	fine, err := query.Flag("fine")
+	if err != nil {
+		return err
 	}
-	return a.past.Serve(w, r, key, "application/json", func(ctx context.Context) (slowcache.Response, error) {
-		times, err := a.filmTimes(ctx, limit)
+	key := responseKey{kind: "film"}
+	timesMax := filmTimesMax
+	if fine {
+		key = responseKey{kind: "fine film"}
+		timesMax = fineTimesMax
+	}
+	return a.responses.Serve(w, r, key, respond.JSON, func(ctx context.Context) (slowcache.Response, error) {
+		times, err := a.filmTimes(ctx, timesMax)
 		if err != nil {
 			return slowcache.Response{}, err
 		}
@@ -45,28 +49,39 @@ func (a *API) GetFilmTimes(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// filmTimes returns times for which past boards exist. The first is before the event's first placement, and all are before its last.
-func (a *API) filmTimes(ctx context.Context, limit int) ([]int64, error) {
+// filmTimes returns ascending times on the grid of StepMs.
+// The first is before the event's first placement, and all are before its last.
+func (a *API) filmTimes(ctx context.Context, timesMax int) ([]int64, error) {
 	if err := slowcache.CheckMemory(a.deps.Memory); err != nil {
 		return nil, err
 	}
-	firstMs, lastMs, used, err := a.deps.Source.Span(ctx)
-	if err != nil || !used {
-		return []int64{}, err
-	}
-	paced, err := a.deps.Source.FilmTimes(ctx, firstMs, lastMs, limit)
+	firstMs, lastMs, hasPlacements, err := a.deps.Source.Span(ctx)
 	if err != nil {
 		return nil, err
 	}
-	roundUp := func(atMs int64) int64 { return (atMs + StepMs - 1) / StepMs * StepMs }
-	times := []int64{roundUp(firstMs) - StepMs}
-	hidden, err := a.deps.Events.HiddenAt(ctx, times[0])
+	if !hasPlacements {
+		return []int64{}, nil // not null in JSON
+	}
+	between, err := a.deps.Source.FilmTimes(ctx, firstMs, lastMs, timesMax)
+	if err != nil {
+		return nil, err
+	}
+
+	startMs := roundUpToStep(firstMs) - StepMs
+	hidden, err := a.deps.Events.HiddenAt(ctx, startMs)
+	if err != nil {
+		return nil, err
+	}
 	if hidden { // that second still belongs to the event before
-		times[0] += StepMs
+		startMs += StepMs
 	}
-	for _, atMs := range paced {
-		times = append(times, roundUp(atMs))
+	times := []int64{startMs}
+	for _, atMs := range between {
+		times = append(times, roundUpToStep(atMs))
 	}
+	times = slices.Compact(times)
 	endMs := min(lastMs, time.Now().UnixMilli())
-	return slices.DeleteFunc(slices.Compact(times), func(atMs int64) bool { return atMs >= endMs }), err
+	return slices.DeleteFunc(times, func(atMs int64) bool { return atMs >= endMs }), nil
 }
+
+func roundUpToStep(atMs int64) int64 { return (atMs + StepMs - 1) / StepMs * StepMs }

@@ -2,7 +2,6 @@ package past
 
 import (
 	"context"
-	"fmt"
 	"image"
 	"image/color"
 	"math/bits"
@@ -12,47 +11,55 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
-	"github.com/placed-board/placed/transport/problem"
 )
 
 const (
-	heatMinutesMax = 24 * 60
-	heatLevels     = 16 // shades of a heat map
+	heatMinutesDefault = 60
+	heatMinutesMax     = 24 * 60
+	heatLevels         = 16 // the shades of a heat map
 )
 
-// GetHeat answers GET /api/v1/heat.png with a heat map of recent placements.
+// heatKey identifies a heat map.
+type heatKey struct {
+	minutes int
+	view    picture.View
+	rule    int // the version of the rule
+}
+
+// GetHeat answers GET /api/v1/heat.png?minutes=&rect=&shrink= with a heat map of recent placements.
 // Busier pixels are brighter, and untouched ones are transparent.
 func (a *API) GetHeat(w http.ResponseWriter, r *http.Request) error {
 	query, err := params.Query(r, "minutes", "rect", "shrink")
 	if err != nil {
 		return err
 	}
-	minutes, ok := 60, true
-	if text, given := query["minutes"]; given {
-		minutes, ok = params.Int(text)
+	minutes, err := query.Count("minutes", heatMinutesDefault, heatMinutesMax)
+	if err != nil {
+		return err
 	}
-	if !ok || minutes < 1 || minutes > heatMinutesMax {
-		return problem.New(problem.BadRequest, fmt.Sprintf("minutes is a whole number from 1 to %d", heatMinutesMax))
-	}
-	view, err := picture.ParsePublicView(query["rect"], query["shrink"])
+	asked, err := picture.ParsePublicView(query["rect"], query["shrink"])
 	if err != nil {
 		return err
 	}
 	settings := a.deps.Settings()
-	if view, err = view.Within(settings.Bounds()); err != nil {
+	view, err := asked.Within(settings.Bounds())
+	if err != nil {
 		return err
 	}
 	rule, err := a.ruleVersion(r)
 	if err != nil {
 		return err
 	}
-	key, toMs := slowcache.Key{At: int64(minutes), View: view, Rule: rule}, time.Now().UnixMilli()
-	return a.heat.Serve(w, r, key, "image/png", func(ctx context.Context) (slowcache.Response, error) {
+	key := heatKey{minutes: minutes, view: view, rule: rule}
+	toMs := time.Now().UnixMilli()
+	fromMs := toMs - int64(minutes)*time.Minute.Milliseconds()
+	return a.heatMaps.Serve(w, r, key, respond.PNG, func(ctx context.Context) (slowcache.Response, error) {
 		if err := slowcache.CheckMemory(a.deps.Memory); err != nil {
 			return slowcache.Response{}, err
 		}
-		heat, err := a.deps.Source.Heat(ctx, toMs-int64(minutes)*60_000, toMs, view.Rect, view.Shrink)
+		heat, err := a.deps.Source.Heat(ctx, fromMs, toMs, view.Rect, view.Shrink)
 		if err != nil {
 			return slowcache.Response{}, err
 		}
@@ -61,16 +68,35 @@ func (a *API) GetHeat(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// drawHeat draws counts on a log2 scale: transparent, then dark red through yellow to white.
-func drawHeat(h *board.Heat) ([]byte, error) {
-	palette := color.Palette{color.NRGBA{}}
-	for level := 1; level < heatLevels; level++ {
-		ramp := func(from int) uint8 { return uint8(max(0, min(255, (level-from)*255/5))) }
-		palette = append(palette, color.NRGBA{R: max(ramp(0), 64), G: ramp(4), B: ramp(9), A: 0xff})
-	}
-	img := image.NewPaletted(image.Rect(0, 0, h.Width, h.Height), palette)
-	for i, n := range h.Counts {
-		img.Pix[i] = uint8(min(bits.Len32(n), heatLevels-1))
+// drawHeat returns the counts as a PNG. Each level stands for twice as many placements as the one before.
+func drawHeat(heat *board.Heat) ([]byte, error) {
+	img := image.NewPaletted(image.Rect(0, 0, heat.Width, heat.Height), heatPalette())
+	for i, count := range heat.Counts {
+		level := min(bits.Len32(count), heatLevels-1)
+		img.Pix[i] = uint8(level)
 	}
 	return picture.Encode(img)
+}
+
+// heatPalette returns the colour of each level: transparent, then from dark red through yellow to white.
+func heatPalette() color.Palette {
+	// Each channel rises from nothing to full in five levels, after the level that is named here.
+	const redStart, greenStart, blueStart = 0, 4, 9
+	const levelsToFull = 5
+	const darkestRed = 64
+	channel := func(level, start int) uint8 {
+		risen := min(max(level-start, 0), levelsToFull)
+		return uint8(risen * 0xff / levelsToFull)
+	}
+	transparent := color.NRGBA{}
+	palette := color.Palette{transparent}
+	for level := 1; level < heatLevels; level++ {
+		palette = append(palette, color.NRGBA{
+			R: max(channel(level, redStart), darkestRed),
+			G: channel(level, greenStart),
+			B: channel(level, blueStart),
+			A: 0xff,
+		})
+	}
+	return palette
 }

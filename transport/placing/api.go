@@ -14,10 +14,10 @@ import (
 	"github.com/placed-board/placed/transport/ws"
 )
 
-// Placer handles placements over HTTP, and knows the turns and cooldowns of users.
+// Placer hands placements to the actors, and knows the turns and cooldowns of users.
 type Placer interface {
-	// PlaceWithCallback waits for the verdict: accepted or refused.
-	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
+	// PlaceWithCallback waits for the verdict: accepted or refused. The verdict is "charged" if a recorded placement
+	// takes over a second to reach the board, and "unknown" if ctx ends first. onTurn may be nil.
 	PlaceWithCallback(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome
 	// UserStatus returns a user's turn and remaining cooldown.
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
@@ -31,9 +31,9 @@ type Deps struct {
 	// RefusesPlacements reports whether the node is stopping, and no other node can take placements.
 	RefusesPlacements func() bool
 
-	Origins     origin.List   // other sites whose pages may open a session
-	AuthRecheck time.Duration // the longest session if a proxy signs people in
-	Timeout     time.Duration // of a placement by POST. The answer is then "unknown"
+	AllowedOrigins origin.List   // other sites whose pages may open a session
+	AuthRecheck    time.Duration // the longest session if a proxy signs people in
+	Timeout        time.Duration // of a placement by POST. The answer is then "unknown"
 }
 
 // API holds the handlers. It is safe for concurrent use.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -17,7 +17,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// placementRequest is the body of POST /api/v1/placements. X, Y and Colour are required. A zero Turn means the user's next turn.
+// placementRequest is the body of POST /api/v1/placements. X, Y and Colour are required.
+// Without Turn, the placement takes the user's next turn.
 type placementRequest struct {
 	X      *int   `json:"x"`
 	Y      *int   `json:"y"`
@@ -33,16 +34,19 @@ type Response struct {
 	Colour   int    `json:"colour"`
 	Turn     uint64 `json:"turn"`
 	Nonce    string `json:"nonce"`         // 16 hexadecimal digits: the key, its hash, or a random number
-	Col      *int   `json:"col,omitempty"` // accepted: the chunk
+	Col      *int   `json:"col,omitempty"` // of the tile's chunk, if accepted
 	Row      *int   `json:"row,omitempty"`
-	Sequence uint64 `json:"sequence,omitempty"` // accepted: in the chunk
+	Sequence uint64 `json:"sequence,omitempty"` // of the placement in its chunk, if accepted
 	WaitMs   int64  `json:"wait_ms"`            // until the user's next placement may be accepted
 	NextTurn uint64 `json:"next_turn,omitempty"`
 
 	Turns board.Turns `json:"turns,omitzero"` // only on a board that saves turns
 }
 
-const headerKey = "Idempotency-Key"
+const (
+	headerKey   = "Idempotency-Key"
+	nonceDigits = 16 // of a nonce in hexadecimal
+)
 
 // A larger request body or Idempotency-Key is refused.
 const (
@@ -50,7 +54,8 @@ const (
 	keyBytesMax       = 128
 )
 
-// PostPlacement answers POST /api/v1/placements: 200 if accepted, 202 if pending ("charged"), or a problem.
+// PostPlacement answers POST /api/v1/placements: 200 if accepted, 202 if charged, or a problem.
+//
 // The Idempotency-Key is the placement's nonce. Without one, each request is a new placement.
 // A retry with the same key is safe until the user's next placement, or always if it names a turn.
 func (a *API) PostPlacement(w http.ResponseWriter, r *http.Request) error {
@@ -65,27 +70,20 @@ func (a *API) PostPlacement(w http.ResponseWriter, r *http.Request) error {
 	if waitMs := a.deps.Auth.Newcomers.WaitMs(who, time.Now()); waitMs > 0 {
 		return problem.Refusal(board.CodeCooldown, waitMs)
 	}
-	onTurn := a.deps.Auth.Origins.RecordPlacement(who, a.deps.Auth.Origins.Of(r))
+	network := a.deps.Auth.Origins.Of(r)
+	onTurn := a.deps.Auth.Origins.RecordPlacement(who, network)
+
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()
 	outcome := a.deps.Placer.PlaceWithCallback(ctx, request, onTurn)
-	if outcome.Verdict == board.VerdictRefused && outcome.Code == board.CodeBanned {
-		return a.bannedProblem(ctx, who.User, outcome)
+	switch outcome.Verdict {
+	case board.VerdictAccepted, board.VerdictCharged:
+		return writePlaced(w, outcome)
+	case board.VerdictRefused:
+		return a.refusal(ctx, who.User, outcome)
+	default:
+		return unknownOutcome(r, request.Nonce, outcome.WaitMs)
 	}
-	err = writeOutcome(w, outcome)
-	if p, ok := errors.AsType[*problem.Problem](err); ok && p.Code == problem.PlacementUnknown && r.Header.Values(headerKey) == nil {
-		p.Detail = fmt.Sprintf("you sent no key, so use %s: %016x", headerKey, request.Nonce)
-	}
-	return err
-}
-
-// bannedProblem refuses a banned user's placement. It adds the ban's end and reason if they can be read.
-func (a *API) bannedProblem(ctx context.Context, user board.UserID, o board.PlaceOutcome) error {
-	p := refusedProblem(o)
-	if status, err := a.deps.Placer.UserStatus(ctx, user); err == nil {
-		p.BannedUntilMs, p.Reason = status.BannedUntil, status.BanReason
-	}
-	return p
 }
 
 // readPlacement reads the request. The user comes from the sign-in, never from the body.
@@ -105,64 +103,86 @@ func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (b
 		return board.PlaceRequest{}, problem.Refusal(board.CodeColour, 0)
 	}
 	return board.PlaceRequest{
-		User: user, Turn: body.Turn, Nonce: nonce, At: board.Point{X: *body.X, Y: *body.Y}, Colour: board.Colour(*body.Colour),
+		User:   user,
+		Turn:   body.Turn,
+		Nonce:  nonce,
+		At:     board.Point{X: *body.X, Y: *body.Y},
+		Colour: board.Colour(*body.Colour),
 	}, nil
 }
 
-// nonceOf converts an idempotency key to a nonce.
+// nonceOf converts the values of the header Idempotency-Key to a nonce. ok is false if they are invalid.
+//
 // A key of 16 hexadecimal digits is the nonce itself, so a websocket placement can be retried over HTTP.
 // Other keys give the first 64 bits of their SHA-256. Without a key, the nonce is random.
-func nonceOf(keys []string) (uint64, bool) {
+func nonceOf(keys []string) (nonce uint64, ok bool) {
 	if len(keys) == 0 {
 		return rand.Uint64(), true
 	}
-	if len(keys) != 1 || len(keys[0]) < 1 || len(keys[0]) > keyBytesMax {
+	key := keys[0]
+	if len(keys) > 1 || !isValidKey(key) {
 		return 0, false
 	}
-	key := keys[0]
-	for i := range len(key) {
-		if key[i] < 0x20 || key[i] > 0x7e {
-			return 0, false
-		}
-	}
-	if len(key) == 16 {
-		if n, err := strconv.ParseUint(key, 16, 64); err == nil {
-			return n, true
+	if len(key) == nonceDigits {
+		if nonce, err := strconv.ParseUint(key, 16, 64); err == nil {
+			return nonce, true
 		}
 	}
 	sum := sha256.Sum256([]byte(key))
 	return binary.BigEndian.Uint64(sum[:]), true
 }
 
-func writeOutcome(w http.ResponseWriter, o board.PlaceOutcome) error {
-	switch o.Verdict {
-	case board.VerdictAccepted, board.VerdictCharged:
-		response := Response{
-			Verdict: o.Verdict.String(), X: o.At.X, Y: o.At.Y, Colour: int(o.Colour), Turn: o.Turn,
-			Nonce: fmt.Sprintf("%016x", o.Nonce), WaitMs: o.WaitMs, NextTurn: o.NextTurn, Turns: o.Turns,
-		}
-		status := http.StatusAccepted
-		if o.Verdict == board.VerdictAccepted {
-			col, row := o.Chunk.Col(), o.Chunk.Row()
-			response.Col, response.Row, response.Sequence = &col, &row, o.Sequence
-			status = http.StatusOK
-		}
-		return httpjson.Write(w, status, response)
-	case board.VerdictRefused:
-		return refusedProblem(o)
-	default: // board.VerdictUnknown
-		p := problem.New(problem.PlacementUnknown, "")
-		p.RetryAfterMs = max(o.WaitMs, problem.RetryMsDefault)
-		return p
-	}
+func isValidKey(key string) bool {
+	isNotPrintableASCII := func(r rune) bool { return r < ' ' || r > '~' }
+	return key != "" && len(key) <= keyBytesMax && !strings.ContainsFunc(key, isNotPrintableASCII)
 }
 
-// refusedProblem returns the problem of a placement that was refused.
-func refusedProblem(o board.PlaceOutcome) *problem.Problem {
-	p := problem.Refusal(o.Code, o.WaitMs)
-	p.NextTurn = o.NextTurn
-	if o.TrueColour { // o.Colour is the tile's current colour
-		p.TrueColour = &o.Colour
+// writePlaced answers a placement that is on the board, or will be in a moment.
+func writePlaced(w http.ResponseWriter, outcome board.PlaceOutcome) error {
+	response := Response{
+		Verdict:  outcome.Verdict.String(),
+		X:        outcome.At.X,
+		Y:        outcome.At.Y,
+		Colour:   int(outcome.Colour),
+		Turn:     outcome.Turn,
+		Nonce:    fmt.Sprintf("%016x", outcome.Nonce),
+		WaitMs:   outcome.WaitMs,
+		NextTurn: outcome.NextTurn,
+		Turns:    outcome.Turns,
+	}
+	if outcome.Verdict == board.VerdictCharged {
+		return httpjson.Write(w, http.StatusAccepted, response)
+	}
+	response.Col = new(outcome.Chunk.Col())
+	response.Row = new(outcome.Chunk.Row())
+	response.Sequence = outcome.Sequence
+	return httpjson.Write(w, http.StatusOK, response)
+}
+
+// refusal returns the problem of a refused placement. For a ban, it adds the end and the reason if it can read them.
+func (a *API) refusal(ctx context.Context, user board.UserID, outcome board.PlaceOutcome) error {
+	p := problem.Refusal(outcome.Code, outcome.WaitMs)
+	p.NextTurn = outcome.NextTurn
+	if outcome.TrueColour { // then Colour is the one that the tile has now
+		p.TrueColour = new(outcome.Colour)
+	}
+	if outcome.Code == board.CodeBanned {
+		status, err := a.deps.Placer.UserStatus(ctx, user)
+		if err == nil {
+			p.BannedUntilMs = status.BannedUntil
+			p.Reason = status.BanReason
+		}
+	}
+	return p
+}
+
+// unknownOutcome returns the problem of a placement that may or may not take effect.
+// A client that has sent no key learns the one with which it can retry safely.
+func unknownOutcome(r *http.Request, nonce uint64, waitMs int64) error {
+	p := problem.New(problem.PlacementUnknown, "")
+	p.RetryAfterMs = max(waitMs, problem.RetryMsDefault)
+	if r.Header.Values(headerKey) == nil {
+		p.Detail = fmt.Sprintf("you sent no key, so use %s: %016x", headerKey, nonce)
 	}
 	return p
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/artwork"
+	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/limit"
 )
@@ -42,13 +43,36 @@ type Deps struct {
 	Timeout time.Duration // how long a request waits for its answer
 }
 
+// Sizes of a preview in pixels. Sites show a picture below the minimum as a thumbnail, or not at all.
+const (
+	fullWidth  = 1200
+	fullHeight = 630
+	widthMin   = 600
+	heightMin  = 315
+)
+
+// queueMax is how many previews may wait while one is drawn. Further ones get "busy", and messengers do not retry.
+const queueMax = 32
+
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
 	deps     Deps
-	pictures *slowcache.Cache // by the path of the request
+	pictures *slowcache.Cache[string] // by the path of the request
 }
 
 // New returns an API.
 func New(deps Deps) *API {
-	return &API{deps: deps, pictures: &slowcache.Cache{QueueMax: previewQueueMax, Clients: deps.Clients, Timeout: deps.Timeout}}
+	cacheConfig := slowcache.Config{QueueMax: queueMax, Timeout: deps.Timeout, Clients: deps.Clients}
+	return &API{deps: deps, pictures: slowcache.New[string](cacheConfig)}
 }
+
+// serve answers with the PNG that draw returns, or with a cached one.
+func (a *API) serve(w http.ResponseWriter, r *http.Request, draw func(context.Context) ([]byte, error)) error {
+	return a.pictures.Serve(w, r, r.URL.Path, respond.PNG, func(ctx context.Context) (slowcache.Response, error) {
+		png, err := draw(ctx)
+		return slowcache.Response{Body: png}, err
+	})
+}
+
+// divideRoundingUp divides two positive numbers.
+func divideRoundingUp(a, b int) int { return (a + b - 1) / b }

@@ -23,8 +23,8 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// rankingsQueueMax is how many top lists may wait to be encoded. Each change of a name asks for a new one. More are refused as busy.
-const rankingsQueueMax = 64
+// queueMax is how many top lists may wait to be encoded. Each change of a name asks for a new one. More get 503.
+const queueMax = 64
 
 // Source counts the tiles of players and groups. Its answers have the IDs of users, not their names.
 type Source interface {
@@ -44,13 +44,13 @@ type Deps struct {
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
 	deps        Deps
-	rankings    *slowcache.Cache
-	nameChanges atomic.Uint64 // grows when a name may have been changed or erased
+	nameChanges atomic.Uint64            // grows when a name may have been changed or erased
+	topLists    *slowcache.Cache[uint64] // by the value of nameChanges
 }
 
 // New returns an API.
 func New(deps Deps) *API {
-	return &API{deps: deps, rankings: &slowcache.Cache{QueueMax: rankingsQueueMax}}
+	return &API{deps: deps, topLists: slowcache.New[uint64](slowcache.Config{QueueMax: queueMax})}
 }
 
 // NamesChanged discards the cached top lists, because they may show a name that was changed or erased.
@@ -66,7 +66,7 @@ func (a *API) checkRankingsOn() error {
 
 // GetRankings answers GET /api/v1/rankings with the top lists.
 func (a *API) GetRankings(w http.ResponseWriter, r *http.Request) error {
-	if _, err := params.Query(r); err != nil {
+	if _, err := params.Query(r); err != nil { // the route takes no parameters
 		return err
 	}
 	if err := a.checkRankingsOn(); err != nil {
@@ -74,24 +74,28 @@ func (a *API) GetRankings(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()
-	entry, err := a.rankings.Get(ctx, slowcache.Key{Names: a.nameChanges.Load()}, a.encodeRankings)
+	response, err := a.topLists.Get(ctx, a.nameChanges.Load(), a.encodeTopLists)
 	if err != nil {
 		return problem.NoRankings(err)
 	}
 	w.Header().Set("Cache-Control", respond.CacheSlow)
-	respond.Negotiated(w, r, "application/json", "", entry.Body, entry.Gzip)
+	respond.Write(w, r, response.Content(respond.JSON))
 	return nil
 }
 
-// encodeRankings is the slowcache.ComputeFunc of the top lists.
-func (a *API) encodeRankings(ctx context.Context) (slowcache.Response, error) {
+// encodeTopLists returns the top lists as JSON, with the players' names.
+func (a *API) encodeTopLists(ctx context.Context) (slowcache.Response, error) {
 	top, err := a.deps.Source.Top(ctx)
 	if err != nil {
 		return slowcache.Response{}, err
 	}
+	all := []board.TopLists{top.Event.Standing, top.Event.Placed, top.Hour.Standing, top.Hour.Placed}
 	err = naming.Apply(ctx, a.deps.Names, func(n naming.Namer) {
-		for _, lists := range []board.TopLists{top.Event.Standing, top.Event.Placed, top.Hour.Standing, top.Hour.Placed} {
-			naming.Each(lists.Players, func(p *board.RankedPlayer) { n.Painter(board.KindUser.String(), &p.User, &p.DisplayName) })
+		for _, lists := range all {
+			for i := range lists.Players {
+				player := &lists.Players[i]
+				n.Painter(board.KindUser.String(), &player.User, &player.DisplayName)
+			}
 		}
 	})
 	if err != nil {
@@ -101,20 +105,20 @@ func (a *API) encodeRankings(ctx context.Context) (slowcache.Response, error) {
 	return slowcache.Response{Body: body}, err
 }
 
-// GetOwnRanks answers GET /api/v1/rankings/me with the scores of the caller and their group.
+// GetOwnRanks answers GET /api/v1/rankings/me?tiles=1 with the scores of the caller and their group.
 func (a *API) GetOwnRanks(w http.ResponseWriter, r *http.Request) error {
 	query, err := params.Query(r, "tiles")
 	if err != nil {
 		return err
 	}
-	tiles, withTiles := query["tiles"]
-	if withTiles && tiles != "1" {
-		return problem.New(problem.BadRequest, "send tiles=1, or leave it out")
+	withTiles, err := query.Flag("tiles")
+	if err != nil {
+		return err
 	}
 	if err := a.checkRankingsOn(); err != nil {
 		return err
 	}
-	if withTiles {
+	if withTiles { // listing the caller's tiles costs as much as a page of a history
 		if err := a.deps.Clients.TakeCost(r, histories.Cost); err != nil {
 			return err
 		}

@@ -1,7 +1,7 @@
 // During an upgrade, the index, the script and the style of a page may come from nodes of different versions. This script then reloads the
 // page. Browsers cache only files of the right version, so each try gets closer.
 //
-// The server puts it into the index (transport/page/files.go). It also sends it in place of app.js to the index of another version.
+// The server puts it into the index (transport/page/bundle.go). It also sends it in place of app.js to the index of another version.
 
 /** A tab reloads at most this often. After that, the page stays as it is. */
 const RELOADS_MAX = 20;

@@ -1,207 +1,181 @@
-// Package slowcache caches responses that are slow to compute.
+// Package slowcache caches responses that are slow to compute, such as past boards and pictures.
+// A cache runs one computation at a time; concurrent requests share it, and it continues if they disconnect.
+//
+// Begin with Cache.Get. serve.go has the part that speaks HTTP.
 package slowcache
 
 import (
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/limit"
-	"github.com/placed-board/placed/transport/problem"
 )
 
-// Bounds of a Cache.
 const (
-	EntriesMax  = 24              // cached responses; the least recently used is evicted
-	pastTTL     = 4 * time.Second // lifetime of a response that may still change
-	pastTimeout = 2 * time.Minute // to compute one response
-	Cost        = 20              // requests that an answer counts as, for the limit of an address
-	RetryMs     = 2000            // retry hint in a "busy" response
+	// EntriesMax bounds the cached responses. Beyond it, the least recently used one is evicted.
+	EntriesMax = 24
+	// unsettledTTL is the lifetime of a response that may still change.
+	unsettledTTL = 4 * time.Second
+	// computeTimeout ends the context of one computation.
+	computeTimeout = 2 * time.Minute
 )
 
-// ErrNotLoaded says that a response needs a part of the board that is still loading.
-var ErrNotLoaded = errors.New("transport: the board is not loaded")
-
-// ErrBusy says that a response is being computed and the queue is full.
+// ErrBusy says that the queue of computations is full.
 var ErrBusy = errors.New("transport: busy computing other responses")
 
-// Key identifies a cached response.
-type Key struct {
-	What  string
-	At    int64
-	View  picture.View
-	Rule  int    // see Past.RuleVersion; 0 for a response that does not depend on it
-	Names uint64 // Server.nameChanges, for a response that has names
+// Config holds the bounds of a Cache.
+type Config struct {
+	// QueueMax is how many computations may wait for the running one. Further requests get ErrBusy.
+	QueueMax int
+	// BytesMax optionally bounds the size of the cached responses.
+	// Beyond it, the least recently used ones are evicted, but never the newest.
+	BytesMax int
 
-	Unpacked bool // a past board for a client that does not take gzip
+	// Timeout is how long Await and Serve wait for a response.
+	Timeout time.Duration
+	// Clients has the rate limits that Serve applies.
+	Clients *limit.Clients
 }
 
-// Response is the result of a computation.
+// Response is the result of a computation. Only Body is required. Nobody may change its bytes.
 type Response struct {
 	Body    []byte
-	Settled bool // it can never change for its key
-	Shrink  int  // of a picture or a past board; see picture.View
+	Settled bool   // it can never change for its key, so it does not expire
+	Shrink  int    // of a picture of the board; see picture.View
+	Hash    uint64 // of Body, for an ETag
 
-	Hash    uint64 // of a past board; see pastboard.Info
-	Encoded bool   // body is sent as it is, so it needs no gzipped copy
+	SkipGzip bool   // Body is sent as it is, so the cache does not compress it
+	Gzipped  []byte // Body as gzip, if that is smaller. The cache sets it
 }
 
 // ComputeFunc computes a response.
 type ComputeFunc func(context.Context) (Response, error)
 
-// Entry is a cached response. It is complete and immutable once done is closed.
-type Entry struct {
-	Response
-	key        Key
-	done       chan struct{}
-	Gzip       []byte // the body compressed; nil where that gains nothing
+// entry is a response that is cached, being computed, or waiting for its turn.
+type entry[K comparable] struct {
+	key  K
+	done chan struct{} // closed when the fields below are final
+
+	response   Response
 	err        error
 	computedAt time.Time
 }
 
-// Cache caches responses that are slow to compute: past boards, heat maps, areas of the board, link previews and attachments.
-// Reading journals may take seconds, so concurrent requests share one computation, which continues if they disconnect.
-// One computation runs at a time.
-type Cache struct {
-	QueueMax int            // computations that may wait for the running one; further requests get "busy". 0 lets none wait
-	BytesMax int            // of the cached responses; the least recently used are evicted, but not the newest. 0 means no bound
-	Clients  *limit.Clients // Serve charges them
-	Timeout  time.Duration  // how long Serve and Await wait
+func (e *entry[K]) isDone() bool {
+	select {
+	case <-e.done:
+		return true
+	default:
+		return false
+	}
+}
 
+// isStale reports whether an entry that is done has failed or expired.
+func (e *entry[K]) isStale() bool {
+	expired := !e.response.Settled && time.Since(e.computedAt) > unsettledTTL
+	return e.err != nil || expired
+}
+
+func (e *entry[K]) bytes() int { return len(e.response.Body) + len(e.response.Gzipped) }
+
+// Cache keeps responses by a key of type K. It is safe for concurrent use.
+type Cache[K comparable] struct {
+	cfg     Config
 	running sync.Mutex // held during a computation
 
-	mu      sync.Mutex // guards the fields below
-	entries []*Entry
-	pending int // computations that run or wait
+	mu      sync.Mutex  // guards the fields below
+	entries []*entry[K] // the least recently used first
+	pending int         // computations that run or wait
 }
 
-// Get returns a cached response or computes it. The error is that of compute or ctx, or ErrBusy.
-func (c *Cache) Get(ctx context.Context, key Key, compute ComputeFunc) (*Entry, error) {
-	c.mu.Lock()
-	entry := c.find(key, time.Now())
-	if entry == nil {
-		if c.pending > c.QueueMax {
-			c.mu.Unlock()
-			return nil, ErrBusy
-		}
-		c.pending++
-		entry = &Entry{key: key, done: make(chan struct{})}
-		c.entries = append(c.entries, entry)
-		go c.fill(entry, compute)
+// New returns an empty cache.
+func New[K comparable](cfg Config) *Cache[K] { return &Cache[K]{cfg: cfg} }
+
+// Get returns a cached response, or computes it. The error is that of compute or ctx, or ErrBusy.
+func (c *Cache[K]) Get(ctx context.Context, key K, compute ComputeFunc) (Response, error) {
+	e, err := c.findOrStart(key, compute)
+	if err != nil {
+		return Response{}, err
 	}
-	c.mu.Unlock()
 	select {
-	case <-entry.done:
-		return entry, entry.err
+	case <-e.done:
+		return e.response, e.err
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return Response{}, ctx.Err()
 	}
 }
 
-// find returns the cached response and marks it as recently used. It drops a stale or failed one. The caller holds mu.
-func (c *Cache) find(key Key, now time.Time) *Entry {
-	i := slices.IndexFunc(c.entries, func(entry *Entry) bool { return entry.key == key })
-	if i < 0 {
-		return nil
-	}
-	entry := c.entries[i]
-	c.entries = slices.Delete(c.entries, i, i+1)
-	select {
-	case <-entry.done:
-		if entry.err != nil || !entry.Settled && now.Sub(entry.computedAt) > pastTTL {
-			return nil
-		}
-	default: // still being computed
-	}
-	c.entries = append(c.entries, entry)
-	return entry
-}
-
-// fill waits for its turn and computes a response.
-func (c *Cache) fill(entry *Entry, compute ComputeFunc) {
-	c.running.Lock()
-	defer c.running.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), pastTimeout)
-	defer cancel()
-	entry.err = worker.Catch(func() (err error) {
-		entry.Response, err = compute(ctx)
-		return err
-	})
-	if !entry.Encoded {
-		entry.Gzip = respond.CompressIfSmaller(entry.Body)
-	}
+// findOrStart returns the entry of a key, and marks it as the most recently used.
+// If there is none, or only a stale one, it starts a computation.
+func (c *Cache[K]) findOrStart(key K, compute ComputeFunc) (*entry[K], error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	entry.computedAt = time.Now()
-	c.pending--
-	close(entry.done)
-	if len(c.entries)-c.pending > EntriesMax {
-		i := slices.IndexFunc(c.entries, func(entry *Entry) bool { return !entry.computedAt.IsZero() })
+	i := slices.IndexFunc(c.entries, func(e *entry[K]) bool { return e.key == key })
+	if i >= 0 {
+		found := c.entries[i]
 		c.entries = slices.Delete(c.entries, i, i+1)
+		if !found.isDone() || !found.isStale() {
+			c.entries = append(c.entries, found)
+			return found, nil
+		}
 	}
-	c.evictBeyondBytesMax(entry)
+	if c.pending > c.cfg.QueueMax {
+		return nil, ErrBusy
+	}
+	c.pending++
+	started := &entry[K]{key: key, done: make(chan struct{})}
+	c.entries = append(c.entries, started)
+	go c.fill(started, compute)
+	return started, nil
+}
+
+// fill waits for its turn, and computes the response of an entry.
+func (c *Cache[K]) fill(e *entry[K], compute ComputeFunc) {
+	c.running.Lock()
+	defer c.running.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), computeTimeout)
+	defer cancel()
+	e.err = worker.Catch(func() (err error) { // a panic becomes an error
+		e.response, err = compute(ctx)
+		return err
+	})
+	if !e.response.SkipGzip {
+		e.response.Gzipped = respond.CompressIfSmaller(e.response.Body)
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e.computedAt = time.Now()
+	c.pending--
+	close(e.done)
+	if len(c.entries)-c.pending > EntriesMax {
+		oldest := slices.IndexFunc(c.entries, (*entry[K]).isDone)
+		c.entries = slices.Delete(c.entries, oldest, oldest+1)
+	}
+	if c.cfg.BytesMax > 0 {
+		c.evictBeyondBytesMax(e)
+	}
 }
 
 // evictBeyondBytesMax evicts responses other than newest until the rest fit. The caller holds mu and running.
-func (c *Cache) evictBeyondBytesMax(newest *Entry) {
-	size := func(entry *Entry) int { return len(entry.Body) + len(entry.Gzip) }
-	excess := -c.BytesMax
-	for _, entry := range c.entries {
-		excess += size(entry)
+func (c *Cache[K]) evictBeyondBytesMax(newest *entry[K]) {
+	total := 0
+	for _, e := range c.entries {
+		total += e.bytes()
 	}
-	for i := 0; c.BytesMax > 0 && excess > 0 && i < len(c.entries); {
-		if entry := c.entries[i]; entry == newest || size(entry) == 0 { // an empty one may still wait for its turn
-			i++
-		} else {
-			excess, c.entries = excess-size(entry), slices.Delete(c.entries, i, i+1)
+	var kept []*entry[K]
+	for _, e := range c.entries {
+		evictable := e != newest && e.bytes() > 0 // an empty entry may still wait for its turn
+		if evictable && total > c.cfg.BytesMax {
+			total -= e.bytes()
+			continue
 		}
+		kept = append(kept, e)
 	}
-}
-
-// Serve serves a cached response or computes it.
-func (c *Cache) Serve(w http.ResponseWriter, r *http.Request, key Key, mediaType string, compute ComputeFunc) error {
-	if err := c.Clients.TakeCost(r, Cost); err != nil {
-		return err
-	}
-	entry, err := c.Await(r, key, compute)
-	if err != nil {
-		return err
-	}
-	respond.SetShrink(w.Header(), entry.Shrink)
-	w.Header().Set("Cache-Control", respond.CacheSlow)
-	respond.Negotiated(w, r, mediaType, "", entry.Body, entry.Gzip)
-	return nil
-}
-
-// Await returns a cached response or computes it. The error is a problem.
-func (c *Cache) Await(r *http.Request, key Key, compute ComputeFunc) (*Entry, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), c.Timeout)
-	defer cancel()
-	entry, err := c.Get(ctx, key, compute)
-	timedOut := err != nil && ctx.Err() != nil && r.Context().Err() == nil
-	switch {
-	case errors.Is(err, ErrBusy), timedOut:
-		return nil, problem.Refusal(board.CodeBusy, RetryMs)
-	case errors.Is(err, ErrNotLoaded):
-		return nil, problem.Refusal(board.CodeLoading, 0)
-	case err != nil:
-		return nil, problem.From(err)
-	}
-	return entry, nil
-}
-
-// CheckMemory answers "busy" while memory is short. Call it before work that needs much of it.
-func CheckMemory(memory memlimit.Limit) error {
-	if memory.Short() {
-		return problem.Refusal(board.CodeBusy, RetryMs)
-	}
-	return nil
+	c.entries = kept
 }

@@ -8,13 +8,13 @@ import (
 )
 
 func TestSlowCacheKeepsWithinItsBytes(t *testing.T) {
-	cache := Cache{BytesMax: 25}
+	cache := New[int](Config{BytesMax: 25})
 	for at, c := range []struct{ bytes, wantEntries int }{{10, 1}, {10, 2}, {10, 2}, {30, 1}} {
-		_, err := cache.Get(t.Context(), Key{At: int64(at)}, func(context.Context) (Response, error) {
+		_, err := cache.Get(t.Context(), at, func(context.Context) (Response, error) {
 			return Response{Body: make([]byte, c.bytes)}, nil
 		})
 		cache.mu.Lock()
-		if n := len(cache.entries); err != nil || n != c.wantEntries || cache.entries[n-1].key.At != int64(at) {
+		if n := len(cache.entries); err != nil || n != c.wantEntries || cache.entries[n-1].key != at {
 			t.Errorf("response %d: %d are cached, want %d with the newest (%v)", at, n, c.wantEntries, err)
 		}
 		cache.mu.Unlock()
@@ -24,7 +24,7 @@ func TestSlowCacheKeepsWithinItsBytes(t *testing.T) {
 // Without these bounds, visitors could fill the node's memory with requests for different responses.
 func TestQueueAndEntriesAreBounded(t *testing.T) {
 	const queueMax = 3
-	cache := Cache{QueueMax: queueMax}
+	cache := New[int](Config{QueueMax: queueMax})
 	release := make(chan struct{})
 	var computed atomic.Int32
 	compute := func(context.Context) (Response, error) {
@@ -36,17 +36,17 @@ func TestQueueAndEntriesAreBounded(t *testing.T) {
 	leave() // these requests start a computation or join one, and do not wait for it
 	for at := range 1 + queueMax {
 		for range 2 {
-			if _, err := cache.Get(left, Key{At: int64(at)}, compute); !errors.Is(err, context.Canceled) {
+			if _, err := cache.Get(left, at, compute); !errors.Is(err, context.Canceled) {
 				t.Fatalf("response %d: got %v, want it to be queued", at, err)
 			}
 		}
 	}
-	if _, err := cache.Get(left, Key{At: -1}, compute); !errors.Is(err, ErrBusy) {
+	if _, err := cache.Get(left, -1, compute); !errors.Is(err, ErrBusy) {
 		t.Errorf("with a full queue: got %v, want ErrBusy", err)
 	}
 	close(release)
 	for at := range 2 * EntriesMax {
-		if _, err := cache.Get(t.Context(), Key{At: int64(at)}, compute); err != nil {
+		if _, err := cache.Get(t.Context(), at, compute); err != nil {
 			t.Fatal(err)
 		}
 	}

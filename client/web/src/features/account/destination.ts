@@ -1,7 +1,7 @@
 // Takes people to where they wanted to go, once they have signed in.
 //
 // A provider sends everybody back to the bare page, so the tab's storage keeps the address meanwhile.
-// A private board sends strangers from its other pages to "?next=PATH". The node redirects that once they are signed in (transport/page/links.go).
+// A private board sends strangers from its other pages to "?next=PATH". The node redirects that once they are signed in (transport/page/redirects.go).
 
 const KEY = "placed.destination";
 

@@ -21,7 +21,7 @@ func TestPageHash(t *testing.T) {
 	hash := func(change func(fstest.MapFS)) string {
 		web := testPage()
 		change(web)
-		p, err := newPage(web)
+		p, err := readBundle(web)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,7 +43,7 @@ func TestPageHash(t *testing.T) {
 	}
 	web := testPage()
 	delete(web, "index.html")
-	if _, err := newPage(web); err == nil {
+	if _, err := readBundle(web); err == nil {
 		t.Error("a page without an index")
 	}
 }

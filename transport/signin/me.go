@@ -1,0 +1,65 @@
+package signin
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Me is the answer to GET /api/v1/me.
+type Me struct {
+	// User is the short form of the caller's name. It is empty if they are not signed in.
+	User board.UserID `json:"user"`
+	// DisplayName is the whole name, if User is only its beginning.
+	DisplayName board.Name  `json:"display_name,omitempty"`
+	Anonymous   bool        `json:"anonymous"`
+	Role        board.Role  `json:"role,omitempty"`
+	Turn        uint64      `json:"turn,omitempty"`
+	WaitMs      int64       `json:"wait_ms"`
+	Turns       board.Turns `json:"turns,omitzero"` // only on a board that saves turns
+	// BannedUntilMs is the end of a ban in Unix milliseconds, or board.BannedForever.
+	BannedUntilMs int64  `json:"banned_until_ms,omitempty"`
+	Reason        string `json:"reason,omitempty"` // of the ban, if the moderators gave one
+}
+
+// GetMe answers GET /api/v1/me with who the caller is, and when they may place.
+func (a *API) GetMe(w http.ResponseWriter, r *http.Request) error {
+	who, err := a.deps.Auth.Identifier.Identify(r)
+	if err != nil {
+		a.deps.Auth.Issuer.DropBadCookie(w, r, who, err)
+		return err
+	}
+	if who.User == "" {
+		return httpjson.Write(w, http.StatusOK, Me{})
+	}
+	a.deps.Auth.Cookies.SetHint(w, r)
+	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
+	defer cancel()
+	status, err := a.deps.UserStatus(ctx, who.User)
+	if err != nil {
+		return problem.Store(err)
+	}
+	newcomerWaitMs := a.deps.Auth.Newcomers.WaitMs(who, time.Now())
+	if newcomerWaitMs > status.WaitMs { // the actors do not know this wait
+		status.WaitMs = newcomerWaitMs
+		boardSavesTurns := status.Turns != board.Turns{}
+		if boardSavesTurns {
+			status.Turns = board.Turns{NextMs: newcomerWaitMs}
+		}
+	}
+	return httpjson.Write(w, http.StatusOK, Me{
+		User:          who.Name.Short(),
+		DisplayName:   who.Name.Long(),
+		Anonymous:     who.Anonymous,
+		Role:          who.Role,
+		Turn:          status.Turn,
+		WaitMs:        status.WaitMs,
+		Turns:         status.Turns,
+		BannedUntilMs: status.BannedUntil,
+		Reason:        status.BanReason,
+	})
+}
