@@ -6,7 +6,7 @@ import {
   touch, waitVisible,
 } from "./desk.mjs";
 import {
-  adminApi, api, check, ignoreFaults, PHONE, placeAs, sendAs, settings, shot, tokens, until, waitIdle,
+  adminApi, api, check, ignoreFaults, PHONE, placeAs, sendAs, settings, shot, SOON_MS, tokens, until, waitIdle,
 } from "./harness.mjs";
 
 const GUESTS = "Ana Ben Cleo Dev Eli Fay Gus Hugo Ida Jon Kai Lea".split(" ");
@@ -44,7 +44,8 @@ check("every tab gives the task half of the screen, and \"Saved.\" takes none of
     tokens.set(name, (await api(`/api/login/${name}`, { method: "POST", headers })).token);
   }
   for (const [i, [x, y]] of tilesOf(FLAG).entries()) await placeAs(GUESTS[i % GUESTS.length], x, y, 8 + (y >> 1));
-  await settings({ title: "Party" }, { plan_add: [{ at_ms: Date.now() + 1000, patch: { announcement: "Welcome" } }] });
+  await settings({ title: "Party" }, { plan_add: [{ at_ms: Date.now() + SOON_MS, patch: { announcement: "Welcome" } }] });
+  await until(async () => (await adminApi("settings", "GET")).announcement === "Welcome", "the planned announcement");
   host = await openWithRole({ ...PHONE, viewport: SMALL_PHONE }, "Hedy", "host");
   for (const name of ["overview", "area", "reports", "people", "log", "event"]) {
     await tab(host, name);

@@ -2,34 +2,53 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, suite, text, tokens, until,
-  waitLive, WHITE,
+  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, SOON_MS, suite, text, tokens,
+  until, WAIT, waitLive, WHITE,
 } from "./harness.mjs";
+import { closePages } from "./desk.mjs";
 import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
+import { stopClock, workerOf } from "./picture.mjs";
 import { waitText } from "./screens.mjs";
 
+const SMALLEST = { viewport: { width: 320, height: 568 } };
+const HOUR_MS = 3_600_000;
 let page;
 
 /** Points of the card, as fractions of its size: the middle of the board, a blank tile, and the middle of the map. */
 const CARD = [[0.5, 0.445], [0.3, 0.3], [0.26, 0.815]];
 
-/** Waits for the image with this description, and returns its colours at some points. */
-function coloursOf(alt, points) {
-  return page.getByAltText(alt).and(page.locator(":visible")).evaluate(async (image, fractions) => {
-    await image.decode();
+/**
+ * Waits for the image with this description, and returns its colours at some points.
+ * It checks and reads the image in one step, because the ending may replace it at any time.
+ */
+async function coloursOf(alt, points) {
+  const colours = await page.waitForFunction(([words, fractions]) => {
+    const image = document.getElementById("ending-image");
+    if (!image?.checkVisibility() || !image.alt.includes(words)) return false;
+    if (!image.complete || image.naturalWidth === 0) return false;
     const ctx = new OffscreenCanvas(1, 1).getContext("2d");
     return fractions.map(([x, y]) => {
       ctx.drawImage(image, -Math.round(x * image.naturalWidth), -Math.round(y * image.naturalHeight));
       return ctx.getImageData(0, 0, 1, 1).data.slice(0, 3).join();
     });
-  }, points);
+  }, [alt, points], WAIT);
+  return colours.jsonValue();
+}
+
+/** From the engine's next report on, a page believes that the node's clock stands still at this time. */
+async function stopNodeClock(watcher, atMs) {
+  await stopClock(watcher);
+  await workerOf(watcher).evaluate((serverMs) => {
+    const post = self.postMessage.bind(self);
+    self.postMessage = (report, transfer) => post({ ...report, status: report.status && { ...report.status, serverMs } }, transfer);
+  }, atMs);
 }
 
 /** Returns the colour in the middle of a picture of the board, which has a caption below. */
 const middleOf = async (alt) => (await coloursOf(alt, [[0.5, 0.47]]))[0];
 
 check("a finished template is celebrated, and offers its film", async () => {
-  page = suite.pages.page = await open({ viewport: { width: 320, height: 568 } }, "ann");
+  page = suite.pages.page = await open(SMALLEST, "ann");
   await followLink(page, `#template=${encodeURIComponent(await pixelArt(page, "rr", "rr"))}&ox=19&oy=14&title=Flag`);
   await waitText(page, "#template-progress", "4");
   await placeAs("bob", 1, 1, 13);
@@ -56,21 +75,25 @@ check("the player finds her rank in My tiles and in the rankings", async () => {
 });
 
 check("the last seconds count down without taking a press, and stop if the host moves the closing", async () => {
-  await planClosing(11_000);
-  await waitText(page, "#spoken", "Painting ends in");
-  const covers = await page.$eval("#last-seconds span", (digit) => {
+  const watcher = suite.pages.watcher = await open(SMALLEST, "");
+  const closing = { at_ms: Date.now() + HOUR_MS, patch: { frozen: true } };
+  await stopNodeClock(watcher, closing.at_ms - 9000); // a closing that is really so near could overtake the test
+  await settings({}, { plan_add: [closing] });
+  await waitText(watcher, "#spoken", "Painting ends in");
+  const covers = await watcher.$eval("#last-seconds span", (digit) => {
     const { x, y, width, height } = digit.getBoundingClientRect();
     return digit.contains(document.elementFromPoint(x + width / 2, y + height / 2));
   });
   assert.ok(!covers);
-  await planClosing(3_600_000);
-  await page.waitForSelector("#last-seconds", { state: "detached" });
+  await planClosing(2 * HOUR_MS);
+  await watcher.waitForSelector("#last-seconds", { state: "detached" });
+  await closePages("watcher");
 });
 
 check("a closing brings the picture and the totals, and the card only on demand", async () => {
   const requests = [];
   page.on("request", (r) => r.url().includes("/api/") && requests.push(new URL(r.url()).pathname));
-  await planClosing(2000);
+  await planClosing(SOON_MS);
   assert.equal(await middleOf("The finished board"), RED);
   await page.keyboard.press("Space"); // she was still painting
   assert.match(await text(page, "#ending-totals"), /Tiles placed\s+5\s+Players\s+2/);
@@ -93,7 +116,7 @@ check("a closing brings the picture and the totals, and the card only on demand"
 
 check("a ban reaches the open ending", async () => {
   await page.check("#ending-picture");
-  await adminApi("bans", "POST", { user: "bob", until_ms: Date.now() + 3_600_000 });
+  await adminApi("bans", "POST", { user: "bob", until_ms: Date.now() + HOUR_MS });
   await waitText(page, "#ending-totals", /Tiles placed\s*4\s*Players\s*1/);
   assert.deepEqual(await page.locator("#ending-podium strong").allTextContents(), ["ann"]);
 });

@@ -1,7 +1,7 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, COOLDOWN_MS, goTo, open, placeAs, settings, shot, suite, WAIT, waitIdle, waitPixel, waitReady, WHITE } from "./harness.mjs";
+import { api, check, COOLDOWN_MS, goTo, open, placeAs, settings, shot, suite, WAIT, waitIdle, waitLive, waitPixel, waitReady, WHITE } from "./harness.mjs";
 import { assertOneLine, MOUSE, onEveryScreen, quickTap, resize, tapAndWait, TOUCH, waitText } from "./screens.mjs";
 
 const MAIN = "#step:visible, #place:visible";
@@ -15,6 +15,7 @@ const prompts = (page) => page.locator(":is(.banner, .callout > *, #hints):visib
 async function revisit(hash = "") {
   await phone.goto("about:blank", WAIT); // or a new fragment would not load the page
   await phone.goto(process.env.PLACED_URL + hash, WAIT);
+  await waitLive(phone); // the timer is ready before the board has loaded
   await waitReady(phone);
   await waitIdle(phone);
 }

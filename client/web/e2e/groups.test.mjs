@@ -117,6 +117,7 @@ check("the follower hears that the work is being painted over", async () => {
     await waitExactText(follower, "#template-progress", "100 % · all tiles are right");
   };
   await finish();
+  await visitor.waitForSelector("#celebration", WAIT); // if it came later, it would cover the offer
   await visitor.click(".listed-look");
   await waitExactText(visitor, "#template-progress", "100 % · all tiles are right");
   await Promise.all([waitExactText(visitor, ".toast", "You now follow the group."), visitor.click("#group-offer-accept")]); // no dots
@@ -190,8 +191,7 @@ check("a report names a template's author, and a moderator's decisions reach the
 
   await tab(ada, "reports");
   await pressUnderMore(ada, report, "Remove group…");
-  await confirmStep(ada);
-  await waitExactText(follower, ".toast", "The group “Larks” was removed.");
+  await Promise.all([waitExactText(follower, ".toast", "The group “Larks” was removed."), confirmStep(ada)]);
   await follower.tap("#groups-open");
   await follower.waitForSelector("#directory", WAIT);
   assert.equal(await follower.locator(".group-card").count(), 0);

@@ -47,6 +47,16 @@ after(() => browser?.close());
 /** The server as guests on a Wi-Fi reach it: over plain HTTP, which is not a secure context. */
 export const WIFI = { url: PLACED_URL.replace(/\/\/[^:/]+/, "//board.test") };
 
+/** For addInitScript: the page waits for its language, and never starts in English. 1500 is LANGUAGE_MS_MAX of main.ts. */
+function dropLanguageTimeout() {
+  const { setTimeout } = window;
+  window.setTimeout = (fn, ms, ...rest) => {
+    if (ms !== 1500) return setTimeout(fn, ms, ...rest);
+    window.setTimeout = setTimeout;
+    return 0;
+  };
+}
+
 /** Opens the page in a new browser context and waits until it is live. It signs in unless name is "". */
 export async function open({ url = PLACED_URL, ...options }, name, prepare, hash = "") {
   const context = await browser.newContext({ serviceWorkers: "block", reducedMotion: "reduce", ...options });
@@ -65,6 +75,7 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
     if (!r.url().startsWith(url) && !/^(data|blob):/.test(r.url())) faults.push(`requested ${r.url()}`);
   });
   await page.addInitScript(installPixelReader);
+  if (options.locale) await page.addInitScript(dropLanguageTimeout);
   await page.addInitScript(() => {
     // Count animation frames, and record each change of the number of pending placements.
     const requestFrame = window.requestAnimationFrame.bind(window);

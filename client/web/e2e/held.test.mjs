@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { api, check, control, COOLDOWN_MS, goTo, open, placeAs, RED, settings, suite, WAIT, waitLive, waitPixel, waitReady } from "./harness.mjs";
 import { chooseSetting, fromMenu } from "./panels.mjs";
+import { stopClock, workerOf } from "./picture.mjs";
 import { assertOneLine, MOUSE, onEveryScreen, waitText } from "./screens.mjs";
 
 let page;
@@ -18,12 +19,15 @@ async function choose(x) {
 }
 
 const setHold = (seconds) => chooseSetting(page, "#hold", String(seconds));
+/** Until the page loads again, the time to undo does not run out. */
+const holdForever = () => stopClock(workerOf(page));
 
 check("mouse, finger and keyboard cancel a held tile, which costs no turn", async () => {
   page = suite.pages.held = await open({ ...MOUSE, hasTouch: true }, "");
   await waitReady(page);
   firstTurn = await placed();
   await setHold(10);
+  await holdForever();
   await page.click('label[title="red"]');
   for (const [i, cancel] of [() => page.click("#disarm"), () => page.tap("#disarm"), () => page.keyboard.press("Escape")].entries()) {
     await choose(100 + i);
@@ -89,6 +93,7 @@ check("closing the page sends nothing, and the next visit offers the tile again"
 });
 
 check("a link to a spot wins over the tile that was not sent", async () => {
+  await holdForever();
   await choose(105);
   await page.goto(new URL("?at=20,30,24", page.url()).href, WAIT);
   await waitText(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");

@@ -65,8 +65,8 @@ check("a page opened while the server is down shows the saved board, and goes li
   await page.mouse.click(600, 330);
   await shot(page, "desktop-cold-offline");
   assert.deepEqual(await page.evaluate(() => window.pending_.filter((n) => n !== "0")), [], "a saved board takes no placements");
-  await fromMenu(page, "#history-open"); // it fails, so later features get another address
-  await waitText(page, "#toasts", "The server cannot be reached.");
+  // The history fails to load, so later features get another address.
+  await Promise.all([waitText(page, "#toasts", "The server cannot be reached."), fromMenu(page, "#history-open")]);
   await fromMenu(page, "#settings-open");
   await page.click("#settings-close");
   await fromMenu(page, "#goto-open");

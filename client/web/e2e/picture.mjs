@@ -40,6 +40,12 @@ export function blockWebSockets() {
 /** Returns the engine's worker, or undefined if the engine runs on the main thread. */
 export const workerOf = (page) => page.workers().find((w) => w.url().endsWith("/app.js"));
 
+/** Stops performance.now in a page or a worker. Timers keep running. */
+export const stopClock = (scope) => scope.evaluate(() => {
+  const nowMs = performance.now();
+  performance.now = () => nowMs;
+});
+
 /** Waits until the painter is idle. */
 export async function waitPainted(page) {
   await workerOf(page)?.evaluate(async () => {

@@ -42,6 +42,7 @@ check("an empty board shows where to begin, and no grid from afar", async () => 
 });
 
 check("a window points at the tile that its player places in another one, and its view stays", async () => {
+  await waitIdle(laptop); // the coordinates lag behind the view
   const view = await text(laptop, "#coords");
   const other = await laptop.context().newPage();
   await other.goto(`${process.env.PLACED_URL}/#700,300,24`);

@@ -65,6 +65,9 @@ export async function settings(patch, plan = {}) {
   await adminApi("settings", "PUT", { base: version, patch, ...plan, by: "e2e", why: "test" });
 }
 
+/** How far ahead a test plans a step that it waits for. The node refuses a step whose time has passed when the request arrives. */
+export const SOON_MS = 8000;
+
 /** Replaces the plan by a closing in this many milliseconds. */
 export async function planClosing(inMs) {
   const { plan } = await adminApi("settings", "GET");

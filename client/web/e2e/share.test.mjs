@@ -51,7 +51,12 @@ async function share(extension) {
 }
 
 /** Saves the projector's QR code under the link that it must hold. TestSharingInChromium scans it. */
-const saveCode = (page, link) => page.locator("#stream-qr canvas").screenshot({ path: `${PLACED_ARTIFACTS}/qr-${encodeURIComponent(link)}.png` });
+async function saveCode(page, link) {
+  // The status and the number of people lie above the code, and move it when they change.
+  await page.waitForSelector('#status[data-state="live"]', { state: "attached", ...WAIT });
+  await page.waitForSelector("#online", WAIT);
+  await page.locator("#stream-qr canvas").screenshot({ path: `${PLACED_ARTIFACTS}/qr-${encodeURIComponent(link)}.png` });
+}
 
 check("the stream view has no controls, follows the action, and invites people in", async () => {
   const page = await open({ ...TOUCH, ...WIFI, viewport: { width: 1280, height: 800 } }, "", darkenEverySite); // large enough for a grid
